@@ -6,20 +6,24 @@ import { readSource } from "./workshop.ts";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 
+/** It keeps the sources that it has parsed, so that the next call takes a moment. */
+let shared: Project | undefined;
+
 /**
  * What the compiler says against the defects: one that does not compile would be caught for the
  * wrong reason. Each changed file is checked beside the original, all of them at once.
  */
 export function compilerErrors(defects: readonly (Defect | TestedDefect)[]): readonly string[] {
-  const project = new Project({
+  shared ??= new Project({
     tsConfigFilePath: join(ROOT, "tsconfig.json"),
     compilerOptions: { noUnusedLocals: false, noUnusedParameters: false },
     skipAddingFilesFromTsConfig: true,
   });
+  const project = shared;
   const planted = defects.flatMap((defect) =>
     [...plant(defect, readSource)].map(([file, text]) => {
       const path = join(ROOT, file.replace(/\.ts$/, `.${defect.name}.ts`));
-      return { defect, source: project.createSourceFile(path, text) };
+      return { defect, source: project.createSourceFile(path, text, { overwrite: true }) };
     }),
   );
   return planted.flatMap(({ defect, source }) =>

@@ -1,59 +1,56 @@
-// Runs test files for whoever started it, again and again: vitest starts once, and a run of small files
+// Runs tests for whoever started it, again and again: vitest starts once, and a run of small files
 // takes a third of the time. The parent sends what to run, and gets what came of it.
 // @ts-check
 import { BaseSequencer, createVitest } from "vitest/node";
 
-/** How long each file has taken here, in milliseconds. */
-const durations = new Map();
-
-/** Most defects are found by a test that takes a moment, and the first that fails may be enough. */
-class QuickestFirst extends BaseSequencer {
+class AsGiven extends BaseSequencer {
   /**
    * @override
    * @param {import("vitest/node").TestSpecification[]} files
    */
   async sort(files) {
-    const duration = (/** @type {{ moduleId: string }} */ file) =>
-      durations.get(file.moduleId) ?? 0;
-    return [...files].sort((one, other) => duration(one) - duration(other));
+    return files;
   }
 }
 
-const [testTimeout = "60000"] = process.argv.slice(2);
 const vitest = await createVitest("test", {
   watch: false,
   reporters: [{ onInit: () => {} }],
   maxWorkers: 1,
-  sequence: { sequencer: QuickestFirst },
-  testTimeout: Number(testTimeout),
-  hookTimeout: Number(testTimeout),
+  sequence: { sequencer: AsGiven },
 });
 
-process.on(
-  "message",
-  async (/** @type {{ files: readonly string[], bail: boolean }} */ { files, bail }) => {
-    for (const project of vitest.projects) project.config.bail = bail ? 1 : 0;
-    const specifications = await vitest.globTestSpecifications([...files]);
-    const result = await vitest.runTestSpecifications(specifications);
-    // It keeps what came of earlier runs.
-    const isRun = new Set(specifications.map(({ moduleId }) => moduleId));
-    const testModules = result.testModules.filter(({ moduleId }) => isRun.has(moduleId));
-    for (const module of testModules) {
-      const known = durations.get(module.moduleId) ?? 0;
-      durations.set(module.moduleId, Math.max(known, module.diagnostic().duration));
-    }
-    const tests = testModules.flatMap((module) => [...module.children.allTests()]);
-    const broken = testModules.flatMap((module) => module.errors());
-    process.send?.({
-      passed: tests.filter((test) => test.result().state === "passed").length,
-      failed: [
-        ...tests.filter((test) => test.result().state === "failed").map((test) => test.fullName),
-        // A file that cannot be loaded has no tests, and fails.
-        ...[...broken, ...result.unhandledErrors].map((error) => messageOf(error)),
-      ],
-    });
-  },
-);
+process.on("message", async (/** @type {import("./run-tests.ts").TestRun} */ run) => {
+  const { files, only, bail, testTimeout } = run;
+  for (const { config } of vitest.projects) {
+    Object.assign(config, { bail: bail ? 1 : 0, testTimeout, hookTimeout: testTimeout });
+  }
+  const found = [];
+  for (const file of files) found.push(...(await vitest.globTestSpecifications([file])));
+  const specifications = found.map(({ project, moduleId }) =>
+    project.createSpecification(moduleId, only && { testIds: [...only] }),
+  );
+  vitest.state.clearErrors();
+  // It keeps the results of earlier runs, also for files that a failure leaves without a turn.
+  vitest.state.filesMap.clear();
+  const { testModules, unhandledErrors } = await vitest.runTestSpecifications(specifications);
+  const tests = (/** @type {"passed" | "failed"} */ state) =>
+    testModules.flatMap((module) => [...module.children.allTests(state)]);
+  // A file that cannot be loaded has no tests, and fails. So does a suite whose hook throws.
+  const suites = testModules.flatMap((module) => [module, ...module.children.allSuites()]);
+  const errors = [...suites.flatMap((suite) => suite.errors()), ...unhandledErrors];
+  /** @type {import("./run-tests.ts").TestOutcome} */
+  const outcome = {
+    passed: tests("passed").map((test) => ({
+      id: test.id,
+      file: test.module.relativeModuleId,
+      milliseconds: test.diagnostic()?.duration ?? 0,
+    })),
+    failed: [...tests("failed").map((test) => test.fullName), ...errors.map(messageOf)],
+    failedFile: tests("failed")[0]?.module.relativeModuleId ?? null,
+  };
+  process.send?.(outcome);
+});
 process.on("disconnect", () => process.exit());
 
 /** @param {unknown} error */

@@ -1,106 +1,148 @@
-/** Judges mutations by what the project has for that: the simulator, the tests, the specification. */
+/** Judges mutations by what the project has for that: the tests, and the simulator with the specification. */
 import { existsSync, readdirSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
-import type { Clone } from "../clone.ts";
-import { type Look, observeInTurn } from "../observe.ts";
-import type { TestFiles } from "../run-tests.ts";
-import { Workshop } from "../workshop.ts";
+import { dirname, join } from "node:path";
+import { Clone } from "../clone.ts";
+import { type Passed, TestFiles, type TestRun } from "../run-tests.ts";
 import type { Mutation } from "./mutations.ts";
-
-const ROOT = resolve(import.meta.dirname, "../../..");
 
 /** What the simulator runs. */
 const SIMULATED = /^src\/(core|state-machine)\//;
 
-/** How many events the simulator looks at, of all mutations in one process. */
-const EVENTS = 30_000;
+/** The tests that run the core, and those that run whole servers. The last has real processes under faults. */
+const OF_THE_CORE = ["test/sim", "test/replay", "test/trace"];
+const OF_SERVERS = ["test/node", "test/cluster"];
 
-/** And where the tests find nothing either: how many runs from which seed, each step held against the spec. */
-const JUDGED = ["100", "1000"];
+/** A test that takes less is quick. */
+const QUICK_MS = 200;
 
-/** Far more than it takes, also on a busy machine. */
-const PATIENCE_MS = 120_000;
+/** For a file of tests or a simulation: far more than it takes, also on a busy machine. */
+const PATIENCE_MS = 300_000;
 
-/** What the simulator sees at once, in a few words. */
-export async function simulateAll(
-  mutations: readonly Mutation[],
-): Promise<ReadonlyMap<Mutation, string>> {
-  const simulated = mutations.filter(({ file }) => SIMULATED.test(file));
-  const workshop = new Workshop();
-  try {
-    const looks = simulated.map(({ planted }, place): Look => {
-      return { defect: { name: `${place}`, planted }, observer: "simulator", events: EVENTS };
+/** Who found a mutation, in a few words; null where nobody did. */
+export type Finder = string | null;
+
+/** Plants one mutation after the other in a clone of its own. */
+export class Judge {
+  readonly #clone = new Clone();
+  readonly #tests = new TestFiles(this.#clone);
+  readonly #testTimeout: number;
+  /** By the folder of the tests. */
+  readonly #quick = new Map<string, readonly Passed[]>();
+  /** By the source file: the test files that found its mutations, the latest first. */
+  readonly #finders = new Map<string, readonly string[]>();
+
+  /** @param testTimeout after which a quick test counts as one that never ends */
+  constructor(testTimeout: number) {
+    this.#testTimeout = testTimeout;
+  }
+
+  /** The quick tests of the nearest folder, and a short simulation: seconds. */
+  async glance(mutation: Mutation): Promise<Finder> {
+    const quick = await this.#quickTests(this.#nearestFolder(mutation.file));
+    const run = this.#quickRun(quick);
+    const files = this.#likeliestFirst(mutation, run.files);
+    return await this.#planted(mutation, async () => {
+      return (await this.#test(mutation, { ...run, files })) ?? this.#simulate(mutation, 40);
     });
-    const results = looks.length === 0 ? [] : await observeInTurn(workshop, looks);
-    const found = simulated.flatMap((mutation, place): readonly [Mutation, string][] => {
-      const result = results[place];
-      // Where the process ended, the mutation that ended it is found, and the others have had no turn.
-      if (result === undefined)
-        return place === results.length ? [[mutation, "the simulator"]] : [];
-      return result.seen === null ? [] : [[mutation, `the simulator: ${result.seen.finding}`]];
-    });
-    return new Map(found);
-  } finally {
-    workshop.remove();
+  }
+
+  /** A longer simulation, and all tests that run the core or servers: minutes. */
+  async search(mutation: Mutation, others: readonly string[]): Promise<Finder> {
+    const ofCore = SIMULATED.test(mutation.file) ? OF_THE_CORE : [];
+    const folders = [this.#nearestFolder(mutation.file), ...ofCore, ...OF_SERVERS];
+    const files = [...others, ...folders.flatMap((folder) => this.#testsBelow(folder))];
+    const simulated = await this.#planted(mutation, () => this.#simulate(mutation, 500));
+    if (simulated !== null) return simulated;
+    for (const file of this.#likeliestFirst(mutation, files)) {
+      const run = { files: [file], bail: true, testTimeout: 60_000, timeout: PATIENCE_MS };
+      const test = () => this.#planted(mutation, () => this.#test(mutation, run));
+      // These have real clocks and sockets. Only a failure that repeats is the mutation's.
+      const finder = (await test()) && (await test());
+      if (finder === null) continue;
+      await this.#mustPass(run);
+      return finder;
+    }
+    return null;
+  }
+
+  close(): void {
+    this.#tests.close();
+    this.#clone.remove();
+  }
+
+  #planted({ what, planted }: Mutation, look: () => Promise<Finder>): Promise<Finder> {
+    return this.#clone.withDefect({ name: what, planted }, look);
+  }
+
+  async #test({ file }: Mutation, run: TestRun): Promise<Finder> {
+    const outcome = await this.#tests.run(run);
+    if (outcome === null) return "tests that do not end";
+    const { failed, failedFile } = outcome;
+    if (failedFile !== null) {
+      this.#finders.set(file, [...new Set([failedFile, ...(this.#finders.get(file) ?? [])])]);
+    }
+    return failed[0] === undefined ? null : `a test: ${failed[0].split("\n")[0]}`;
+  }
+
+  async #simulate({ file }: Mutation, runs: number): Promise<Finder> {
+    if (!SIMULATED.test(file)) return null;
+    const program = join("test", "mutants", "simulate.mjs");
+    const { exitCode, stdout } = await this.#clone.run([program, `${runs}`, "1000"], PATIENCE_MS);
+    if (exitCode === 0 && stdout === "") return null;
+    return `the simulator: ${stdout || (exitCode === null ? "it does not end" : "it fails")}`;
+  }
+
+  async #quickTests(folder: string): Promise<readonly Passed[]> {
+    const known = this.#quick.get(folder);
+    if (known !== undefined) return known;
+    const patient = { testTimeout: PATIENCE_MS, timeout: PATIENCE_MS };
+    const all = await this.#mustPass({ files: this.#testsBelow(folder), ...patient });
+    const quick = all.filter(({ milliseconds }) => milliseconds < QUICK_MS);
+    await this.#mustPass(this.#quickRun(quick));
+    this.#quick.set(folder, quick);
+    return quick;
+  }
+
+  #quickRun(tests: readonly Passed[]): TestRun {
+    const milliseconds = tests.reduce((sum, test) => sum + test.milliseconds, 0);
+    return {
+      files: [...new Set(tests.map(({ file }) => file))],
+      only: tests.map(({ id }) => id),
+      bail: true,
+      testTimeout: this.#testTimeout,
+      timeout: 4 * (this.#testTimeout + milliseconds),
+    };
+  }
+
+  /** A test that fails without a mutation would find every one. */
+  async #mustPass(run: TestRun): Promise<readonly Passed[]> {
+    const outcome = await this.#tests.run(run);
+    if (outcome?.failed.length === 0 && outcome.passed.length > 0) return outcome.passed;
+    const why = outcome === null ? "they do not end" : (outcome.failed[0] ?? "none ran");
+    throw new Error(`the tests of ${run.files.join(", ")} do not pass without a mutation: ${why}`);
+  }
+
+  #likeliestFirst({ file }: Mutation, files: readonly string[]): readonly string[] {
+    const likely = [ownTest(file), ...(this.#finders.get(file) ?? [])];
+    return [...new Set([...likely.filter((each) => files.includes(each)), ...files])];
+  }
+
+  #nearestFolder(file: string): string {
+    let folder = dirname(ownTest(file));
+    while (this.#testsBelow(folder).length === 0) folder = dirname(folder);
+    return folder;
+  }
+
+  #testsBelow(folder: string): readonly string[] {
+    const path = join(this.#clone.folder, folder);
+    if (!existsSync(path)) return [];
+    return readdirSync(path, { recursive: true, encoding: "utf8" })
+      .filter((name) => name.endsWith(".test.ts"))
+      .map((name) => join(folder, name))
+      .sort();
   }
 }
 
-/**
- * Judges what the simulator has not found at once.
- *
- * @param others tests that look where the nearest find nothing
- * @returns who found it, in a few words; null where nobody did
- */
-export function judgeMutation(
-  mutation: Mutation,
-  clone: Clone,
-  tests: TestFiles,
-  others: readonly string[],
-): Promise<string | null> {
-  return clone.withDefect({ name: mutation.what, planted: mutation.planted }, async () => {
-    const foundBy = await test(tests, mutation.file, others);
-    return foundBy ?? (SIMULATED.test(mutation.file) ? await simulate(clone) : null);
-  });
-}
-
-async function simulate(clone: Clone): Promise<string | null> {
-  const program = join("test", "mutants", "simulate.mjs");
-  const { exitCode, stdout } = await clone.run([program, ...JUDGED], PATIENCE_MS);
-  if (exitCode === 0 && stdout === "") return null;
-  return `the simulator: ${stdout || (exitCode === null ? "it does not end" : "it fails")}`;
-}
-
-/** The nearest tests first, and the others where they find nothing. */
-async function test(
-  tests: TestFiles,
-  file: string,
-  others: readonly string[],
-): Promise<string | null> {
-  for (const files of [...nearestTests(file), others]) {
-    if (files.length === 0) continue;
-    const counts = await tests.run(files, { timeout: PATIENCE_MS, bail: true });
-    if (counts === null) return "tests that do not end";
-    if (counts.failed[0] !== undefined) return `a test: ${counts.failed[0].split("\n")[0]}`;
-    if (counts.passed === 0) throw new Error(`there are no tests in ${files.join(", ")}`);
-  }
-  return null;
-}
-
-/** The test file of a source file's own name, then the others of the nearest folder that has tests. */
-export function nearestTests(file: string): readonly (readonly string[])[] {
-  const own = file.replace(/^src/, "test").replace(/\.ts$/, ".test.ts");
-  let folder = dirname(own);
-  while (testsBelow(folder).length === 0) folder = dirname(folder);
-  const [first, others] = [true, false].map((isOwn) =>
-    testsBelow(folder).filter((each) => (each === own) === isOwn),
-  );
-  return [first ?? [], others ?? []];
-}
-
-function testsBelow(folder: string): readonly string[] {
-  if (!existsSync(join(ROOT, folder))) return [];
-  return readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" })
-    .filter((name) => name.endsWith(".test.ts"))
-    .map((name) => join(folder, name))
-    .sort();
+function ownTest(file: string): string {
+  return file.replace(/^src/, "test").replace(/\.ts$/, ".test.ts");
 }

@@ -1,14 +1,12 @@
 /** `npm run test:mutations`: draws mutations at random, and lists those that nobody finds. */
-import { readdirSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { Random } from "../../../src/sim/random.ts";
-import { Clone } from "../clone.ts";
 import { compilerErrors } from "../compile.ts";
-import { TestFiles } from "../run-tests.ts";
 import { readSource } from "../workshop.ts";
 import { whyNobodyFinds } from "./explained.ts";
-import { judgeMutation, simulateAll } from "./judge.ts";
+import { Judge } from "./judge.ts";
 import { type Mutation, mutationsOf } from "./mutations.ts";
 
 const ROOT = resolve(import.meta.dirname, "../../..");
@@ -32,67 +30,71 @@ const { values } = parseArgs({
     count: { type: "string", default: "20" },
     seed: { type: "string", default: "1" },
     skip: { type: "string", default: "0" },
+    jobs: { type: "string", default: "1" },
+    quick: { type: "boolean", default: false },
+    survivors: { type: "string" },
     in: { type: "string", multiple: true, default: PARTS },
     tests: { type: "string", multiple: true, default: [] },
   },
 });
 
 const all = values.in.flatMap(mutationsBelow);
-const drawn = draw(all, Number(values.count), new Random(Number(values.seed))).slice(
-  Number(values.skip),
-);
+const drawn = choose().slice(Number(values.skip));
 process.stdout.write(`${drawn.length} of ${all.length} mutations, seed ${values.seed}\n`);
-const uncompiled = uncompiledOf(drawn);
-const simulated = await simulateAll(drawn.filter((mutation) => !uncompiled.has(mutation)));
-const survivors: Mutation[] = [];
-const equivalent: Mutation[] = [];
-const clone = new Clone();
-const tests = new TestFiles(clone, { testTimeout: 60_000 });
-const end = () => {
-  tests.close();
-  clone.remove();
-};
-for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
-  process.once(signal, () => {
-    end();
-    process.exit(1);
-  });
-}
-try {
-  for (const mutation of drawn) {
-    const because = whyNobodyFinds(mutation);
-    const foundBy =
-      because === undefined
-        ? ((uncompiled.has(mutation) ? "tsc" : simulated.get(mutation)) ??
-          (await judgeMutation(mutation, clone, tests, values.tests)))
-        : null;
-    if (because !== undefined) equivalent.push(mutation);
-    else if (foundBy === null) survivors.push(mutation);
-    const verdict = because !== undefined ? "the same" : foundBy === null ? "SURVIVED" : "found   ";
-    process.stdout.write(`${verdict}  ${nameOf(mutation)}  ${foundBy ?? because ?? ""}\n`);
-  }
-} finally {
-  end();
-}
-const findable = drawn.length - equivalent.length;
-const found = findable - survivors.length;
-const percent = Math.round((100 * found) / Math.max(1, findable));
-process.stdout.write(
-  `\n${found} of ${findable} found (${percent} %); ${equivalent.length} more change nothing\n`,
+
+const testTimeout = values.quick ? 2000 : 20_000;
+const judges = Array.from({ length: Number(values.jobs) }, () => new Judge(testTimeout));
+process.once("exit", () => {
+  for (const judge of judges) judge.close();
+});
+for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.once(signal, () => process.exit(1));
+
+const counts = { found: 0, "the same": 0, SURVIVED: 0 };
+const waiting = drawn.values();
+await Promise.all(
+  judges.map(async (judge) => {
+    for (const mutation of waiting) {
+      const [verdict, why] = await verdictOn(mutation, judge);
+      counts[verdict]++;
+      process.stdout.write(`${verdict.padEnd(8)}  ${nameOf(mutation)}  ${why}\n`);
+    }
+    judge.close();
+  }),
 );
-for (const mutation of survivors) process.stdout.write(`  ${nameOf(mutation)}\n`);
+const findable = counts.found + counts.SURVIVED;
+const percent = Math.floor((100 * counts.found) / Math.max(1, findable));
+process.stdout.write(
+  `\n${counts.found} of ${findable} found (${percent} %); ${counts["the same"]} more change nothing\n`,
+);
+
+async function verdictOn(mutation: Mutation, judge: Judge): Promise<[keyof typeof counts, string]> {
+  const because = whyNobodyFinds(mutation);
+  const atOnce = await judge.glance(mutation);
+  if (atOnce !== null) {
+    return ["found", because === undefined ? atOnce : `${atOnce}; ITS EXPLANATION IS WRONG`];
+  }
+  if (because !== undefined) return ["the same", because];
+  if (!compiles(mutation)) return ["found", "tsc"];
+  const later = values.quick ? null : await judge.search(mutation, values.tests);
+  return later === null ? ["SURVIVED", ""] : ["found", later];
+}
+
+function compiles({ what, planted }: Mutation): boolean {
+  const defect = { name: "Mutation", does: what, sources: [], planted, tests: [] };
+  return compilerErrors([defect]).length === 0;
+}
+
+function choose(): readonly Mutation[] {
+  if (values.survivors !== undefined) {
+    const output = readFileSync(values.survivors, "utf8");
+    return all.filter((mutation) => output.includes(`SURVIVED  ${nameOf(mutation)}  `));
+  }
+  if (values.count === "all") return all;
+  return draw(all, Number(values.count), new Random(Number(values.seed)));
+}
 
 function nameOf({ file, line, what }: Mutation): string {
   return `${file}:${line}  ${what}`;
-}
-
-/** Those that the compiler refuses, all looked at at once. */
-function uncompiledOf(mutations: readonly Mutation[]): ReadonlySet<Mutation> {
-  const defects = mutations.map(({ what, planted }, place) => {
-    return { name: `Mutation${place}`, does: what, sources: [], planted, tests: [] };
-  });
-  const named = new Set(compilerErrors(defects).map((error) => error.split(":")[0]));
-  return new Set(mutations.filter((_, place) => named.has(`Mutation${place}`)));
 }
 
 /** Those of a folder, of a file, or of one line of it: `src/core/log.ts:90`. */

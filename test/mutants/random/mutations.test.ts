@@ -19,13 +19,17 @@ test("each mutation changes one place, also where its line is there twice", () =
     "1 1 → 2",
     "1 b(); → left out",
     "2 c(); → left out",
-    "3 a < 1 → true",
-    "3 a < 1 → false",
-    "3 < → <=",
-    "3 1 → 2",
-    "3 b(); → left out",
+    "3 a < 1 → true (2)",
+    "3 a < 1 → false (2)",
+    "3 < → <= (2)",
+    "3 1 → 2 (2)",
+    "3 b(); → left out (2)",
     "5 d(e ?? 0); → left out",
   ]);
+});
+
+test("no mutation changes the signal that a process gets", () => {
+  expect(mutationsOf("a.ts", "const lives = process.kill(pid, 0);\n")).toEqual([]);
 });
 
 test("each mutation that is explained is one of the source as it is", () => {

@@ -8,7 +8,7 @@ export interface Mutation {
   readonly line: number;
   /** The line as it is, without its indentation. */
   readonly code: string;
-  /** What was there, and what is there now. */
+  /** What was there, and what is there now. The second that is alike in the same code ends with (2). */
   readonly what: string;
   readonly planted: readonly Replacement[];
 }
@@ -46,11 +46,19 @@ export function mutationsOf(file: string, text: string): readonly Mutation[] {
   const visit = (node: ts.Node): void => {
     // What an error says, and what has no code, nobody can run wrong.
     if (ts.isThrowStatement(node) || ts.isTypeNode(node) || ts.isImportDeclaration(node)) return;
+    // With another number, the question whether a process lives is a signal to a stranger's process.
+    if (ts.isCallExpression(node) && node.expression.getText(source) === "process.kill") return;
     for (const edit of editsOf(node, source)) found.push(mutationOf(file, text, source, edit));
     ts.forEachChild(node, visit);
   };
   visit(source);
-  return found;
+  const seen = new Map<string, number>();
+  return found.map((mutation) => {
+    const key = `${mutation.code}\n${mutation.what}`;
+    const count = (seen.get(key) ?? 0) + 1;
+    seen.set(key, count);
+    return count === 1 ? mutation : { ...mutation, what: `${mutation.what} (${count})` };
+  });
 }
 
 function editsOf(node: ts.Node, source: ts.SourceFile): readonly Edit[] {
