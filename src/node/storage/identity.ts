@@ -105,7 +105,8 @@ export function missingIdentityError(folder: string): SettingError {
 }
 
 /** What a first start that was interrupted leaves, and what a file system has in its root. */
-const UNCLAIMED = /^(wal|snapshots|lock|lock\.[0-9a-f]+|server\.json\.draft|lost\+found)$/;
+const UNCLAIMED =
+  /^(wal|snapshots|lock|lock\.(after-)?[0-9a-f]+(\.draft)?|server\.json\.draft|lost\+found)$/;
 
 /** The most names that a message tells. */
 const MOST_NAMES = 3;
