@@ -10,7 +10,7 @@ import {
 } from "../../core/index.ts";
 import { DEFAULT_SEGMENT_BYTES } from "../settings/options.ts";
 import { SettingError } from "../settings/settings.ts";
-import { openStorage } from "./disk-storage.ts";
+import { openDisk } from "./disk-storage.ts";
 import type { Files } from "./files.ts";
 import { FolderLock } from "./folder-lock.ts";
 import { ownerOf } from "./identity.ts";
@@ -70,7 +70,7 @@ export async function recoverFolder(
       left: [...new Set([...(configuration.left ?? []), ...left])],
     });
     const term = ownTermAfter(found);
-    const { storage } = await openStorage({
+    const { storage } = await openDisk({
       ...{ files, folder, segmentBytes: DEFAULT_SEGMENT_BYTES, onTrace: () => {} },
     });
     try {
