@@ -348,7 +348,6 @@ function continueReads(server: Server): void {
   const waits = server.reads.some((read) => read.round > server.round);
   if (!waits || !isConfirmed(server, { round: server.round, index: 0 })) return;
   confirmLeadership(server);
-  if (server.peers.length === 0) continueReads(server);
 }
 
 /**

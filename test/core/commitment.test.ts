@@ -3,14 +3,17 @@ import {
   ActionNotEnabled,
   advanceCommitIndex,
   apply,
+  committableIndex,
   type Entry,
   electionTimeout,
   type PersistentState,
+  raftRules,
   receive,
   restart,
   takeOutput,
 } from "../../src/core/index.ts";
 import { type Cluster, createCluster, deliver, logOf, serverOf, without } from "./cluster.ts";
+import { entries, give, HEARTBEAT, follower as restarted, snapshotUpTo } from "./one-server.ts";
 
 const FIVE = ["s1", "s2", "s3", "s4", "s5"];
 
@@ -175,4 +178,21 @@ describe("what the host must do first", () => {
     };
     expect(run()).toEqual(run());
   });
+});
+
+test("a single server commits nothing until it leads again", () => {
+  expect(committableIndex(restarted({ servers: ["s1"] }, { log: entries(1) }))).toBe(0);
+});
+
+test("nothing is committed by a request that disagrees with the last term of the snapshot", () => {
+  const server = restarted({}, { snapshot: snapshotUpTo(5) });
+  const next = { entries: [{ term: 2, command: "a" }], leaderCommit: 6 };
+  give(server, { ...HEARTBEAT, term: 2, prevLogIndex: 5, prevLogTerm: 2, ...next });
+  expect(server.commitIndex).toBe(5);
+});
+
+test("without the rule MayApply, a server applies what is not committed", () => {
+  const server = restarted({ rules: { ...raftRules, mayApply: () => true } });
+  give(server, { ...HEARTBEAT, entries: entries(2) });
+  expect(server).toMatchObject({ commitIndex: 0, lastApplied: 2 });
 });

@@ -7,10 +7,20 @@ import {
   type Message,
   propose,
   receive,
+  stepDown,
   takeOutput,
   transferLeadership,
 } from "../../src/core/index.ts";
 import { type Cluster, collect, createCluster, deliver, serverOf, without } from "./cluster.ts";
+import {
+  acknowledge,
+  leader as elected,
+  entries,
+  follower,
+  give,
+  HEARTBEAT,
+  sentTo,
+} from "./one-server.ts";
 
 const THREE = ["s1", "s2", "s3"];
 
@@ -148,4 +158,62 @@ describe("handing over (Ongaro's thesis, 3.10)", () => {
     expect(serverOf(cluster, "s1").role).toBe("Follower");
     expect(leaderOf(cluster)).toHaveLength(1);
   });
+});
+
+describe("a successor", () => {
+  test("is asked once what it holds is committed, and again with each heartbeat", () => {
+    const server = elected({ servers: ["s1", "s2", "s3", "s4", "s5"] });
+    acknowledge(server, 1);
+    transferLeadership(server, "s2");
+    expect(sentTo(server)).toEqual([]);
+    acknowledge(server, 1, "s3");
+    expect(sentTo(server)).toEqual(["TimeoutNow"]);
+    heartbeat(server);
+    expect(sentTo(server)).toEqual(["1+0", "TimeoutNow"]);
+  });
+
+  test("is asked at once where entries of earlier terms cannot be committed", () => {
+    const server = elected({ appendsNoOp: false }, { log: entries(1) });
+    acknowledge(server, 1);
+    transferLeadership(server, "s2");
+    expect(sentTo(server)).toEqual(["TimeoutNow"]);
+  });
+
+  test("gets at once the entries that waited behind its snapshot", () => {
+    const server = elected();
+    acknowledge(server, 1);
+    server.getsSnapshot = () => true;
+    propose(server, ["a"]);
+    server.getsSnapshot = () => false;
+    transferLeadership(server, "s2");
+    expect(sentTo(server)).toEqual(["1+1"]);
+  });
+
+  test("of a removed leader is the voter with the longest log", () => {
+    const server = elected();
+    acknowledge(server, 1);
+    changeMembers(server, { voters: ["s2", "s3"] });
+    propose(server, ["a"]);
+    acknowledge(server, 3, "s3");
+    takeOutput(server);
+    acknowledge(server, 2);
+    expect(sentTo(server, "s3")).toContain("TimeoutNow");
+  });
+
+  test("that is the only voter leads at once", () => {
+    const server = follower({ servers: ["s1"] });
+    give(server, { type: "TimeoutNow" });
+    expect(server.role).toBe("Leader");
+  });
+});
+
+test("a leader counts as heard neither strangers nor whom it heard in an earlier term", () => {
+  const server = elected();
+  acknowledge(server, 1);
+  stepDown(server);
+  electionTimeout(server);
+  give(server, { type: "RequestVoteResponse", voteGranted: true });
+  give(server, { ...HEARTBEAT, from: "s9", term: 1 });
+  leaderTimeout(server);
+  expect(server.role).toBe("Follower");
 });

@@ -1,5 +1,7 @@
 import { describe, expect, test } from "vitest";
 import {
+  canAnswerRead,
+  canBecomeLeader,
   changeConfiguration,
   changeMembers,
   commandOf,
@@ -10,11 +12,14 @@ import {
   Log,
   propose,
   receive,
+  requestRead,
   type Server,
   type ServerOptions,
   takeOutput,
+  timeout,
 } from "../../src/core/index.ts";
 import { type Cluster, createCluster, deliver, serverOf, without } from "./cluster.ts";
+import { acknowledge, leader as elected, follower, give } from "./one-server.ts";
 
 const FIRST = ["s1", "s2", "s3"];
 
@@ -209,4 +214,49 @@ describe("the configurations in a log", () => {
     log.replaceBySnapshot(9, 2, of("c"));
     expect(latest(log)).toEqual(["c"]);
   });
+});
+
+test("the same members are a change only with other addresses, which a single voter commits at once", () => {
+  const server = elected({ servers: ["s1"] });
+  const members = { voters: ["s1"], addresses: { s1: "here:1" }, left: ["s0"] };
+  expect(changeMembers(server, { voters: ["s1"] })).toBeNull();
+  expect(changeMembers(server, members)).toBe(2);
+  expect(server).toMatchObject({ commitIndex: 2, configuration: members });
+  expect(changeMembers(server, members)).toBeNull();
+});
+
+test("a leader that is left alone commits the end of the joint phase at once", () => {
+  const server = elected();
+  changeMembers(server, { voters: ["s1"] });
+  acknowledge(server, 2);
+  expect(server.commitIndex).toBe(3);
+});
+
+test("only a leader changes the members, and one change at a time", () => {
+  const joint = { voters: ["s1", "s2", "s3"], newVoters: ["s1"], learners: [] };
+  expect(changeMembers(follower(), { voters: ["s1"] })).toBeNull();
+  expect(() => changeConfiguration(follower(), joint)).toThrow("one at a time");
+  const server = elected();
+  changeConfiguration(server, joint);
+  expect(() => changeConfiguration(server, { ...joint, voters: ["s1"], newVoters: [] })).toThrow(
+    expect.objectContaining({ name: "ActionNotEnabled" }),
+  );
+});
+
+test("a read is confirmed in one round, by voters and not by learners", () => {
+  const server = elected();
+  acknowledge(server, 1);
+  changeMembers(server, { voters: ["s1", "s2", "s3"], learners: ["s4"] });
+  const read = requestRead(server);
+  give(server, { type: "ConfirmLeadershipResponse", round: 1, from: "s4" });
+  expect(server.output.answeredReads).toEqual([]);
+  give(server, { type: "ConfirmLeadershipResponse", round: 1 });
+  expect(server.output.answeredReads).toEqual([read]);
+  expect(read && canAnswerRead(server, read)).toBe(false);
+});
+
+test("a server that joins does not count its own vote", () => {
+  const server = follower({ servers: ["s2"], joins: true });
+  timeout(server);
+  expect(canBecomeLeader(server)).toBe(false);
 });

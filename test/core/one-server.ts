@@ -1,0 +1,87 @@
+/** One server, s1, that gets the messages that a test writes: also those that a cluster seldom makes. */
+import {
+  electionTimeout,
+  type Message,
+  type PersistentState,
+  receive,
+  restart,
+  type Server,
+  type ServerOptions,
+  takeOutput,
+} from "../../src/core/index.ts";
+
+type Header = "id" | "from" | "to" | "term";
+type BodyOf<Each> = Each extends Message ? Omit<Each, Header> & Partial<Pick<Each, Header>> : never;
+
+/** A message without its header. By default it is from s2, and of the receiver's term. */
+export type Body = BodyOf<Message>;
+
+export const HEARTBEAT = {
+  type: "AppendEntriesRequest",
+  prevLogIndex: 0,
+  prevLogTerm: 0,
+  entries: [],
+  leaderCommit: 0,
+} as const;
+
+export const VOTE_REQUEST = {
+  type: "RequestVoteRequest",
+  lastLogIndex: 0,
+  lastLogTerm: 0,
+} as const;
+
+export function snapshotUpTo(lastIncludedIndex: number) {
+  return { lastIncludedIndex, lastIncludedTerm: 1, data: "state" };
+}
+
+/** So many entries of term 1. */
+export function entries(length: number) {
+  return Array.from({ length }, () => ({ term: 1, command: "old" }));
+}
+
+/** A follower of term 1, of three servers. */
+export function follower(
+  options: Partial<ServerOptions> = {},
+  stored: Partial<PersistentState> = {},
+): Server {
+  return restart(
+    { id: "s1", servers: ["s1", "s2", "s3"], ...options },
+    { currentTerm: 1, votedFor: null, log: [], ...stored },
+  );
+}
+
+/** The same, just elected for term 2. Its first requests are under way. */
+export function leader(...settings: Parameters<typeof follower>): Server {
+  const server = follower(...settings);
+  electionTimeout(server);
+  for (const from of server.peers) {
+    if (server.role === "Leader") break;
+    give(server, { type: "RequestVoteResponse", voteGranted: true, from });
+  }
+  takeOutput(server);
+  return server;
+}
+
+/** @returns whether the server took the message */
+export function give(server: Server, body: Body): boolean {
+  return receive(server, { id: "", from: "s2", to: "s1", term: server.currentTerm, ...body });
+}
+
+export function acknowledge(server: Server, matchIndex: number, from = "s2"): boolean {
+  return give(server, { type: "AppendEntriesResponse", success: true, matchIndex, from });
+}
+
+export function refuse(server: Server, prevLogIndex: number, lastLogIndex: number): void {
+  give(server, { type: "AppendEntriesResponse", success: false, prevLogIndex, lastLogIndex });
+}
+
+/** Takes the output, and gives what goes to a peer: `3+2` for two entries after index 3, else the type. */
+export function sentTo(server: Server, peer = "s2"): readonly string[] {
+  return takeOutput(server)
+    .messages.filter(({ to }) => to === peer)
+    .map((message) =>
+      message.type === "AppendEntriesRequest"
+        ? `${message.prevLogIndex}+${message.entries.length}`
+        : message.type,
+    );
+}

@@ -1,0 +1,138 @@
+/** What a leader sends when. The specification allows any of it, so no check of a trace sees a fault here. */
+import { describe, expect, test } from "vitest";
+import {
+  changeMembers,
+  electionTimeout,
+  heartbeat,
+  propose,
+  sendAppendEntries,
+  sendInstallSnapshot,
+  stepDown,
+  takeOutput,
+} from "../../src/core/index.ts";
+import {
+  acknowledge,
+  entries,
+  follower,
+  give,
+  leader,
+  refuse,
+  sentTo,
+  snapshotUpTo,
+} from "./one-server.ts";
+
+const SMALL = { maxEntriesPerRequest: 1, maxRequestsInFlight: 3 };
+
+describe("a peer whose log agrees", () => {
+  test("gets one more request for each answer", () => {
+    const server = leader(SMALL);
+    propose(server, [..."abcdefg"]);
+    expect(sentTo(server)).toEqual([]);
+    acknowledge(server, 1);
+    expect(sentTo(server)).toEqual(["1+1", "2+1", "3+1"]);
+    acknowledge(server, 2);
+    expect(sentTo(server)).toEqual(["4+1"]);
+  });
+
+  test("gets entries at once after a heartbeat that it has not answered", () => {
+    const server = leader({ maxRequestsInFlight: 1 });
+    acknowledge(server, 1);
+    heartbeat(server);
+    propose(server, ["a"]);
+    expect(sentTo(server)).toEqual(["1+0", "1+1"]);
+  });
+
+  test("gets one request at a time after it has refused one", () => {
+    const server = leader(SMALL);
+    acknowledge(server, 1);
+    propose(server, [..."abcd"]);
+    takeOutput(server);
+    refuse(server, 2, 1);
+    expect(sentTo(server)).toEqual(["1+1"]);
+  });
+
+  test("gets nothing again for a refusal from before its acknowledgement", () => {
+    const server = leader(SMALL, { log: entries(3) });
+    acknowledge(server, 4);
+    propose(server, ["a"]);
+    takeOutput(server);
+    refuse(server, 3, 2);
+    expect(sentTo(server)).toEqual([]);
+  });
+
+  test("is probed again by the same leader in a later term", () => {
+    const server = leader(SMALL);
+    acknowledge(server, 1);
+    propose(server, ["a"]);
+    stepDown(server);
+    electionTimeout(server);
+    takeOutput(server);
+    give(server, { type: "RequestVoteResponse", voteGranted: true });
+    propose(server, ["b"]);
+    expect(sentTo(server)).toEqual(["2+1"]);
+  });
+});
+
+describe("a peer that is probed", () => {
+  test("gets the entries from the end of its log", () => {
+    const server = leader(SMALL, { log: entries(9) });
+    refuse(server, 9, 4);
+    expect(sentTo(server)).toEqual(["4+1"]);
+  });
+
+  test("gets nothing for an answer to another request than the one under way", () => {
+    const server = leader(SMALL, { log: entries(9) });
+    refuse(server, 9, 4);
+    takeOutput(server);
+    refuse(server, 6, 4);
+    refuse(server, 3, 4);
+    acknowledge(server, 4);
+    expect(sentTo(server)).toEqual([]);
+    acknowledge(server, 5);
+    expect(sentTo(server)).toEqual(["5+1", "6+1", "7+1"]);
+  });
+
+  test("gets the snapshot only after it has refused the first entry behind it", () => {
+    const server = leader(SMALL, { snapshot: snapshotUpTo(5), log: entries(2) });
+    refuse(server, 7, 20);
+    expect(sentTo(server)).toEqual(["5+1"]);
+    refuse(server, 5, 20);
+    propose(server, ["a"]);
+    expect(sentTo(server)).toEqual(["InstallSnapshotRequest"]);
+    acknowledge(server, 5);
+    expect(sentTo(server)).toEqual(["5+1", "6+1", "7+1"]);
+    expect(() => sendAppendEntries(server, "s2", 4, 1)).toThrow("it sends those after 5");
+  });
+
+  test("gets no heartbeat beside a snapshot", () => {
+    const server = leader(SMALL, { snapshot: snapshotUpTo(5) });
+    server.getsSnapshot = () => true;
+    refuse(server, 5, 0);
+    server.getsSnapshot = () => false;
+    heartbeat(server);
+    expect(sentTo(server)).toEqual(["InstallSnapshotRequest"]);
+  });
+});
+
+test("no entries follow a snapshot until it is answered", () => {
+  const server = leader(SMALL, { snapshot: snapshotUpTo(5) });
+  acknowledge(server, 6);
+  sendInstallSnapshot(server, "s2");
+  propose(server, ["a"]);
+  expect(sentTo(server)).toEqual(["InstallSnapshotRequest"]);
+});
+
+test("a new member is probed from where the leader's log ended at its election", () => {
+  const server = leader(SMALL, { log: entries(3) });
+  acknowledge(server, 4);
+  changeMembers(server, { voters: ["s1", "s2", "s3"], learners: ["s4"] });
+  expect(sentTo(server, "s4")).toEqual(["3+1"]);
+  expect(server.confirmedRound.get("s4")).toBe(0);
+});
+
+test("who does not lead has the initial indexes of the specification, also for a new member", () => {
+  const configuration = { voters: ["s1", "s2", "s3"], newVoters: [], learners: ["s4"] };
+  const server = follower({}, { snapshot: { ...snapshotUpTo(5), configuration } });
+  expect(Object.fromEntries(server.nextIndex)).toEqual({ s2: 1, s3: 1, s4: 1 });
+  expect(Object.fromEntries(server.matchIndex)).toEqual({ s2: 0, s3: 0, s4: 0 });
+});
