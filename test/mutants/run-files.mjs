@@ -16,9 +16,11 @@ class AsGiven extends BaseSequencer {
 const vitest = await createVitest("test", {
   watch: false,
   reporters: [{ onInit: () => {} }],
-  maxWorkers: 1,
   sequence: { sequencer: AsGiven },
 });
+
+// A project has its own number of workers, and each of them loads everything.
+for (const { config } of vitest.projects) config.maxWorkers = 1;
 
 process.on("message", async (/** @type {import("./run-tests.ts").TestRun} */ run) => {
   const { files, only, bail, testTimeout } = run;

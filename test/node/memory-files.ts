@@ -72,6 +72,11 @@ export class MemoryFiles implements Files {
     return new Map([...this.#now].map(([path, { now }]) => [path, Buffer.from(now)]));
   }
 
+  /** The same after the worst loss of power. */
+  durableContents(): Map<string, Buffer> {
+    return new Map([...this.#durable].map(([path, { durable }]) => [path, Buffer.from(durable)]));
+  }
+
   static of(contents: ReadonlyMap<string, Buffer>): MemoryFiles {
     const files = new MemoryFiles();
     for (const [path, bytes] of contents) {
@@ -126,7 +131,7 @@ export class MemoryFiles implements Files {
     this.#change({ type: "remove", path });
   }
 
-  async syncFolder(): Promise<void> {
+  async syncFolder(_path?: string): Promise<void> {
     this.beforeCall();
     if (this.faults.syncsNothing === true) return;
     this.#durable = new Map(this.#now);

@@ -24,7 +24,7 @@ export interface CompactionOptions {
   readonly machine: AnyStateMachine;
   readonly turns: MachineTurns;
   readonly log: Log;
-  readonly trace: TraceLog | null;
+  readonly trace: Pick<TraceLog, "bytesOf" | "sync"> | null;
   /** How much the log may hold before a snapshot is taken; also no less than the last snapshot. */
   readonly snapshotBytes: number;
   /** How long to wait after a snapshot that the disk had no room for; absent: ten seconds. */

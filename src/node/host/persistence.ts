@@ -13,13 +13,19 @@ import type { TraceLog } from "../trace/trace-log.ts";
 import type { Compaction } from "./compaction.ts";
 import type { Outbox } from "./outbox.ts";
 
+type Tracing = Pick<
+  TraceLog,
+  "take" | "forRecord" | "writable" | "writeRecorded" | "writeVolatile"
+>;
+type Sending = Pick<Outbox, "send" | "close">;
+
 interface PersistenceOptions {
   readonly core: Server;
-  readonly storage: Storage;
+  readonly storage: Pick<Storage, "persist">;
   readonly snapshots: Snapshots;
-  readonly trace: TraceLog | null;
+  readonly trace: Tracing | null;
   readonly counters: HostCounters;
-  readonly compaction: Compaction;
+  readonly compaction: Pick<Compaction, "cleanUp">;
   /** A batch is durable, and its messages are on their way. */
   onDurable(): void;
   onFailure(error: unknown): void;
@@ -29,7 +35,7 @@ interface PersistenceOptions {
 export class Persistence {
   readonly #options: PersistenceOptions;
   /** By which messages leave, once this server takes part. */
-  #outbox: Outbox | null = null;
+  #outbox: Sending | null = null;
   /** The batch that is being made durable; null for none. */
   #persisting: Promise<void> | null = null;
   /** The log is durable, and as it is in memory, up to this index. */
@@ -41,7 +47,7 @@ export class Persistence {
     this.#durableIndex = options.core.log.lastIndex;
   }
 
-  start(outbox: Outbox): void {
+  start(outbox: Sending): void {
     this.#outbox = outbox;
   }
 

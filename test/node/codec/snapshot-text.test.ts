@@ -20,7 +20,7 @@ test("a text in pieces of any length is the same in parts of about one length", 
 });
 
 test("the beginning of a text ends with a whole character", () => {
-  const text = "a\u00e9\u2603\ufffd\u{1f600}\u{10000}\u{10ffff}z";
+  const text = "a\u00e9\u0800\u2603\ufffd\u{1f600}\u{10000}\u{10ffff}z";
   const bytes = Buffer.from(text);
   const ends = [...text].map((_, count) =>
     Buffer.byteLength([...text].slice(0, count + 1).join("")),
@@ -30,4 +30,32 @@ test("the beginning of a text ends with a whole character", () => {
     expect([length, wholeCharacters(bytes.subarray(0, length), "utf8")]).toEqual([length, whole]);
   }
   expect(wholeCharacters(Buffer.from("ab\ud800", "utf16le").subarray(0, 5), "utf16le")).toBe(4);
+});
+
+test.each([
+  [
+    [1, 2, 2, 5, 1],
+    [5, 5, 1],
+  ],
+  [
+    [4, 1],
+    [4, 1],
+  ],
+  [[10], [10]],
+  [[17], [8, 9]],
+  [
+    [11, 2],
+    [8, 5],
+  ],
+])("pieces of %j characters become parts of %j", async (lengths, expected) => {
+  const parts: number[] = [];
+  const pieces = lengths.map((length) => "a".repeat(length));
+  for await (const part of evenParts(pieces, PART)) parts.push(part.length);
+  expect(parts).toEqual(expected);
+});
+
+test("a character that a state machine gives in two pieces is in one part", async () => {
+  const parts: string[] = [];
+  for await (const part of evenParts(["abcde\ud83d", "\ude00"], PART)) parts.push(part);
+  expect(parts).toEqual(["abcde\u{1f600}"]);
 });

@@ -1,7 +1,9 @@
 import { afterEach, expect, test } from "vitest";
 import type { AppendEntriesRequest, Message } from "../../../src/core/index.ts";
 import { BrokenInvariant } from "../../../src/index.ts";
+import { assertKeepsCommitted } from "../../../src/node/host/committed-entries.ts";
 import type { NodeServer } from "../../../src/node/node-server.ts";
+import { follower as restarted, snapshotUpTo } from "../../core/one-server.ts";
 import { LocalCluster, until } from "../cluster.ts";
 
 let cluster: LocalCluster;
@@ -74,4 +76,12 @@ test("what a deposed leader sends late, or a leader sends again, ends nothing", 
   send(request(3, [1], 1));
   await until(() => (server.status().lastApplied === 3 ? true : null));
   expect(server.status()).toMatchObject({ currentTerm: 3, lastIndex: 3 });
+});
+
+test("of a snapshot the last entry is compared, also with what the present leader sends", () => {
+  const core = restarted({}, { currentTerm: 2, snapshot: snapshotUpTo(5) });
+  const sending = (terms: readonly number[]) => () =>
+    assertKeepsCommitted(core, { ...request(2, terms, 0), prevLogIndex: 4, prevLogTerm: 1 });
+  expect(sending([1, 2])).not.toThrow();
+  expect(sending([2])).toThrow(expect.objectContaining({ name: "BrokenInvariant" }));
 });

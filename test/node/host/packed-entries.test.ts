@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { afterEach, expect, test, vi } from "vitest";
+import { afterEach, describe, expect, test, vi } from "vitest";
 import { type Entries, EntryArray } from "../../../src/core/index.ts";
 import { PackedEntries } from "../../../src/node/host/packed-entries.ts";
 import { isLong } from "../../nightly.ts";
@@ -94,6 +94,43 @@ test("as many packed entries count as fit, and one at least", () => {
   const counts = [50, 999, 1000, 10_000].map((most) => entries.countWithin(10, 2000, most));
   expect(counts).toEqual([1, 9, 10, 100]);
 });
+
+describe.each([0, 1, 200, 256, 511, 512, 513])(
+  "without the first %i of 1,100 entries",
+  (dropped) => {
+    const all = Array.from({ length: 1100 }, (_, at) => ({
+      term: at,
+      command: "x".repeat(at % 50),
+    }));
+    const rest = all.slice(dropped);
+    const filled = () => {
+      const entries = new PackedEntries();
+      for (const entry of all) entries.push(entry);
+      entries.dropFirst(dropped);
+      return entries;
+    };
+
+    test("the rest can be read and cut at the edges of pages", () => {
+      for (const end of [0, 1, 55, 56, 57, 256, 312, 512, 550]) {
+        const entries = filled();
+        expect(entries.slice(end, end + 20)).toEqual(rest.slice(end, end + 20));
+        expect(entries.slice(0, end).length).toBe(end);
+        entries.truncate(end);
+        expect(entries.length).toBe(end);
+        expect(JSON.stringify(entries.slice(0, end))).toBe(JSON.stringify(rest.slice(0, end)));
+      }
+    });
+
+    test("the rest is counted by its own lengths", () => {
+      const entries = filled();
+      // Loose ones have 0, 1, 2 … characters from here. Packed ones take three bytes more.
+      expect(
+        [10, 99].map((most) => entries.countWithin(600 - dropped, 608 - dropped, most)),
+      ).toEqual([5, 8]);
+      if (dropped <= 300) expect(entries.countWithin(300 - dropped, 400, 25)).toBe(5);
+    });
+  },
+);
 
 test("all but the newest entries lie outside of the heap", () => {
   const entries = new PackedEntries();

@@ -8,6 +8,7 @@ import { SettingError } from "../../../src/node/settings/settings.ts";
 import { systemError } from "../../../src/node/storage/files.ts";
 import { FolderInUse, FolderLock, toldStartOf } from "../../../src/node/storage/folder-lock.ts";
 import { isLong } from "../../nightly.ts";
+import { around } from "./system-calls.ts";
 
 let folder: string;
 beforeEach(() => {
@@ -149,3 +150,102 @@ describe("of three processes that start at the same moment", () => {
     }
   });
 });
+
+describe("who takes over too late", () => {
+  const LIVING = `${process.pid} - def\n`;
+
+  test.each(["before", "after"])(
+    "gives way to one that ended its takeover right %s the link",
+    async (when) => {
+      write("lock", deadOwner("abc"));
+      write("lock.after-abc", LIVING);
+      const endTakeover = () => {
+        write("lock", LIVING);
+        rmSync(join(folder, "lock.after-abc"));
+      };
+      around("link", async (link, [, to]) => {
+        if (!to?.endsWith("after-abc")) return await link();
+        if (when === "after") return await link().finally(endTakeover);
+        endTakeover();
+        return await link();
+      });
+      await expect(FolderLock.acquire(folder)).rejects.toMatchObject({ name: "FolderInUse" });
+      expect(readdirSync(folder)).toEqual(["lock"]);
+      expect(readFileSync(join(folder, "lock"), "utf8")).toBe(LIVING);
+    },
+  );
+
+  test("may find that the winner has removed its link", async () => {
+    write("lock", deadOwner("abc"));
+    around("link", async (link, [, to = ""]) => {
+      await link();
+      write("lock", LIVING);
+      rmSync(to);
+    });
+    await expect(FolderLock.acquire(folder)).rejects.toThrow(FolderInUse);
+  });
+
+  test("may remove its link while the winner clears up", async () => {
+    write("lock", deadOwner("abc"));
+    around("readdir", (list) => list().finally(() => rmSync(join(folder, "lock.after-abc"))));
+    await expect(FolderLock.acquire(folder)).resolves.toBeInstanceOf(FolderLock);
+  });
+});
+
+test.each([
+  ["EPERM", "has no hard links", 1],
+  ["ENOTSUP", "has no hard links", 1],
+  ["ENOSYS", "has no hard links", 1],
+  ["EIO", "EIO: link", 1],
+  ["EEXIST", "several processes in turn", 100],
+])("where links fail with %s, the error says: %s", async (code, text, attempts) => {
+  const link = vi.fn().mockRejectedValue(systemError(code, "link"));
+  around("link", link);
+  await expect(FolderLock.acquire(folder)).rejects.toThrow(text);
+  expect(link).toHaveBeenCalledTimes(attempts);
+  expect(readdirSync(folder)).toEqual([]);
+});
+
+test("a lock that cannot be read is not taken for one that is gone", async () => {
+  write("lock", deadOwner("abc"));
+  around("readFile", () => Promise.reject(systemError("EIO", "read")));
+  await expect(FolderLock.acquire(folder)).rejects.toThrow("EIO");
+});
+
+test("a second release leaves the lock of the next owner", async () => {
+  const first = await FolderLock.acquire(folder);
+  await Promise.all([first.release(), first.release()]);
+  await FolderLock.acquire(folder);
+  await first.release();
+  expect(readdirSync(folder)).toEqual(["lock"]);
+});
+
+test("a lock is flushed and closed before it gets its name: a power loss leaves no empty one", async () => {
+  let isFlushedAndClosed = () => false;
+  around("open", async (open) => {
+    const file = await open();
+    const sync = vi.spyOn(file, "sync");
+    isFlushedAndClosed = () => sync.mock.calls.length === 1 && file.fd === -1;
+    return file;
+  });
+  const atLinks: boolean[] = [];
+  around("link", (link) => {
+    atLinks.push(isFlushedAndClosed());
+    return link();
+  });
+  await FolderLock.acquire(folder);
+  expect(atLinks).toEqual([true]);
+});
+
+test.runIf(existsSync("/proc/self/stat"))(
+  "a lock has the start time of its process: field 22 of proc(5)",
+  async () => {
+    await FolderLock.acquire(folder);
+    const fields = readFileSync("/proc/self/stat", "utf8")
+      .replace(/\(.*\)/, "name")
+      .split(" ");
+    expect(readFileSync(join(folder, "lock"), "utf8")).toMatch(
+      new RegExp(`^${process.pid} ${fields[21]} [0-9a-f]{16}\n$`),
+    );
+  },
+);

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
@@ -6,6 +6,7 @@ import { wholeText } from "../../../src/node/codec/index.ts";
 import { openDisk } from "../../../src/node/storage/disk-storage.ts";
 import { foundFolder } from "../../../src/node/storage/found-folder.ts";
 import { isClaimed } from "../../../src/node/storage/identity.ts";
+import { nodeFiles } from "../../../src/node/storage/node-files.ts";
 import { MemoryFiles } from "../memory-files.ts";
 
 const OWN = { clusterId: "c", id: "s1", servers: ["s1", "s2", "s3"], restoredFrom: "digest" };
@@ -46,4 +47,10 @@ test("a server begins with the state and the term of a backup, and an empty log 
 test("a folder that holds something is left as it is", async () => {
   await found(["first"]);
   await expect(found(["second"])).rejects.toThrow(/is not empty/);
+});
+
+test("the folder is made, and is not locked afterwards", async () => {
+  const founding = { files: nodeFiles, folder: join(folder, "new"), own: OWN, snapshot: SNAPSHOT };
+  await foundFolder({ ...founding, pieces: ["state"], segmentBytes: SEGMENT_BYTES });
+  expect(readdirSync(founding.folder).sort()).toEqual(["server.json", "snapshots", "wal"]);
 });

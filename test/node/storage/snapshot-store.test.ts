@@ -1,4 +1,4 @@
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { wholeText } from "../../../src/node/codec/index.ts";
 import { SnapshotStore } from "../../../src/node/storage/snapshot-store.ts";
 import type { SnapshotInfo } from "../../../src/node/storage/snapshots.ts";
@@ -172,4 +172,35 @@ describe("a snapshot on the disk", () => {
       if (isSaved || found !== null) expect(found).toEqual(SNAPSHOT);
     }
   });
+});
+
+test("a snapshot of two parts can be sent as UTF-8 from when it is saved until it is removed", async () => {
+  const store = new SnapshotStore(new MemoryFiles(), FOLDER);
+  await store.save(INFO, ["a".repeat(100_000)]);
+  expect(store.textOf(BASE)).toMatchObject({ encoding: "utf8", bytes: 100_000 });
+  await store.removeOlder({ index: 8, term: 2 });
+  expect(store.textOf(BASE)).toBeNull();
+});
+
+test.each(["write", "rename"])(
+  "a snapshot whose %s fails leaves no file, and is closed once",
+  async (call) => {
+    const files = new MemoryFiles();
+    if (call === "write") files.faults.write = "ENOSPC";
+    else vi.spyOn(files, "rename").mockRejectedValue(new Error("ENOSPC"));
+    await expect(save(new SnapshotStore(files, FOLDER), SNAPSHOT)).rejects.toThrow("ENOSPC");
+    expect([files.contents().size, files.opened]).toEqual([0, 0]);
+  },
+);
+
+test.each([
+  { index: 8, term: 2 },
+  { index: 7, term: 3 },
+])("a snapshot under the name of $index-$term is refused", async (base) => {
+  const files = new MemoryFiles();
+  const store = new SnapshotStore(files, FOLDER);
+  await save(store, SNAPSHOT);
+  const path = ({ index, term }: LogBase) => `${FOLDER}/00000000000${index}-${term}.snapshot`;
+  await files.rename(path(BASE), path(base));
+  await expect(store.open(base)).rejects.toThrow("does not match the file's name");
 });

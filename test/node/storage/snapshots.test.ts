@@ -17,3 +17,9 @@ test("the snapshots of a storage of one's own are given to it whole, and the las
   const texts = await Promise.all(kept.map((text) => (text === null ? null : wholeText(text))));
   expect(texts).toEqual([null, "state 2", "state 3"]);
 });
+
+test("the snapshot that a server begins with can be sent", () => {
+  const first = { lastIncludedIndex: 3, lastIncludedTerm: 1, data: "state" };
+  const snapshots = new WholeSnapshots({ saveSnapshot: async () => {} }, first);
+  expect(snapshots.textOf({ index: 3, term: 1 })?.bytes).toBe(5);
+});

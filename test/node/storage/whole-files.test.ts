@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { readWhole, writeDurably } from "../../../src/node/storage/whole-files.ts";
+import { bufferOf, readWhole, writeDurably } from "../../../src/node/storage/whole-files.ts";
 import { MemoryFiles } from "../memory-files.ts";
 
 const CONTENT = Buffer.from("content");
@@ -7,8 +7,7 @@ const CONTENT = Buffer.from("content");
 test("what is written durably is there as a whole after a loss of power, and leaves nothing open", async () => {
   const files = new MemoryFiles();
   await writeDurably(files, "folder", "name", CONTENT);
-  const found = MemoryFiles.of(files.contents());
-  expect([...found.contents().keys()]).toEqual(["folder/name"]);
+  expect(files.durableContents()).toEqual(new Map([["folder/name", CONTENT]]));
   expect(await readWhole(files, "folder/name")).toEqual(CONTENT);
   expect(files.opened).toBe(0);
 });
@@ -23,3 +22,13 @@ test.each(["write", "sync"] as const)(
     expect(files.opened).toBe(0);
   },
 );
+
+test("a draft that a crash has left is replaced", async () => {
+  const files = MemoryFiles.of(new Map([["folder/name.draft", Buffer.from("a longer draft")]]));
+  await writeDurably(files, "folder", "name", CONTENT);
+  expect(files.contents()).toEqual(new Map([["folder/name", CONTENT]]));
+});
+
+test("a file system of one's own may give plain bytes", () => {
+  expect(bufferOf(Uint8Array.of(97, 98, 99).subarray(1)).toString()).toBe("bc");
+});

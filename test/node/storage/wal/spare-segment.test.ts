@@ -26,3 +26,61 @@ test("the next segment is written little by little, and at once only while the l
   expect(files.contents().size).toBe(0);
   expect(files.opened).toBe(0);
 });
+
+function sparesOf(segmentBytes: number, files = new MemoryFiles()) {
+  return { files, spares: new SpareSegment({ files, folder: "wal", segmentBytes }) };
+}
+
+test("the first 256 KiB are flushed before a pause, and a log that waits gets the rest at once", async () => {
+  const size = 600 * 1024;
+  const prepared = sparesOf(size);
+  prepared.spares.prepare();
+  await withoutTimers();
+  await prepared.files.syncFolder();
+  expect([...prepared.files.durableContents().values()].map(({ length }) => length)).toEqual([
+    256 * 1024,
+  ]);
+  const waited = sparesOf(size);
+  expect(await Promise.race([waited.spares.take(1), withoutTimers()])).toMatchObject({ size });
+  expect(written(waited.files)).toBe(size);
+});
+
+test("a server that ends waits for no pause", async () => {
+  const { files, spares } = sparesOf(600 * 1024);
+  spares.prepare();
+  await Promise.race([spares.discard(), withoutTimers()]);
+  expect([files.contents().size, spares.diskBytes]).toEqual([0, 0]);
+});
+
+test("a spare segment that had no room leaves nothing, and can be prepared again", async () => {
+  const { files, spares } = sparesOf(100);
+  files.faults.write = "ENOSPC";
+  spares.prepare();
+  await withoutTimers();
+  expect([files.contents().size, files.opened, spares.diskBytes]).toEqual([0, 0, 0]);
+  delete files.faults.write;
+  spares.prepare();
+  await spares.take(100);
+  expect(files.contents().size).toBe(1);
+});
+
+test("four old segments are kept, once no loss of power can give them their names back", async () => {
+  const old = [..."abcdef"].map((name) => ({ path: `wal/${name}`, size: 100 }));
+  const { files, spares } = sparesOf(
+    100,
+    MemoryFiles.of(new Map(old.map(({ path }) => [path, Buffer.alloc(100)]))),
+  );
+  await spares.retire(old);
+  expect([...files.durableContents().keys()]).toEqual(
+    Array(4).fill(expect.stringMatching(/draft$/)),
+  );
+  expect(spares.diskBytes).toBe(400);
+  await spares.discard();
+  expect(spares.diskBytes).toBe(0);
+});
+
+/** Ends when all is done that waits for promises alone: no timer has had its turn. */
+async function withoutTimers(): Promise<void> {
+  await Promise.resolve();
+  await new Promise((resolve) => process.nextTick(resolve));
+}
