@@ -25,10 +25,13 @@ import { suggestion } from "./suggest.ts";
 import type { ServerProgress, TraceForm } from "./trace-form.ts";
 import { checkCommand, checkConfiguration, checkOf, checkVariable } from "./values.ts";
 
-const RECEIVED_ID = /^(.+):([1-9][0-9]{0,9}):([1-9][0-9]{0,9})$/;
+const RECEIVED_ID = /^(.+?):[1-9][0-9]{0,9}:[1-9][0-9]{0,9}$/;
 
 /** What a server writes that receives a message of one that does not trace. */
 const UNTRACED_ID = /^(.+):untraced$/;
+
+const OF_MEMBERS: ReadonlySet<TraceAction> = new Set(MEMBERSHIP_ACTIONS);
+const TO_PEER = new Map(ACTIONS.map((action) => [action, messageToPeer(action)]));
 
 const changesShape: Shape<TraceForm> = shape<TraceForm>(
   "changed",
@@ -79,7 +82,7 @@ export function checkEvent(value: unknown, form: TraceForm): TraceEvent {
 }
 
 function checkMembersStay({ action }: TraceEvent): void {
-  if (!MEMBERSHIP_ACTIONS.some((each) => each === action)) return;
+  if (!OF_MEMBERS.has(action)) return;
   throw new FormFault(
     "action",
     `${action} changes the members, which the header says stay`,
@@ -224,7 +227,7 @@ function checkReceived(value: unknown, form: TraceForm): void {
       "Write the id under which the message was sent: server:seq:k",
     );
   }
-  const [, sender = ""] = parts;
+  const sender = parts[1] ?? "";
   if (sender === form.server || !form.servers.has(sender)) {
     throw new FormFault(
       "",
@@ -268,7 +271,7 @@ function checkRestart(event: TraceEvent, form: TraceForm): void {
 
 /** SendAppendEntries is the sending of one message, and so is SendInstallSnapshot. */
 function checkSentOne({ action, sent = [] }: TraceEvent): void {
-  const type = messageToPeer(action);
+  const type = TO_PEER.get(action) ?? null;
   if (type === null || (sent.length === 1 && sent[0]?.type === type)) return;
   throw new FormFault(
     "sent",

@@ -66,7 +66,7 @@ export class LineSplitter {
     const isCut = text.length === block.length;
     let start = 0;
     while (start < block.length) {
-      const end = block.indexOf(NEWLINE, start);
+      const end = isCut ? text.indexOf("\n", start) : block.indexOf(NEWLINE, start);
       if (end - start > MAX_LINE_BYTES) throw tooLong();
       const line = isCut ? text.slice(start, end) : decode(block.subarray(start, end));
       this.#take(line, true);

@@ -41,8 +41,10 @@ export function checkShape<Form extends KeyCount>(
   form: Form,
 ): void {
   const object = asObject(value, expected.name);
+  let given = 0;
   for (const key in object) {
     form.keys++;
+    if (object[key] !== undefined) given++;
     const check = expected.fields.get(key);
     if (check === undefined) throw unknownField(key, expected);
     try {
@@ -51,6 +53,7 @@ export function checkShape<Form extends KeyCount>(
       throw error instanceof FormFault ? error.inside(key) : error;
     }
   }
+  if (given === expected.fields.size) return;
   for (const key of expected.required) {
     if (object[key] === undefined) throw missingField(key, expected);
   }

@@ -11,9 +11,10 @@ import type { Value } from "../../src/engine/values.ts";
 import {
   ACTION,
   ACTIONS,
+  type ActionName,
   type Domains,
+  formsOf,
   LOGGED_VARIABLES,
-  MESSAGE,
   MESSAGES,
   type MessageName,
   messageToPeer,
@@ -69,9 +70,22 @@ const VARIABLES = new Map<string, { readonly place: number; readonly domain: Dom
   }),
 );
 
-/** The actions whose message to a peer tells to whom, and in part what about. */
-const TO_PEER: ReadonlySet<string> = new Set(
-  ACTIONS.filter((action) => messageToPeer(action) !== null),
+/**
+ * What a record needs of each action. The spec compares its name with many others. V8 compares the
+ * strings of a program by their address, but a string that was read from a file by its characters.
+ */
+interface OfAction {
+  readonly action: ActionName;
+  readonly receives: boolean;
+  /** Its message tells to whom it goes, and in part what about. */
+  readonly hasPeer: boolean;
+}
+
+const OF_ACTION = new Map<string, OfAction>(
+  ACTIONS.map((action) => {
+    const receives = ACTION[action].receives !== null;
+    return [action, { action, receives, hasPeer: messageToPeer(action) !== null }];
+  }),
 );
 
 /** TLC's integers have 32 bits: where an index only has to be too large, this is, also in a sum. */
@@ -82,14 +96,16 @@ const APPLIED = recordShape(["command"]);
 const CONFIGURATION = recordShape(["learners", "newVoters", "voters"]);
 
 /** What the spec has in a message and no trace tells: the entries that a snapshot includes. */
-const NOT_LOGGED: Readonly<Partial<Record<MessageName, string>>> = {
-  InstallSnapshotRequest: "included",
+const NOT_LOGGED: Readonly<Partial<Record<MessageName, readonly string[]>>> = {
+  InstallSnapshotRequest: ["included"],
 };
 
 /** A form that messages of a type have. */
 interface Form {
-  /** Its fields in the order of the shape, with what they may be; null for what is not logged. */
-  readonly fields: readonly (readonly [string, Domain | null])[];
+  /** The values in the order of the shape, as far as all messages of the form have the same. */
+  readonly blank: readonly Value[];
+  /** The others: where each stands, and what it may be. */
+  readonly fields: readonly { name: string; place: number; domain: Domain }[];
   readonly shape: RecordShape;
 }
 
@@ -97,13 +113,14 @@ interface Form {
 const FORMS = new Map<string, Form>();
 const REFUSALS = new Map<string, Form>();
 for (const type of MESSAGES) {
-  for (const form of MESSAGE[type].forms) {
-    const domains = new Map<string, Domain | null>(Object.entries(form)).set("type", "role");
-    const notLogged = NOT_LOGGED[type];
-    if (notLogged !== undefined) domains.set(notLogged, null);
-    const fields = [...domains].sort(([a], [b]) => (a < b ? -1 : 1));
-    const forms = domains.get("success") === "false" ? REFUSALS : FORMS;
-    forms.set(type, { fields, shape: recordShape(fields.map(([name]) => name)) });
+  for (const form of formsOf(type)) {
+    const names = ["type", ...Object.keys(form), ...(NOT_LOGGED[type] ?? [])].sort();
+    const fields = Object.entries(form).map(([name, domain]) => {
+      return { name, place: names.indexOf(name), domain };
+    });
+    const blank = names.map((name) => (name === "type" ? type : NOTHING));
+    const forms = form.success === "false" ? REFUSALS : FORMS;
+    forms.set(type, { blank, fields, shape: recordShape(names) });
   }
 }
 
@@ -134,7 +151,8 @@ export class EventRecords {
 
   event(event: TraceEvent, { received, isLast, sent, kept }: MessagesOfEvent): Value {
     const names = this.#names;
-    const { action, changed } = event;
+    const { changed } = event;
+    const { action, receives, hasPeer } = OF_ACTION.get(event.action) as OfAction;
     const values = EMPTY_EVENT.slice();
     values[AT.action] = action;
     values[AT.server] = names.server(event.server);
@@ -149,12 +167,12 @@ export class EventRecords {
     if (event.index !== undefined) values[AT.index] = event.index;
     if (event.round !== undefined) values[AT.readRound] = event.round;
     if (received !== undefined) values[AT.received] = tuple([received]);
-    else if (ACTION[action].receives !== null) values[AT.notSent] = true;
+    else if (receives) values[AT.notSent] = true;
     values[AT.isLast] = isLast;
     if (sent.length > 0) values[AT.sent] = setOf(sent);
     if (kept.length > 0) values[AT.kept] = setOf(kept);
     const toPeer = event.sent?.[0];
-    if (toPeer !== undefined && TO_PEER.has(action)) {
+    if (toPeer !== undefined && hasPeer) {
       values[AT.to] = names.server(toPeer.to);
       if (action === "SendAppendEntries" && toPeer.type === "AppendEntriesRequest") {
         values[AT.prevLogIndex] = Math.min(toPeer.prevLogIndex, BEYOND_ANY_LOG);
@@ -173,15 +191,12 @@ export class EventRecords {
   /** A message as the spec has it: without the id, which is a trace's own. */
   message(message: TraceMessage): Value {
     const forms = "success" in message && !message.success ? REFUSALS : FORMS;
-    const { fields, shape } = forms.get(message.type) as Form;
-    return record(
-      shape,
-      fields.map(([name, domain]) =>
-        domain === null
-          ? NOTHING
-          : this.#value(domain, message[name as keyof typeof message] as unknown),
-      ),
-    );
+    const { blank, fields, shape } = forms.get(message.type) as Form;
+    const values = blank.slice();
+    for (const { name, place, domain } of fields) {
+      values[place] = this.#value(domain, message[name as keyof typeof message]);
+    }
+    return record(shape, values);
   }
 
   #configuration({ learners, newVoters, voters }: TraceConfiguration): Value {

@@ -4,18 +4,12 @@
 export const NIL = "Nil";
 export const NOBODY = "nobody";
 
-const serverNames: string[] = [];
-
 /**
- * "s1" for the first of a cluster: the same string in all traces. Strings that are made anew are
- * compared by their characters wherever they meet.
+ * "s1" for the first of a cluster. V8 keeps one string for each key of an object, and compares such
+ * strings by their address. It compares others by their characters wherever they meet.
  */
 function serverName(place: number): string {
-  const known = serverNames[place];
-  if (known !== undefined) return known;
-  const name = `s${place + 1}`;
-  serverNames[place] = name;
-  return name;
+  return Object.keys({ [`s${place + 1}`]: null })[0] as string;
 }
 
 /** The numbers that stand for the servers and commands of a trace, and back. */
