@@ -1,11 +1,24 @@
+import { readFileSync } from "node:fs";
+import type { Page } from "playwright-core";
 import { SaxesParser } from "saxes";
 import { describe, expect, test } from "vitest";
 import { LESSONS } from "../../src/explorer/lessons/index.ts";
+import { formatLink } from "../../src/explorer/model/link.ts";
+import { stepsOf } from "../../src/explorer/model/path.ts";
 import { playLesson } from "../../src/explorer/model/script.ts";
-import { goTo, makeAll, newSession, type Session } from "../../src/explorer/model/session.ts";
+import {
+  goTo,
+  makeAll,
+  movesTo,
+  newSession,
+  type Session,
+} from "../../src/explorer/model/session.ts";
 import { viewOf } from "../../src/explorer/model/view.ts";
-import { pictureOf } from "../../src/explorer/page/picture/picture.ts";
 import { messageLabel } from "../../src/protocol/index.ts";
+import { VARIABLES } from "../../src/trace/format.ts";
+import { traceText } from "../../src/trace/writer.ts";
+import { CHROMIUM, WITHOUT_CHROMIUM } from "../browser.ts";
+import { shownPage } from "./shown-page.ts";
 
 /** The words of a picture, text by text. @throws where it is not well-formed */
 function wordsOf(svg: string): readonly string[] {
@@ -19,7 +32,7 @@ function wordsOf(svg: string): readonly string[] {
     if (local === "text") words.push("");
   });
   parser.on("text", (text) => {
-    if (words.length > 0) words[words.length - 1] += text;
+    if (words.length > 0) words[words.length - 1] += text.trim();
   });
   parser.write(svg).close();
   return words;
@@ -32,16 +45,30 @@ function lesson(id: string, page: number): Session {
   return goTo(session, places.at(page) ?? 0);
 }
 
-describe("a moment as a picture", () => {
+function linkTo({ spec, path, position }: Session): string {
+  const moves = movesTo(path, position);
+  return `#${formatLink({ servers: spec.servers.length, voters: null, moves, position, seed: null })}`;
+}
+
+async function pictureOn(page: Page): Promise<string> {
+  const download = page.waitForEvent("download");
+  await page.getByLabel("Share or export").selectOption("svg");
+  return readFileSync(await (await download).path(), "utf8");
+}
+
+describe.skipIf(CHROMIUM === null)(`a moment as a picture${WITHOUT_CHROMIUM}`, () => {
+  const chromium = shownPage();
+  const pictureOf = async (session: Session) => pictureOn(await chromium.open(linkTo(session)));
+
   test.each([
     ["replication", 3],
     ["split-vote", 2],
     ["snapshots", -1],
     ["two-leaders", 2],
     ["figure-8-forgotten", -1],
-  ])("of %s is well-formed and has servers, logs and messages", (id, page) => {
+  ])("of %s is well-formed and has servers, logs and messages", async (id, page) => {
     const session = lesson(id, page);
-    const words = wordsOf(pictureOf(session));
+    const words = wordsOf(await pictureOf(session));
     const frame = session.path.at(session.position);
     const view = viewOf(frame.state, session.spec.servers, session.spec.names);
     for (const [server, { log, snapshotIndex, commitIndex, lastApplied }] of view.servers) {
@@ -60,12 +87,30 @@ describe("a moment as a picture", () => {
     }
   });
 
-  test("needs no style sheet, and asks for nothing", () => {
-    const picture = pictureOf(lesson("figure-8", -1));
-    expect(picture).not.toMatch(/class=|style=|var\(|href|NaN|undefined/);
+  test("needs no style sheet, and asks for nothing", async () => {
+    const picture = await pictureOf(lesson("figure-8", -1));
+    expect(picture).not.toMatch(
+      /class=|style=|var\(|href|NaN|undefined|color\(|rgba|foreignObject/,
+    );
   });
 
-  test("holds whatever a command holds", () => {
+  test("is the same on a dark page on which messages move", async () => {
+    const page = await chromium.open("#n=3&s=T1");
+    const light = await pictureOn(page);
+    await page.emulateMedia({ colorScheme: "dark", reducedMotion: "no-preference" });
+    expect(await pictureOn(page)).toBe(light);
+  });
+
+  test("has room for the logs when a phone makes it", async () => {
+    const page = await chromium.open(linkTo(lesson("snapshots", -1)), { width: 390, height: 800 });
+    const picture = await pictureOn(page);
+    const ends = [...picture.matchAll(/<rect x="([\d.]+)" y="[\d.]+" width="([\d.]+)"/g)].map(
+      ([, x, width]) => Number(x) + Number(width),
+    );
+    expect(Math.max(...ends)).toBe(Number(/ width="([\d.]+)"/.exec(picture)?.[1]));
+  });
+
+  test("holds whatever a command holds", async () => {
     const odd = `<&"\u0000\ud800>`;
     const choice = { received: null, index: 0, round: 0, slice: null, peer: null, command: null };
     const step = (action: "Timeout" | "BecomeLeader" | "ClientRequest", command: string | null) =>
@@ -76,6 +121,18 @@ describe("a moment as a picture", () => {
       step("ClientRequest", odd),
     ]);
     if (typeof session === "string") throw new Error(session);
-    expect(wordsOf(pictureOf(session)).join(" ")).toContain('<&"');
+    const implementation = { name: "explorer", version: "1" };
+    const events = stepsOf(session.path, 1, 3).map(({ event }) => event);
+    const buffer = Buffer.from(
+      traceText({ servers: ["s1"], variables: VARIABLES, implementation }, events),
+    );
+    const page = await chromium.open();
+    await page.setInputFiles("input[type=file]", {
+      name: "odd.ndjson",
+      mimeType: "text/plain",
+      buffer,
+    });
+    await page.getByRole("button", { name: "End", exact: true }).click();
+    expect(wordsOf(await pictureOn(page)).join(" ")).toContain('<&"');
   });
 });

@@ -19,6 +19,18 @@ export interface Path {
   readonly divergesAt: number | null;
 }
 
+export interface PlacedStep extends TakenStep {
+  readonly place: number;
+}
+
+/** The actions that were taken from one place to another, both included. */
+export function stepsOf(path: Path, first: number, last: number): readonly PlacedStep[] {
+  return Array.from({ length: last - first + 1 }, (_, i) => first + i).flatMap((place) => {
+    const step = path.stepAt(place);
+    return step === null ? [] : { ...step, place };
+  });
+}
+
 /** A path that grows by one moment at a time, and shares what it has with others. */
 export class GrownPath implements Path {
   readonly #frames: readonly Frame[];

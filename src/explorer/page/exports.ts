@@ -6,7 +6,7 @@ import { RecordedPath } from "../model/recorded.ts";
 import { frameOf } from "../model/session.ts";
 import { testText } from "../model/test-text.ts";
 import { linkOfPage } from "./address.ts";
-import { pictureOf } from "./picture/picture.ts";
+import { pictureOf } from "./picture.tsx";
 import { store } from "./store.ts";
 import { sources } from "./texts.ts";
 

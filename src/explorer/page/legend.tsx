@@ -1,6 +1,6 @@
 /** What the shapes on the stage, the cells of the logs and the marks of the timeline mean. */
 import type { ComponentChildren } from "preact";
-import { markOf } from "./step-marks.tsx";
+import { markOf } from "./space-time.tsx";
 
 export function Legend() {
   return (
@@ -48,11 +48,11 @@ export function Legend() {
       </ul>
       <h3>Timeline</h3>
       <ul>
-        <Shape shape={markOf("Timeout", 0, 0)}>an election begins</Shape>
-        <Shape shape={markOf("BecomeLeader", 0, 0)}>a server becomes leader</Shape>
-        <Shape shape={markOf("HandleRequestVoteRequest", 0, 0)}>a message is received</Shape>
-        <Shape shape={markOf("ClientRequest", 0, 0)}>any other step</Shape>
-        <Shape shape={markOf("Restart", 0, 0)}>a restart after a crash</Shape>
+        <Shape shape={markOf("Timeout")}>an election begins</Shape>
+        <Shape shape={markOf("BecomeLeader")}>a server becomes leader</Shape>
+        <Shape shape={markOf("HandleRequestVoteRequest")}>a message is received</Shape>
+        <Shape shape={markOf("ClientRequest")}>any other step</Shape>
+        <Shape shape={markOf("Restart")}>a restart after a crash</Shape>
       </ul>
     </details>
   );

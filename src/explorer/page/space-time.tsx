@@ -1,17 +1,26 @@
 /** Servers as lines, steps as marks, messages as arrows, terms as bands: time goes to the right. */
+
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { TraceEvent } from "../../trace/format.ts";
+import type { Path } from "../model/path.ts";
+import { type PlacedStep, stepsOf } from "../model/path.ts";
 import type { Session } from "../model/session.ts";
-import { type Drawing, drawingOf, ROW, STEP } from "../model/space-time.ts";
-import { markOf } from "./step-marks.tsx";
 import { store } from "./store.ts";
 
 const LEFT = 34;
-const USUAL_WIDTH = 1200;
+const STEP = 22;
+const ROW = 22;
+const KEY = "▲ timeout · ◆ leads · ● receives · ■ appends, sends, commits, applies · ✕ restarts";
 
-export function SpaceTime({ session }: { readonly session: Session }) {
+interface Props {
+  readonly session: Session;
+  /** The width until the browser has measured it. */
+  readonly initialWidth?: number;
+  readonly hasCaption?: boolean;
+}
+
+export function SpaceTime({ session, initialWidth = 1200, hasCaption = false }: Props) {
   const { path, position, spec } = session;
-  const [width, setWidth] = useState(USUAL_WIDTH);
+  const [width, setWidth] = useState(initialWidth);
   const svg = useRef<SVGSVGElement>(null);
   useEffect(() => {
     const { current } = svg;
@@ -21,23 +30,41 @@ export function SpaceTime({ session }: { readonly session: Session }) {
     return () => observer.disconnect();
   }, []);
   // As many steps are drawn as there is room for: those around where one is.
-  const steps = Math.floor((width - LEFT) / STEP) - 1;
-  const last = path.length - 1;
-  const first = Math.max(0, Math.min(position - Math.floor(steps * 0.7), last - steps));
-  const drawing = drawingOf(path, spec.servers, first, Math.min(last, first + steps));
+  const room = Math.floor((width - LEFT) / STEP) - 1;
+  const first = Math.max(0, Math.min(position - Math.floor(room * 0.7), path.length - 1 - room));
+  const last = Math.min(path.length - 1, first + room);
+  const steps = stepsOf(path, first, last);
+  const wrong = new Set([...path.fallenAt(last).values(), path.divergesAt]);
   const height = ROW * spec.servers.length + 6;
   const y = (server: string): number => ROW * (spec.servers.indexOf(server) + 0.5) + 3;
   const x = (place: number): number => LEFT + STEP * (place - first + 0.5);
+  const bottom = hasCaption ? height + ROW : height;
   return (
     <svg
       ref={svg}
       class="space-time"
-      viewBox={`0 0 ${width} ${height}`}
-      style={{ height: `${height}px` }}
+      viewBox={`0 0 ${width} ${bottom}`}
+      style={{ height: `${bottom}px` }}
       role="img"
-      aria-label={`Space-time diagram of steps ${first} to ${Math.min(last, first + steps)}`}
+      aria-label={`Space-time diagram of steps ${first} to ${last}`}
     >
-      <Bands drawing={drawing} x={x} y={y} />
+      {spec.servers.flatMap((server) =>
+        bandsOf(path, server, first, last).map(({ term, from, to }) => (
+          <g
+            class="band"
+            key={`${server} ${from}`}
+            data-term={term % 8}
+            transform={`translate(${x(from) - STEP / 2} ${y(server) - ROW / 2})`}
+          >
+            <rect y={2} width={STEP * (to - from + 1)} height={ROW - 4} />
+            {to > from && (
+              <text x={3} y={11}>
+                {term}
+              </text>
+            )}
+          </g>
+        )),
+      )}
       <rect class="now" x={x(position) - STEP / 2} y={0} width={STEP} height={height} />
       {spec.servers.map((server) => (
         <g key={server}>
@@ -47,7 +74,7 @@ export function SpaceTime({ session }: { readonly session: Session }) {
           </text>
         </g>
       ))}
-      {drawing.arrows.map(({ id, from, to, sent, landed }) => (
+      {arrowsOf(steps, first).map(({ message: { id, from, to }, sent, landed }) => (
         <line
           key={`${id} ${landed}`}
           class={landed === null ? "arrow lost" : "arrow"}
@@ -57,63 +84,57 @@ export function SpaceTime({ session }: { readonly session: Session }) {
           y2={landed === null ? y(from) + (y(to) - y(from)) * 0.3 : y(to)}
         />
       ))}
-      {drawing.marks.map(({ place, event, isWrong }) => (
-        <Mark
+      {steps.map(({ place, event: { server, action } }) => (
+        // biome-ignore lint/a11y/noStaticElementInteractions: the slider goes to the same places by key
+        <g
           key={place}
-          event={event}
-          x={x(place)}
-          y={y(event.server)}
-          isWrong={isWrong}
-          onPick={() => store.goTo(place)}
-        />
+          class={wrong.has(place) ? "mark wrong" : "mark"}
+          transform={`translate(${x(place)} ${y(server)})`}
+          onClick={() => store.goTo(place)}
+        >
+          <title>{`${server} ${action}`}</title>
+          <circle r={9} class="hit" />
+          {markOf(action)}
+        </g>
       ))}
+      {hasCaption && <text x={4} y={height + 14}>{`Steps ${first} to ${last}. ${KEY}`}</text>}
     </svg>
   );
 }
 
-interface MarkProps {
-  readonly event: TraceEvent;
-  readonly x: number;
-  readonly y: number;
-  readonly isWrong: boolean;
-  readonly onPick: () => void;
+/** Actions are told apart by shape: an election, what clients and leaders do, a receipt. */
+export function markOf(action: string) {
+  if (action === "Timeout") return <path d="M0 -6L6 5L-6 5Z" />;
+  if (action === "BecomeLeader") return <path d="M0 -7L6 0L0 7L-6 0Z" />;
+  if (action === "Restart") return <path class="cross" d="M-5 -5l10 10m0 -10l-10 10" />;
+  if (action.startsWith("Handle")) return <circle r={3.6} />;
+  return <rect x={-4} y={-4} width={8} height={8} />;
 }
 
-function Mark({ event, x, y, isWrong, onPick }: MarkProps) {
-  return (
-    // biome-ignore lint/a11y/noStaticElementInteractions: the slider goes to the same places by key
-    <g class={isWrong ? "mark wrong" : "mark"} onClick={onPick}>
-      <title>{`${event.server} ${event.action}`}</title>
-      <circle cx={x} cy={y} r={9} class="hit" />
-      {markOf(event.action, x, y)}
-    </g>
+/** Each receipt, and each message that nobody has received yet. Earlier messages begin at `first`. */
+function arrowsOf(steps: readonly PlacedStep[], first: number) {
+  const sends = steps.flatMap(({ event, place }) =>
+    (event.sent ?? []).map((message) => ({ message, sent: place, landed: null })),
   );
-}
-
-interface BandProps {
-  readonly drawing: Drawing;
-  readonly x: (place: number) => number;
-  readonly y: (server: string) => number;
-}
-
-function Bands({ drawing, x, y }: BandProps) {
-  return (
-    <g class="bands">
-      {drawing.bands.map(({ server, term, from, to }) => (
-        <g key={`${server} ${from}`} data-term={term % 8}>
-          <rect
-            x={x(from) - STEP / 2}
-            y={y(server) - ROW / 2 + 2}
-            width={STEP * (to - from + 1)}
-            height={ROW - 4}
-          />
-          {to - from > 0 && (
-            <text x={x(from) - STEP / 2 + 3} y={y(server) - ROW / 2 + 11}>
-              {term}
-            </text>
-          )}
-        </g>
-      ))}
-    </g>
+  const sentAt = new Map(sends.map(({ message, sent }) => [message.id, sent]));
+  const receipts = steps.flatMap(({ received: message, place }) =>
+    message === null ? [] : { message, sent: sentAt.get(message.id) ?? first, landed: place },
   );
+  const received = new Set(receipts.map(({ message }) => message.id));
+  return [
+    ...receipts.filter(({ landed }) => landed > first),
+    ...sends.filter(({ message }) => !received.has(message.id)),
+  ];
+}
+
+/** In which term a server was, from one place to another. */
+function bandsOf(path: Path, server: string, first: number, last: number) {
+  const starts = [{ term: path.termAt(first, server), from: first }];
+  for (const { event, place } of stepsOf(path, first + 1, last)) {
+    const term = event.changed?.currentTerm;
+    if (event.server === server && term !== undefined) starts.push({ term, from: place });
+  }
+  return starts
+    .map((start, i) => ({ ...start, to: (starts[i + 1]?.from ?? last + 1) - 1 }))
+    .filter(({ term }) => term > 0);
 }
