@@ -9,11 +9,10 @@ import {
   type Server,
   type ServerId,
   type ServerOptions,
-  type Snapshot,
   takeOutput,
 } from "../core/index.ts";
 import type { MessageContent } from "../protocol/index.ts";
-import { isSame, messageKey, stateOf, type TracedState } from "./server-state.ts";
+import { isSame, messageKey, stateOf, storedOf, type TracedState } from "./server-state.ts";
 import { messageOf, type ReplayStep, takeStep } from "./take-step.ts";
 
 /** One thing in which the core does not do what was recorded. */
@@ -38,6 +37,8 @@ export interface Recorded {
   readonly sent: readonly MessageContent[];
   /** The nextIndex that its leader chose for the peer; null where it is not recorded. */
   nextIndexOf(server: ServerId, peer: ServerId): Index | null;
+  /** Where the recorded variables differ from those of the core, once it has taken the step. */
+  differences(): readonly Difference[];
 }
 
 /** The servers of one execution, in the core, taken through its steps one by one. */
@@ -79,7 +80,7 @@ export class ReplayCluster {
     return state;
   }
 
-  /** Takes the step, and compares what it sent; null where the core goes along. */
+  /** Takes the step, and compares its result; null where the core goes along. */
   take(step: ReplayStep, recorded: Recorded): Parting | null {
     const { received } = step;
     const configuration = received === null ? null : this.#sent.get(messageKey(received));
@@ -93,7 +94,8 @@ export class ReplayCluster {
     if (server === undefined) return notEnabled(step, `there is no server ${step.server}`);
     const peer = peerWithChoice(server, step);
     const read = step.action === "ReadRequest" ? readDifference(server, step) : [];
-    const after = step.action === "Restart" ? this.#restart(server) : server;
+    const after =
+      step.action === "Restart" ? restart(this.#optionsOf(server.id), storedOf(server)) : server;
     const refused = step.action === "Restart" ? null : takeStep(server, step, configuration);
     if (refused !== null) return notEnabled(step, refused);
     const choice = peer === null ? null : chooseNextIndex(after, peer, recorded);
@@ -107,6 +109,7 @@ export class ReplayCluster {
       ...(choice?.differences ?? []),
       ...read,
       ...sentDifference(recorded.sent, messages),
+      ...recorded.differences(),
     ];
     return differences.length === 0 ? null : { kind: "mismatch", differences };
   }
@@ -115,19 +118,6 @@ export class ReplayCluster {
     this.#running.set(server.id, server);
     this.#states.set(server.id, stateOf(server));
   }
-
-  #restart({ id, currentTerm, votedFor, log, snapshotIndex, snapshotData }: Server): Server {
-    const snapshot = snapshotData === null ? null : snapshotOf(log, snapshotData);
-    const entries = log.slice(snapshotIndex + 1, log.lastIndex);
-    const stored = { currentTerm, votedFor, snapshot, log: entries };
-    return restart(this.#optionsOf(id), stored);
-  }
-}
-
-function snapshotOf(log: Server["log"], data: string): Snapshot {
-  const { snapshotIndex, snapshotTerm, snapshotConfiguration: configuration } = log;
-  const snapshot = { lastIncludedIndex: snapshotIndex, lastIncludedTerm: snapshotTerm, data };
-  return configuration === null ? snapshot : { ...snapshot, configuration };
 }
 
 function configurationOf(message: Message): Configuration | null {

@@ -63,13 +63,9 @@ class BehaviourReplay {
     const parting = this.#cluster.take(step, {
       sent: state.sent,
       nextIndexOf: (server, peer) => state.variables.nextIndex.get(server)?.[peer] ?? null,
+      differences: () => this.#stateDifferences(state, step),
     });
-    if (parting !== null && parting.kind !== "mismatch") {
-      this.#diverge(state, step, parting);
-      return;
-    }
-    const differences = [...(parting?.differences ?? []), ...this.#stateDifferences(state, step)];
-    if (differences.length > 0) this.#diverge(state, step, { kind: "mismatch", differences });
+    if (parting !== null) this.#diverge(state, step, parting);
     this.#before = state;
   }
 

@@ -1,13 +1,7 @@
 /** Takes the events of a trace through the core, and compares what they logged. */
 
 import type { Action, Rules } from "../core/index.ts";
-import {
-  LOGGED_VARIABLES,
-  type MessageContent,
-  messageToPeer,
-  ROLE_OF,
-  VARIABLE,
-} from "../protocol/index.ts";
+import { LOGGED_VARIABLES, type MessageContent, ROLE_OF, VARIABLE } from "../protocol/index.ts";
 import type {
   TraceEntry,
   TraceEvent,
@@ -20,6 +14,7 @@ import { ConfigurationCommands } from "./configuration-commands.ts";
 import { parametersOf, type ReplayDivergence, type Replayed } from "./report.ts";
 import { isSame, type TracedState } from "./server-state.ts";
 import type { ReplayStep } from "./take-step.ts";
+import { stepOfEvent } from "./take-step.ts";
 
 /** Where an event of a trace stands. */
 export interface EventPlace {
@@ -61,7 +56,7 @@ export class TraceReplay {
       this.#diverge(event, place, {}, { kind: "notSent", differences });
       return;
     }
-    const step = stepOf(event, received);
+    const step = { ...stepOfEvent(event), received };
     const parting = this.#takeStep(event, step);
     if (parting !== null) this.#diverge(event, place, parametersOf(step), parting);
   }
@@ -76,23 +71,14 @@ export class TraceReplay {
       this.#messages.set(id, content);
       return content;
     });
-    const parting = this.#cluster.take(step, {
+    return this.#cluster.take(step, {
       sent,
-      nextIndexOf: (server, peer) => this.#nextIndexOf(event, server, peer, before),
+      nextIndexOf: (server, peer) =>
+        this.#variablesOf(server).includes("nextIndex")
+          ? (event.changed?.nextIndex?.[peer] ?? before.nextIndex[peer] ?? null)
+          : null,
+      differences: () => this.#differences(event, before),
     });
-    if (parting !== null && parting.kind !== "mismatch") return parting;
-    const differences = [...(parting?.differences ?? []), ...this.#differences(event, before)];
-    return differences.length === 0 ? null : { kind: "mismatch", differences };
-  }
-
-  #nextIndexOf(
-    event: TraceEvent,
-    server: string,
-    peer: string,
-    before: TracedState,
-  ): number | null {
-    if (!this.#variablesOf(server).includes("nextIndex")) return null;
-    return event.changed?.nextIndex?.[peer] ?? before.nextIndex[peer] ?? null;
   }
 
   #differences(event: TraceEvent, before: TracedState): readonly Difference[] {
@@ -125,23 +111,6 @@ export class TraceReplay {
       ...parting,
     };
   }
-}
-
-function stepOf(event: TraceEvent, received: MessageContent | null): ReplayStep {
-  const [first] = event.action === "SendAppendEntries" ? (event.sent ?? []) : [];
-  return {
-    action: event.action,
-    server: event.server,
-    received,
-    command: event.command ?? null,
-    index: event.index ?? 0,
-    round: event.round ?? 0,
-    slice:
-      first?.type !== "AppendEntriesRequest"
-        ? null
-        : { peer: first.to, prevLogIndex: first.prevLogIndex, count: first.entries.length },
-    peer: messageToPeer(event.action) === null ? null : (event.sent?.[0]?.to ?? null),
-  };
 }
 
 /**

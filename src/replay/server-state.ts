@@ -1,4 +1,4 @@
-import { Log, type Server } from "../core/index.ts";
+import { Log, type PersistentState, type Server } from "../core/index.ts";
 import {
   type Entry,
   formOf,
@@ -32,6 +32,23 @@ function byValue(value: Server[LoggedVariable]): unknown {
   if (value instanceof Log) return value.slice(value.snapshotIndex + 1, value.lastIndex);
   if (value instanceof Set) return [...value].sort();
   return value instanceof Map ? Object.fromEntries(value) : value;
+}
+
+/** What the disk of a server holds once all is durable. */
+export function storedOf({
+  currentTerm,
+  votedFor,
+  log,
+  snapshotData: data,
+}: Server): PersistentState {
+  const { snapshotIndex, snapshotTerm, snapshotConfiguration: configuration } = log;
+  const stored = { currentTerm, votedFor, log: log.slice(snapshotIndex + 1, log.lastIndex) };
+  if (data === null) return stored;
+  const snapshot = { lastIncludedIndex: snapshotIndex, lastIncludedTerm: snapshotTerm, data };
+  return {
+    ...stored,
+    snapshot: configuration === null ? snapshot : { ...snapshot, configuration },
+  };
 }
 
 /** Whether two values of plain data are the same, whatever the order of their fields. */

@@ -1,6 +1,13 @@
 import * as core from "../core/index.ts";
-import { ACTION, MESSAGE, type MessageContent, type ParameterName } from "../protocol/index.ts";
+import {
+  ACTION,
+  MESSAGE,
+  type MessageContent,
+  messageToPeer,
+  type ParameterName,
+} from "../protocol/index.ts";
 import { withArticle } from "../trace/counted.ts";
+import type { TraceEvent } from "../trace/format.ts";
 
 /** One step of one server: an action of the spec with its parameters. */
 export interface ReplayStep {
@@ -16,7 +23,7 @@ export interface ReplayStep {
   readonly round: core.Round;
   /** What a SendAppendEntries sends. */
   readonly slice: Slice | null;
-  /** To whom an action sends its message. */
+  /** To whom any other action with a peer sends its message. */
   readonly peer: core.ServerId | null;
 }
 
@@ -24,6 +31,18 @@ export interface Slice {
   readonly peer: core.ServerId;
   readonly prevLogIndex: core.Index;
   readonly count: number;
+}
+
+/** The step that an event tells, without the message that it handles. */
+export function stepOfEvent(event: TraceEvent): Omit<ReplayStep, "received"> {
+  const { action, server, command = null, index = 0, round = 0, sent } = event;
+  const first = messageToPeer(action) === null ? undefined : sent?.[0];
+  const slice =
+    first?.type === "AppendEntriesRequest"
+      ? { peer: first.to, prevLogIndex: first.prevLogIndex, count: first.entries.length }
+      : null;
+  const peer = slice === null ? (first?.to ?? null) : null;
+  return { action, server, command, index, round, slice, peer };
 }
 
 /** The core has a function of its name for each action; a Restart makes a new server. */

@@ -1,8 +1,9 @@
 import { expect, test } from "vitest";
 import { optionsOf } from "../../src/explorer/model/choices.ts";
-import { coreStateOf, firstFrame, nextFrame } from "../../src/explorer/model/frame.ts";
+import { firstFrame, nextFrame } from "../../src/explorer/model/frame.ts";
 import { SpecSide } from "../../src/explorer/model/spec-side.ts";
 import { tracedOf, viewOf } from "../../src/explorer/model/view.ts";
+import { stateOf } from "../../src/replay/server-state.ts";
 
 test("what the spec allows the code takes, and both come to the same state", () => {
   for (let seed = 1; seed <= 6; seed++) {
@@ -25,7 +26,8 @@ test("what the spec allows the code takes, and both come to the same state", () 
       for (const server of servers) {
         const viewed = view.servers.get(server);
         if (viewed === undefined) throw new Error(server);
-        expect(coreStateOf(next, server), server).toEqual(tracedOf(viewed));
+        const running = next.cluster?.get(server);
+        expect(running && stateOf(running), server).toEqual(tracedOf(viewed));
       }
       frame = next;
     }

@@ -72,7 +72,7 @@ function timeoutWeight(server: string, frame: Frame, view: ClusterView): number 
   const isLed = [...view.servers].some(
     ([id, { role, currentTerm }]) => role === "Leader" && currentTerm === newest && !down.has(id),
   );
-  const waited = frame.timers.get(server) ?? 0;
+  const waited = frame.timers.get(server)?.waited ?? 0;
   if (isLed) return waited > 40 ? 1 : 0.01;
   return waited > 12 ? 3 : 0.2;
 }

@@ -1,10 +1,11 @@
 /** The steps to choose from: every action of the spec with its parameters, possible or not. */
+
 import { commandOf, configurationIn, type ServerId } from "../../core/index.ts";
 import { MESSAGE } from "../../protocol/index.ts";
 import type { TraceEvent, TraceMessage } from "../../trace/format.ts";
 import { type Frame, obstacle } from "./frame.ts";
 import { configurationOf, nextConfigurations } from "./members.ts";
-import { type Choice, choice } from "./move.ts";
+import { type Choice, choice, forgottenBySpec } from "./move.ts";
 import { envelopeOf } from "./network.ts";
 import type { SpecSide } from "./spec-side.ts";
 import { type ClusterView, type ViewedServer, viewOf } from "./view.ts";
@@ -29,29 +30,25 @@ export function optionsOf(frame: Frame, spec: SpecSide): readonly Option[] {
 
 /** Every action with its parameters, whether or not it is possible. */
 export function choicesAt(frame: Frame, spec: SpecSide, view: ClusterView): readonly Choice[] {
-  return [...choicesOf(frame, view), ...changes(spec, view)];
+  const receipts = frame.network.inFlight.map(({ message }) =>
+    choice(MESSAGE[message.type].handler, message.to, { received: message.id }),
+  );
+  const own = [...view.servers].flatMap(([server, state]) => ownChoices(server, state, view));
+  return [...receipts, ...own, ...changes(spec, view)];
 }
 
 export function optionOf(frame: Frame, spec: SpecSide, view: ClusterView, chosen: Choice): Option {
-  const message =
-    chosen.received === null ? null : (envelopeOf(frame.network, chosen.received)?.message ?? null);
-  const { forgotten } = frame;
-  const rule = forgotten?.where === "both" ? forgotten.rule : null;
+  const message = envelopeOf(frame.network, chosen.received)?.message ?? null;
+  const rule = forgottenBySpec(frame.forgotten);
   const event = parametersOf(chosen, view);
   const isAllowed =
     frame.step?.divergence == null && spec.step(frame.state, event, message, rule) !== null;
   return { choice: chosen, event, message, isAllowed, obstacle: obstacle(frame, chosen) };
 }
 
-function choicesOf(frame: Frame, view: ClusterView): readonly Choice[] {
-  const receipts = frame.network.inFlight.map(({ message }) =>
-    choice(MESSAGE[message.type].handler, message.to, { received: message.id }),
-  );
-  const own = [...view.servers].flatMap(([server, state]) => ownChoices(server, state, view));
-  return [...receipts, ...own];
-}
-
 function ownChoices(server: ServerId, state: ViewedServer, view: ClusterView): readonly Choice[] {
+  const { commitIndex, lastApplied, snapshotIndex, role } = state;
+  const peers = [...view.servers.keys()].filter((peer) => peer !== server);
   const length = state.log.length;
   const beyond = (reached: number): readonly number[] =>
     length > reached
@@ -62,15 +59,12 @@ function ownChoices(server: ServerId, state: ViewedServer, view: ClusterView): r
     choice("BecomeLeader", server),
     choice("ClientRequest", server, { command: nextCommand(view) }),
     choice("AppendNoOp", server),
-    ...[...view.servers.keys()]
-      .filter((peer) => peer !== server)
-      .flatMap((peer) => sends(server, state, peer)),
-    ...beyond(state.commitIndex).map((index) => choice("AdvanceCommitIndex", server, { index })),
-    ...beyond(state.lastApplied).map((index) => choice("Apply", server, { index })),
+    ...peers.flatMap((peer) => sends(server, state, peer)),
+    ...beyond(commitIndex).map((index) => choice("AdvanceCommitIndex", server, { index })),
+    ...beyond(lastApplied).map((index) => choice("Apply", server, { index })),
     choice("Restart", server),
-    ...snapshotChoices(server, state, view),
-    ...readChoices(server, state),
-    ...leadershipChoices(server, state, view),
+    ...(lastApplied > snapshotIndex ? [choice("CompactLog", server, { index: lastApplied })] : []),
+    ...(role === "Leader" ? leaderChoices(server, state, peers) : []),
   ];
 }
 
@@ -85,46 +79,24 @@ function changes({ servers, voters }: SpecSide, view: ClusterView): readonly Cho
   );
 }
 
-/** A leader hands over, or steps down. */
-function leadershipChoices(
+/** A leader sends its snapshot, reads once it has committed something, hands over, or steps down. */
+function leaderChoices(
   server: ServerId,
-  { role }: ViewedServer,
-  view: ClusterView,
+  { snapshotIndex, commitIndex, round, reads }: ViewedServer,
+  peers: readonly ServerId[],
 ): readonly Choice[] {
-  if (role !== "Leader") return [];
-  const peers = [...view.servers.keys()].filter((peer) => peer !== server);
-  return [
-    ...peers.map((peer) => choice("SendTimeoutNow", server, { peer })),
-    choice("StepDown", server),
-  ];
-}
-
-/** Log compaction, where there is something to compact or to send. */
-function snapshotChoices(
-  server: ServerId,
-  { snapshotIndex, lastApplied, role }: ViewedServer,
-  view: ClusterView,
-): readonly Choice[] {
-  const compacts = lastApplied > snapshotIndex;
-  const peers = [...view.servers.keys()].filter((peer) => peer !== server);
-  return [
-    ...(compacts ? [choice("CompactLog", server, { index: lastApplied })] : []),
-    ...(role === "Leader" && snapshotIndex > 0
-      ? peers.map((peer) => choice("SendInstallSnapshot", server, { peer }))
-      : []),
-  ];
-}
-
-/** Reads without an entry, of a leader that has committed something. */
-function readChoices(
-  server: ServerId,
-  { role, commitIndex, round, reads }: ViewedServer,
-): readonly Choice[] {
-  if (role !== "Leader" || commitIndex === 0) return [];
-  return [
+  const toPeers = (action: Choice["action"]) =>
+    peers.map((peer) => choice(action, server, { peer }));
+  const reading = [
     choice("ReadRequest", server, { round: round + 1, index: commitIndex }),
     choice("ConfirmLeadership", server),
     ...reads.map((read) => choice("AnswerRead", server, read)),
+  ];
+  return [
+    ...(snapshotIndex > 0 ? toPeers("SendInstallSnapshot") : []),
+    ...(commitIndex > 0 ? reading : []),
+    ...toPeers("SendTimeoutNow"),
+    choice("StepDown", server),
   ];
 }
 
@@ -148,7 +120,7 @@ export function nextCommand(view: ClusterView): string {
   const known = new Set(
     [...view.servers.values()].flatMap(({ log }) => log.map(({ command }) => command)),
   );
-  for (const { entry } of view.committed) known.add(entry.command);
+  for (const entry of view.committed) known.add(entry.command);
   let number = 1;
   while (known.has(`x${number}`)) number++;
   return `x${number}`;
@@ -157,6 +129,7 @@ export function nextCommand(view: ClusterView): string {
 /** The event with the parameters of a choice, and nothing of what comes of it. */
 export function parametersOf(chosen: Choice, view: ClusterView): TraceEvent {
   const { action, server, command, index, received, slice, round, peer } = chosen;
+  const to = slice?.peer ?? peer;
   const configuration = configurationIn(command);
   return {
     server,
@@ -167,39 +140,37 @@ export function parametersOf(chosen: Choice, view: ClusterView): TraceEvent {
     ...(index === 0 ? {} : { index }),
     ...(received === null ? {} : { received }),
     ...(round === 0 ? {} : { round }),
-    ...(slice === null ? {} : { sent: [requestOf(server, slice, view)] }),
-    ...(peer === null ? {} : { sent: [messageTo(peer, chosen, view)] }),
+    ...(to === null ? {} : { sent: [messageTo(to, chosen, view)] }),
   };
 }
 
-function messageTo(to: ServerId, { action, server }: Choice, view: ClusterView): TraceMessage {
-  const { currentTerm: term = 0, snapshotIndex = 0, log = [] } = view.servers.get(server) ?? {};
-  const header = { id: `${server}:1:1`, from: server, to, term };
+function messageTo(to: ServerId, chosen: Choice, view: ClusterView): TraceMessage {
+  const { action, server, slice } = chosen;
+  const {
+    currentTerm = 0,
+    snapshotIndex = 0,
+    commitIndex = 0,
+    log = [],
+  } = view.servers.get(server) ?? {};
+  const header = { id: `${server}:1:1`, from: server, to, term: currentTerm };
   if (action === "SendTimeoutNow") return { ...header, type: "TimeoutNow" };
-  return {
-    ...header,
-    type: "InstallSnapshotRequest",
-    lastIncludedIndex: snapshotIndex,
-    lastIncludedTerm: log[snapshotIndex - 1]?.term ?? 0,
-  };
-}
-
-function requestOf(
-  server: ServerId,
-  { peer, prevLogIndex, count }: NonNullable<Choice["slice"]>,
-  view: ClusterView,
-): TraceMessage {
-  const { currentTerm = 0, log = [], commitIndex = 0 } = view.servers.get(server) ?? {};
+  const index = slice?.prevLogIndex ?? snapshotIndex;
+  const term = log[index - 1]?.term ?? 0;
+  if (slice === null) {
+    return {
+      ...header,
+      type: "InstallSnapshotRequest",
+      lastIncludedIndex: index,
+      lastIncludedTerm: term,
+    };
+  }
   const filler = { term: 1, command: null };
   return {
-    id: `${server}:1:1`,
+    ...header,
     type: "AppendEntriesRequest",
-    from: server,
-    to: peer,
-    term: currentTerm,
-    prevLogIndex,
-    prevLogTerm: log[prevLogIndex - 1]?.term ?? 0,
-    entries: Array.from({ length: count }, (_, i) => log[prevLogIndex + i] ?? filler),
+    prevLogIndex: index,
+    prevLogTerm: term,
+    entries: Array.from({ length: slice.count }, (_, i) => log[index + i] ?? filler),
     leaderCommit: commitIndex,
   };
 }

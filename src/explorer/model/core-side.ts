@@ -1,10 +1,10 @@
 /** The implementation as it runs in the page: servers of src/core, each step on a copy. */
+
 import {
   createServer,
   followConfiguration,
   Log,
   type Message,
-  type Observer,
   type Rules,
   raftRules,
   restart,
@@ -13,6 +13,7 @@ import {
   type Step,
   takeOutput,
 } from "../../core/index.ts";
+import { storedOf } from "../../replay/server-state.ts";
 import { type ReplayStep, takeStep } from "../../replay/take-step.ts";
 import { forgetRule } from "../../sim/forgotten-rules.ts";
 import type { TraceEvent } from "../../trace/format.ts";
@@ -65,8 +66,10 @@ export function takeInCore(
   const rules = listened((forgotten === null ? null : forgetRule(forgotten)) ?? raftRules, calls);
   const seen: Step[] = [];
   const observer = (_server: Server, each: Step): void => void seen.push(each);
+  const { id, servers } = before;
+  const options = { id, servers, joins: !servers.includes(id), rules, observer };
   const server =
-    step.action === "Restart" ? restarted(before, rules, observer) : copyOf(before, rules);
+    step.action === "Restart" ? restart(options, storedOf(before)) : copyOf(before, rules);
   server.observer = observer;
   const refused = step.action === "Restart" ? null : takeOrStop(server, step, forgotten);
   if (refused !== null) return refused;
@@ -118,23 +121,6 @@ export function eventOf(
   const event = events[1];
   if (event === undefined) throw new RangeError("the recorder gave no event");
   return event;
-}
-
-function restarted(server: Server, rules: Rules, observer: Observer): Server {
-  const { id, servers, currentTerm, votedFor, log, snapshotData } = server;
-  const { snapshotIndex: lastIncludedIndex, snapshotTerm: lastIncludedTerm } = log;
-  const configuration = log.snapshotConfiguration;
-  const snapshot = { lastIncludedIndex, lastIncludedTerm, data: snapshotData ?? "" };
-  const stored = {
-    currentTerm,
-    votedFor,
-    log: log.slice(lastIncludedIndex + 1, log.lastIndex),
-    snapshot:
-      snapshotData === null
-        ? null
-        : { ...snapshot, ...(configuration === null ? {} : { configuration }) },
-  };
-  return restart({ id, servers, joins: !servers.includes(id), rules, observer }, stored);
 }
 
 function copyOfLog(log: Log): Log {

@@ -4,22 +4,22 @@ import type { Divergence, TraceToCheck } from "../../../trace-check/browser.ts";
 import type { Message, ServerId } from "../../core/index.ts";
 import { EvaluationError } from "../../engine/errors.ts";
 import type { State } from "../../engine/spec.ts";
-import { stateOf, type TracedState } from "../../replay/server-state.ts";
 import { Random } from "../../sim/random.ts";
 import type { TraceEvent, TraceMessage } from "../../trace/format.ts";
 import { type Cluster, createCluster, eventOf, type RuleCall, takeInCore } from "./core-side.ts";
 import type { Choice, Forgotten, Move } from "./move.ts";
+import { forgottenBySpec } from "./move.ts";
 import {
+  afterFault,
   afterStep,
   CALM,
   envelopeOf,
-  held,
   isCut,
   type Network,
-  withCopies,
   withDown,
 } from "./network.ts";
 import type { SpecSide } from "./spec-side.ts";
+import { withoutValue } from "./spec-side.ts";
 
 /** The shortest and the longest election timeout, in steps. */
 const TIMEOUTS = [14, 28] as const;
@@ -35,15 +35,18 @@ export interface TakenStep {
   readonly trace: TraceToCheck | null;
 }
 
+/** An election timeout, in steps: how many have passed, and how many were drawn when it began. */
+export interface Timer {
+  readonly waited: number;
+  readonly timeout: number;
+}
+
 export interface Frame {
   readonly state: State;
   /** The servers of the implementation; null in a trace that was recorded elsewhere. */
   readonly cluster: Cluster | null;
   readonly network: Network;
-  /** Steps since a server's election timeout began. */
-  readonly timers: ReadonlyMap<ServerId, number>;
-  /** How many steps each election timeout is long, as it was drawn when it began. */
-  readonly timeouts: ReadonlyMap<ServerId, number>;
+  readonly timers: ReadonlyMap<ServerId, Timer>;
   readonly seqs: ReadonlyMap<ServerId, number>;
   readonly forgotten: Forgotten | null;
   readonly move: Move | null;
@@ -58,8 +61,7 @@ export function firstFrame(servers: readonly ServerId[], spec: SpecSide): Frame 
     state: spec.initial(),
     cluster: createCluster(servers, spec.voters ?? servers),
     network: CALM,
-    timers: new Map(servers.map((server) => [server, 0])),
-    timeouts: new Map(servers.map((server, place) => [server, drawnTimeout(place, 0)])),
+    timers: new Map(servers.map((server, place) => [server, newTimer(place, 0)])),
     seqs: new Map(servers.map((server) => [server, 0])),
     forgotten: null,
     move: null,
@@ -114,22 +116,6 @@ export function whyKept(rule: string, { voters }: SpecSide): string | null {
   return null;
 }
 
-function afterFault(
-  network: Network,
-  kind: "drop" | "duplicate" | "hold" | "release",
-  id: string,
-): Network {
-  switch (kind) {
-    case "drop":
-      return withCopies(network, id, -1);
-    case "duplicate":
-      return withCopies(network, id, 1);
-    case "hold":
-    case "release":
-      return held(network, id, kind === "hold");
-  }
-}
-
 /** Why the stage keeps a step from being taken, whatever the spec says; null where it does not. */
 export function obstacle(frame: Frame, choice: Choice): string | null {
   const { action, server, received } = choice;
@@ -151,8 +137,7 @@ function takeStep(frame: Frame, choice: Choice, spec: SpecSide): Frame | string 
   if (cluster === null) return "a recorded trace is only looked at";
   const why = obstacle(frame, choice);
   if (why !== null) return why;
-  const received =
-    choice.received === null ? null : (envelopeOf(frame.network, choice.received)?.message ?? null);
+  const received = envelopeOf(frame.network, choice.received)?.message ?? null;
   const before = cluster.get(choice.server);
   if (before === undefined) return `there is no server ${choice.server}`;
   const taken = takeInCore(cluster, { ...choice, received }, forgotten?.rule ?? null);
@@ -160,22 +145,17 @@ function takeStep(frame: Frame, choice: Choice, spec: SpecSide): Frame | string 
   const seq = (frame.seqs.get(choice.server) ?? 0) + 1;
   const event = eventOf(spec.servers, before, taken, received as Message | null, seq);
   const judged = judge(spec, frame, event, received);
-  const state = judged.after ?? frame.state;
+  const timers = ticked(frame.timers);
+  if (taken.resetsTimer) timers.set(before.id, newTimer(spec.servers.indexOf(before.id), seq));
   return {
-    state,
+    state: judged.after ?? frame.state,
     cluster: new Map(cluster).set(choice.server, taken.server),
     network: afterStep(
       choice.action === "Restart" ? withDown(frame.network, choice.server, false) : frame.network,
       choice.received,
       event.sent ?? [],
     ),
-    timers: ticked(frame.timers, choice.server, taken.resetsTimer),
-    timeouts: taken.resetsTimer
-      ? new Map(frame.timeouts).set(
-          choice.server,
-          drawnTimeout([...frame.timeouts.keys()].indexOf(choice.server), seq),
-        )
-      : frame.timeouts,
+    timers,
     seqs: new Map(frame.seqs).set(choice.server, seq),
     forgotten,
     move: { kind: "step", choice },
@@ -185,47 +165,20 @@ function takeStep(frame: Frame, choice: Choice, spec: SpecSide): Frame | string 
 }
 
 function judge(spec: SpecSide, frame: Frame, event: TraceEvent, received: TraceMessage | null) {
-  const { forgotten } = frame;
-  const rule = forgotten?.where === "both" ? forgotten.rule : null;
   try {
-    return spec.judge(frame.state, event, received, rule);
+    return spec.judge(frame.state, event, received, forgottenBySpec(frame.forgotten));
   } catch (error) {
     if (!(error instanceof EvaluationError)) throw error;
-    return { after: null, divergence: withoutValue(event, error.message), broken: [] };
+    return { after: null, divergence: withoutValue(event, 0, error.message), broken: [] };
   }
 }
 
-/** Without a rule the spec may read what is not there: then it has no such step. */
-function withoutValue(event: TraceEvent, message: string): Divergence {
-  return {
-    kind: "notEnabled",
-    event: 0,
-    server: event.server,
-    seq: event.seq,
-    action: event.action,
-    findings: [{ name: message, expected: null, actual: null }],
-    decisions: [],
-  };
-}
-
 /** The same for the same steps, so that a link shows what was seen. */
-function drawnTimeout(place: number, seq: number): number {
-  return new Random(8 * seq + place).between(...TIMEOUTS);
+function newTimer(place: number, seq: number): Timer {
+  return { waited: 0, timeout: new Random(8 * seq + place).between(...TIMEOUTS) };
 }
 
 /** A step takes a moment for everybody. */
-function ticked(
-  timers: ReadonlyMap<ServerId, number>,
-  server: ServerId,
-  resets: boolean,
-): ReadonlyMap<ServerId, number> {
-  return new Map(
-    [...timers].map(([id, steps]) => [id, id === server && resets ? 0 : steps + 1] as const),
-  );
-}
-
-/** What the implementation's servers hold; null where there is none. */
-export function coreStateOf(frame: Frame, server: ServerId): TracedState | null {
-  const running = frame.cluster?.get(server);
-  return running === undefined ? null : stateOf(running);
+function ticked(timers: Frame["timers"]): Map<ServerId, Timer> {
+  return new Map([...timers].map(([id, timer]) => [id, { ...timer, waited: timer.waited + 1 }]));
 }

@@ -2,34 +2,33 @@
  * What one can do on the stage. A list of moves is a schedule: with the number of servers it
  * is a whole execution, and it fits in a link.
  */
+
 import type { Action, ServerId } from "../../core/index.ts";
 import { ACTION, EVENT_FIELDS } from "../../protocol/index.ts";
+import type { ReplayStep, Slice } from "../../replay/take-step.ts";
+import type { TraceMessage } from "../../trace/format.ts";
 
 /** An action of the spec with its parameters, its message by id. */
-export interface Choice {
-  readonly action: Action;
-  readonly server: ServerId;
+export interface Choice extends Omit<ReplayStep, "received"> {
   /** The id of the message that a Handle... action handles. */
   readonly received: string | null;
-  readonly command: string | null;
-  readonly index: number;
-  /** The round of a read. */
-  readonly round: number;
-  readonly slice: Slice | null;
-  /** To whom a SendInstallSnapshot is. */
-  readonly peer: ServerId | null;
 }
 
-export interface Slice {
-  readonly peer: ServerId;
-  readonly prevLogIndex: number;
-  readonly count: number;
+/** A step with its message by what it says, whatever its id. */
+export interface Planned {
+  readonly choice: Choice;
+  readonly message: TraceMessage | null;
 }
 
 /** Who forgets a rule: the spec and the code, or the code alone, which then diverges. */
 export interface Forgotten {
   readonly rule: string;
   readonly where: "both" | "code";
+}
+
+/** The rule that the spec forgets; null for none. */
+export function forgottenBySpec(forgotten: Forgotten | null): string | null {
+  return forgotten?.where === "both" ? forgotten.rule : null;
 }
 
 export type Move =

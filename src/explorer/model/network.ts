@@ -32,7 +32,7 @@ export function isCut(network: Network, from: ServerId, to: ServerId): boolean {
   return groups?.some((group) => group.includes(from) && !group.includes(to)) ?? false;
 }
 
-export function envelopeOf(network: Network, id: string): Envelope | undefined {
+export function envelopeOf(network: Network, id: string | null): Envelope | undefined {
   return network.inFlight.find(({ message }) => message.id === id);
 }
 
@@ -42,23 +42,24 @@ export function afterStep(
   received: string | null,
   sent: readonly TraceMessage[],
 ): Network {
-  const left = received === null ? network : withCopies(network, received, -1);
+  const left = received === null ? network : afterFault(network, "drop", received);
   const added = sent.map((message) => ({ message, copies: 1, isHeld: false }));
   return { ...left, inFlight: [...left.inFlight, ...added] };
 }
 
-/** One copy more, or one less; none are left where the last was lost. */
-export function withCopies(network: Network, id: string, change: number): Network {
-  const inFlight = network.inFlight
-    .map((each) => (each.message.id === id ? { ...each, copies: each.copies + change } : each))
-    .filter(({ copies }) => copies > 0);
-  return { ...network, inFlight };
-}
+/** What each fault changes of a message on its way. */
+const FAULTS = {
+  drop: ({ copies }: Envelope) => ({ copies: copies - 1 }),
+  duplicate: ({ copies }: Envelope) => ({ copies: copies + 1 }),
+  hold: () => ({ isHeld: true }),
+  release: () => ({ isHeld: false }),
+};
 
-export function held(network: Network, id: string, isHeld: boolean): Network {
-  const inFlight = network.inFlight.map((each) =>
-    each.message.id === id ? { ...each, isHeld } : each,
-  );
+/** After a fault has struck a message. It is gone with its last copy. */
+export function afterFault(network: Network, kind: keyof typeof FAULTS, id: string): Network {
+  const inFlight = network.inFlight
+    .map((each) => (each.message.id === id ? { ...each, ...FAULTS[kind](each) } : each))
+    .filter(({ copies }) => copies > 0);
   return { ...network, inFlight };
 }
 

@@ -5,18 +5,23 @@ import type { Frame, TakenStep } from "./frame.ts";
 /** For each property that has fallen, the place of the step that broke it. */
 export type Fallen = ReadonlyMap<string, number>;
 
-export interface Path {
+export abstract class Path {
   /** How many moments there are: one more than steps. Never 0. */
-  readonly length: number;
-  at(place: number): Frame;
-  /** The step that led to a moment, which costs less than the moment. */
-  stepAt(place: number): TakenStep | null;
-  /** The term of a server at a moment. */
-  termAt(place: number, server: ServerId): number;
-  /** The properties that have fallen up to a moment. */
-  fallenAt(place: number): Fallen;
+  abstract readonly length: number;
   /** The place of the step at which spec and code part; null where they do not. */
-  readonly divergesAt: number | null;
+  abstract readonly divergesAt: number | null;
+  /** The properties that fall anywhere on it. */
+  abstract readonly fallen: Fallen;
+  abstract at(place: number): Frame;
+  /** The step that led to a moment, which costs less than the moment. */
+  abstract stepAt(place: number): TakenStep | null;
+  /** The term of a server at a moment. */
+  abstract termAt(place: number, server: ServerId): number;
+
+  /** The properties that have fallen up to a moment. */
+  fallenAt(place: number): Fallen {
+    return new Map([...this.fallen].filter(([, at]) => at <= place));
+  }
 }
 
 export interface PlacedStep extends TakenStep {
@@ -32,29 +37,21 @@ export function stepsOf(path: Path, first: number, last: number): readonly Place
 }
 
 /** A path that grows by one moment at a time, and shares what it has with others. */
-export class GrownPath implements Path {
+export class GrownPath extends Path {
+  readonly fallen: Fallen;
   readonly #frames: readonly Frame[];
-  readonly #fallen: readonly Fallen[];
 
-  private constructor(frames: readonly Frame[], fallen: readonly Fallen[]) {
+  constructor(frames: readonly Frame[], fallen: Fallen = new Map()) {
+    super();
     this.#frames = frames;
-    this.#fallen = fallen;
-  }
-
-  static from(first: Frame): GrownPath {
-    return new GrownPath([first], [new Map()]);
+    this.fallen = fallen;
   }
 
   /** The path up to a place, with one moment more. */
   with(place: number, next: Frame): GrownPath {
-    const fallen = this.#fallen.slice(0, place + 1);
-    const before = fallen.at(-1) ?? new Map<string, number>();
-    const news = next.broken.filter((name) => !before.has(name));
-    const after =
-      news.length === 0
-        ? before
-        : new Map([...before, ...news.map((name) => [name, place + 1] as const)]);
-    return new GrownPath([...this.#frames.slice(0, place + 1), next], [...fallen, after]);
+    const fallen = new Map(this.fallenAt(place));
+    for (const name of next.broken) if (!fallen.has(name)) fallen.set(name, place + 1);
+    return new GrownPath([...this.#frames.slice(0, place + 1), next], fallen);
   }
 
   get length(): number {
@@ -73,10 +70,6 @@ export class GrownPath implements Path {
 
   termAt(place: number, server: ServerId): number {
     return this.at(place).cluster?.get(server)?.currentTerm ?? 0;
-  }
-
-  fallenAt(place: number): Fallen {
-    return this.#fallen[place] ?? new Map();
   }
 
   get divergesAt(): number | null {

@@ -1,15 +1,11 @@
 /** Recorded steps taken again, by both sides: a counterexample of TLC, or what a search found. */
+
 import { messageKey } from "../../replay/server-state.ts";
 import type { TraceEvent, TraceMessage } from "../../trace/format.ts";
-import type { Choice, Move } from "./move.ts";
+import type { Choice, Planned } from "./move.ts";
+import { stepsOf } from "./path.ts";
 import { choiceOf, type RecordedPath } from "./recorded.ts";
 import { frameOf, goTo, make, newSession, type Session } from "./session.ts";
-
-/** A step with its message by what it says: ids are given anew. */
-export interface FoundStep {
-  readonly choice: Choice;
-  readonly message: TraceMessage | null;
-}
 
 /** Takes the steps of events from the beginning, with a rule forgotten or with none. */
 export function replayEvents(
@@ -17,14 +13,11 @@ export function replayEvents(
   events: readonly TraceEvent[],
   rule: string | null,
 ): Session | string {
-  const forget: Move = {
-    kind: "forget",
-    forgotten: rule === null ? null : { rule, where: "both" },
-  };
-  const begun = rule === null ? session : make(session, forget);
+  const begun =
+    rule === null ? session : make(session, { kind: "forget", forgotten: { rule, where: "both" } });
   if (typeof begun === "string") return begun;
   const sent = new Map<string, TraceMessage>();
-  const steps = events.map((event): FoundStep => {
+  const steps = events.map((event): Planned => {
     for (const message of event.sent ?? []) sent.set(message.id, message);
     const message = event.received === undefined ? null : (sent.get(event.received) ?? null);
     return { choice: choiceOf(event), message };
@@ -46,17 +39,14 @@ export function takenAnew({ trace, divergesAt }: RecordedPath, step: number): Se
   if (divergesAt !== null || !isAlike) return null;
   const session = replayEvents(fresh, events, null);
   if (typeof session === "string" || session.path.divergesAt !== null) return null;
-  let left = step;
-  let place = 0;
-  while (left > 0) if (session.path.stepAt(++place) !== null) left--;
-  return goTo(session, place);
+  return goTo(session, stepsOf(session.path, 1, session.position)[step - 1]?.place ?? 0);
 }
 
 /**
  * Takes steps one after the other, or says in words which cannot be taken. A message that is
  * received again later is duplicated before.
  */
-export function replaySteps(session: Session, steps: readonly FoundStep[]): Session | string {
+export function replaySteps(session: Session, steps: readonly Planned[]): Session | string {
   const keys = steps.map(({ message }) => (message === null ? null : messageKey(message)));
   let now: Session | string = session;
   for (const [place, { choice, message }] of steps.entries()) {

@@ -24,7 +24,7 @@ const MOST_BRANCHES = 12;
 export function newSession(size: number, voters: number | null = null): Session {
   const servers = Array.from({ length: size }, (_, i): ServerId => `s${i + 1}`);
   const spec = new SpecSide(servers, voters === null ? null : servers.slice(0, voters));
-  return { spec, path: GrownPath.from(firstFrame(servers, spec)), position: 0, branches: [] };
+  return { spec, path: new GrownPath([firstFrame(servers, spec)]), position: 0, branches: [] };
 }
 
 export function frameOf({ path, position }: Session): Frame {

@@ -41,40 +41,34 @@ export function definitionsOf(spec: Sources["spec"]): ReadonlyMap<string, Excerp
   return new Map(
     Object.entries(text.definitions).map(([name, [where, line, endLine]]) => {
       const lines = spec[where]?.split("\n") ?? [];
-      const comment = commentBefore(lines, line - 1, /^\\\*\s?(.*)$/);
+      const comment = commentBefore(lines, line - 1);
       return [name, { where, line, comment, text: lines.slice(line - 1, endLine).join("\n") }];
     }),
   );
 }
 
 /** The function that is bound to an action by its tag `@action`. */
-export function functionOf(action: string, files: Sources["core"]): Excerpt | null {
+export function functionOf(
+  action: string,
+  files: Sources["core"],
+): Omit<Excerpt, "comment"> | null {
   for (const [where, text] of Object.entries(files)) {
     const tag = new RegExp(`@action ${action}\\b`).exec(text);
     if (tag === null) continue;
     const head = /^export function \w+/m.exec(text.slice(tag.index));
-    if (head !== null) return excerptAt(where, text, tag.index + head.index);
+    if (head === null) continue;
+    const start = tag.index + head.index;
+    // Formatted by Biome, a function ends with a brace at the beginning of a line.
+    const end = text.indexOf("\n}", start) + 2;
+    return { where, line: text.slice(0, start).split("\n").length, text: text.slice(start, end) };
   }
   return null;
 }
 
-/** Formatted by Biome, a function ends with a brace at the beginning of a line. */
-function excerptAt(where: string, text: string, start: number): Excerpt {
-  const end = text.indexOf("\n}", start) + 2;
-  const line = text.slice(0, start).split("\n").length;
-  const lines = text.split("\n");
-  return {
-    where,
-    line,
-    comment: commentBefore(lines, line - 1, /^\s*(?:\/\*\*|\*\/|\*)\s?(.*?)(?:\s*\*\/)?$/),
-    text: text.slice(start, end),
-  };
-}
-
-function commentBefore(lines: readonly string[], at: number, pattern: RegExp): string {
+function commentBefore(lines: readonly string[], at: number): string {
   const comment: string[] = [];
   for (let line = at - 1; line >= 0; line--) {
-    const matched = pattern.exec(lines[line] ?? "");
+    const matched = /^\\\*\s?(.*)$/.exec(lines[line] ?? "");
     if (matched === null) break;
     comment.unshift(matched[1] ?? "");
   }

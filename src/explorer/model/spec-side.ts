@@ -12,13 +12,22 @@ import { EvaluationError } from "../../engine/errors.ts";
 import { ExplainedSpec, type Report } from "../../engine/explained.ts";
 import { build as buildExplained, text } from "../../engine/generated/explained-raft.ts";
 import { build } from "../../engine/generated/trace-raft.ts";
-import { EMPTY_SET, setOf, tuple, union } from "../../engine/runtime.ts";
+import {
+  apply,
+  changeable,
+  EMPTY_SET,
+  placeOf,
+  replaced,
+  setOf,
+  tuple,
+  union,
+} from "../../engine/runtime.ts";
 import { ALTERNATIVE, type CompiledSpec, type Foreign, type State } from "../../engine/spec.ts";
-import { FunctionValue, type Value } from "../../engine/values.ts";
+import type { Value } from "../../engine/values.ts";
 import { type TraceEvent, type TraceMessage, VARIABLES } from "../../trace/format.ts";
 import { afterAsKeptBy, asKeptBy, withKept } from "./kept-members.ts";
 
-type Rows = readonly (readonly unknown[])[];
+type Rows = ReturnType<typeof plainRows>;
 
 interface Operators {
   readonly ProtocolInit: (state: State, then: () => void) => void;
@@ -148,10 +157,7 @@ export class SpecSide {
   messageValue(message: TraceMessage): Value {
     const action: TraceEvent["action"] = "HandleRequestVoteRequest";
     const event = { server: message.to, seq: 1, action, received: message.id };
-    const received = field(this.#valueOf(event, message), "received");
-    const value = received instanceof FunctionValue ? received.values[0] : undefined;
-    if (value === undefined) throw new RangeError(`the message ${message.id} is none`);
-    return value;
+    return apply(apply(this.#valueOf(event, message), "received"), 1);
   }
 
   /**
@@ -186,9 +192,7 @@ export class SpecSide {
     const next = after?.nextIndex;
     // Where the spec leaves a choice, the state that is there tells what was chosen.
     const chosen =
-      next instanceof FunctionValue
-        ? changed(value, "nextIndex", tuple([next.values[next.domain.position(server)] ?? false]))
-        : value;
+      next === undefined ? value : changed(value, "nextIndex", tuple([apply(next, server)]));
     this.#event = chosen;
     this.#isLogged = after !== null;
     return this.#report(forgotten, "Take", { now, after }, chosen, server);
@@ -217,11 +221,7 @@ export class SpecSide {
   #divergence(kind: string, event: TraceEvent, findings: Rows, decisions: Rows): Divergence {
     const printed = { trace: 1, position: 1, kind, findings, decisions };
     const header = { servers: this.servers } as never;
-    const { divergence } = verdictOf(
-      printed as Parameters<typeof verdictOf>[0],
-      { name: "", header, events: [event] },
-      this,
-    );
+    const { divergence } = verdictOf(printed, { name: "", header, events: [event] }, this);
     if (divergence === null) throw new RangeError(`${kind} is no divergence`);
     return divergence;
   }
@@ -231,7 +231,7 @@ export class SpecSide {
     this.#isLogged = isLogged;
     const next = spec.blank();
     let made: State | null = null;
-    operatorsOf(spec).Take(now, next, event, field(event, "server"), () => {
+    operatorsOf(spec).Take(now, next, event, apply(event, "server"), () => {
       made ??= { ...next, trace: 1, position: Number(now.position) + 1 };
     });
     return made;
@@ -248,12 +248,10 @@ export class SpecSide {
   }
 
   #constants(forgotten: string): ReadonlyMap<string, Value> {
+    const named = (ids: readonly string[]) => setOf(ids.map((id) => this.names.server(id)));
     return new Map<string, Value>([
-      ["Server", setOf(this.servers.map((server) => this.names.server(server)))],
-      [
-        "InitialVoters",
-        setOf((this.voters ?? this.servers).map((server) => this.names.server(server))),
-      ],
+      ["Server", named(this.servers)],
+      ["InitialVoters", named(this.voters ?? this.servers)],
       ["MembersChange", this.voters !== null],
       ["Nil", NIL],
       ["NoOp", 0],
@@ -269,7 +267,7 @@ export class SpecSide {
         ? []
         : [{ server: received.from, seq: 0, action: "SendAppendEntries", sent: [received] }];
     const value = new Events([...send, event], this.names).at(send.length);
-    return changed(changed(value, "isLast", false), "kept", field(value, "sent"));
+    return changed(changed(value, "isLast", false), "kept", apply(value, "sent"));
   }
 }
 
@@ -286,16 +284,14 @@ function operatorsOf(spec: CompiledSpec): Operators {
   return spec.operators as unknown as Operators;
 }
 
-function field(event: Value, name: string): Value {
-  const value =
-    event instanceof FunctionValue ? event.values[event.domain.position(name)] : undefined;
-  if (value === undefined) throw new RangeError(`an event lacks ${name}`);
-  return value;
+function changed(event: Value, name: string, to: Value): Value {
+  const record = changeable(event);
+  return replaced(record, placeOf(record, name), to);
 }
 
-function changed(event: Value, name: string, to: Value): Value {
-  if (!(event instanceof FunctionValue)) throw new RangeError("an event is no record");
-  const values = [...event.values];
-  values[event.domain.position(name)] = to;
-  return new FunctionValue(event.domain, values);
+/** Without a rule the spec may read what is not there: then it has no such step. */
+export function withoutValue(event: TraceEvent, place: number, message: string): Divergence {
+  const { server, seq, action } = event;
+  const findings = [{ name: message, expected: null, actual: null }];
+  return { kind: "notEnabled", event: place, server, seq, action, findings, decisions: [] };
 }

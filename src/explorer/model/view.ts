@@ -7,8 +7,9 @@ import {
   plainValue,
 } from "../../../trace-check/browser.ts";
 import type { Entry, Read, ServerId } from "../../core/index.ts";
+import { apply } from "../../engine/runtime.ts";
 import type { State } from "../../engine/spec.ts";
-import { FunctionValue, type Value } from "../../engine/values.ts";
+import type { Value } from "../../engine/values.ts";
 import { VARIABLE, VARIABLES, type VariableName } from "../../protocol/index.ts";
 import type { TracedState } from "../../replay/server-state.ts";
 
@@ -19,10 +20,8 @@ export interface ViewedServer extends TracedState {
 
 export interface ClusterView {
   readonly servers: ReadonlyMap<ServerId, ViewedServer>;
-  /** Who won the election of a term. */
-  readonly elections: readonly { readonly term: number; readonly leader: ServerId }[];
-  /** What is committed at each index, and the lowest term whose leader committed it. */
-  readonly committed: readonly { readonly term: number; readonly entry: Entry }[];
+  /** What is committed at each index. */
+  readonly committed: readonly Entry[];
 }
 
 type Domain = (typeof VARIABLE)[VariableName]["domain"];
@@ -52,13 +51,8 @@ export function viewOf(state: State, servers: readonly ServerId[], names: Names)
       }),
   };
   const variableOf = (variable: VariableName, server: ServerId): unknown => {
-    const whole = state[variable];
-    const key = names.server(server);
-    const own =
-      whole instanceof FunctionValue ? whole.values[whole.domain.position(key)] : undefined;
-    if (own === undefined) throw new RangeError(`the state has no ${variable} of ${server}`);
     const { domain, isByPeer } = VARIABLE[variable];
-    const value = plainValue(own);
+    const value = plainValue(apply(state[variable] as Value, names.server(server)));
     if (!isByPeer) return readers[domain](value);
     const peers = servers.filter((peer) => peer !== server);
     const ofPeers = value as Fields;
@@ -70,17 +64,10 @@ export function viewOf(state: State, servers: readonly ServerId[], names: Names)
     Object.fromEntries(
       VARIABLES.map((variable) => [variable, variableOf(variable, server)]),
     ) as unknown as ViewedServer;
-  const history = (value: Value | undefined) => (value === undefined ? [] : plainValue(value));
+  const committed = state.committed === undefined ? [] : plainValue(state.committed);
   return {
     servers: new Map(servers.map((server) => [server, serverOf(server)])),
-    elections: list(history(state.elections), (election) => {
-      const { term, leader } = election as Fields;
-      return { term: Number(term), leader: nameOf(leader ?? "") };
-    }),
-    committed: list(history(state.committed), (each) => {
-      const { term, entry } = each as Fields;
-      return { term: Number(term), entry: entryOf(entry ?? null) };
-    }),
+    committed: list(committed, (each) => entryOf((each as Fields).entry ?? null)),
   };
 }
 

@@ -21,7 +21,7 @@ export function Options({ session, frame, picked }: Props) {
     if (picked !== null) section.current?.scrollIntoView({ block: "nearest" });
   }, [picked]);
   if (frame.cluster === null) return null;
-  const all = optionsAt(session, frame);
+  const all = optionsAt(frame, session);
   const options = all.filter((option) => isOf(option, picked));
   const possible = options.filter(({ isAllowed, obstacle }) => isAllowed && obstacle === null);
   const others = options.filter((option) => !possible.includes(option));

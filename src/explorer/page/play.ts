@@ -68,7 +68,7 @@ export function runAtRandom(steps: number): void {
     const { session } = store.state;
     const { frame } = store;
     random = nextRandom(random);
-    const option = stepAtRandom(optionsAt(session, frame), frame, viewAt(session, frame), random);
+    const option = stepAtRandom(optionsAt(frame, session), frame, viewAt(session, frame), random);
     if (option === null || !store.move({ kind: "step", choice: option.choice })) break;
     if (store.frame.broken.length > 0 || store.frame.step?.divergence) break;
   }

@@ -113,8 +113,8 @@ export function Stage({ session, frame, picked, arriving }: Props) {
           server={server}
           state={state}
           place={at(server)}
-          waited={frame.timers.get(server) ?? null}
-          timeout={frame.timeouts.get(server) ?? 1}
+          waited={frame.timers.get(server)?.waited ?? null}
+          timeout={frame.timers.get(server)?.timeout ?? 1}
           isDown={network.down.has(server)}
           isOutside={members !== null && !members.has(server)}
           isActor={frame.step?.event.server === server}

@@ -2,7 +2,8 @@
 
 import { useEffect, useState } from "preact/hooks";
 import { byNumber } from "../../trace/counted.ts";
-import { type Option, optionsOf } from "../model/choices.ts";
+import { cached } from "../model/cached.ts";
+import { optionsOf } from "../model/choices.ts";
 import type { Frame } from "../model/frame.ts";
 import type { Move } from "../model/move.ts";
 import type { GrownPath } from "../model/path.ts";
@@ -157,26 +158,14 @@ export function usePage(): PageState {
   return state;
 }
 
-const views = new WeakMap<object, ClusterView>();
-const options = new WeakMap<Frame, readonly Option[]>();
+const viewOfState = cached(viewOf);
 
 /** The state of a moment as plain data, made once. */
-export function viewAt(session: Session, frame: Frame): ClusterView {
-  let view = views.get(frame.state);
-  if (view === undefined) {
-    view = viewOf(frame.state, session.spec.servers, session.spec.names);
-    views.set(frame.state, view);
-  }
-  return view;
+export function viewAt({ spec }: Session, frame: Frame): ClusterView {
+  return viewOfState(frame.state, spec.servers, spec.names);
 }
 
 /** What can be done next; nothing in a recorded trace, which is only looked at. */
-export function optionsAt(session: Session, frame: Frame): readonly Option[] {
-  if (frame.cluster === null) return [];
-  let found = options.get(frame);
-  if (found === undefined) {
-    found = optionsOf(frame, session.spec);
-    options.set(frame, found);
-  }
-  return found;
-}
+export const optionsAt = cached((frame: Frame, { spec }: Session) =>
+  frame.cluster === null ? [] : optionsOf(frame, spec),
+);

@@ -15,10 +15,10 @@ export const manual = sources.manual.map((text) => ({
   address: URL.createObjectURL(new Blob([text], { type: "text/plain;charset=utf-8" })),
 }));
 
-const functions = new Map<string, Excerpt | null>();
+const functions = new Map<string, Omit<Excerpt, "comment"> | null>();
 
 /** The function of the implementation that is an action of the spec. */
-export function coreFunction(action: string): Excerpt | null {
+export function coreFunction(action: string): Omit<Excerpt, "comment"> | null {
   const known = functions.get(action);
   if (known !== undefined) return known;
   const found = functionOf(action, sources.core);

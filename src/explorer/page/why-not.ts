@@ -1,4 +1,5 @@
 /** The explanation of where a recorded trace diverges: that of `lockstep check`, made in the page. */
+
 import {
   type Divergence,
   type Explanation,
@@ -8,6 +9,7 @@ import {
   type Words,
 } from "../../../trace-check/browser.ts";
 import { lineOfEvent } from "../../trace/reader.ts";
+import { cached } from "../model/cached.ts";
 import type { TakenStep } from "../model/frame.ts";
 import { sources } from "./texts.ts";
 
@@ -16,17 +18,11 @@ const words: Words = new Map([
   ...sources.rules.map((rule) => [rule.name, rule] as const),
 ]);
 
-const explained = new WeakMap<Divergence, Explanation>();
-
 /** It is made once for a divergence, since it tries every rule. */
-export function whyNotOf(divergence: Divergence, trace: TraceToCheck): Explanation {
-  const known = explained.get(divergence);
-  if (known !== undefined) return known;
+export const whyNotOf = cached((divergence: Divergence, trace: TraceToCheck): Explanation => {
   const placeOf = (event: number) => ({ file: trace.name, line: lineOfEvent(event) });
-  const explanation = explain({ trace, placeOf }, divergence, words);
-  explained.set(divergence, explanation);
-  return explanation;
-}
+  return explain({ trace, placeOf }, divergence, words);
+});
 
 /**
  * The rules that speak against a step; none where it is one of the spec.

@@ -7,45 +7,7 @@ import { type MessageName, MODULE, type ModuleName } from "../../../protocol/ind
 import type { Random } from "../../../sim/random.ts";
 
 /** The weights of what may be done next, and the bounds of a walk. */
-export interface Dials {
-  readonly steps: number;
-  /** Terms and entries beyond those that there were. */
-  readonly terms: number;
-  readonly entries: number;
-  readonly timeout: number;
-  readonly deliver: number;
-  /** What was sent over a link that its term has not, or is out of date by now. */
-  readonly deliverLate: number;
-  readonly deliverAgain: number;
-  readonly request: number;
-  readonly send: number;
-  readonly commit: number;
-  readonly apply: number;
-  readonly restart: number;
-  readonly compact: number;
-  readonly installSnapshot: number;
-  readonly read: number;
-  readonly confirm: number;
-  readonly answer: number;
-  /** In thousandths: how seldom somebody stands while messages are on their way. */
-  readonly patience: number;
-  /** In thousandths: how many terms all servers hear of. */
-  readonly connectedTerms: number;
-  /** In thousandths: how many messages of a type are late from the first. */
-  readonly delayed: number;
-  readonly delayedType: MessageName | null;
-  /** In thousandths: how much of what a leader sends begins with what the peer lacks ... */
-  readonly sendsMissing: number;
-  /** ... and how much with the beginning of the log; the rest is any slice. */
-  readonly sendsWhole: number;
-  /** Whether it is a walk from leader to leader. */
-  readonly byLeaders: boolean;
-  /** In thousandths: to how many of those that a leader reaches it sends entries, each time ... */
-  readonly replicates: number;
-  /** ... and how many acknowledgements, and confirmations, are late. */
-  readonly acknowledgesLate: number;
-  readonly confirmsLate: number;
-}
+export type Dials = Readonly<ReturnType<typeof drawDials>>;
 
 /** What a rule is about: most steps of snapshots and reads need not be tried for the others. */
 export type Concern = ModuleName;
@@ -66,7 +28,8 @@ const DELAYED: Readonly<Record<Concern, readonly MessageName[]>> = {
 /** In thousandths: how many walks go from leader to leader. */
 const BY_LEADERS = 500;
 
-export function drawDials(random: Random, concern: Concern, recovers: boolean): Dials {
+/** The dials of a new walk. @param recovers whether the forgotten rule is about restarts */
+export function drawDials(random: Random, concern: Concern, recovers: boolean) {
   const byLeaders = random.happens(BY_LEADERS);
   const sometimes = (least: number, most: number): number =>
     random.happens(500) ? 0 : random.between(least, most);
@@ -75,10 +38,12 @@ export function drawDials(random: Random, concern: Concern, recovers: boolean): 
   const ofReads = (most: number): number => (concern === "RaftReads" ? random.between(1, most) : 0);
   return {
     steps: random.between(20, 90),
+    /** Terms and entries beyond those that there were. */
     terms: random.between(byLeaders ? 3 : 1, 5),
     entries: random.between(1, 3),
     timeout: random.between(1, 8),
     deliver: random.between(20, 60),
+    /** What was sent over a link that its term has not, or is out of date by now. */
     deliverLate: sometimes(1, 16),
     deliverAgain: sometimes(1, 6),
     request: random.between(2, 16),
@@ -91,14 +56,22 @@ export function drawDials(random: Random, concern: Concern, recovers: boolean): 
     read: ofReads(14),
     confirm: ofReads(14),
     answer: ofReads(40),
+    /** In thousandths: how seldom somebody stands while messages are on their way. */
     patience: random.pick([300, 800, 950]),
+    /** In thousandths: how many terms all servers hear of. */
     connectedTerms: random.pick([0, 200, 500, 1000]),
+    /** In thousandths: how many messages of a type are late from the first. */
     delayed: random.pick([0, 0, 200, 700]),
     delayedType: random.pick([null, ...DELAYED[concern]]),
+    /** In thousandths: how much of what a leader sends begins with what the peer lacks ... */
     sendsMissing: random.pick([200, 600, 900]),
+    /** ... and how much with the beginning of the log; the rest is any slice. */
     sendsWhole: random.pick([0, 300, 700]),
+    /** Whether it is a walk from leader to leader. */
     byLeaders,
+    /** In thousandths: to how many of those that a leader reaches it sends entries, each time ... */
     replicates: random.pick([300, 600, 900]),
+    /** ... and how many acknowledgements, and confirmations, are late. */
     acknowledgesLate: random.pick([0, 300, 700]),
     confirmsLate: random.pick([200, 500, 800]),
   };

@@ -6,6 +6,7 @@
  * counts once the specification, too, sees the property fall. So what it finds stands, and where
  * it finds nothing there may still be something.
  */
+
 import { RULE } from "../../../protocol/index.ts";
 import { Random, scatter } from "../../../sim/random.ts";
 import type { Move } from "../move.ts";
@@ -13,11 +14,13 @@ import { replaySteps } from "../replay.ts";
 import { make, newSession, type Session } from "../session.ts";
 import type { RuleWords } from "../sources.ts";
 import { drawDials } from "./dials.ts";
+import { LeadershipWalk } from "./leadership-walk.ts";
+import { RandomWalk } from "./random-walk.ts";
 import { Seeds } from "./seeds.ts";
 import { shrink } from "./shrink.ts";
 import { type Start, startAt } from "./start.ts";
 import { type IsWanted, Trial } from "./trial.ts";
-import { type TrialStep, Walk } from "./walk.ts";
+import type { TrialStep } from "./walk.ts";
 
 export interface SearchProgress {
   /** Walks that were tried, and the steps that they took. */
@@ -68,101 +71,57 @@ const FURTHER_WALKS = 300;
 
 /** Searches until something is found, or `breathe` ends it. */
 export async function search(options: SearchOptions): Promise<SearchResult> {
-  return await new Search(options).run();
+  const { session, rule, seed } = options;
+  const random = new Random(scatter(seed));
+  const fallen = session.path.fallenAt(session.position);
+  const isWanted: IsWanted = (name) =>
+    (HARM.includes(name) || name === rule.lost) && !fallen.has(name);
+  const here = { start: startAt(session), seeds: new Seeds() };
+  const largerStart = largerThan(here.start, rule.name);
+  const larger = largerStart === null ? here : { start: largerStart, seeds: new Seeds() };
+  let walks = 0;
+  let steps = 0;
+  let breaths = 0;
+  const breathe = async (): Promise<boolean> => {
+    const before = breaths;
+    breaths = Math.floor(steps / STEPS_BETWEEN_BREATHS);
+    return breaths === before || (await options.breathe({ walks, steps }));
+  };
+  const finds: Found[] = [];
+  let lastWalk = Number.POSITIVE_INFINITY;
+  while (finds.length < MOST_FINDS && walks < lastWalk && (await breathe())) {
+    const { start, seeds } = walks > WALKS_WITH_FEW && walks % 2 === 1 ? larger : here;
+    const trial = new Trial(start, rule.name, isWanted);
+    const taken = walkOnce(trial, rule, seeds, random);
+    walks++;
+    steps += taken.length;
+    if (trial.fallen === null) continue;
+    const shrunk = await shrink(start, taken, rule.name, isWanted, breathe);
+    const found = confirmed(start, shrunk, isWanted) ?? confirmed(start, taken, isWanted);
+    if (found === null) continue;
+    finds.push(found);
+    lastWalk = Math.min(lastWalk, Math.round(1.25 * walks) + FURTHER_WALKS);
+  }
+  return { walks, steps, found: finds.sort((a, b) => lengthOf(a) - lengthOf(b))[0] ?? null };
 }
 
-interface Candidate {
-  readonly start: Start;
-  readonly steps: readonly TrialStep[];
+/** The steps of another walk. Where it finds nothing, later ones may go on from it. */
+function walkOnce(trial: Trial, { name }: RuleWords, seeds: Seeds, random: Random) {
+  const recovers = name.startsWith("Recovered");
+  const dials = seeds.dials(random) ?? drawDials(random, RULE[name].module, recovers);
+  const Kind = dials.byLeaders ? LeadershipWalk : RandomWalk;
+  const walk = new Kind(trial, dials, random, seeds.beginning(random));
+  walk.run();
+  if (trial.fallen === null) seeds.add(walk, dials, random);
+  return walk.steps;
 }
 
-interface Origin {
-  readonly start: Start;
-  readonly seeds: Seeds;
-}
-
-class Search {
-  readonly #options: SearchOptions;
-  readonly #isWanted: IsWanted;
-  readonly #random: Random;
-  readonly #origin: Origin;
-  /** The beginning of a larger cluster, where one begins with nothing. */
-  readonly #larger: Origin | null;
-  #walks = 0;
-  #steps = 0;
-  #breaths = 0;
-
-  constructor(options: SearchOptions) {
-    const { session, rule, seed } = options;
-    this.#options = options;
-    this.#random = new Random(scatter(seed));
-    const fallen = session.path.fallenAt(session.position);
-    const harm = new Set([...HARM, ...(rule.lost === null ? [] : [rule.lost])]);
-    this.#isWanted = (property) => harm.has(property) && !fallen.has(property);
-    this.#origin = { start: startAt(session), seeds: new Seeds() };
-    const larger = largerThan(this.#origin.start, rule.name);
-    this.#larger = larger === null ? null : { start: larger, seeds: new Seeds() };
-  }
-
-  async run(): Promise<SearchResult> {
-    let best: Found | null = null;
-    let lastWalk = Number.POSITIVE_INFINITY;
-    let finds = 0;
-    while (finds < MOST_FINDS && this.#walks < lastWalk && (await this.#breathe())) {
-      const candidate = this.#walk();
-      const found = candidate === null ? null : await this.#confirmed(candidate);
-      if (found === null) continue;
-      finds++;
-      lastWalk = Math.min(lastWalk, Math.round(1.25 * this.#walks) + FURTHER_WALKS);
-      if (best === null || lengthOf(found) < lengthOf(best)) best = found;
-    }
-    return { walks: this.#walks, steps: this.#steps, found: best };
-  }
-
-  /** Another walk. @returns its steps where what is looked for has fallen */
-  #walk(): Candidate | null {
-    const { start, seeds } = this.#nextOrigin();
-    const { rule } = this.#options;
-    const random = this.#random;
-    const concern = RULE[rule.name].module;
-    const recovers = rule.name.startsWith("Recovered");
-    const dials = seeds.dials(random) ?? drawDials(random, concern, recovers);
-    const trial = new Trial(start, rule.name, this.#isWanted);
-    const walk = new Walk(trial, dials, random, seeds.beginning(random));
-    const hasFallen = walk.run();
-    this.#walks++;
-    this.#steps += walk.steps.length;
-    if (hasFallen) return { start, steps: walk.steps };
-    seeds.add(walk, dials, random);
-    return null;
-  }
-
-  #nextOrigin(): Origin {
-    const isLargersTurn = this.#walks > WALKS_WITH_FEW && this.#walks % 2 === 1;
-    return isLargersTurn && this.#larger !== null ? this.#larger : this.#origin;
-  }
-
-  /** Shrunk, and taken by both sides; null where the spec sees no harm in it. */
-  async #confirmed({ start, steps }: Candidate): Promise<Found | null> {
-    const { rule } = this.#options;
-    const breathe = () => this.#breathe();
-    const shrunk = await shrink(start, steps, rule.name, this.#isWanted, breathe);
-    for (const each of [shrunk, steps]) {
-      const session = replaySteps(start.session, each);
-      if (typeof session === "string") continue;
-      const last = session.path.fallenAt(session.position);
-      const broken = [...last.keys()].filter((name) => this.#isWanted(name));
-      if (broken.length > 0) return { session, from: start.session.position, broken };
-    }
-    return null;
-  }
-
-  async #breathe(): Promise<boolean> {
-    const breaths = Math.floor(this.#steps / STEPS_BETWEEN_BREATHS);
-    if (breaths === this.#breaths) return true;
-    this.#breaths = breaths;
-    return await this.#options.breathe({ walks: this.#walks, steps: this.#steps });
-  }
+/** The steps as both sides take them; null where the spec sees no harm in them. */
+function confirmed(start: Start, steps: readonly TrialStep[], isWanted: IsWanted): Found | null {
+  const session = replaySteps(start.session, steps);
+  if (typeof session === "string") return null;
+  const broken = [...session.path.fallenAt(session.position).keys()].filter(isWanted);
+  return broken.length === 0 ? null : { session, from: start.session.position, broken };
 }
 
 function lengthOf({ session, from }: Found): number {

@@ -1,20 +1,18 @@
 /** Where a search begins: the steps that led there, and what may still arrive. */
+
 import type { ServerId } from "../../../core/index.ts";
 import type { TraceMessage } from "../../../trace/format.ts";
-import type { Choice } from "../move.ts";
+import type { Planned } from "../move.ts";
 import { isCut } from "../network.ts";
+import { stepsOf } from "../path.ts";
 import { frameOf, type Session } from "../session.ts";
 
 export interface Start {
   /** What is found goes on from here. */
   readonly session: Session;
   readonly servers: readonly ServerId[];
-  readonly steps: readonly {
-    readonly choice: Choice;
-    readonly message: TraceMessage | null;
-    /** The rule that was forgotten when it was taken. */
-    readonly forgotten: string | null;
-  }[];
+  /** Each with the rule that was forgotten when it was taken. */
+  readonly steps: readonly (Planned & { readonly forgotten: string | null })[];
   /** On their way, and kept back by nothing. */
   readonly inFlight: readonly TraceMessage[];
   readonly down: ReadonlySet<ServerId>;
@@ -26,17 +24,11 @@ export interface Start {
 export function startAt(session: Session): Start {
   const { path, position, spec } = session;
   const { network } = frameOf(session);
-  const steps = Array.from({ length: position }, (_, i) => path.at(i + 1)).flatMap((frame) =>
-    frame.move?.kind === "step"
-      ? [
-          {
-            choice: frame.move.choice,
-            message: frame.step?.received ?? null,
-            forgotten: frame.forgotten?.rule ?? null,
-          },
-        ]
-      : [],
-  );
+  const steps = stepsOf(path, 1, position).flatMap(({ place, received: message }) => {
+    const { move, forgotten } = path.at(place);
+    if (move?.kind !== "step") return [];
+    return { choice: move.choice, message, forgotten: forgotten?.rule ?? null };
+  });
   const { down, inFlight } = network;
   return {
     session,

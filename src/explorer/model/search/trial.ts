@@ -25,12 +25,6 @@ import type { TraceMessage } from "../../../trace/format.ts";
 import type { Choice } from "../move.ts";
 import type { Start } from "./start.ts";
 
-/** A step that may be taken, and the message that it handles. */
-export interface Planned {
-  readonly choice: Choice;
-  readonly message: TraceMessage | null;
-}
-
 /** Whether a property that has fallen is what is looked for. */
 export type IsWanted = (property: string) => boolean;
 
@@ -38,22 +32,24 @@ export class Trial {
   readonly start: Start;
   readonly running: Server[];
   /** Servers that are down, and take no step until they restart. */
-  readonly down: Set<ServerId>;
+  readonly down = new Set<ServerId>();
+  /** How often the forgotten rule made a difference. */
+  mistakes = 0;
+  /** How often a leader counted what is not so, and what it may act on. */
+  falseMatches = 0;
+  /** Without the rule the implementation may read what is not there: then nothing goes on. */
+  hasBroken = false;
   readonly #rules: Rules = { ...raftRules };
   readonly #disks: readonly Disk[];
   readonly #invariants: Invariants;
   readonly #verdict: Verdict;
   readonly #observer: (server: Server, step: Step) => void;
   #isTaking = false;
-  #mistakes = 0;
   #fallsBefore = 0;
-  #falseMatches = 0;
-  #hasBroken = false;
 
   /** Takes the steps of the start; then the rule is forgotten. */
   constructor(start: Start, rule: string, isWanted: IsWanted) {
     this.start = start;
-    this.down = new Set();
     const { servers } = start;
     this.#verdict = new Verdict((property) => !isWanted(property));
     this.#disks = servers.map(
@@ -70,8 +66,8 @@ export class Trial {
       this.take(choice, message);
     }
     this.#forget(rule);
-    this.#mistakes = 0;
-    this.#falseMatches = 0;
+    this.mistakes = 0;
+    this.falseMatches = 0;
     this.#fallsBefore = this.#verdict.lookedPast;
     for (const server of start.down) this.down.add(server);
   }
@@ -81,24 +77,14 @@ export class Trial {
     return this.#verdict.violation?.property ?? null;
   }
 
-  /** How often the forgotten rule made a difference. */
-  get mistakes(): number {
-    return this.#mistakes;
-  }
-
   /** How often a property fell that is not looked for. */
   get lesserFalls(): number {
     return this.#verdict.lookedPast - this.#fallsBefore;
   }
 
-  /** How often a leader counted what is not so, and what it may act on. */
-  get falseMatches(): number {
-    return this.#falseMatches;
-  }
-
-  /** Without the rule the implementation may read what is not there: then nothing goes on. */
-  get hasBroken(): boolean {
-    return this.#hasBroken;
+  /** Those that lead, or think so. */
+  get leaders(): readonly Server[] {
+    return this.running.filter(({ role }) => role === "Leader");
   }
 
   server(id: ServerId): Server {
@@ -111,7 +97,7 @@ export class Trial {
   take(choice: Choice, message: TraceMessage | null): readonly Message[] | null {
     const { server: id, action } = choice;
     const isBlocked = this.down.has(id) && action !== "Restart";
-    if (this.#hasBroken || isBlocked || !isThere(choice, this.start.servers)) return null;
+    if (this.hasBroken || isBlocked || !isThere(choice, this.start.servers)) return null;
     this.#isTaking = true;
     try {
       if (action === "Restart") this.#restart(id);
@@ -119,7 +105,7 @@ export class Trial {
       return takeOutput(this.server(id)).messages;
     } catch (error) {
       if (!(error instanceof RangeError || error instanceof TypeError)) throw error;
-      this.#hasBroken = true;
+      this.hasBroken = true;
       return null;
     } finally {
       this.#isTaking = false;
@@ -141,18 +127,12 @@ export class Trial {
     const record = recordStep(place, server, step, null);
     this.#disks[place]?.write(record);
     this.#invariants.check(record);
-    if (this.#hasFalseMatch(server, step, record.peer)) this.#falseMatches++;
+    if (this.#hasFalseMatch(server, step, record.peer)) this.falseMatches++;
   }
 
   #hasFalseMatch(leader: Server, { action }: Step, peer: number): boolean {
-    switch (action) {
-      case "HandleAppendEntriesResponse":
-        return this.#countsAnother(leader, peer);
-      case "HandleConfirmLeadershipResponse":
-        return this.#countsUnasked(leader, peer);
-      default:
-        return false;
-    }
+    if (action === "HandleAppendEntriesResponse") return this.#countsAnother(leader, peer);
+    return action === "HandleConfirmLeadershipResponse" && this.#countsUnasked(leader, peer);
   }
 
   /** Whether a leader counts a confirmation of a round that it has not begun. */
@@ -193,7 +173,7 @@ export class Trial {
     const listened = (...operands: readonly unknown[]): unknown => {
       const answer: unknown = Reflect.apply(own, forgetful, operands);
       if (this.#isTaking && differs(answer, () => Reflect.apply(right, raftRules, operands))) {
-        this.#mistakes++;
+        this.mistakes++;
       }
       return answer;
     };
