@@ -1,5 +1,7 @@
 /** Lessons on what a client gets when the leader dies: section 8. */
+
 import type { Lesson } from "./lesson.ts";
+import { elected, sent } from "./moves.ts";
 
 /** s1 leads term 1 with the vote of s2, and all know it. */
 const LED = [
@@ -25,20 +27,8 @@ function committed(
   const slice = entries === "all" ? `0+${index}` : `${index - 1}+1`;
   return [
     `${leader} ClientRequest ${command}`,
-    `${leader} SendAppendEntries ${follower} ${slice}`,
-    `${follower} HandleAppendEntriesRequest ${leader}`,
-    `${leader} HandleAppendEntriesResponse ${follower}`,
+    ...sent(leader, [follower], slice),
     `${leader} AdvanceCommitIndex ${index}`,
-  ];
-}
-
-/** A candidate is elected with one vote besides its own. */
-function elected(candidate: string, voter: string) {
-  return [
-    `${candidate} Timeout`,
-    `${voter} HandleRequestVoteRequest ${candidate}`,
-    `${candidate} HandleRequestVoteResponse ${voter}`,
-    `${candidate} BecomeLeader`,
   ];
 }
 
@@ -77,7 +67,7 @@ export const leaderDies: Lesson = {
       },
     },
     {
-      moves: [...elected("s2", "s3")],
+      moves: elected("s2", "s3"),
       text: "The others elect a leader. s2 leads term 2. The log of s2 is empty: x=1 is only on the disk of s1.",
     },
     {

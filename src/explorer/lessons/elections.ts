@@ -1,5 +1,7 @@
 /** Lessons on elections, section 5.2. */
+
 import type { Lesson } from "./lesson.ts";
+import { elected } from "./moves.ts";
 
 export const election: Lesson = {
   id: "election",
@@ -149,12 +151,7 @@ export const betterTerm: Lesson = {
   servers: 3,
   pages: [
     {
-      moves: [
-        "s1 Timeout",
-        "s2 HandleRequestVoteRequest s1",
-        "s1 HandleRequestVoteResponse s2",
-        "s1 BecomeLeader",
-      ],
+      moves: elected("s1", "s2"),
       text: "s1 leads term 1. s3 does not know that: the request for its vote is still on its way.",
     },
     {

@@ -1,6 +1,7 @@
 /** Figure 7 of the paper: logs that differ, and who may lead then. */
+
 import type { Lesson } from "./lesson.ts";
-import { LED } from "./replication.ts";
+import { elected, LED, sent } from "./moves.ts";
 
 export const figure7: Lesson = {
   id: "figure-7",
@@ -21,9 +22,7 @@ export const figure7: Lesson = {
         "s1 AdvanceCommitIndex 1",
         "partition s1 s3 | s2",
         "s1 ClientRequest b",
-        "s1 SendAppendEntries s3",
-        "s3 HandleAppendEntriesRequest s1",
-        "s1 HandleAppendEntriesResponse s3",
+        ...sent("s1", ["s3"]),
         "s1 AdvanceCommitIndex 2",
         "crash s1",
       ],
@@ -67,21 +66,13 @@ export const figure7: Lesson = {
       text: "LogIsUpToDate is false, so s3 refuses. It adopts the larger term all the same: s3 is a follower in term 2.",
     },
     {
-      moves: [
-        "s2 HandleRequestVoteResponse s3",
-        "s3 Timeout",
-        "s2 HandleRequestVoteRequest s3",
-        "s3 HandleRequestVoteResponse s2",
-        "s3 BecomeLeader",
-      ],
+      moves: ["s2 HandleRequestVoteResponse s3", ...elected("s3", "s2")],
       text: "Now s3 asks for votes. Its log is longer, so s2 has voted for s3. s3 leads term 3. It already has every committed entry, so nobody has to send it any.",
     },
     {
       moves: [
         "s3 ClientRequest c",
-        "s3 SendAppendEntries s2 2+1",
-        "s2 HandleAppendEntriesRequest s3",
-        "s3 HandleAppendEntriesResponse s2",
+        ...sent("s3", ["s2"], "2+1"),
         "s3 SendAppendEntries s2",
         "s2 HandleAppendEntriesRequest s3",
       ],

@@ -1,5 +1,7 @@
 /** Figure 8 of the paper, with its rule and without: section 5.4.2. */
+
 import type { Lesson, Question } from "./lesson.ts";
+import { elected, sent } from "./moves.ts";
 
 /** s1 leads term 1; its entry x is on s1 and s2. */
 const PART_A = [
@@ -17,41 +19,18 @@ const PART_A = [
 ];
 
 /** s1 crashes; s5 leads term 2 with s3 and s4, and takes an entry of its own. */
-const PART_B = [
-  "crash s1",
-  "s5 Timeout",
-  "s3 HandleRequestVoteRequest s5",
-  "s4 HandleRequestVoteRequest s5",
-  "s5 HandleRequestVoteResponse s3",
-  "s5 HandleRequestVoteResponse s4",
-  "s5 BecomeLeader",
-  "s5 ClientRequest y",
-];
+const PART_B = ["crash s1", ...elected("s5", "s3", "s4"), "s5 ClientRequest y"];
 
 /** s5 crashes; s1 is back, hears of term 2, and leads term 3. */
 const PART_C_ELECTION = [
   "crash s5",
   "s1 Restart",
   "s1 HandleRequestVoteRequest s5",
-  "s1 Timeout",
-  "s2 HandleRequestVoteRequest s1",
-  "s3 HandleRequestVoteRequest s1",
-  "s4 HandleRequestVoteRequest s1",
-  "s1 HandleRequestVoteResponse s2",
-  "s1 HandleRequestVoteResponse s3",
-  "s1 HandleRequestVoteResponse s4",
-  "s1 BecomeLeader",
+  ...elected("s1", "s2", "s3", "s4"),
 ];
 
 /** It goes on replicating x, which is then on s1, s2 and s3: a majority. */
-const PART_C_REPLICATION = [
-  "s1 SendAppendEntries s2 0+1",
-  "s1 SendAppendEntries s3 0+1",
-  "s2 HandleAppendEntriesRequest s1",
-  "s3 HandleAppendEntriesRequest s1",
-  "s1 HandleAppendEntriesResponse s2",
-  "s1 HandleAppendEntriesResponse s3",
-];
+const PART_C_REPLICATION = sent("s1", ["s2", "s3"], "0+1");
 
 /** s1 crashes; s5 is back, hears of term 3, and stands in term 4. */
 const S5_RETURNS = ["crash s1", "s5 Restart", "s5 HandleRequestVoteRequest s1", "s5 Timeout"];
@@ -233,15 +212,7 @@ export const figure8Saved: Lesson = {
       text: "Again at (c), now with the rule. s1 leads term 3. “x” is on s1, s2 and s3, but it is of term 1. s1 may not commit it by counting copies. Must x wait for ever?",
     },
     {
-      moves: [
-        "s1 ClientRequest z",
-        "s1 SendAppendEntries s2 1+1",
-        "s1 SendAppendEntries s3 1+1",
-        "s2 HandleAppendEntriesRequest s1",
-        "s3 HandleAppendEntriesRequest s1",
-        "s1 HandleAppendEntriesResponse s2",
-        "s1 HandleAppendEntriesResponse s3",
-      ],
+      moves: ["s1 ClientRequest z", ...sent("s1", ["s2", "s3"], "1+1")],
       text: "A client sends z, and s1 replicates it, in term 3, to the same servers. “z” is on s1, s2 and s3.",
       question: {
         ask: "What may s1 commit now?",

@@ -1,28 +1,15 @@
 /** Lessons on changes of the members: section 6, and the flaw that was found in 2015. */
+
 import type { Lesson } from "./lesson.ts";
-import { LED } from "./replication.ts";
+import { elected, LED, sent } from "./moves.ts";
 
 /** s1 leads term 1 of three voters, and its first entry is committed. */
 const BEGUN = [
   ...LED,
   "s1 ClientRequest x",
-  "s1 SendAppendEntries s2",
-  "s1 SendAppendEntries s3",
-  "s2 HandleAppendEntriesRequest s1",
-  "s3 HandleAppendEntriesRequest s1",
-  "s1 HandleAppendEntriesResponse s2",
-  "s1 HandleAppendEntriesResponse s3",
+  ...sent("s1", ["s2", "s3"]),
   "s1 AdvanceCommitIndex 1",
 ] as const;
-
-/** A leader sends entries to a follower, which acknowledges them. */
-function sent(leader: string, follower: string, slice: string) {
-  return [
-    `${leader} SendAppendEntries ${follower} ${slice}`,
-    `${follower} HandleAppendEntriesRequest ${leader}`,
-    `${leader} HandleAppendEntriesResponse ${follower}`,
-  ];
-}
 
 export const addedServer: Lesson = {
   id: "add-server",
@@ -64,7 +51,11 @@ export const addedServer: Lesson = {
       text: "The leader appends an entry with the members: s1, s2 and s3 vote, and s4 learns. A learner gets entries and has no vote. Each server uses the latest members in its log, even before that entry is committed.",
     },
     {
-      moves: [...sent("s1", "s4", "0+2"), ...sent("s1", "s2", "1+1"), "s1 AdvanceCommitIndex 2"],
+      moves: [
+        ...sent("s1", ["s4"], "0+2"),
+        ...sent("s1", ["s2"], "1+1"),
+        "s1 AdvanceCommitIndex 2",
+      ],
       text: "s4 gets the whole log. “x” is on s1, s2, s3 and s4. s1 counts itself and s2: 2 of 3 voters are a majority. The commit index of s1 is 2.",
     },
     {
@@ -72,7 +63,11 @@ export const addedServer: Lesson = {
       text: "Now s4 gets its vote. LatestChangeIsCommitted is true: the last change is finished. IsOneVoterApart is true: only one voter is new. So each majority of the old three shares a server with each majority of the new four.",
     },
     {
-      moves: [...sent("s1", "s4", "2+1"), ...sent("s1", "s2", "2+1"), "s1 AdvanceCommitIndex 3"],
+      moves: [
+        ...sent("s1", ["s4"], "2+1"),
+        ...sent("s1", ["s2"], "2+1"),
+        "s1 AdvanceCommitIndex 3",
+      ],
       text: "s1, s2 and s4 have the entry: 3 of 4, a majority. The commit index of s1 is 3, and s4 is a full member. A server is removed in the same way.",
       fallen: [],
     },
@@ -124,18 +119,18 @@ export const jointConsensus: Lesson = {
       },
     },
     {
-      moves: [...sent("s1", "s4", "0+2"), ...sent("s1", "s5", "0+2")],
+      moves: [...sent("s1", ["s4"], "0+2"), ...sent("s1", ["s5"], "0+2")],
       refused: "s1 AdvanceCommitIndex 2",
       text: "s4 and s5 have the whole log. AdvanceCommitIndex is impossible for s1: of the old set, it counts 1 of 3, no majority.",
     },
     {
-      moves: [...sent("s1", "s2", "1+1"), "s1 AdvanceCommitIndex 2"],
+      moves: [...sent("s1", ["s2"], "1+1"), "s1 AdvanceCommitIndex 2"],
       text: "s2 has the entry too. Now s1 counts a majority of each set. The commit index of s1 is 2.",
     },
     {
       moves: [
         "s1 ChangeConfiguration s1,s4,s5",
-        ...sent("s1", "s4", "2+1"),
+        ...sent("s1", ["s4"], "2+1"),
         "s1 AdvanceCommitIndex 3",
       ],
       text: "The leader ends the joint phase with an entry that has the new voters alone. s1 and s4 have it: 2 of 3, a majority. s2 and s3 can be switched off.",
@@ -162,7 +157,7 @@ export const withoutJoint: Lesson = {
       fallen: ["SuccessiveMajoritiesMeet"],
     },
     {
-      moves: [...sent("s1", "s4", "0+2"), "s1 AdvanceCommitIndex 2"],
+      moves: [...sent("s1", ["s4"], "0+2"), "s1 AdvanceCommitIndex 2"],
       text: "s1 and s4 have the entry: 2 of 3, a majority of the new members. The commit index of s1 is 2. Committed Is Durable is violated: s2 and s3 can elect a leader that lacks the entry.",
       fallen: ["SuccessiveMajoritiesMeet", "CommittedIsDurable"],
       question: {
@@ -188,12 +183,7 @@ export const withoutJoint: Lesson = {
       },
     },
     {
-      moves: [
-        "s2 Timeout",
-        "s3 HandleRequestVoteRequest s2",
-        "s2 HandleRequestVoteResponse s3",
-        "s2 BecomeLeader",
-      ],
+      moves: elected("s2", "s3"),
       text: "s3 has voted for s2. s2 leads term 2, and lacks an entry that is committed. Leader Completeness is violated. The majorities s1, s4 and s2, s3 have no server in common.",
       fallen: ["SuccessiveMajoritiesMeet", "CommittedIsDurable", "LeaderCompleteness"],
     },
@@ -209,7 +199,7 @@ export const flawOf2015: Lesson = {
   voters: 4,
   pages: [
     {
-      moves: [...BEGUN, ...sent("s1", "s4", "0+1")],
+      moves: [...BEGUN, ...sent("s1", ["s4"], "0+1")],
       text: "Raft’s author described a simpler way: change one voter at a time, without a joint phase. In 2015 he found a flaw in it. s1 leads term 1 of four servers. “x” is on s1, s2, s3 and s4.",
     },
     {
@@ -258,19 +248,14 @@ export const flawOf2015: Lesson = {
       moves: [
         "forget OwnTermIsCommitted",
         "s2 ChangeConfiguration s2,s3,s4",
-        ...sent("s2", "s3", "1+1"),
+        ...sent("s2", ["s3"], "1+1"),
         "s2 AdvanceCommitIndex 2",
       ],
       text: "Now without the rule. s2 removes s1, and sends the entry to s3. Of its members s2, s3 and s4, 2 of 3 have it: a majority. The commit index of s2 is 2. Committed Is Durable is violated: s1 and s4 can elect a leader that lacks the entry.",
       fallen: ["CommittedIsDurable"],
     },
     {
-      moves: [
-        "s1 Timeout",
-        "s4 HandleRequestVoteRequest s1",
-        "s1 HandleRequestVoteResponse s4",
-        "s1 BecomeLeader",
-      ],
+      moves: elected("s1", "s4"),
       text: "s1 starts an election. Its members are s1, s3 and s4, and s4 has voted for s1: 2 of 3, a majority. s1 leads term 3, and lacks the entry that s2 committed. Leader Completeness is violated.",
       fallen: ["CommittedIsDurable", "LeaderCompleteness"],
     },

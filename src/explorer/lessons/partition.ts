@@ -1,5 +1,7 @@
 /** A lesson on a partition: section 5.2, and 5.4.2 for what the smaller side cannot do. */
+
 import type { Lesson } from "./lesson.ts";
+import { elected, sent } from "./moves.ts";
 
 export const twoLeaders: Lesson = {
   id: "two-leaders",
@@ -23,14 +25,7 @@ export const twoLeaders: Lesson = {
       text: "s1 leads term 1 of five servers. Then the network splits: s1 and s2 are on one side, and the other three on the other. No message crosses.",
     },
     {
-      moves: [
-        "s4 Timeout",
-        "s3 HandleRequestVoteRequest s4",
-        "s5 HandleRequestVoteRequest s4",
-        "s4 HandleRequestVoteResponse s3",
-        "s4 HandleRequestVoteResponse s5",
-        "s4 BecomeLeader",
-      ],
+      moves: elected("s4", "s3", "s5"),
       text: "The larger side hears from no leader, and elects one. s4 leads term 2, and s1 still leads term 1. There are two leaders.",
       question: {
         ask: "Election Safety says: at most one leader in a term. Is it violated?",
@@ -56,24 +51,14 @@ export const twoLeaders: Lesson = {
       },
     },
     {
-      moves: [
-        "s1 ClientRequest a",
-        "s1 SendAppendEntries s2",
-        "s2 HandleAppendEntriesRequest s1",
-        "s1 HandleAppendEntriesResponse s2",
-      ],
+      moves: ["s1 ClientRequest a", ...sent("s1", ["s2"])],
       refused: "s1 AdvanceCommitIndex 1",
       text: "A client that reaches only the smaller side sends the command “a” to s1. “a” is on s1 and s2. AdvanceCommitIndex is impossible for s1: 2 of 5 is no majority. So the client gets no answer, rather than a false one.",
     },
     {
       moves: [
         "s4 ClientRequest b",
-        "s4 SendAppendEntries s3",
-        "s4 SendAppendEntries s5",
-        "s3 HandleAppendEntriesRequest s4",
-        "s5 HandleAppendEntriesRequest s4",
-        "s4 HandleAppendEntriesResponse s3",
-        "s4 HandleAppendEntriesResponse s5",
+        ...sent("s4", ["s3", "s5"]),
         "s4 AdvanceCommitIndex 1",
         "s4 Apply 1",
       ],

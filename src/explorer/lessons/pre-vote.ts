@@ -1,6 +1,7 @@
 /** A lesson on what pre-votes prevent: section 9.6 of Ongaro's dissertation. */
+
 import type { Lesson } from "./lesson.ts";
-import { LED } from "./replication.ts";
+import { elected, LED } from "./moves.ts";
 
 export const disturbance: Lesson = {
   id: "pre-vote",
@@ -45,12 +46,7 @@ export const disturbance: Lesson = {
       text: "A request of s3 reaches the leader. TermIsLarger is true. s1 is a follower in term 4. The cluster has no leader, though nothing was wrong with s1. Clients wait until somebody is elected.",
     },
     {
-      moves: [
-        "s1 Timeout",
-        "s2 HandleRequestVoteRequest s1",
-        "s1 HandleRequestVoteResponse s2",
-        "s1 BecomeLeader",
-      ],
+      moves: elected("s1", "s2"),
       text: "s1 leads term 5. Nothing was lost but time. A pre-vote saves that time too: before a server begins a new term, it asks the others whether they would vote for it. Those that hear from a leader say no, so s3 would have stayed in term 1. The servers of “lockstep serve” ask first.",
       fallen: [],
     },

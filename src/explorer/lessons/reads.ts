@@ -1,5 +1,7 @@
 /** A lesson on reads without a log entry: section 8 (ReadIndex in Ongaro's dissertation, 6.4). */
+
 import type { Lesson } from "./lesson.ts";
+import { elected, sent } from "./moves.ts";
 
 export const reads: Lesson = {
   id: "reads",
@@ -10,14 +12,9 @@ export const reads: Lesson = {
   pages: [
     {
       moves: [
-        "s1 Timeout",
-        "s2 HandleRequestVoteRequest s1",
-        "s1 HandleRequestVoteResponse s2",
-        "s1 BecomeLeader",
+        ...elected("s1", "s2"),
         "s1 ClientRequest x=1",
-        "s1 SendAppendEntries s2",
-        "s2 HandleAppendEntriesRequest s1",
-        "s1 HandleAppendEntriesResponse s2",
+        ...sent("s1", ["s2"]),
         "s1 AdvanceCommitIndex 1",
         "s1 Apply 1",
       ],
@@ -49,14 +46,9 @@ export const reads: Lesson = {
     {
       moves: [
         "partition s1 | s2 s3",
-        "s2 Timeout",
-        "s3 HandleRequestVoteRequest s2",
-        "s2 HandleRequestVoteResponse s3",
-        "s2 BecomeLeader",
+        ...elected("s2", "s3"),
         "s2 ClientRequest x=2",
-        "s2 SendAppendEntries s3 0+2",
-        "s3 HandleAppendEntriesRequest s2",
-        "s2 HandleAppendEntriesResponse s3",
+        ...sent("s2", ["s3"], "0+2"),
         "s2 AdvanceCommitIndex 2",
         "s2 Apply 2",
       ],
@@ -117,14 +109,9 @@ export const reads: Lesson = {
     {
       moves: [
         "partition s2 | s1 s3",
-        "s3 Timeout",
-        "s1 HandleRequestVoteRequest s3",
-        "s3 HandleRequestVoteResponse s1",
-        "s3 BecomeLeader",
+        ...elected("s3", "s1"),
         "s3 ClientRequest x=3",
-        "s3 SendAppendEntries s1 0+3",
-        "s1 HandleAppendEntriesRequest s3",
-        "s3 HandleAppendEntriesResponse s1",
+        ...sent("s3", ["s1"], "0+3"),
         "s3 AdvanceCommitIndex 3",
         "forget ConfirmersOf",
       ],

@@ -1,15 +1,7 @@
 /** Lessons on log replication, sections 5.3 and 5.4. */
-import type { Lesson } from "./lesson.ts";
 
-/** s1 leads term 1 with the vote of s2, and all know it. */
-export const LED = [
-  "s1 Timeout",
-  "s2 HandleRequestVoteRequest s1",
-  "s3 HandleRequestVoteRequest s1",
-  "s1 HandleRequestVoteResponse s2",
-  "s1 HandleRequestVoteResponse s3",
-  "s1 BecomeLeader",
-] as const;
+import type { Lesson } from "./lesson.ts";
+import { elected, LED, sent } from "./moves.ts";
 
 export const replication: Lesson = {
   id: "replication",
@@ -92,13 +84,9 @@ export const slowFollower: Lesson = {
     {
       moves: [
         "s1 ClientRequest x1",
-        "s1 SendAppendEntries s2",
-        "s2 HandleAppendEntriesRequest s1",
-        "s1 HandleAppendEntriesResponse s2",
+        ...sent("s1", ["s2"]),
         "s1 ClientRequest x2",
-        "s1 SendAppendEntries s2",
-        "s2 HandleAppendEntriesRequest s1",
-        "s1 HandleAppendEntriesResponse s2",
+        ...sent("s1", ["s2"]),
         "s1 AdvanceCommitIndex 2",
       ],
       text: "Two commands are committed without s3. The commit index of s1 is 2. s3 delayed nobody.",
@@ -215,14 +203,9 @@ export const deposedTail: Lesson = {
     },
     {
       moves: [
-        "s2 Timeout",
-        "s3 HandleRequestVoteRequest s2",
-        "s2 HandleRequestVoteResponse s3",
-        "s2 BecomeLeader",
+        ...elected("s2", "s3"),
         "s2 ClientRequest c",
-        "s2 SendAppendEntries s3",
-        "s3 HandleAppendEntriesRequest s2",
-        "s2 HandleAppendEntriesResponse s3",
+        ...sent("s2", ["s3"]),
         "s2 AdvanceCommitIndex 1",
       ],
       text: "The others elect a leader. s2 leads term 2, and commits “c” at index 1. s1 still leads term 1. So there are two leaders, in different terms, and only s2 has a majority.",

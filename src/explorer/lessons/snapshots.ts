@@ -1,5 +1,7 @@
 /** A lesson on log compaction: section 7. */
+
 import type { Lesson } from "./lesson.ts";
+import { sent } from "./moves.ts";
 
 export const snapshots: Lesson = {
   id: "snapshots",
@@ -19,9 +21,7 @@ export const snapshots: Lesson = {
         "s1 ClientRequest x=1",
         "s1 ClientRequest x=2",
         "s1 ClientRequest y=7",
-        "s1 SendAppendEntries s2",
-        "s2 HandleAppendEntriesRequest s1",
-        "s1 HandleAppendEntriesResponse s2",
+        ...sent("s1", ["s2"]),
         "s1 AdvanceCommitIndex 3",
         "s1 Apply 3",
       ],
