@@ -50,7 +50,7 @@ export async function buildPage() {
     legalComments: "none",
     logLevel: "warning",
     inject: [WITHOUT_NODE],
-    plugins: [sourcesPlugin(), withoutNode()],
+    plugins: [modulesOfPage()],
   });
   const script = textOf(result.outputFiles, ".js");
   const style = textOf(result.outputFiles, ".css");
@@ -112,9 +112,9 @@ function read(...path) {
 }
 
 /** @returns {import("esbuild").Plugin} */
-function sourcesPlugin() {
+function modulesOfPage() {
   return {
-    name: "sources",
+    name: "modules-of-page",
     setup(build) {
       build.onResolve({ filter: /^lockstep:sources$/ }, () => ({
         path: "sources",
@@ -124,18 +124,7 @@ function sourcesPlugin() {
         contents: JSON.stringify(readSources()),
         loader: "json",
       }));
-    },
-  };
-}
-
-/**
- * The readers of traces ask Node for what a page does not need: files, and chunks of bytes.
- * @returns {import("esbuild").Plugin}
- */
-function withoutNode() {
-  return {
-    name: "without-node",
-    setup(build) {
+      // The readers of traces ask Node for what a page does not need: files, and chunks of bytes.
       build.onResolve({ filter: /^node:(buffer|fs)$/ }, () => ({ path: WITHOUT_NODE }));
     },
   };

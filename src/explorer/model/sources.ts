@@ -28,7 +28,7 @@ export interface RuleWords {
 
 /** A part of a text, with the comment that stands before it. */
 export interface Excerpt {
-  /** The module or the file. */
+  /** The path of the file. */
   readonly where: string;
   /** The first line of `text` in it, from 1. */
   readonly line: number;
@@ -39,8 +39,9 @@ export interface Excerpt {
 /** The definitions of the spec by name, from the texts of its modules. */
 export function definitionsOf(spec: Sources["spec"]): ReadonlyMap<string, Excerpt> {
   return new Map(
-    Object.entries(text.definitions).map(([name, [where, line, endLine]]) => {
-      const lines = spec[where]?.split("\n") ?? [];
+    Object.entries(text.definitions).map(([name, [module, line, endLine]]) => {
+      const where = `spec/${module}.tla`;
+      const lines = spec[module]?.split("\n") ?? [];
       const comment = commentBefore(lines, line - 1);
       return [name, { where, line, comment, text: lines.slice(line - 1, endLine).join("\n") }];
     }),

@@ -17,7 +17,7 @@ const MOST_STEPS = 2000;
 export function linkOfPage(): string | null {
   const { session, reading, recorded, seed } = store.state;
   if (reading !== null && reading.session.path === session.path) {
-    return `lesson=${reading.lesson}&page=${reading.page + 1}`;
+    return `lesson=${reading.lesson.id}&page=${reading.page + 1}`;
   }
   const { path, position } = session;
   if (!(path instanceof RecordedPath)) return linkOf(session, seed);

@@ -1,17 +1,18 @@
 /** The whole page: stage and steps on the left, spec and code on the right, time below. */
+
 import { frameOf } from "../model/session.ts";
+import { NetworkTools } from "./faults.tsx";
 import { Header } from "./header.tsx";
 import { Lamps } from "./lamps.tsx";
 import { Legend } from "./legend.tsx";
 import { LessonCard, LessonList } from "./lesson-panels.tsx";
 import { isAlone, refusedAt } from "./lessons.ts";
-import { Logs } from "./logs.tsx";
-import { NetworkTools } from "./network-tools.tsx";
+import { Logs, StateMachines } from "./logs.tsx";
 import { Options } from "./options.tsx";
+import { classes } from "./parts.tsx";
 import { PropertiesPanel } from "./properties-panel.tsx";
 import { RulesPanel } from "./rules-panel.tsx";
 import { Stage } from "./stage.tsx";
-import { StateMachines } from "./state-machines.tsx";
 import { StepPanel } from "./step-panel.tsx";
 import { type PageState, store, type Tab, usePage } from "./store.ts";
 import { Time } from "./time.tsx";
@@ -22,14 +23,11 @@ export function App() {
   const frame = frameOf(session);
   return (
     <div
-      class={[
-        "app",
-        page.reading && "reading",
-        isAlone(page) && "alone",
-        page.isRunning && "running",
-      ]
-        .filter(Boolean)
-        .join(" ")}
+      class={classes("app", {
+        reading: page.reading !== null,
+        alone: isAlone(page),
+        running: page.isRunning,
+      })}
     >
       <Header page={page} />
       <Lamps page={page} />

@@ -5,6 +5,7 @@ import type { Configuration } from "../../core/index.ts";
 import { counted } from "../../trace/counted.ts";
 import type { RuleCall } from "../model/core-side.ts";
 import { highlighted } from "./spec-text.tsx";
+import type { StepFacts } from "./step-facts.ts";
 
 const KEYWORD =
   /(\/\/[^\n]*|\/\*[\s\S]*?\*\/)|("[^"]*"|`[^`]*`)|\b(export|function|const|let|if|else|return|throw|new|for|of|true|false|null|void)\b/g;
@@ -12,13 +13,11 @@ const CALL = /\brules\.(\w+)\(/g;
 
 interface Props {
   readonly text: string;
-  readonly calls: readonly RuleCall[];
-  readonly against: ReadonlySet<string>;
-  /** The rule that was forgotten when the step was taken. */
-  readonly forgotten: string | null;
+  /** Null for a step that was not taken. */
+  readonly facts: StepFacts | null;
 }
 
-export function CodeText({ text, calls, against, forgotten }: Props) {
+export function CodeText({ text, facts }: Props) {
   const parts: ComponentChildren[] = [];
   const asked = new Map<string, number>();
   let at = 0;
@@ -27,19 +26,13 @@ export function CodeText({ text, calls, against, forgotten }: Props) {
     const end = closing(text, match.index + match[0].length);
     const turn = asked.get(rule) ?? 0;
     asked.set(rule, turn + 1);
-    const answers = calls.filter((call) => call.rule === rule);
+    const answers = facts?.calls.filter((call) => call.rule === rule) ?? [];
     const answer = answers[Math.min(turn, answers.length - 1)];
     parts.push(...highlighted(text.slice(at, match.index), at, KEYWORD));
     parts.push(
       <span class={answer === undefined ? "conjunct unasked" : "conjunct"} key={match.index}>
         {text.slice(match.index, end)}
-        {answer !== undefined && (
-          <Answer
-            answer={answer.answer}
-            isAgainst={against.has(rule)}
-            isForgotten={rule === forgotten}
-          />
-        )}
+        {answer !== undefined && <Answer {...answer} facts={facts} />}
       </span>,
     );
     at = end;
@@ -52,15 +45,10 @@ export function CodeText({ text, calls, against, forgotten }: Props) {
   );
 }
 
-interface AnswerProps {
-  readonly answer: unknown;
-  readonly isAgainst?: boolean;
-  /** Whether the rule is forgotten: what is answered in its place is no answer of the rule. */
-  readonly isForgotten?: boolean;
-}
-
 /** What a rule answered: no verdict, so only one that speaks against the step is red. */
-export function Answer({ answer, isAgainst = false, isForgotten = false }: AnswerProps) {
+export function Answer({ rule, answer, facts }: RuleCall & Pick<Props, "facts">) {
+  const isAgainst = facts?.against.has(rule);
+  const isForgotten = rule === facts?.forgotten?.rule;
   if (isForgotten && !isAgainst) return <span class="chip against">forgotten</span>;
   const kind = isAgainst ? "against" : "effect";
   const mark = isAgainst ? "✗" : "→";

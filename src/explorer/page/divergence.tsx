@@ -1,14 +1,15 @@
 /** Where the spec does not allow what was done: what is in the way, expected and found. */
+
 import {
   type Divergence,
   type Explanation,
-  type ReportSection,
   reportSections,
-  type TraceToCheck,
   type Value,
 } from "../../../trace-check/browser.ts";
 import { Answer } from "./code-text.tsx";
-import { sources } from "./texts.ts";
+import { isList } from "./log-window.ts";
+import type { StepFacts } from "./step-facts.ts";
+import { ruleNamed } from "./texts.ts";
 import { whyNotOf } from "./why-not.ts";
 
 const HEADS: Readonly<Record<Divergence["kind"], string>> = {
@@ -20,13 +21,11 @@ const HEADS: Readonly<Record<Divergence["kind"], string>> = {
 
 interface Props {
   readonly divergence: Divergence;
-  /** Null where the step was taken in the page, and not recorded. */
-  readonly trace: TraceToCheck | null;
-  /** The rules that speak against the step. */
-  readonly against: ReadonlySet<string>;
+  readonly facts: StepFacts;
 }
 
-export function DivergencePanel({ divergence, trace, against }: Props) {
+export function DivergencePanel({ divergence, facts }: Props) {
+  const { trace } = facts.step;
   const explanation = trace === null ? null : whyNotOf(divergence, trace);
   return (
     <div class="divergence" role="group" aria-label="Divergence">
@@ -64,7 +63,7 @@ export function DivergencePanel({ divergence, trace, against }: Props) {
           The spec’s rules said:{" "}
           {divergence.decisions.map(({ rule, holds }) => (
             <span class="said" key={rule}>
-              {rule} <Answer answer={holds} isAgainst={against.has(rule)} />
+              {rule} <Answer rule={rule} answer={holds} facts={facts} />
             </span>
           ))}
         </p>
@@ -80,35 +79,29 @@ export function DivergencePanel({ divergence, trace, against }: Props) {
 function WhyNot({ explanation }: { readonly explanation: Explanation }) {
   return (
     <dl class="why-not">
-      {reportSections(explanation).map((told) => (
-        <Labelled key={told.label} told={told} />
+      {reportSections(explanation).map(({ label, said }) => (
+        <div key={label}>
+          <dt>{label}</dt>
+          <dd>
+            {said.map(({ text, facts }) => (
+              <div class="reason" key={text}>
+                {text}
+                {facts.map((fact) => (
+                  <p class="fact" key={fact}>
+                    {fact}
+                  </p>
+                ))}
+              </div>
+            ))}
+          </dd>
+        </div>
       ))}
     </dl>
   );
 }
 
-function Labelled({ told: { label, said } }: { readonly told: ReportSection }) {
-  return (
-    <div>
-      <dt>{label}</dt>
-      <dd>
-        {said.map(({ text, facts }) => (
-          <div class="reason" key={text}>
-            {text}
-            {facts.map((fact) => (
-              <p class="fact" key={fact}>
-                {fact}
-              </p>
-            ))}
-          </div>
-        ))}
-      </dd>
-    </div>
-  );
-}
-
 function Sentence({ rule }: { readonly rule: string }) {
-  const known = sources.rules.find(({ name }) => name === rule);
+  const known = ruleNamed(rule);
   return known === undefined ? null : <span class="sentence">{known.sentence}</span>;
 }
 
@@ -123,7 +116,6 @@ interface ValueProps {
 /** A value, in which what differs from the other one stands out. */
 function ValueWords({ name: named, value, other }: ValueProps) {
   if (isList(value) && value.some((each) => typeof each === "object")) {
-    if (value.length === 0) return <>nothing</>;
     const others = isList(other) ? other : [];
     return (
       <>
@@ -155,10 +147,6 @@ function ValueWords({ name: named, value, other }: ValueProps) {
 function plain(name: string, value: Value): string {
   if (value === null) return name === "votedFor" ? "nobody" : "nothing";
   return typeof value === "string" ? value : JSON.stringify(value);
-}
-
-function isList(value: Value | undefined): value is readonly Value[] {
-  return Array.isArray(value);
 }
 
 function isRecord(value: Value): value is Readonly<Record<string, Value>> {

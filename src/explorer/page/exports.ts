@@ -2,6 +2,7 @@
 
 import { VARIABLES } from "../../trace/format.ts";
 import { traceText } from "../../trace/writer.ts";
+import { stepsOf } from "../model/path.ts";
 import { RecordedPath } from "../model/recorded.ts";
 import { frameOf } from "../model/session.ts";
 import { testText } from "../model/test-text.ts";
@@ -14,9 +15,7 @@ import { sources } from "./texts.ts";
 export function exportTrace(): void {
   const { session } = store.state;
   const { path, position, spec } = session;
-  const events = Array.from({ length: position }, (_, i) => path.stepAt(i + 1)).flatMap((step) =>
-    step === null ? [] : [step.event],
-  );
+  const events = stepsOf(path, 1, position).map(({ event }) => event);
   const { forgotten } = frameOf(session);
   const link = path instanceof RecordedPath ? null : linkOfPage();
   const header =

@@ -32,7 +32,7 @@ function openTexts(texts: readonly NamedText[], isInPage: boolean): void {
     return;
   }
   const path = new RecordedPath(trace);
-  const [firstFall] = [...path.fallenAt(path.length - 1).values()];
+  const [firstFall] = path.fallen.values();
   const position = path.divergesAt ?? firstFall ?? 0;
   store.show(
     { spec: path.spec, path, position, branches: [] },

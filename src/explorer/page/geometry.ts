@@ -47,20 +47,25 @@ export function extentOf(places: ReadonlyMap<ServerId, Point>) {
   return { top, height: Math.max(...heights) + STAGE.radius + 32 - top };
 }
 
-/** Of a lane the ends, at the servers' rims, and the head of an arrow at its end, as a path. */
-export function laneOf(from: Point, to: Point) {
+/** The way from one point to another: its length, and the point so far along it and to its right. */
+export function wayOf(from: Point, to: Point, origin = from) {
   const length = Math.hypot(to.x - from.x, to.y - from.y) || 1;
   const ahead = { x: (to.x - from.x) / length, y: (to.y - from.y) / length };
-  const side = { x: -ahead.y * LANE, y: ahead.x * LANE };
-  const rim = STAGE.radius + 10;
-  const along = (distance: number, aside = 0): Point => ({
-    x: from.x + ahead.x * distance + side.x - ahead.y * aside,
-    y: from.y + ahead.y * distance + side.y + ahead.x * aside,
+  const at = (along: number, aside: number): Point => ({
+    x: origin.x + ahead.x * along - ahead.y * aside,
+    y: origin.y + ahead.y * along + ahead.x * aside,
   });
-  const end = along(length - rim);
-  const [left, right] = [along(length - rim - 9, 4), along(length - rim - 9, -4)];
+  return { length, at };
+}
+
+/** Of a lane the ends, at the servers' rims, and the head of an arrow at its end, as a path. */
+export function laneOf(from: Point, to: Point) {
+  const { length, at } = wayOf(from, to);
+  const rim = STAGE.radius + 10;
+  const end = at(length - rim, LANE);
+  const [left, right] = [at(length - rim - 9, LANE + 4), at(length - rim - 9, LANE - 4)];
   const head = `M${end.x} ${end.y}L${left.x} ${left.y}L${right.x} ${right.y}Z`;
-  return { start: along(rim), end, head };
+  return { start: at(rim, LANE), end, head };
 }
 
 /**
@@ -68,15 +73,10 @@ export function laneOf(from: Point, to: Point) {
  * Lanes keep to their right, so that two ways part; of many messages every second stands aside.
  */
 export function onLane(from: Point, to: Point, place: number, count: number): Point {
-  const length = Math.hypot(to.x - from.x, to.y - from.y);
-  const right = { x: -(to.y - from.y) / length, y: (to.x - from.x) / length };
+  const { length, at } = wayOf(from, to);
   const inset = STAGE.radius + (count === 1 ? 26 : 18);
   const along = inset + (length - 2 * inset) * ((count - place) / (count + 1));
-  const aside = LANE + (place % 2 === 1 ? 22 : 0);
-  return {
-    x: from.x + ((to.x - from.x) * along) / length + right.x * aside,
-    y: from.y + ((to.y - from.y) * along) / length + right.y * aside,
-  };
+  return at(along, LANE + (place % 2 === 1 ? 22 : 0));
 }
 
 /** Which servers are on the one side and on the other of a line; null where it parts none. */

@@ -74,11 +74,7 @@ export function Header({ page }: { readonly page: PageState }) {
             <option value="svg">as a picture (.svg)</option>
           </select>
         </label>
-        <button
-          type="button"
-          onClick={() => setTheme(theme() === "dark" ? "light" : "dark")}
-          title="Light or dark"
-        >
+        <button type="button" onClick={toggleTheme} title="Light or dark">
           ◐<span class="hidden">Light or dark</span>
         </button>
       </div>
@@ -93,15 +89,9 @@ const EXPORTS: Readonly<Record<string, () => void>> = {
   svg: exportSvg,
 };
 
-type Theme = "light" | "dark";
-
-/** What the system says, until somebody says otherwise on this page. */
-function theme(): Theme {
-  const { theme: chosen } = document.documentElement.dataset;
-  if (chosen === "light" || chosen === "dark") return chosen;
-  return window.matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light";
-}
-
-function setTheme(chosen: Theme): void {
-  document.documentElement.dataset.theme = chosen;
+/** The system says which holds, until somebody says otherwise on this page. */
+function toggleTheme(): void {
+  const { dataset } = document.documentElement;
+  const ofSystem = window.matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light";
+  dataset.theme = (dataset.theme ?? ofSystem) === "dark" ? "light" : "dark";
 }

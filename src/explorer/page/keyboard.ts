@@ -24,35 +24,23 @@ export function listenToKeys(): void {
 function actionOf({ key, shiftKey }: KeyboardEvent): (() => void) | null {
   const { session, reading } = store.state;
   const page = reading?.page ?? 0;
-  switch (key) {
-    case "ArrowLeft":
-      return shiftKey ? () => turnTo(page - 1) : () => stopAndGo(session.position - 1);
-    case "ArrowRight":
-      return shiftKey ? goOn : () => stopAndGo(session.position + 1);
-    case "Home":
-      return () => stopAndGo(0);
-    case "End":
-      return () => stopAndGo(session.path.length - 1);
-    case " ":
-      return togglePlaying;
-    case "n":
-      return goOn;
-    case "r":
-    case "R":
-      return () => runAtRandom(shiftKey ? 100 : 10);
-    case "l":
-      return () => store.set({ showsLessons: !store.state.showsLessons });
-    case "1":
-      return () => store.set({ tab: "step" });
-    case "2":
-      return () => store.set({ tab: "properties" });
-    case "3":
-      return () => store.set({ tab: "rules" });
-    case "Escape":
-      return () => store.set({ picked: null, showsLessons: false, note: null });
-    default:
-      return null;
-  }
+  const run = () => runAtRandom(shiftKey ? 100 : 10);
+  const actions: Readonly<Record<string, () => void>> = {
+    ArrowLeft: () => (shiftKey ? turnTo(page - 1) : stopAndGo(session.position - 1)),
+    ArrowRight: () => (shiftKey ? goOn() : stopAndGo(session.position + 1)),
+    Home: () => stopAndGo(0),
+    End: () => stopAndGo(session.path.length - 1),
+    " ": togglePlaying,
+    n: goOn,
+    r: run,
+    R: run,
+    l: () => store.set({ showsLessons: !store.state.showsLessons }),
+    1: () => store.set({ tab: "step" }),
+    2: () => store.set({ tab: "properties" }),
+    3: () => store.set({ tab: "rules" }),
+    Escape: () => store.set({ picked: null, showsLessons: false, note: null }),
+  };
+  return actions[key] ?? null;
 }
 
 function stopAndGo(position: number): void {

@@ -1,6 +1,8 @@
 /** The properties as lamps: lit while they hold, red from the step on that breaks them. */
+
 import { useState } from "preact/hooks";
 import { text } from "../../engine/generated/explained-raft.ts";
+import { classes } from "./parts.tsx";
 import type { PageState } from "./store.ts";
 import { store } from "./store.ts";
 import { spaced } from "./words.ts";
@@ -25,13 +27,24 @@ export function Lamps({ page }: { readonly page: PageState }) {
   return (
     <nav class="lamps" aria-label="Properties">
       {[...FIGURE_3, ...shown].map((name) => (
-        <Lamp
+        <button
+          type="button"
           key={name}
-          name={name}
-          fallenAt={fallen.get(name) ?? null}
-          isMain={FIGURE_3.includes(name)}
-          isShown={isLooked(name)}
-        />
+          class={classes("lamp", {
+            fallen: fallen.has(name),
+            "main-lamp": FIGURE_3.includes(name),
+          })}
+          data-property={name}
+          data-fallen={fallen.get(name) ?? ""}
+          aria-pressed={isLooked(name)}
+          onClick={() => store.set({ tab: "properties", property: name })}
+        >
+          <i aria-hidden="true">{fallen.has(name) ? "✗" : "●"}</i>
+          {spaced(name)}
+          <span class="hidden">
+            {fallen.has(name) ? ` fell at step ${fallen.get(name)}` : " holds"}
+          </span>
+        </button>
       ))}
       <button type="button" class="lamp" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
         {isOpen ? (
@@ -44,35 +57,5 @@ export function Lamps({ page }: { readonly page: PageState }) {
         )}
       </button>
     </nav>
-  );
-}
-
-interface LampProps {
-  readonly name: string;
-  readonly fallenAt: number | null;
-  readonly isMain: boolean;
-  readonly isShown: boolean;
-}
-
-function Lamp({ name, fallenAt, isMain, isShown }: LampProps) {
-  const classes = [
-    "lamp",
-    fallenAt !== null && "fallen",
-    isMain && "main-lamp",
-    isShown && "shown",
-  ];
-  return (
-    <button
-      type="button"
-      class={classes.filter(Boolean).join(" ")}
-      data-property={name}
-      data-fallen={fallenAt ?? ""}
-      aria-pressed={isShown}
-      onClick={() => store.set({ tab: "properties", property: name })}
-    >
-      <i aria-hidden="true">{fallenAt === null ? "●" : "✗"}</i>
-      {spaced(name)}
-      <span class="hidden">{fallenAt === null ? " holds" : ` fell at step ${fallenAt}`}</span>
-    </button>
   );
 }

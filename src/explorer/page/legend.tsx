@@ -1,11 +1,15 @@
 /** What the shapes on the stage, the cells of the logs and the marks of the timeline mean. */
+
 import type { ComponentChildren } from "preact";
+import { TimerArc } from "./marks.tsx";
+import { ofTerm } from "./parts.tsx";
 import { markOf } from "./space-time.tsx";
 
 export function Legend() {
   return (
     <details
       class="legend"
+      style={ofTerm(1)}
       onToggle={(event) => event.currentTarget.scrollIntoView({ block: "nearest" })}
     >
       <summary>What the drawing means</summary>
@@ -14,11 +18,11 @@ export function Legend() {
         <Shape shape={<RoundServer kind="Candidate" />}>dashed: a candidate</Shape>
         <Shape shape={<RoundServer kind="down" />}>dotted: it is down</Shape>
         <Shape shape={<RoundServer kind="Follower actor" />}>thick: it took this step</Shape>
-        <Shape shape={<Arc share={0.4} />}>
+        <Shape shape={<Arc waited={8} />}>
           an arc: its election timer, which grows with each step in which it hears of no leader; how
           long it runs is chosen at random each time
         </Shape>
-        <Shape shape={<Arc share={1} />}>
+        <Shape shape={<Arc waited={20} />}>
           a whole purple ring: its timeout has elapsed; but you may have it elapse at any moment
         </Shape>
         <Shape shape={<Pill radius={8} />}>
@@ -35,16 +39,16 @@ export function Legend() {
       <p class="quiet">Colours are terms; the numbers say which.</p>
       <h3>Logs</h3>
       <ul>
-        <Cell cell={<Entry />}>an entry: the term of its leader, and its command</Cell>
-        <Cell cell={<Entry isCommitted />}>
+        <Cell shape={<Entry />}>an entry: the term of its leader, and its command</Cell>
+        <Cell shape={<Entry isCommitted />}>
           a thick border and ✓: this server knows that it is committed
         </Cell>
-        <Cell cell={<span class="cell compacted">snap</span>}>
+        <Cell shape={<span class="cell compacted">snap</span>}>
           deleted: a snapshot stands for it
         </Cell>
-        <Cell cell="2/1">committed up to index 2, applied up to index 1</Cell>
-        <Cell cell="s1,s2+s3">an entry with the members: s1 and s2 vote, s3 learns</Cell>
-        <Cell cell="s1,s2/s1,s3">a joint phase: a majority of each set is needed</Cell>
+        <Cell shape="2/1">committed up to index 2, applied up to index 1</Cell>
+        <Cell shape="s1,s2+s3">an entry with the members: s1 and s2 vote, s3 learns</Cell>
+        <Cell shape="s1,s2/s1,s3">a joint phase: a majority of each set is needed</Cell>
       </ul>
       <h3>Timeline</h3>
       <ul>
@@ -74,15 +78,10 @@ function Shape({ shape, children }: ShapeProps) {
   );
 }
 
-interface CellProps {
-  readonly cell: ComponentChildren;
-  readonly children: ComponentChildren;
-}
-
-function Cell({ cell, children }: CellProps) {
+function Cell({ shape, children }: ShapeProps) {
   return (
     <li class="logs-key">
-      <span>{cell}</span>
+      <span>{shape}</span>
       <span>{children}</span>
     </li>
   );
@@ -90,7 +89,7 @@ function Cell({ cell, children }: CellProps) {
 
 function Entry({ isCommitted = false }: { readonly isCommitted?: boolean }) {
   return (
-    <span class={isCommitted ? "cell entry committed" : "cell entry"} data-term={1}>
+    <span class={isCommitted ? "cell entry committed" : "cell entry"}>
       <b>1</b> x{isCommitted && <i>✓</i>}
     </span>
   );
@@ -98,23 +97,17 @@ function Entry({ isCommitted = false }: { readonly isCommitted?: boolean }) {
 
 function RoundServer({ kind }: { readonly kind: string }) {
   return (
-    <g class={`server ${kind}`} data-term={1}>
+    <g class={`server ${kind}`}>
       {kind === "Leader" && <circle class="ring" r={12} />}
       <circle class="body" r={8} />
     </g>
   );
 }
 
-function Arc({ share }: { readonly share: number }) {
-  const length = 2 * Math.PI * 11;
+function Arc({ waited }: { readonly waited: number }) {
   return (
-    <g class="server Follower" data-term={1}>
-      <circle
-        class={share === 1 ? "timer full" : "timer"}
-        r={11}
-        transform="rotate(-90)"
-        style={{ strokeDasharray: `${share * length} ${length}` }}
-      />
+    <g class="server Follower">
+      <TimerArc waited={waited} timeout={20} radius={11} />
       <circle class="body" r={7} />
     </g>
   );
@@ -122,7 +115,7 @@ function Arc({ share }: { readonly share: number }) {
 
 function Pill({ radius, kind = "" }: { readonly radius: number; readonly kind?: string }) {
   return (
-    <g class={`message ${kind}`} data-term={1}>
+    <g class={`message ${kind}`}>
       <rect x={-17} y={-8} width={34} height={16} rx={radius} />
     </g>
   );

@@ -4,16 +4,7 @@ import { text } from "../../engine/generated/explained-raft.ts";
 import { LESSONS } from "../lessons/index.ts";
 import type { Question } from "../lessons/lesson.ts";
 import { frameOf } from "../model/session.ts";
-import {
-  answer,
-  goOn,
-  isAlone,
-  isOnPath,
-  isOnTheWay,
-  lessonOf,
-  readLesson,
-  turnTo,
-} from "./lessons.ts";
+import { answer, goOn, isAlone, isOnTheWay, readLesson, turnTo } from "./lessons.ts";
 import { Options } from "./options.tsx";
 import { playCounterexample } from "./play.ts";
 import { shuffled } from "./shuffled.ts";
@@ -57,19 +48,18 @@ interface Props {
 
 /** What there is to see, and a question. */
 export function LessonCard({ page, reading }: Props) {
-  const heading = useFocusThatIsLost(`${reading.lesson} ${reading.page}`);
-  const lesson = lessonOf(reading);
-  const current = lesson?.pages[reading.page];
-  if (lesson === undefined || current === undefined) return null;
+  const heading = useFocusThatIsLost(`${reading.lesson.id} ${reading.page}`);
+  const { lesson } = reading;
+  const current = lesson.pages[reading.page];
+  if (current === undefined) return null;
   const { question } = current;
-  const given = reading.answers.get(reading.page);
   const isLast = reading.page === lesson.pages.length - 1;
   const place = reading.places[reading.page] ?? 0;
   const next = LESSONS[LESSONS.indexOf(lesson) + 1];
   const plays = isOnTheWay(page);
-  const isAway = !isOnPath(reading);
+  const isAway = page.session.path !== reading.session.path;
   const isText = !plays && !isAway && page.picked === null;
-  const isAsked = question !== undefined && given === undefined;
+  const isAsked = question !== undefined && !reading.answers.has(reading.page);
   return (
     <section class="lesson" aria-label="Lesson">
       <div class="lesson-head">
@@ -108,9 +98,7 @@ export function LessonCard({ page, reading }: Props) {
           </button>
         </p>
       )}
-      {question !== undefined && isText && (
-        <QuestionBox question={question} given={given} page={reading.page} />
-      )}
+      {question !== undefined && isText && <QuestionBox question={question} reading={reading} />}
       <div class="turn">
         <button
           type="button"
@@ -201,11 +189,11 @@ function useFocusThatIsLost(page: string) {
 
 interface QuestionProps {
   readonly question: Question;
-  readonly given: number | undefined;
-  readonly page: number;
+  readonly reading: Reading;
 }
 
-function QuestionBox({ question, given, page }: QuestionProps) {
+function QuestionBox({ question, reading }: QuestionProps) {
+  const given = reading.answers.get(reading.page);
   const chosen = given === undefined ? undefined : question.answers[given];
   const answers = useMemo(() => shuffled([...question.answers.entries()]), [question]);
   return (
@@ -217,7 +205,7 @@ function QuestionBox({ question, given, page }: QuestionProps) {
           key={text}
           aria-pressed={given === i}
           class={given === i ? (chosen?.isRight ? "right-answer" : "wrong-answer") : ""}
-          onClick={() => answer(page, i)}
+          onClick={() => answer(reading, i)}
         >
           {text}
         </button>

@@ -1,26 +1,19 @@
 /** Reading a lesson: its pages, one after the other. */
 import { LESSONS } from "../lessons/index.ts";
-import type { Lesson } from "../lessons/lesson.ts";
 import { playLesson } from "../model/script.ts";
 import { goTo } from "../model/session.ts";
 import { startPlaying } from "./play.ts";
 import { type PageState, type Reading, store } from "./store.ts";
 
-export function lessonOf({ lesson }: Pick<Reading, "lesson">): Lesson | undefined {
-  return LESSONS.find(({ id }) => id === lesson);
-}
-
 /** Opens a lesson at one of its pages. */
 export function readLesson(id: string, page = 0): void {
-  const lesson = lessonOf({ lesson: id });
+  const lesson = LESSONS.find((each) => each.id === id);
   if (lesson === undefined) {
     store.set({ note: `There is no lesson ${id}.` });
     return;
   }
   const { session, places } = playLesson(lesson);
-  store.show(session, {
-    reading: { lesson: id, page: 0, places, session, answers: new Map() },
-  });
+  store.show(session, { reading: { lesson, page: 0, places, session, answers: new Map() } });
   turnTo(page);
 }
 
@@ -31,10 +24,9 @@ export function readLesson(id: string, page = 0): void {
  */
 export function turnTo(page: number, from?: number): void {
   const { reading } = store.state;
-  const lesson = reading === null ? undefined : lessonOf(reading);
   const place = reading?.places[page];
-  if (reading === null || lesson === undefined || place === undefined) return;
-  const said = lesson.pages[page]?.text ?? "";
+  if (reading === null || place === undefined) return;
+  const said = reading.lesson.pages[page]?.text ?? "";
   const isPlayed = from !== undefined && from < place;
   store.set({
     session: goTo(reading.session, isPlayed ? from : place),
@@ -61,12 +53,11 @@ export function turnTo(page: number, from?: number): void {
  */
 export function goOn(): void {
   const { reading } = store.state;
-  const lesson = reading === null ? undefined : lessonOf(reading);
   if (reading !== null && isOnTheWay(store.state)) turnTo(reading.page);
   else if (reading !== null && reading.page + 1 < reading.places.length) {
     turnTo(reading.page + 1, reading.places[reading.page]);
   } else {
-    const next = LESSONS[lesson === undefined ? 0 : LESSONS.indexOf(lesson) + 1];
+    const next = LESSONS[reading === null ? 0 : LESSONS.indexOf(reading.lesson) + 1];
     if (next !== undefined) readLesson(next.id);
   }
 }
@@ -81,10 +72,10 @@ export function isOnTheWay({ reading, isRunning, session }: PageState): boolean 
   );
 }
 
-export function answer(page: number, chosen: number): void {
-  const { reading } = store.state;
-  if (reading === null) return;
-  store.set({ reading: { ...reading, answers: new Map(reading.answers).set(page, chosen) } });
+/** Answers the question of the page that is open. */
+export function answer(reading: Reading, chosen: number): void {
+  const answers = new Map(reading.answers).set(reading.page, chosen);
+  store.set({ reading: { ...reading, answers } });
 }
 
 /** Whether the lesson has the page to itself; who asks for a property or a rule sees it beside it. */
@@ -96,10 +87,5 @@ export function isAlone({ reading, showsSource, tab }: PageState): boolean {
 export function refusedAt({ reading, session }: PageState): string | null {
   if (reading === null || session.path !== reading.session.path) return null;
   const isThere = session.position === reading.places[reading.page];
-  return isThere ? (lessonOf(reading)?.pages[reading.page]?.refused ?? null) : null;
-}
-
-/** Whether one is still on the path of the lesson, and not on one's own. */
-export function isOnPath(reading: Reading): boolean {
-  return store.state.session.path === reading.session.path;
+  return isThere ? (reading.lesson.pages[reading.page]?.refused ?? null) : null;
 }

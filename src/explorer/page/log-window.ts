@@ -51,6 +51,7 @@ function placeOf(step: TakenStep | null): number | null {
   return step?.event.changed?.log?.[0] ?? null;
 }
 
-function isList(value: Value): value is readonly Value[] {
+/** `Array.isArray`, which by itself does not narrow to a readonly list. */
+export function isList(value: Value | undefined): value is readonly Value[] {
   return Array.isArray(value);
 }

@@ -1,18 +1,14 @@
 /** Every server's variables and log, one row each, index under index as in the paper's figures. */
+
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import type { Entry } from "../../core/index.ts";
-import type { Frame } from "../model/frame.ts";
 import { commandWords } from "../model/members.ts";
-import type { Session } from "../model/session.ts";
+import { storeAfter } from "../model/store-state.ts";
+import type { ViewedServer } from "../model/view.ts";
 import { differsAt, logWindow, PAGE } from "./log-window.ts";
-import { viewAt } from "./store.ts";
+import { ofTerm } from "./parts.tsx";
+import { type Moment, viewAt } from "./store.ts";
 
-interface Props {
-  readonly session: Session;
-  readonly frame: Frame;
-}
-
-export function Logs({ session, frame }: Props) {
+export function Logs({ session, frame }: Moment) {
   const [moved, setMoved] = useState(0);
   const view = viewAt(session, frame);
   const longest = Math.max(...[...view.servers.values()].map(({ log }) => log.length));
@@ -62,12 +58,7 @@ export function Logs({ session, frame }: Props) {
                 {state.commitIndex}/{state.lastApplied}
               </td>
               {indexes.map((index) => (
-                <LogCell
-                  key={index}
-                  entry={state.log[index - 1] ?? null}
-                  isCommitted={index <= state.commitIndex}
-                  isCompacted={index <= state.snapshotIndex}
-                />
+                <LogCell key={index} state={state} index={index} />
               ))}
             </tr>
           ))}
@@ -98,16 +89,11 @@ export function Logs({ session, frame }: Props) {
   );
 }
 
-interface CellProps {
-  readonly entry: Entry | null;
-  readonly isCommitted: boolean;
-  /** Whether the server has forgotten it: its snapshot stands for it. */
-  readonly isCompacted: boolean;
-}
-
-function LogCell({ entry, isCommitted, isCompacted }: CellProps) {
-  if (entry === null) return <td class="cell" />;
-  if (isCompacted) {
+function LogCell({ state, index }: { readonly state: ViewedServer; readonly index: number }) {
+  const entry = state.log[index - 1];
+  if (entry === undefined) return <td class="cell" />;
+  const isCommitted = index <= state.commitIndex;
+  if (index <= state.snapshotIndex) {
     return (
       <td
         class="cell compacted"
@@ -120,7 +106,7 @@ function LogCell({ entry, isCommitted, isCompacted }: CellProps) {
   return (
     <td
       class={isCommitted ? "cell entry committed" : "cell entry"}
-      data-term={entry.term % 8}
+      style={ofTerm(entry.term)}
       title={commandWords(entry.command ?? "a leader’s empty entry")}
     >
       <b>{entry.term}</b>
@@ -136,4 +122,25 @@ function shortened(command: string): string {
   const words = commandWords(command);
   const isWhole = words !== command || command.length <= LONGEST_COMMAND;
   return isWhole ? words : `${command.slice(0, LONGEST_COMMAND - 1)}…`;
+}
+
+/** What the state machines hold, under the logs, where the commands are those of the store. */
+export function StateMachines({ session, frame }: Moment) {
+  const { servers } = viewAt(session, frame);
+  const stores = [...servers].map(([server, { log, lastApplied }]) => {
+    const isOfStore = storeAfter(log) !== null;
+    return { server, store: isOfStore ? storeAfter(log.slice(0, lastApplied)) : null };
+  });
+  const isShown = [...servers.values()].some(({ log }) => log.length > 0);
+  if (!isShown || stores.some(({ store }) => store === null)) return null;
+  return (
+    <p class="state-machines">
+      State machines:{" "}
+      {stores.map(({ server, store }) => (
+        <span key={server}>
+          <b>{server}</b> {[...(store ?? [])].map((pair) => pair.join("=")).join(" ") || "empty"}
+        </span>
+      ))}
+    </p>
+  );
 }

@@ -1,52 +1,55 @@
 /** A server and a message, as they are drawn on the stage: shapes and words, not colour alone. */
+
 import { messageSentence } from "../../protocol/index.ts";
 import type { ServerState } from "../../replay/server-state.ts";
+import type { Frame, Timer } from "../model/frame.ts";
+import { isCut } from "../model/network.ts";
 import { type Point, STAGE } from "./geometry.ts";
+import { classes, ofTerm } from "./parts.tsx";
 import { PILL_HEIGHT, type Pill } from "./pills.ts";
 import { type Picked, store } from "./store.ts";
 
-function pickOnKey(picked: Picked): (event: KeyboardEvent) => void {
-  return (event) => {
+/** The attributes of a mark that a click or a key picks. */
+function pickable(picked: Picked) {
+  const onClick = () => store.set({ picked });
+  const onKeyDown = (event: KeyboardEvent) => {
     if (event.key !== "Enter" && event.key !== " ") return;
     event.preventDefault();
     event.stopPropagation();
-    store.set({ picked });
+    onClick();
   };
+  return { role: "button", tabindex: 0, onClick, onKeyDown } as const;
 }
 
-interface MessageProps {
+interface MarkProps {
+  readonly frame: Frame;
+  /** Where a server stands. */
+  readonly at: (server: string) => Point;
+  readonly picked: Picked | null;
+}
+
+interface MessageProps extends MarkProps {
   readonly pill: Pill;
-  /** Its own place, or its receiver's while it moves there. */
-  readonly place: Point;
-  /** From where it comes, in the step that sends it; null in later ones. */
-  readonly sender: Point | null;
-  readonly isCut: boolean;
-  readonly isPicked: boolean;
+  /** The message that moves to its receiver; null for none. */
+  readonly arriving: string | null;
 }
 
-export function MessageMark({ pill, place, sender, isCut, isPicked }: MessageProps) {
+export function MessageMark({ frame, at, picked, pill, arriving }: MessageProps) {
   const { envelope, label, width } = pill;
   const { message, isHeld, isLost = false } = envelope;
-  const picked: Picked = { kind: "message", id: message.id };
-  const classes = [
-    "message",
-    sender !== null && "sent",
-    (isCut || isLost) && "cut",
-    isHeld && "held",
-    isPicked && "picked",
-  ];
-  const moved = (to: Point): string => `translate(${to.x}px, ${to.y}px)`;
+  const { id, from, to, term } = message;
+  const sent = frame.step?.event.sent?.some((each) => each.id === id) ?? false;
+  const cut = isLost || isCut(frame.network, from, to);
+  const isPicked = picked?.kind === "message" && picked.id === id;
+  const moved = ({ x, y }: Point): string => `translate(${x}px, ${y}px)`;
+  const transform = moved(id === arriving ? at(to) : pill.place);
   return (
     <g
-      class={classes.filter(Boolean).join(" ")}
-      style={{ transform: moved(place), "--sender": sender === null ? "none" : moved(sender) }}
-      role="button"
-      tabindex={0}
+      {...pickable({ kind: "message", id })}
+      class={classes("message", { sent, cut, held: isHeld, picked: isPicked })}
+      style={{ ...ofTerm(term), transform, "--sender": moved(at(from)) }}
       aria-label={`${label}: ${messageSentence(message)}`}
-      data-message={message.id}
-      data-term={message.term % 8}
-      onClick={() => store.set({ picked })}
-      onKeyDown={pickOnKey(picked)}
+      data-message={id}
     >
       <title>{messageSentence(message)}</title>
       <rect
@@ -61,44 +64,32 @@ export function MessageMark({ pill, place, sender, isCut, isPicked }: MessagePro
   );
 }
 
-interface ServerProps {
+interface ServerProps extends MarkProps {
   readonly server: string;
   readonly state: ServerState;
-  readonly place: Point;
-  /** Steps since its election timeout began; null where nobody counts. */
-  readonly waited: number | null;
-  /** How many steps long this one is. */
-  readonly timeout: number;
-  readonly isDown: boolean;
   /** No server counts it among the members. */
   readonly isOutside: boolean;
-  readonly isActor: boolean;
-  readonly isPicked: boolean;
 }
 
-export function ServerMark(props: ServerProps) {
-  const { server, state, place, waited, timeout, isDown, isOutside, isActor, isPicked } = props;
-  const picked: Picked = { kind: "server", id: server };
+export function ServerMark({ frame, at, picked, server, state, isOutside }: ServerProps) {
+  const isDown = frame.network.down.has(server);
+  const timer = isDown || state.role === "Leader" ? undefined : frame.timers.get(server);
   const { radius } = STAGE;
   const role = isDown ? "down" : isOutside ? "outside" : state.role;
   const { votedFor } = state;
   const vote = votedFor === null ? null : `voted for ${votedFor === server ? "itself" : votedFor}`;
-  const classes = ["server", role, isActor && "actor", isPicked && "picked"];
+  const actor = frame.step?.event.server === server;
+  const isPicked = picked?.kind === "server" && picked.id === server;
   return (
     <g
-      class={classes.filter(Boolean).join(" ")}
-      transform={`translate(${place.x} ${place.y})`}
-      role="button"
-      tabindex={0}
+      {...pickable({ kind: "server", id: server })}
+      class={classes(`server ${role}`, { actor, picked: isPicked })}
+      transform={`translate(${at(server).x} ${at(server).y})`}
       aria-label={[server, role, `term ${state.currentTerm}`, vote].filter(Boolean).join(" ")}
       data-server={server}
-      data-term={state.currentTerm % 8}
-      onClick={() => store.set({ picked })}
-      onKeyDown={pickOnKey(picked)}
+      style={ofTerm(state.currentTerm)}
     >
-      {!isDown && state.role !== "Leader" && (waited ?? 0) > 0 && (
-        <Timer waited={waited ?? 0} timeout={timeout} />
-      )}
+      {timer !== undefined && timer.waited > 0 && <TimerArc {...timer} radius={radius + 6} />}
       {!isDown && state.role === "Leader" && <circle class="ring" r={radius + 7} />}
       <circle class="body" r={radius} />
       <text class="name" y={-13}>
@@ -120,8 +111,7 @@ export function ServerMark(props: ServerProps) {
 }
 
 /** How long a server has waited: it may time out at any moment, whatever this shows. */
-function Timer({ waited, timeout }: { readonly waited: number; readonly timeout: number }) {
-  const radius = STAGE.radius + 6;
+export function TimerArc({ waited, timeout, radius }: Timer & { readonly radius: number }) {
   const length = 2 * Math.PI * radius;
   const share = Math.min(1, waited / timeout);
   return (

@@ -1,16 +1,13 @@
 /** What can happen next, and what cannot, with the conjunct that is in the way. */
+
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { Option } from "../model/choices.ts";
-import type { Frame } from "../model/frame.ts";
-import type { Session } from "../model/session.ts";
-import { Picks } from "./picks.tsx";
-import { optionsAt, type Picked, store } from "./store.ts";
-import { Why } from "./why.tsx";
+import { MessagePicks, ServerPicks } from "./faults.tsx";
+import { Why } from "./refusal.tsx";
+import { type Moment, optionsAt, type Picked, store } from "./store.ts";
 import { choiceWords } from "./words.ts";
 
-interface Props {
-  readonly session: Session;
-  readonly frame: Frame;
+interface Props extends Moment {
   readonly picked: Picked | null;
 }
 
@@ -35,7 +32,8 @@ export function Options({ session, frame, picked }: Props) {
           </button>
         )}
       </h2>
-      <Picks frame={frame} picked={picked} />
+      {picked?.kind === "server" && <ServerPicks frame={frame} id={picked.id} />}
+      {picked?.kind === "message" && <MessagePicks frame={frame} id={picked.id} />}
       {possible.length === 0 && (
         <p class="quiet">
           Nothing
@@ -54,7 +52,7 @@ export function Options({ session, frame, picked }: Props) {
   );
 }
 
-interface OthersProps extends Pick<Props, "session" | "frame"> {
+interface OthersProps extends Moment {
   readonly others: readonly Option[];
 }
 

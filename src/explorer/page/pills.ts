@@ -3,7 +3,7 @@
 import type { ServerId } from "../../core/index.ts";
 import { messageLabel } from "../../protocol/index.ts";
 import type { Envelope } from "../model/network.ts";
-import { extentOf, lanesOf, onLane, type Point, STAGE } from "./geometry.ts";
+import { extentOf, lanesOf, onLane, type Point, STAGE, wayOf } from "./geometry.ts";
 
 /** A message as it is drawn: its words, and a box around its place. */
 export interface Pill {
@@ -55,7 +55,8 @@ export function pillsOf(
       const width = 18 + 6.6 * label.length;
       const own = onLane(from, to, i, lane.length);
       sought++;
-      const place = sought > MOST_SOUGHT ? own : freePlace(own, from, to, width, taken, stage);
+      const place =
+        sought > MOST_SOUGHT ? own : freePlace(wayOf(from, to, own), width, taken, stage);
       taken.push(boxAround(place, width, PILL_HEIGHT));
       return { envelope, label, place, width };
     }),
@@ -68,22 +69,15 @@ function labelOf({ message, copies, isHeld, isLost = false }: Envelope): string 
 }
 
 function freePlace(
-  own: Point,
-  from: Point,
-  to: Point,
+  way: ReturnType<typeof wayOf>,
   width: number,
   taken: readonly Box[],
   stage: Box,
 ): Point {
-  const length = Math.hypot(to.x - from.x, to.y - from.y) || 1;
-  const ahead = { x: (to.x - from.x) / length, y: (to.y - from.y) / length };
-  let best = own;
+  let best = way.at(0, 0);
   let least = Number.POSITIVE_INFINITY;
   for (const { along, aside } of SHIFTS) {
-    const place = {
-      x: own.x + ahead.x * along - ahead.y * aside,
-      y: own.y + ahead.y * along + ahead.x * aside,
-    };
+    const place = way.at(along, aside);
     const box = boxAround(place, width + 2 * GAP, PILL_HEIGHT + 2 * GAP);
     if (!isWithin(box, stage)) continue;
     const covered = taken.reduce((sum, other) => sum + commonArea(box, other), 0);

@@ -1,8 +1,10 @@
 /** One property: what it says, its formula, and what breaks it here. */
+
 import { text } from "../../engine/generated/explained-raft.ts";
 import { explainProperty } from "../model/explain.ts";
 import type { Session } from "../model/session.ts";
 import type { Excerpt } from "../model/sources.ts";
+import { Source } from "./parts.tsx";
 import { highlighted, SpecText } from "./spec-text.tsx";
 import { askedOf } from "./step-facts.ts";
 import { type PageState, store } from "./store.ts";
@@ -22,7 +24,11 @@ export function PropertiesPanel({ page }: { readonly page: PageState }) {
         <>
           <p class="verdict agrees">✓ It holds, up to here.</p>
           {excerpts.map((excerpt) => (
-            <Formula key={excerpt.text} excerpt={excerpt} />
+            <Source key={excerpt.text} title="Formula" excerpt={excerpt}>
+              <pre class="text" role="region" tabindex={0} aria-label="The formula">
+                {highlighted(excerpt.text, 0)}
+              </pre>
+            </Source>
           ))}
         </>
       ) : (
@@ -46,22 +52,6 @@ function sayingOf(name: string, excerpts: readonly Excerpt[]): string {
   return (named ?? excerpts[0])?.comment ?? "";
 }
 
-function Formula({ excerpt: { text: formula, where, line } }: { readonly excerpt: Excerpt }) {
-  return (
-    <section class="source" aria-label="Formula">
-      <h3>
-        Formula{" "}
-        <span>
-          spec/{where}.tla:{line}
-        </span>
-      </h3>
-      <pre class="text" role="region" tabindex={0} aria-label="The formula">
-        {highlighted(formula, 0)}
-      </pre>
-    </section>
-  );
-}
-
 interface WitnessProps {
   readonly session: Session;
   readonly name: string;
@@ -82,15 +72,9 @@ function Witness({ session, name, at }: WitnessProps) {
         </p>
       )}
       {explained.map((each) => (
-        <section class="source" aria-label={each.name} key={each.name}>
-          <h3>
-            {each.name}{" "}
-            <span>
-              spec/{each.excerpt.where}.tla:{each.excerpt.line}
-            </span>
-          </h3>
+        <Source key={each.name} title={each.name} excerpt={each.excerpt}>
           <SpecText explained={each} />
-        </section>
+        </Source>
       ))}
     </>
   );

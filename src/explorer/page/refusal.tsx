@@ -1,18 +1,13 @@
-/** A step that a lesson speaks of and that is impossible: the action's text, and which guard is false. */
 import { ACTION_WORDS } from "../../protocol/index.ts";
-import { optionOf } from "../model/choices.ts";
-import { explainAction, explainFalseGuard } from "../model/explain.ts";
-import type { Frame } from "../model/frame.ts";
+import { type Option, optionOf } from "../model/choices.ts";
+import { explainAction, explainFalseGuard, falseGuard } from "../model/explain.ts";
 import { moveOf } from "../model/script.ts";
-import type { Session } from "../model/session.ts";
 import { Sides } from "./sides.tsx";
 import { SpecText } from "./spec-text.tsx";
-import { viewAt } from "./store.ts";
-import { askedAt, Why } from "./why.tsx";
+import { askedAt } from "./step-facts.ts";
+import { type Moment, viewAt } from "./store.ts";
 
-interface Props {
-  readonly session: Session;
-  readonly frame: Frame;
+interface Props extends Moment {
   /** The step, in the words of lessons. */
   readonly words: string;
 }
@@ -33,18 +28,30 @@ export function Refusal({ session, frame, words }: Props) {
       <p class="verdict">
         <Why session={session} frame={frame} option={option} />
       </p>
-      <Sides
-        action={event.action}
-        explained={explainAction(asked, event, message)}
-        calls={[]}
-        against={new Set()}
-        forgotten={null}
-      />
+      <Sides action={event.action} explained={explainAction(asked, event, message)} facts={null} />
       {guard !== null && (
         <section class="source" aria-label="The guard">
           <SpecText explained={guard} label="The guard in the specification" />
         </section>
       )}
     </div>
+  );
+}
+
+interface WhyProps extends Moment {
+  readonly option: Option;
+}
+
+/** Why a step cannot be taken: the conjunct that is in the way. */
+export function Why({ session, frame, option }: WhyProps) {
+  if (option.isAllowed && option.obstacle !== null) {
+    return <span class="why">the spec allows it; here {option.obstacle}</span>;
+  }
+  const guard = falseGuard(askedAt(session, frame), option.event, option.message);
+  if (guard === null) return <span class="why">it has no outcome here</span>;
+  return (
+    <span class="why">
+      <code>{guard.text}</code> is false{guard.note === "" ? "" : `: ${guard.note}`}
+    </span>
   );
 }

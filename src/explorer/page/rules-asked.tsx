@@ -3,13 +3,7 @@ import { Answer } from "./code-text.tsx";
 import type { StepFacts } from "./step-facts.ts";
 import { sources } from "./texts.ts";
 
-interface Props {
-  readonly facts: StepFacts;
-  /** The rules that speak against the step. */
-  readonly against: ReadonlySet<string>;
-}
-
-export function RulesAsked({ facts, against }: Props) {
+export function RulesAsked({ facts }: { readonly facts: StepFacts }) {
   const asked = sources.rules.filter(({ name }) => facts.calls.some(({ rule }) => rule === name));
   if (asked.length === 0) return null;
   return (
@@ -21,8 +15,8 @@ export function RulesAsked({ facts, against }: Props) {
             <code>{rule.name}</code>{" "}
             <Answer
               answer={facts.calls.findLast((call) => call.rule === rule.name)?.answer}
-              isAgainst={against.has(rule.name)}
-              isForgotten={rule.name === facts.forgotten?.rule}
+              rule={rule.name}
+              facts={facts}
             />
             <span class="sentence">
               {rule.name === facts.forgotten?.rule ? (

@@ -1,4 +1,5 @@
 /** The rules as switches: forget one, and look for trouble by hand, by search, or with TLC. */
+
 import { useEffect, useRef } from "preact/hooks";
 import { RULE } from "../../protocol/index.ts";
 import { whyKept } from "../model/frame.ts";
@@ -7,14 +8,14 @@ import type { RuleWords } from "../model/sources.ts";
 import { findTrouble, MOST_STEPS, stopFinding } from "./finding.ts";
 import { playCounterexample } from "./play.ts";
 import { type PageState, store } from "./store.ts";
-import { definitions, sources } from "./texts.ts";
+import { definitions, ruleNamed, sources } from "./texts.ts";
 import { spaced } from "./words.ts";
 
 export function RulesPanel({ page }: { readonly page: PageState }) {
   const frame = page.session.path.at(page.session.position);
   const { forgotten } = frame;
   const isLive = frame.cluster !== null;
-  const chosen = sources.rules.find(({ name }) => name === forgotten?.rule);
+  const chosen = ruleNamed(forgotten?.rule);
   const isChanging = page.session.spec.voters !== null;
   return (
     <div class="rules">
@@ -24,12 +25,7 @@ export function RulesPanel({ page }: { readonly page: PageState }) {
         predicate in the code. Forget one and see what falls.
       </p>
       {chosen !== undefined && forgotten !== null && (
-        <Chosen
-          rule={chosen}
-          forgotten={forgotten}
-          searching={page.searching}
-          kept={whyKept(chosen.name, page.session.spec)}
-        />
+        <Chosen rule={chosen} forgotten={forgotten} page={page} />
       )}
       {!isLive && <p>A recorded trace is only looked at: begin a cluster to forget a rule.</p>}
       <ul class="switches">
@@ -70,12 +66,11 @@ function forget(rule: string | null, where: Forgotten["where"] = "both"): void {
 interface ChosenProps {
   readonly rule: RuleWords;
   readonly forgotten: Forgotten;
-  readonly searching: PageState["searching"];
-  /** Why the spec keeps it; null where it can forget it too. */
-  readonly kept: string | null;
+  readonly page: PageState;
 }
 
-function Chosen({ rule, forgotten, searching, kept }: ChosenProps) {
+function Chosen({ rule, forgotten, page: { searching, session } }: ChosenProps) {
+  const kept = whyKept(rule.name, session.spec);
   const definition = definitions.get(`Forgotten${rule.name}`);
   const counterexample = `Forget${rule.name}`;
   const section = useRef<HTMLElement>(null);

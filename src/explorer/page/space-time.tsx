@@ -4,6 +4,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import type { Path } from "../model/path.ts";
 import { type PlacedStep, stepsOf } from "../model/path.ts";
 import type { Session } from "../model/session.ts";
+import { ofTerm } from "./parts.tsx";
 import { store } from "./store.ts";
 
 const LEFT = 34;
@@ -53,7 +54,7 @@ export function SpaceTime({ session, initialWidth = 1200, hasCaption = false }: 
           <g
             class="band"
             key={`${server} ${from}`}
-            data-term={term % 8}
+            style={ofTerm(term)}
             transform={`translate(${x(from) - STEP / 2} ${y(server) - ROW / 2})`}
           >
             <rect y={2} width={STEP * (to - from + 1)} height={ROW - 4} />

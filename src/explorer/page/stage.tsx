@@ -1,9 +1,8 @@
 /** The servers and the messages between them. */
+
 import { useRef, useState } from "preact/hooks";
-import type { Frame } from "../model/frame.ts";
 import { membersIn } from "../model/members.ts";
 import { isCut } from "../model/network.ts";
-import type { Session } from "../model/session.ts";
 import {
   extentOf,
   laneOf,
@@ -15,12 +14,11 @@ import {
   sidesOf,
 } from "./geometry.ts";
 import { MessageMark, ServerMark } from "./marks.tsx";
+import { classes } from "./parts.tsx";
 import { pillsOf } from "./pills.ts";
-import { type Picked, store, viewAt } from "./store.ts";
+import { type Moment, type Picked, store, viewAt } from "./store.ts";
 
-interface Props {
-  readonly session: Session;
-  readonly frame: Frame;
+interface Props extends Moment {
   readonly picked: Picked | null;
   /** The message that moves to its receiver; null for none. */
   readonly arriving: string | null;
@@ -38,11 +36,14 @@ export function Stage({ session, frame, picked, arriving }: Props) {
   const [drag, setDrag] = useState<Drag | null>(null);
   const svg = useRef<SVGSVGElement>(null);
   const view = viewAt(session, frame);
-  const places = placesOf(session.spec.servers);
+  const { servers, voters } = session.spec;
+  const places = placesOf(servers);
   const at = (server: string): Point => places.get(server) ?? { x: 0, y: 0 };
   const { network } = frame;
   const { top, height } = extentOf(places);
-  const members = membersIn(view, session.spec.voters);
+  const members = membersIn(view, voters);
+  const pairs = servers.flatMap((from, i) => servers.slice(i + 1).map((to) => [from, to] as const));
+  const mark = { frame, at, picked };
 
   const pointOf = (event: PointerEvent): Point => {
     const matrix = svg.current?.getScreenCTM()?.inverse();
@@ -80,92 +81,42 @@ export function Stage({ session, frame, picked, arriving }: Props) {
       onPointerUp={end}
       onPointerCancel={() => setDrag(null)}
     >
-      <Links places={places} isCutOff={(from, to) => isCut(network, from, to)} />
-      {partingLines(session.spec.servers, network.groups ?? []).map(([a, b]) => (
-        <line class="partition" key={`${b.x} ${b.y}`} x1={a.x} y1={a.y} x2={b.x} y2={b.y} />
-      ))}
-      {drag !== null && (
-        <line class="cutting" x1={drag.start.x} y1={drag.start.y} x2={drag.end.x} y2={drag.end.y} />
-      )}
-      {lanesOf(network.inFlight).flatMap(([first]) => {
-        if (first === undefined) return [];
-        const { from, to } = first.message;
-        const isOut = isCut(network, from, to);
-        return [<Lane key={`${from} ${to}`} from={at(from)} to={at(to)} isCut={isOut} />];
-      })}
-      {pillsOf(network.inFlight, places).map((pill) => {
-        const { id, from, to } = pill.envelope.message;
-        const isNew = frame.step?.event.sent?.some((message) => message.id === id) ?? false;
+      {pairs.map(([from, to]) => {
+        const cut = isCut(network, from, to) || isCut(network, to, from);
         return (
-          <MessageMark
-            key={id}
-            pill={pill}
-            place={id === arriving ? at(to) : pill.place}
-            sender={isNew ? at(from) : null}
-            isCut={isCut(network, from, to)}
-            isPicked={picked?.kind === "message" && picked.id === id}
+          <line
+            key={`${from} ${to}`}
+            class={classes("link", { cut })}
+            {...between(at(from), at(to))}
           />
         );
       })}
-      {[...view.servers].map(([server, state]) => (
-        <ServerMark
-          key={server}
-          server={server}
-          state={state}
-          place={at(server)}
-          waited={frame.timers.get(server)?.waited ?? null}
-          timeout={frame.timers.get(server)?.timeout ?? 1}
-          isDown={network.down.has(server)}
-          isOutside={members !== null && !members.has(server)}
-          isActor={frame.step?.event.server === server}
-          isPicked={picked?.kind === "server" && picked.id === server}
-        />
+      {partingLines(servers, network.groups ?? []).map(([a, b]) => (
+        <line class="partition" key={`${b.x} ${b.y}`} {...between(a, b)} />
       ))}
+      {drag !== null && <line class="cutting" {...between(drag.start, drag.end)} />}
+      {lanesOf(network.inFlight).map(([first]) => {
+        if (first === undefined) return null;
+        const { from, to } = first.message;
+        const lane = laneOf(at(from), at(to));
+        return (
+          <g key={`lane ${from} ${to}`} class={classes("lane", { cut: isCut(network, from, to) })}>
+            <line {...between(lane.start, lane.end)} />
+            <path d={lane.head} />
+          </g>
+        );
+      })}
+      {pillsOf(network.inFlight, places).map((pill) => (
+        <MessageMark key={pill.envelope.message.id} {...mark} pill={pill} arriving={arriving} />
+      ))}
+      {[...view.servers].map(([id, state]) => {
+        const isOutside = members !== null && !members.has(id);
+        return <ServerMark key={id} {...mark} server={id} state={state} isOutside={isOutside} />;
+      })}
     </svg>
   );
 }
 
-/** The way that messages from one server to another take, with an arrow to the receiver. */
-function Lane({
-  from,
-  to,
-  isCut,
-}: {
-  readonly from: Point;
-  readonly to: Point;
-  readonly isCut: boolean;
-}) {
-  const { start, end, head } = laneOf(from, to);
-  return (
-    <g class={isCut ? "lane cut" : "lane"}>
-      <line x1={start.x} y1={start.y} x2={end.x} y2={end.y} />
-      <path d={head} />
-    </g>
-  );
-}
-
-interface LinksProps {
-  readonly places: ReadonlyMap<string, Point>;
-  readonly isCutOff: (from: string, to: string) => boolean;
-}
-
-function Links({ places, isCutOff }: LinksProps) {
-  const all = [...places];
-  const pairs = all.flatMap(([from, a], i) =>
-    all.slice(i + 1).map(([to, b]) => ({ from, to, a, b })),
-  );
-  return (
-    <g class="links">
-      {pairs.map(({ from, to, a, b }) => (
-        <line
-          key={`${from} ${to}`}
-          class={isCutOff(from, to) || isCutOff(to, from) ? "cut" : ""}
-          x1={a.x}
-          y1={a.y}
-          x2={b.x}
-          y2={b.y}
-        />
-      ))}
-    </g>
-  );
+function between(start: Point, end: Point) {
+  return { x1: start.x, y1: start.y, x2: end.x, y2: end.y };
 }

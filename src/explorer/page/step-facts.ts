@@ -1,4 +1,5 @@
 /** All that is to be said of a step: both sides' view of it, looked up once. */
+
 import type { Server } from "../../core/index.ts";
 import { createServer, Log } from "../../core/index.ts";
 import { LOGGED_VARIABLES, VARIABLE } from "../../protocol/index.ts";
@@ -6,16 +7,17 @@ import { stateOf, type TracedState } from "../../replay/server-state.ts";
 import { type RuleCall, takeInCore } from "../model/core-side.ts";
 import { type Asked, type Explained, explainAction } from "../model/explain.ts";
 import type { Frame, TakenStep } from "../model/frame.ts";
-import type { Choice, Forgotten } from "../model/move.ts";
+import type { Forgotten } from "../model/move.ts";
+import { forgottenBySpec } from "../model/move.ts";
 import { choiceOf } from "../model/recorded.ts";
 import type { Session } from "../model/session.ts";
 import { tracedOf, type ViewedServer } from "../model/view.ts";
 import { viewAt } from "./store.ts";
 import { definitions } from "./texts.ts";
+import { rulesAgainst } from "./why-not.ts";
 
 export interface StepFacts {
   readonly step: TakenStep;
-  readonly choice: Choice;
   readonly explained: Explained | null;
   readonly before: TracedState;
   readonly after: TracedState;
@@ -24,6 +26,8 @@ export interface StepFacts {
   readonly calls: readonly RuleCall[];
   /** What was forgotten when the step was taken. */
   readonly forgotten: Forgotten | null;
+  /** The rules that speak against the step. */
+  readonly against: ReadonlySet<string>;
 }
 
 /** The facts of the step that led to where one is; null where no action of the spec did. */
@@ -37,33 +41,36 @@ export function factsOf(session: Session, frame: Frame): StepFacts | null {
   if (viewed === undefined || viewedAfter === undefined) return null;
   const before = tracedOf(viewed);
   const after = tracedOf(viewedAfter);
-  const choice = choiceOf(step.event);
   const explained = withLosses(
     explainAction(askedOf(session, former, frame), step.event, step.received),
     session.spec.voters !== null && step.divergence === null,
   );
+  const { forgotten } = former;
+  const facts = {
+    step,
+    explained,
+    forgotten,
+    against: rulesAgainst(step, forgotten?.rule ?? null),
+  };
   const running = frame.cluster?.get(server);
   if (running !== undefined) {
     const core = stateOf(running);
     return {
-      step,
-      choice,
-      explained,
+      ...facts,
       before: amongPeers(before, core),
       after: amongPeers(after, core),
       core,
       calls: step.calls ?? [],
-      forgotten: former.forgotten,
     };
   }
   const again = takeInCore(
     new Map([[server, serverOf(server, session.spec.servers, viewed)]]),
-    { ...choice, received: step.received },
+    { ...choiceOf(step.event), received: step.received },
     null,
   );
   const core = typeof again === "string" ? again : stateOf(again.server);
   const calls = typeof again === "string" ? [] : again.calls;
-  return { step, choice, explained, before, after, core, calls, forgotten: null };
+  return { ...facts, before, after, core, calls };
 }
 
 /**
@@ -94,15 +101,13 @@ function amongPeers(state: TracedState, core: TracedState): TracedState {
 
 /** What to ask the spec's text about a step; of a recorded trace with the messages it forgot. */
 export function askedOf(session: Session, former: Frame, frame: Frame): Asked {
-  const { forgotten } = former;
-  const diverges = frame.step?.divergence != null;
-  return {
-    spec: session.spec,
-    definitions,
-    forgotten: forgotten?.where === "both" ? forgotten.rule : null,
-    ...withMessages(session, former, frame),
-    ...(diverges ? { after: null } : {}),
-  };
+  const asked = { ...askedAt(session, former), ...withMessages(session, former, frame) };
+  return frame.step?.divergence ? { ...asked, after: null } : asked;
+}
+
+/** What the spec is asked of a step that is not taken. */
+export function askedAt({ spec }: Session, { state, forgotten }: Frame): Asked {
+  return { spec, definitions, forgotten: forgottenBySpec(forgotten), now: state, after: null };
 }
 
 function withMessages({ spec }: Session, former: Frame, frame: Frame) {

@@ -1,23 +1,22 @@
 /** The step that was taken: the action's text beside the function's, and what came of it. */
+
 import { ACTION_WORDS } from "../../protocol/index.ts";
 import { isSame, type TracedState } from "../../replay/server-state.ts";
 import type { Frame } from "../model/frame.ts";
 import type { Forgotten } from "../model/move.ts";
-import type { Session } from "../model/session.ts";
 import { Changes } from "./changes.tsx";
 import { DivergencePanel } from "./divergence.tsx";
 import { readLesson } from "./lessons.ts";
+import { Glossary } from "./parts.tsx";
 import { Refusal } from "./refusal.tsx";
 import { RulesAsked } from "./rules-asked.tsx";
 import { Sides } from "./sides.tsx";
 import { factsOf, type StepFacts } from "./step-facts.ts";
-import { sources } from "./texts.ts";
-import { rulesAgainst } from "./why-not.ts";
+import type { Moment } from "./store.ts";
+import { ruleNamed } from "./texts.ts";
 import { moveWords } from "./words.ts";
 
-interface Props {
-  readonly session: Session;
-  readonly frame: Frame;
+interface Props extends Moment {
   /** An impossible step to show in place of the one that was taken; null for none. */
   readonly refused: string | null;
 }
@@ -29,7 +28,6 @@ export function StepPanel({ session, frame, refused }: Props) {
   const { step, explained } = facts;
   const { action, server } = step.event;
   const { explanation, section, alsoIn } = ACTION_WORDS[action];
-  const against = rulesAgainst(step, facts.forgotten?.rule ?? null);
   return (
     <div class="step">
       <h2>
@@ -44,7 +42,7 @@ export function StepPanel({ session, frame, refused }: Props) {
         <Agreement facts={facts} />
       ) : (
         <>
-          <DivergencePanel divergence={step.divergence} trace={step.trace} against={against} />
+          <DivergencePanel divergence={step.divergence} facts={facts} />
           {facts.forgotten?.where === "both" && (
             <p>
               Both forget <code>{facts.forgotten.rule}</code>. But {server} has a snapshot in place
@@ -54,16 +52,10 @@ export function StepPanel({ session, frame, refused }: Props) {
           )}
         </>
       )}
-      <Sides
-        action={action}
-        explained={explained}
-        calls={facts.calls}
-        against={against}
-        forgotten={facts.forgotten?.rule ?? null}
-      />
+      <Sides action={action} explained={explained} facts={facts} />
       <div class="after-sides">
         <Changes facts={facts} />
-        <RulesAsked facts={facts} against={against} />
+        <RulesAsked facts={facts} />
       </div>
     </div>
   );
@@ -72,7 +64,7 @@ export function StepPanel({ session, frame, refused }: Props) {
 /** Where the step asked the rule that is forgotten, the sentence of the paper is not what is done. */
 function Without({ facts }: { readonly facts: StepFacts }) {
   const { forgotten, calls } = facts;
-  const rule = sources.rules.find(({ name }) => name === forgotten?.rule);
+  const rule = ruleNamed(forgotten?.rule);
   if (rule === undefined || !calls.some((call) => call.rule === rule.name)) return null;
   return (
     <p class="without">
@@ -120,24 +112,6 @@ const KEYS: readonly (readonly [key: string, does: string])[] = [
   ["Esc", "close, and pick nothing"],
 ];
 
-function Keys() {
-  return (
-    <details>
-      <summary>Keys</summary>
-      <dl class="keys">
-        {KEYS.map(([key, does]) => (
-          <div key={key}>
-            <dt>
-              <kbd>{key}</kbd>
-            </dt>
-            <dd>{does}</dd>
-          </div>
-        ))}
-      </dl>
-    </details>
-  );
-}
-
 function NoStep({ frame }: { readonly frame: Frame }) {
   if (frame.move === null) {
     return (
@@ -168,7 +142,10 @@ function NoStep({ frame }: { readonly frame: Frame }) {
           Drop a trace file on the page to walk through it. Click a server or a message to see what
           may become of it; drag a line across the stage to part the network.
         </p>
-        <Keys />
+        <details>
+          <summary>Keys</summary>
+          <Glossary as="kbd" signs={KEYS} />
+        </details>
       </div>
     );
   }
@@ -187,7 +164,7 @@ function NoStep({ frame }: { readonly frame: Frame }) {
 
 /** What is different from here on: no step of the cluster, but a change of its rules. */
 function RuleForgotten({ forgotten }: { readonly forgotten: Forgotten | null }) {
-  const rule = sources.rules.find(({ name }) => name === forgotten?.rule);
+  const rule = ruleNamed(forgotten?.rule);
   const where = forgotten?.where === "code" ? "the code alone" : "the specification and the code";
   return (
     <div class="step empty">

@@ -1,7 +1,8 @@
 /** What the page shows now, and what can be done to it. Components read it and call it. */
 
-import { useEffect, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { byNumber } from "../../trace/counted.ts";
+import type { Lesson } from "../lessons/lesson.ts";
 import { cached } from "../model/cached.ts";
 import { optionsOf } from "../model/choices.ts";
 import type { Frame } from "../model/frame.ts";
@@ -15,13 +16,19 @@ import { moveWords } from "./words.ts";
 /** What the right side shows. */
 export type Tab = "step" | "properties" | "rules";
 
+/** Where one is, with its frame: a recorded trace takes time to make one. */
+export interface Moment {
+  readonly session: Session;
+  readonly frame: Frame;
+}
+
 export type Picked =
   | { readonly kind: "server"; readonly id: string }
   | { readonly kind: "message"; readonly id: string };
 
-/** A lesson that is being read: its id, and how far one is in it. */
+/** A lesson that is being read, and how far one is in it. */
 export interface Reading {
-  readonly lesson: string;
+  readonly lesson: Lesson;
   readonly page: number;
   /** Where in the execution each of its pages is. */
   readonly places: readonly number[];
@@ -60,35 +67,33 @@ export interface PageState {
   readonly seed: number | null;
 }
 
-type Listener = () => void;
+/** What a new execution begins with. */
+const FRESH = {
+  picked: null,
+  tab: "step",
+  reading: null,
+  showsLessons: false,
+  recorded: null,
+  note: null,
+  isRunning: false,
+  arriving: null,
+  seed: null,
+} as const;
 
-export class Store {
+class Store {
   state: PageState = {
+    ...FRESH,
     session: newSession(3),
-    picked: null,
-    tab: "step",
     property: null,
-    reading: null,
-    showsLessons: false,
     showsSource: false,
-    recorded: null,
-    note: null,
     said: "",
-    isRunning: false,
-    arriving: null,
     searching: null,
-    seed: null,
   };
-  readonly #listeners = new Set<Listener>();
+  onChange: (state: PageState) => void = () => {};
 
   set(change: Partial<PageState>): void {
     this.state = { ...this.state, ...change };
-    for (const listener of this.#listeners) listener();
-  }
-
-  listen(listener: Listener): () => void {
-    this.#listeners.add(listener);
-    return () => void this.#listeners.delete(listener);
+    this.onChange(this.state);
   }
 
   get frame(): Frame {
@@ -125,19 +130,7 @@ export class Store {
 
   /** A new execution, all else forgotten. */
   show(session: Session, change: Partial<PageState> = {}): void {
-    this.set({
-      session,
-      picked: null,
-      tab: "step",
-      reading: null,
-      showsLessons: false,
-      recorded: null,
-      note: null,
-      isRunning: false,
-      arriving: null,
-      seed: null,
-      ...change,
-    });
+    this.set({ ...FRESH, session, ...change });
   }
 }
 
@@ -151,10 +144,10 @@ function outcomeWords({ move, step, broken }: Frame): string {
 
 export const store = new Store();
 
-/** The state, read anew whenever it changes. */
+/** The state, read anew whenever it changes. Only the root of the page may use it. */
 export function usePage(): PageState {
   const [state, setState] = useState(store.state);
-  useEffect(() => store.listen(() => setState(store.state)), []);
+  store.onChange = setState;
   return state;
 }
 

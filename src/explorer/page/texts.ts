@@ -1,6 +1,6 @@
 /** The texts of spec and code that the page was built with, ready to look things up in. */
 import given from "lockstep:sources";
-import { definitionsOf, type Excerpt, functionOf, type Sources } from "../model/sources.ts";
+import { definitionsOf, type Sources } from "../model/sources.ts";
 
 export const sources = given as Sources;
 
@@ -15,13 +15,7 @@ export const manual = sources.manual.map((text) => ({
   address: URL.createObjectURL(new Blob([text], { type: "text/plain;charset=utf-8" })),
 }));
 
-const functions = new Map<string, Omit<Excerpt, "comment"> | null>();
-
-/** The function of the implementation that is an action of the spec. */
-export function coreFunction(action: string): Omit<Excerpt, "comment"> | null {
-  const known = functions.get(action);
-  if (known !== undefined) return known;
-  const found = functionOf(action, sources.core);
-  functions.set(action, found);
-  return found;
+/** The words of a rule; undefined where there is no such rule. */
+export function ruleNamed(name: string | undefined) {
+  return sources.rules.find((rule) => rule.name === name);
 }

@@ -12,40 +12,22 @@ export function Time({ page }: { readonly page: PageState }) {
   const { position, path } = session;
   const last = path.length - 1;
   const frame = path.at(position);
+  const jump = (words: string, key: string, to: number) => (
+    <button type="button" onClick={() => store.goTo(to)} disabled={to === position} title={key}>
+      {words}
+    </button>
+  );
   return (
     <footer class="time">
       {reading === null && <SpaceTime session={session} />}
       <div class="controls">
-        <button type="button" onClick={() => store.goTo(0)} disabled={position === 0} title="Home">
-          Start
-        </button>
-        <button
-          type="button"
-          onClick={() => store.goTo(position - 1)}
-          disabled={position === 0}
-          title="Left arrow"
-        >
-          ‹ Back
-        </button>
+        {jump("Start", "Home", 0)}
+        {jump("‹ Back", "Left arrow", Math.max(0, position - 1))}
         <button type="button" onClick={togglePlaying} disabled={last === 0} title="Space">
           {isRunning ? "Pause" : "Play"}
         </button>
-        <button
-          type="button"
-          onClick={() => store.goTo(position + 1)}
-          disabled={position === last}
-          title="Right arrow"
-        >
-          Next ›
-        </button>
-        <button
-          type="button"
-          onClick={() => store.goTo(last)}
-          disabled={position === last}
-          title="End"
-        >
-          End
-        </button>
+        {jump("Next ›", "Right arrow", Math.min(last, position + 1))}
+        {jump("End", "End", last)}
         <input
           type="range"
           min={0}

@@ -1,4 +1,5 @@
 /** A short key to TLA+, for who reads it for the first time. */
+import { Glossary } from "./parts.tsx";
 
 const SIGNS: readonly (readonly [sign: string, means: string])[] = [
   ["/\\  \\/  ~", "and, or, not"],
@@ -21,16 +22,7 @@ export function TlaKey() {
         An action is a list of formulas. Those with ✓ or ✗ say when the step is possible: all must
         be true. Those with → say what the step changes.
       </p>
-      <dl class="keys">
-        {SIGNS.map(([sign, means]) => (
-          <div key={sign}>
-            <dt>
-              <code>{sign}</code>
-            </dt>
-            <dd>{means}</dd>
-          </div>
-        ))}
-      </dl>
+      <Glossary as="code" signs={SIGNS} />
     </details>
   );
 }
