@@ -15,10 +15,6 @@ export interface LocalClusterOptions {
   readonly clusterId: string;
   /** The program of a server, in place of the own one: one with a bug in it perhaps. */
   readonly program?: string | undefined;
-  /** Whether the servers trace their steps. */
-  readonly isTraced: boolean;
-  /** Whether they note what a loss of power would take. */
-  readonly notesLosses: boolean;
   /** A server ended, and nobody had told it to. */
   onCrash(reason: string): void;
 }
@@ -167,7 +163,7 @@ export class LocalCluster {
 
   /** Writes the configuration of a server. @returns its file */
   #configure(id: string): string {
-    const { folder, clusterId, isTraced, notesLosses, later = 0 } = this.#options;
+    const { folder, clusterId, later = 0 } = this.#options;
     const first = this.#founders;
     const joins = !first.includes(id);
     const others = [...this.#ports.keys()].filter((other) => other !== id);
@@ -186,8 +182,8 @@ export class LocalCluster {
       links: Object.fromEntries(links),
       listen: this.addressOf(id),
       folder: this.diskFolder(id),
-      traceFile: isTraced ? this.traceFile(id) : null,
-      notesFolder: notesLosses ? this.notesFolder(id) : null,
+      traceFile: this.traceFile(id),
+      notesFolder: this.notesFolder(id),
       ...(later === 0
         ? {}
         : { traceMembers: { first, later: [...this.#ports.keys()].slice(first.length) } }),

@@ -3,14 +3,19 @@ import { createWriteStream, type WriteStream } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { StoreClient } from "../node/client/index.ts";
-import { MAX_UNDER_WAY, type Operation } from "../state-machine/index.ts";
+import { MAX_UNDER_WAY } from "../state-machine/index.ts";
 import { type ChaosCounts, type ChaosEvent, Injector } from "./chaos/injector.ts";
 import { type MemberChangeCounts, MemberChanges } from "./chaos/member-changes.ts";
 import { chaosSchedule, type ScheduledFault } from "./chaos/schedule.ts";
 import { Acknowledged, findDifference, type LostWrite, readDisks } from "./disk/check-disks.ts";
 import { LocalCluster } from "./local-cluster.ts";
 import { runBursts } from "./workload/bursts.ts";
-import { readAll, Workload, type WorkloadClient } from "./workload/clients.ts";
+import {
+  readAll,
+  Workload,
+  type WorkloadClient,
+  type WorkloadOptions,
+} from "./workload/clients.ts";
 import { History, type HistoryJudgement } from "./workload/history.ts";
 
 export interface ClusterOptions {
@@ -22,12 +27,10 @@ export interface ClusterOptions {
   readonly pauseMilliseconds: number;
   /** Everything is kept there; it is made, or empty. */
   readonly folder: string;
-  /** What is done to the cluster; empty for nothing. Absent: what `chaosSchedule` gives. */
+  /** What is done to the cluster. True: what `chaosSchedule` gives, while the members change. */
   readonly chaos: boolean | readonly ScheduledFault[];
   /** How many commands come at once now and then; absent or 0: none. */
   readonly burst?: number;
-  /** Whether servers are added, removed, replaced and moved meanwhile; absent: where `chaos` is true. */
-  readonly changesMembers?: boolean;
   /** The program of a server, in place of the own one: one with a bug in it perhaps. */
   readonly program?: string;
   readonly onProgress: (progress: ClusterProgress) => void;
@@ -114,8 +117,8 @@ class Run {
   }
 
   async toEnd(): Promise<ClusterResult> {
-    const { servers, folder, program, seed, seconds, signal } = this.#options;
-    const changesMembers = this.#options.changesMembers ?? this.#options.chaos === true;
+    const { servers, folder, program, seed, seconds, signal, chaos, burst = 0 } = this.#options;
+    const changesMembers = chaos === true;
     const wanted = Math.ceil(seconds / SECONDS_A_CHANGE / 2);
     const cluster = await LocalCluster.start({
       servers,
@@ -123,8 +126,6 @@ class Run {
       folder,
       clusterId: `cluster-${seed}`,
       program,
-      isTraced: true,
-      notesLosses: true,
       onCrash: (reason) => this.#failures.push(reason),
     });
     this.#cluster = cluster;
@@ -134,21 +135,28 @@ class Run {
       const at = Number(((performance.now() - begin) / 1000).toFixed(3));
       this.#chaosFile.write(`${JSON.stringify({ seconds: at, ...event })}\n`);
     };
-    const changes = changesMembers ? this.#changesOf(cluster, onEvent) : null;
-    const injector = this.#injectorFor(cluster, changes, onEvent);
-    const workload = this.#workloadOn(cluster);
+    const administrator = () => storeClient(cluster, "administrator");
+    const changes = changesMembers
+      ? new MemberChanges({ cluster, connect: administrator, seed, onEvent })
+      : null;
+    const untilRecovered = async (round: number): Promise<void> => {
+      const patience = AbortSignal.any([signal, AbortSignal.timeout(PATIENCE_MILLISECONDS)]);
+      await probe(cluster, "between faults", patience);
+      await changes?.untilDone(Math.floor(round * CHANGES_A_ROUND), patience);
+    };
+    const injector = new Injector({ cluster, seed, signal, untilRecovered, onEvent });
+    const clients = this.#clientsOf(cluster);
+    const workload = new Workload(clients);
     const progress = setInterval(() => this.#tell(cluster, injector, begin), 1000);
     workload.start();
     const pause = (length: number) => wait(length * 1000, undefined, { signal }).catch(() => {});
     const quiet = new AbortController();
-    const faults = [
-      injector.run(this.#schedule(), signal),
-      pause(Math.max(0, seconds - QUIET_SECONDS)),
-    ];
+    const schedule = chaos === true ? chaosSchedule(seed, servers, seconds) : chaos || [];
+    const faults = [injector.run(schedule), pause(Math.max(0, seconds - QUIET_SECONDS))];
     await Promise.all([
       Promise.all(faults).then(() => quiet.abort()),
       changes?.run(quiet.signal),
-      this.#runBursts(cluster, quiet.signal),
+      burst > 0 && runBursts({ ...clients, commands: burst, seconds }, quiet.signal),
       pause(seconds),
     ]);
     clearInterval(progress);
@@ -191,60 +199,14 @@ class Run {
     }
   }
 
-  #schedule(): readonly ScheduledFault[] {
-    const { chaos, seed, servers, seconds } = this.#options;
-    if (chaos === false) return [];
-    return chaos === true ? chaosSchedule(seed, servers, seconds) : chaos;
-  }
-
-  #injectorFor(
-    cluster: LocalCluster,
-    changes: MemberChanges | null,
-    onEvent: (event: ChaosEvent) => void,
-  ): Injector {
-    return new Injector({
-      seed: this.#options.seed,
-      servers: () => cluster.servers,
-      network: cluster.network,
-      notesFolder: (id) => cluster.notesFolder(id),
-      untilRecovered: async (round, signal) => {
-        const patience = AbortSignal.any([signal, AbortSignal.timeout(PATIENCE_MILLISECONDS)]);
-        await probe(cluster, "between faults", patience);
-        await changes?.untilDone(Math.floor(round * CHANGES_A_ROUND), patience);
-      },
-      onEvent,
-    });
-  }
-
-  #changesOf(cluster: LocalCluster, onEvent: (event: ChaosEvent) => void): MemberChanges {
-    const connect = () => storeClient(cluster, "administrator");
-    return new MemberChanges({ cluster, connect, seed: this.#options.seed, onEvent });
-  }
-
-  #workloadOn(cluster: LocalCluster): Workload {
-    const { clients, seed, pauseMilliseconds } = this.#options;
-    return new Workload({
-      clients,
-      seed,
-      pauseMilliseconds,
+  #clientsOf(cluster: LocalCluster): WorkloadOptions {
+    return {
+      ...this.#options,
       connect: (name) => connectClient(cluster, name),
       history: this.#history,
       onExecuted: (operation, index) => this.#acknowledged.add(index, operation),
       onRefused: (operation) => this.#acknowledged.refuse(operation),
-    });
-  }
-
-  async #runBursts(cluster: LocalCluster, signal: AbortSignal): Promise<void> {
-    const { burst: commands = 0, seconds } = this.#options;
-    if (commands === 0) return;
-    const options = {
-      commands,
-      seconds,
-      connect: (name: string) => connectClient(cluster, name),
-      history: this.#history,
-      onExecuted: (operation: Operation, index: number) => this.#acknowledged.add(index, operation),
     };
-    await runBursts(options, signal);
   }
 
   /** Waits until a client is answered; notes where none is. */

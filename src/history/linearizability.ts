@@ -1,3 +1,4 @@
+/** What the clients of a cluster saw, and whether one store could have shown it to them. */
 import type { Operation, StoreAnswer } from "../state-machine/index.ts";
 
 /** An operation on the store as its client saw it. */
@@ -269,5 +270,3 @@ export function fits(operation: HistoryOperation, value: string | null): boolean
 export function changesNothing({ operation, answer }: HistoryOperation): boolean {
   return operation.type === "get" || answer?.status === "different";
 }
-
-/** What the clients of a cluster saw, and whether one store could have shown it to them. */

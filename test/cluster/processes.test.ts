@@ -116,8 +116,6 @@ describe("five servers", () => {
       servers: 5,
       folder,
       clusterId: "five",
-      isTraced: false,
-      notesLosses: false,
       onCrash: () => {},
     });
     const client = connectClient(cluster, "client");

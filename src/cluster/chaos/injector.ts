@@ -1,7 +1,8 @@
 import { setTimeout as wait } from "node:timers/promises";
 import { Random } from "../../sim/random.ts";
 import { losePower } from "../disk/lose-power.ts";
-import type { Condition, Network } from "../network/network.ts";
+import type { LocalCluster } from "../local-cluster.ts";
+import type { Condition } from "../network/network.ts";
 import type { ServerProcess } from "../processes/server-process.ts";
 import {
   type DiskFault,
@@ -13,13 +14,11 @@ import {
 
 export interface InjectorOptions {
   readonly seed: number;
-  /** Those that take part now. */
-  servers(): readonly ServerProcess[];
-  readonly network: Network;
-  /** Where a server notes what a loss of power would take. */
-  notesFolder(server: string): string;
+  readonly cluster: LocalCluster;
+  /** Ends all faults early. */
+  readonly signal: AbortSignal;
   /** Ends when the cluster has come back from the faults so far; `round` is the number of the next round. */
-  untilRecovered?(round: number, signal: AbortSignal): Promise<void>;
+  untilRecovered(round: number): Promise<void>;
   /** What was done, as it is done. */
   onEvent(event: ChaosEvent): void;
 }
@@ -61,13 +60,15 @@ export function noChaos(): ChaosCounts {
   };
 }
 
+type Disturbance = Extract<Fault, { readonly kind: "partition" | "oneWay" | "delay" }>;
+
 /** Strikes a running cluster with faults, and takes them back. */
 export class Injector {
   readonly counts = noChaos();
   readonly #options: InjectorOptions;
   readonly #random: Random;
-  /** What holds or delays the network now, by the fault that does. */
-  readonly #conditions = new Map<ScheduledFault, readonly Condition[]>();
+  /** What holds or delays the network now, fault by fault. */
+  readonly #conditions = new Set<readonly Condition[]>();
   /** Servers that are down by a fault which will start them again. */
   readonly #down = new Set<ServerProcess>();
 
@@ -80,20 +81,20 @@ export class Injector {
    * Runs the schedule from now on. Ends when the last fault is over. A slow machine gets the same faults
    * at the same distances, but later: each round waits until the cluster has recovered from the last.
    */
-  async run(schedule: readonly ScheduledFault[], signal: AbortSignal): Promise<void> {
+  async run(schedule: readonly ScheduledFault[]): Promise<void> {
     let begin = performance.now();
     let round = 0;
     const running: Promise<void>[] = [];
     for (const scheduled of schedule) {
       if (roundOf(scheduled) > round) {
         round = roundOf(scheduled);
-        await this.#options.untilRecovered?.(round, signal);
+        await this.#options.untilRecovered(round);
       }
       const delay = begin + scheduled.at - performance.now();
       if (delay < 0) begin -= delay;
-      await wait(Math.max(0, delay), undefined, { signal }).catch(() => {});
-      if (signal.aborted) break;
-      running.push(this.#strike(scheduled, signal));
+      await this.#wait(Math.max(0, delay));
+      if (this.#options.signal.aborted) break;
+      running.push(this.#strike(scheduled));
     }
     await Promise.all(running);
   }
@@ -101,44 +102,39 @@ export class Injector {
   /** Takes back everything: all servers run, and all goes through. */
   heal(): void {
     this.#conditions.clear();
-    this.#options.network.set([]);
-    for (const server of this.#options.servers()) {
+    this.#options.cluster.network.set([]);
+    for (const server of this.#options.cluster.servers) {
       server.resume();
       server.start();
     }
   }
 
-  async #strike(scheduled: ScheduledFault, signal: AbortSignal): Promise<void> {
-    const pause = (milliseconds: number) =>
-      wait(milliseconds, undefined, { signal }).catch(() => undefined) as Promise<void>;
-    const over = () => pause(scheduled.milliseconds);
-    const { fault } = scheduled;
+  #wait(milliseconds: number): Promise<void> {
+    return wait(milliseconds, undefined, { signal: this.#options.signal }).catch(() => {});
+  }
+
+  async #strike({ fault, milliseconds }: ScheduledFault): Promise<void> {
     switch (fault.kind) {
       case "kill":
       case "powerLoss":
-        return await this.#crash(this.#serversOf(fault.targets), fault.kind, over);
+        return await this.#crash(this.#serversOf(fault.targets), fault.kind, milliseconds);
       case "pause":
-        return await this.#pause(this.#serverOf(fault.target), over);
+        return await this.#pause(this.#serverOf(fault.target), milliseconds);
       case "partition":
       case "oneWay":
       case "delay":
-        return await this.#disturb(scheduled, fault, over);
+        return await this.#disturb(fault, milliseconds);
       case "cut":
         return this.#cut(this.#serverOf(fault.target));
       case "disk":
-        return await this.#failDisk(
-          this.#serverOf(fault.target),
-          fault.failure,
-          scheduled.milliseconds,
-          pause,
-        );
+        return await this.#failDisk(this.#serverOf(fault.target), fault.failure, milliseconds);
     }
   }
 
   async #crash(
     targets: readonly ServerProcess[],
     kind: "kill" | "powerLoss",
-    over: () => Promise<void>,
+    milliseconds: number,
   ): Promise<void> {
     const struck = targets.filter((server) => server.isUp && !this.#down.has(server));
     if (struck.length === 0) return;
@@ -148,13 +144,15 @@ export class Injector {
     let detail = "kill -9";
     if (kind === "powerLoss") {
       this.counts.powerLosses += struck.length;
-      const lost = struck.map(({ id }) => losePower(this.#options.notesFolder(id), this.#random));
-      const bytes = lost.reduce((sum, one) => sum + one.bytes, 0);
+      const lost = struck.map(({ id }) =>
+        losePower(this.#options.cluster.notesFolder(id), this.#random),
+      );
+      const bytes = lost.reduce((sum, one) => sum + one, 0);
       this.counts.bytesLost += bytes;
       detail = `kill -9 and loss of power, ${bytes} bytes lost`;
     }
     this.#tell("crash", struck, detail);
-    await over();
+    await this.#wait(milliseconds);
     for (const server of struck) {
       this.#down.delete(server);
       server.start();
@@ -162,33 +160,30 @@ export class Injector {
     this.#tell("start", struck);
   }
 
-  async #pause(server: ServerProcess, over: () => Promise<void>): Promise<void> {
+  async #pause(server: ServerProcess, milliseconds: number): Promise<void> {
     if (!server.isUp || server.isPaused) return;
     server.pause();
     this.counts.pauses++;
     this.#tell("pause", [server]);
-    await over();
+    await this.#wait(milliseconds);
     server.resume();
     this.#tell("resume", [server]);
   }
 
-  async #disturb(
-    scheduled: ScheduledFault,
-    fault: Extract<Fault, { readonly kind: "partition" | "oneWay" | "delay" }>,
-    over: () => Promise<void>,
-  ): Promise<void> {
+  async #disturb(fault: Disturbance, milliseconds: number): Promise<void> {
     const struck = this.#serversOf(fault.kind === "partition" ? fault.side : [fault.target]);
-    this.#conditions.set(scheduled, this.#conditionsOf(fault, struck));
+    const conditions = this.#conditionsOf(fault, struck);
+    this.#conditions.add(conditions);
     this.#imposeConditions();
     const detail = this.#countDisturbance(fault);
     this.#tell(fault.kind, struck, detail);
-    await over();
-    if (!this.#conditions.delete(scheduled)) return;
+    await this.#wait(milliseconds);
+    if (!this.#conditions.delete(conditions)) return;
     this.#imposeConditions();
     this.#tell(`${fault.kind} over`, struck);
   }
 
-  #countDisturbance(fault: Extract<Fault, { readonly kind: "partition" | "oneWay" | "delay" }>) {
+  #countDisturbance(fault: Disturbance) {
     switch (fault.kind) {
       case "partition":
         this.counts.partitions++;
@@ -202,12 +197,9 @@ export class Injector {
     }
   }
 
-  #conditionsOf(
-    fault: Extract<Fault, { readonly kind: "partition" | "oneWay" | "delay" }>,
-    struck: readonly ServerProcess[],
-  ): readonly Condition[] {
+  #conditionsOf(fault: Disturbance, struck: readonly ServerProcess[]): readonly Condition[] {
     const side = struck.map(({ id }) => id);
-    const others = this.#options.network.servers.filter((id) => !side.includes(id));
+    const others = this.#options.cluster.network.servers.filter((id) => !side.includes(id));
     const pairs = side.flatMap((one) => others.map((other) => [one, other] as const));
     const isHeld = fault.kind !== "delay";
     const delayMilliseconds = fault.kind === "delay" ? fault.by : 0;
@@ -218,11 +210,11 @@ export class Injector {
   }
 
   #imposeConditions(): void {
-    this.#options.network.set([...this.#conditions.values()].flat());
+    this.#options.cluster.network.set([...this.#conditions.values()].flat());
   }
 
   #cut(server: ServerProcess): void {
-    const { network } = this.#options;
+    const { network } = this.#options.cluster;
     for (const other of network.servers) {
       if (other !== server.id) network.cut(server.id, other);
     }
@@ -231,12 +223,7 @@ export class Injector {
   }
 
   /** The server is killed when the time is over, unless it has ended, and begins with a good disk. */
-  async #failDisk(
-    server: ServerProcess,
-    fault: DiskFault,
-    milliseconds: number,
-    pause: (milliseconds: number) => Promise<void>,
-  ): Promise<void> {
+  async #failDisk(server: ServerProcess, fault: DiskFault, milliseconds: number): Promise<void> {
     if (!server.isUp || !server.isReady || this.#down.has(server)) return;
     // Where the power fails later, that has its part of the time as well.
     const part = fault === "fsyncThenStart" ? milliseconds / 3 : milliseconds;
@@ -244,19 +231,19 @@ export class Injector {
     server.failDisk(fault === "full" ? "full" : "fsync");
     this.counts.diskFailures++;
     this.#tell("disk", [server], fault === "full" ? "it is full" : "its fsync fails");
-    await pause(part);
+    await this.#wait(part);
     await server.kill();
     // What an fsync did not make durable is gone (the "fsyncgate" of 2018).
     if (fault === "fsyncThenPowerLoss") {
-      losePower(this.#options.notesFolder(server.id), this.#random);
+      losePower(this.#options.cluster.notesFolder(server.id), this.#random);
     }
     this.#down.delete(server);
     server.start();
     this.#tell("start", [server], "with a good disk");
     if (fault !== "fsyncThenStart") return;
-    await untilReady(server, pause);
-    await pause(part);
-    await this.#crash([server], "powerLoss", () => pause(part));
+    for (let waited = 0; waited < 2000 && !server.isReady; waited += 20) await this.#wait(20);
+    await this.#wait(part);
+    await this.#crash([server], "powerLoss", part);
   }
 
   #serversOf(targets: readonly Target[]): readonly ServerProcess[] {
@@ -265,7 +252,7 @@ export class Injector {
 
   /** The leader of the highest term that is up; any server where there is none. */
   #serverOf(target: Target): ServerProcess {
-    const servers = this.#options.servers();
+    const servers = this.#options.cluster.servers;
     const named = typeof target === "number" ? servers[target] : leaderOf(servers);
     return named ?? this.#random.pick(servers);
   }
@@ -280,14 +267,6 @@ export class Injector {
     const ids = servers.map(({ id }) => id);
     this.#options.onEvent({ what, servers: ids, ...(detail === undefined ? {} : { detail }) });
   }
-}
-
-/** Waits until the server runs, though not for ever. */
-async function untilReady(
-  server: ServerProcess,
-  pause: (milliseconds: number) => Promise<void>,
-): Promise<void> {
-  for (let waited = 0; waited < 2000 && !server.isReady; waited += 20) await pause(20);
 }
 
 function leaderOf(servers: readonly ServerProcess[]): ServerProcess | undefined {

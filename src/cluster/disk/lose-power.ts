@@ -18,14 +18,6 @@ import { type OpenChange, readUndoLog, type TrackedFile } from "./undo.ts";
 /** What a disk writes at once: of more, a part may be there and another not. */
 const SECTOR_BYTES = 512;
 
-/** What was lost. */
-export interface Lost {
-  /** Bytes written and never made durable, that are gone. */
-  readonly bytes: number;
-  /** Files made, renamed or removed, that are as they were. */
-  readonly changes: number;
-}
-
 /** How much of what is not durable is lost. */
 type Extent = "all" | "some";
 
@@ -34,8 +26,9 @@ type Extent = "all" | "some";
  * all that was not durable, or some of it, sector by sector. What is there then is durable.
  *
  * @param folder the folder of the notes of `RecordedFiles`
+ * @returns how many bytes are gone
  */
-export function losePower(folder: string, random: Random): Lost {
+export function losePower(folder: string, random: Random): number {
   const { unsafe } = readUndoLog(join(folder, UNDO_LOG));
   const extent: Extent = random.happens(500) ? "all" : "some";
   const stays = extent === "all" ? 0 : random.below(unsafe.changes.length + 1);
@@ -48,7 +41,7 @@ export function losePower(folder: string, random: Random): Lost {
     if (existsSync(path)) bytes += undoBytes(path, file, extent, random);
   }
   for (const name of readdirSync(folder)) rmSync(join(folder, name), { force: true });
-  return { bytes, changes: undone.length };
+  return bytes;
 }
 
 function undoChange({ undo }: OpenChange, paths: Map<number, string>): void {

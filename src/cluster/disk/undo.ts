@@ -1,4 +1,5 @@
-import { closeSync, existsSync, ftruncateSync, openSync, readFileSync, writeSync } from "node:fs";
+import { existsSync, ftruncateSync, openSync, readFileSync, writeSync } from "node:fs";
+import { dirname } from "node:path";
 
 /**
  * What was done to a disk and may be lost while the power fails, in the order in which it was done.
@@ -117,7 +118,7 @@ export class Unsafe {
       case "syncFolder": {
         const { folder, upTo } = undo;
         this.changes = this.changes.filter(
-          (change) => change.line > upTo || folderOf(change.undo.path) !== folder,
+          (change) => change.line > upTo || dirname(change.undo.path) !== folder,
         );
         break;
       }
@@ -162,10 +163,6 @@ function without(write: OpenWrite, over: OpenWrite): readonly OpenWrite[] {
   ];
 }
 
-function folderOf(path: string): string {
-  return path.slice(0, path.lastIndexOf("/"));
-}
-
 /**
  * The file to which `Undo`s are appended, each before the thing itself is done. It is given to the
  * operating system at once and never fsynced: it outlives a process that is killed, as do the bytes
@@ -196,10 +193,6 @@ export class UndoLog {
     for (const { file, path } of known) {
       this.add({ what: "open", file, path, size: sizeOf(path), isNew: false });
     }
-  }
-
-  close(): void {
-    closeSync(this.#descriptor);
   }
 }
 

@@ -36,7 +36,7 @@ export async function runServer(seams: Seams): Promise<void> {
     ...own,
     ...seams,
     through: (address) => links[address] ?? address,
-    files: notesFolder === null ? disk : new RecordedFiles(disk, notesFolder),
+    files: new RecordedFiles(disk, notesFolder),
     machine: new KeyValueMachine(),
     timing: TIMING,
     segmentBytes: SEGMENT_BYTES,

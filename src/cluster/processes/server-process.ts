@@ -27,10 +27,9 @@ export interface ServerConfig {
   readonly traceMembers?: { readonly first: readonly string[]; readonly later: readonly string[] };
   readonly listen: string;
   readonly folder: string;
-  /** null: no trace. */
-  readonly traceFile: string | null;
-  /** Where it notes what a loss of power would take; null: nowhere, and there is none. */
-  readonly notesFolder: string | null;
+  readonly traceFile: string;
+  /** Where it notes what a loss of power would take. */
+  readonly notesFolder: string;
 }
 
 export interface ServerProcessOptions {
@@ -66,10 +65,6 @@ export class ServerProcess {
   /** Whether the process is there, be it stopped. */
   get isUp(): boolean {
     return this.#child !== null;
-  }
-
-  get pid(): number | null {
-    return this.#child?.pid ?? null;
   }
 
   start(): void {
@@ -144,11 +139,8 @@ export class ServerProcess {
     this.isPaused = false;
     this.leadsTerm = null;
     if (this.#isExpectedToEnd) return;
-    this.#options.onCrash(`${this.id} ended by itself (${reason}): ${this.#lastWords()}`);
-  }
-
-  #lastWords(): string {
-    return reasonIn(readFileSync(this.#options.logFile, "utf8"));
+    const lastWords = reasonIn(readFileSync(this.#options.logFile, "utf8"));
+    this.#options.onCrash(`${this.id} ended by itself (${reason}): ${lastWords}`);
   }
 }
 

@@ -60,11 +60,7 @@ async function runClient(
       return;
     }
     if (place % READ_EVERY !== 0) return;
-    const read = history.invoke(0, { type: "get", key });
-    await client.read(key).then(
-      (answer) => history.answer(read, answer),
-      () => history.giveUp(read),
-    );
+    await history.read(0, key, () => client.read(key)).catch(() => {});
   };
   await Promise.all(Array.from({ length: commands }, (_, place) => put(place)));
   client.close();

@@ -189,15 +189,7 @@ export async function readAll(
 ): Promise<void> {
   const left = keys.values();
   const readOn = async () => {
-    for (const key of left) {
-      const entry = history.invoke(READER, { type: "get", key });
-      try {
-        history.answer(entry, await client.read(key));
-      } catch (error) {
-        history.giveUp(entry);
-        throw error;
-      }
-    }
+    for (const key of left) await history.read(READER, key, () => client.read(key));
   };
   await Promise.all(Array.from({ length: AT_A_TIME }, readOn));
 }

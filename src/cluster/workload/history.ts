@@ -51,10 +51,6 @@ export class History {
     return this.#answered;
   }
 
-  get fault(): NotLinearizable | null {
-    return this.#fault;
-  }
-
   /** A client asks. */
   invoke(client: number, operation: Operation): HistoryOperation {
     const entry: HistoryOperation = {
@@ -75,6 +71,17 @@ export class History {
     entry.answer = answer;
     this.#answered++;
     this.#ended(entry);
+  }
+
+  /** Records a read with its answer. Where it fails, the client gives up, and this throws. */
+  async read(client: number, key: string, ask: () => Promise<StoreAnswer>): Promise<void> {
+    const entry = this.invoke(client, { type: "get", key });
+    try {
+      this.answer(entry, await ask());
+    } catch (error) {
+      this.giveUp(entry);
+      throw error;
+    }
   }
 
   /** The client gives up: the operation may have run, or may yet. */
