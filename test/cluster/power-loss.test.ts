@@ -70,6 +70,14 @@ describe("a simulated loss of power", () => {
     expect(new Set(sectors)).toEqual(new Set(["x".repeat(512), "-".repeat(512)]));
   });
 
+  it("reads the notes of an earlier process where a path is not ASCII", async () => {
+    await writtenAndSynced("größe", "durable");
+    const file = await new RecordedFiles(nodeFiles, notes).open(path("größe"), "existing");
+    await file.write(Buffer.from("DUR"), 0);
+    losePower(notes, new Random(SEEDS.find((seed) => new Random(seed).happens(500)) ?? ALL));
+    expect(text("größe")).toBe("durable");
+  });
+
   it("remembers what an earlier process wrote, which was killed", async () => {
     const first = await writtenAndSynced("a", "durable");
     await (await first.open(path("a"), "existing")).write(Buffer.from("DUR"), 0);

@@ -200,9 +200,9 @@ export class UndoLog {
 export function readUndoLog(path: string): { readonly unsafe: Unsafe; readonly bytes: number } {
   const unsafe = new Unsafe();
   if (!existsSync(path)) return { unsafe, bytes: 0 };
-  const text = readFileSync(path, "utf8");
-  const bytes = text.lastIndexOf("\n") + 1; // all of it is ASCII
-  for (const line of text.slice(0, bytes).split("\n")) {
+  const content = readFileSync(path);
+  const bytes = content.lastIndexOf("\n") + 1;
+  for (const line of content.toString("utf8", 0, bytes).split("\n")) {
     if (line !== "") unsafe.apply(JSON.parse(line) as Undo);
   }
   return { unsafe, bytes };
