@@ -83,17 +83,29 @@ test("a trace from the page is valid to the checker", () => {
   expect(recorded.fallenAt(recorded.length - 1).size).toBe(0);
 });
 
+/** Runs the text of a test with these functions in place of its imports. */
+function run(text: string, functions: object): void {
+  const script = transformSync(text.replaceAll(/^import .*$/gm, ""), { loader: "ts" }).code;
+  const names = Object.keys(functions);
+  const body = new Function("expect", "test", ...names, script);
+  body(expect, (_name: string, check: () => void) => check(), ...Object.values(functions));
+}
+
+test.each(["snapshots", "reads"])("a test from the lesson on %s passes on each page", (name) => {
+  const lesson = LESSONS.find(({ id }) => id === name);
+  if (lesson === undefined) throw new Error("there is no such lesson");
+  const { session, places } = playLesson(lesson);
+  const { path, spec } = session;
+  for (const place of places.filter((each) => path.at(each).forgotten === null)) {
+    run(testText(path, place, spec.servers), { ...core });
+  }
+});
+
 test("a test from the page passes, and fails where the code does something else", () => {
   const { path, spec } = atRandom(5, 40);
   const text = testText(path, 40, spec.servers);
-  const script = transformSync(text.replaceAll(/^import .*$/gm, ""), { loader: "ts" }).code;
-  const run = (functions: object): void => {
-    const names = Object.keys(functions);
-    const body = new Function("expect", "test", ...names, script);
-    body(expect, (_name: string, check: () => void) => check(), ...Object.values(functions));
-  };
-  expect(() => run({ ...core })).not.toThrow();
-  expect(() => run({ ...core, becomeLeader: () => {} })).toThrow();
+  expect(() => run(text, { ...core })).not.toThrow();
+  expect(() => run(text, { ...core, becomeLeader: () => {} })).toThrow();
 });
 
 test("a link and a trace carry changes of the members", () => {

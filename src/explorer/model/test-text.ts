@@ -1,21 +1,18 @@
 /** An execution as a test of the implementation, to be kept with others. */
+
 import type { ServerId } from "../../core/index.ts";
 import { ACTION } from "../../protocol/index.ts";
 import { stateOf } from "../../replay/server-state.ts";
 import type { Frame } from "./frame.ts";
+import type { Choice } from "./move.ts";
 import type { Path } from "./path.ts";
+import { stepsOf } from "./path.ts";
+import { choiceOf } from "./recorded.ts";
 
 /** The text of a vitest file that takes the steps up to a place, and expects what came of them. */
 export function testText(path: Path, place: number, servers: readonly ServerId[]): string {
-  const steps: string[] = [];
-  const actions = new Set<string>();
-  for (let at = 1; at <= place; at++) {
-    const step = path.stepAt(at);
-    if (step === null) continue;
-    const frame = path.at(at);
-    actions.add(step.event.action);
-    steps.push(`  ${callOf(frame)}`);
-  }
+  const steps = stepsOf(path, 1, place).map(({ event }) => choiceOf(event));
+  const actions = new Set(steps.map(({ action }) => action));
   const imports = [...actions].filter((action) => action !== "Restart").map(functionName);
   const names = [
     "createServer",
@@ -57,12 +54,13 @@ function took(id: string): void {
 }
 
 function restarted(id: string): void {
-  const { currentTerm, votedFor, log } = server(id);
-  cluster.set(id, restart({ id, servers }, { currentTerm, votedFor, log: log.slice(1, log.lastIndex) }));
+  const { currentTerm, votedFor, log, snapshotData: data } = server(id);
+  const snapshot = data === null ? null : { lastIncludedIndex: log.snapshotIndex, lastIncludedTerm: log.snapshotTerm, data };
+  cluster.set(id, restart({ id, servers }, { currentTerm, votedFor, snapshot, log: log.slice(log.snapshotIndex + 1, log.lastIndex) }));
 }
 
 test("an execution from the explorer", () => {
-${steps.join("\n")}
+${steps.map((step) => `  ${callOf(step)}`).join("\n")}
 
 ${expectations(path.at(place), servers)}
 });
@@ -73,11 +71,7 @@ function functionName(action: string): string {
   return action.charAt(0).toLowerCase() + action.slice(1);
 }
 
-function callOf(frame: Frame): string {
-  const { step, move } = frame;
-  if (step === null || move?.kind !== "step") return "";
-  const { server, action } = step.event;
-  const { command, index, slice, peer, received } = move.choice;
+function callOf({ server, action, command, index, round, slice, peer, received }: Choice): string {
   const end = `took("${server}");`;
   if (action === "Restart") return `restarted("${server}"); ${end}`;
   const operands = [`server("${server}")`];
@@ -87,7 +81,11 @@ function callOf(frame: Frame): string {
     operands.push(`"${slice.peer}"`, `${slice.prevLogIndex}`, `${slice.count}`);
   } else if (peer !== null) operands.push(`"${peer}"`);
   else if (command !== null) operands.push(JSON.stringify(command));
-  else if (index !== 0) operands.push(`${index}`);
+  else if (action === "AnswerRead") {
+    const isIt = `(read) => read.round === ${round} && read.index === ${index}`;
+    operands.push(`server("${server}").reads.find(${isIt})!`);
+  } else if (action === "CompactLog") operands.push(`${index}`, '""');
+  else if (ACTION[action].parameters.includes("index")) operands.push(`${index}`);
   return `${functionName(action)}(${operands.join(", ")}); ${end}`;
 }
 
@@ -102,7 +100,7 @@ function expectations(frame: Frame, servers: readonly ServerId[]): string {
       const told = Object.fromEntries(TOLD.map((name) => [name, state[name]]));
       return [
         `  expect(server("${server}")).toMatchObject(${JSON.stringify(told)});`,
-        `  expect(server("${server}").log.slice(1, ${state.log.length})).toEqual(${JSON.stringify(state.log)});`,
+        `  expect(server("${server}").log.slice(${state.snapshotIndex + 1}, ${running.log.lastIndex})).toEqual(${JSON.stringify(state.log)});`,
       ];
     })
     .join("\n");
