@@ -1,4 +1,5 @@
-/** What a benchmark of `lockstep bench` gives. */
+/** What a benchmark of `lockstep bench` is given, and what it gives. */
+import { withScratchFolder } from "../setup/scratch.ts";
 
 /** One measured figure. */
 export interface Figure {
@@ -19,14 +20,25 @@ export function figure(
   return { what, value, unit, asked };
 }
 
-/** What a benchmark that takes it is told beyond how often it runs; else it has its own. */
+/** What the command line asks for. Where it gives no size, a benchmark has its own. */
 export interface Extent {
-  readonly commands?: number;
-  readonly seconds?: number;
+  /** How often each thing is measured, alternating with what it is compared with. */
+  readonly runs: number;
+  readonly commands: number | undefined;
+  readonly seconds: number | undefined;
   /** The size of the state, in MB. */
-  readonly megabytes?: number;
+  readonly megabytes: number | undefined;
   /** A file for what is sampled meanwhile, as CSV. */
-  readonly samplesFile?: string;
+  readonly samplesFile: string | undefined;
+}
+
+/** What a benchmark works with. */
+export interface Bench extends Extent {
+  /** An empty folder, which goes at the end. */
+  readonly folder: string;
+  progress(line: string): void;
+  /** Closes something when the benchmark ends, also if it fails: the last one first. */
+  closeAtEnd<Open extends { close(): unknown }>(open: Open): Open;
 }
 
 export interface Benchmark {
@@ -35,12 +47,27 @@ export interface Benchmark {
   readonly summary: string;
   /** Whether it is measured only where it is asked for by its name. */
   readonly isOnRequest?: boolean;
-  /** @param runs how often each thing is measured, alternating with what it is compared with */
-  measure(
-    runs: number,
-    progress: (line: string) => void,
-    extent: Extent,
-  ): Promise<readonly Figure[]>;
+  measure(bench: Bench): Promise<readonly Figure[]>;
+}
+
+/** Runs a benchmark, and leaves no process or file of it behind. */
+export function runBenchmark(
+  { name, measure }: Benchmark,
+  extent: Extent,
+  progress: Bench["progress"],
+): Promise<readonly Figure[]> {
+  const opened: { close(): unknown }[] = [];
+  const closeAtEnd: Bench["closeAtEnd"] = (open) => {
+    opened.unshift(open);
+    return open;
+  };
+  return withScratchFolder(`lockstep-bench-${name}-`, async (folder) => {
+    try {
+      return await measure({ ...extent, folder, progress, closeAtEnd });
+    } finally {
+      for (const open of opened) await open.close();
+    }
+  });
 }
 
 /** Whether the figure is what was set out to reach; null where nothing was. */

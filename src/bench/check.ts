@@ -23,24 +23,22 @@ const LONGEST_LOGS: Shape = { traces: 5, eventsEach: 10_000, servers: 3, thinkTi
 export const checkBenchmark: Benchmark = {
   name: "check",
   summary: "the trace check by each engine: events a second of CPU time, and what length costs",
-  async measure(runs, progress) {
-    const tlc = await locateTlcInstallation(process.env, progress);
-    const { figures, eventsPerSecond } = await measureFiles(runs, progress);
-    const watched = measureWatching(runs, progress);
-    progress("check: TLC");
-    const [nothing] = simulateAll({ ...SHORT, traces: 1, eventsEach: 2 }).traces;
-    const startSeconds = nothing === undefined ? 0 : await cpuSeconds(tlc, [nothing]);
-    const measure = async (shape: Shape): Promise<Measured> => {
+  async measure(bench) {
+    const tlc = await locateTlcInstallation(process.env, bench.progress);
+    const { figures, eventsPerSecond } = await measureFiles(bench);
+    const watched = await measureWatching(bench);
+    bench.progress("TLC");
+    const nothing = simulateAll({ ...SHORT, traces: 1, eventsEach: 2 });
+    const startSeconds = await cpuSeconds(tlc, nothing.traces);
+    const speed = async (shape: Shape, asked: Figure["asked"] = null): Promise<Figure> => {
       const { traces, longestLog } = simulateAll(shape);
-      const events = traces.reduce((sum, trace) => sum + trace.events.length, 0);
       const seconds = (await cpuSeconds(tlc, traces)) - startSeconds;
-      const eventsEach = Math.round(events / traces.length);
-      return { traces: traces.length, eventsEach, longestLog, eventsPerSecond: events / seconds };
+      const what = `${shape.traces} traces of ${shape.eventsEach} events, logs up to ${longestLog}`;
+      return figure(what, (shape.traces * shape.eventsEach) / seconds, "events a CPU s", asked);
     };
-    const short = await measure(SHORT);
-    const long = await measure(LONG);
-    const asCompiled = await measure(AS_COMPILED);
-    const longestLogs = await measure(LONGEST_LOGS);
+    const short = await speed(SHORT, { least: 2000 });
+    const long = await speed(LONG, { least: 2000 });
+    const asCompiled = await speed(AS_COMPILED);
     return [
       ...figures,
       figure(
@@ -51,38 +49,23 @@ export const checkBenchmark: Benchmark = {
       ),
       figure(
         "compiled (file to verdict) by TLC (without reading), the same traces of 3 servers",
-        eventsPerSecond / asCompiled.eventsPerSecond,
+        eventsPerSecond / asCompiled.value,
         "times",
       ),
-      speed(short, { least: 2000 }),
-      speed(long, { least: 2000 }),
+      short,
+      long,
       figure(
-        `an event of ${long.eventsEach} by one of ${short.eventsEach} a trace`,
-        short.eventsPerSecond / long.eventsPerSecond,
+        `an event of ${LONG.eventsEach} by one of ${SHORT.eventsEach} a trace`,
+        short.value / long.value,
         "times",
         { most: 1.5 },
       ),
-      speed(asCompiled),
-      speed(longestLogs),
+      asCompiled,
+      await speed(LONGEST_LOGS),
       figure("start of TLC, left out of the above", startSeconds, "CPU s"),
     ];
   },
 };
-
-/** What TLC needs for the traces of one shape. */
-interface Measured {
-  readonly traces: number;
-  readonly eventsEach: number;
-  readonly longestLog: number;
-  /** Of CPU time, the start of Java left out. */
-  readonly eventsPerSecond: number;
-}
-
-function speed(measured: Measured, asked: Figure["asked"] = null): Figure {
-  const { traces, eventsEach, longestLog, eventsPerSecond } = measured;
-  const what = `${traces} traces of ${eventsEach} events, logs up to ${longestLog}`;
-  return figure(what, eventsPerSecond, "events a CPU s", asked);
-}
 
 async function cpuSeconds(
   installation: TlcInstallation,

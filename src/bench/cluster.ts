@@ -1,12 +1,11 @@
 import { findProgram } from "../setup/environment.ts";
-import { makeScratchFolder } from "../setup/scratch.ts";
 import { counted } from "../trace/counted.ts";
 import { type Benchmark, type Figure, figure } from "./benchmark.ts";
-import { drive, type LoadResult } from "./cluster/drive.ts";
+import { buildLoad, drive, type LoadResult } from "./cluster/drive.ts";
 import { buildGoProgram } from "./cluster/peer-programs.ts";
-import { etcdPeer, hashicorpPeer, lockstepPeer, type Peer } from "./cluster/peers.ts";
+import { etcdPeer, hashicorpPeer, lockstepPeer } from "./cluster/peers.ts";
 import { measureValidation, type Validation } from "./cluster/validation.ts";
-import { medianOf, medianRatio } from "./measuring.ts";
+import { inTurns, medianOf, medianRatio } from "./measuring.ts";
 
 export const CLIENTS = [1, 64, 256] as const;
 const VALIDATED_CLIENTS = 64;
@@ -18,83 +17,34 @@ export const LEAST_TRACED = { least: 0.85 };
 export const clusterBenchmark: Benchmark = {
   name: "cluster",
   summary: "three processes with fsync on loopback, beside hashicorp/raft and etcd (needs Go)",
-  measure: (runs, progress) =>
-    withLoad("cluster", progress, async (load, folder) => {
-      const etcd = findProgram("etcd");
-      if (etcd === undefined) {
-        progress("cluster: etcd is not on the PATH (Debian: etcd-server); measuring without it");
-      }
-      const peers = {
-        lockstep: lockstepPeer(false),
-        hashicorp: hashicorpPeer(await buildGoProgram("hashicorp-raft", folder)),
-        "lockstep traced": lockstepPeer(true),
-        ...(etcd === undefined ? {} : { etcd: etcdPeer(etcd) }),
-      };
-      const figures: Figure[] = [];
-      for (const clients of CLIENTS) {
-        const turns = { peers, clients, runs, load, folder, progress };
-        const { results, validation } = await takeTurns(turns);
-        figures.push(...clusterFigures(new Results(clients, results), clients));
-        if (validation !== null) figures.push(...validationFigures(validation, clients));
-      }
-      return figures;
-    }),
-};
-
-/** @param measure is given the program of the load, and a folder for what is measured */
-export async function withLoad(
-  name: string,
-  progress: (line: string) => void,
-  measure: (load: string, folder: string) => Promise<readonly Figure[]>,
-): Promise<readonly Figure[]> {
-  const scratch = makeScratchFolder(`lockstep-bench-${name}-`);
-  try {
-    progress(`${name}: building the load (Go)`);
-    return await measure(await buildGoProgram("load", scratch.folder), scratch.folder);
-  } finally {
-    await scratch.remove();
-  }
-}
-
-interface Turns {
-  readonly peers: Readonly<Record<string, Peer>>;
-  readonly clients: number;
-  readonly runs: number;
-  readonly load: string;
-  readonly folder: string;
-  readonly progress: (line: string) => void;
-}
-
-/**
- * In each run one cluster follows the other, since only what was measured in the same minute on the
- * same disk can be compared; and the first of one run is the last of the next.
- *
- * @returns by name what each did, run by run; and of the last traced run under 64 clients how fast its
- * events are checked
- */
-async function takeTurns({ peers, clients, runs, load, folder, progress }: Turns) {
-  const results = new Map<string, LoadResult[]>();
-  let validation: Validation | null = null;
-  for (let run = 1; run <= runs; run++) {
-    const order = Object.entries(peers);
-    for (const [who, peer] of run % 2 === 0 ? order.reverse() : order) {
-      const isValidated =
-        who === "lockstep traced" && clients === VALIDATED_CLIENTS && run === runs;
-      const options = { peer, load, folder, clients, seconds: SECONDS };
-      const { result, left } = await drive(options, async (traces, seconds) =>
-        isValidated ? await measureValidation(traces, { seconds }) : null,
-      );
-      validation ??= left;
-      results.set(who, [...(results.get(who) ?? []), result]);
-      progress(
-        `cluster: run ${run} of ${runs}, ${peer.name}: ${counted(clients, "client")}, ` +
-          `${Math.round(result.perSecond)} commits a second, ` +
-          `p50 ${result.p50Milliseconds} ms, p99 ${result.p99Milliseconds} ms`,
-      );
+  async measure(bench) {
+    const load = await buildLoad(bench);
+    const etcd = findProgram("etcd");
+    if (etcd === undefined) {
+      bench.progress("etcd is not on the PATH (Debian: etcd-server); measuring without it");
     }
-  }
-  return { results, validation };
-}
+    const traced = lockstepPeer({ isTraced: true });
+    const peers = {
+      lockstep: lockstepPeer(),
+      hashicorp: hashicorpPeer(await buildGoProgram("hashicorp-raft", bench.folder)),
+      "lockstep traced": traced,
+      ...(etcd === undefined ? {} : { etcd: etcdPeer(etcd) }),
+    };
+    const figures: Figure[] = [];
+    for (const clients of CLIENTS) {
+      const who = counted(clients, "client");
+      const validated: Figure[] = [];
+      const results = await inTurns(bench, who, peers, (peer, run) =>
+        drive(bench, { peer, load, clients, seconds: SECONDS }, async (traces, seconds) => {
+          if (peer !== traced || clients !== VALIDATED_CLIENTS || run < bench.runs) return;
+          validated.push(...validationFigures(await measureValidation(traces, { seconds }), who));
+        }),
+      );
+      figures.push(...clusterFigures(new Results(who, results), clients), ...validated);
+    }
+    return figures;
+  },
+};
 
 const WORDS = {
   perSecond: { name: "commits", unit: "a second" },
@@ -105,17 +55,17 @@ const WORDS = {
 /** What clusters did under so many clients, as figures; of one that was not there, none. */
 export class Results {
   readonly #who: string;
-  readonly #results: ReadonlyMap<string, readonly LoadResult[]>;
+  readonly #results: Readonly<Record<string, readonly LoadResult[]>>;
 
-  constructor(clients: number, results: ReadonlyMap<string, readonly LoadResult[]>) {
-    this.#who = counted(clients, "client");
+  constructor(who: string, results: Readonly<Record<string, readonly LoadResult[]>>) {
+    this.#who = who;
     this.#results = results;
   }
 
   medians(names: readonly string[], what: keyof LoadResult): readonly Figure[] {
     const { name, unit } = WORDS[what];
     return names
-      .filter((each) => this.#results.has(each))
+      .filter((each) => each in this.#results)
       .map((each) =>
         figure(`${each}, ${this.#who}, ${name}`, medianOf(this.#values(each, what)), unit),
       );
@@ -128,13 +78,13 @@ export class Results {
     asked: Figure["asked"],
     name = `${one} / ${other}`,
   ): readonly Figure[] {
-    if (!this.#results.has(other)) return [];
+    if (!(other in this.#results)) return [];
     const value = medianRatio(this.#values(one, what), this.#values(other, what));
     return [figure(`${name}, ${this.#who}, ${WORDS[what].name}`, value, "times", asked)];
   }
 
   #values(name: string, what: keyof LoadResult): readonly number[] {
-    return (this.#results.get(name) ?? []).map((result) => result[what]);
+    return (this.#results[name] ?? []).map((result) => result[what]);
   }
 }
 
@@ -158,9 +108,8 @@ function clusterFigures(results: Results, clients: number): readonly Figure[] {
 
 function validationFigures(
   { producedPerSecond, checkedPerSecond }: Validation,
-  clients: number,
+  who: string,
 ): readonly Figure[] {
-  const who = counted(clients, "client");
   const unit = "events a second";
   const ratio = checkedPerSecond / producedPerSecond;
   return [

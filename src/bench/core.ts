@@ -1,9 +1,8 @@
 import { builtProgram } from "../cluster/processes/programs.ts";
 import { EnvironmentError } from "../setup/environment-error.ts";
-import { makeScratchFolder } from "../setup/scratch.ts";
-import { type Benchmark, type Figure, figure } from "./benchmark.ts";
+import { type Bench, type Benchmark, type Figure, figure } from "./benchmark.ts";
 import { buildGoProgram, buildRustProgram } from "./cluster/peer-programs.ts";
-import { medianOf, medianRatio, resultOf } from "./measuring.ts";
+import { inTurns, medianOf, medianRatio, resultOf } from "./measuring.ts";
 
 /** `most`: what was set out to reach of the core's time by that of etcd's raft. */
 const SIZES = [
@@ -11,7 +10,6 @@ const SIZES = [
   { batch: 64, entries: 640_000, most: 0.9 },
 ] as const;
 
-const CORE = "core";
 const ETCD = "etcd raft";
 
 /** What the core is measured beside; each takes the number of entries, and how many in a proposal. */
@@ -34,56 +32,38 @@ type Program = readonly [program: string, ...args: string[]];
 export const coreBenchmark: Benchmark = {
   name: "core",
   summary: "the core's CPU time an entry, beside etcd's raft (Go) and raft-rs (Rust)",
-  async measure(runs, progress) {
-    const scratch = makeScratchFolder("lockstep-bench-");
-    try {
-      const own: Program = [process.execPath, builtProgram(import.meta.url, "core-run")];
-      const programs = new Map([[CORE, own], ...(await buildPeers(scratch.folder, progress))]);
-      const figures: Figure[] = [];
-      for (const { batch, entries, most } of SIZES) {
-        const micros = new Map([...programs.keys()].map((name) => [name, [] as number[]]));
-        for (let run = 1; run <= runs; run++) {
-          progress(`core: ${batch} in one proposal, run ${run} of ${runs}`);
-          for (const [name, [program, ...args]] of programs) {
-            const numbers = [`${entries}`, `${batch}`];
-            micros.get(name)?.push(await cpuMicros(program, [...args, ...numbers]));
-          }
-        }
-        const size = `${batch} in a proposal`;
-        const core = micros.get(CORE) ?? [];
-        for (const [name, each] of micros) {
-          figures.push(figure(`${name}, ${size}`, medianOf(each), "CPU µs an entry"));
-          if (name === CORE) continue;
-          const asked = name === ETCD ? { most } : null;
-          figures.push(figure(`core / ${name}, ${size}`, medianRatio(core, each), "times", asked));
-        }
+  async measure(bench) {
+    const own: Program = [process.execPath, builtProgram(import.meta.url, "core-run")];
+    const programs = { core: own, ...(await buildPeers(bench)) };
+    const figures: Figure[] = [];
+    for (const { batch, entries, most } of SIZES) {
+      const size = `${batch} in a proposal`;
+      const micros = await inTurns(bench, size, programs, async ([program, ...args]) => {
+        const all = [...args, `${entries}`, `${batch}`];
+        return (await resultOf<{ cpuMicrosPerEntry: number }>(program, all)).cpuMicrosPerEntry;
+      });
+      const { core = [] } = micros;
+      for (const [name, each] of Object.entries(micros)) {
+        figures.push(figure(`${name}, ${size}`, medianOf(each), "CPU µs an entry"));
+        if (each === core) continue;
+        const asked = name === ETCD ? { most } : null;
+        figures.push(figure(`core / ${name}, ${size}`, medianRatio(core, each), "times", asked));
       }
-      return figures;
-    } finally {
-      await scratch.remove();
     }
+    return figures;
   },
 };
 
-/** Each program prints the same. */
-async function cpuMicros(program: string, args: readonly string[]): Promise<number> {
-  const result = await resultOf<{ readonly cpuMicrosPerEntry: number }>(program, args);
-  return result.cpuMicrosPerEntry;
-}
-
 /** Those whose source (it is not in the package) and language are there. */
-async function buildPeers(
-  folder: string,
-  progress: (text: string) => void,
-): Promise<readonly (readonly [string, Program])[]> {
-  const built: (readonly [string, Program])[] = [];
+async function buildPeers({ folder, progress }: Bench): Promise<Record<string, Program>> {
+  const built: Record<string, Program> = {};
   for (const { name, takes, build } of PEERS) {
     try {
-      progress(`core: building ${name}${takes}`);
-      built.push([name, [await build(folder)]]);
+      progress(`building ${name}${takes}`);
+      built[name] = [await build(folder)];
     } catch (error) {
       if (!(error instanceof EnvironmentError)) throw error;
-      progress(`core: measuring without ${name}: ${error.message}`);
+      progress(`measuring without ${name}: ${error.message}`);
     }
   }
   return built;

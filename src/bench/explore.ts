@@ -4,8 +4,8 @@ import { locateModelChecker, type ModelChecker } from "../model-check/check-mode
 import { type Model, modelsFolder, readManifest } from "../model-check/manifest.ts";
 import { runTlc } from "../model-check/run-tlc.ts";
 import { TLC_CODE, type TlcMessage } from "../model-check/tlc-messages.ts";
-import { type Benchmark, type Figure, figure } from "./benchmark.ts";
-import { medianOf, medianRatio, resultOf } from "./measuring.ts";
+import { type Bench, type Benchmark, type Figure, figure } from "./benchmark.ts";
+import { inTurns, medianOf, medianRatio, resultOf } from "./measuring.ts";
 
 /** A search of fewer states is over before it can be measured. */
 const LEAST_STATES = 1000;
@@ -20,8 +20,8 @@ const LARGE = ["Reads", "Snapshots", "Reduced3x2"];
 export const exploreBenchmark: Benchmark = {
   name: "explore",
   summary: "models explored, compiled and by TLC with one worker: distinct states a second",
-  async measure(runs, progress) {
-    const checker = await locateModelChecker(process.env, progress);
+  async measure(bench) {
+    const checker = await locateModelChecker(process.env, bench.progress);
     const models = readManifest();
     const smoke = models.filter(
       ({ size, expected, distinctStates = 0 }) =>
@@ -30,26 +30,16 @@ export const exploreBenchmark: Benchmark = {
     const large = models.filter(({ name }) => LARGE.includes(name));
     const figures: Figure[] = [];
     for (const model of [...smoke, ...large]) {
-      const times = large.includes(model) ? 1 : runs;
-      figures.push(...(await measureModel(model, times, checker, progress)));
+      const runs = large.includes(model) ? 1 : bench.runs;
+      figures.push(...(await measureModel(model, checker, { ...bench, runs })));
     }
     return figures;
   },
 };
 
-async function measureModel(
-  model: Model,
-  runs: number,
-  checker: ModelChecker,
-  progress: (line: string) => void,
-): Promise<readonly Figure[]> {
-  const ours: number[] = [];
-  const theirs: number[] = [];
-  for (let run = 1; run <= runs; run++) {
-    progress(`explore: ${model.name}, run ${run} of ${runs}`);
-    ours.push(await byEngine(model));
-    theirs.push(await byTlc(model, checker));
-  }
+async function measureModel(model: Model, checker: ModelChecker, bench: Bench): Promise<Figure[]> {
+  const engines = { ours: () => byEngine(model), theirs: () => byTlc(model, checker) };
+  const { ours = [], theirs = [] } = await inTurns(bench, model.name, engines, (run) => run());
   const what = `${model.name}, ${model.distinctStates} states`;
   const unit = "distinct states a s";
   const asked = model.size === "smoke" ? { least: 1 } : null;
@@ -83,7 +73,11 @@ async function byTlc(model: Model, checker: ModelChecker): Promise<number> {
   const folder = modelsFolder();
   const report = await runTlc({
     ...checker,
-    ...{ model, folder, workers: 1, coverage: false, onMessage },
+    model,
+    folder,
+    workers: 1,
+    coverage: false,
+    onMessage,
   });
   if (report.result !== "pass") throw new Error(`${model.name}: ${report.problem}`);
   return (report.distinctStates ?? Number.NaN) / ((end - begin) / 1000);

@@ -1,12 +1,11 @@
-import { join } from "node:path";
-import { makeScratchFolder } from "../setup/scratch.ts";
-import type { Benchmark } from "./benchmark.ts";
-import { requireDisk, serverPorts } from "./cluster/drive.ts";
-import { HOST, lockstepServers, nameOf } from "./cluster/peers.ts";
-import { Processes } from "./cluster/processes.ts";
-import { hourFigures, mebibytes } from "./hour/figures.ts";
-import { type Sample, Samples, takeSample } from "./hour/samples.ts";
+import { appendFileSync, writeFileSync } from "node:fs";
+import type { Bench, Benchmark } from "./benchmark.ts";
+import { lockstepPeer } from "./cluster/peers.ts";
+import { Cluster } from "./cluster/processes.ts";
+import { hourFigures, MIB } from "./hour/figures.ts";
+import { type Column, most, type Sample, takeSample } from "./hour/samples.ts";
 import { SteadyLoad } from "./hour/steady-load.ts";
+import { repeat, secondsOf } from "./measuring.ts";
 
 const COMMANDS = 10_000_000;
 const SECONDS = 3600;
@@ -24,84 +23,61 @@ export const hourBenchmark: Benchmark = {
   name: "hour",
   summary: "ten million commands in an hour: memory, disk and log, and the restart after them",
   isOnRequest: true,
-  measure: async (runs, progress, extent) => {
-    const { commands = COMMANDS, seconds = SECONDS, samplesFile = null } = extent;
-    const scratch = makeScratchFolder("lockstep-hour-");
-    const { folder } = scratch;
-    requireDisk(folder);
-    const processes = new Processes();
-    const ports = await serverPorts(2);
-    const servers = Object.fromEntries(
-      ports.map(([port], place) => [nameOf(place), `${HOST}:${port}`]),
-    );
-    const load = new SteadyLoad({ servers, commands, seconds });
-    try {
-      progress(`hour: ${commands} commands in ${seconds} s, three servers in ${folder}`);
-      processes.start(lockstepServers(folder, ports, false));
-      await load.read();
-      const samples = new Samples(samplesFile);
-      const looking = look({ samples, load, folder, ports, seconds, progress });
-      const took = await load.run();
-      await looking.stop();
-      if (processes.ended > 0) throw new Error("a server ended by itself");
-      const restarts: number[] = [];
-      for (let run = 1; run <= runs; run++) {
-        await processes.stop("SIGKILL");
-        const begin = performance.now();
-        processes.start(lockstepServers(folder, ports, false));
-        await load.read();
-        restarts.push((performance.now() - begin) / 1000);
-        progress(`hour: restart ${run} of ${runs}`);
-      }
-      return hourFigures({ load, took, samples: samples.all, restarts });
-    } finally {
-      load.close();
-      await processes.close();
-      await scratch.remove();
-    }
+  async measure(bench) {
+    const { commands = COMMANDS, seconds = SECONDS } = bench;
+    const cluster = await Cluster.of(lockstepPeer({ hasHttp: true }), bench);
+    const load = bench.closeAtEnd(new SteadyLoad(cluster.servers));
+    const start = (): Promise<void> => {
+      cluster.startAll();
+      return load.read();
+    };
+    bench.progress(`${commands} commands in ${seconds} s, three servers in ${cluster.folder}`);
+    await start();
+    const stopLooking = look(bench, cluster, load);
+    const took = await load.run(commands, seconds);
+    const samples = await stopLooking();
+    if (!cluster.isWhole) throw new Error("a server ended by itself");
+    const restarts = await repeat(bench, "restart", async () => {
+      await cluster.stop("SIGKILL");
+      return await secondsOf(start);
+    });
+    return hourFigures({ load, took, samples, restarts });
   },
 };
 
-interface LookOptions {
-  readonly samples: Samples;
-  readonly load: SteadyLoad;
-  readonly folder: string;
-  readonly ports: readonly (readonly number[])[];
-  readonly seconds: number;
-  readonly progress: (line: string) => void;
-}
-
-/** Looks at all servers again and again, until it is stopped. */
-function look(options: LookOptions): { stop(): Promise<void> } {
-  const { samples, load, folder, ports, seconds, progress } = options;
+/** Looks at all servers again and again. @returns what stops that, and gives the samples */
+function look(bench: Bench, { founders }: Cluster, load: SteadyLoad): () => Promise<Sample[]> {
+  const { seconds = SECONDS, samplesFile, progress } = bench;
+  const samples: Sample[] = [];
+  if (samplesFile !== undefined) writeFileSync(samplesFile, "");
+  const writeRow = (cells: readonly unknown[]): void => {
+    if (samplesFile !== undefined) appendFileSync(samplesFile, `${cells.join(",")}\n`);
+  };
   const begin = performance.now();
   const takeAll = async (): Promise<void> => {
     const at = { seconds: Math.round((performance.now() - begin) / 100) / 10 };
-    for (const [place, [, http]] of ports.entries()) {
-      const { executed } = load;
-      const server = nameOf(place);
-      samples.add(
-        await takeSample({ ...at, server, executed }, `${HOST}:${http}`, join(folder, server)),
-      );
+    for (const { id: server, second: http, folder } of founders) {
+      const sample = await takeSample({ ...at, server, executed: load.executed }, http, folder);
+      if (samples.length === 0) writeRow(Object.keys(sample));
+      samples.push(sample);
+      writeRow(Object.values(sample));
     }
-    const last = samples.all.slice(-ports.length);
-    const most = (value: (sample: Sample) => number): number => Math.max(...last.map(value));
+    const last = samples.slice(-founders.length);
+    const mebibytes = (column: Column): number => Math.round(most(last, column) / MIB);
     progress(
-      `hour: ${Math.round(at.seconds)} s of ${seconds}, ${load.executed} commands, ` +
-        `memory ${mebibytes(most((sample) => sample.rssBytes))} MiB, ` +
-        `alive ${mebibytes(most((sample) => sample.aliveBytes))} MiB, ` +
-        `disk ${mebibytes(most((sample) => sample.diskBytes))} MiB`,
+      `${Math.round(at.seconds)} s of ${seconds}, ${load.executed} commands, ` +
+        `memory ${mebibytes("rssBytes")} MiB, alive ${mebibytes("aliveBytes")} MiB, ` +
+        `disk ${mebibytes("diskBytes")} MiB`,
     );
   };
   let taking = Promise.resolve();
   const takeNext = (): void => {
-    taking = taking.then(takeAll).catch((error: unknown) => progress(`hour: no sample: ${error}`));
+    taking = taking.then(takeAll).catch((error: unknown) => progress(`no sample: ${error}`));
   };
   const timer = setInterval(takeNext, 1000 * Math.min(SAMPLE_SECONDS, seconds / LEAST_SAMPLES));
-  return {
-    async stop() {
-      clearInterval(timer);
-      await taking;
-    },
+  return async () => {
+    clearInterval(timer);
+    await taking;
+    return samples;
   };
 }

@@ -1,6 +1,7 @@
 /** What the benchmarks measure with. */
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
+import type { Bench } from "./benchmark.ts";
 
 /** The number in the middle, or the mean of the two there; NaN of none. */
 export function medianOf(numbers: readonly number[]): number {
@@ -31,4 +32,47 @@ export function startCpuClock(): () => number {
 export async function resultOf<Result>(program: string, args: readonly string[]): Promise<Result> {
   const { stdout } = await promisify(execFile)(program, [...args]);
   return JSON.parse(stdout);
+}
+
+/** How many seconds some work takes. */
+export async function secondsOf(work: () => Promise<unknown>): Promise<number> {
+  const begin = performance.now();
+  await work();
+  return (performance.now() - begin) / 1000;
+}
+
+/** Measures something once in each run. `measure` is given the number of the run, from 1. */
+export async function repeat<Result>(
+  { runs, progress }: Bench,
+  what: string,
+  measure: (run: number) => Result | Promise<Result>,
+): Promise<readonly Result[]> {
+  const results: Result[] = [];
+  for (let run = 1; run <= runs; run++) {
+    progress(`${what}, run ${run} of ${runs}`);
+    results.push(await measure(run));
+  }
+  return results;
+}
+
+/**
+ * In each run one subject follows the other, since only what was measured in the same minute can be
+ * compared; and the first of one run is the last of the next.
+ *
+ * @returns by name what each did, run by run
+ */
+export async function inTurns<Subject, Result>(
+  bench: Bench,
+  what: string,
+  subjects: Readonly<Record<string, Subject>>,
+  measure: (subject: Subject, run: number) => Result | Promise<Result>,
+): Promise<Readonly<Record<string, readonly Result[]>>> {
+  const results: Record<string, Result[]> = {};
+  const order = Object.entries(subjects);
+  await repeat(bench, what, async (run) => {
+    for (const [name, subject] of run % 2 === 0 ? order.toReversed() : order) {
+      results[name] = [...(results[name] ?? []), await measure(subject, run)];
+    }
+  });
+  return results;
 }

@@ -5,14 +5,12 @@ import { StoreClient } from "../node/client/index.ts";
 import { DEFAULT_SEGMENT_BYTES } from "../node/settings/options.ts";
 import { foundFolder } from "../node/storage/found-folder.ts";
 import { nodeFiles } from "../node/storage/node-files.ts";
-import { makeScratchFolder } from "../setup/scratch.ts";
 import { writeStore } from "../state-machine/store-text.ts";
 import type { Pair } from "../state-machine/values.ts";
 import { type Benchmark, figure } from "./benchmark.ts";
 import { ClosedLoop } from "./closed-loop.ts";
-import { requireDisk, serverPorts } from "./cluster/drive.ts";
-import { HOST, lockstepServers, nameOf, type ServerCommand } from "./cluster/peers.ts";
-import { Processes } from "./cluster/processes.ts";
+import { lockstepPeer } from "./cluster/peers.ts";
+import { Cluster } from "./cluster/processes.ts";
 import { medianOf } from "./measuring.ts";
 
 const CLIENTS = 64;
@@ -33,59 +31,46 @@ export const membersBenchmark: Benchmark = {
   name: "members",
   summary: "a dead server of three is replaced under load: throughput before and meanwhile",
   isOnRequest: true,
-  measure: async (_runs, progress, { seconds = SECONDS, megabytes = MEGABYTES }) => {
-    const scratch = makeScratchFolder("lockstep-members-");
-    const { folder } = scratch;
-    requireDisk(folder);
-    const processes = new Processes();
-    const ports = (await serverPorts(2)).flat();
-    const founders = ports.slice(0, 3).map((port) => [port]);
-    const named = founders.map(([port], place) => [nameOf(place), `${HOST}:${port}`]);
-    const servers: Readonly<Record<string, string>> = Object.fromEntries(named);
+  async measure(bench) {
+    const { seconds = SECONDS, megabytes = MEGABYTES, progress, closeAtEnd } = bench;
+    const cluster = await Cluster.of(lockstepPeer(), bench);
+    const { servers, folder, spare } = cluster;
     // Each server reads its state first.
-    const client = new StoreClient({ servers, timeoutMilliseconds: 300_000 });
-    const load = new ClosedLoop(servers, CLIENTS);
-    try {
-      const commands = lockstepServers(folder, founders, false);
-      progress(`members: ${megabytes} MB of state`);
-      await found(folder, Object.keys(servers), megabytes);
-      processes.start(commands);
-      await client.get("1");
-      load.start();
-      await wait(1000 * WARMUP_SECONDS);
-      const before = medianOf(await load.rates(wait(1000 * seconds)));
-      const { leader, members } = await client.members();
-      const { currentTerm } = await client.status(leader ?? "");
-      const dead = members.findIndex(({ id }) => id !== leader);
-      processes.signal(dead, "SIGKILL");
-      const [id, address] = [nameOf(founders.length), `${HOST}:${ports[founders.length]}`];
-      processes.start(commands.slice(0, 1).map((command) => joining(command, folder, id, address)));
-      const begin = performance.now();
-      const onProgress = ({ text }: { readonly text: string }) => progress(`members: ${text}`);
-      const change = { type: "replace", old: nameOf(dead), id, address } as const;
-      const took = { vote: 0, state: 0 };
-      const changing = client.changeMembers(change, { onProgress }).then(async () => {
-        took.vote = (performance.now() - begin) / 1000;
-        await untilExecuting(id, address);
-        took.state = (performance.now() - begin) / 1000;
-      });
-      const meanwhile = medianOf(await load.rates(changing));
-      await changing;
-      const after = await client.status((await client.members()).leader ?? "");
-      return [
-        figure("commands while all three run", before, "a second"),
-        figure("commands while one is replaced", meanwhile, "a second"),
-        figure("of the throughput before", meanwhile / before, "times", { least: 0.8 }),
-        figure("elections caused", after.currentTerm - currentTerm, "elections", { most: 0 }),
-        figure("until the new server votes", took.vote, "s"),
-        figure("until it has the state", took.state, "s"),
-      ];
-    } finally {
-      load.close();
-      client.close();
-      await processes.close();
-      await scratch.remove();
-    }
+    const client = closeAtEnd(new StoreClient({ servers, timeoutMilliseconds: 300_000 }));
+    const load = closeAtEnd(new ClosedLoop(servers, CLIENTS));
+    progress(`${megabytes} MB of state`);
+    await found(folder, Object.keys(servers), megabytes);
+    cluster.startAll();
+    await client.get("1");
+    load.start();
+    await wait(1000 * WARMUP_SECONDS);
+    const before = medianOf(await load.rates(wait(1000 * seconds)));
+    const { leader, members } = await client.members();
+    const { currentTerm } = await client.status(leader ?? "");
+    const dead = members.find(({ id }) => id !== leader)?.id ?? "";
+    cluster.signal(dead, "SIGKILL");
+    cluster.start(spare);
+    const { id, address } = spare;
+    const begin = performance.now();
+    const onProgress = ({ text }: { readonly text: string }) => progress(text);
+    const change = { type: "replace", old: dead, id, address } as const;
+    const took = { vote: 0, state: 0 };
+    const changing = client.changeMembers(change, { onProgress }).then(async () => {
+      took.vote = (performance.now() - begin) / 1000;
+      await untilExecuting(id, closeAtEnd(new StoreClient({ servers: { [id]: address } })));
+      took.state = (performance.now() - begin) / 1000;
+    });
+    const meanwhile = medianOf(await load.rates(changing));
+    await changing;
+    const after = await client.status((await client.members()).leader ?? "");
+    return [
+      figure("commands while all three run", before, "a second"),
+      figure("commands while one is replaced", meanwhile, "a second"),
+      figure("of the throughput before", meanwhile / before, "times", { least: 0.8 }),
+      figure("elections caused", after.currentTerm - currentTerm, "elections", { most: 0 }),
+      figure("until the new server votes", took.vote, "s"),
+      figure("until it has the state", took.state, "s"),
+    ];
   },
 };
 
@@ -113,31 +98,14 @@ async function found(folder: string, servers: readonly string[], megabytes: numb
 }
 
 /** Ends when a server has executed nearly all that it knows to be committed: the load goes on. */
-async function untilExecuting(id: string, address: string): Promise<void> {
-  const client = new StoreClient({ servers: { [id]: address } });
-  try {
-    for (;;) {
-      const { lastApplied, commitIndex } = await client.status(id);
-      if (lastApplied > 0 && commitIndex - lastApplied < CLIENTS) return;
-      await wait(100);
-    }
-  } finally {
-    client.close();
+async function untilExecuting(id: string, client: StoreClient): Promise<void> {
+  for (;;) {
+    const { lastApplied, commitIndex } = await client.status(id);
+    if (lastApplied > 0 && commitIndex - lastApplied < CLIENTS) return;
+    await wait(100);
   }
 }
 
 function* pairs(count: number): Generator<Pair> {
   for (let number = 1; number <= count; number++) yield [String(number), VALUE];
-}
-
-/** The command of a server that waits to be added. */
-function joining(
-  { program, args: [main = ""] }: ServerCommand,
-  folder: string,
-  id: string,
-  address: string,
-): ServerCommand {
-  const own = ["--id", id, "--cluster", "bench", "--folder", join(folder, id)];
-  const args = [main, "serve", ...own, "--join", "--listen", address, "--log-level", "warn"];
-  return { program, args };
 }

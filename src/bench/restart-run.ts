@@ -6,7 +6,6 @@
  * the log has, and what memory it took.
  */
 
-import type { NodeServer } from "../node/node-server.ts";
 import type { Outcome } from "../node/running-server.ts";
 import { startServer } from "../node/start-server.ts";
 import { KeyValueMachine } from "../node/state-machine.ts";
@@ -27,29 +26,22 @@ const VALUE = "v".repeat(100);
 /** The server's memory and disk are looked at as often. */
 const SAMPLES = 200;
 
-if (process.argv.length === 4) {
-  const [, , folder = "", count = ""] = process.argv;
-  const result = await run(folder, Number(count));
-  process.stdout.write(`${JSON.stringify(result)}\n`);
-}
-
-async function run(folder: string, count: number): Promise<RestartRun> {
-  const server = await startServer({
-    id: "s1",
-    clusterId: "restart",
-    servers: { s1: "127.0.0.1:1" },
-    folder,
-    machine: new KeyValueMachine(),
-    timing: { heartbeatMs: 10, electionTimeoutMs: 20 },
-    openTransport: async () => ({ send: () => {}, close: async () => {} }),
-  });
-  while (server.status().role !== "Leader") await new Promise((wait) => setTimeout(wait, 1));
-  await server.query(JSON.stringify({ type: "get", key: "k1" }));
-  return await execute(server, count);
-}
+const [folder = "", commands] = process.argv.slice(2);
+const server = await startServer({
+  id: "s1",
+  clusterId: "restart",
+  servers: { s1: "127.0.0.1:1" },
+  folder,
+  machine: new KeyValueMachine(),
+  timing: { heartbeatMs: 10, electionTimeoutMs: 20 },
+  openTransport: async () => ({ send: () => {}, close: async () => {} }),
+});
+while (server.status().role !== "Leader") await new Promise((wait) => setTimeout(wait, 1));
+await server.query(JSON.stringify({ type: "get", key: "k1" }));
+console.log(JSON.stringify(await execute(Number(commands))));
 
 /** Has commands executed, so many at a time. */
-async function execute(server: NodeServer, count: number): Promise<RestartRun> {
+async function execute(count: number): Promise<RestartRun> {
   let [proposed, executed, rssEarly, rssMost, diskMost] = [0, 0, 0, 0, 0];
   const sample = (): void => {
     const rss = process.memoryUsage.rss();

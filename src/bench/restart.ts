@@ -1,10 +1,10 @@
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
+import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { builtProgram } from "../cluster/processes/programs.ts";
-import { makeScratchFolder } from "../setup/scratch.ts";
-import { type Benchmark, type Figure, figure } from "./benchmark.ts";
+import { killAtExit } from "../setup/scratch.ts";
+import { type Benchmark, figure } from "./benchmark.ts";
 import { MIB, MOST_DISK_MIB } from "./hour/figures.ts";
+import { repeat, secondsOf } from "./measuring.ts";
 import type { RestartRun } from "./restart-run.ts";
 
 /** How many commands are behind the server, where no other number is asked for. */
@@ -18,45 +18,27 @@ const COMMANDS = 1_000_000;
 export const restartBenchmark: Benchmark = {
   name: "restart",
   summary: "a server's restart with a million commands behind it, its memory and disk",
-  measure: async (runs, progress, { commands = COMMANDS }) => {
-    const scratch = makeScratchFolder("lockstep-restart-");
-    try {
-      progress(`restart: ${commands} commands`);
-      const begin = performance.now();
-      const filled = await run(scratch.folder, commands);
-      const seconds = (performance.now() - begin) / 1000;
-      const restarts: number[] = [];
-      for (let i = 1; i <= runs; i++) {
-        const restarted = performance.now();
-        await run(scratch.folder, 0);
-        restarts.push((performance.now() - restarted) / 1000);
-        progress(`restart: run ${i} of ${runs}`);
-      }
-      return figures(filled, commands / seconds, restarts);
-    } finally {
-      await scratch.remove();
-    }
+  async measure(bench) {
+    const { commands = COMMANDS, folder, progress } = bench;
+    progress(`${commands} commands`);
+    const begin = performance.now();
+    const { lastIndex, rssEarly, rssMost, diskMost } = await run(folder, commands);
+    const seconds = (performance.now() - begin) / 1000;
+    const restarts = await repeat(bench, "starting again", () => secondsOf(() => run(folder, 0)));
+    return [
+      figure("commands in the log's history", lastIndex, ""),
+      figure("executed", commands / seconds, "commands a second"),
+      figure("restart until a read is answered, the longest", Math.max(...restarts), "s", {
+        most: 5,
+      }),
+      figure("disk, the most", diskMost / MIB, "MiB", { most: MOST_DISK_MIB }),
+      figure("memory, the most of the first half", rssEarly / MIB, "MiB"),
+      figure("memory, that of the second half by that of the first", rssMost / rssEarly, "times", {
+        most: 1.1,
+      }),
+    ];
   },
 };
-
-function figures(
-  { lastIndex, rssEarly, rssMost, diskMost }: RestartRun,
-  rate: number,
-  restarts: readonly number[],
-): readonly Figure[] {
-  return [
-    figure("commands in the log's history", lastIndex, ""),
-    figure("executed", rate, "commands a second"),
-    figure("restart until a read is answered, the longest", Math.max(...restarts), "s", {
-      most: 5,
-    }),
-    figure("disk, the most", diskMost / MIB, "MiB", { most: MOST_DISK_MIB }),
-    figure("memory, the most of the first half", rssEarly / MIB, "MiB"),
-    figure("memory, that of the second half by that of the first", rssMost / rssEarly, "times", {
-      most: 1.1,
-    }),
-  ];
-}
 
 /** Runs a server until it says that it is ready, and kills it. */
 async function run(folder: string, commands: number): Promise<RestartRun> {
@@ -64,16 +46,11 @@ async function run(folder: string, commands: number): Promise<RestartRun> {
   const child = spawn(process.execPath, [program, folder, String(commands)], {
     stdio: ["ignore", "pipe", "inherit"],
   });
+  const kill = killAtExit(child);
   try {
-    return await firstLine(child);
+    for await (const line of createInterface({ input: child.stdout })) return JSON.parse(line);
+    throw new Error("the server ended by itself");
   } finally {
-    child.kill("SIGKILL");
-    if (child.exitCode === null && child.signalCode === null) await once(child, "exit");
+    await kill();
   }
-}
-
-async function firstLine(child: ChildProcess): Promise<RestartRun> {
-  if (child.stdout === null) throw new Error("the server has no output");
-  for await (const line of createInterface({ input: child.stdout })) return JSON.parse(line);
-  throw new Error("the server ended by itself");
 }

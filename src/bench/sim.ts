@@ -5,8 +5,8 @@ import { executionHeader } from "../sim/execution-header.ts";
 import { runExecution } from "../sim/run.ts";
 import type { TraceEvent } from "../trace/format.ts";
 import { eventLine } from "../trace/writer.ts";
-import { type Benchmark, figure } from "./benchmark.ts";
-import { medianOf, startCpuClock } from "./measuring.ts";
+import { type Bench, type Benchmark, figure } from "./benchmark.ts";
+import { inTurns, medianOf, repeat, startCpuClock } from "./measuring.ts";
 
 const SEEDS = 2000;
 const WATCHED_SEEDS = 500;
@@ -19,7 +19,7 @@ const WATCHED_SEEDS = 500;
 export const simBenchmark: Benchmark = {
   name: "sim",
   summary: "the simulator's steps a second, without and with traces",
-  measure: async (runs, progress) => {
+  measure: async (bench) => {
     let steps = 0;
     let bytes = 0;
     const without = () => stepsPerSecond(SEEDS, (dials, seed) => execute(dials, seed, undefined));
@@ -32,14 +32,9 @@ export const simBenchmark: Benchmark = {
         return taken;
       });
     withTrace(); // so that neither pays for the compiler
-    const untraced: number[] = [];
-    const traced: number[] = [];
-    for (let run = 1; run <= runs; run++) {
-      untraced.push(without());
-      traced.push(withTrace());
-      progress(`sim: run ${run} of ${runs}`);
-    }
-    const watched = measureWatching(runs, progress);
+    const ways = { untraced: without, traced: withTrace };
+    const { untraced = [], traced = [] } = await inTurns(bench, "simulated", ways, (way) => way());
+    const watched = await measureWatching(bench);
     const unit = "steps a CPU second";
     return [
       figure("simulated, invariants on, no trace", medianOf(untraced), unit, { least: 500_000 }),
@@ -53,7 +48,7 @@ export const simBenchmark: Benchmark = {
 };
 
 /** Steps a second of CPU time with the compiled spec looking at each: the median over the runs. */
-export function measureWatching(runs: number, progress: (line: string) => void): number {
+export async function measureWatching(bench: Bench): Promise<number> {
   const measure = () =>
     stepsPerSecond(WATCHED_SEEDS, (dials, seed) => {
       const watch = new Watch(`seed ${seed}`, executionHeader(dials, { seed, forgotten: null }));
@@ -62,12 +57,7 @@ export function measureWatching(runs: number, progress: (line: string) => void):
       return watch.events;
     });
   measure(); // so that no run pays for the compiler
-  const rates: number[] = [];
-  for (let run = 1; run <= runs; run++) {
-    rates.push(measure());
-    progress(`sim: each step checked, run ${run} of ${runs}`);
-  }
-  return medianOf(rates);
+  return medianOf(await repeat(bench, "each step checked", measure));
 }
 
 /** Over executions of 3 and 5 servers, the same each time; `take` gives the steps of one. */

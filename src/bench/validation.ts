@@ -2,13 +2,12 @@ import { rm } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { counted } from "../trace/counted.ts";
-import { type Benchmark, type Figure, figure } from "./benchmark.ts";
-import { drive } from "./cluster/drive.ts";
+import { type Bench, type Benchmark, type Figure, figure } from "./benchmark.ts";
+import { buildLoad, drive, type Load } from "./cluster/drive.ts";
 import { pauseFollowers } from "./cluster/pause-followers.ts";
 import { lockstepPeer } from "./cluster/peers.ts";
 import { copyExecution, measureValidation, type Validation } from "./cluster/validation.ts";
-import { withLoad } from "./cluster.ts";
-import { medianOf } from "./measuring.ts";
+import { medianOf, repeat } from "./measuring.ts";
 
 const CLIENTS = 64;
 const SHORT_SECONDS = 4;
@@ -32,35 +31,24 @@ export const validationBenchmark: Benchmark = {
   name: "validation",
   summary: "whether checking keeps up with a traced cluster of 64 clients (needs Go)",
   isOnRequest: true,
-  measure: (runs, progress, { seconds = LONG_SECONDS }) =>
-    withLoad("validation", progress, async (load, folder) => {
-      const measured: Measured[] = [];
-      for (let run = 1; run <= runs; run++) {
-        progress(`validation: run ${run} of ${runs}`);
-        measured.push(await measureOnce({ load, folder, seconds, progress }));
-      }
-      return figuresOf(measured);
-    }),
+  async measure(bench) {
+    const load = await buildLoad(bench);
+    return figuresOf(await repeat(bench, `${CLIENTS} clients`, () => measureOnce(bench, load)));
+  },
 };
 
-interface OnceOptions {
-  readonly load: string;
-  readonly folder: string;
-  readonly seconds: number;
-  readonly progress: (line: string) => void;
-}
-
-async function measureOnce({ load, folder, seconds, progress }: OnceOptions): Promise<Measured> {
-  const common = { peer: lockstepPeer(true), load, folder, clients: CLIENTS };
+async function measureOnce(bench: Bench, load: Load): Promise<Measured> {
+  const { folder, seconds = LONG_SECONDS, progress } = bench;
+  const common = { peer: lockstepPeer({ isTraced: true }), load, clients: CLIENTS };
   const cores = availableParallelism();
-  const { left: short } = await drive({ ...common, seconds: SHORT_SECONDS }, (traces, all) =>
+  const { left: short } = await drive(bench, { ...common, seconds: SHORT_SECONDS }, (traces, all) =>
     measureValidation(traces, { seconds: all }),
   );
-  progress(`validation: short, ${text(short)}`);
+  progress(`short, ${text(short)}`);
   const disturbed = { ...common, seconds, disturb: pauseFollowers };
-  const { left } = await drive(disturbed, async (traces, all) => {
+  const { left } = await drive(bench, disturbed, async (traces, all) => {
     const long = await measureValidation(traces, { seconds: all });
-    progress(`validation: long, ${text(long)}`);
+    progress(`long, ${text(long)}`);
     const copies = join(folder, "copies");
     await copyExecution(traces, copies, cores);
     const parallel = { seconds: all, executions: cores, workers: cores };
@@ -68,20 +56,14 @@ async function measureOnce({ load, folder, seconds, progress }: OnceOptions): Pr
     await rm(copies, { recursive: true });
     return { long, together };
   });
-  progress(`validation: ${counted(cores, "execution")} at once, ${text(left.together)}`);
+  progress(`${counted(cores, "execution")} at once, ${text(left.together)}`);
   return { short, ...left };
 }
 
-function text({
-  events,
-  producedPerSecond,
-  checkedPerSecond,
-  checkedPerCpuSecond,
-}: Validation): string {
-  const [produced, checked, cpu] = [producedPerSecond, checkedPerSecond, checkedPerCpuSecond];
+function text(of: Validation): string {
   return (
-    `${events} events: ${Math.round(produced)} a second produced, ` +
-    `${Math.round(checked)} checked, ${Math.round(cpu)} a second of CPU`
+    `${of.events} events: ${Math.round(of.producedPerSecond)} a second produced, ` +
+    `${Math.round(of.checkedPerSecond)} checked, ${Math.round(of.checkedPerCpuSecond)} a second of CPU`
   );
 }
 

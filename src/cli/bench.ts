@@ -1,7 +1,12 @@
 /** `lockstep bench`: how fast things are, each beside what it is compared with. */
 
-import { parseArgs } from "node:util";
-import { type Benchmark, type Extent, type Figure, isReached } from "../bench/benchmark.ts";
+import {
+  type Benchmark,
+  type Extent,
+  type Figure,
+  isReached,
+  runBenchmark,
+} from "../bench/benchmark.ts";
 import { checkBenchmark } from "../bench/check.ts";
 import { clusterBenchmark } from "../bench/cluster.ts";
 import { coreBenchmark } from "../bench/core.ts";
@@ -13,11 +18,12 @@ import { restartBenchmark } from "../bench/restart.ts";
 import { simBenchmark } from "../bench/sim.ts";
 import { tracingBenchmark } from "../bench/tracing.ts";
 import { validationBenchmark } from "../bench/validation.ts";
+import { withCommas } from "../trace/counted.ts";
 import { suggestion } from "../trace/suggest.ts";
 import { badInput, type Command, type CommandIo, EXIT } from "./command.ts";
 import { jsonText, mark } from "./io.ts";
-import { integerOption } from "./options.ts";
-import { table } from "./progress.ts";
+import { integerOption, parseWords } from "./options.ts";
+import { markedTable, table } from "./progress.ts";
 
 const BENCHMARKS: readonly Benchmark[] = [
   coreBenchmark,
@@ -75,69 +81,44 @@ export const benchCommand: Command = {
   name: "bench",
   help: HELP,
   run: async (args, io) => {
-    const options = parse(args);
-    const benchmarks = select(options.names, options.list);
-    if (options.list) {
-      const list = benchmarks.map(({ name, summary }) => ({ name, summary }));
-      io.stdout(
-        options.json
-          ? jsonText({ benchmarks: list })
-          : `${table(list.map(({ name, summary }) => [name, summary]))}\n`,
-      );
-      return EXIT.holds;
-    }
-    const results: { readonly name: string; readonly figures: readonly Figure[] }[] = [];
-    for (const { name, measure } of benchmarks) {
-      const say = (line: string): void => io.stderr(`${line}\n`);
-      const figures = await measure(options.runs, say, options.extent);
-      results.push({ name, figures });
-      if (!options.json) io.stdout(`${name}\n${figuresText(figures, io)}\n`);
-    }
-    if (options.json) io.stdout(documentOf(results, options.runs));
-    return EXIT.holds;
-  },
-};
-
-interface BenchArguments {
-  readonly names: readonly string[];
-  readonly runs: number;
-  readonly extent: Extent;
-  readonly list: boolean;
-  readonly json: boolean;
-}
-
-function parse(args: readonly string[]): BenchArguments {
-  const { values, positionals } = parseArgs({
-    args: [...args],
-    allowPositionals: true,
-    options: {
-      runs: { type: "string", default: String(DEFAULT_RUNS) },
+    const { values, positionals } = parseWords(args, {
+      runs: { type: "string" },
       commands: { type: "string" },
       seconds: { type: "string" },
       megabytes: { type: "string" },
       samples: { type: "string" },
       list: { type: "boolean", default: false },
-      json: { type: "boolean", default: false },
-    },
-  });
-  const { commands, seconds, megabytes, samples, list, json } = values;
-  return {
-    names: positionals,
-    runs: integerOption("--runs", values.runs, 1, 999),
-    extent: {
-      ...(commands === undefined
-        ? {}
-        : { commands: integerOption("--commands", commands, 1, 1e9) }),
-      ...(seconds === undefined ? {} : { seconds: integerOption("--seconds", seconds, 1, 1e6) }),
-      ...(megabytes === undefined
-        ? {}
-        : { megabytes: integerOption("--megabytes", megabytes, 1, 4000) }),
-      ...(samples === undefined ? {} : { samplesFile: samples }),
-    },
-    list,
-    json,
-  };
-}
+    });
+    const extent: Extent = {
+      runs: integerOption("--runs", values.runs, 1, 999) ?? DEFAULT_RUNS,
+      commands: integerOption("--commands", values.commands, 1, 1e9),
+      seconds: integerOption("--seconds", values.seconds, 1, 1e6),
+      megabytes: integerOption("--megabytes", values.megabytes, 1, 4000),
+      samplesFile: values.samples,
+    };
+    const benchmarks = select(positionals, values.list);
+    if (values.list) {
+      const list = benchmarks.map(({ name, summary }) => ({ name, summary }));
+      io.stdout(
+        values.json
+          ? jsonText({ benchmarks: list })
+          : `${table(list.map(({ name, summary }) => [name, summary]))}\n`,
+      );
+      return EXIT.holds;
+    }
+    const results = [];
+    for (const benchmark of benchmarks) {
+      const { name } = benchmark;
+      const say = (line: string): void => io.stderr(`${name}: ${line}\n`);
+      const measured = await runBenchmark(benchmark, extent, say);
+      const figures = measured.map((figure) => ({ ...figure, reached: isReached(figure) }));
+      results.push({ name, figures });
+      if (!values.json) io.stdout(`${name}\n${figuresText(figures, io)}\n`);
+    }
+    if (values.json) io.stdout(jsonText({ runs: extent.runs, benchmarks: results }));
+    return EXIT.holds;
+  },
+};
 
 /** Those that are named; without a name all to list, and to run those that take no request. */
 function select(names: readonly string[], isListing: boolean): readonly Benchmark[] {
@@ -154,23 +135,16 @@ function select(names: readonly string[], isListing: boolean): readonly Benchmar
 }
 
 function figuresText(figures: readonly Figure[], io: CommandIo): string {
-  const rows = figures.map((figure) => [
-    `  ${figure.what}`,
-    numberText(figure.value),
-    figure.unit,
-    askedText(figure),
-  ]);
-  const lines = table(rows, [1]).split("\n");
-  return figures.map((figure, index) => `${markOf(figure, io)}${lines[index]}`).join("\n");
-}
-
-function markOf(figure: Figure, io: CommandIo): string {
-  const isGood = isReached(figure);
-  return isGood === null ? " " : mark(io, isGood);
+  const rows = figures.map((figure) => {
+    const isGood = isReached(figure);
+    const sign = isGood === null ? " " : mark(io, isGood);
+    return [sign, ` ${figure.what}`, numberText(figure.value), figure.unit, askedText(figure)];
+  });
+  return markedTable(rows, [1]);
 }
 
 function numberText(value: number): string {
-  if (value >= 1000) return String(Math.round(value)).replaceAll(/\B(?=(\d{3})+$)/g, ",");
+  if (value >= 1000) return withCommas(Math.round(value));
   return value.toPrecision(3);
 }
 
@@ -181,15 +155,4 @@ function askedText({ asked }: Figure): string {
     ...(asked.most === undefined ? [] : [`at most ${numberText(asked.most)}`]),
   ];
   return `(asked: ${parts.join(", ")})`;
-}
-
-function documentOf(
-  results: readonly { readonly name: string; readonly figures: readonly Figure[] }[],
-  runs: number,
-): string {
-  const benchmarks = results.map(({ name, figures }) => ({
-    name,
-    figures: figures.map((figure) => ({ ...figure, reached: isReached(figure) })),
-  }));
-  return jsonText({ runs, benchmarks });
 }

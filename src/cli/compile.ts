@@ -3,7 +3,6 @@
 import { existsSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { parseArgs } from "node:util";
 import { ParseError } from "../compiler/sany.ts";
 import { compileSpecs } from "../compiler/targets.ts";
 import { RefusedError } from "../engine/errors.ts";
@@ -21,6 +20,7 @@ import { locateJava } from "../setup/java.ts";
 import { locateTlc } from "../setup/tlc.ts";
 import { badInput, type Command, type CommandIo, EXIT, type ExitCode } from "./command.ts";
 import { jsonText } from "./io.ts";
+import { parseFlags } from "./options.ts";
 import { cannotWrite } from "./out-folder.ts";
 import { counted } from "./progress.ts";
 
@@ -86,13 +86,7 @@ export const compileCommand: Command = {
   name: "compile",
   help: HELP,
   run: async (args, io) => {
-    const { values } = parseArgs({
-      args: [...args],
-      options: {
-        check: { type: "boolean", default: false },
-        json: { type: "boolean", default: false },
-      },
-    });
+    const values = parseFlags(args, { check: { type: "boolean", default: false } });
     const compiled = await compileAll(values.check, io);
     io.stdout(values.json ? jsonText({ compiled }) : report(compiled, values.check));
     return exitCodeOf(compiled, values.check);

@@ -1,7 +1,7 @@
 /** `lockstep doctor`: what is on this machine, what is missing, and how to get it. */
 
 import { execFile } from "node:child_process";
-import { parseArgs, promisify } from "node:util";
+import { promisify } from "node:util";
 import { sha256Of } from "../setup/download.ts";
 import { cacheFolder, type Environment, findProgram } from "../setup/environment.ts";
 import { EnvironmentError } from "../setup/environment-error.ts";
@@ -10,6 +10,7 @@ import { findTlc, TLC } from "../setup/tlc.ts";
 import { type Command, type CommandIo, EXIT } from "./command.ts";
 import { version } from "./dispatch.ts";
 import { jsonText, mark, styled } from "./io.ts";
+import { parseFlags } from "./options.ts";
 
 const run = promisify(execFile);
 
@@ -50,10 +51,7 @@ export const doctorCommand: Command = {
   name: "doctor",
   help: HELP,
   run: async (args, io) => {
-    const { values } = parseArgs({
-      args: [...args],
-      options: { json: { type: "boolean", default: false } },
-    });
+    const values = parseFlags(args, {});
     const findings = await examine(io.env);
     const ok = findings.every(({ state }) => state !== "missing");
     io.stdout(

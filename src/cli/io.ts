@@ -1,5 +1,6 @@
 /** What a command sees of the process that it runs in. */
 import { styleText } from "node:util";
+import type { Environment } from "../setup/environment.ts";
 import { type CommandIo, EXIT } from "./command.ts";
 
 /**
@@ -43,10 +44,7 @@ function fail(error: unknown): never {
 }
 
 /** NO_COLOR (any value but the empty one) forbids, FORCE_COLOR asks for it; else a terminal gets it. */
-export function mayColor(
-  env: Readonly<Record<string, string | undefined>>,
-  isTerminal: boolean,
-): boolean {
+export function mayColor(env: Environment, isTerminal: boolean): boolean {
   if (env.NO_COLOR !== undefined && env.NO_COLOR !== "") return false;
   if (env.FORCE_COLOR !== undefined && env.FORCE_COLOR !== "0") return true;
   return isTerminal && env.TERM !== "dumb";

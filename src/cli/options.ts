@@ -1,12 +1,52 @@
 /** The values of options, held to what a command takes. */
+import { type ParseArgsConfig, parseArgs } from "node:util";
 import { badInput } from "./command.ts";
 
-/** The whole number that an option names. @throws CommandError for anything else */
-export function integerOption(option: string, text: string, least: number, most: number): number {
+/** What `lockstep --help` promises of every command. */
+const COMMON = { json: { type: "boolean", default: false } } as const;
+
+type Options = NonNullable<ParseArgsConfig["options"]>;
+type Parsed<Own extends Options> = ReturnType<
+  typeof parseArgs<{ options: Own & typeof COMMON; allowPositionals: true }>
+>;
+
+/** Parses the options of a command, `--json`, and the words between them. */
+export function parseWords<Own extends Options>(args: readonly string[], own: Own): Parsed<Own> {
+  return parseArgs({ args: [...args], options: { ...own, ...COMMON }, allowPositionals: true });
+}
+
+/** The same for a command that takes options only. */
+export function parseFlags<Own extends Options>(
+  args: readonly string[],
+  own: Own,
+): Parsed<Own>["values"] {
+  return parseArgs({ args: [...args], options: { ...own, ...COMMON } }).values;
+}
+
+/** The whole number that an option names, if it is given. @throws CommandError for anything else */
+export function integerOption(
+  option: string,
+  text: string | undefined,
+  least: number,
+  most: number,
+): number | undefined {
+  if (text === undefined) return undefined;
   const value = /^\d{1,10}$/.test(text) ? Number(text) : Number.NaN;
   if (value >= least && value <= most) return value;
   throw badInput(`${option} ${text}: expected a whole number from ${least} to ${most}.`);
 }
+
+/** Those of some options that the command line has. */
+export function given(
+  values: Readonly<Record<string, unknown>>,
+  names: readonly string[],
+): readonly string[] {
+  return names.filter((name) => values[name] !== undefined && values[name] !== false);
+}
+
+/** What `--engine` names: TLC, the spec compiled to JavaScript, or both, which must agree. */
+export const ENGINES = ["tlc", "compiled", "both"] as const;
+export type EngineName = (typeof ENGINES)[number];
 
 /** The one of some names that an option gives. @throws CommandError for any other */
 export function oneOf<T extends string>(option: string, value: string, known: readonly T[]): T {

@@ -39,3 +39,13 @@ export function table(rows: readonly (readonly string[])[], right: readonly numb
     )
     .join("\n");
 }
+
+/** A table whose first column is a mark. Its colour does not count for its width. */
+export function markedTable(
+  rows: readonly (readonly string[])[],
+  right: readonly number[] = [],
+): string {
+  const cells = rows.map((row) => row.slice(1));
+  const lines = table(cells, right).split("\n");
+  return rows.map(([mark], place) => `${mark} ${lines[place]}`).join("\n");
+}

@@ -1,18 +1,12 @@
 /** `lockstep replay`: behaviours of TLC, or traces, taken through the core action by action. */
 
-import { parseArgs } from "node:util";
 import { isOfExecution, merge } from "../../trace-check/index.ts";
 import { type Rules, raftRules } from "../core/index.ts";
 import { BehaviourReader } from "../replay/behaviours.ts";
 import { listInputs, type ReplayInput, ReplayInputError } from "../replay/inputs.ts";
 import { replayBehaviours } from "../replay/replay-behaviours.ts";
 import { TraceReplay } from "../replay/replay-trace.ts";
-import {
-  divergenceText,
-  type MalformedInput,
-  type ReplayResult,
-  ReplayTally,
-} from "../replay/report.ts";
+import { divergenceText, type ReplayResult, ReplayTally } from "../replay/report.ts";
 import { forgetRule, RULE_NAMES } from "../sim/forgotten-rules.ts";
 import { FormFault, TraceFormatError } from "../trace/error.ts";
 import type { TraceHeader } from "../trace/format.ts";
@@ -20,7 +14,7 @@ import { openTrace, readTrace, type Trace } from "../trace/reader.ts";
 import { closestName } from "../trace/suggest.ts";
 import { badInput, type Command, type CommandIo, EXIT } from "./command.ts";
 import { jsonText, styled } from "./io.ts";
-import { refuseEmptyPaths } from "./options.ts";
+import { parseWords, refuseEmptyPaths } from "./options.ts";
 import { counted, progressTeller, table, withCommas } from "./progress.ts";
 
 const HELP = `Runs recorded behaviours on the implementation, src/core, step by step, and compares every state.
@@ -59,38 +53,21 @@ export const replayCommand: Command = {
   name: "replay",
   help: HELP,
   run: async (args, io) => {
-    const options = parse(args);
+    const { values, positionals: paths } = parseWords(args, { forget: { type: "string" } });
+    refuseEmptyPaths(paths);
+    if (paths.length === 0) {
+      throw badInput(
+        "name a behaviour, a trace, or a folder of them: lockstep replay PATH... (see --help).",
+      );
+    }
     const began = performance.now();
-    const tally = await replayAll(options, io);
-    const result = tally.result(options.forgotten, (performance.now() - began) / 1000);
-    io.stdout(options.json ? jsonText(result) : textOf(result, io));
+    const tally = await replayAll(paths, rulesWithout(values.forget), io);
+    const result = tally.result(values.forget ?? null, (performance.now() - began) / 1000);
+    io.stdout(values.json ? jsonText(result) : textOf(result, io));
     if (result.invalid > 0) return EXIT.violated;
     return result.malformed.length > 0 ? EXIT.badInput : EXIT.holds;
   },
 };
-
-interface ReplayArguments {
-  readonly paths: readonly string[];
-  readonly rules: Rules;
-  readonly forgotten: string | null;
-  readonly json: boolean;
-}
-
-function parse(args: readonly string[]): ReplayArguments {
-  const { values, positionals } = parseArgs({
-    args: [...args],
-    allowPositionals: true,
-    options: { forget: { type: "string" }, json: { type: "boolean", default: false } },
-  });
-  refuseEmptyPaths(positionals);
-  if (positionals.length === 0) {
-    throw badInput(
-      "name a behaviour, a trace, or a folder of them: lockstep replay PATH... (see --help).",
-    );
-  }
-  const { forget, json } = values;
-  return { paths: positionals, rules: rulesWithout(forget), forgotten: forget ?? null, json };
-}
 
 function rulesWithout(name: string | undefined): Rules {
   if (name === undefined) return raftRules;
@@ -101,20 +78,40 @@ function rulesWithout(name: string | undefined): Rules {
   throw badInput(`there is no rule ${name}.${hint} lockstep fuzz --list-rules lists them.`);
 }
 
-async function replayAll(options: ReplayArguments, io: CommandIo): Promise<ReplayTally> {
+async function replayAll(paths: readonly string[], rules: Rules, io: CommandIo) {
   const tally = new ReplayTally();
   const reader = new BehaviourReader();
+  // The files of executions that several servers wrote are merged at the end.
   const executions = new Map<string, Trace[]>();
   const tell = progressTeller(io, 2);
-  for await (const input of listInputs(options.paths)) {
-    await orMalformed(tally, async () => {
-      if (input instanceof ReplayInputError) throw input;
-      await replayInput(input, { tally, reader, executions, rules: options.rules });
-    });
+  const replayInput = async (input: ReplayInput | ReplayInputError): Promise<void> => {
+    if (input instanceof ReplayInputError) throw input;
+    const { file } = input;
+    if (input.kind === "behaviours") {
+      for await (const replayed of replayBehaviours(file, reader, rules)) tally.add(replayed);
+      return;
+    }
+    const { header, batches } = await openTrace(file);
+    if (isOfExecution(header)) {
+      const execution = header.execution ?? "";
+      executions.set(execution, [...(executions.get(execution) ?? []), await readTrace(file)]);
+      return;
+    }
+    refuseInitialState(header, file);
+    const replay = new TraceReplay(header, { rules });
+    for await (const { firstLine, events } of batches) {
+      for (const [place, event] of events.entries()) {
+        replay.take(event, { file, line: firstLine + place });
+      }
+    }
+    tally.add(replay.result());
+  };
+  for await (const input of listInputs(paths)) {
+    await orMalformed(tally, () => replayInput(input));
     tell(() => `replayed ${withCommas(tally.executions)}, ${counted(tally.steps, "step")}`);
   }
   for (const [execution, files] of executions) {
-    await orMalformed(tally, async () => replayExecution(execution, files, tally, options.rules));
+    await orMalformed(tally, async () => replayExecution(execution, files, tally, rules));
   }
   return tally;
 }
@@ -128,37 +125,6 @@ async function orMalformed(tally: ReplayTally, replay: () => Promise<void>): Pro
     const { file, line, message } = error;
     tally.addMalformed({ file, line, message });
   }
-}
-
-interface Replaying {
-  readonly tally: ReplayTally;
-  readonly reader: BehaviourReader;
-  /** The files of executions that several servers wrote, to be merged at the end. */
-  readonly executions: Map<string, Trace[]>;
-  readonly rules: Rules;
-}
-
-async function replayInput(input: ReplayInput, replaying: Replaying): Promise<void> {
-  const { tally, reader, executions, rules } = replaying;
-  const { file } = input;
-  if (input.kind === "behaviours") {
-    for await (const replayed of replayBehaviours(file, reader, rules)) tally.add(replayed);
-    return;
-  }
-  const { header, batches } = await openTrace(file);
-  if (isOfExecution(header)) {
-    const execution = header.execution ?? "";
-    executions.set(execution, [...(executions.get(execution) ?? []), await readTrace(file)]);
-    return;
-  }
-  refuseInitialState(header, file);
-  const replay = new TraceReplay(header, { rules });
-  for await (const { firstLine, events } of batches) {
-    for (const [place, event] of events.entries()) {
-      replay.take(event, { file, line: firstLine + place });
-    }
-  }
-  tally.add(replay.result());
 }
 
 /** The core begins with nothing, and so must what it repeats. */
@@ -199,7 +165,7 @@ function textOf(result: ReplayResult, io: CommandIo): string {
   const told = result.divergences.slice(0, MOST_TOLD);
   const untold = result.divergences.length - told.length;
   return [
-    ...result.malformed.map((fault) => malformedText(fault, io)),
+    ...result.malformed.map(({ message }) => `${styled(io, "red", "malformed")}  ${message}\n`),
     ...told.map((divergence) =>
       divergenceText(divergence).replace("FAILED", styled(io, "red", "FAILED")),
     ),
@@ -209,10 +175,6 @@ function textOf(result: ReplayResult, io: CommandIo): string {
     ...(result.steps === 0 ? [] : [`${coverageText(result)}\n`]),
     `${summaryText(result, io)}\n`,
   ].join("\n");
-}
-
-function malformedText({ message }: MalformedInput, io: CommandIo): string {
-  return `${styled(io, "red", "malformed")}  ${message}\n`;
 }
 
 function coverageText({ coverage }: ReplayResult): string {

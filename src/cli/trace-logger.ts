@@ -1,10 +1,10 @@
 /** `lockstep trace-logger`: prints the file that logs the calls of a Raft's handlers, to be copied. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseArgs } from "node:util";
 import { packageFolder } from "../setup/environment.ts";
 import { suggestion } from "../trace/suggest.ts";
 import { type Command, CommandError, EXIT } from "./command.ts";
+import { parseWords } from "./options.ts";
 
 const FILES: Readonly<Record<string, string>> = {
   python: "raft_trace.py",
@@ -35,11 +35,7 @@ export const traceLoggerCommand: Command = {
   name: "trace-logger",
   help: HELP,
   run: async (args, io) => {
-    const { values, positionals } = parseArgs({
-      args: [...args],
-      options: { json: { type: "boolean", default: false } },
-      allowPositionals: true,
-    });
+    const { values, positionals } = parseWords(args, {});
     const [language = "", ...others] = positionals;
     const file = FILES[language.toLowerCase()];
     if (file === undefined || others.length > 0) {

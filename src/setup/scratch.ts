@@ -1,3 +1,4 @@
+import type { ChildProcess } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -32,6 +33,19 @@ export function makeScratchFolder(prefix: string): ScratchFolder {
   };
 }
 
+/** Does some work in a scratch folder, which goes when the work ends. */
+export async function withScratchFolder<Result>(
+  prefix: string,
+  work: (folder: string) => Promise<Result>,
+): Promise<Result> {
+  const { folder, remove } = makeScratchFolder(prefix);
+  try {
+    return await work(folder);
+  } finally {
+    await remove();
+  }
+}
+
 /**
  * Removes the folder although files are still being made in it: by a program that was killed a
  * moment ago, or by what this process has asked of the system and does not wait for any more.
@@ -56,6 +70,22 @@ function made(prefix: string): string {
       `No temporary folder can be made in ${tmpdir()} (${reasonOf(error)}): make room there, or set TMPDIR to a folder that can be written.`,
     );
   }
+}
+
+/**
+ * Has a child killed when this process exits, before the scratch folders go in which it writes.
+ *
+ * @returns what kills it earlier, and waits for its end
+ */
+export function killAtExit(child: ChildProcess): () => Promise<void> {
+  const kill = (): void => void child.kill("SIGKILL");
+  process.prependOnceListener("exit", kill);
+  child.once("close", () => process.removeListener("exit", kill));
+  const closed = new Promise((resolve) => child.once("close", resolve));
+  return async () => {
+    kill();
+    await closed;
+  };
 }
 
 const SIGNALS = { SIGHUP: 1, SIGINT: 2, SIGTERM: 15 } as const;

@@ -1,61 +1,43 @@
 import { mkdirSync } from "node:fs";
-import { join } from "node:path";
 import { builtProgram } from "../../cluster/processes/programs.ts";
 
-/** A server of a cluster to be started: its program and arguments. */
-export interface ServerCommand {
-  readonly program: string;
-  readonly args: readonly string[];
+/** One server of a cluster, and what it has for itself. */
+export interface Member {
+  readonly id: string;
+  readonly folder: string;
+  /** `HOST:PORT` for clients. */
+  readonly address: string;
+  /** A second one: Lockstep's is for HTTP, that of the others for Raft. */
+  readonly second: string;
 }
 
-/** A cluster of three processes that can be started and driven. */
+/** A program of which a cluster can be started and driven. */
 export interface Peer {
   readonly name: string;
   /** Its name for the load. */
   readonly load: string;
-  /** How many ports a server needs: for clients first. */
-  readonly portsEach: number;
-  /** The command of each server. */
-  servers(folder: string, ports: readonly (readonly number[])[]): readonly ServerCommand[];
+  readonly program: string;
+  /** The arguments of one server, in a cluster that begins with the founders. */
+  args(own: Member, founders: readonly Member[]): readonly string[];
 }
 
-export const HOST = "127.0.0.1";
-
-/** The name of a server by its place, from 0. */
-export const nameOf = (place: number): string => `s${place + 1}`;
-
-/** Lockstep's own server, without or with a trace of every step. */
-export function lockstepPeer(isTraced: boolean): Peer {
+/** Lockstep's own server. One that is not a founder waits to be added. */
+export function lockstepPeer({ isTraced = false, hasHttp = false } = {}): Peer {
+  const main = builtProgram(import.meta.url, "../../cli/main");
   return {
     name: isTraced ? "lockstep, traced" : "lockstep",
     load: "lockstep",
-    portsEach: 1,
-    servers: (folder, ports) => lockstepServers(folder, ports, isTraced),
+    program: process.execPath,
+    args: (own, founders) => [
+      ...[main, "serve", "--id", own.id, "--cluster", "bench", "--folder", own.folder],
+      ...(founders.includes(own)
+        ? founders.map(({ id, address }) => `--server=${id}=${address}`)
+        : ["--join", "--listen", own.address]),
+      ...(hasHttp ? founders.map(({ id, second }) => `--http=${id}=${second}`) : []),
+      ...(isTraced ? ["--trace", `${own.folder}.ndjson`] : []),
+      "--log-level=warn",
+    ],
   };
-}
-
-/**
- * The commands of Lockstep's servers.
- *
- * @param ports of each server: for servers and clients; then for HTTP, where it is to have a door
- */
-export function lockstepServers(
-  folder: string,
-  ports: readonly (readonly number[])[],
-  isTraced: boolean,
-): readonly ServerCommand[] {
-  const main = builtProgram(import.meta.url, "../../cli/main");
-  const servers = ports.flatMap(([port, http], place) => [
-    ...["--server", `${nameOf(place)}=${HOST}:${port}`],
-    ...(http === undefined ? [] : ["--http", `${nameOf(place)}=${HOST}:${http}`]),
-  ]);
-  return ports.map((_, place) => {
-    const id = nameOf(place);
-    const own = ["--id", id, "--cluster", "bench", "--folder", join(folder, id)];
-    const trace = isTraced ? ["--trace", join(folder, `${id}.ndjson`)] : [];
-    const args = [main, "serve", ...own, ...servers, ...trace, "--log-level", "warn"];
-    return { program: process.execPath, args };
-  });
 }
 
 /**
@@ -69,16 +51,11 @@ export function hashicorpPeer(program: string, electionMilliseconds?: number): P
   return {
     name: "hashicorp/raft",
     load: "hashicorp",
-    portsEach: 2,
-    servers: (folder, ports) => {
-      const servers = ports.map(([, raft], place) => `${nameOf(place)}=${HOST}:${raft}`).join(",");
-      return ports.map(([door], place) => {
-        const id = nameOf(place);
-        const dir = join(folder, id);
-        mkdirSync(dir, { recursive: true });
-        const args = ["-id", id, "-servers", servers, "-door", `${HOST}:${door}`, "-dir", dir];
-        return { program, args: [...args, ...timeout] };
-      });
+    program,
+    args: ({ id, folder, address }, founders) => {
+      mkdirSync(folder, { recursive: true });
+      const servers = founders.map((each) => `${each.id}=${each.second}`).join(",");
+      return ["-id", id, "-servers", servers, "-door", address, "-dir", folder, ...timeout];
     },
   };
 }
@@ -88,20 +65,16 @@ export function etcdPeer(program: string): Peer {
   return {
     name: "etcd",
     load: "etcd",
-    portsEach: 2,
-    servers: (folder, ports) => {
-      const url = (port: number | undefined) => `http://${HOST}:${port}`;
-      const cluster = ports.map(([, raft], place) => `${nameOf(place)}=${url(raft)}`).join(",");
-      return ports.map(([door, raft], place) => {
-        const id = nameOf(place);
-        const args = [
-          ...["--name", id, "--data-dir", join(folder, id), "--initial-cluster", cluster],
-          ...["--initial-advertise-peer-urls", url(raft), "--listen-peer-urls", url(raft)],
-          ...["--listen-client-urls", url(door), "--advertise-client-urls", url(door)],
-          ...["--logger", "zap", "--log-level", "error"],
-        ];
-        return { program, args };
-      });
+    program,
+    args: ({ id, folder, address, second }, founders) => {
+      const cluster = founders.map((each) => `${each.id}=http://${each.second}`).join(",");
+      const [clients, raft] = [`http://${address}`, `http://${second}`];
+      return [
+        ...["--name", id, "--data-dir", folder, "--initial-cluster", cluster],
+        ...["--initial-advertise-peer-urls", raft, "--listen-peer-urls", raft],
+        ...["--listen-client-urls", clients, "--advertise-client-urls", clients],
+        ...["--logger", "zap", "--log-level", "error"],
+      ];
     },
   };
 }

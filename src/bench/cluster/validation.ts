@@ -9,6 +9,7 @@ import {
   readWords,
 } from "../../../trace-check/index.ts";
 import { packageFolder } from "../../setup/environment.ts";
+import { startCpuClock } from "../measuring.ts";
 
 /** How fast a cluster makes events, and how fast they are checked. */
 export interface Validation {
@@ -40,7 +41,7 @@ export async function measureValidation(
   { seconds, executions = 1, workers = 1 }: ValidationOptions,
 ): Promise<Validation> {
   const begin = performance.now();
-  const cpu = process.cpuUsage();
+  const cpuSeconds = startCpuClock();
   const { events, valid, invalid, malformed, coverage } = await checkPaths([folder], {
     engine: createFileEngine(workers),
     words: await readWords(packageFolder()),
@@ -48,12 +49,11 @@ export async function measureValidation(
   if (valid !== executions || invalid > 0 || malformed.length > 0) {
     throw new Error(`the traces in ${folder} are not valid: lockstep check says why`);
   }
-  const { user, system } = process.cpuUsage(cpu);
   return {
     events,
     producedPerSecond: events / seconds,
     checkedPerSecond: (1000 * events) / (performance.now() - begin),
-    checkedPerCpuSecond: (1_000_000 * events) / (user + system),
+    checkedPerCpuSecond: events / cpuSeconds(),
     actions: coverage,
   };
 }

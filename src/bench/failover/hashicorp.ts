@@ -1,6 +1,6 @@
 import { connect, type Socket } from "node:net";
 import { setTimeout as wait } from "node:timers/promises";
-import { HOST } from "../cluster/peers.ts";
+import type { Cluster } from "../cluster/processes.ts";
 import type { WrittenCluster } from "./pause.ts";
 
 /** What a server answers: see test/bench/hashicorp-raft/door.go. */
@@ -13,12 +13,12 @@ const MOST_TIMES = 10_000;
 
 /** One request at a time to one server. */
 class Door {
-  readonly #port: number;
+  readonly #address: string;
   #socket: Socket | null = null;
   #answer: (status: number | null) => void = () => undefined;
 
-  constructor(port: number) {
-    this.#port = port;
+  constructor(address: string) {
+    this.#address = address;
   }
 
   /** @returns what it answers; null where it does not */
@@ -39,7 +39,8 @@ class Door {
 
   #connect(): Socket {
     let read = 0;
-    const socket = connect(this.#port, HOST).setNoDelay(true);
+    const [host, port] = this.#address.split(":");
+    const socket = connect(Number(port), host).setNoDelay(true);
     socket.on("data", (bytes) => {
       read += bytes.length;
       if (read < ANSWER_BYTES) return;
@@ -55,13 +56,13 @@ class Door {
   }
 }
 
-/** A cluster of hashicorp/raft, by the ports of its servers for clients. */
+/** A cluster of hashicorp/raft. */
 export class HashicorpCluster implements WrittenCluster {
   readonly #doors: readonly Door[];
   #last = 0;
 
-  constructor(ports: readonly number[]) {
-    this.#doors = ports.map((port) => new Door(port));
+  constructor({ founders }: Cluster) {
+    this.#doors = founders.map(({ address }) => new Door(address));
   }
 
   async put(value: string): Promise<void> {

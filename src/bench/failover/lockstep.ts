@@ -1,19 +1,16 @@
 import { setTimeout as wait } from "node:timers/promises";
 import { StoreClient } from "../../node/client/index.ts";
-import { HOST, nameOf } from "../cluster/peers.ts";
+import type { Cluster } from "../cluster/processes.ts";
 import type { WrittenCluster } from "./pause.ts";
 
-/** A cluster of Lockstep's own servers, by their ports. */
+/** A cluster of Lockstep's own servers. */
 export class LockstepCluster implements WrittenCluster {
   readonly #client: StoreClient;
   readonly #names: readonly string[];
 
-  constructor(ports: readonly number[]) {
-    this.#names = ports.map((_, place) => nameOf(place));
-    this.#client = new StoreClient({
-      servers: Object.fromEntries(ports.map((port, place) => [nameOf(place), `${HOST}:${port}`])),
-      timeoutMilliseconds: 60_000,
-    });
+  constructor({ servers }: Cluster) {
+    this.#names = Object.keys(servers);
+    this.#client = new StoreClient({ servers, timeoutMilliseconds: 60_000 });
   }
 
   async put(value: string): Promise<void> {
@@ -29,7 +26,7 @@ export class LockstepCluster implements WrittenCluster {
   }
 
   async isBack(server: number): Promise<boolean> {
-    const status = await this.#client.status(nameOf(server)).catch(() => null);
+    const status = await this.#client.status(this.#names[server] ?? "").catch(() => null);
     return (status?.knownLeader ?? null) !== null;
   }
 

@@ -1,6 +1,6 @@
 import { type Figure, figure } from "../benchmark.ts";
 import { medianOf } from "../measuring.ts";
-import { growthAnHour, type Sample } from "./samples.ts";
+import { type Column, growthAnHour, most, type Sample } from "./samples.ts";
 
 export const MIB = 1024 * 1024;
 
@@ -33,28 +33,23 @@ export function hourFigures({ load, took, samples, restarts }: HourResult): read
     figure("executed", executed / took, "commands a second"),
     ...residentFigures(samples),
     ...aliveFigures(samples),
-    figure("disk of a server, the most", most(samples, ({ diskBytes }) => diskBytes) / MIB, "MiB", {
+    figure("disk of a server, the most", most(samples, "diskBytes") / MIB, "MiB", {
       most: MOST_DISK_MIB,
     }),
-    figure(
-      "entries in a log, the most",
-      most(samples, ({ logEntries }) => logEntries),
-      "",
-    ),
+    figure("entries in a log, the most", most(samples, "logEntries"), ""),
     figure("restart of all until a read is answered, the longest", Math.max(...restarts), "s", {
       most: 5,
     }),
   ];
 }
 
-/** @returns the whole number of MiB nearest to `bytes` */
-export function mebibytes(bytes: number): number {
-  return Math.round(bytes / MIB);
-}
-
 function residentFigures(samples: readonly Sample[]): readonly Figure[] {
   const memory = (what: string, from: number, to: number): Figure =>
-    figure(`memory of a server, the most ${what}`, most(between(samples, from, to), rss), "MiB");
+    figure(
+      `memory of a server, the most ${what}`,
+      most(between(samples, from, to), "rssBytes") / MIB,
+      "MiB",
+    );
   return [
     memory("in the first tenth", 0, 0.1),
     memory("in the middle tenth", 0.45, 0.55),
@@ -62,19 +57,19 @@ function residentFigures(samples: readonly Sample[]): readonly Figure[] {
     memory("at all", 0, 1),
     figure(
       "memory, the median of the second half by that of the first",
-      growthOfHalves(samples, rss),
+      growthOfHalves(samples, "rssBytes"),
       "times",
       { most: MOST_GROWTH },
     ),
     ...serversIn(samples).flatMap(([server, own]): readonly Figure[] => [
       figure(
         `memory of ${server}, the second half by the first`,
-        growthOfHalves(own, rss),
+        growthOfHalves(own, "rssBytes"),
         "times",
       ),
-      grewFigure(`memory of ${server}`, own, rss),
-      grewFigure(`heap reserved by ${server}`, own, ({ heapTotalBytes }) => heapTotalBytes / MIB),
-      grewFigure(`outside the heap of ${server}`, own, ({ externalBytes }) => externalBytes / MIB),
+      grewFigure(`memory of ${server}`, own, "rssBytes"),
+      grewFigure(`heap reserved by ${server}`, own, "heapTotalBytes"),
+      grewFigure(`outside the heap of ${server}`, own, "externalBytes"),
     ]),
   ];
 }
@@ -89,51 +84,38 @@ function aliveFigures(samples: readonly Sample[]): readonly Figure[] {
     if (between(own, 0, 0.5).length === 0) return [counted];
     return [
       counted,
-      figure(`alive in ${server}, the median`, medianOf(own.map(alive)), "MiB"),
+      figure(`alive in ${server}, the median`, median(own, "aliveBytes") / MIB, "MiB"),
       figure(
         `alive in ${server}, the second half by the first`,
-        growthOfHalves(own, alive),
+        growthOfHalves(own, "aliveBytes"),
         "times",
         { most: MOST_GROWTH },
       ),
-      grewFigure(`alive in ${server}`, own, alive),
+      grewFigure(`alive in ${server}`, own, "aliveBytes"),
     ];
   });
 }
 
-function rss({ rssBytes }: Sample): number {
-  return rssBytes / MIB;
-}
-
-function alive({ aliveBytes }: Sample): number {
-  return aliveBytes / MIB;
-}
-
-function grewFigure(
-  what: string,
-  samples: readonly Sample[],
-  value: (sample: Sample) => number,
-): Figure {
-  const growth = growthAnHour(between(samples, 0.5, 1), value);
+function grewFigure(what: string, samples: readonly Sample[], column: Column): Figure {
+  const growth = growthAnHour(between(samples, 0.5, 1), column) / MIB;
   return figure(`${what}, by how much it grew in the second half`, growth, "MiB an hour");
 }
 
-function growthOfHalves(samples: readonly Sample[], value: (sample: Sample) => number): number {
-  const [first, second] = [between(samples, 0, 0.5), between(samples, 0.5, 1)];
-  return medianOf(second.map(value)) / medianOf(first.map(value));
+function growthOfHalves(samples: readonly Sample[], column: Column): number {
+  return median(between(samples, 0.5, 1), column) / median(between(samples, 0, 0.5), column);
+}
+
+function median(samples: readonly Sample[], column: Column): number {
+  return medianOf(samples.map((sample) => sample[column]));
 }
 
 /** The samples of a part of the run: 0 is its begin, 1 its end. */
 function between(samples: readonly Sample[], from: number, to: number): readonly Sample[] {
-  const end = Math.max(...samples.map(({ seconds }) => seconds));
+  const end = most(samples, "seconds");
   return samples.filter(({ seconds }) => seconds >= from * end && seconds <= to * end);
 }
 
 function serversIn(samples: readonly Sample[]): readonly (readonly [string, readonly Sample[]])[] {
   const names = new Set(samples.map(({ server }) => server));
   return Array.from(names, (name) => [name, samples.filter(({ server }) => server === name)]);
-}
-
-function most(samples: readonly Sample[], value: (sample: Sample) => number): number {
-  return Math.max(...samples.map(value));
 }

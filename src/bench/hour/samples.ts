@@ -1,4 +1,4 @@
-import { appendFileSync, readdirSync, statSync, writeFileSync } from "node:fs";
+import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 
 /** What one server takes at one moment: a row of the CSV file, its fields the columns. */
@@ -23,27 +23,12 @@ export interface Sample {
   readonly logEntries: number;
 }
 
-/** Samples that are kept, and written to a file as CSV where there is one. */
-export class Samples {
-  readonly #file: string | null;
-  readonly #all: Sample[] = [];
+/** What a sample has a number of. */
+export type Column = Exclude<keyof Sample, "server">;
 
-  constructor(file: string | null) {
-    this.#file = file;
-    if (file !== null) writeFileSync(file, "");
-  }
-
-  get all(): readonly Sample[] {
-    return this.#all;
-  }
-
-  add(sample: Sample): void {
-    const isFirst = this.#all.length === 0;
-    this.#all.push(sample);
-    if (this.#file === null) return;
-    if (isFirst) appendFileSync(this.#file, `${Object.keys(sample).join(",")}\n`);
-    appendFileSync(this.#file, `${Object.values(sample).join(",")}\n`);
-  }
+/** The largest value in a column. */
+export function most(samples: readonly Sample[], column: Column): number {
+  return Math.max(...samples.map((sample) => sample[column]));
 }
 
 /** What a server takes now, by its own metrics and the files of its folder. */
@@ -81,16 +66,13 @@ function bytesUnder(folder: string): number {
   }, 0);
 }
 
-/** By how much `value` grows in an hour, by the line of least squares. */
-export function growthAnHour(
-  samples: readonly Sample[],
-  value: (sample: Sample) => number,
-): number {
+/** By how much a column grows in an hour, by the line of least squares. */
+export function growthAnHour(samples: readonly Sample[], column: Column): number {
   const mean = (of: (sample: Sample) => number): number =>
     samples.reduce((sum, sample) => sum + of(sample), 0) / samples.length;
   const seconds = mean((sample) => sample.seconds);
-  const middle = mean(value);
-  const covariance = mean((sample) => (sample.seconds - seconds) * (value(sample) - middle));
+  const middle = mean((sample) => sample[column]);
+  const covariance = mean((sample) => (sample.seconds - seconds) * (sample[column] - middle));
   const variance = mean((sample) => (sample.seconds - seconds) ** 2);
   return (3600 * covariance) / variance;
 }

@@ -1,13 +1,5 @@
 import { ClientError, StoreClient } from "../../node/client/index.ts";
 
-export interface SteadyLoadOptions {
-  /** By name, `HOST:PORT` of the servers. */
-  readonly servers: Readonly<Record<string, string>>;
-  readonly commands: number;
-  /** How long it takes where the cluster keeps up: so many commands are spread evenly over it. */
-  readonly seconds: number;
-}
-
 const CLIENTS = 8;
 const KEYS = 10_000;
 const VALUE = "v".repeat(100);
@@ -26,24 +18,21 @@ export class SteadyLoad {
   /** How many commands were answered, and how many gave up. */
   executed = 0;
   failed = 0;
-  /** Why the last one gave up that did. */
-  lastFailure = "";
-  readonly #options: SteadyLoadOptions;
   readonly #clients: readonly StoreClient[];
   #begun = 0;
 
-  constructor(options: SteadyLoadOptions) {
-    this.#options = options;
-    const { servers } = options;
+  constructor(servers: Readonly<Record<string, string>>) {
     this.#clients = Array.from(
       { length: CLIENTS },
       () => new StoreClient({ servers, timeoutMilliseconds: 60_000 }),
     );
   }
 
-  /** Ends when every command was answered or has given up. @returns how many seconds it took */
-  async run(): Promise<number> {
-    const { commands, seconds } = this.#options;
+  /**
+   * Spreads the commands evenly over the seconds, and ends when each was answered or has given up.
+   * @returns how many seconds it took
+   */
+  async run(commands: number, seconds: number): Promise<number> {
     const begin = performance.now();
     const elapsed = (): number => (performance.now() - begin) / 1000;
     while (this.executed + this.failed < commands) {
@@ -72,7 +61,6 @@ export class SteadyLoad {
         (error: unknown) => {
           if (!(error instanceof ClientError)) throw error;
           this.failed++;
-          this.lastFailure = error.message;
         },
       );
     }

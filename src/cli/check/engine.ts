@@ -12,7 +12,7 @@ import {
 import { EnvironmentError } from "../../setup/environment-error.ts";
 import type { CommandIo } from "../command.ts";
 import { styled } from "../io.ts";
-import type { EngineName } from "./arguments.ts";
+import type { EngineName } from "../options.ts";
 
 /** `workers`: how many threads check files at once, where the engine can. */
 export function engineNamed(name: EngineName, workers: number, io: CommandIo): Engine {

@@ -1,7 +1,6 @@
 /** `lockstep check --history`: what the clients of a cluster saw, judged again. */
 import { createReadStream } from "node:fs";
 import { createInterface } from "node:readline";
-import { parseArgs } from "node:util";
 import { checkLinearizability, type HistoryOperation } from "../../history/linearizability.ts";
 import { cannotBeRead } from "../../setup/system-error.ts";
 import {
@@ -12,7 +11,7 @@ import {
   type RunVerdict,
 } from "../command.ts";
 import { jsonText, styled } from "../io.ts";
-import { refuseEmpty } from "../options.ts";
+import { parseFlags, refuseEmpty } from "../options.ts";
 import { counted } from "../progress.ts";
 
 /** Whether the arguments ask for a history, and not for traces. */
@@ -22,13 +21,7 @@ export function namesHistory(args: readonly string[]): boolean {
 
 /** Says whether one store could have answered as the clients were answered. */
 export async function judgeHistoryFile(args: readonly string[], io: CommandIo): Promise<ExitCode> {
-  const { values } = parseArgs({
-    args: [...args],
-    options: {
-      history: { type: "string", default: "" },
-      json: { type: "boolean", default: false },
-    },
-  });
+  const values = parseFlags(args, { history: { type: "string", default: "" } });
   refuseEmpty("--history", values.history);
   const operations = await readHistory(values.history);
   const { fault, undecided } = checkLinearizability(operations);

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { TraceToCheck } from "../../../trace-check/index.ts";
+import type { Environment } from "../../setup/environment.ts";
 import { traceText } from "../../trace/writer.ts";
 import type { Report } from "./reports.ts";
 
@@ -14,10 +15,7 @@ export function placeToOpen(): string {
 }
 
 /** Has the system open a file in the browser; see `openAddress`. */
-export async function openInBrowser(
-  file: string,
-  env: Readonly<Record<string, string | undefined>>,
-): Promise<boolean> {
+export async function openInBrowser(file: string, env: Environment): Promise<boolean> {
   return await openAddress(pathToFileURL(file).href, env);
 }
 
@@ -27,10 +25,7 @@ export async function openInBrowser(
  * @param env BROWSER names a program to be used in place of the system's own
  * @returns false where there is nothing to open it with
  */
-export async function openAddress(
-  address: string,
-  env: Readonly<Record<string, string | undefined>>,
-): Promise<boolean> {
+export async function openAddress(address: string, env: Environment): Promise<boolean> {
   const [program, ...args] = opener(env);
   const child = spawn(program, [...args, address], {
     detached: true,
@@ -45,7 +40,7 @@ export async function openAddress(
   return isStarted;
 }
 
-function opener(env: Readonly<Record<string, string | undefined>>): [string, ...string[]] {
+function opener(env: Environment): [string, ...string[]] {
   if (env.BROWSER !== undefined && env.BROWSER !== "") return [env.BROWSER];
   if (process.platform === "darwin") return ["open"];
   if (process.platform === "win32") return ["cmd", "/c", "start", ""];

@@ -1,23 +1,18 @@
 /** What `lockstep client` is told: what to ask, and whom. */
 
 import { existsSync } from "node:fs";
-import { parseArgs } from "node:util";
 import type { MemberChange } from "../../node/members/types.ts";
 import type { TlsOptions } from "../../node/settings/options.ts";
 import { isObject } from "../../node/settings/settings.ts";
 import { isAddress } from "../../node/transport/address.ts";
+import type { Environment } from "../../setup/environment.ts";
 import { isKey, KEY_FORM } from "../../state-machine/index.ts";
 import { withCommas } from "../../trace/counted.ts";
 import { SERVER_NAME } from "../../trace/format.ts";
 import { suggestion } from "../../trace/suggest.ts";
 import { badInput } from "../command.ts";
-import {
-  addressesOf,
-  readConfiguration,
-  SERVERS_VARIABLE,
-  serversIn,
-  tlsOf,
-} from "../serve/arguments.ts";
+import { parseWords } from "../options.ts";
+import { CLUSTER_OPTIONS, clusterSettings, SERVERS_VARIABLE } from "../serve/arguments.ts";
 
 /** What to ask of the cluster. */
 export type ClientAction =
@@ -36,45 +31,23 @@ export type ClientAction =
   | { readonly type: "transfer"; readonly to: string | null }
   | { readonly type: "change"; readonly change: MemberChange };
 
-export interface ClientArguments {
-  readonly action: ClientAction;
-  readonly servers: Readonly<Record<string, string>>;
-  readonly clusterId: string | null;
-  /** The paths of PEM files. */
-  readonly tls: TlsOptions | null;
-  readonly timeoutMilliseconds: number;
-  readonly json: boolean;
-}
+export type ClientArguments = Readonly<ReturnType<typeof parseClientArguments>>;
 
 /** Throws a CommandError: what is wrong, where, and what to do. */
-export function parseClientArguments(
-  args: readonly string[],
-  env: Readonly<Record<string, string | undefined>>,
-): ClientArguments {
-  const { values, positionals } = parseArgs({
-    args: [...args],
-    allowPositionals: true,
-    options: {
-      config: { type: "string" },
-      server: { type: "string", multiple: true },
-      cluster: { type: "string" },
-      "tls-authority": { type: "string" },
-      "tls-certificate": { type: "string" },
-      "tls-key": { type: "string" },
-      timeout: { type: "string", default: "10" },
-      absent: { type: "boolean", default: false },
-      learner: { type: "boolean", default: false },
-      json: { type: "boolean", default: false },
-    },
+export function parseClientArguments(args: readonly string[], env: Environment) {
+  const { values, positionals } = parseWords(args, {
+    ...CLUSTER_OPTIONS,
+    timeout: { type: "string", default: "10" },
+    absent: { type: "boolean", default: false },
+    learner: { type: "boolean", default: false },
   });
-  const file = values.config === undefined ? {} : readConfiguration(values.config);
-  const flags = tlsOf(values["tls-authority"], values["tls-certificate"], values["tls-key"]);
-  const servers = addressesOf("--server", values.server) ?? file.servers ?? serversIn(env);
+  const { servers, clusterId, tls } = clusterSettings(values, env);
   return {
     action: actionOf(positionals, values.absent, values.learner),
     servers: checkServers(servers),
-    clusterId: values.cluster ?? (typeof file.clusterId === "string" ? file.clusterId : null),
-    tls: checkTls(flags ?? file.tls),
+    clusterId: typeof clusterId === "string" ? clusterId : null,
+    /** The paths of PEM files. */
+    tls: checkTls(tls),
     timeoutMilliseconds: millisecondsOf(values.timeout),
     json: values.json,
   };
@@ -115,8 +88,6 @@ function actionOf(
         ? { type, key, expected: null, value: first }
         : { type, key, expected: first, value: second };
     case "status":
-      take(0, "");
-      return { type };
     case "members":
       take(0, "");
       return { type };

@@ -76,13 +76,12 @@ export const exploreCommand: Command = {
 };
 
 function portOf(text: string | undefined, file: string | undefined): number {
-  if (text === undefined) return 0;
-  if (file !== undefined) {
+  if (text !== undefined && file !== undefined) {
     throw badInput(
       "--port goes not with --out, which writes a file and serves nothing: leave one of them out.",
     );
   }
-  return integerOption("--port", text, 1, 65_535);
+  return integerOption("--port", text, 1, 65_535) ?? 0;
 }
 
 /** Where `--out` has the page written. */

@@ -1,33 +1,12 @@
 /** The options of `lockstep fuzz`. */
 
-import { parseArgs } from "node:util";
 import { MAX_SERVERS } from "../../sim/cluster.ts";
 import { forgetRule, RULE_NAMES } from "../../sim/forgotten-rules.ts";
 import { suggestion } from "../../trace/suggest.ts";
 import { badInput } from "../command.ts";
-import { integerOption, oneOf, refuseEmpty } from "../options.ts";
+import { ENGINES, given, integerOption, oneOf, parseFlags, refuseEmpty } from "../options.ts";
 
-/** What holds the steps against the spec. */
-export const FUZZ_ENGINES = ["compiled", "tlc", "both"] as const;
-export type FuzzEngine = (typeof FUZZ_ENGINES)[number];
-
-export interface FuzzOptions {
-  readonly engine: FuzzEngine;
-  readonly runs: number;
-  readonly seed: number;
-  /** Sizes of clusters to draw from. */
-  readonly sizes: readonly number[];
-  /** Where traces go; null: only a failure is written, to FAILURE_FOLDER. */
-  readonly out: string | null;
-  /** The rule that the servers forget; null for none. */
-  readonly forgotten: string | null;
-  /** A schedule's file to replay; null for none. */
-  readonly replay: string | null;
-  /** The trace of every how manyth run is checked. */
-  readonly checkEvery: number;
-  readonly listsRules: boolean;
-  readonly isJson: boolean;
-}
+export type FuzzOptions = Readonly<ReturnType<typeof parseOptions>>;
 
 export const FAILURE_FOLDER = "fuzz-failures";
 const DEFAULT_RUNS = 200;
@@ -41,60 +20,52 @@ const MOST_CHECKED = 1000;
 const LARGEST_SEED = 2 ** 31 - 1;
 
 /** @throws CommandError, or parseArgs' own error, for what makes no sense */
-export function parseOptions(args: readonly string[]): FuzzOptions {
-  const { values } = parseArgs({
-    args: [...args],
-    options: {
-      engine: { type: "string", default: "compiled" },
-      runs: { type: "string" },
-      seed: { type: "string" },
-      servers: { type: "string" },
-      out: { type: "string" },
-      forget: { type: "string" },
-      replay: { type: "string" },
-      "check-every": { type: "string" },
-      "list-rules": { type: "boolean", default: false },
-      json: { type: "boolean", default: false },
-    },
+export function parseOptions(args: readonly string[]) {
+  const values = parseFlags(args, {
+    engine: { type: "string", default: "compiled" },
+    runs: { type: "string" },
+    seed: { type: "string" },
+    servers: { type: "string" },
+    out: { type: "string" },
+    forget: { type: "string" },
+    replay: { type: "string" },
+    "check-every": { type: "string" },
+    "list-rules": { type: "boolean", default: false },
   });
   refuseEmpty("--out", values.out);
-  if (values.replay !== undefined) refuseWithReplay(values);
+  const [passedOver] = given(values, ["runs", "seed", "servers", "forget", "check-every"]);
+  if (values.replay !== undefined && passedOver !== undefined) {
+    throw badInput(`--replay takes everything from its schedule: leave --${passedOver} out.`);
+  }
   const forgotten = parseRule(values.forget);
   const defaultRuns = forgotten === null ? DEFAULT_RUNS : DEFAULT_RUNS_FORGETFUL;
-  const runs = integerOption("--runs", values.runs ?? `${defaultRuns}`, 1, 100_000_000);
-  const engine = oneOf("--engine", values.engine, FUZZ_ENGINES);
+  const runs = integerOption("--runs", values.runs, 1, 100_000_000) ?? defaultRuns;
+  const engine = oneOf("--engine", values.engine, ENGINES);
   // The compiled spec looks on as the run goes: it can look at every one.
   const everyHowMany = engine === "compiled" ? 1 : Math.max(1, Math.ceil(runs / MOST_CHECKED));
   return {
     engine,
     runs,
-    seed: integerOption("--seed", values.seed ?? "1", 0, LARGEST_SEED - runs),
+    seed: integerOption("--seed", values.seed, 0, LARGEST_SEED - runs) ?? 1,
+    /** Sizes of clusters to draw from. */
     sizes: parseSizes(values.servers),
+    /** Where traces go; null: only a failure is written, to FAILURE_FOLDER. */
     out: values.out ?? null,
+    /** The rule that the servers forget; null for none. */
     forgotten,
+    /** A schedule's file to replay; null for none. */
     replay: values.replay ?? null,
-    checkEvery: integerOption(
-      "--check-every",
-      values["check-every"] ?? `${everyHowMany}`,
-      1,
-      LARGEST_SEED,
-    ),
+    /** The trace of every how manyth run is checked. */
+    checkEvery:
+      integerOption("--check-every", values["check-every"], 1, LARGEST_SEED) ?? everyHowMany,
     listsRules: values["list-rules"],
     isJson: values.json,
   };
 }
 
-/** A schedule says by itself what runs: these would be passed over. */
-function refuseWithReplay(values: Readonly<Record<string, string | boolean | undefined>>): void {
-  for (const name of ["runs", "seed", "servers", "forget", "check-every"]) {
-    if (values[name] === undefined) continue;
-    throw badInput(`--replay takes everything from its schedule: leave --${name} out.`);
-  }
-}
-
 function parseSizes(text: string | undefined): readonly number[] {
   if (text === undefined) return DEFAULT_SIZES;
-  return text.split(",").map((size) => integerOption("--servers", size, 1, MAX_SERVERS));
+  return text.split(",").flatMap((size) => integerOption("--servers", size, 1, MAX_SERVERS) ?? []);
 }
 
 function parseRule(name: string | undefined): string | null {

@@ -1,134 +1,95 @@
 /** What `lockstep model` is asked on the command line. */
 
 import { resolve } from "node:path";
-import { parseArgs } from "node:util";
 import { type Checkpoints, latestCheckpoint } from "../../model-check/checkpoints.ts";
 import { LOOPBACK } from "../../model-check/distributed.ts";
-import { type Model, readManifest, SIZES, type Size } from "../../model-check/manifest.ts";
+import { type Model, readManifest, SIZES } from "../../model-check/manifest.ts";
 import { isModelFile } from "../../model-check/own/own-model.ts";
 import { statsOf } from "../../setup/folders.ts";
 import { closestName } from "../../trace/suggest.ts";
 import { badInput } from "../command.ts";
-import { integerOption, oneOf, refuseEmpty } from "../options.ts";
+import { ENGINES, given, integerOption, oneOf, parseWords, refuseEmpty } from "../options.ts";
 
 /** What `lockstep model` was asked. */
-export interface ModelArguments {
-  readonly names: readonly string[];
-  readonly size: Size | undefined;
-  readonly workers: number | undefined;
-  readonly list: boolean;
-  readonly json: boolean;
-  /** TLC's distributed mode, with a server that workers reach by this name; null: without. */
-  readonly listen: string | null;
-  /** Whether workers of other machines are meant to come. */
-  readonly isOpen: boolean;
-  /** The server to be a worker of. */
-  readonly join: string | null;
-  readonly checkpoints: Checkpoints | null;
-  readonly engine: ModelEngine;
-  /** What a model of one's own is to come to; null: that all holds. */
-  readonly expected: string | null;
-  readonly expectedStates: number | null;
-  readonly isItf: boolean;
-  /** Where the counterexample of a model of one's own goes; null: to a folder of the name `counterexamples`. */
-  readonly out: string | null;
-  /** How many random behaviours to take in place of all states; null: all states. */
-  readonly simulate: number | null;
-  /** The name of a model to begin. */
-  readonly begin: string | null;
-}
+export type ModelArguments = Readonly<ReturnType<typeof parseModelArguments>>;
 
-/** What goes through the states: TLC, or the spec compiled to JavaScript. */
-export const MODEL_ENGINES = ["tlc", "compiled", "both"] as const;
-export type ModelEngine = (typeof MODEL_ENGINES)[number];
+/** Several machines, and states on the disk: only TLC has them, for the models of the manifest. */
+const OF_LONG_RUNS = ["join", "listen", "distributed", "checkpoints", "every", "resume"];
 
 /** @throws CommandError for what cannot be meant. */
-export function parseModelArguments(args: readonly string[]): ModelArguments {
-  const { values, positionals } = parseArgs({
-    args: [...args],
-    allowPositionals: true,
-    options: {
-      size: { type: "string" },
-      engine: { type: "string", default: "tlc" },
-      workers: { type: "string" },
-      distributed: { type: "boolean", default: false },
-      listen: { type: "string" },
-      join: { type: "string" },
-      checkpoints: { type: "string" },
-      every: { type: "string" },
-      resume: { type: "string" },
-      list: { type: "boolean", default: false },
-      json: { type: "boolean", default: false },
-      format: { type: "string" },
-      expect: { type: "string", multiple: true, default: [] },
-      out: { type: "string" },
-      simulate: { type: "string" },
-      new: { type: "string" },
-    },
+export function parseModelArguments(args: readonly string[]) {
+  const { values, positionals } = parseWords(args, {
+    size: { type: "string" },
+    engine: { type: "string", default: "tlc" },
+    workers: { type: "string" },
+    distributed: { type: "boolean", default: false },
+    listen: { type: "string" },
+    join: { type: "string" },
+    checkpoints: { type: "string" },
+    every: { type: "string" },
+    resume: { type: "string" },
+    list: { type: "boolean", default: false },
+    format: { type: "string" },
+    expect: { type: "string", multiple: true },
+    out: { type: "string" },
+    simulate: { type: "string" },
+    new: { type: "string" },
   });
-  const { size, workers } = values;
-  const engine = oneOf("--engine", values.engine, MODEL_ENGINES);
-  if (engine !== "tlc") refuseOfTlc(values);
+  const refuse = (names: readonly string[], why: string): void => {
+    const [first] = given(values, names);
+    if (first !== undefined) throw badInput(`--${first} ${why}.`);
+  };
+  const engine = oneOf("--engine", values.engine, ENGINES);
+  if (engine !== "tlc") {
+    const why = "is of TLC: the compiled engine explores a model in one thread, in memory";
+    refuse(["workers", ...OF_LONG_RUNS, "simulate"], why);
+  }
   if (values.format !== undefined) oneOf("--format", values.format, ["itf"]);
-  if (positionals.some(isModelFile)) refuseOfManifest(values);
-  else refuseOfOwnModels(values);
+  if (positionals.some(isModelFile)) {
+    refuse(["size", "list", ...OF_LONG_RUNS, "new"], "does not go with a model's file");
+  } else {
+    refuse(["expect", "format", "out", "simulate"], "needs a model's file, such as MyModel.cfg");
+    if (engine === "both") {
+      refuse(["engine"], "both needs a model's file: name one engine for models of the manifest");
+    }
+  }
   for (const name of ["checkpoints", "resume", "join", "listen"] as const) {
     refuseEmpty(`--${name}`, values[name]);
   }
-  refuseTogether(values, ["join", "listen", "distributed", "checkpoints", "resume", "list"]);
+  // Each of these is a way of its own to run TLC, or to run none; --listen is a form of --distributed.
+  const distributed = values.listen === undefined ? "distributed" : "listen";
+  const [way, other] = given(values, ["join", distributed, "checkpoints", "resume", "list"]);
+  if (other !== undefined) throw badInput(`--${way} and --${other} do not go together.`);
   if (values.join !== undefined && positionals.length > 0) {
     throw badInput("--join takes no NAME: the server says which model it is.");
   }
   return {
     names: positionals,
-    size: size === undefined ? undefined : oneOf("--size", size, SIZES),
-    workers: workers === undefined ? undefined : integerOption("--workers", workers, 1, 9999),
+    size: values.size === undefined ? undefined : oneOf("--size", values.size, SIZES),
+    workers: integerOption("--workers", values.workers, 1, 9999),
     list: values.list,
     json: values.json,
+    /** TLC's distributed mode, with a server that workers reach by this name; null: without. */
     listen: values.listen ?? (values.distributed ? LOOPBACK : null),
+    /** Whether workers of other machines are meant to come. */
     isOpen: values.listen !== undefined,
+    /** The server to be a worker of. */
     join: values.join ?? null,
     checkpoints: checkpointsOf(values),
     engine,
-    ...expectationOf(values.expect),
+    ...expectationOf(values.expect ?? []),
     isItf: values.format === "itf",
+    /** Where the counterexample of a model of one's own goes; null: to `counterexamples`. */
     out: values.out ?? null,
-    simulate:
-      values.simulate === undefined
-        ? null
-        : integerOption("--simulate", values.simulate, 1, 1_000_000_000),
+    /** How many random behaviours to take in place of all states; null: all states. */
+    simulate: integerOption("--simulate", values.simulate, 1, 1_000_000_000) ?? null,
+    /** The name of a model to begin. */
     begin: values.new ?? null,
   };
 }
 
-type Values = Readonly<Record<string, string | boolean | readonly string[] | undefined>>;
-
-/** The first of these options that was given. */
-function firstOf(values: Values, names: readonly string[]): string | undefined {
-  return names.find((name) => {
-    const value = values[name];
-    return Array.isArray(value) ? value.length > 0 : value !== undefined && value !== false;
-  });
-}
-
-function refuseOfManifest(values: Values): void {
-  const own = ["size", "list", "distributed", "listen", "join", "checkpoints", "every", "resume"];
-  const first = firstOf(values, [...own, "new"]);
-  if (first === undefined) return;
-  throw badInput(`--${first} does not go with a model's file.`);
-}
-
-function refuseOfOwnModels(values: Values): void {
-  const first = firstOf(values, ["expect", "format", "out", "simulate"]);
-  if (first !== undefined) throw badInput(`--${first} needs a model's file, such as MyModel.cfg.`);
-  if (values.engine !== "both") return;
-  throw badInput("--engine both needs a model's file: name one engine for models of the manifest.");
-}
-
-/** What `--expect violated:Name` and `--expect states:N` say. */
-function expectationOf(
-  texts: readonly string[],
-): Pick<ModelArguments, "expected" | "expectedStates"> {
+/** What `--expect violated:Name` and `--expect states:N` say. Without the first, all must hold. */
+function expectationOf(texts: readonly string[]) {
   let expected: string | null = null;
   let expectedStates: number | null = null;
   for (const text of texts) {
@@ -140,28 +101,6 @@ function expectationOf(
     expectedStates = states === undefined ? expectedStates : Number(states);
   }
   return { expected, expectedStates };
-}
-
-/** What only TLC has: several threads on one model, machines, states on the disk. */
-function refuseOfTlc(values: Values): void {
-  const own = ["workers", "join", "listen", "distributed", "checkpoints", "every", "resume"];
-  const first = firstOf(values, [...own, "simulate"]);
-  if (first === undefined) return;
-  throw badInput(
-    `--${first} is of TLC: the compiled engine explores a model in one thread, in memory.`,
-  );
-}
-
-/**
- * Each of these is a way of its own to run TLC, or to run none; only --listen goes with
- * --distributed, of which it is a form.
- */
-function refuseTogether(values: Values, names: readonly string[]): void {
-  const [first, second] = names
-    .filter((name) => values[name] !== undefined && values[name] !== false)
-    .filter((name) => name !== "distributed" || values.listen === undefined);
-  if (first === undefined || second === undefined) return;
-  throw badInput(`--${first} and --${second} do not go together.`);
 }
 
 /** Where states are saved and gone on from. */
@@ -176,7 +115,10 @@ function checkpointsOf(values: {
   }
   if (resume === undefined) {
     if (checkpoints !== undefined) {
-      refuseFile(checkpoints);
+      // TLC itself would answer with a stack trace.
+      if (statsOf(checkpoints)?.isDirectory() === false) {
+        throw badInput(`--checkpoints ${checkpoints} is not a folder: name another.`);
+      }
       return { folder: resolve(checkpoints), minutes: Number(every), resume: null };
     }
     if (values.every === undefined) return null;
@@ -214,11 +156,4 @@ export function selectModels({ names, size, list }: ModelArguments): readonly Mo
   }
   const wanted = size ?? (list ? undefined : "smoke");
   return models.filter((model) => wanted === undefined || model.size === wanted);
-}
-
-/** TLC itself would answer with a stack trace. */
-function refuseFile(folder: string): void {
-  const found = statsOf(folder);
-  if (found === null || found.isDirectory()) return;
-  throw badInput(`--checkpoints ${folder} is not a folder: name another.`);
 }

@@ -1,5 +1,3 @@
-/** `lockstep recover`: a cluster goes on without those that are gone for good. */
-import { parseArgs } from "node:util";
 import { SettingError } from "../../node/settings/settings.ts";
 import { FolderInUse } from "../../node/storage/folder-lock.ts";
 import { nodeFiles } from "../../node/storage/node-files.ts";
@@ -8,6 +6,7 @@ import { LogDamage } from "../../node/storage/storage.ts";
 import { SERVER_NAME } from "../../trace/format.ts";
 import { badInput, type Command, EXIT } from "../command.ts";
 import { jsonText } from "../io.ts";
+import { parseFlags } from "../options.ts";
 
 const HELP = `Brings a cluster back when more than half of its voters are lost for good. The data of one folder
 becomes the start of a cluster of the members that you name. If a majority can come back, start it
@@ -69,14 +68,10 @@ function textOf({ id, before, members, lastIndex }: Recovery): string {
 }
 
 function parse(args: readonly string[]) {
-  const { values } = parseArgs({
-    args: [...args],
-    options: {
-      folder: { type: "string" },
-      members: { type: "string" },
-      yes: { type: "boolean", default: false },
-      json: { type: "boolean", default: false },
-    },
+  const values = parseFlags(args, {
+    folder: { type: "string" },
+    members: { type: "string" },
+    yes: { type: "boolean", default: false },
   });
   const { folder, yes, json } = values;
   if (folder === undefined)

@@ -1,7 +1,6 @@
 /** What `lockstep serve` is told: flags, and a configuration file that they go before. */
 
 import { readFileSync } from "node:fs";
-import { parseArgs } from "node:util";
 import type { TlsOptions } from "../../node/settings/options.ts";
 import {
   ADDRESS,
@@ -21,8 +20,10 @@ import {
   TEXT,
   unknownName,
 } from "../../node/settings/settings.ts";
+import type { Environment } from "../../setup/environment.ts";
 import { cannotBeRead } from "../../setup/system-error.ts";
 import { badInput } from "../command.ts";
+import { parseFlags } from "../options.ts";
 
 /** The settings by their names in the file; a flag has the same name, in kebab case. */
 export interface ServeSettings {
@@ -46,11 +47,6 @@ export interface ServeSettings {
 export const LOG_LEVELS = ["info", "warn", "error"] as const;
 export type LogLevelName = (typeof LOG_LEVELS)[number];
 
-export interface ServeArguments {
-  readonly settings: ServeSettings;
-  readonly json: boolean;
-}
-
 const PEM_FILE = required({ ...TEXT, expected: "the path of a PEM file is expected" });
 
 const SETTINGS: SettingsOf<ServeSettings> = {
@@ -71,60 +67,74 @@ const SETTINGS: SettingsOf<ServeSettings> = {
   ),
 };
 
-/** Throws a CommandError: what is wrong, where, and what to do. */
-export function parseServeArguments(
-  args: readonly string[],
-  env: Readonly<Record<string, string | undefined>> = {},
-): ServeArguments {
-  const { values } = parseArgs({
-    args: [...args],
-    options: {
-      config: { type: "string" },
-      id: { type: "string" },
-      cluster: { type: "string" },
-      server: { type: "string", multiple: true },
-      folder: { type: "string" },
-      join: { type: "boolean" },
-      listen: { type: "string" },
-      http: { type: "string", multiple: true },
-      health: { type: "string" },
-      trace: { type: "string" },
-      "tls-authority": { type: "string" },
-      "tls-certificate": { type: "string" },
-      "tls-key": { type: "string" },
-      "heartbeat-ms": { type: "string" },
-      "election-timeout-ms": { type: "string" },
-      "segment-bytes": { type: "string" },
-      "log-level": { type: "string" },
-      json: { type: "boolean", default: false },
-    },
-  });
-  const fromFile = values.config === undefined ? {} : readConfiguration(values.config);
-  const fromFlags = {
-    id: values.id,
+/** The options by which a server and a client alike name their cluster. */
+export const CLUSTER_OPTIONS = {
+  config: { type: "string" },
+  cluster: { type: "string" },
+  server: { type: "string", multiple: true },
+  "tls-authority": { type: "string" },
+  "tls-certificate": { type: "string" },
+  "tls-key": { type: "string" },
+} as const;
+
+/** The settings of the file with these options over them. Their values are not checked yet. */
+export function clusterSettings(
+  values: ReturnType<typeof parseFlags<typeof CLUSTER_OPTIONS>>,
+  env: Environment,
+): Readonly<Record<string, unknown>> {
+  const file = values.config === undefined ? {} : readConfiguration(values.config);
+  const { "tls-authority": authority, "tls-certificate": certificate, "tls-key": key } = values;
+  const ofEnvironment = env[SERVERS_VARIABLE] || undefined;
+  return overridden(file, {
     clusterId: values.cluster,
     servers:
       addressesOf("--server", values.server) ??
-      ("servers" in fromFile ? undefined : serversIn(env)),
+      file.servers ??
+      addressesOf(SERVERS_VARIABLE, ofEnvironment?.split(",")),
+    tls:
+      (authority ?? certificate ?? key) === undefined ? undefined : { authority, certificate, key },
+  });
+}
+
+function overridden(settings: object, flags: object): Readonly<Record<string, unknown>> {
+  const given = Object.entries(flags).filter(([, value]) => value !== undefined);
+  return { ...settings, ...Object.fromEntries(given) };
+}
+
+/** Throws a CommandError: what is wrong, where, and what to do. */
+export function parseServeArguments(args: readonly string[], env: Environment) {
+  const values = parseFlags(args, {
+    ...CLUSTER_OPTIONS,
+    id: { type: "string" },
+    folder: { type: "string" },
+    join: { type: "boolean" },
+    listen: { type: "string" },
+    http: { type: "string", multiple: true },
+    health: { type: "string" },
+    trace: { type: "string" },
+    "heartbeat-ms": { type: "string" },
+    "election-timeout-ms": { type: "string" },
+    "segment-bytes": { type: "string" },
+    "log-level": { type: "string" },
+  });
+  const settings = overridden(clusterSettings(values, env), {
+    id: values.id,
     folder: values.folder,
     join: values.join,
     listen: values.listen,
     http: addressesOf("--http", values.http),
     health: values.health,
     trace: values.trace,
-    tls: tlsOf(values["tls-authority"], values["tls-certificate"], values["tls-key"]),
     heartbeatMs: integerOf("--heartbeat-ms", values["heartbeat-ms"]),
     electionTimeoutMs: integerOf("--election-timeout-ms", values["election-timeout-ms"]),
     segmentBytes: integerOf("--segment-bytes", values["segment-bytes"]),
     logLevel: values["log-level"],
-  };
-  const given = Object.entries(fromFlags).filter(([, value]) => value !== undefined);
-  const settings = { ...fromFile, ...Object.fromEntries(given) };
+  });
   return { settings: checkSettings(settings, values.config ?? "the flags"), json: values.json };
 }
 
 /** The settings of a file, whose values are not looked at yet. Throws a CommandError. */
-export function readConfiguration(path: string): Readonly<Record<string, unknown>> {
+function readConfiguration(path: string): Readonly<Record<string, unknown>> {
   let text: string;
   try {
     text = readFileSync(path, "utf8");
@@ -148,17 +158,8 @@ export function readConfiguration(path: string): Readonly<Record<string, unknown
 /** The variable that names the servers where no flag and no file does. */
 export const SERVERS_VARIABLE = "LOCKSTEP_SERVERS";
 
-/** The servers that the environment names: `s1=127.0.0.1:7001,s2=127.0.0.1:7002`. */
-export function serversIn(
-  env: Readonly<Record<string, string | undefined>>,
-): Readonly<Record<string, string>> | undefined {
-  const text = env[SERVERS_VARIABLE] ?? "";
-  if (text === "") return undefined;
-  return addressesOf(SERVERS_VARIABLE, text.split(","));
-}
-
 /** `s1=127.0.0.1:7001`, as often as there are servers. */
-export function addressesOf(
+function addressesOf(
   flag: string,
   texts: readonly string[] | undefined,
 ): Readonly<Record<string, string>> | undefined {
@@ -176,15 +177,6 @@ export function addressesOf(
     addresses[name] = address;
   }
   return addresses;
-}
-
-export function tlsOf(
-  authority: string | undefined,
-  certificate: string | undefined,
-  key: string | undefined,
-): Readonly<Record<string, string | undefined>> | undefined {
-  if (authority === undefined && certificate === undefined && key === undefined) return undefined;
-  return { authority, certificate, key };
 }
 
 function integerOf(flag: string, text: string | undefined): number | undefined {

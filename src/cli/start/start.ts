@@ -1,7 +1,6 @@
 /** `lockstep start`, which is what `npm start` runs: the whole loop, and a table. */
 
 import { availableParallelism } from "node:os";
-import { parseArgs } from "node:util";
 import {
   createCompiledEngine,
   createTlcEngine,
@@ -15,7 +14,7 @@ import { EnvironmentError } from "../../setup/environment-error.ts";
 import { type Command, type CommandIo, exitCodeOfVerdict } from "../command.ts";
 import { version } from "../dispatch.ts";
 import { jsonText } from "../io.ts";
-import { integerOption } from "../options.ts";
+import { integerOption, parseFlags } from "../options.ts";
 import { type Judge, type LoopResult, type ModelEngine, runLoop, SMOKE_MODEL } from "./loop.ts";
 import { summaryText } from "./summary.ts";
 
@@ -53,44 +52,23 @@ export const startCommand: Command = {
   name: "start",
   help: HELP,
   run: async (args, io) => {
-    const options = parse(args);
+    const values = parseFlags(args, { runs: { type: "string" }, seed: { type: "string" } });
+    const runs = integerOption("--runs", values.runs, 1, 999_999_999) ?? DEFAULT_RUNS;
+    const seed = integerOption("--seed", values.seed, 0, 999_999_999) ?? 1;
     const begin = performance.now();
     const tell = (line: string) => io.stderr(`${line}\n`);
-    const tools = await findTools(io, tell);
-    const result = await runLoop({
-      ...options,
-      sizes: SIZES,
-      modelEngine: tools.modelEngine,
-      judges: tools.judges,
-      onStage: tell,
-    });
+    const { leftOut, ...tools } = await findTools(io, tell);
+    const result = await runLoop({ ...tools, runs, seed, sizes: SIZES, onStage: tell });
     const seconds = (performance.now() - begin) / 1000;
-    const { leftOut } = tools;
     io.stdout(
-      options.json
-        ? documentOf(result, leftOut, options.seed, seconds)
+      values.json
+        ? documentOf(result, leftOut, seed, seconds)
         : summaryText({ result, sizes: SIZES, leftOut, seconds }, io),
     );
     // The compiled spec needs no Java, so that every step is held against the spec in any case.
     return exitCodeOfVerdict(result.verdict);
   },
 };
-
-function parse(args: readonly string[]) {
-  const { values } = parseArgs({
-    args: [...args],
-    options: {
-      runs: { type: "string", default: String(DEFAULT_RUNS) },
-      seed: { type: "string", default: "1" },
-      json: { type: "boolean", default: false },
-    },
-  });
-  return {
-    runs: integerOption("--runs", values.runs, 1, 999_999_999),
-    seed: integerOption("--seed", values.seed, 0, 999_999_999),
-    json: values.json,
-  };
-}
 
 interface Tools {
   readonly modelEngine: ModelEngine | null;
