@@ -1,27 +1,25 @@
 /** `lockstep compile`: the specs to the modules that the engine without Java runs. */
 
 import { existsSync } from "node:fs";
-import { readFile, writeFile } from "node:fs/promises";
+import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { ParseError } from "../compiler/sany.ts";
 import { compileSpecs } from "../compiler/targets.ts";
 import { RefusedError } from "../engine/errors.ts";
+import { locateModelChecker, type ModelChecker } from "../model-check/check-model.ts";
 import {
   currentTree,
   PARSED_FILE,
-  type Parser,
   parsedText,
   parseModule,
   readParsed,
 } from "../model-check/compiled/parsed-models.ts";
 import { modelsFolder, readManifest } from "../model-check/manifest.ts";
 import { packageFolder } from "../setup/environment.ts";
-import { locateJava } from "../setup/java.ts";
-import { locateTlc } from "../setup/tlc.ts";
-import { badInput, type Command, type CommandIo, EXIT, type ExitCode } from "./command.ts";
+import { badInput, type Command, type CommandIo, EXIT } from "./command.ts";
 import { jsonText } from "./io.ts";
 import { parseFlags } from "./options.ts";
-import { cannotWrite } from "./out-folder.ts";
+import { writeOut } from "./out-folder.ts";
 import { counted } from "./progress.ts";
 
 const HELP = `Writes the files that are generated from the spec:
@@ -56,40 +54,15 @@ interface Compiled {
   readonly isCurrent: boolean;
 }
 
-/** The root modules of the models, each once. */
-function modelModules(): readonly string[] {
-  return [...new Set(readManifest().map(({ module }) => module))];
-}
-
-/** What SANY reads in the models; modules whose text is the one that was read are not read again. */
-async function compileModels(parser: Parser, isCheck: boolean, io: CommandIo): Promise<Compiled> {
-  const folder = modelsFolder();
-  const parsed = await readParsed(folder).catch(() => null);
-  const text = await parsedText(modelModules(), folder, async (module) => {
-    const current = await currentTree(parsed, module, folder);
-    if (current !== null) return current;
-    io.stderr(`SANY reads spec/models/${module}.tla\n`);
-    return await parseModule(module, folder, parser).catch(told);
-  });
-  const file = join(folder, PARSED_FILE);
-  const before = await readFile(file, "utf8").catch(() => "");
-  if (!isCheck) await writeFile(file, text);
-  return {
-    module: "spec/models/*.tla",
-    file: `spec/models/${PARSED_FILE}`,
-    bytes: text.length,
-    isCurrent: before === text,
-  };
-}
-
 export const compileCommand: Command = {
   name: "compile",
   help: HELP,
   run: async (args, io) => {
     const values = parseFlags(args, { check: { type: "boolean", default: false } });
-    const compiled = await compileAll(values.check, io);
+    const compiled = await compileAll(values.check, io).catch(told);
     io.stdout(values.json ? jsonText({ compiled }) : report(compiled, values.check));
-    return exitCodeOf(compiled, values.check);
+    const isStale = values.check && compiled.some(({ isCurrent }) => !isCurrent);
+    return isStale ? EXIT.violated : EXIT.holds;
   },
 };
 
@@ -101,24 +74,31 @@ async function compileAll(isCheck: boolean, io: CommandIo): Promise<readonly Com
       `${folder} is not a clone of lockstep. An installed package has everything compiled: run lockstep compile in a clone.`,
     );
   }
-  const java = await locateJava(io.env);
-  const jar = await locateTlc({ env: io.env });
-  const compiled: Compiled[] = [];
-  const options = { java: java.java, jar, specFolder: join(folder, "spec") };
-  for (const { module, file, text } of await compileSpecs(options).catch(told)) {
+  const parser = await locateModelChecker(io.env);
+  const update = async (module: string, file: string, text: string): Promise<Compiled> => {
     const path = join(folder, file);
     const before = await readFile(path, "utf8").catch(() => "");
-    if (!isCheck) await writeFile(path, text).catch(unwritten(path));
-    compiled.push({ module, file, bytes: text.length, isCurrent: before === text });
-  }
-  compiled.push(await compileModels({ java: java.java, jar }, isCheck, io));
-  return compiled;
+    if (!isCheck) writeOut(path, text, "permit it, or use --check, which writes nothing");
+    return { module, file, bytes: text.length, isCurrent: before === text };
+  };
+  const specs = await compileSpecs({ ...parser, specFolder: join(folder, "spec") });
+  return [
+    ...(await Promise.all(specs.map(({ module, file, text }) => update(module, file, text)))),
+    await update("spec/models/*.tla", `spec/models/${PARSED_FILE}`, await parseModels(parser, io)),
+  ];
 }
 
-function unwritten(file: string): (error: unknown) => never {
-  return (error) => {
-    throw cannotWrite(file, error, "permit it, or use --check, which writes nothing");
-  };
+/** What SANY reads in the models; modules whose text is the one that was read are not read again. */
+async function parseModels(parser: ModelChecker, io: CommandIo): Promise<string> {
+  const folder = modelsFolder();
+  const parsed = await readParsed(folder).catch(() => null);
+  const roots = new Set(readManifest().map(({ module }) => module));
+  return await parsedText([...roots], folder, async (module) => {
+    const current = await currentTree(parsed, module, folder);
+    if (current !== null) return current;
+    io.stderr(`SANY reads spec/models/${module}.tla\n`);
+    return await parseModule(module, folder, parser);
+  });
 }
 
 /** What a user can do something about, as an error for them. */
@@ -138,8 +118,4 @@ function report(compiled: readonly Compiled[], isCheck: boolean): string {
         : `${file} is out of date with ${module}: run lockstep compile\n`;
     })
     .join("");
-}
-
-function exitCodeOf(compiled: readonly Compiled[], isCheck: boolean): ExitCode {
-  return isCheck && compiled.some(({ isCurrent }) => !isCurrent) ? EXIT.violated : EXIT.holds;
 }

@@ -1,5 +1,5 @@
-import { mkdtempSync, rmdirSync } from "node:fs";
-import { join } from "node:path";
+import { mkdtempSync, rmdirSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { makeFolder } from "../setup/folders.ts";
 import { isExhaustion, reasonOf } from "../setup/system-error.ts";
 import { CommandError, EXIT } from "./command.ts";
@@ -23,6 +23,16 @@ export function outFolder(folder: string, option = "--out"): void {
     rmdirSync(mkdtempSync(join(folder, ".lockstep-")));
   } catch (error) {
     throw cannotBe("written", place, error, "name another folder");
+  }
+}
+
+/** Writes a file, and makes the folders that it lacks. @throws CommandError with the remedy */
+export function writeOut(file: string, text: string, remedy: string, name = file): void {
+  try {
+    makeFolder(dirname(file));
+    writeFileSync(file, text);
+  } catch (error) {
+    throw cannotWrite(name, error, remedy);
   }
 }
 

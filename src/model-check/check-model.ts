@@ -3,10 +3,8 @@
 import type { Environment } from "../setup/environment.ts";
 import { locateJava, locateTlc } from "../setup/tlc.ts";
 import type { TlcInTurn } from "../setup/tlc-in-turn.ts";
-import type { Checkpoints } from "./checkpoints.ts";
 import { type Model, modelsFolder } from "./manifest.ts";
-import { runTlc } from "./run-tlc.ts";
-import type { TlcProgress } from "./tlc-report.ts";
+import { runTlc, type TlcRun } from "./run-tlc.ts";
 import { judge, type ModelVerdict } from "./verdict.ts";
 
 /** What TLC runs on. */
@@ -29,12 +27,9 @@ export async function locateModelChecker(
   return { java, jar: await locateTlc({ env, onProgress }) };
 }
 
-export interface CheckModelOptions {
-  readonly workers: number;
+interface CheckModelOptions extends Pick<TlcRun, "workers" | "onProgress" | "checkpoints"> {
   /** Where the model's module is; by default spec/models. */
   readonly folder?: string;
-  readonly onProgress?: (progress: TlcProgress) => void;
-  readonly checkpoints?: Checkpoints;
 }
 
 /** Runs TLC on the model and holds what it reports against the manifest. */
@@ -44,12 +39,9 @@ export async function checkModel(
   options: CheckModelOptions,
 ): Promise<ModelVerdict> {
   const begin = performance.now();
-  const { workers, folder = modelsFolder(), onProgress, checkpoints } = options;
+  const { workers, folder = modelsFolder(), checkpoints } = options;
   const coverage = countsActions(model) && checkpoints === undefined;
-  const report = await runTlc({
-    ...checker,
-    ...{ model, folder, workers, coverage, onProgress, checkpoints },
-  });
+  const report = await runTlc({ ...checker, ...options, model, folder, coverage });
   const seconds = (performance.now() - begin) / 1000;
   const isResumed = checkpoints !== undefined && checkpoints.resume !== null;
   return judge(model, { report, seconds, workers, folder, isResumed });

@@ -136,32 +136,19 @@ function changesOf(place: string, before: PrintedValue, after: PrintedValue): re
     }
   }
   const change = { place, before: showValue(before), after: showValue(after) };
-  if (before.kind === "set" && after.kind === "set") return setChange(change, before, after);
-  return [{ ...change, ...sequenceChange(before, after) }];
-}
-
-function setChange(
-  change: Pick<Change, "place" | "before" | "after">,
-  before: { readonly items: readonly PrintedValue[] },
-  after: { readonly items: readonly PrintedValue[] },
-): readonly Change[] {
-  const had = new Set(before.items.map(showValue));
-  const has = new Set(after.items.map(showValue));
-  const added = [...has].filter((item) => !had.has(item));
-  const removed = [...had].filter((item) => !has.has(item));
-  return added.length + removed.length === 0 ? [] : [{ ...change, added, removed }];
-}
-
-function sequenceChange(
-  before: PrintedValue,
-  after: PrintedValue,
-): Pick<Change, "added" | "removed"> {
-  if (before.kind !== "sequence" || after.kind !== "sequence")
-    return { added: null, removed: null };
+  const replaced = [{ ...change, added: null, removed: null }];
+  if (!("items" in before && "items" in after) || before.kind !== after.kind) return replaced;
   const old = before.items.map(showValue);
   const now = after.items.map(showValue);
+  if (before.kind === "set") {
+    const [had, has] = [new Set(old), new Set(now)];
+    const added = [...has].filter((item) => !had.has(item));
+    const removed = [...had].filter((item) => !has.has(item));
+    return added.length + removed.length === 0 ? [] : [{ ...change, added, removed }];
+  }
   const kept = Math.min(old.length, now.length);
   const isCutOrGrown = old.slice(0, kept).every((item, index) => item === now[index]);
-  if (!isCutOrGrown) return { added: null, removed: null };
-  return { added: now.slice(kept), removed: old.slice(kept) };
+  return isCutOrGrown
+    ? [{ ...change, added: now.slice(kept), removed: old.slice(kept) }]
+    : replaced;
 }

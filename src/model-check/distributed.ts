@@ -3,16 +3,17 @@
  * work on them. It judges invariants only, and takes no notice of anything else.
  */
 import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { readFile } from "node:fs/promises";
-import { createServer } from "node:net";
+import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { parseConfiguration } from "../compiler/configuration.ts";
-import { makeScratchFolder } from "../setup/scratch.ts";
+import { killAtExit, withScratchFolder } from "../setup/scratch.ts";
 import type { ModelChecker } from "./check-model.ts";
 import type { Model } from "./manifest.ts";
 import { runTlcProcess } from "./run-tlc.ts";
-import { TLC_CODE } from "./tlc-messages.ts";
+import { TLC_CODE, type TlcMessage } from "./tlc-messages.ts";
 import type { TlcProgress, TlcReport } from "./tlc-report.ts";
 
 /** Where the server of a distributed run is. */
@@ -29,7 +30,7 @@ export const LOOPBACK = "127.0.0.1";
 
 export interface DistributedRun extends ModelChecker {
   readonly folder: string;
-  readonly model: Pick<Model, "module" | "config">;
+  readonly model: Model;
   readonly meeting: Meeting;
   /** How many workers are started here, each a process of one thread. */
   readonly workers: number;
@@ -60,14 +61,11 @@ export async function whyNotDistributed(
 
 /** A port of the loopback address that nobody listens on. */
 export async function freePort(): Promise<number> {
-  const probe = createServer();
-  await new Promise<void>((resolve, reject) => {
-    probe.once("error", reject).listen(0, LOOPBACK, resolve);
-  });
-  const address = probe.address();
-  await new Promise((resolve) => probe.close(resolve));
-  if (address === null || typeof address === "string") throw new Error("there is no free port");
-  return address.port;
+  const probe = createServer().listen(0, LOOPBACK);
+  await once(probe, "listening");
+  const { port } = probe.address() as AddressInfo;
+  await once(probe.close(), "close");
+  return port;
 }
 
 /** How often a search is run that TLC's server loses at its end. */
@@ -79,7 +77,9 @@ const MOST_RUNS = 3;
  */
 export async function runDistributed(run: DistributedRun): Promise<TlcReport> {
   for (let runs = 1; ; runs++) {
-    const report = await runOnce(run);
+    const report = await withScratchFolder("lockstep-distributed-", (scratch) =>
+      runOnce(run, scratch),
+    );
     if (!isLostAtItsEnd(report)) return report;
     if (runs < MOST_RUNS && run.workers > 0) continue;
     return { ...report, problem: `${LOST_AT_ITS_END}\n${report.problem}` };
@@ -98,27 +98,20 @@ function isLostAtItsEnd({ result, problem }: TlcReport): boolean {
   return result === "error" && problem !== null && problem.includes('"this.states" is null');
 }
 
-async function runOnce(run: DistributedRun): Promise<TlcReport> {
-  const scratch = makeScratchFolder("lockstep-distributed-");
-  const workers: ChildProcess[] = [];
+async function runOnce(run: DistributedRun, scratch: string): Promise<TlcReport> {
+  const kills: (() => Promise<void>)[] = [];
+  const onMessage = ({ code }: TlcMessage): void => {
+    if (code === TLC_CODE.workerRegistered) run.onWorker?.();
+    if (code !== TLC_CODE.serverReady) return;
+    run.onReady?.();
+    for (let number = 1; number <= run.workers; number++) {
+      kills.push(killAtExit(startWorker(run, 1, join(scratch, `worker-${number}`))));
+    }
+  };
   try {
-    return await runTlcProcess({
-      java: run.java,
-      arguments: serverArguments(scratch.folder, run),
-      folder: run.folder,
-      onProgress: run.onProgress,
-      onMessage: ({ code }) => {
-        if (code === TLC_CODE.workerRegistered) run.onWorker?.();
-        if (code !== TLC_CODE.serverReady) return;
-        run.onReady?.();
-        for (let number = 1; number <= run.workers; number++) {
-          workers.push(startWorker(run, 1, join(scratch.folder, `worker-${number}`)));
-        }
-      },
-    });
+    return await runTlcProcess({ ...run, onMessage }, serverArguments(scratch, run));
   } finally {
-    await Promise.all(workers.map(end));
-    await scratch.remove();
+    await Promise.all(kills.map((kill) => kill()));
   }
 }
 
@@ -132,16 +125,12 @@ export async function joinDistributed(
   meeting: Meeting,
   threads: number,
 ): Promise<number | null> {
-  const scratch = makeScratchFolder("lockstep-worker-");
-  const worker = startWorker({ ...checker, meeting }, threads, scratch.folder, "shown");
-  try {
-    return await new Promise((resolve, reject) => {
-      worker.once("error", reject).once("exit", resolve);
-    });
-  } finally {
-    await end(worker);
-    await scratch.remove();
-  }
+  return await withScratchFolder("lockstep-worker-", async (scratch) => {
+    const worker = startWorker({ ...checker, meeting }, threads, scratch, "shown");
+    killAtExit(worker);
+    await once(worker, "exit");
+    return worker.exitCode;
+  });
 }
 
 function startWorker(
@@ -164,23 +153,9 @@ function startWorker(
     // What a worker says goes to stderr, since stdout is for the result.
     { stdio: output === "shown" ? ["ignore", 2, 2] : "ignore" },
   );
-  const stop = (): void => void worker.kill("SIGKILL");
-  process.prependOnceListener("exit", stop);
-  worker.once("exit", () => process.removeListener("exit", stop));
   // The run goes on without a worker that could not be started; nobody else may be told.
   worker.on("error", () => undefined);
   return worker;
-}
-
-/** Ends a worker that has not ended itself. */
-function end(worker: ChildProcess): Promise<void> {
-  if (worker.exitCode !== null || worker.signalCode !== null || worker.pid === undefined) {
-    return Promise.resolve();
-  }
-  return new Promise((resolve) => {
-    worker.once("exit", () => resolve());
-    worker.kill("SIGKILL");
-  });
 }
 
 function serverArguments(scratch: string, { jar, folder, model, meeting }: DistributedRun) {

@@ -66,18 +66,12 @@ export function modelsFolder(): string {
  */
 export function readManifest(): readonly Model[] {
   const file = join(modelsFolder(), "manifest.json");
-  const parsed: unknown = JSON.parse(readFileSync(file, "utf8"));
-  if (!hasModels(parsed)) throw new Error(`${file} has no list "models".`);
-  return parsed.models.map((model, position) => {
+  const models: unknown = JSON.parse(readFileSync(file, "utf8"))?.models;
+  if (!Array.isArray(models)) throw new Error(`${file} has no list "models".`);
+  return models.map((model, position) => {
     if (!isModel(model)) throw new Error(`${file}: models[${position}] is not a model.`);
     return model;
   });
-}
-
-function hasModels(value: unknown): value is { readonly models: readonly unknown[] } {
-  return (
-    typeof value === "object" && value !== null && "models" in value && Array.isArray(value.models)
-  );
 }
 
 function isModel(value: unknown): value is Model {

@@ -1,12 +1,12 @@
 /** Runs TLC: on one model, or whatever else its jar does. */
 import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { delimiter, join, relative, resolve } from "node:path";
-import { makeScratchFolder } from "../setup/scratch.ts";
+import { killAtExit, withScratchFolder } from "../setup/scratch.ts";
 import { FOR_SHORT_SEARCHES, TlcInTurn } from "../setup/tlc-in-turn.ts";
 import type { Checkpoints } from "./checkpoints.ts";
-import type { Model } from "./manifest.ts";
-import { type Observer, TlcOutput } from "./tlc-output.ts";
-import type { TlcReport } from "./tlc-report.ts";
+import type { Model, Simulation } from "./manifest.ts";
+import { type Observer, type TlcReport, TlcReportBuilder } from "./tlc-report.ts";
 
 export interface TlcRun extends Observer {
   readonly java: string;
@@ -73,37 +73,23 @@ async function takeTurn(inTurn: TlcInTurn, run: TlcRun): Promise<TlcReport | nul
   // There TLC looks for each file from the model's folder.
   const config = relative(folder, resolve(folder, model.config));
   const args = modelArguments({ ...run, model: { ...model, config } });
-  const output = new TlcOutput(run);
-  const done = await inTurn.run(
-    { folder, library: libraryOf(run), arguments: args },
-    { onText: (text) => output.write(text), onError: (text) => output.writeError(text) },
-  );
+  const output = new TlcReportBuilder(run);
+  const done = await inTurn.run({ folder, library: libraryOf(run), arguments: args }, output);
   const report = done === null ? null : output.report(done.code);
   return report?.result === "error" ? null : report;
 }
 
-async function runAlone(run: TlcRun): Promise<TlcReport> {
-  const scratch = makeScratchFolder("lockstep-tlc-");
-  try {
-    return await runTlcProcess({
-      ...run,
-      arguments: javaArguments(scratch.folder, run),
-      simulates: run.model.simulate !== undefined,
-    });
-  } finally {
-    await scratch.remove();
-  }
-}
-
-function javaArguments(scratch: string, run: TlcRun): string[] {
-  return [
-    ...jvmFlags(run.model),
-    `-Djava.io.tmpdir=${scratch}`,
-    `-DTLA-Library=${libraryOf(run)}`,
-    ...["-cp", run.jar, "tlc2.TLC"],
-    ...stateArguments(scratch, run.checkpoints),
-    ...modelArguments(run),
-  ];
+function runAlone(run: TlcRun): Promise<TlcReport> {
+  return withScratchFolder("lockstep-tlc-", (scratch) =>
+    runTlcProcess(run, [
+      ...jvmFlags(run.model),
+      `-Djava.io.tmpdir=${scratch}`,
+      `-DTLA-Library=${libraryOf(run)}`,
+      ...["-cp", run.jar, "tlc2.TLC"],
+      ...stateArguments(scratch, run.checkpoints),
+      ...modelArguments(run),
+    ]),
+  );
 }
 
 function libraryOf({ folder, libraries = [join(folder, "..")] }: TlcRun): string {
@@ -143,10 +129,7 @@ function isShort({ seconds = Infinity, generatedStates = Infinity }: TlcRun["mod
   return seconds < SHORT_SECONDS || generatedStates < FEW_STATES;
 }
 
-function simulationArguments(
-  simulate: NonNullable<Model["simulate"]>,
-  folder: string | undefined,
-): string[] {
+function simulationArguments(simulate: Simulation, folder: string | undefined): string[] {
   // TLC adds the number of the worker, and that of the behaviour.
   const file = folder === undefined ? "" : `file=${join(resolve(folder), "behaviour")},`;
   return [
@@ -155,37 +138,21 @@ function simulationArguments(
   ];
 }
 
-interface TlcProcess extends Observer {
-  readonly java: string;
-  /** Everything after `java`. */
-  readonly arguments: readonly string[];
-  /** Where it runs: the folder of the model's module. */
-  readonly folder: string;
-  readonly mostSeconds?: number;
-}
-
 /**
- * Runs the process to its end. It is killed when this process exits. What goes wrong inside of
+ * Runs Java to its end. It is killed when this process exits. What goes wrong inside of
  * TLC is in the report.
  */
-export function runTlcProcess(tlc: TlcProcess): Promise<TlcReport> {
-  const output = new TlcOutput(tlc);
-  return new Promise((resolve, reject) => {
-    const child = spawn(tlc.java, tlc.arguments, {
-      cwd: tlc.folder,
-      stdio: ["ignore", "pipe", "pipe"],
-    });
-    const stop = (): void => void child.kill("SIGKILL");
-    process.prependOnceListener("exit", stop);
-    const { mostSeconds } = tlc;
-    const timer = mostSeconds === undefined ? undefined : setTimeout(stop, mostSeconds * 1000);
-    child.stdout.setEncoding("utf8").on("data", (text: string) => output.write(text));
-    child.stderr.setEncoding("utf8").on("data", (text: string) => output.writeError(text));
-    child.on("error", reject);
-    child.on("close", (exitCode) => {
-      clearTimeout(timer);
-      process.removeListener("exit", stop);
-      resolve(output.report(exitCode));
-    });
-  });
+export async function runTlcProcess(
+  run: Observer & Pick<TlcRun, "java" | "folder" | "model" | "mostSeconds">,
+  args: readonly string[],
+): Promise<TlcReport> {
+  const { java, folder, model, mostSeconds } = run;
+  const output = new TlcReportBuilder(run, model.simulate !== undefined);
+  const child = spawn(java, args, { cwd: folder, stdio: ["ignore", "pipe", "pipe"] });
+  const kill = killAtExit(child);
+  const timer = mostSeconds === undefined ? undefined : setTimeout(kill, mostSeconds * 1000);
+  child.stdout.setEncoding("utf8").on("data", (text: string) => output.onText(text));
+  child.stderr.setEncoding("utf8").on("data", (text: string) => output.onError(text));
+  await once(child, "close").finally(() => clearTimeout(timer));
+  return output.report(child.exitCode);
 }

@@ -1,6 +1,6 @@
 /** Gathers TLC's messages into what one run has shown. */
 import { complaintOfParser, withPlaces } from "./complaints.ts";
-import { TLC_CODE, type TlcMessage } from "./tlc-messages.ts";
+import { TLC_CODE, type TlcMessage, TlcMessageReader } from "./tlc-messages.ts";
 
 /** A state of a counterexample, as TLC prints it. */
 export interface PrintedState {
@@ -42,9 +42,28 @@ const STATISTICS = new RegExp(
 
 const SIMULATED = new RegExp(`${NUMBER} states (?:generated|checked)`);
 
-/** Reads the messages of one run, in order. */
+/** What is told of a run of TLC while it goes on. */
+export interface Observer {
+  readonly onProgress?: (progress: TlcProgress) => void;
+  /** Is given each message of TLC, in order. */
+  readonly onMessage?: (message: TlcMessage) => void;
+}
+
+/** Lines that say what goes on, or where in its own code the parser was. */
+const NOISE =
+  /^(Parsing file|Semantic processing|@!@!@ENDRUN|Residual stack trace)| starting at line \d+, column \d+\.$/;
+
+/** How much of what TLC prints outside of messages is kept, to tell of a failure. */
+const KEPT_LINES = 30;
+
+/** Reads what one run of TLC prints, with `-tool`, into a report. */
 export class TlcReportBuilder {
-  readonly #onProgress: (progress: TlcProgress) => void;
+  readonly #observer: Observer;
+  readonly #reader = new TlcMessageReader(
+    (message) => this.#add(message),
+    (line) => this.#keep(line),
+  );
+  readonly #other: string[] = [];
   readonly #states: PrintedState[] = [];
   readonly #actions = new Map<string, number>();
   readonly #problems: string[] = [];
@@ -59,12 +78,27 @@ export class TlcReportBuilder {
   #depth: number | null = null;
 
   /** @param simulates whether TLC takes random behaviours, of which it says only that it ended */
-  constructor(onProgress: (progress: TlcProgress) => void, simulates = false) {
-    this.#onProgress = onProgress;
+  constructor(observer: Observer, simulates = false) {
+    this.#observer = observer;
     this.#simulates = simulates;
   }
 
-  add(message: TlcMessage): void {
+  onText(text: string): void {
+    this.#reader.write(text);
+  }
+
+  onError(text: string): void {
+    for (const line of text.split("\n")) this.#keep(line);
+  }
+
+  #keep(line: string): void {
+    if (NOISE.test(line) || line.trim() === "") return;
+    this.#other.push(line);
+    if (this.#other.length > KEPT_LINES) this.#other.shift();
+  }
+
+  #add(message: TlcMessage): void {
+    this.#observer.onMessage?.(message);
     switch (message.code) {
       case TLC_CODE.invariantViolatedInitially:
       case TLC_CODE.propertyViolatedInitially:
@@ -126,15 +160,16 @@ export class TlcReportBuilder {
     }
   }
 
-  /** @param exitCode of the process; @param otherOutput what it printed outside of messages. */
-  report(exitCode: number | null, otherOutput: string): TlcReport {
+  /** @param exitCode null where the process was killed */
+  report(exitCode: number | null): TlcReport {
+    this.#reader.end();
     const isSilent = !this.#succeeded || (this.#simulates && !this.#simulated);
     const isBroken = this.#problems.length > 0 || (isSilent && !this.#failed);
     const result = isBroken ? "error" : this.#failed ? "fail" : "pass";
     return {
       result,
       violated: this.#violated,
-      problem: isBroken ? this.#problem(exitCode, otherOutput) : null,
+      problem: isBroken ? this.#problem(exitCode, this.#other.join("\n")) : null,
       counterexample: this.#states,
       distinctStates: this.#counts?.distinctStates ?? null,
       generatedStates: this.#counts?.generatedStates ?? this.#simulated,
@@ -164,7 +199,7 @@ export class TlcReportBuilder {
       distinctStates: toNumber(match[2]),
       queue: toNumber(match[3]),
     };
-    this.#onProgress(this.#counts);
+    this.#observer.onProgress?.(this.#counts);
   }
 
   /** `<Action line … of module …>: distinct:generated`; an action may be in several places. */

@@ -43,13 +43,11 @@ export interface Measured {
 
 /** Everything that is not as the manifest says is a problem; without any the model is ok. */
 export function judge(model: Model, measured: Measured): ModelVerdict {
-  const { report, seconds, workers, engine = "TLC", isResumed = false } = measured;
+  const { report, seconds, workers, engine = "TLC" } = measured;
   const violated = report.result === "fail" ? violatedProperty(model, measured) : null;
   const problems = [
     ...resultProblems(model, report, violated, engine),
-    ...(report.result === "error"
-      ? []
-      : countProblems(wholeRun(model, isResumed), report, workers, engine)),
+    ...(report.result === "error" ? [] : countProblems(model, measured, engine)),
     ...coverageProblems(model, report),
   ];
   return {
@@ -108,18 +106,12 @@ function resultProblems(
   ];
 }
 
-/** Of a run that goes on with another, TLC counts the generated states from there. */
-function wholeRun(model: Model, isResumed: boolean): Model {
-  if (!isResumed) return model;
-  const { generatedStates: _ofBoth, ...rest } = model;
-  return rest;
-}
-
 /**
  * The counts of a model that passes are those of its states, however many workers there are.
  * Those of a model that fails, and any depth, repeat at one worker only.
  */
-function countProblems(model: Model, report: TlcReport, workers: number, engine: string): string[] {
+function countProblems(model: Model, measured: Measured, engine: string): string[] {
+  const { report, workers, isResumed = false } = measured;
   const repeats = workers === (model.workers ?? workers);
   const problems: string[] = [];
   const compare = (what: string, expected: number | undefined, actual: number | null): void => {
@@ -129,7 +121,7 @@ function countProblems(model: Model, report: TlcReport, workers: number, engine:
   if (model.simulate !== undefined) return [];
   if (repeats && (model.expected === "pass" || workers === 1)) {
     compare("distinct states", model.distinctStates, report.distinctStates);
-    compare("generated states", model.generatedStates, report.generatedStates);
+    if (!isResumed) compare("generated states", model.generatedStates, report.generatedStates);
   }
   if (repeats && workers === 1) compare("depth", model.depth, depthOf(report));
   return problems;

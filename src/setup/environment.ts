@@ -24,19 +24,12 @@ export function packageFolder(): string {
 
 function isOwnPackage(folder: string): boolean {
   const file = join(folder, "package.json");
-  if (!existsSync(file)) return false;
-  const parsed: unknown = JSON.parse(readFileSync(file, "utf8"));
-  return (
-    typeof parsed === "object" &&
-    parsed !== null &&
-    "name" in parsed &&
-    parsed.name === PACKAGE_NAME
-  );
+  return existsSync(file) && JSON.parse(readFileSync(file, "utf8"))?.name === PACKAGE_NAME;
 }
 
 /** The user's home folder; HOME wins, so that a test can move it. */
 export function homeFolder(env: Environment = process.env): string {
-  return nonEmpty(env.HOME) ?? homedir();
+  return env.HOME || homedir();
 }
 
 /**
@@ -44,13 +37,11 @@ export function homeFolder(env: Environment = process.env): string {
  * else it lies where the operating system keeps such things. It may not exist yet.
  */
 export function cacheFolder(env: Environment = process.env): string {
-  const own = nonEmpty(env.LOCKSTEP_CACHE);
-  if (own !== undefined) return own;
-  const xdg = nonEmpty(env.XDG_CACHE_HOME);
-  if (xdg !== undefined) return join(xdg, "lockstep");
+  if (env.LOCKSTEP_CACHE) return env.LOCKSTEP_CACHE;
+  if (env.XDG_CACHE_HOME) return join(env.XDG_CACHE_HOME, "lockstep");
   if (process.platform === "darwin") return join(homeFolder(env), "Library", "Caches", "lockstep");
-  const local = nonEmpty(env.LOCALAPPDATA);
-  if (process.platform === "win32" && local !== undefined) return join(local, "lockstep", "Cache");
+  const local = env.LOCALAPPDATA;
+  if (process.platform === "win32" && local) return join(local, "lockstep", "Cache");
   return join(homeFolder(env), ".cache", "lockstep");
 }
 
@@ -75,9 +66,4 @@ export function isExecutable(file: string): boolean {
   } catch {
     return false;
   }
-}
-
-/** The value of an environment variable, where it says something. */
-export function nonEmpty(value: string | undefined): string | undefined {
-  return value === undefined || value === "" ? undefined : value;
 }

@@ -1,6 +1,8 @@
 /** Folders that are made where they are missing. */
-import { mkdirSync, readdirSync, type Stats, statSync } from "node:fs";
-import { dirname, resolve } from "node:path";
+import { mkdirSync, mkdtempSync, readdirSync, rmdirSync, type Stats, statSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { EnvironmentError } from "./environment-error.ts";
+import { reasonOf } from "./system-error.ts";
 
 /**
  * Makes a folder and those above it. Node's own recursive mkdir does not come back where the system
@@ -34,5 +36,22 @@ export function statsOf(path: string): Stats | null {
     return statSync(path);
   } catch {
     return null;
+  }
+}
+
+/**
+ * Makes the cache folder, and sees that it can be written.
+ *
+ * @throws EnvironmentError where it cannot, with what to do
+ */
+export function makeCacheFolder(folder: string): void {
+  try {
+    makeFolder(folder);
+    rmdirSync(mkdtempSync(join(folder, "probe-")));
+  } catch (error) {
+    throw new EnvironmentError(
+      `The cache folder ${folder} cannot be written (${reasonOf(error)}): permit it, or set ` +
+        "LOCKSTEP_CACHE to a folder that can be.",
+    );
   }
 }

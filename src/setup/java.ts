@@ -2,7 +2,7 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { type Environment, findProgram, isExecutable, nonEmpty } from "./environment.ts";
+import { type Environment, findProgram, isExecutable } from "./environment.ts";
 import { EnvironmentError } from "./environment-error.ts";
 
 const run = promisify(execFile);
@@ -47,9 +47,8 @@ const HOW_TO_GET_JAVA =
   "install EclipseAdoptium.Temurin.17.JDK), or set JAVA_HOME to one.";
 
 function findTool(name: "java" | "javac", env: Environment): string | undefined {
-  const home = nonEmpty(env.JAVA_HOME);
-  if (home !== undefined) {
-    const file = join(home, "bin", process.platform === "win32" ? `${name}.exe` : name);
+  if (env.JAVA_HOME) {
+    const file = join(env.JAVA_HOME, "bin", process.platform === "win32" ? `${name}.exe` : name);
     if (isExecutable(file)) return file;
   }
   return findProgram(name, env);

@@ -1,12 +1,12 @@
 /** Finds the jar of TLC, the TLA+ model checker, or fetches it into the cache folder. */
 import { execFile } from "node:child_process";
-import { readFile, stat } from "node:fs/promises";
+import { readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
-import { makeCacheFolder } from "./cache.ts";
 import { type Download, download, keep, sha256Of } from "./download.ts";
-import { cacheFolder, type Environment, findProgram, homeFolder, nonEmpty } from "./environment.ts";
+import { cacheFolder, type Environment, findProgram, homeFolder } from "./environment.ts";
 import { EnvironmentError } from "./environment-error.ts";
+import { makeCacheFolder, statsOf } from "./folders.ts";
 import { makeScratchFolder } from "./scratch.ts";
 
 export { locateJava } from "./java.ts";
@@ -56,9 +56,9 @@ export async function locateTlc(options: LocateOptions = {}): Promise<string> {
  * @throws EnvironmentError when TLA2TOOLS_JAR names no file.
  */
 export async function findTlc(env: Environment = process.env): Promise<TlcJar | undefined> {
-  const named = nonEmpty(env.TLA2TOOLS_JAR);
-  if (named !== undefined) {
-    if (await isFile(named)) return { jar: named, from: "TLA2TOOLS_JAR" };
+  const named = env.TLA2TOOLS_JAR;
+  if (named) {
+    if (statsOf(named)?.isFile()) return { jar: named, from: "TLA2TOOLS_JAR" };
     throw new EnvironmentError(
       `TLA2TOOLS_JAR names ${named}, and no such file is there. Correct it, or unset it to have ` +
         "TLC fetched.",
@@ -79,27 +79,15 @@ function mavenJar(env: Environment): string {
   return join(homeFolder(env), ".m2", "repository", ...TLC.path.split("/"));
 }
 
-async function isFile(file: string): Promise<boolean> {
-  try {
-    return (await stat(file)).isFile();
-  } catch {
-    return false;
-  }
-}
-
 async function isTlc(file: string): Promise<boolean> {
-  return (await isFile(file)) && (await sha256Of(file)) === TLC.sha256;
+  return statsOf(file)?.isFile() === true && (await sha256Of(file)) === TLC.sha256;
 }
 
 /** By Node itself; else by curl, which knows proxies; else by mvn, which knows company mirrors. */
-async function fetchTlc(
-  env: Environment,
-  onProgress: LocateOptions["onProgress"],
-): Promise<string> {
-  const say = onProgress ?? (() => undefined);
+async function fetchTlc(env: Environment, say = (_line: string): void => {}): Promise<string> {
   const jar = cachedJar(env);
   makeCacheFolder(dirname(jar));
-  const repository = nonEmpty(env.LOCKSTEP_MAVEN_REPOSITORY) ?? MAVEN_CENTRAL;
+  const repository = env.LOCKSTEP_MAVEN_REPOSITORY || MAVEN_CENTRAL;
   const url = `${repository.replace(/\/+$/, "")}/${TLC.path}`;
   say(`fetching TLC ${TLC.version} (2.6 MB, once) into ${dirname(jar)}`);
   const ways = [

@@ -1,7 +1,7 @@
 /** JVMs that stay warm for one piece of work after the other: a start takes more than a small one. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { delimiter } from "node:path";
-import { makeScratchFolder } from "./scratch.ts";
+import { killAtExit, makeScratchFolder } from "./scratch.ts";
 
 export interface JvmOptions {
   readonly java: string;
@@ -24,7 +24,7 @@ export interface Listener {
   onError(text: string): unknown;
 }
 
-const READY = "@!@!@READY @!@!@";
+const READY = /@!@!@READY @!@!@/;
 const END = /\n@!@!@ENDRUN (-?\d+) @!@!@/;
 
 /**
@@ -83,36 +83,30 @@ class WarmJvm {
   readonly isReady: Promise<boolean>;
   readonly #scratch = makeScratchFolder("lockstep-jvm-");
   readonly #child: ChildProcess;
-  readonly #closed: Promise<void>;
+  readonly #kill: () => Promise<void>;
+  readonly #closed: Promise<null>;
   readonly #mostMilliseconds: number | undefined;
-  #isOver = false;
-  #listener: Listener = { onText: () => undefined, onError: () => undefined };
+  #listener: Listener | undefined;
 
   constructor({ java, flags, classPath, program, mostMilliseconds }: JvmOptions) {
     const { folder } = this.#scratch;
     const classes = ["-cp", classPath.join(delimiter)];
     const its = [...flags, `-Djava.io.tmpdir=${folder}`, ...classes, program];
     const child = spawn(java, its, { cwd: folder, stdio: "pipe" });
-    const stop = (): void => void child.kill("SIGKILL");
-    process.prependOnceListener("exit", stop);
     this.#child = child;
+    this.#kill = killAtExit(child);
     this.#mostMilliseconds = mostMilliseconds;
-    this.#closed = new Promise((resolve) => {
-      const over = (): void => {
-        process.removeListener("exit", stop);
-        this.#isOver = true;
-        resolve();
-      };
-      child.once("error", over).once("close", over);
-    });
+    this.#closed = new Promise((resolve) => child.once("close", () => resolve(null)));
+    // One that cannot be started closes as well.
+    child.on("error", () => undefined);
     child.stdin.on("error", () => undefined);
-    child.stdout.setEncoding("utf8").on("data", (text: string) => this.#listener.onText(text));
-    child.stderr.setEncoding("utf8").on("data", (text: string) => this.#listener.onError(text));
+    child.stdout.setEncoding("utf8").on("data", (text: string) => this.#listener?.onText(text));
+    child.stderr.setEncoding("utf8").on("data", (text: string) => this.#listener?.onError(text));
     this.isReady = this.#becomesReady();
   }
 
   get isOver(): boolean {
-    return this.#isOver;
+    return this.#child.exitCode !== null || this.#child.signalCode !== null;
   }
 
   /** Its folder for temporary files, which goes with it. */
@@ -121,29 +115,31 @@ class WarmJvm {
   }
 
   async run(line: string, listener: Listener): Promise<number | null> {
-    const ended = new Promise<number>((resolve) => {
+    const most = this.#mostMilliseconds;
+    const timer = most === undefined ? undefined : setTimeout(this.#kill, most);
+    this.#keepProcess(true);
+    this.#child.stdin?.write(`${line}\n`);
+    const end = await this.#until(END, listener);
+    clearTimeout(timer);
+    this.#keepProcess(false);
+    return end === null ? this.#child.exitCode : Number(end[1]);
+  }
+
+  /** Waits until the program prints a marker; null where it ends first. */
+  #until(marker: RegExp, listener?: Listener): Promise<RegExpExecArray | null> {
+    const printed = new Promise<RegExpExecArray>((resolve) => {
       let last = "";
       this.#listener = {
-        onError: (text) => listener.onError(text),
+        onError: (text) => listener?.onError(text),
         onText: (text) => {
-          last = (last + text).slice(-100);
-          listener.onText(text);
-          const end = END.exec(last);
-          if (end !== null) resolve(Number(end[1]));
+          last = last.slice(-100) + text;
+          listener?.onText(text);
+          const found = marker.exec(last);
+          if (found !== null) resolve(found);
         },
       };
     });
-    const most = this.#mostMilliseconds;
-    const timer =
-      most === undefined ? undefined : setTimeout(() => this.#child.kill("SIGKILL"), most);
-    this.#keepProcess(true);
-    this.#child.stdin?.write(`${line}\n`);
-    try {
-      return await Promise.race([ended, this.#closed.then(() => this.#child.exitCode)]);
-    } finally {
-      clearTimeout(timer);
-      this.#keepProcess(false);
-    }
+    return Promise.race([printed, this.#closed]);
   }
 
   /** Whether this process goes on for it, with nothing else to do. */
@@ -160,23 +156,12 @@ class WarmJvm {
   async end(): Promise<void> {
     // Who waits for its end must not end before.
     this.#keepProcess(true);
-    this.#child.kill("SIGKILL");
-    await this.#closed;
+    await this.#kill();
     await this.#scratch.remove();
   }
 
   async #becomesReady(): Promise<boolean> {
-    const ready = new Promise<boolean>((resolve) => {
-      let said = "";
-      this.#listener = {
-        onError: () => undefined,
-        onText: (text) => {
-          said += text;
-          if (said.includes(READY)) resolve(true);
-        },
-      };
-    });
-    const isReady = await Promise.race([ready, this.#closed.then(() => false)]);
+    const isReady = (await this.#until(READY)) !== null;
     if (isReady) this.#keepProcess(false);
     else await this.#scratch.remove();
     return isReady;

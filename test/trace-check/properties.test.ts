@@ -2,12 +2,13 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { packageFolder } from "../../src/setup/environment.ts";
+import { makeScratchFolder } from "../../src/setup/scratch.ts";
 import { locateTlcInstallation, readWords } from "../../trace-check/index.ts";
 import { compileTraceData } from "../../trace-check/tlc/installation.ts";
 import { TlcOutput } from "../../trace-check/tlc/output.ts";
 import { prepare } from "../../trace-check/tlc/prepare.ts";
 import { runProgram } from "../../trace-check/tlc/process.ts";
-import { createWorkspace } from "../../trace-check/tlc/workspace.ts";
+import { fillWorkspace } from "../../trace-check/tlc/workspace.ts";
 import { nightly } from "../nightly.ts";
 import { record } from "./record.ts";
 import { TLC_MILLISECONDS } from "./tlc.ts";
@@ -130,17 +131,14 @@ async function mutatedSteps(
   plant: (traceRaft: string) => string = (text) => text,
 ): Promise<readonly Mutation[]> {
   const installation = await locateTlcInstallation(process.env);
-  const workspace = await createWorkspace({
-    traces: traces.map(prepare),
-    clusterSize: 3,
-    membersChange: false,
-    specFolder,
-    feed: installation.javac === undefined ? "literals" : "file",
-    wholeProperties: false,
-    overrides: {},
-    definitions: [],
-  });
+  const workspace = makeScratchFolder("lockstep-check-");
   try {
+    await fillWorkspace(workspace.folder, {
+      traces: traces.map(prepare),
+      clusterSize: 3,
+      membersChange: false,
+      feed: installation.javac === undefined ? "literals" : "file",
+    });
     const traceRaft = join(workspace.folder, "TraceRaft.tla");
     await writeFile(traceRaft, plant(await readFile(traceRaft, "utf8")));
     const module = join(import.meta.dirname, "MutatedSteps.tla");

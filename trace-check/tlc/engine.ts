@@ -1,4 +1,4 @@
-import { join } from "node:path";
+import { withScratchFolder } from "../../src/setup/scratch.ts";
 import { type Engine, EngineError, type Verdict } from "../judging/engine.ts";
 import { verdictOf } from "../judging/verdict.ts";
 import type { TraceToCheck } from "../reading/traces.ts";
@@ -7,41 +7,25 @@ import type { TlcInstallation } from "./installation.ts";
 import { TlcOutput } from "./output.ts";
 import { type PreparedTrace, prepare } from "./prepare.ts";
 import { runInFolder } from "./run.ts";
-import { createWorkspace, type Feed, type Run, type Workspace } from "./workspace.ts";
+import { type Feed, fillWorkspace, type Run } from "./workspace.ts";
 
-export interface TlcEngineOptions {
+export interface TlcEngineOptions extends Pick<Run, "overrides" | "definitions"> {
   /** How traces come to TLC; by default by file where Java can be compiled. */
   readonly feed?: Feed;
-  /** Evaluate every property in full on every step, which is slower and must be the same. */
-  readonly wholeProperties?: boolean;
   /** The most events in one run of TLC. */
   readonly eventsPerRun?: number;
-  /** How many runs of TLC may go on at once, each on one core: batches of other cluster sizes. */
-  readonly parallelRuns?: number;
-  /** Operators of the spec by what takes their place, as a model forgets a rule. */
-  readonly overrides?: Readonly<Record<string, string>>;
-  /** The definitions that `overrides` name. */
-  readonly definitions?: readonly string[];
   /** Further flags for Java. */
   readonly javaFlags?: readonly string[];
-  readonly timeoutMilliseconds?: number;
-  /** ReportSection of each run of TLC that has ended. */
-  readonly onRun?: (run: TlcRun) => void;
-}
-
-/** What one run of TLC took, its start included. */
-export interface TlcRun {
-  readonly events: number;
-  readonly milliseconds: number;
-  /** Undefined but with the feed "file" and the flag -Dlockstep.cpuTime=true. */
-  readonly cpuMilliseconds: number | undefined;
+  /** Gets each run that has ended. It has a time with the feed "file" and -Dlockstep.cpuTime=true. */
+  readonly onRun?: (run: Pick<TlcOutput, "cpuMilliseconds">) => void;
 }
 
 /** What Java then holds is the bytes of the file, and the states of one event of each trace. */
 const LIMITS = { events: 100_000, bytes: 100_000_000 };
 /** SANY, which parses literals, needs 500 times their bytes. */
 const LIMITS_OF_LITERALS = { events: 20_000, bytes: 4_000_000 };
-const TIMEOUT_MILLISECONDS = 600_000;
+/** How many runs of TLC may go on at once, each on one core: batches of other cluster sizes. */
+const PARALLEL_RUNS = 2;
 
 /** The engine that has TLC judge traces by `spec/TraceRaft.tla`. */
 export function createTlcEngine(
@@ -51,20 +35,16 @@ export function createTlcEngine(
   const feed = options.feed ?? (installation.javac === undefined ? "literals" : "file");
   const ofFeed = feed === "file" ? LIMITS : LIMITS_OF_LITERALS;
   const limits = { ...ofFeed, events: options.eventsPerRun ?? ofFeed.events };
-  const parallelRuns = options.parallelRuns ?? 2;
   return {
     name: "tlc",
     async check(traces) {
       const prepared = traces.map(prepare);
       const verdicts = new Map<number, Verdict>();
-      const checkOne = async (batch: Batch) => {
-        const found = await checkBatch(installation, { ...options, feed }, batch, traces);
-        batch.places.forEach((place, number) => {
-          const verdict = found[number];
-          if (verdict !== undefined) verdicts.set(place, verdict);
-        });
-      };
-      await inParallel(batches(prepared, limits), parallelRuns, checkOne);
+      await inParallel(batches(prepared, limits), PARALLEL_RUNS, async (batch) => {
+        const output = await runTlc({ ...installation, ...options, ...batch, feed });
+        options.onRun?.(output);
+        for (const [place, verdict] of settle(output, batch, traces)) verdicts.set(place, verdict);
+      });
       return traces.map((trace, place) => verdicts.get(place) ?? noVerdict(trace.name));
     },
   };
@@ -92,50 +72,11 @@ function noVerdict(name: string): never {
   throw new EngineError(`TLC gave no verdict on ${name}`);
 }
 
-type SettledOptions = TlcEngineOptions & { readonly feed: Feed };
-
-async function checkBatch(
-  installation: TlcInstallation,
-  options: SettledOptions,
-  batch: Batch,
-  traces: readonly TraceToCheck[],
-): Promise<readonly Verdict[]> {
-  const run: Run = {
-    traces: batch.traces,
-    clusterSize: batch.clusterSize,
-    membersChange: batch.membersChange,
-    specFolder: join(installation.packageFolder, "spec"),
-    feed: options.feed,
-    wholeProperties: options.wholeProperties ?? false,
-    overrides: options.overrides ?? {},
-    definitions: options.definitions ?? [],
-  };
-  const started = performance.now();
-  const workspace = await createWorkspace(run);
-  try {
-    const output = await runTlc(installation, options, run, workspace);
-    options.onRun?.({
-      events: batch.traces.reduce((sum, trace) => sum + trace.events.length, 0),
-      milliseconds: performance.now() - started,
-      cpuMilliseconds: output.cpuMilliseconds,
-    });
-    return settle(output, batch, traces);
-  } finally {
-    await workspace.remove();
-  }
-}
-
-async function runTlc(
-  installation: TlcInstallation,
-  options: SettledOptions,
-  run: Run,
-  workspace: Workspace,
-): Promise<TlcOutput> {
+async function runTlc(run: TlcInstallation & TlcEngineOptions & Run): Promise<TlcOutput> {
   const output = new TlcOutput();
-  const code = await runInFolder(workspace.folder, (line) => output.line(line), {
-    ...installation,
-    ...{ feed: options.feed, flags: options.javaFlags ?? [] },
-    mostMilliseconds: options.timeoutMilliseconds ?? TIMEOUT_MILLISECONDS,
+  const code = await withScratchFolder("lockstep-check-", async (folder) => {
+    await fillWorkspace(folder, run);
+    return await runInFolder(folder, (line) => output.line(line), run);
   });
   if (code !== 0 || output.errors.length > 0 || output.distinctStates === undefined) {
     const said = output.errors.join("\n").trim();
@@ -161,7 +102,7 @@ function settle(
   output: TlcOutput,
   batch: Batch,
   traces: readonly TraceToCheck[],
-): readonly Verdict[] {
+): readonly (readonly [place: number, Verdict])[] {
   const printed = new Map(output.verdicts.map((verdict) => [verdict.trace, verdict]));
   if (printed.size !== output.verdicts.length || printed.size !== batch.traces.length) {
     throw new EngineError(
@@ -171,10 +112,11 @@ function settle(
   let states = 0;
   const verdicts = batch.traces.map((prepared, number) => {
     const verdict = printed.get(number + 1);
-    const trace = traces[batch.places[number] ?? -1];
+    const place = batch.places[number] ?? -1;
+    const trace = traces[place];
     if (verdict === undefined || trace === undefined) return noVerdict(prepared.name);
     states += verdict.kind === "DONE" ? prepared.events.length + 1 : verdict.position;
-    return verdictOf(verdict, trace, prepared);
+    return [place, verdictOf(verdict, trace, prepared)] as const;
   });
   if (states !== output.distinctStates) {
     throw new EngineError(

@@ -5,6 +5,7 @@ import type { PreparedTrace, PreparedValue } from "./prepare.ts";
 const MOST_BYTES_A_MODULE = 5_000_000;
 /** A sequence is cut into pieces: one of a thousand events is a deep tree to SANY. */
 const EVENTS_A_PIECE = 100;
+const LINES_A_WRITE = 1000;
 
 /** A module of TLA+, and the file it goes into. */
 export interface Module {
@@ -65,19 +66,13 @@ function dataModule(traces: readonly PreparedTrace[], parts: readonly Module[]):
       (_, number) => `Trace${place + 1}_${number + 1}`,
     ).join(" \\o "),
   );
-  const logged = traces.map((trace) => {
-    const servers = trace.logged.map(
-      (variables, k) => `s${k + 1} |-> ${literal({ set: variables })}`,
-    );
-    return `[${servers.join(", ")}]`;
-  });
   const text = moduleText(
     "TraceData",
     ["Naturals", ...parts.map((part) => part.name)],
     [
       ...names.map((name, place) => `TraceOf${place + 1} == ${name}`),
       `TraceTable == <<${names.map((_, place) => `TraceOf${place + 1}`).join(", ")}>>`,
-      `LoggedTable == <<${logged.join(", ")}>>`,
+      `LoggedTable == ${literal(traces.map(loggedOf))}`,
       `InitialTable == <<${traces.map(({ initial }) => literal(inTuple(initial))).join(", ")}>>`,
       `TraceCount == ${traces.length}`,
       "InitialVariables(trace) == InitialTable[trace]",
@@ -89,7 +84,8 @@ function dataModule(traces: readonly PreparedTrace[], parts: readonly Module[]):
   return { name: "TraceData", text };
 }
 
-function moduleText(
+/** The text of a module with these definitions. */
+export function moduleText(
   name: string,
   extended: readonly string[],
   definitions: readonly string[],
@@ -124,13 +120,20 @@ function isList(value: PreparedValue): value is readonly PreparedValue[] {
   return Array.isArray(value);
 }
 
-/** The lines of the file that TraceData.java reads, each with its newline. */
+/** The file that TraceData.java reads, many lines at a time. */
 export function* preparedLines(traces: readonly PreparedTrace[]): Generator<string> {
-  yield `${JSON.stringify(EVENT_FIELDS)}\n`;
+  const lines = [JSON.stringify(EVENT_FIELDS)];
   for (const trace of traces) {
-    const logged = trace.logged.map((variables, place) => [`s${place + 1}`, { set: variables }]);
-    const initial = inTuple(trace.initial);
-    yield `${JSON.stringify({ logged: Object.fromEntries(logged), initial })}\n`;
-    for (const event of trace.events) yield `${JSON.stringify(event)}\n`;
+    lines.push(JSON.stringify({ logged: loggedOf(trace), initial: inTuple(trace.initial) }));
+    for (const event of trace.events) {
+      if (lines.length >= LINES_A_WRITE) yield `${lines.splice(0).join("\n")}\n`;
+      lines.push(JSON.stringify(event));
+    }
   }
+  yield `${lines.join("\n")}\n`;
+}
+
+/** By server, the set of the variables that it logs. */
+function loggedOf({ logged }: PreparedTrace): PreparedValue {
+  return Object.fromEntries(logged.map((set, place) => [`s${place + 1}`, { set }]));
 }

@@ -1,8 +1,9 @@
 import { createHash } from "node:crypto";
-import { access, mkdtemp, readFile, rename, rm } from "node:fs/promises";
+import { existsSync } from "node:fs";
+import { mkdtemp, readFile, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { makeCacheFolder } from "../../src/setup/cache.ts";
 import { cacheFolder, type Environment, packageFolder } from "../../src/setup/environment.ts";
+import { makeCacheFolder } from "../../src/setup/folders.ts";
 import { locateJava, locateTlc } from "../../src/setup/tlc.ts";
 import { EngineError } from "../judging/engine.ts";
 import { runProgram } from "./process.ts";
@@ -14,8 +15,6 @@ export interface TlcInstallation {
   /** Undefined where Java cannot be compiled here: traces are then fed as literals. */
   readonly javac: string | undefined;
   readonly jar: string;
-  /** The folder with `spec/` and `trace-check/` in it. */
-  readonly packageFolder: string;
   /** For what is compiled once. */
   readonly cacheFolder: string;
 }
@@ -32,14 +31,7 @@ export async function locateTlcInstallation(
 ): Promise<TlcInstallation> {
   const { java, javac, version } = await locateJava(env);
   const jar = await locateTlc({ env, onProgress });
-  return {
-    java,
-    javaVersion: version,
-    javac,
-    jar,
-    packageFolder: packageFolder(),
-    cacheFolder: cacheFolder(env),
-  };
+  return { java, javaVersion: version, javac, jar, cacheFolder: cacheFolder(env) };
 }
 
 const COMPILE_MILLISECONDS = 60_000;
@@ -53,48 +45,34 @@ const COMPILE_MILLISECONDS = 60_000;
 export async function compileTraceData(
   installation: TlcInstallation & { readonly javac: string },
 ): Promise<string> {
-  const { javac, javaVersion, jar, packageFolder, cacheFolder } = installation;
-  const source = join(packageFolder, "trace-check", "tlc", "TraceData.java");
+  const { javac, javaVersion, jar, cacheFolder } = installation;
+  const source = join(packageFolder(), "trace-check", "tlc", "TraceData.java");
   const key = createHash("sha256")
     .update(await readFile(source))
     .update(javaVersion)
     .digest("hex");
   const folder = join(cacheFolder, `trace-data-${key.slice(0, 16)}`);
-  if (await exists(join(folder, "TraceData.class"))) return folder;
+  if (existsSync(join(folder, "TraceData.class"))) return folder;
   makeCacheFolder(cacheFolder);
   const unfinished = await mkdtemp(join(cacheFolder, "compiling-"));
   try {
-    await compile(source, { javac, jar, folder: unfinished });
-    await rename(unfinished, folder).catch(async (error: unknown) => {
-      const otherWasFirst = await exists(join(folder, "TraceData.class"));
+    const said: string[] = [];
+    const code = await runProgram({
+      program: javac,
+      args: ["-nowarn", "-cp", jar, "-d", unfinished, source],
+      cwd: unfinished,
+      timeoutMilliseconds: COMPILE_MILLISECONDS,
+      line: (line) => said.push(line),
+    });
+    if (code !== 0) {
+      throw new EngineError(`${source} does not compile: ${said.slice(0, 3).join(" ")}`);
+    }
+    await rename(unfinished, folder).catch((error: unknown) => {
+      const otherWasFirst = existsSync(join(folder, "TraceData.class"));
       if (!otherWasFirst) throw error;
     });
     return folder;
   } finally {
     await rm(unfinished, { recursive: true, force: true });
   }
-}
-
-async function compile(
-  source: string,
-  { javac, jar, folder }: { readonly javac: string; readonly jar: string; readonly folder: string },
-): Promise<void> {
-  const said: string[] = [];
-  const code = await runProgram({
-    program: javac,
-    args: ["-nowarn", "-cp", jar, "-d", folder, source],
-    cwd: folder,
-    timeoutMilliseconds: COMPILE_MILLISECONDS,
-    line: (line) => said.push(line),
-  });
-  if (code !== 0) {
-    throw new EngineError(`${source} does not compile: ${said.slice(0, 3).join(" ")}`);
-  }
-}
-
-async function exists(path: string): Promise<boolean> {
-  return access(path).then(
-    () => true,
-    () => false,
-  );
 }

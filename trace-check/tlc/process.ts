@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
+import { killAtExit } from "../../src/setup/scratch.ts";
 import { EngineError } from "../judging/engine.ts";
 
 /** A program to run to its end, without a shell. */
@@ -18,14 +19,13 @@ export function runProgram(invocation: Invocation): Promise<number> {
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, { cwd, stdio: ["ignore", "pipe", "pipe"] });
     let failure: unknown;
-    const stop = () => child.kill("SIGKILL");
+    const stop = killAtExit(child);
     const timer = setTimeout(() => {
       failure = new EngineError(
         `${program} took more than ${Math.round(timeoutMilliseconds / 1000)} s and was stopped`,
       );
       stop();
     }, timeoutMilliseconds);
-    process.prependOnceListener("exit", stop);
     for (const stream of [child.stdout, child.stderr]) {
       createInterface({ input: stream }).on("line", (line) => {
         try {
@@ -41,7 +41,6 @@ export function runProgram(invocation: Invocation): Promise<number> {
     });
     child.on("close", (code, signal) => {
       clearTimeout(timer);
-      process.removeListener("exit", stop);
       if (failure !== undefined) reject(failure);
       else if (code === null) reject(new EngineError(`${program} was stopped by ${signal}`));
       else resolve(code);

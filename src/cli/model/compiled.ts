@@ -6,7 +6,7 @@ import { ModelCompiler } from "../../model-check/compiled/spec-of-model.ts";
 import type { Model } from "../../model-check/manifest.ts";
 import { badInput, type CommandIo } from "../command.ts";
 import type { ModelArguments } from "./arguments.ts";
-import { locateParser } from "./locate.ts";
+import { locateChecker } from "./locate.ts";
 import { progressOf } from "./text.ts";
 
 /** A model that the compiled engine does not take, and why. */
@@ -24,13 +24,15 @@ export async function* compiledVerdicts(
   models: readonly Model[],
   { names }: ModelArguments,
   io: CommandIo,
-): AsyncGenerator<{ readonly model: Model } & ({ readonly verdict: CompiledVerdict } | LeftOut)> {
-  const compiler = new ModelCompiler(() => locateParser(io));
+): AsyncGenerator<CompiledVerdict | LeftOut> {
+  const whyJava =
+    "The spec is not the one in spec/models/parsed.json: SANY, the parser of TLC, has to read it anew.";
+  const compiler = new ModelCompiler(() => locateChecker(io, whyJava));
   for (const model of models) {
     try {
       const spec = await compiler.compile(model);
       const onProgress = progressOf(model, 1, io);
-      yield { model, verdict: exploreModel(model, spec, { onProgress }) };
+      yield exploreModel(model, spec, { onProgress });
     } catch (error) {
       if (!(error instanceof RefusedError)) throw error;
       const why = error.message;
@@ -38,7 +40,7 @@ export async function* compiledVerdicts(
         const remedy = `lockstep model ${model.name} has TLC check it.`;
         throw badInput(`${model.name} is not run: ${why} ${remedy}`);
       }
-      yield { model, name: model.name, why };
+      yield { name: model.name, why };
     }
   }
 }

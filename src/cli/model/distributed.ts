@@ -29,50 +29,38 @@ export async function* distributedVerdicts(
   checker: ModelChecker,
   io: CommandIo,
 ): AsyncGenerator<ModelVerdict> {
-  await refuseWhatIsNotJudged(models);
-  if (options.isOpen && models.length !== 1) {
-    throw badInput("--listen takes the name of one model.");
-  }
-  for (const model of models) yield await distributedVerdict(model, options, checker, io);
-}
-
-async function refuseWhatIsNotJudged(models: readonly Model[]): Promise<void> {
   for (const model of models) {
     const why = await whyNotDistributed(modelsFolder(), model);
     if (why === null) continue;
     throw badInput(`${model.name} cannot be distributed: ${why}. Run it without --distributed.`);
   }
-}
-
-async function distributedVerdict(
-  model: Model,
-  options: ModelArguments & { readonly listen: string },
-  checker: ModelChecker,
-  io: CommandIo,
-): Promise<ModelVerdict> {
+  if (options.isOpen && models.length !== 1) {
+    throw badInput("--listen takes the name of one model.");
+  }
   const workers = options.workers ?? (options.isOpen ? 0 : 2);
   const folder = modelsFolder();
-  const begin = performance.now();
-  const report = await runDistributed({
-    ...checker,
-    folder,
-    model,
-    workers,
-    meeting: {
-      host: options.listen,
-      port: options.isOpen ? DISTRIBUTED_PORT : await freePort(),
-    },
-    onProgress: progressOf(model, workers, io),
-    onReady: () => {
-      if (!options.isOpen) return;
-      io.stderr(`on the other machines: lockstep model --join ${options.listen} --workers N\n`);
-    },
-    onWorker: () => io.stderr(`  ${model.name}: a worker has joined\n`),
-  });
-  const seconds = (performance.now() - begin) / 1000;
-  return named(
-    judge(comparable(model), { report, seconds, workers: Math.max(workers, 2), folder }),
-  );
+  for (const model of models) {
+    const begin = performance.now();
+    const report = await runDistributed({
+      ...checker,
+      folder,
+      model,
+      workers,
+      meeting: {
+        host: options.listen,
+        port: options.isOpen ? DISTRIBUTED_PORT : await freePort(),
+      },
+      onProgress: progressOf(model, workers, io),
+      onReady: () => {
+        if (!options.isOpen) return;
+        io.stderr(`on the other machines: lockstep model --join ${options.listen} --workers N\n`);
+      },
+      onWorker: () => io.stderr(`  ${model.name}: a worker has joined\n`),
+    });
+    const seconds = (performance.now() - begin) / 1000;
+    const measured = { report, seconds, workers: Math.max(workers, 2), folder };
+    yield named(judge(comparable(model), measured));
+  }
 }
 
 /**

@@ -100,7 +100,9 @@ export const modelCommand: Command = {
     if (options.checkpoints !== null && models.length !== 1) {
       throw badInput("--checkpoints and --resume take the name of one model.");
     }
-    if (options.engine === "compiled") return await runCompiled(models, options, io);
+    if (options.engine === "compiled") {
+      return await report(models, compiledVerdicts(models, options, io), options, io);
+    }
     if (options.checkpoints !== null) {
       const { folder, resume } = options.checkpoints;
       outFolder(folder, resume === null ? "--checkpoints" : "--resume");
@@ -108,32 +110,16 @@ export const modelCommand: Command = {
     }
     const checker = await locateChecker(io);
     if (options.join !== null) return await join(options.join, options.workers ?? 1, checker, io);
-    return await runTlcOn(models, options, checker, io);
+    const { listen } = options;
+    const inTurn = new TlcInTurn(checker);
+    const checkers = models.length === 1 ? checker : { ...checker, inTurn };
+    const verdicts =
+      listen === null
+        ? shareCores(tasksOf(models, options, checkers, io), CORES)
+        : distributedVerdicts(models, { ...options, listen }, checker, io);
+    return await report(models, verdicts, options, io).finally(() => inTurn.close());
   },
 };
-
-async function runTlcOn(
-  models: readonly Model[],
-  options: ModelArguments,
-  checker: ModelChecker,
-  io: CommandIo,
-): Promise<ExitCode> {
-  const begin = performance.now();
-  const verdicts: ModelVerdict[] = [];
-  const inTurn = new TlcInTurn(checker);
-  const checkers = models.length === 1 ? checker : { ...checker, inTurn };
-  try {
-    for await (const verdict of verdictsOf(models, options, checkers, io)) {
-      verdicts.push(verdict);
-      const model = models[verdicts.length - 1];
-      if (options.json || model === undefined) continue;
-      io.stdout(verdictText(model, verdict, models.length === 1, io));
-    }
-  } finally {
-    await inTurn.close();
-  }
-  return conclude(verdicts, secondsSince(begin), options.json, io);
-}
 
 /** What was saved is of one model and of so many workers; TLC would go on with others, wrongly. */
 function refuseOtherRun(run: string, [model]: readonly Model[], workers: number | undefined): void {
@@ -147,46 +133,10 @@ function refuseOtherRun(run: string, [model]: readonly Model[], workers: number 
   );
 }
 
-async function runCompiled(
-  models: readonly Model[],
-  options: ModelArguments,
-  io: CommandIo,
-): Promise<ExitCode> {
-  const begin = performance.now();
-  const verdicts: ModelVerdict[] = [];
-  const leftOut: LeftOut[] = [];
-  for await (const told of compiledVerdicts(models, options, io)) {
-    if ("why" in told) {
-      leftOut.push({ name: told.name, why: told.why });
-      if (!options.json) io.stdout(`- ${told.name} is left out: ${told.why}\n`);
-      continue;
-    }
-    verdicts.push(told.verdict);
-    if (options.json) continue;
-    io.stdout(verdictText(told.model, told.verdict, models.length === 1, io));
-    const { notCompared } = told.verdict;
-    if (notCompared !== null && models.length === 1) io.stdout(`  ${notCompared}\n`);
-  }
-  return conclude(verdicts, secondsSince(begin), options.json, io, leftOut);
-}
-
 const CORES = availableParallelism();
 
 /** One worker is at so many states for longer than another is at most of the small models. */
 const LONG_STATES = 100_000;
-
-/** The verdicts in the order of the models. */
-function verdictsOf(
-  models: readonly Model[],
-  options: ModelArguments,
-  checker: ModelChecker,
-  io: CommandIo,
-): AsyncIterable<ModelVerdict> {
-  const { listen } = options;
-  return listen === null
-    ? shareCores(tasksOf(models, options, checker, io), CORES)
-    : distributedVerdicts(models, { ...options, listen }, checker, io);
-}
 
 /** Models that TLC searches with one worker share the cores; the others take them all. */
 function tasksOf(
@@ -216,26 +166,35 @@ function workersOf(model: Model, checkpoints: Checkpoints | null): number {
   return saved === null ? (model.workers ?? CORES) : workersOfCheckpoint(saved);
 }
 
-function secondsSince(begin: number): number {
-  return (performance.now() - begin) / 1000;
-}
-
-function conclude(
-  verdicts: readonly ModelVerdict[],
-  seconds: number,
-  json: boolean,
+/** Prints the outcomes as they come, one for each model in order, and then a summary. */
+async function report(
+  models: readonly Model[],
+  outcomes: AsyncIterable<ModelVerdict | LeftOut>,
+  { json, engine }: ModelArguments,
   io: CommandIo,
-  leftOut: readonly LeftOut[] | null = null,
-): ExitCode {
+): Promise<ExitCode> {
+  const begin = performance.now();
+  const verdicts: ModelVerdict[] = [];
+  const leftOut: LeftOut[] = [];
+  for await (const outcome of outcomes) {
+    const model = models[verdicts.length + leftOut.length] as Model;
+    if ("why" in outcome) {
+      leftOut.push(outcome);
+      if (!json) io.stdout(`- ${outcome.name} is left out: ${outcome.why}\n`);
+    } else {
+      verdicts.push(outcome);
+      if (!json) io.stdout(verdictText(model, outcome, models.length === 1, io));
+    }
+  }
+  const seconds = (performance.now() - begin) / 1000;
   const failed = verdicts.filter(({ ok }) => !ok).map(({ name }) => name);
   if (json) {
-    const document = { models: verdicts, ...(leftOut === null ? {} : { leftOut }) };
-    io.stdout(jsonText(document));
+    io.stdout(jsonText({ models: verdicts, ...(engine === "compiled" ? { leftOut } : {}) }));
   } else if (verdicts.length !== 1) {
     const states = verdicts.reduce((sum, { distinctStates }) => sum + (distinctStates ?? 0), 0);
     io.stdout(
       `${counted(verdicts.length, "model")}, ${failed.length === 0 ? "all as the manifest says" : `${failed.length} not as the manifest says: ${failed.join(", ")}`}; ` +
-        `${leftOut === null || leftOut.length === 0 ? "" : `${leftOut.length} left out; `}` +
+        `${leftOut.length === 0 ? "" : `${leftOut.length} left out; `}` +
         `${counted(states, "distinct state")}, ${duration(seconds)}\n`,
     );
   }

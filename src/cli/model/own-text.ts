@@ -9,7 +9,7 @@ import type { CommandIo } from "../command.ts";
 import { mark, styled } from "../io.ts";
 import { counted, duration } from "../progress.ts";
 import { quoted, quotedAll } from "../quoted.ts";
-import { actionsText, countsText } from "./text.ts";
+import { actionsText, countsText, resultText } from "./text.ts";
 import { type WithoutOverrides, withoutOverridesText } from "./without-overrides.ts";
 
 /** What an engine found of a model of one's own. */
@@ -31,7 +31,7 @@ export function ownVerdictText(own: OwnModel, verdict: OwnVerdict, io: CommandIo
   const { name, engine, ok, counterexample, why, overrides, actions, neverTaken } = verdict;
   const by = engine === "tlc" ? "TLC" : "the compiled engine";
   const lines = [
-    `${mark(io, ok)} ${name}: ${resultText(own, verdict)}${countsText(verdict)}, ${duration(verdict.seconds)}, by ${by}`,
+    `${mark(io, ok)} ${name}: ${ownResultText(own, verdict)}${countsText(verdict)}, ${duration(verdict.seconds)}, by ${by}`,
     ...problemsOf(verdict).map((problem) => `  ${styled(io, "red", problem)}`),
     ...(why === null ? [] : whyLines(why)),
     ...(counterexample.length > 0 ? ["  The steps:", showSteps(counterexample)] : []),
@@ -49,18 +49,12 @@ export function ownVerdictText(own: OwnModel, verdict: OwnVerdict, io: CommandIo
   return `${lines.join("\n")}\n`;
 }
 
-function resultText(
-  { configuration, model }: OwnModel,
-  { result, violated, ok }: OwnVerdict,
-): string {
-  if (result === "error") return "not checked";
-  if (result === "pass" && model.simulate !== undefined) {
+function ownResultText({ configuration, model }: OwnModel, verdict: OwnVerdict): string {
+  if (verdict.result === "pass" && model.simulate !== undefined) {
     return `nothing is violated in ${counted(model.simulate.behaviours, "random behaviour")}`;
   }
-  if (result === "pass") return "every property holds";
-  if (violated === "Deadlock") return "deadlock";
-  const one = violated ?? `one of ${configuration.properties.join(", ")}`;
-  return `${one} is violated${ok ? ", as expected" : ""}`;
+  if (verdict.violated === "Deadlock") return "deadlock";
+  return resultText(verdict, `one of ${configuration.properties.join(", ")}`);
 }
 
 /** What the first line has not said yet. */

@@ -15,25 +15,22 @@ import { type Searched, searchOwn, withNamedSteps } from "./search-own.ts";
 import { progressOf } from "./text.ts";
 import { searchWithoutOverrides } from "./without-overrides.ts";
 
-interface Checked {
-  readonly verdict: OwnVerdict;
-  readonly printed: readonly PrintedState[];
-}
-
 /** @throws CommandError for files that are no model, or that the engine refuses */
 export async function checkOwnModel(options: ModelArguments, io: CommandIo): Promise<ExitCode> {
   const own = simulated(foundModel(options.names), options);
   if (options.out !== null) outFolder(options.out);
   const engines = options.engine === "both" ? (["tlc", "compiled"] as const) : [options.engine];
-  const checked: Checked[] = [];
+  const verdicts: OwnVerdict[] = [];
+  let printed: readonly PrintedState[] = [];
   for (const engine of engines) {
     const workers = options.workers ?? 1;
     const onProgress = progressOf(own.model, workers, io);
     const behaviours = options.simulate === null ? undefined : (options.out ?? undefined);
     const searched = await searchOwn(own, { engine, workers, onProgress, behaviours }, io);
-    checked.push(await checkedOf(own, options, searched, checked[0]?.verdict, io));
+    const isFirst = verdicts.length === 0;
+    if (isFirst) printed = searched.report.counterexample;
+    verdicts.push(await verdictOf(own, options, searched, isFirst, io));
   }
-  const verdicts = checked.map(({ verdict }) => verdict);
   const disagreement = disagreementOf(verdicts);
   const texts = verdicts.map((verdict, place) => {
     const text = ownVerdictText(own, verdict, io);
@@ -43,7 +40,6 @@ export async function checkOwnModel(options: ModelArguments, io: CommandIo): Pro
   if (verdicts.length > 1) texts.push(`${disagreement ?? "Both engines agree."}\n`);
   if (options.isItf) {
     io.stderr(texts.join(""));
-    const printed = checked[0]?.printed ?? [];
     if (printed.length > 0) io.stdout(jsonText(itfOf(own.files.join(" "), printed)));
   } else if (options.json) {
     io.stdout(jsonText({ models: verdicts, ...(verdicts.length > 1 ? { disagreement } : {}) }));
@@ -73,14 +69,14 @@ function simulated(own: OwnModel, { simulate: behaviours }: ModelArguments): Own
 /** The same behaviours each time, long enough for what Raft does in two terms. */
 const RANDOM = { depth: 50, seed: 1 };
 
-/** @param first what another engine said before: what follows from a counterexample is looked for once */
-async function checkedOf(
+/** @param isFirst of the engines: what follows from a counterexample is looked for once */
+async function verdictOf(
   own: OwnModel,
   options: ModelArguments,
   searched: Searched,
-  first: OwnVerdict | undefined,
+  isFirst: boolean,
   io: CommandIo,
-): Promise<Checked> {
+): Promise<OwnVerdict> {
   const { report, seconds, workers, engine } = searched;
   const { expected, expectedStates, out } = options;
   const { model, folder, configuration } = own;
@@ -96,9 +92,9 @@ async function checkedOf(
   if (expectedStates !== null && report.distinctStates !== expectedStates) {
     problems.push(`expected ${expectedStates} distinct states, found ${report.distinctStates}`);
   }
-  const isNews = report.result === "fail" && first === undefined;
+  const isNews = report.result === "fail" && isFirst;
   const trace = isNews ? traceOfCounterexample(own, judged.violated, counterexample) : null;
-  const verdict = {
+  return {
     ...judged,
     ...{ problems, ok: problems.length === 0, engine },
     neverTaken: report.result === "pass" ? neverTaken : [],
@@ -107,7 +103,6 @@ async function checkedOf(
     without: isNews && expected === null ? await searchWithoutOverrides(own, searched, io) : null,
     trace: trace === null ? null : saveCounterexample(out, own, trace, io),
   };
-  return { verdict, printed: report.counterexample };
 }
 
 /** Counts are compared where all states were visited: each engine has an order of its own. */

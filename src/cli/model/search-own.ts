@@ -8,11 +8,11 @@ import { complaintOfParser } from "../../model-check/complaints.ts";
 import { adviceOn } from "../../model-check/own/advice.ts";
 import { isOfRaft, nameSteps, namesItsStep } from "../../model-check/own/name-steps.ts";
 import type { OwnModel } from "../../model-check/own/own-model.ts";
-import { runTlc } from "../../model-check/run-tlc.ts";
+import { runTlc, type TlcRun } from "../../model-check/run-tlc.ts";
 import type { TlcProgress, TlcReport } from "../../model-check/tlc-report.ts";
 import { badInput, type CommandIo } from "../command.ts";
 import { quotedAll } from "../quoted.ts";
-import { locateChecker, locateOwnParser } from "./locate.ts";
+import { locateChecker } from "./locate.ts";
 
 export type OwnEngine = "tlc" | "compiled";
 
@@ -24,14 +24,9 @@ export interface Searched {
   readonly workers: number;
 }
 
-export interface SearchOptions {
+interface SearchOptions extends Pick<TlcRun, "workers" | "behaviours" | "mostSeconds"> {
   readonly engine: OwnEngine;
-  readonly workers: number;
   readonly onProgress: (progress: TlcProgress) => void;
-  /** Where random behaviours go; absent: nowhere. */
-  readonly behaviours?: string | undefined;
-  /** The search is given up after so long; absent: it comes to its end. */
-  readonly mostSeconds?: number;
 }
 
 /** @throws CommandError for a spec that is not correct, or that the compiled engine refuses */
@@ -40,33 +35,20 @@ export async function searchOwn(
   options: SearchOptions,
   io: CommandIo,
 ): Promise<Searched> {
-  const { engine, workers } = options;
-  const search = engine === "tlc" ? byTlc : byCompiledEngine;
-  const { report, begin } = await search(own, options, io);
-  return { engine, workers, report, seconds: (performance.now() - begin) / 1000 };
-}
-
-interface Run {
-  readonly report: TlcReport;
-  readonly begin: number;
-}
-
-async function byTlc(own: OwnModel, options: SearchOptions, io: CommandIo): Promise<Run> {
-  const checker = await locateChecker(io);
-  const begin = performance.now();
-  const coverage = own.model.simulate === undefined;
-  return { report: await runTlc({ ...checker, ...own, ...options, coverage }), begin };
-}
-
-async function byCompiledEngine(
-  own: OwnModel,
-  { onProgress, mostSeconds = Infinity }: SearchOptions,
-  io: CommandIo,
-): Promise<Run> {
+  const { engine, workers, onProgress, mostSeconds = Infinity } = options;
+  const timed = async (search: () => TlcReport | Promise<TlcReport>): Promise<Searched> => {
+    const begin = performance.now();
+    const report = await search();
+    return { engine, workers, report, seconds: (performance.now() - begin) / 1000 };
+  };
+  if (engine === "tlc") {
+    const checker = await locateChecker(io);
+    const coverage = own.model.simulate === undefined;
+    return await timed(() => runTlc({ ...checker, ...own, ...options, coverage }));
+  }
   try {
     const spec = await compilerOf(own, io).compile(own.model);
-    const begin = performance.now();
-    return { report: exploreOwn(spec, onProgress, mostSeconds), begin };
+    return await timed(() => exploreOwn(spec, onProgress, mostSeconds));
   } catch (error) {
     if (error instanceof ParseError) throw badInput(complaintOfParser(error.message));
     // What no engine can do anything with.
@@ -82,7 +64,8 @@ async function byCompiledEngine(
 }
 
 function compilerOf({ folder, libraries }: OwnModel, io: CommandIo): ModelCompiler {
-  return new ModelCompiler(() => locateOwnParser(io), folder, libraries);
+  const why = "SANY, the parser of TLC, has to read the spec, whatever engine checks it.";
+  return new ModelCompiler(() => locateChecker(io, why), folder, libraries);
 }
 
 /**

@@ -1,4 +1,6 @@
 /** What `lockstep model` prints of models, while TLC works on them and after. */
+
+import type { CompiledVerdict } from "../../model-check/compiled/explore-model.ts";
 import { showSteps } from "../../model-check/counterexample.ts";
 import type { Model } from "../../model-check/manifest.ts";
 import type { TlcProgress } from "../../model-check/tlc-report.ts";
@@ -56,7 +58,7 @@ function timeLeft(model: Model, { generatedStates }: TlcProgress, rate: number):
 /** What became of a model; of the only one with its steps and its actions. */
 export function verdictText(
   model: Model,
-  verdict: ModelVerdict,
+  verdict: ModelVerdict & Partial<CompiledVerdict>,
   isOnly: boolean,
   io: CommandIo,
 ): string {
@@ -71,6 +73,7 @@ export function verdictText(
     lines.push(`  ${model.shows} The steps:`, showSteps(verdict.counterexample));
   }
   if (isOnly && Object.keys(verdict.actions).length > 0) lines.push(actionsText(verdict));
+  if (isOnly && verdict.notCompared) lines.push(`  ${verdict.notCompared}`);
   return `${lines.join("\n")}\n`;
 }
 
@@ -83,17 +86,11 @@ export function countsText({ distinctStates, generatedStates }: ModelVerdict): s
     : `, ${withCommas(distinctStates)} distinct of ${states}`;
 }
 
-function resultText(verdict: ModelVerdict): string {
-  switch (verdict.result) {
-    case "pass":
-      return "every property holds";
-    case "fail":
-      return verdict.ok
-        ? `${verdict.violated} is violated, as expected`
-        : `${verdict.violated ?? "a property"} is violated`;
-    case "error":
-      return "not checked";
-  }
+/** The result in a few words. `unnamed` stands for a violated property that TLC does not name. */
+export function resultText({ result, violated, ok }: ModelVerdict, unnamed = "a property"): string {
+  if (result === "error") return "not checked";
+  if (result === "pass") return "every property holds";
+  return `${violated ?? unnamed} is violated${ok ? ", as expected" : ""}`;
 }
 
 export function actionsText(verdict: ModelVerdict): string {

@@ -1,13 +1,9 @@
 /** What comes of a model of one's own without the operators that it replaces. */
 import { writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import type { OwnModel } from "../../model-check/own/own-model.ts";
-import {
-  configurationWithout,
-  overridesToDrop,
-  withConfiguration,
-} from "../../model-check/own/without-overrides.ts";
-import { makeScratchFolder } from "../../setup/scratch.ts";
+import { configurationWithout, overridesToDrop } from "../../model-check/own/without-overrides.ts";
+import { withScratchFolder } from "../../setup/scratch.ts";
 import type { CommandIo } from "../command.ts";
 import { counted } from "../progress.ts";
 import { type Searched, searchOwn } from "./search-own.ts";
@@ -34,19 +30,17 @@ export async function searchWithoutOverrides(
   if (dropped.length === 0) return null;
   const overrides = dropped.map(({ name, target }) => `${name} <- ${target}`);
   io.stderr(`${own.model.name}: the same without ${overrides.join(", ")}\n`);
-  const scratch = makeScratchFolder("lockstep-without-");
-  try {
-    const file = join(scratch.folder, "Without.cfg");
+  return await withScratchFolder("lockstep-without-", async (scratch) => {
+    const file = join(scratch, "Without.cfg");
     writeFileSync(file, configurationWithout(own, dropped));
     const options = { engine, workers, mostSeconds: MOST_SECONDS, onProgress: () => undefined };
-    const { report, seconds } = await searchOwn(withConfiguration(own, file), options, io);
+    const model = { ...own.model, config: relative(own.folder, file) };
+    const { report, seconds } = await searchOwn({ ...own, model }, options, io);
     const { violated, distinctStates } = report;
     const isUnfinished = report.result === "error" && seconds >= MOST_SECONDS;
     const result = isUnfinished ? "unfinished" : report.result;
     return { overrides, result, violated, distinctStates };
-  } finally {
-    await scratch.remove();
-  }
+  });
 }
 
 /** In one line; none where it could not be checked. */

@@ -5,12 +5,8 @@ import type { CompiledSpec, State } from "../../engine/spec.ts";
 import type { Value } from "../../engine/values.ts";
 import { walk } from "../../engine/walk.ts";
 import { type Model, modelsFolder, type Simulation } from "../manifest.ts";
-import type { PrintedState, TlcProgress, TlcReport } from "../tlc-report.ts";
+import type { Observer, PrintedState, TlcProgress, TlcReport } from "../tlc-report.ts";
 import { judge, type ModelVerdict } from "../verdict.ts";
-
-interface ExploreModelOptions {
-  readonly onProgress?: (progress: TlcProgress) => void;
-}
 
 /** What the compiled engine found of a model, and what of the manifest it could not compare. */
 export interface CompiledVerdict extends ModelVerdict {
@@ -22,7 +18,7 @@ export interface CompiledVerdict extends ModelVerdict {
 export function exploreModel(
   model: Model,
   spec: CompiledSpec,
-  options: ExploreModelOptions = {},
+  options: Pick<Observer, "onProgress"> = {},
 ): CompiledVerdict {
   const begin = performance.now();
   const { simulate } = model;
@@ -30,17 +26,11 @@ export function exploreModel(
   const report = "countsAsTlc" in found ? reportOf(found) : found;
   const notCompared = "countsAsTlc" in found ? whyNotCompared(model, found) : null;
   const seconds = (performance.now() - begin) / 1000;
-  const measured = {
-    report,
-    seconds,
-    workers: 1,
-    folder: modelsFolder(),
-    engine: ENGINE,
-  };
-  return { ...judge(comparable(model, notCompared), measured), notCompared };
+  const engine = "the compiled engine";
+  const measured = { report, seconds, workers: 1, folder: modelsFolder(), engine };
+  const { distinctStates, generatedStates, ...uncounted } = model;
+  return { ...judge(notCompared === null ? model : uncounted, measured), notCompared };
 }
-
-const ENGINE = "the compiled engine";
 
 /** A search that ends early ends within a level, whose order is each engine's own. */
 function whyNotCompared(model: Model, exploration: Exploration): string | null {
@@ -58,12 +48,6 @@ function whyNotCompared(model: Model, exploration: Exploration): string | null {
     "do not determine, TLC tells apart states that are alike under SYMMETRY, by the order in which " +
     "its parser met the names"
   );
-}
-
-function comparable(model: Model, notCompared: string | null): Model {
-  if (notCompared === null) return model;
-  const { distinctStates, generatedStates, ...rest } = model;
-  return rest;
 }
 
 /** Ends a search that takes too long. */

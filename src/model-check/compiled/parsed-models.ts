@@ -10,12 +10,8 @@ import { type PackedSpecs, pack, unpack } from "../../compiler/packed.ts";
 import { readSpec } from "../../compiler/read.ts";
 import { exportXml } from "../../compiler/sany.ts";
 import type { SpecTree } from "../../compiler/tree.ts";
-
-/** Java, and TLC's jar with SANY in it. */
-export interface Parser {
-  readonly java: string;
-  readonly jar: string;
-}
+import type { ModelChecker } from "../check-model.ts";
+import { readModules } from "../own/definitions.ts";
 
 export interface ParsedModels extends PackedSpecs {
   /** Of each root module, the SHA-256 of its text and of those that it extends or instantiates. */
@@ -45,7 +41,7 @@ export async function isCurrent(
   module: string,
   folder: string,
 ): Promise<boolean> {
-  return parsed?.digests[module] === (await digestOf(module, folder));
+  return parsed?.digests[module] === digestOf(module, folder);
 }
 
 /** A root module as it was parsed; null where its text, or one it rests on, is another since. */
@@ -63,7 +59,7 @@ export async function currentTree(
 export async function parseModule(
   module: string,
   folder: string,
-  { java, jar }: Parser,
+  { java, jar }: ModelChecker,
   libraries: readonly string[] = [join(folder, "..")],
 ): Promise<SpecTree> {
   const file = join(folder, `${module}.tla`);
@@ -80,7 +76,7 @@ export async function parsedText(
   const digests: Record<string, string> = {};
   for (const module of modules) {
     trees.push(await treeOf(module));
-    digests[module] = await digestOf(module, folder);
+    digests[module] = digestOf(module, folder);
   }
   return textOf({ digests, ...pack(trees) });
 }
@@ -99,25 +95,11 @@ function textOf({ specs, digests, ...tables }: ParsedModels): string {
   return `{\n${[...lists, ...maps].join(",\n")}\n}\n`;
 }
 
-const NAMES_MODULES = /\b(?:EXTENDS|INSTANCE)\s+(\w+(?:\s*,\s*\w+)*)/g;
-
 /** The digest of a root module and of what it rests on, the standard modules aside. */
-async function digestOf(module: string, folder: string): Promise<string> {
-  const texts = new Map<string, string>();
-  const read = async (name: string): Promise<void> => {
-    const file = [folder, join(folder, "..")]
-      .map((each) => join(each, `${name}.tla`))
-      .find((each) => existsSync(each));
-    if (file === undefined || texts.has(name)) return;
-    const text = (await readFile(file, "utf8")).replaceAll("\r\n", "\n");
-    texts.set(name, text);
-    for (const [, names = ""] of text.matchAll(NAMES_MODULES)) {
-      for (const each of names.split(",")) await read(each.trim());
-    }
-  };
-  await read(module);
+function digestOf(module: string, folder: string): string {
+  const modules = readModules(module, [folder, join(folder, "..")]);
   const hash = createHash("sha256");
-  for (const [name, text] of [...texts].sort(([a], [b]) => (a < b ? -1 : 1))) {
+  for (const [name, { text }] of [...modules].sort(([a], [b]) => (a < b ? -1 : 1))) {
     hash.update(`${name} ${text.length}\n${text}`);
   }
   return hash.digest("hex");

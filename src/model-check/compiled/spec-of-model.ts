@@ -6,26 +6,21 @@ import { generate } from "../../compiler/generate.ts";
 import type { SpecTree } from "../../compiler/tree.ts";
 import { constantsOf, loadSpec, ModelValues } from "../../engine/load.ts";
 import type { CompiledSpec } from "../../engine/spec.ts";
+import type { ModelChecker } from "../check-model.ts";
 import { type Model, modelsFolder } from "../manifest.ts";
-import {
-  currentTree,
-  type ParsedModels,
-  type Parser,
-  parseModule,
-  readParsed,
-} from "./parsed-models.ts";
+import { currentTree, type ParsedModels, parseModule, readParsed } from "./parsed-models.ts";
 
 /** Compiles models, each module read once. */
 export class ModelCompiler {
   readonly #folder: string;
   readonly #libraries: readonly string[] | undefined;
-  readonly #parser: () => Promise<Parser>;
+  readonly #parser: () => Promise<ModelChecker>;
   readonly #trees = new Map<string, Promise<SpecTree>>();
   #parsed: Promise<ParsedModels | null> | null = null;
 
   /** `parser` is asked for only where a module's text is not the one that was committed parsed. */
   constructor(
-    parser: () => Promise<Parser>,
+    parser: () => Promise<ModelChecker>,
     folder = modelsFolder(),
     libraries?: readonly string[],
   ) {

@@ -29,8 +29,8 @@ const ADVICE: readonly Advice[] = [
   },
 ];
 
-function placeOf({ model, folder, libraries }: OwnModel, name: string): string {
-  const definition = readDefinitions(model.module, [folder, ...libraries]).get(name);
+function placeOf(own: OwnModel, name: string): string {
+  const definition = readDefinitions(own).get(name);
   return definition === undefined
     ? name
     : `${name}, ${basename(definition.file)}, line ${definition.line}`;

@@ -1,6 +1,7 @@
 /** Finds the definitions of a model's modules in their text, to say what a property looks at. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { OwnModel } from "./own-model.ts";
 
 export interface Definition {
   readonly file: string;
@@ -14,33 +15,31 @@ const DEFINES = /^(?:LOCAL\s+)?(\w+)(?:\([^)]*\)|\[[^\]]*\])?\s*==/;
 const ENDS =
   /^(?:\s*$|-{4}|={4}|\(\*|\\\*|(?:VARIABLE|CONSTANT|ASSUME|THEOREM|INSTANCE|RECURSIVE)S?\b)/;
 
-/** The definitions at the margin of a root module and of those that it rests on, by name. */
-export function readDefinitions(
-  root: string,
-  folders: readonly string[],
-): ReadonlyMap<string, Definition> {
-  const found = new Map<string, Definition>();
-  const read = new Set<string>();
+/** A root module and those that it rests on, by name; the standard modules are left out. */
+export function readModules(root: string, folders: readonly string[]) {
+  const modules = new Map<string, { readonly file: string; readonly text: string }>();
   const visit = (module: string): void => {
-    const file = folders
-      .map((each) => join(each, `${module}.tla`))
-      .find((each) => existsSync(each));
-    if (file === undefined || read.has(file)) return;
-    read.add(file);
-    const text = readFileSync(file, "utf8");
-    for (const [name, definition] of definitionsOf(file, text)) {
-      if (!found.has(name)) found.set(name, definition);
-    }
+    const file = folders.map((each) => join(each, `${module}.tla`)).find(existsSync);
+    if (file === undefined || modules.has(module)) return;
+    const text = readFileSync(file, "utf8").replaceAll("\r\n", "\n");
+    modules.set(module, { file, text });
     for (const [, names = ""] of text.matchAll(NAMES_MODULES)) {
       for (const name of names.split(",")) visit(name.trim());
     }
   };
   visit(root);
-  return found;
+  return modules;
+}
+
+/** The definitions at the margin of a model's modules, by name: of two, the first. */
+export function readDefinitions(own: OwnModel): ReadonlyMap<string, Definition> {
+  const modules = readModules(own.model.module, [own.folder, ...own.libraries]);
+  const all = [...modules.values()].flatMap(({ file, text }) => [...definitionsOf(file, text)]);
+  return new Map(all.reverse());
 }
 
 function* definitionsOf(file: string, text: string): Generator<[string, Definition]> {
-  const lines = text.split(/\r?\n/);
+  const lines = text.split("\n");
   for (const [place, line] of lines.entries()) {
     const name = DEFINES.exec(line)?.[1];
     if (name === undefined) continue;

@@ -2,7 +2,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { type Configuration, parseConfiguration } from "../../compiler/configuration.ts";
-import { RefusedError } from "../../engine/errors.ts";
 import { type Model, modelsFolder } from "../manifest.ts";
 
 export interface OwnModel {
@@ -78,9 +77,6 @@ function readConfiguration(file: string): Configuration {
   try {
     return parseConfiguration(readFileSync(file, "utf8"));
   } catch (error) {
-    if (error instanceof RefusedError || error instanceof Error) {
-      throw new NoModelError(`${file}: ${error.message}`);
-    }
-    throw error;
+    throw error instanceof Error ? new NoModelError(`${file}: ${error.message}`) : error;
   }
 }

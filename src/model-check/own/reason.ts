@@ -17,13 +17,13 @@ export interface Reason {
 
 /** Null where nothing is violated. */
 export function reasonOf(
-  { model, folder, libraries }: OwnModel,
+  own: OwnModel,
   violated: string | null,
   { result, counterexample }: TlcReport,
 ): Reason | null {
   const last = counterexample.findLast(({ ending }) => ending === null);
   if (result !== "fail" || last === undefined) return null;
-  const definitions = readDefinitions(model.module, [folder, ...libraries]);
+  const definitions = readDefinitions(own);
   const definition = definitions.get(violated ?? "") ?? null;
   const ending = counterexample.at(-1);
   const repeatsFrom = ending?.ending === "loop" ? ending.number : null;

@@ -1,6 +1,6 @@
 /** A model of one's own as it is without the operators that it replaces on purpose. */
 import { readFileSync } from "node:fs";
-import { dirname, relative, resolve } from "node:path";
+import { dirname, resolve } from "node:path";
 import type { Override } from "../../compiler/configuration.ts";
 import { readDefinitions } from "./definitions.ts";
 import type { OwnModel } from "./own-model.ts";
@@ -10,17 +10,12 @@ import type { OwnModel } from "./own-model.ts";
  * that are left of a rule of Raft. What Lockstep's modules for models replace is none, since they rest on it; nor is
  * what gives a constant its value, or makes a set of a standard module finite.
  */
-export function overridesToDrop({
-  model,
-  folder,
-  libraries,
-  configuration,
-}: OwnModel): readonly Override[] {
-  const definitions = readDefinitions(model.module, [folder, ...libraries]);
-  return configuration.overrides.filter(({ name, target }) => {
+export function overridesToDrop(own: OwnModel): readonly Override[] {
+  const definitions = readDefinitions(own);
+  return own.configuration.overrides.filter(({ name, target }) => {
     const replacing = definitions.get(target);
     if (!definitions.has(name) || replacing === undefined) return false;
-    return target.startsWith("Forgotten") || !libraries.includes(dirname(replacing.file));
+    return target.startsWith("Forgotten") || !own.libraries.includes(dirname(replacing.file));
   });
 }
 
@@ -33,9 +28,4 @@ export function configurationWithout(own: OwnModel, overrides: readonly Override
       "",
     );
   }, text);
-}
-
-/** The model with another configuration. */
-export function withConfiguration(own: OwnModel, file: string): OwnModel {
-  return { ...own, model: { ...own.model, config: relative(own.folder, file) } };
 }
