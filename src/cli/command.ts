@@ -54,16 +54,15 @@ export class CommandError extends Error {
 /** A history too much for the check shows neither that it holds nor that it does not. */
 export type RunVerdict = "holds" | "violated" | "undecided";
 
+/** The verdict on a run, given the histories that were too much. */
+export function runVerdict(isFaultless: boolean, undecided: readonly unknown[]): RunVerdict {
+  if (!isFaultless) return "violated";
+  return undecided.length === 0 ? "holds" : "undecided";
+}
+
 /** What cannot be decided is no violation, and must not pass either. */
 export function exitCodeOfVerdict(verdict: RunVerdict): ExitCode {
-  switch (verdict) {
-    case "holds":
-      return EXIT.holds;
-    case "violated":
-      return EXIT.violated;
-    case "undecided":
-      return EXIT.environment;
-  }
+  return verdict === "undecided" ? EXIT.environment : EXIT[verdict];
 }
 
 /** Bad usage or bad input, with its message for the user. */

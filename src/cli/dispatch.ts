@@ -36,12 +36,12 @@ export async function dispatch(
     io.stdout(overview(commands));
     return EXIT.holds;
   }
-  if (first === "help") return await help(rest[0], commands, io);
+  if (first === "help") return await dispatch([...rest.slice(0, 1), "--help"], commands, io);
   const listed = commands.find(({ name }) => name === first);
   if (listed === undefined) return unknownCommand(first, commands, io);
   const command = await listed.load();
   if (asksForHelp(rest)) {
-    io.stdout(ending(command.help));
+    io.stdout(command.help);
     return EXIT.holds;
   }
   return await runCommand(command, rest, io);
@@ -50,20 +50,7 @@ export async function dispatch(
 /** The version of the package. */
 export function version(): string {
   const text = readFileSync(join(packageFolder(), "package.json"), "utf8");
-  const parsed: unknown = JSON.parse(text);
-  const isOurs = typeof parsed === "object" && parsed !== null && "version" in parsed;
-  return isOurs ? String(parsed.version) : "unknown";
-}
-
-async function help(
-  name: string | undefined,
-  commands: readonly ListedCommand[],
-  io: CommandIo,
-): Promise<ExitCode> {
-  const listed = commands.find((candidate) => candidate.name === name);
-  if (name !== undefined && listed === undefined) return unknownCommand(name, commands, io);
-  io.stdout(listed === undefined ? overview(commands) : ending((await listed.load()).help));
-  return EXIT.holds;
+  return String(JSON.parse(text).version ?? "unknown");
 }
 
 function overview(commands: readonly ListedCommand[]): string {
@@ -84,10 +71,6 @@ colours off. Commands create the missing folders of the files that they write.
 Exit codes: 0 yes, everything holds or is done; 1 no, something that was checked or expected does
 not hold; 2 bad usage or input; 3 the machine lacks something.
 `;
-}
-
-function ending(text: string): string {
-  return text.endsWith("\n") ? text : `${text}\n`;
 }
 
 function asksForHelp(args: readonly string[]): boolean {

@@ -1,7 +1,7 @@
 /** What a command sees of the process that it runs in. */
 import { styleText } from "node:util";
 import type { Environment } from "../setup/environment.ts";
-import { type CommandIo, EXIT } from "./command.ts";
+import { type CommandIo, EXIT, type RunVerdict } from "./command.ts";
 
 /**
  * The process's own streams. A reader that goes away (`lockstep … | head`) is no error: the command
@@ -60,6 +60,27 @@ export function styled(io: CommandIo, style: Style, text: string): string {
 /** Whether something is as it should be, in one character. */
 export function mark(io: CommandIo, isGood: boolean): string {
   return isGood ? styled(io, "green", "✓") : styled(io, "red", "✗");
+}
+
+const VERDICTS = {
+  holds: { style: "green", word: "PASSED", meaning: "everything holds" },
+  violated: { style: "red", word: "FAILED", meaning: "see above" },
+  undecided: {
+    style: "yellow",
+    word: "UNDECIDED",
+    meaning: "nothing wrong was found, but some histories are too large to check",
+  },
+} as const;
+
+/** A verdict in one word. */
+export function verdictWord(io: CommandIo, verdict: RunVerdict): string {
+  return styled(io, VERDICTS[verdict].style, VERDICTS[verdict].word);
+}
+
+/** A verdict as the sentence that ends a summary. */
+export function verdictSentence(io: CommandIo, verdict: RunVerdict): string {
+  const { style, word, meaning } = VERDICTS[verdict];
+  return styled(io, style, `${word}: ${meaning}.`);
 }
 
 /** The one document of `--json`. */

@@ -55,3 +55,9 @@ export function makeCacheFolder(folder: string): void {
     );
   }
 }
+
+/** What is the same for all paths of one file or folder; null where neither is there. */
+export function identityOf(path: string): string | null {
+  const stats = statsOf(path);
+  return stats?.isFile() || stats?.isDirectory() ? `${stats.dev}:${stats.ino}` : null;
+}

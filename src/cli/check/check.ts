@@ -1,12 +1,12 @@
 /** `lockstep check`: recorded executions held against the spec. */
+
+import { pathToFileURL } from "node:url";
 import {
   type CheckOptions,
   type CheckResult,
   checkPaths,
   coverageGaps,
   lintFile,
-  listTraces,
-  type MalformedTrace,
   readWords,
 } from "../../../trace-check/index.ts";
 import { packageFolder } from "../../setup/environment.ts";
@@ -23,14 +23,14 @@ import { version } from "../dispatch.ts";
 import { jsonText } from "../io.ts";
 import { cannotWrite } from "../out-folder.ts";
 import { counted, progressTeller, withCommas } from "../progress.ts";
-import { type CheckArguments, parseCheckArguments } from "./arguments.ts";
+import { type CheckArguments, type FileReport, parseCheckArguments } from "./arguments.ts";
 import { engineNamed, styleOf } from "./engine.ts";
 import { judgeHistoryFile, namesHistory } from "./history.ts";
 import { minimalWriter } from "./minimal.ts";
-import { explorerReport, openInBrowser, placeToOpen } from "./open.ts";
+import { explorerReport, openAddress, placeToOpen } from "./open.ts";
 import { refuseOverwriting } from "./overwriting.ts";
 import { type Report, reportInto, reportTo } from "./reports.ts";
-import { checkResumably, specDigest } from "./resumable.ts";
+import { checkResumably, filesOf, type ResumedResult, specDigest } from "./resumable.ts";
 
 const SECONDS_BETWEEN_PROGRESS = 1;
 
@@ -94,25 +94,29 @@ export const checkCommand: Command = {
     const options = parseCheckArguments(args);
     if (options.lint) return await lint(options, io);
     await refuseOverwriting(options);
-    const page = options.open ? pageOf(options) : null;
+    const { fileReports } = options;
+    // --open shows the HTML report that is written anyway, or else one of its own and the explorer.
+    let page = fileReports.find(({ format }) => format === "html")?.file;
     const unwritten: CommandError[] = [];
-    const isReportAsked = options.fileReports.some(({ format }) => format === "html");
-    const explored = options.open && !isReportAsked ? explorerReport() : null;
     const onUnwritten = (what: string) => (error: unknown) => {
       const fault = cannotWrite(what, error, "name another file");
       io.stderr(`lockstep check: ${fault.message}\n`);
       unwritten.push(fault);
     };
-    const reports = [
-      ...reportsOf(options, page, io, onUnwritten),
-      ...(explored === null ? [] : [explored]),
-    ];
-    const result = await judge(options, reports, io, onUnwritten);
-    for (const report of reports) report.finish(result);
+    const context = { version: version(), style: styleOf(io) };
+    const into = (report: FileReport) => reportInto(report, context, onUnwritten(report.file));
+    const reports = [reportTo(io.stdout, options.format, context), ...fileReports.map(into)];
+    const explored = explorerReport();
+    if (options.open && page === undefined) {
+      page = placeToOpen();
+      reports.push(into({ format: "html", file: page }), explored);
+    }
+    const { result, pictured } = await judge(options, reports, io, onUnwritten);
+    for (const report of reports) report.finish?.(result, pictured);
     if (options.format === "text" && result.eventsPerSecond > 0) {
       io.stderr(`${withCommas(result.eventsPerSecond)} events a second\n`);
     }
-    if (page !== null) await show(page, (await explored?.write()) ?? null, io);
+    if (options.open && page !== undefined) await show(page, await explored.write(), io);
     const exitCode = exitCodeOf(result, options, io);
     return exitCode === EXIT.holds ? (unwritten[0]?.exitCode ?? exitCode) : exitCode;
   },
@@ -126,7 +130,7 @@ async function judge(
   reports: readonly Report[],
   io: CommandIo,
   onUnwritten: OnUnwritten,
-): Promise<CheckResult> {
+): Promise<ResumedResult> {
   const check: CheckOptions = {
     engine: engineNamed(options.engine, options.workers, io),
     words: await readWords(packageFolder()),
@@ -135,13 +139,13 @@ async function judge(
     ...(options.minimiseInto === null ? {} : { minimise: minimalWriter(options.minimiseInto, io) }),
   };
   if (options.journal === null) {
-    const files = await countTraces(options.paths);
+    const files = (await filesOf(options.paths)).files.length;
     const tell = progressTeller(io, SECONDS_BETWEEN_PROGRESS);
-    return await checkPaths(options.paths, {
+    const result = await checkPaths(options.paths, {
       ...check,
       needsEvents: reports.some(({ needsEvents }) => needsEvents),
       onVerdict: (judged) => {
-        for (const report of reports) report.take(judged);
+        for (const report of reports) report.take?.(judged);
       },
       onProgress: (traces, events) =>
         tell(
@@ -149,10 +153,11 @@ async function judge(
             `checked ${counted(traces, "trace")} of ${counted(files, "file")}, ${counted(events, "event")}`,
         ),
     });
+    return { result, pictured: [] };
   }
   const { countRules, engine } = options;
   const judgedBy = { version: version(), spec: specDigest(), engine, countRules };
-  const resumed = await checkResumably(options.paths, {
+  return await checkResumably(options.paths, {
     journal: options.journal,
     judgedBy,
     check,
@@ -160,43 +165,11 @@ async function judge(
     onProgress: (done, files) =>
       io.stderr(`checked ${withCommas(done)} of ${counted(files, "file")}\n`),
   });
-  for (const pictured of resumed.pictured) {
-    for (const report of reports) report.remember(pictured);
-  }
-  return resumed.result;
-}
-
-async function countTraces(paths: readonly string[]): Promise<number> {
-  let files = 0;
-  for await (const found of listTraces(paths)) if (found.kind === "file") files++;
-  return files;
-}
-
-/** The HTML report that is opened: one that is written anyway, or one of its own. */
-function pageOf({ fileReports }: CheckArguments): string {
-  return fileReports.find(({ format }) => format === "html")?.file ?? placeToOpen();
-}
-
-function reportsOf(
-  options: CheckArguments,
-  page: string | null,
-  io: CommandIo,
-  onUnwritten: OnUnwritten,
-): readonly Report[] {
-  const context = { version: version(), style: styleOf(io) };
-  const isWritten = options.fileReports.some(({ file }) => file === page);
-  const pages = page === null || isWritten ? [] : [{ format: "html" as const, file: page }];
-  return [
-    reportTo((text) => io.stdout(text), options.format, context),
-    ...[...options.fileReports, ...pages].map((report) =>
-      reportInto(report, context, onUnwritten(report.file)),
-    ),
-  ];
 }
 
 /** Opens the explorer where it has something to show, else the report; tells of both. */
 async function show(report: string, explorer: string | null, io: CommandIo): Promise<void> {
-  const isOpen = await openInBrowser(explorer ?? report, io.env);
+  const isOpen = await openAddress(pathToFileURL(explorer ?? report).href, io.env);
   const places =
     explorer === null
       ? `the report is in ${report}`
@@ -211,12 +184,9 @@ async function show(report: string, explorer: string | null, io: CommandIo): Pro
 /** Judges the form alone, as text or JSON. Warnings are told and are no fault. */
 async function lint(options: CheckArguments, io: CommandIo): Promise<ExitCode> {
   const reports: LintReport[] = [];
-  const faults: MalformedTrace[] = [];
-  for await (const found of listTraces(options.paths)) {
-    if (found.kind === "malformed") faults.push(found.malformed);
-    else if (found.kind === "file") reports.push(await lintFile(found.file));
-    else io.stderr(`${found.note}\n`);
-  }
+  const { files, malformed: faults, notes } = await filesOf(options.paths);
+  for (const note of notes) io.stderr(`${note}\n`);
+  for (const file of files) reports.push(await lintFile(file));
   if (options.format === "json") {
     io.stdout(jsonText({ lint: reports, malformed: faults }));
   } else {

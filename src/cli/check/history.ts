@@ -8,9 +8,9 @@ import {
   type CommandIo,
   type ExitCode,
   exitCodeOfVerdict,
-  type RunVerdict,
+  runVerdict,
 } from "../command.ts";
-import { jsonText, styled } from "../io.ts";
+import { jsonText, verdictWord } from "../io.ts";
 import { parseFlags, refuseEmpty } from "../options.ts";
 import { counted } from "../progress.ts";
 
@@ -25,8 +25,7 @@ export async function judgeHistoryFile(args: readonly string[], io: CommandIo): 
   refuseEmpty("--history", values.history);
   const operations = await readHistory(values.history);
   const { fault, undecided } = checkLinearizability(operations);
-  const verdict: RunVerdict =
-    fault !== null ? "violated" : undecided.length > 0 ? "undecided" : "holds";
+  const verdict = runVerdict(fault === null, undecided);
   const answered = operations.filter((operation) => operation.answered !== null).length;
   const keys = new Set(operations.map(({ operation }) => operation.key)).size;
   if (values.json) {
@@ -34,26 +33,14 @@ export async function judgeHistoryFile(args: readonly string[], io: CommandIo): 
     io.stdout(jsonText({ verdict, answered, unknown, keys, fault, undecided }));
   } else {
     const of = `${counted(answered, "operation")} on ${counted(keys, "key")}`;
-    io.stdout(`${sentence(verdict, of, fault?.explanation ?? "", undecided, io)}\n`);
+    const sentences = {
+      holds: `${of}, as one store could have answered them`,
+      violated: `not linearizable: ${fault?.explanation}`,
+      undecided: `${of}; too large to check: ${undecided.join(", ")}`,
+    };
+    io.stdout(`${verdictWord(io, verdict)}  ${sentences[verdict]}\n`);
   }
   return exitCodeOfVerdict(verdict);
-}
-
-function sentence(
-  verdict: RunVerdict,
-  of: string,
-  explanation: string,
-  undecided: readonly string[],
-  io: CommandIo,
-): string {
-  switch (verdict) {
-    case "holds":
-      return `${styled(io, "green", "PASSED")}  ${of}, as one store could have answered them`;
-    case "violated":
-      return `${styled(io, "red", "FAILED")}  not linearizable: ${explanation}`;
-    case "undecided":
-      return `${styled(io, "yellow", "UNDECIDED")}  ${of}; too large to check: ${undecided.join(", ")}`;
-  }
 }
 
 async function readHistory(file: string): Promise<readonly HistoryOperation[]> {

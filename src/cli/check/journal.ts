@@ -5,20 +5,11 @@
  */
 
 import { createHash } from "node:crypto";
-import {
-  appendFileSync,
-  createReadStream,
-  existsSync,
-  readFileSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
-import { dirname } from "node:path";
+import { appendFileSync, createReadStream, existsSync, readFileSync, statSync } from "node:fs";
 import type { CheckResult, PicturedDivergence } from "../../../trace-check/index.ts";
-import { makeFolder } from "../../setup/folders.ts";
 import { reasonOf } from "../../setup/system-error.ts";
 import { badInput, type CommandError } from "../command.ts";
-import { cannotWrite } from "../out-folder.ts";
+import { writeOut } from "../out-folder.ts";
 
 const JOURNAL_VERSION = 1;
 
@@ -43,15 +34,11 @@ export interface Part {
 /** Reads the journal, or begins it where there is none. @throws CommandError where it is no journal of this judge */
 export function openJournal(file: string, judgedBy: JudgedBy): readonly Part[] {
   const header = { journal: JOURNAL_VERSION, ...judgedBy };
-  if (!existsSync(file)) {
-    begin(file, header);
-    return [];
-  }
-  const text = textOf(file);
+  const text = existsSync(file) ? textOf(file) : "";
   const lines = text.split("\n").slice(0, -1);
   const [first, ...parts] = lines.map((line, place) => parsed(file, place + 1, line));
   if (first === undefined) {
-    begin(file, header);
+    write(file, `${JSON.stringify(header)}\n`);
     return [];
   }
   if (JSON.stringify(first) !== JSON.stringify(header)) {
@@ -93,17 +80,8 @@ function textOf(file: string): string {
   }
 }
 
-function begin(file: string, header: unknown): void {
-  write(file, `${JSON.stringify(header)}\n`);
-}
-
 function write(file: string, text: string): void {
-  try {
-    makeFolder(dirname(file));
-    writeFileSync(file, text);
-  } catch (error) {
-    throw cannotWrite(`the journal ${file}`, error, "name another file with --resume");
-  }
+  writeOut(file, text, "name another file with --resume", `the journal ${file}`);
 }
 
 function parsed(file: string, line: number, text: string): unknown {

@@ -3,7 +3,6 @@ import { spawn } from "node:child_process";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import type { TraceToCheck } from "../../../trace-check/index.ts";
 import type { Environment } from "../../setup/environment.ts";
 import { traceText } from "../../trace/writer.ts";
@@ -12,11 +11,6 @@ import type { Report } from "./reports.ts";
 /** Where the report that `--open` shows lies, unless `--report html=FILE` says otherwise. */
 export function placeToOpen(): string {
   return join(mkdtempSync(join(tmpdir(), "lockstep-report-")), "report.html");
-}
-
-/** Has the system open a file in the browser; see `openAddress`. */
-export async function openInBrowser(file: string, env: Environment): Promise<boolean> {
-  return await openAddress(pathToFileURL(file).href, env);
 }
 
 /**
@@ -60,17 +54,11 @@ export function explorerReport(): ExplorerReport {
   let diverging = 0;
   let trace: TraceToCheck | null = null;
   return {
-    needsEvents: false,
     take: ({ loaded, verdict }) => {
       if (verdict.divergence === null) return;
       diverging++;
       trace ??= loaded.trace;
     },
-    // Of what an earlier check found there is no trace any more.
-    remember: () => {
-      diverging += 2;
-    },
-    finish: () => {},
     write: async () => {
       if (diverging !== 1 || trace === null) return null;
       // Half of the program hangs on the page, and few checks show it.

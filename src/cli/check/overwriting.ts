@@ -1,9 +1,8 @@
 /** What `lockstep check` writes must not take the place of what it reads. */
 
-import type { Stats } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { listTraces } from "../../../trace-check/index.ts";
-import { statsOf } from "../../setup/folders.ts";
+import { identityOf } from "../../setup/folders.ts";
 import { badInput } from "../command.ts";
 import type { CheckArguments } from "./arguments.ts";
 
@@ -23,33 +22,21 @@ export async function refuseOverwriting(
     }
     named.add(resolve(file));
   }
-  const reports = fileReports.flatMap(({ file }) => found(file));
-  const folders = minimiseInto === null ? [] : found(minimiseInto);
-  if (reports.length === 0 && folders.length === 0) return;
+  const reports = fileReports.flatMap(({ file }) => identityOf(file) ?? []);
+  const folder = minimiseInto === null ? null : identityOf(minimiseInto);
+  if (reports.length === 0 && folder === null) return;
   for await (const trace of listTraces(paths)) {
     if (trace.kind !== "file") continue;
     const { file } = trace;
-    if (isAmong(reports, file)) {
+    if (reports.includes(identityOf(file) ?? "")) {
       throw badInput(
         `--report ${file} would overwrite a trace that is checked: name another file.`,
       );
     }
-    if (isAmong(folders, dirname(file))) {
+    if (folder !== null && folder === identityOf(dirname(file))) {
       throw badInput(
         `--out ${minimiseInto} is the folder of ${file}, a trace that is checked and would be overwritten: name another folder.`,
       );
     }
   }
-}
-
-/** A file or a folder that is there; by whatever path it is named, it is the same. */
-function found(path: string): readonly Stats[] {
-  const stats = statsOf(path);
-  return stats === null || !(stats.isFile() || stats.isDirectory()) ? [] : [stats];
-}
-
-function isAmong(some: readonly Stats[], path: string): boolean {
-  return found(path).some(({ dev, ino }) =>
-    some.some((other) => other.dev === dev && other.ino === ino),
-  );
 }

@@ -26,12 +26,11 @@ import type { FileReport, Format } from "./arguments.ts";
 /** One report in the making. */
 export interface Report {
   /** Whether it is made of the events of valid traces as well. */
-  readonly needsEvents: boolean;
+  readonly needsEvents?: boolean;
   /** Told of every trace once it is judged. */
-  take(judged: Judged): void;
-  /** Told of a divergence that was found by an earlier check, with its picture. */
-  remember(pictured: PicturedDivergence): void;
-  finish(result: CheckResult): void;
+  take?(judged: Judged): void;
+  /** @param remembered the divergences in the journal of a check, which gives no trace to `take` */
+  finish?(result: CheckResult, remembered: readonly PicturedDivergence[]): void;
 }
 
 /** Where a report goes, piece by piece. */
@@ -48,24 +47,17 @@ export interface ReportContext {
 const MOST_PICTURES = 50;
 
 export function reportTo(write: Write, format: Format, context: ReportContext): Report {
-  switch (format) {
-    case "text":
-      return atTheEnd((result) => write(textReport(result, context.style)));
-    case "json":
-      return atTheEnd((result) => write(jsonReport(result)));
-    case "junit":
-      return atTheEnd((result) => write(junitReport(result)));
-    case "github":
-      return atTheEnd((result) => write(githubReport(result)));
-    case "sarif":
-      return atTheEnd((result) => write(sarifReport(result, context.version)));
-    case "html":
-      return htmlTo(write);
-    case "shiviz":
-      return shivizTo(write);
-    case "itf":
-      return itfTo(write);
-  }
+  if (format === "html") return htmlTo(write);
+  if (format === "shiviz") return shivizTo(write);
+  if (format === "itf") return itfTo(write);
+  const ofResult = {
+    text: (result: CheckResult) => textReport(result, context.style),
+    json: jsonReport,
+    junit: junitReport,
+    github: githubReport,
+    sarif: (result: CheckResult) => sarifReport(result, context.version),
+  };
+  return { finish: (result) => write(ofResult[format](result)) };
 }
 
 /**
@@ -92,11 +84,9 @@ export function reportInto(
   };
   const report = reportTo(write, format, { ...context, style: PLAIN });
   return {
-    needsEvents: report.needsEvents,
-    take: report.take,
-    remember: report.remember,
-    finish: (result) => {
-      report.finish(result);
+    ...report,
+    finish: (result, remembered) => {
+      report.finish?.(result, remembered);
       closeSync(descriptor);
     },
   };
@@ -111,24 +101,21 @@ function opened(file: string, format: Format): number {
   }
 }
 
-function atTheEnd(finish: (result: CheckResult) => void): Report {
-  return { needsEvents: false, take: () => {}, remember: () => {}, finish };
+/** The divergence of a trace with its picture; none of a valid one. */
+export function picturesOf({ loaded, verdict, explanation }: Judged): PicturedDivergence[] {
+  if (verdict.divergence === null || explanation === null) return [];
+  const timeline = timelineOf(loaded.trace, verdict.divergence.event);
+  return [{ divergence: explanation, timeline }];
 }
 
 function htmlTo(write: Write): Report {
   const pictured: PicturedDivergence[] = [];
   return {
-    needsEvents: false,
-    take: ({ loaded, verdict, explanation }) => {
-      if (verdict.divergence === null || explanation === null) return;
-      if (pictured.length >= MOST_PICTURES) return;
-      const timeline = timelineOf(loaded.trace, verdict.divergence.event);
-      pictured.push({ divergence: explanation, timeline });
+    take: (judged) => {
+      if (pictured.length < MOST_PICTURES) pictured.push(...picturesOf(judged));
     },
-    remember: (each) => {
-      if (pictured.length < MOST_PICTURES) pictured.push(each);
-    },
-    finish: (result) => write(htmlReport(result, pictured)),
+    finish: (result, remembered) =>
+      write(htmlReport(result, [...pictured, ...remembered].slice(0, MOST_PICTURES))),
   };
 }
 
@@ -138,8 +125,6 @@ function shivizTo(write: Write): Report {
     take: ({ loaded, verdict }) => {
       for (const line of shivizLines(loaded.trace, verdict)) write(`${line}\n`);
     },
-    remember: () => {},
-    finish: () => {},
   };
 }
 
@@ -158,7 +143,6 @@ function itfTo(write: Write): Report {
       }
       only = judged;
     },
-    remember: () => {},
     finish: () => {
       if (only === null) return;
       for (const piece of itfText(only.loaded.trace, only.verdict)) write(piece);

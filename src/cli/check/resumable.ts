@@ -10,11 +10,11 @@ import {
   listTraces,
   type MalformedTrace,
   type PicturedDivergence,
-  timelineOf,
 } from "../../../trace-check/index.ts";
 import { packageFolder } from "../../setup/environment.ts";
 import { ACTIONS } from "../../trace/format.ts";
 import { addPart, digestOf, type JudgedBy, openJournal, type Part } from "./journal.ts";
+import { picturesOf } from "./reports.ts";
 
 /** Of one part, whichever is reached first: what an interruption may cost. */
 const MOST_FILES = 200;
@@ -33,8 +33,6 @@ export interface ResumableOptions {
 export interface ResumedResult {
   readonly result: CheckResult;
   readonly pictured: readonly PicturedDivergence[];
-  /** How many files were judged before. */
-  readonly remembered: number;
 }
 
 /** @throws CommandError for a journal that is none; EngineError where the engine cannot */
@@ -74,7 +72,6 @@ export async function checkResumably(
       parts.flatMap(({ pictured }) => pictured),
       ({ divergence }) => place.get(divergence.file),
     ),
-    remembered: isDone.size,
   };
 }
 
@@ -87,7 +84,8 @@ export function specDigest(): string {
   return hash.digest("hex");
 }
 
-async function filesOf(paths: readonly string[]) {
+/** The traces that the paths name, and what is wrong with the others. */
+export async function filesOf(paths: readonly string[]) {
   const files: string[] = [];
   const malformed: MalformedTrace[] = [];
   const notes: string[] = [];
@@ -167,13 +165,7 @@ async function checkPart(
   const pictured: PicturedDivergence[] = [];
   const result = await checkPaths(files, {
     ...check,
-    onVerdict: (judged) => {
-      check.onVerdict?.(judged);
-      const { loaded, verdict, explanation } = judged;
-      if (verdict.divergence === null || explanation === null) return;
-      const timeline = timelineOf(loaded.trace, verdict.divergence.event);
-      pictured.push({ divergence: explanation, timeline });
-    },
+    onVerdict: (judged) => pictured.push(...picturesOf(judged)),
   });
   return {
     files: Object.fromEntries(files.map((file) => [file, digests.get(file) ?? ""])),

@@ -1,6 +1,7 @@
 /** `lockstep client`: reads and changes the key-value store of a cluster. */
 
 import { ClientError, type ClusterBackup, StoreClient } from "../../node/client/index.ts";
+import { MembersError } from "../../node/members/types.ts";
 import type { ServerStatus } from "../../node/running-server.ts";
 import { SettingError } from "../../node/settings/settings.ts";
 import {
@@ -15,7 +16,7 @@ import { table } from "../progress.ts";
 import { readTls, SERVERS_VARIABLE } from "../serve/arguments.ts";
 import { type ClientArguments, parseClientArguments } from "./arguments.ts";
 import { writeBackup } from "./backup-file.ts";
-import { changeMembers, printMembers } from "./members.ts";
+import { membersText } from "./members.ts";
 
 const HELP = `Reads and changes the key-value store of a cluster. It finds the leader, and tries again if a server
 does not answer; even then a command runs only once. Reads are linearizable.
@@ -69,6 +70,7 @@ export const clientCommand: Command = {
     try {
       return await act(client, parsed, io);
     } catch (error) {
+      if (error instanceof MembersError) throw badInput(`${error.message}.`);
       if (!(error instanceof ClientError)) throw error;
       throw new CommandError(
         error.code === "refused" ? EXIT.badInput : EXIT.environment,
@@ -148,9 +150,13 @@ async function act(
       return EXIT.holds;
     }
     case "members":
-      return await printMembers(client, json, io);
-    case "change":
-      return await changeMembers(client, action.change, json, io);
+      io.stdout(membersText(await client.members(), json));
+      return EXIT.holds;
+    case "change": {
+      const onProgress = ({ text }: { readonly text: string }) => io.stderr(`${text}\n`);
+      io.stdout(membersText(await client.changeMembers(action.change, { onProgress }), json));
+      return EXIT.holds;
+    }
     case "transfer": {
       const leader = await client.transferLeadership(action.to ?? undefined);
       tell({ leader }, `done: ${leader} leads`);

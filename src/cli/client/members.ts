@@ -1,49 +1,12 @@
-/** `lockstep client members`, and the actions that change them. */
-import type { StoreClient } from "../../node/client/index.ts";
-import {
-  type ClusterMembers,
-  type Member,
-  type MemberChange,
-  MembersError,
-} from "../../node/members/types.ts";
-import { badInput, type CommandIo, EXIT, type ExitCode } from "../command.ts";
+import type { ClusterMembers, Member } from "../../node/members/types.ts";
 import { jsonText } from "../io.ts";
 import { table } from "../progress.ts";
 
-export async function printMembers(
-  client: StoreClient,
-  json: boolean,
-  io: CommandIo,
-): Promise<ExitCode> {
-  print(await client.members(), json, io);
-  return EXIT.holds;
-}
-
-/** Ends when the change is done, and says on the way how far it is. */
-export async function changeMembers(
-  client: StoreClient,
-  change: MemberChange,
-  json: boolean,
-  io: CommandIo,
-): Promise<ExitCode> {
-  try {
-    const onProgress = ({ text }: { readonly text: string }) => io.stderr(`${text}\n`);
-    print(await client.changeMembers(change, { onProgress }), json, io);
-    return EXIT.holds;
-  } catch (error) {
-    if (!(error instanceof MembersError)) throw error;
-    throw badInput(`${error.message}.`);
-  }
-}
-
-function print(members: ClusterMembers, json: boolean, io: CommandIo): void {
-  if (json) {
-    io.stdout(jsonText(members));
-    return;
-  }
+/** A table of the members, or the document of `--json`. */
+export function membersText(members: ClusterMembers, json: boolean): string {
+  if (json) return jsonText(members);
   const rows = members.members.map((member) => rowOf(member, members));
-  const change = members.isChanging ? "a change is under way\n" : "";
-  io.stdout(`${table(rows)}\n${change}`);
+  return `${table(rows)}\n${members.isChanging ? "a change is under way\n" : ""}`;
 }
 
 function rowOf(member: Member, { leader }: ClusterMembers): readonly string[] {

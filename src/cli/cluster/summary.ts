@@ -3,9 +3,15 @@ import { type CheckResult, textReport } from "../../../trace-check/index.ts";
 import type { MemberChangeCounts } from "../../cluster/chaos/member-changes.ts";
 import type { ClusterResult } from "../../cluster/run-cluster.ts";
 import { styleOf } from "../check/engine.ts";
-import { type CommandIo, type ExitCode, exitCodeOfVerdict, type RunVerdict } from "../command.ts";
-import { jsonText, mark, styled } from "../io.ts";
-import { byNumber, counted, duration, table, withCommas } from "../progress.ts";
+import {
+  type CommandIo,
+  type ExitCode,
+  exitCodeOfVerdict,
+  type RunVerdict,
+  runVerdict,
+} from "../command.ts";
+import { jsonText, mark, styled, verdictSentence } from "../io.ts";
+import { byNumber, counted, duration, markedTable, table, withCommas } from "../progress.ts";
 import type { ClusterArguments } from "./arguments.ts";
 
 /** What was run, and what came of it. */
@@ -23,8 +29,7 @@ export function verdictOf({ result, check }: JudgedRun): RunVerdict {
     result.history.fault === null &&
     result.lost === null &&
     result.failures.length === 0;
-  if (!isFaultless) return "violated";
-  return result.history.undecided.length === 0 ? "holds" : "undecided";
+  return runVerdict(isFaultless, result.history.undecided);
 }
 
 export function exitCodeOf(run: JudgedRun): ExitCode {
@@ -49,7 +54,7 @@ export function summaryText(run: JudgedRun, io: CommandIo): string {
     "",
     `${counted(options.servers, "server")}, ${counted(options.clients, "client")}, ${timeText(run)}, seed ${options.seed}`,
     "",
-    ...judgementLines(run, io),
+    judgementTable(run, io),
     "",
     ...(options.chaos ? ["Faults during the run", faultTable(result), ""] : []),
     ...clientLines(result),
@@ -59,7 +64,7 @@ export function summaryText(run: JudgedRun, io: CommandIo): string {
       ? []
       : [`Again: ${againCommand(options)} (the same faults; processes and clocks differ)`]),
     "",
-    `${verdictText(verdict, io)} ${duration(seconds)} in all, ${counted(check.eventsPerSecond, "event")} a second checked.`,
+    `${verdictSentence(io, verdict)} ${duration(seconds)} in all, ${counted(check.eventsPerSecond, "event")} a second checked.`,
     "",
   ].join("\n");
 }
@@ -70,62 +75,39 @@ function timeText({ options, result }: JudgedRun): string {
   return `interrupted after ${duration(interruptedAfter)} of ${options.seconds} s`;
 }
 
-function verdictText(verdict: RunVerdict, io: CommandIo): string {
-  switch (verdict) {
-    case "holds":
-      return styled(io, "green", "PASSED: everything holds.");
-    case "violated":
-      return styled(io, "red", "FAILED: see above.");
-    case "undecided":
-      return styled(
-        io,
-        "yellow",
-        "UNDECIDED: nothing wrong was found, but some histories are too large to check.",
-      );
-  }
-}
-
-function judgementLines({ options, result, check }: JudgedRun, io: CommandIo): readonly string[] {
+function judgementTable({ options, result, check }: JudgedRun, io: CommandIo): string {
   const { history, lost, acknowledged, difference, failures } = result;
   const { answered, keys, unknown, undecided, fault } = history;
-  const rows = [
-    {
-      isGood: check.traces > 0 && check.invalid === 0 && check.malformed.length === 0,
-      what: "every step",
-      text: `${counted(check.events, "event")} of ${counted(options.servers, "server")}, each compared with the spec (${check.engine})`,
-    },
-    {
-      isGood: fault === null && undecided.length === 0,
-      isUndecided: fault === null,
-      what: "linearizable",
-      text:
-        `${counted(answered, "operation")} on ${counted(keys, "key")}, as one store could have answered ${byNumber(answered, "it", "them")}` +
+  const isValid = check.traces > 0 && check.invalid === 0 && check.malformed.length === 0;
+  const isUndecided = fault === null && undecided.length > 0;
+  const serves = failures.every((failure) => failure === difference);
+  return markedTable([
+    [
+      mark(io, isValid),
+      "every step",
+      `${counted(check.events, "event")} of ${counted(options.servers, "server")}, each compared with the spec (${check.engine})`,
+    ],
+    [
+      isUndecided ? styled(io, "yellow", "?") : mark(io, fault === null),
+      "linearizable",
+      `${counted(answered, "operation")} on ${counted(keys, "key")}, as one store could have answered ${byNumber(answered, "it", "them")}` +
         (unknown === 0 ? "" : `; ${withCommas(unknown)} more have an unknown outcome`) +
         (undecided.length === 0
           ? ""
           : `; too large to check: ${undecided.join(", ")}, with too many operations at the same time`),
-    },
-    {
-      isGood: lost === null,
-      what: "nothing lost",
-      text: `${counted(acknowledged, "acknowledged command")}, ${byNumber(acknowledged, "", "each ")}on the disks of a majority`,
-    },
-    {
-      isGood: difference === null,
-      what: "same state",
-      text: "the state machines of all disks are equal",
-    },
-    {
-      isGood: failures.every((failure) => failure === difference),
-      what: "it serves",
-      text: "no server stopped by itself, and clients were served before and after the faults",
-    },
-  ];
-  const lines = table(rows.map(({ what, text }) => [what, text])).split("\n");
-  return rows.map(({ isGood, isUndecided = false }, place) => {
-    const sign = isUndecided && !isGood ? styled(io, "yellow", "?") : mark(io, isGood);
-    return `${sign} ${lines[place]}`;
-  });
+    ],
+    [
+      mark(io, lost === null),
+      "nothing lost",
+      `${counted(acknowledged, "acknowledged command")}, ${byNumber(acknowledged, "", "each ")}on the disks of a majority`,
+    ],
+    [mark(io, difference === null), "same state", "the state machines of all disks are equal"],
+    [
+      mark(io, serves),
+      "it serves",
+      "no server stopped by itself, and clients were served before and after the faults",
+    ],
+  ]);
 }
 
 function problemLines({ result, check }: JudgedRun, io: CommandIo): readonly string[] {

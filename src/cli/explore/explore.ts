@@ -1,16 +1,16 @@
 /** `lockstep explore`: the page on which one sees the spec and the code take the same steps. */
 
-import { type Stats, writeFileSync } from "node:fs";
-import { createServer } from "node:http";
+import { once } from "node:events";
+import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { dirname, join, resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import type { MalformedTrace } from "../../../trace-check/index.ts";
-import { makeFolder, statsOf } from "../../setup/folders.ts";
+import { identityOf, statsOf } from "../../setup/folders.ts";
 import { openAddress } from "../check/open.ts";
 import { badInput, type Command, CommandError, type CommandIo, EXIT } from "../command.ts";
 import { integerOption, refuseEmpty, refuseEmptyPaths } from "../options.ts";
-import { cannotWrite } from "../out-folder.ts";
+import { writeOut } from "../out-folder.ts";
 import { stopSignal } from "../signals.ts";
 import { type PageOfTraces, readPage } from "./page.ts";
 
@@ -70,7 +70,7 @@ export const exploreCommand: Command = {
       io.stderr(`lockstep explore: ${message}. The page shows what comes before.\n`);
     }
     if (place !== null) writePage(traces, place, values.json, io);
-    else await serve(traces, port, { isJson: values.json, opens: values.open }, io);
+    else await serve(traces, port, values, io);
     return traces.malformed.length === 0 ? EXIT.holds : EXIT.badInput;
   },
 };
@@ -98,14 +98,9 @@ function placeOf(out: string): Place {
 }
 
 function refuseOverwriting(file: string, traces: readonly string[]): void {
-  const written = statsOf(file);
-  const isRead = traces.map(statsOf).some((read) => isSameFile(read, written));
-  if (!isRead) return;
+  const written = identityOf(file);
+  if (written === null || !traces.map(identityOf).includes(written)) return;
   throw badInput(`--out ${file} is the trace that the page shows: name another file.`);
-}
-
-function isSameFile(some: Stats | null, other: Stats | null): boolean {
-  return some !== null && some.dev === other?.dev && some.ino === other.ino;
 }
 
 function writePage(
@@ -114,12 +109,7 @@ function writePage(
   isJson: boolean,
   io: CommandIo,
 ): void {
-  try {
-    makeFolder(dirname(file));
-    writeFileSync(file, page);
-  } catch (error) {
-    throw cannotWrite(`--out ${file}`, error, "name another file");
-  }
+  writeOut(file, page, "name another file", `--out ${file}`);
   const bytes = Buffer.byteLength(page);
   io.stdout(
     isJson
@@ -133,30 +123,22 @@ function toTell({ file, line, field, message }: MalformedTrace): MalformedTrace 
   return { file, line, field, message };
 }
 
-interface Serving {
-  readonly isJson: boolean;
-  readonly opens: boolean;
-}
-
 async function serve(
   { page, malformed }: PageOfTraces,
   port: number,
-  { isJson, opens }: Serving,
+  { json: isJson, open }: { readonly json: boolean; readonly open: boolean },
   io: CommandIo,
 ): Promise<void> {
   const signalled = stopSignal();
-  const served = await servePage(page, port);
-  const document = { url: served.url, malformed: malformed.map(toTell) };
-  io.stdout(isJson ? `${JSON.stringify(document)}\n` : `${served.url}\n`);
+  const server = await servePage(page, port);
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+  const document = { url, malformed: malformed.map(toTell) };
+  io.stdout(isJson ? `${JSON.stringify(document)}\n` : `${url}\n`);
   if (!isJson) io.stderr("Ctrl-C ends it.\n");
-  if (opens && io.color) await openAddress(served.url, io.env);
+  if (open && io.color) await openAddress(url, io.env);
   await signalled;
-  served.close();
-}
-
-export interface Served {
-  readonly url: string;
-  close(): void;
+  server.close();
+  server.closeAllConnections();
 }
 
 /**
@@ -165,7 +147,7 @@ export interface Served {
  * @param port 0 for a free one
  * @throws CommandError where the port cannot be had
  */
-export async function servePage(page: string, port: number): Promise<Served> {
+async function servePage(page: string, port: number): Promise<Server> {
   const body = Buffer.from(page);
   const server = createServer((request, response) => {
     const isPage = request.url === "/" || request.url?.startsWith("/?") === true;
@@ -182,19 +164,9 @@ export async function servePage(page: string, port: number): Promise<Served> {
       })
       .end(request.method === "HEAD" ? undefined : body);
   });
-  await new Promise<void>((settle, refuse) => {
-    server.once("error", (error) => {
-      const reason = `port ${port} of 127.0.0.1 cannot be used (${error.message}): name another`;
-      refuse(new CommandError(EXIT.environment, reason));
-    });
-    server.listen(port, "127.0.0.1", settle);
+  await once(server.listen(port, "127.0.0.1"), "listening").catch((error: Error) => {
+    const reason = `port ${port} of 127.0.0.1 cannot be used (${error.message}): name another`;
+    throw new CommandError(EXIT.environment, reason);
   });
-  const { port: given } = server.address() as AddressInfo;
-  return {
-    url: `http://127.0.0.1:${given}/`,
-    close: () => {
-      server.close();
-      server.closeAllConnections();
-    },
-  };
+  return server;
 }

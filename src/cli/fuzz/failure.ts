@@ -24,9 +24,8 @@ import { formatSchedule } from "../../sim/schedule-file.ts";
 import { type ShrunkFailure, shrinkDivergence, shrinkViolation } from "../../sim/shrink-failure.ts";
 import type { TraceEvent } from "../../trace/format.ts";
 import { traceText } from "../../trace/writer.ts";
-import type { RunVerdict } from "../command.ts";
 import { quoted } from "../quoted.ts";
-import { FAILURE_FOLDER, type FuzzOptions } from "./options.ts";
+import { FAILURE_FOLDER, type FuzzOptions, replayBySeed } from "./options.ts";
 import { endsWithin, nextTurn } from "./time-limit.ts";
 
 /** A schedule takes a few milliseconds, and many are tried. */
@@ -114,27 +113,18 @@ export async function reportFailure(
   engine: Engine,
   say: (text: string) => void,
 ): Promise<ReportedFailure> {
-  const folder = options.out ?? FAILURE_FOLDER;
   const shrunk = await shrink(failure, options, engine);
-  if (shrunk === null) return await reportWholeRun(failure, options, { folder, say }, engine);
-  const { seed, schedule, movesBefore } = shrunk;
+  const { seed } = shrunk ?? failure;
   const places = {
-    folder,
-    name: nameOf(seed),
+    folder: options.out ?? FAILURE_FOLDER,
+    name: `failure-seed-${seed}`,
     scheduleFile: null,
     replayWithoutFile: replayBySeed(seed, options),
     say,
   };
+  if (shrunk === null) return await reportWholeRun(failure, options.forgotten, places, engine);
+  const { schedule, movesBefore } = shrunk;
   return { seed, movesBefore, ...(await replayAndWrite(schedule, places, engine)) };
-}
-
-function nameOf(seed: number): string {
-  return `failure-seed-${seed}`;
-}
-
-function replayBySeed(seed: number, { forgotten, sizes }: FuzzOptions): string {
-  const forget = forgotten === null ? "" : ` --forget ${forgotten}`;
-  return `npx lockstep fuzz --seed ${seed} --runs 1 --servers ${sizes.join(",")}${forget}`;
 }
 
 async function shrink(
@@ -161,17 +151,15 @@ async function shrink(
 /** A failure that no list of moves shows: told by its seed. */
 async function reportWholeRun(
   failure: CampaignFailure<Divergence>,
-  options: FuzzOptions,
-  { folder, say }: Pick<ReplayPlaces, "folder" | "say">,
+  forgotten: string | null,
+  { folder, name, replayWithoutFile: replay, say }: ReplayPlaces,
   engine: Engine,
 ): Promise<ReportedFailure> {
   const { seed, dials, violation } = failure;
-  const { forgotten } = options;
-  const replay = replayBySeed(seed, options);
   const { events } = traceOf(failure, forgotten);
   const header = executionHeader(dials, { seed, forgotten, replay });
   const text = traceText(header, events);
-  const stem = writeFailureFiles(folder, nameOf(seed), () => ({ ".ndjson": text }), say);
+  const stem = writeFailureFiles(folder, name, () => ({ ".ndjson": text }), say);
   const traceFile = stem === null ? null : `${stem}.ndjson`;
   return {
     seed,
@@ -201,11 +189,6 @@ function traceOf(failure: CampaignFailure<Divergence>, forgotten: string | null)
 
 async function checkFile(file: string, engine: Engine): Promise<CheckResult> {
   return await checkPaths([file], { engine, words: await readWords(packageFolder()) });
-}
-
-export function verdictOf({ property, check, undecided }: ReplayedFailure): RunVerdict {
-  if (property !== null || (check?.invalid ?? 0) > 0) return "violated";
-  return undecided.length === 0 ? "holds" : "undecided";
 }
 
 /** The endings of files, and what is in each; a text may name the files by their common stem. */

@@ -32,19 +32,15 @@ import {
   type ExitCode,
   exitCodeOfVerdict,
   type RunVerdict,
+  runVerdict,
 } from "../command.ts";
-import { jsonText, styled } from "../io.ts";
+import { jsonText, styled, verdictWord } from "../io.ts";
 import { cannotWrite, outFolder } from "../out-folder.ts";
 import { byNumber, counted } from "../progress.ts";
 import { quoted } from "../quoted.ts";
-import {
-  type ReplayedFailure,
-  replayAndWrite,
-  reportFailure,
-  verdictOf as verdictOfReplay,
-} from "./failure.ts";
+import { type ReplayedFailure, replayAndWrite, reportFailure } from "./failure.ts";
 import { FAILURE_FOLDER, type FuzzOptions, parseOptions } from "./options.ts";
-import { campaignJson, campaignText, failureJson, failureText, verdictOf } from "./report.ts";
+import { campaignJson, campaignText, failureJson, failureText } from "./report.ts";
 import { readRules, rulesText } from "./rules.ts";
 import { comesToAnEnd, nextTurn } from "./time-limit.ts";
 
@@ -116,14 +112,14 @@ async function replay(options: FuzzOptions, file: string, io: CommandIo): Promis
     say: io.stderr,
   };
   const failure = await replayAndWrite(schedule, places, engine);
-  const verdict = verdictOfReplay(failure);
-  const fails = verdict === "violated";
+  const fails = failure.property !== null || (failure.check?.invalid ?? 0) > 0;
+  const verdict = runVerdict(!fails, failure.undecided);
   if (options.isJson) io.stdout(jsonText({ verdict, fails, ...failureJson(failure) }));
   else if (fails) io.stdout(failureText(failure, io));
   else {
     const made = madeText(failure.moves.length, schedule.moves.length);
     const seen = "no property is violated, and every step is one of the spec";
-    io.stdout(`${headline(verdict, io)}  ${file}: ${made}; ${seen}${undecidedKeys(failure)}\n`);
+    io.stdout(`${verdictWord(io, verdict)}  ${file}: ${made}; ${seen}${undecidedKeys(failure)}\n`);
   }
   return exitCodeOfVerdict(verdict);
 }
@@ -133,12 +129,6 @@ function undecidedKeys({ undecided }: ReplayedFailure): string {
   const histories = byNumber(undecided.length, "history", "histories");
   const are = byNumber(undecided.length, "is", "are");
   return `; the ${histories} of ${undecided.join(", ")} ${are} too large to check for linearizability`;
-}
-
-const WORDS = { holds: "PASSED", undecided: "UNDECIDED" } as const;
-
-function headline(verdict: "holds" | "undecided", io: CommandIo): string {
-  return styled(io, verdict === "holds" ? "green" : "yellow", WORDS[verdict]);
 }
 
 /** How many moves of a schedule could be made: one whose message was never sent cannot. */
@@ -190,7 +180,7 @@ async function fuzz(options: FuzzOptions, io: CommandIo): Promise<ExitCode> {
   const result = await runAll(options, judge, traces.write, io);
   const milliseconds = Math.max(1, performance.now() - started - judging);
   const eventsPerSecond = Math.round((1000 * result.events) / milliseconds);
-  const verdict = verdictOf(result);
+  const verdict = runVerdict(result.failure === null, result.undecided);
   const failure =
     result.failure === null
       ? null
@@ -247,17 +237,11 @@ async function findEngine({ engine }: FuzzOptions, io: CommandIo): Promise<Engin
   return engine === "tlc" ? tlc : crossCheck(tlc, createCompiledEngine());
 }
 
-interface TraceWriter {
-  write(trace: ExecutionTrace): Promise<void>;
-  /** Of a campaign in which nothing went wrong: other than 0 where a trace could not be written. */
-  exitCode(): ExitCode;
-}
-
 /** Writes traces to `--out`. One that cannot be is told, and what the others show is not lost. */
-function traceWriter({ out, sizes }: FuzzOptions, io: CommandIo): TraceWriter {
+function traceWriter({ out, sizes }: FuzzOptions, io: CommandIo) {
   let fault: CommandError | null = null;
   return {
-    write: async ({ header, events }) => {
+    write: async ({ header, events }: ExecutionTrace) => {
       if (out === null || fault !== null) return;
       const replay = `npx lockstep fuzz --seed ${header.seed} --runs 1 --servers ${sizes.join(",")}`;
       const file = join(out, `seed-${header.seed}.ndjson`);
@@ -270,15 +254,16 @@ function traceWriter({ out, sizes }: FuzzOptions, io: CommandIo): TraceWriter {
         );
       }
     },
+    /** Of a campaign in which nothing went wrong: other than 0 where a trace could not be written. */
     exitCode: () => fault?.exitCode ?? EXIT.holds,
   };
 }
 
 function standsText(options: FuzzOptions, verdict: RunVerdict, io: CommandIo): string {
   if (verdict === "undecided") {
-    return `${headline(verdict, io)}  nothing wrong was found, but some histories are too large to check\n`;
+    return `${verdictWord(io, verdict)}  nothing wrong was found, but some histories are too large to check\n`;
   }
-  if (options.forgotten === null) return `${headline("holds", io)}  nothing went wrong\n`;
+  if (options.forgotten === null) return `${verdictWord(io, "holds")}  nothing went wrong\n`;
   const rule = options.forgotten;
   const runs = counted(options.runs, "run");
   const show = options.runs === 1 ? "shows" : "show";

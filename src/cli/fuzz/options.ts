@@ -76,3 +76,12 @@ function parseRule(name: string | undefined): string | null {
       "lockstep fuzz --list-rules lists them.",
   );
 }
+
+/** The command that repeats one run of a campaign, and shrinks it if it fails. */
+export function replayBySeed(
+  seed: number,
+  { forgotten, sizes }: Pick<FuzzOptions, "forgotten" | "sizes">,
+): string {
+  const forget = forgotten === null ? "" : ` --forget ${forgotten}`;
+  return `npx lockstep fuzz --seed ${seed} --runs 1 --servers ${sizes.join(",")}${forget}`;
+}

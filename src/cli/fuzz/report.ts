@@ -2,7 +2,7 @@
 import { type CheckResult, PLAIN, textReport } from "../../../trace-check/index.ts";
 import type { CampaignResult, UndecidedHistory } from "../../sim/campaign.ts";
 import { FAULT_KINDS } from "../../sim/faults.ts";
-import type { CommandIo, RunVerdict } from "../command.ts";
+import { type CommandIo, runVerdict } from "../command.ts";
 import { styled } from "../io.ts";
 import { counted, withCommas } from "../progress.ts";
 import type { ReplayedFailure, ReportedFailure } from "./failure.ts";
@@ -38,12 +38,6 @@ function undecidedText(undecided: readonly UndecidedHistory[]): string {
   const named = undecided.slice(0, MOST_NAMED).map(({ seed, key }) => `${key} of seed ${seed}`);
   const more = undecided.length > named.length ? ", ..." : "";
   return `undecided  ${histories} too large to check for linearizability: ${named.join(", ")}${more}`;
-}
-
-/** What came of a campaign in which something may not have been decided. */
-export function verdictOf({ failure, undecided }: CampaignResult): RunVerdict {
-  if (failure !== null) return "violated";
-  return undecided.length === 0 ? "holds" : "undecided";
 }
 
 /** Several to a line, under a title. */
@@ -89,21 +83,8 @@ function movesText(moves: readonly string[]): readonly string[] {
 }
 
 /** A failure as `--json` has it. */
-export function failureJson(failure: ReplayedFailure) {
-  const { property, explanation, undecided, moves, events, check } = failure;
-  const { scheduleFile, traceFile, replay } = failure;
-  const firstWrongStep = check?.divergences[0] ?? null;
-  return {
-    property,
-    explanation,
-    undecided,
-    moves,
-    events,
-    firstWrongStep,
-    scheduleFile,
-    traceFile,
-    replay,
-  };
+export function failureJson({ check, ...failure }: ReplayedFailure) {
+  return { ...failure, firstWrongStep: check?.divergences[0] ?? null };
 }
 
 /** The one document of `--json`. */
@@ -114,12 +95,9 @@ export function campaignJson(
   eventsPerSecond: number,
 ) {
   const { runs, events, commands, faults, actions, undecided } = result;
-  const failures =
-    failure === null
-      ? []
-      : [{ seed: failure.seed, movesBefore: failure.movesBefore, ...failureJson(failure) }];
+  const failures = failure === null ? [] : [failureJson(failure)];
   return {
-    verdict: verdictOf(result),
+    verdict: runVerdict(failure === null, undecided),
     runs,
     events,
     commands,

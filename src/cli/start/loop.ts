@@ -6,15 +6,10 @@ import type { Divergence, Engine } from "../../../trace-check/index.ts";
 import { type Model, readManifest } from "../../model-check/manifest.ts";
 import type { TlcProgress } from "../../model-check/tlc-report.ts";
 import type { ModelVerdict } from "../../model-check/verdict.ts";
-import {
-  type CampaignFailure,
-  type CampaignResult,
-  type ExecutionTrace,
-  runCampaign,
-} from "../../sim/campaign.ts";
+import { type CampaignResult, type ExecutionTrace, runCampaign } from "../../sim/campaign.ts";
 import { FAULT_KINDS, type FaultKind } from "../../sim/faults.ts";
 import { ACTIONS, type TraceAction } from "../../trace/format.ts";
-import type { RunVerdict } from "../command.ts";
+import { type RunVerdict, runVerdict } from "../command.ts";
 import { counted, withCommas } from "../progress.ts";
 
 export interface LoopOptions {
@@ -44,11 +39,11 @@ export interface ModelEngine {
 export interface EngineResult {
   readonly engine: string;
   /** False where it passed over one of them, or a part of it. */
-  readonly isComplete: boolean;
-  readonly traces: number;
-  readonly events: number;
-  readonly invalid: number;
-  readonly seconds: number;
+  isComplete: boolean;
+  traces: number;
+  events: number;
+  invalid: number;
+  seconds: number;
 }
 
 export interface LoopResult {
@@ -80,14 +75,8 @@ export async function runLoop(options: LoopOptions): Promise<LoopResult> {
   );
   const isFaultless =
     (model?.ok ?? true) && fuzzed.campaign.failure === null && isComplete && everyEventJudged;
-  const isDecided = fuzzed.campaign.undecided.length === 0;
-  return {
-    model,
-    ...fuzzed,
-    faultsNotSeen,
-    actionsNotTaken,
-    verdict: !isFaultless ? "violated" : isDecided ? "holds" : "undecided",
-  };
+  const verdict = runVerdict(isFaultless, fuzzed.campaign.undecided);
+  return { model, ...fuzzed, faultsNotSeen, actionsNotTaken, verdict };
 }
 
 async function checkSmokeModel(options: LoopOptions): Promise<ModelVerdict | null> {
@@ -105,21 +94,38 @@ async function checkSmokeModel(options: LoopOptions): Promise<ModelVerdict | nul
   return await modelEngine.check(model, onProgress);
 }
 
-type Fuzzed = Pick<LoopResult, "campaign" | "fuzzSeconds" | "engines">;
-
-async function fuzz(options: LoopOptions): Promise<Fuzzed> {
+async function fuzz(options: LoopOptions) {
   const { runs, seed, sizes, judges, onStage } = options;
   onStage(
     `fuzz: ${counted(runs, "execution")} of ${sizes.join(" and ")} servers under every kind of fault`,
   );
-  const tallies = judges.map((judge) => new EngineTally(judge));
+  const tallies = judges.map((judge) => {
+    const result: EngineResult = {
+      engine: judge.engine.name,
+      isComplete: true,
+      traces: 0,
+      events: 0,
+      invalid: 0,
+      seconds: 0,
+    };
+    return { ...judge, result };
+  });
   const begin = performance.now();
-  let judging = 0;
+  let seen = 0;
+  // A trace stands where it stands before every engine; else the first engine's divergence tells.
   const judge = async (traces: readonly ExecutionTrace[]) => {
-    const judgingBegan = performance.now();
-    const verdicts = await judgeWithAll(tallies, traces, onStage);
-    judging += performance.now() - judgingBegan;
-    return verdicts;
+    const first = new Map<ExecutionTrace, Divergence | null>();
+    for (const { engine, oneIn, result } of tallies) {
+      const chosen = traces.filter((_, place) => (seen + place) % oneIn === 0);
+      onStage(
+        `check: ${engine.name} holds ${counted(eventsOf(chosen), "event")} of ${counted(chosen.length, "execution")} to the spec`,
+      );
+      for (const [trace, divergence] of await checkAndCount(engine, chosen, result)) {
+        first.set(trace, first.get(trace) ?? divergence);
+      }
+    }
+    seen += traces.length;
+    return traces.map((trace) => ({ divergence: first.get(trace) ?? null }));
   };
   const campaign = await runCampaign<Divergence>({
     seed,
@@ -129,94 +135,27 @@ async function fuzz(options: LoopOptions): Promise<Fuzzed> {
     judge: judges.length === 0 ? null : judge,
     judgeEvery: 1,
   });
-  const fuzzSeconds = (performance.now() - begin - judging) / 1000;
-  return { campaign, fuzzSeconds, engines: tallies.map((tally) => tally.result()) };
+  const engines = tallies.map(({ result }) => result);
+  const judging = engines.reduce((sum, { seconds }) => sum + seconds, 0);
+  return { campaign, fuzzSeconds: (performance.now() - begin) / 1000 - judging, engines };
 }
 
-/** A trace stands where it stands before every engine; else the first engine's divergence tells. */
-async function judgeWithAll(
-  tallies: readonly EngineTally[],
-  traces: readonly ExecutionTrace[],
-  onStage: LoopOptions["onStage"],
-): Promise<readonly { readonly divergence: Divergence | null }[]> {
-  const first: (Divergence | null)[] = traces.map(() => null);
-  for (const tally of tallies) {
-    const places = tally.chosen(traces.length);
-    const chosen = places.flatMap((place) => traces[place] ?? []);
-    onStage(
-      `check: ${tally.name} holds ${counted(eventsOf(chosen), "event")} of ${counted(chosen.length, "execution")} to the spec`,
-    );
-    const divergences = await tally.check(chosen);
-    places.forEach((place, number) => {
-      first[place] ??= divergences[number] ?? null;
-    });
-  }
-  return first.map((divergence) => ({ divergence }));
+/** Gives each trace with its divergence, and adds what the engine did to `sum`. */
+async function checkAndCount(engine: Engine, traces: readonly ExecutionTrace[], sum: EngineResult) {
+  const begin = performance.now();
+  const verdicts = await engine.check(traces);
+  sum.seconds += (performance.now() - begin) / 1000;
+  return traces.map((trace, place) => {
+    const verdict = verdicts[place];
+    if (verdict === undefined) throw new Error(`${engine.name} gave no verdict on ${trace.name}`);
+    sum.traces += 1;
+    sum.events += verdict.eventsChecked;
+    sum.isComplete &&= verdict.eventsChecked === trace.events.length;
+    if (verdict.divergence !== null) sum.invalid += 1;
+    return [trace, verdict.divergence] as const;
+  });
 }
 
 function eventsOf(traces: readonly ExecutionTrace[]): number {
   return traces.reduce((sum, { events }) => sum + events.length, 0);
-}
-
-class EngineTally {
-  readonly #engine: Engine;
-  readonly #oneIn: number;
-  /** The executions that there were, those that it is not given too. */
-  #seen = 0;
-  #traces = 0;
-  #given = 0;
-  #events = 0;
-  #invalid = 0;
-  #milliseconds = 0;
-
-  constructor({ engine, oneIn }: Judge) {
-    this.#engine = engine;
-    this.#oneIn = oneIn;
-  }
-
-  get name(): string {
-    return this.#engine.name;
-  }
-
-  /** The places of those that it checks among the next so many executions. */
-  chosen(count: number): readonly number[] {
-    const before = this.#seen;
-    this.#seen += count;
-    const places = Array.from({ length: count }, (_, place) => place);
-    return places.filter((place) => (before + place) % this.#oneIn === 0);
-  }
-
-  async check(traces: readonly ExecutionTrace[]): Promise<readonly (Divergence | null)[]> {
-    this.#given += eventsOf(traces);
-    const begin = performance.now();
-    const verdicts = await this.#engine.check(traces);
-    this.#milliseconds += performance.now() - begin;
-    return traces.map((trace, place) => {
-      const verdict = verdicts[place];
-      if (verdict === undefined) throw new Error(`${this.name} gave no verdict on ${trace.name}`);
-      this.#traces += 1;
-      this.#events += verdict.eventsChecked;
-      if (verdict.divergence !== null) this.#invalid += 1;
-      return verdict.divergence;
-    });
-  }
-
-  result(): EngineResult {
-    return {
-      engine: this.name,
-      isComplete: this.#events === this.#given,
-      traces: this.#traces,
-      events: this.#events,
-      invalid: this.#invalid,
-      seconds: this.#milliseconds / 1000,
-    };
-  }
-}
-
-/** The one command that runs a failure of the campaign again, and shrinks it. */
-export function replayCommand(
-  failure: CampaignFailure<Divergence>,
-  sizes: readonly number[],
-): string {
-  return `npx lockstep fuzz --seed ${failure.seed} --runs 1 --servers ${sizes.join(",")}`;
 }

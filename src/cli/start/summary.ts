@@ -2,9 +2,10 @@
 import { FAULT_KINDS, type FaultKind } from "../../sim/faults.ts";
 import { ACTIONS } from "../../trace/format.ts";
 import type { CommandIo } from "../command.ts";
-import { mark, styled } from "../io.ts";
-import { counted, duration, table, withCommas } from "../progress.ts";
-import { type LoopResult, replayCommand } from "./loop.ts";
+import { replayBySeed } from "../fuzz/options.ts";
+import { mark, styled, verdictSentence } from "../io.ts";
+import { counted, duration, markedTable, table, withCommas } from "../progress.ts";
+import type { LoopResult } from "./loop.ts";
 
 export interface Summary {
   readonly result: LoopResult;
@@ -19,7 +20,7 @@ export function summaryText(summary: Summary, io: CommandIo): string {
   const { result, leftOut, seconds } = summary;
   return [
     "",
-    ...stageLines(summary, io),
+    stageTable(summary, io),
     "",
     "Faults during the runs",
     columns(FAULT_KINDS.map((kind) => [FAULT_WORDS[kind], result.campaign.faults[kind]])),
@@ -35,23 +36,12 @@ export function summaryText(summary: Summary, io: CommandIo): string {
 }
 
 function verdictText({ result, leftOut }: Summary, io: CommandIo): string {
-  switch (result.verdict) {
-    case "violated":
-      return styled(io, "red", "FAILED: see above.");
-    case "undecided":
-      return styled(
-        io,
-        "yellow",
-        "UNDECIDED: nothing wrong was found, but some histories are too large to check.",
-      );
-    case "holds":
-      return leftOut.length > 0
-        ? styled(io, "yellow", "PASSED, but something was left out: see above.")
-        : styled(io, "green", "PASSED: everything holds.");
-  }
+  return result.verdict === "holds" && leftOut.length > 0
+    ? styled(io, "yellow", "PASSED, but something was left out: see above.")
+    : verdictSentence(io, result.verdict);
 }
 
-function stageLines({ result, sizes }: Summary, io: CommandIo): string[] {
+function stageTable({ result, sizes }: Summary, io: CommandIo): string {
   const { model, campaign, fuzzSeconds, engines } = result;
   const rows: string[][] = [];
   if (model !== null) {
@@ -60,29 +50,24 @@ function stageLines({ result, sizes }: Summary, io: CommandIo): string[] {
       model.result === "pass"
         ? `all ${states} states of the model ${model.name} keep every property`
         : `a state of the model ${model.name} violates a property`;
-    rows.push(["the spec", what, duration(model.seconds), mark(io, model.ok)]);
+    rows.push([mark(io, model.ok), "the spec", what, duration(model.seconds)]);
   }
   const { runs, events, commands, failure } = campaign;
   rows.push([
+    mark(io, failure === null || failure.violation === null),
     "the implementation",
     `${counted(runs, "execution")} of ${sizes.join(" and ")} servers under faults, ` +
       `${counted(events, "event")}, ${counted(commands, "command")}`,
     duration(fuzzSeconds),
-    mark(io, failure === null || failure.violation === null),
   ]);
   for (const { engine, events: checked, traces, invalid, seconds } of engines) {
     const what =
       invalid === 0
         ? `${counted(checked, "event")} of ${counted(traces, "execution")} are steps of the spec`
         : `${withCommas(invalid)} of ${counted(traces, "execution")} diverge from the spec`;
-    rows.push([ENGINE_WORDS[engine] ?? engine, what, duration(seconds), mark(io, invalid === 0)]);
+    rows.push([mark(io, invalid === 0), ENGINE_WORDS[engine] ?? engine, what, duration(seconds)]);
   }
-  const marks = rows.map((row) => row[3] ?? "");
-  const text = table(
-    rows.map((row) => row.slice(0, 3)),
-    [2],
-  ).split("\n");
-  return text.map((line, index) => `${marks[index]} ${line}`);
+  return markedTable(rows, [2]);
 }
 
 function takenActions({ actionsNotTaken }: LoopResult): number {
@@ -116,7 +101,7 @@ function problemLines({ result, sizes }: Summary, io: CommandIo): string[] {
         : `seed ${failure.seed}: ${failure.divergence.action} of ${failure.divergence.server} ` +
             `(event ${failure.divergence.event + 1}) is not a step of the spec`,
     );
-    lines.push(`  To see why: ${replayCommand(failure, sizes)}`);
+    lines.push(`  To see why: ${replayBySeed(failure.seed, { sizes, forgotten: null })}`);
   }
   if (failure === null && result.faultsNotSeen.length > 0) {
     add(`no execution met: ${result.faultsNotSeen.map((kind) => FAULT_WORDS[kind]).join(", ")}`);
