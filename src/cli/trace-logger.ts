@@ -3,7 +3,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { packageFolder } from "../setup/environment.ts";
 import { suggestion } from "../trace/suggest.ts";
-import { type Command, CommandError, EXIT } from "./command.ts";
+import { badInput, type Command, EXIT } from "./command.ts";
+import { jsonText } from "./io.ts";
 import { parseWords } from "./options.ts";
 
 const FILES: Readonly<Record<string, string>> = {
@@ -37,17 +38,17 @@ export const traceLoggerCommand: Command = {
   run: async (args, io) => {
     const { values, positionals } = parseWords(args, {});
     const [language = "", ...others] = positionals;
-    const file = FILES[language.toLowerCase()];
+    const languages = Object.keys(FILES);
+    const name = language.toLowerCase();
+    const file = languages.includes(name) ? FILES[name] : undefined;
     if (file === undefined || others.length > 0) {
-      const languages = Object.keys(FILES);
-      throw new CommandError(
-        EXIT.badInput,
+      throw badInput(
         `Name one language${suggestion(language, languages)}: ${languages.join(", ")}. ` +
           "For another one, write the lines yourself: docs/your-own-raft.md has the format.",
       );
     }
     const text = readFileSync(join(packageFolder(), "loggers", file), "utf8");
-    io.stdout(values.json ? `${JSON.stringify({ language, file, text }, null, 2)}\n` : text);
+    io.stdout(values.json ? jsonText({ language, file, text }) : text);
     return EXIT.holds;
   },
 };

@@ -101,3 +101,10 @@ test("faults that Windows cannot have are refused there, and named", () => {
   const parse = () => parseClusterArguments(["--chaos", "--out", "nowhere-that-exists"], "win32");
   expect(parse).toThrow("--chaos pauses processes by SIGSTOP, which Windows does not have");
 });
+
+test("the command that repeats a run has all that shapes its load", () => {
+  const out = ["--out", "nowhere-that-exists"];
+  const options = parseClusterArguments(["--pause", "0", "--burst", "5", "--clients", "2", ...out]);
+  const { again } = JSON.parse(documentOf({ ...runWith(historyOfRead(null)), options }));
+  expect(parseClusterArguments([...again.split(" ").slice(2), ...out])).toEqual(options);
+});

@@ -244,3 +244,11 @@ describe("lockstep fuzz", () => {
     expect(exitCode).toBe(2);
   });
 });
+
+it("names the forgotten rule in the command that repeats a trace of --out", async () => {
+  await fuzz("--forget", "VoteIsFree", "--servers", "1", "--runs", "1", "--out", "forgetful");
+  const [header = ""] = (await readFile(join(folder, "forgetful", "seed-1.ndjson"), "utf8")).split(
+    "\n",
+  );
+  expect(JSON.parse(header).replay).toContain("--forget VoteIsFree");
+});

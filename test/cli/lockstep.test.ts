@@ -238,3 +238,16 @@ test("a process of its own comes to its end after several models, which share a 
   expect(stdout).toContain("2 models, all as the manifest says");
   expect(exitCode).toBe(0);
 });
+
+test.each([
+  ["trace-logger constructor", "Name one language"],
+  ["restore monday.backup --id s1 --cluster c --folder s1 --join", "leave --join out"],
+])("lockstep %s is bad usage", async (line, words) => {
+  const result = await lockstepAgain(line.split(" "), { cwd: bare, env: withoutJava() });
+  expect(result).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(words) });
+});
+
+test("lockstep model --new makes the folder that its files lack", async () => {
+  const result = await lockstepAgain(["model", "--new", join(bare, "models", "Mine")]);
+  expect(result).toMatchObject({ exitCode: 0, stderr: "" });
+});

@@ -38,10 +38,10 @@ export function exitCodeOf(run: JudgedRun): ExitCode {
 
 /** The command that does the same again, as far as processes and clocks can. */
 export function againCommand(options: ClusterArguments): string {
-  const { servers, seconds, chaos, seed, clients, burst } = options;
+  const { servers, seconds, chaos, seed, clients, burst, pauseMilliseconds } = options;
   return (
     `lockstep cluster --servers ${servers} --seconds ${seconds}${chaos ? " --chaos" : ""} ` +
-    `--clients ${clients}${burst === 0 ? "" : ` --burst ${burst}`} --seed ${seed}`
+    `--clients ${clients} --pause ${pauseMilliseconds}${burst === 0 ? "" : ` --burst ${burst}`} --seed ${seed}`
   );
 }
 

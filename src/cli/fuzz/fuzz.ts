@@ -39,7 +39,7 @@ import { cannotWrite, outFolder } from "../out-folder.ts";
 import { byNumber, counted } from "../progress.ts";
 import { quoted } from "../quoted.ts";
 import { type ReplayedFailure, replayAndWrite, reportFailure } from "./failure.ts";
-import { FAILURE_FOLDER, type FuzzOptions, parseOptions } from "./options.ts";
+import { FAILURE_FOLDER, type FuzzOptions, parseOptions, replayBySeed } from "./options.ts";
 import { campaignJson, campaignText, failureJson, failureText } from "./report.ts";
 import { readRules, rulesText } from "./rules.ts";
 import { comesToAnEnd, nextTurn } from "./time-limit.ts";
@@ -238,12 +238,12 @@ async function findEngine({ engine }: FuzzOptions, io: CommandIo): Promise<Engin
 }
 
 /** Writes traces to `--out`. One that cannot be is told, and what the others show is not lost. */
-function traceWriter({ out, sizes }: FuzzOptions, io: CommandIo) {
+function traceWriter({ out, sizes, forgotten }: FuzzOptions, io: CommandIo) {
   let fault: CommandError | null = null;
   return {
     write: async ({ header, events }: ExecutionTrace) => {
       if (out === null || fault !== null) return;
-      const replay = `npx lockstep fuzz --seed ${header.seed} --runs 1 --servers ${sizes.join(",")}`;
+      const replay = replayBySeed(Number(header.seed), { sizes, forgotten });
       const file = join(out, `seed-${header.seed}.ndjson`);
       try {
         await writeFile(file, traceText({ ...header, replay }, events));

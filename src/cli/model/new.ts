@@ -1,7 +1,8 @@
 /** `lockstep model --new NAME`: a pair of files to begin with. */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { modelsFolder } from "../../model-check/manifest.ts";
+import { makeFolder } from "../../setup/folders.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode } from "../command.ts";
 import { cannotWrite } from "../out-folder.ts";
 
@@ -22,6 +23,7 @@ export function beginModel(path: string, io: CommandIo): ExitCode {
   if (taken !== undefined) throw badInput(`${taken} already exists: choose another name.`);
   for (const [file, text] of Object.entries(files)) {
     try {
+      makeFolder(dirname(file));
       writeFileSync(file, text, { flag: "wx" });
     } catch (error) {
       throw cannotWrite(file, error, "choose another place");

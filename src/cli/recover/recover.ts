@@ -1,3 +1,4 @@
+/** `lockstep recover`: a cluster goes on without those that are gone for good. */
 import { SettingError } from "../../node/settings/settings.ts";
 import { FolderInUse } from "../../node/storage/folder-lock.ts";
 import { nodeFiles } from "../../node/storage/node-files.ts";

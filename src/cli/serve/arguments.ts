@@ -29,7 +29,8 @@ import { parseFlags } from "../options.ts";
 export interface ServeSettings {
   readonly id: string;
   readonly clusterId: string;
-  readonly servers: Readonly<Record<string, string>>;
+  /** A server that joins needs none. */
+  readonly servers?: Readonly<Record<string, string>>;
   readonly folder: string;
   readonly join?: boolean;
   readonly listen?: string;

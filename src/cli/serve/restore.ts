@@ -42,6 +42,9 @@ export const restoreCommand: Command = {
     }
     const { settings, json } = parseServeArguments(args, io.env);
     const { id, clusterId, folder, segmentBytes = DEFAULT_SEGMENT_BYTES } = settings;
+    if (settings.servers === undefined) {
+      throw badInput("a restored server founds a cluster: name its servers, and leave --join out.");
+    }
     const { snapshot, pieces, digest } = await readBackup(file);
     const servers = Object.keys(settings.servers);
     if (!servers.includes(id)) throw badInput(`server ${id} is not one of ${servers.join(", ")}.`);
