@@ -1,7 +1,8 @@
 /** Which steps of the spec make up a call: what follows of itself on what came in. */
+
+import { isDeepStrictEqual } from "node:util";
 import { MESSAGE } from "../../src/protocol/index.ts";
-import type { TraceMessage } from "../../src/trace/format.ts";
-import { commandsApplied } from "./applied.ts";
+import type { TraceEntry, TraceMessage } from "../../src/trace/format.ts";
 import type { LoggedEntry, LoggedMessage, LoggedState } from "./call.ts";
 import { unknownCommand } from "./differences.ts";
 import type { Sent } from "./mail.ts";
@@ -159,6 +160,8 @@ export class NextSteps {
     if (event === null || applied === undefined) return event !== null;
     const entries = this.#steps.cluster.entriesFrom(server, from).slice(0, index - from + 1);
     event.applied = commandsApplied(entries, applied);
+    const commands = entries.map(({ command }) => command);
+    this.#steps.cluster.isSettled &&= isDeepStrictEqual(event.applied, commands);
     return true;
   }
 
@@ -184,4 +187,23 @@ export class NextSteps {
     const choices = [state.nextIndex?.[peer], Math.max(current, next), current];
     return { [peer]: choices.find(isAllowed) ?? match + 1 };
   }
+}
+
+/**
+ * The commands as an Apply has them, one for each index.
+ *
+ * @param entries those that were to be applied, by the spec
+ * @param applied what was; a state machine need not be told of empty entries
+ */
+function commandsApplied(
+  entries: readonly TraceEntry[],
+  applied: readonly LoggedEntry[],
+): readonly (string | null)[] {
+  const left = applied.map(({ command = null }) => command);
+  const commands = entries.flatMap(({ command }) => {
+    if (command === null && left[0] !== null) return [null];
+    const [next] = left.splice(0, 1);
+    return next === undefined ? [] : [next];
+  });
+  return [...commands, ...left];
 }

@@ -46,8 +46,13 @@ export class SpecCluster {
   readonly #names: Names;
   readonly #records: EventRecords;
   readonly #walk: TraceWalk;
-  #state: State;
-  #isSettled: boolean;
+  /** The state of all servers; given back, it undoes the steps since. */
+  state: State;
+  /**
+   * Whether an engine would find nothing: every step kept every property, and applied what the log
+   * has. With snapshots, the properties also need the messages on their way.
+   */
+  isSettled: boolean;
 
   constructor({ servers, initial, voters, goesByApplied }: Cluster) {
     this.#names = new Names(servers);
@@ -64,25 +69,8 @@ export class SpecCluster {
     } as const;
     const events = { at: () => false };
     this.#walk = new TraceWalk({ name: "", header }, this.#names, events);
-    this.#state = this.#walk.initial();
-    this.#isSettled = servers.every((server) => this.number("snapshotIndex", server) === 0);
-  }
-
-  /** The state of all servers; given back, it undoes the steps since. */
-  get state(): State {
-    return this.#state;
-  }
-
-  set state(state: State) {
-    this.#state = state;
-  }
-
-  /**
-   * Whether every step kept every property, for which one would also look at the messages on their way
-   * where servers have snapshots.
-   */
-  get isSettled(): boolean {
-    return this.#isSettled;
+    this.state = this.#walk.initial();
+    this.isSettled = servers.every((server) => this.number("snapshotIndex", server) === 0);
   }
 
   /** Takes a step and gives the messages that it sends; null where the spec does not allow it. */
@@ -99,19 +87,19 @@ export class SpecCluster {
     );
     // Of the messages on their way only the one that is received matters to a step.
     const messages = setOf(received === undefined ? NO_VALUES : [received]);
-    const before = { ...this.#state, messages, sent: setOf(NO_VALUES) };
+    const before = { ...this.state, messages, sent: setOf(NO_VALUES) };
     const after = this.#walk.after(before, record);
     if (after === null) return null;
     const { server } = event;
-    this.#isSettled &&= !this.#walk.breaks(before, after, this.#names.server(server));
-    this.#state = after;
-    this.#isSettled &&= this.number("snapshotIndex", server) === 0;
+    this.isSettled &&= !this.#walk.breaks(before, after, this.#names.server(server));
+    this.state = after;
+    this.isSettled &&= this.number("snapshotIndex", server) === 0;
     return listOf(after.sent).map((value) => ({ value, message: this.#message(value) }));
   }
 
   /** What a variable has for a server. */
   own(variable: string, server: string): Value {
-    const values = this.#state[variable] as FunctionValue;
+    const values = this.state[variable] as FunctionValue;
     return values.values[values.domain.position(this.#names.server(server))] as Value;
   }
 

@@ -16,6 +16,8 @@ function explained(calls: readonly object[], servers = ["n1", "n2", "n3"]): Expl
   const text = [header, ...calls].map((line) => `${JSON.stringify(line)}\n`).join("");
   const loaded = stepsOfCalls("calls", [parseHandlerTrace(text, "calls")]);
   const { divergence } = judge(loaded.trace);
+  // The compiled engine does not look again at a trace that is settled.
+  if (loaded.isSettled) expect(divergence).toBeNull();
   return divergence === null ? null : explain(loaded, divergence, words);
 }
 
