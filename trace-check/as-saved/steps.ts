@@ -75,10 +75,11 @@ function noticeOf({ otherwise, ignored }: StepReader): readonly string[] {
 
 const HEADER = new Spelling("the header", [
   ...["format", "version", "servers", "variables", "implementation"],
-  ...["server", "execution", "seed", "replay"],
+  ...["server", "execution", "seed", "replay", "voters", "initial", "goesByApplied"],
 ]);
 const EVENT = new Spelling("an event", [
   ...["server", "seq", "action", "received", "command", "index", "round", "sent", "changed"],
+  "applied",
 ]);
 const CHANGED = new Spelling("changed", VARIABLES);
 const ENTRY = new Spelling("an entry", ["term", "command"], {
@@ -119,12 +120,13 @@ class StepReader {
 
   header(value: unknown): unknown {
     const fields = this.#fieldsOf(value, HEADER, "");
-    const { version, servers, server, execution, seed } = fields;
+    const { version, servers, voters, server, execution, seed } = fields;
     if (Array.isArray(servers)) this.#servers = new Set(servers.map(String));
     return {
       ...fields,
       ...(version === undefined ? {} : { version: numberOf(version) }),
       ...(Array.isArray(servers) ? { servers: servers.map(nameOf) } : {}),
+      ...(Array.isArray(voters) ? { voters: voters.map(nameOf) } : {}),
       ...(server === undefined ? {} : { server: nameOf(server) }),
       ...(execution === undefined ? {} : { execution: nameOf(execution) }),
       ...(seed === undefined ? {} : { seed: numberOf(seed) }),
@@ -146,9 +148,9 @@ class StepReader {
     if (fields.changed !== undefined && fields.changed !== null) {
       event.changed = this.#changes(fields.changed, String(server));
     }
-    if (event.changed === null) delete event.changed;
-    if (event.sent === null) delete event.sent;
+    for (const name of ["changed", "sent", "applied"]) if (event[name] === null) delete event[name];
     if (event.command !== undefined) event.command = this.#commandOf(event);
+    if (Array.isArray(fields.applied)) event.applied = fields.applied.map(commandText);
     const toPeer = action === undefined ? null : messageToPeer(action);
     return toPeer === null ? this.#numbered([event]) : this.#numbered(oneForEachMessage(event));
   }

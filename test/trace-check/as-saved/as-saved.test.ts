@@ -178,3 +178,32 @@ describe("a trace by handler", () => {
     expect(readFileSync(minimal.file, "utf8")).toContain('"lockstep-raft-trace"');
   });
 });
+
+describe("a compressed trace keeps", () => {
+  const compressed = (text: string | Buffer) => reportOf(save("kept.ndjson.gz", gzipSync(text)));
+
+  test("its voters", async () => {
+    const text = readFileSync(new URL("../../../spec/examples/members.ndjson", import.meta.url));
+    expect(await compressed(text)).toMatchObject({ valid: 1, notes: [] });
+  });
+
+  test("the states in which its servers begin", async () => {
+    const initial = { n1: { currentTerm: 3, log: [1, []] } } as const;
+    const header = {
+      ...valid.header,
+      servers: ["n1"],
+      variables: ["currentTerm"],
+      initial,
+    } as const;
+    const event = { server: "n1", seq: 1, action: "Timeout", changed: { currentTerm: 4 } } as const;
+    expect(await compressed(traceText(header, [event]))).toMatchObject({ valid: 1, notes: [] });
+  });
+
+  test("what was applied", async () => {
+    const events = valid.events.map((event) =>
+      event.action === "Apply" ? { ...event, applied: ["not in the log"] } : event,
+    );
+    const { divergences } = await compressed(traceText(valid.header, events));
+    expect(divergences).toMatchObject([{ property: "applied" }]);
+  });
+});
