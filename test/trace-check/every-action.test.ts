@@ -31,7 +31,7 @@ function eventOf(action: ActionName): { readonly trace: TraceToCheck; readonly p
     const place = trace.events.findLastIndex((event) => event.action === action);
     if (place >= 0) return { trace, place };
   }
-  throw new Error(`no trace has ${action}`);
+  throw new Error(`no trace of test/trace-check/record.ts has ${action}`);
 }
 
 function explained(trace: TraceToCheck, divergence: Divergence) {
@@ -56,9 +56,11 @@ describe.each(ACTIONS)("%s", (action) => {
     const divergence = { event: place, server, seq, action, findings, decisions: [] };
     const { did, instead, spec, state } = explained(trace, { ...divergence, kind: "notEnabled" });
     expect(did).toMatch(/^\S+ [a-z].*\.$/);
-    expect(did).not.toContain("took the step");
+    expect(did, "trace-check/explaining/event-text.ts").not.toContain("took the step");
     expect(instead).toMatch(/^It should .*\.$/);
-    expect(instead).not.toContain("until the spec allows");
+    expect(instead, "trace-check/explaining/expected-behavior.ts").not.toContain(
+      "until the spec allows",
+    );
     expect(spec).toBe(`spec/${ACTION[action].module}.tla:${ACTION[action].line}`);
     expect(Object.keys(state ?? {}).sort()).toEqual(
       LOGGED_VARIABLES.map((name) => (name === "log" ? "logTerms" : name)).sort(),
