@@ -107,11 +107,11 @@ export class ActionCalls {
   }
 
   /** Whether a definition's body has to stand in the place of its application. */
-  #isExpanded(definition: Definition, { operands }: Application, context: Context): boolean {
+  #isExpanded(definition: Definition, call: Application, context: Context): boolean {
     const { analysis } = this.#writer;
-    if (mustExpand(analysis, definition, operands, context)) return true;
+    if (mustExpand(analysis, definition, call, context)) return true;
     if (definition.isRecursive) return false;
-    return operands.some((operand) => {
+    return call.operands.some((operand) => {
       if (operand.kind === "operator" || this.#isStateByName(operand, context)) return true;
       if (analysis.reads.in(operand, context.instance).next) return true;
       // A formula with alternatives: TLC takes it apart where it is a conjunct.
@@ -145,7 +145,7 @@ export class ActionCalls {
     return (
       reads.some((each) => (context.isInitial ? each.state : each.next)) ||
       operands.some((operand) => this.#isStateByName(operand, context)) ||
-      (!context.isInitial && primesOperand(analysis, definition, operands, context)) ||
+      (!context.isInitial && primesOperand(analysis, expression, context)) ||
       analysis.hasBranches(definition.body, new Set([definition.id]))
     );
   }

@@ -15,7 +15,7 @@ import { indent } from "./output.ts";
 import { boundVariables } from "./quantifiers.ts";
 import { carryOperands } from "./references.ts";
 import { isRigid } from "./rigidity.ts";
-import { type Context, instantiate, reached } from "./scope.ts";
+import { type Context, type Formula, reached, standsFor } from "./scope.ts";
 import {
   type Application,
   type Argument,
@@ -56,52 +56,27 @@ export class Actions {
    * @param isAction whether it is an action, or several, and not a part of one
    */
   write(expression: Argument, context: Context, isAction: boolean, then: Then): string {
-    switch (expression.kind) {
-      case "let":
-        return this.#let(expression, context, isAction, then);
-      case "instantiated":
-        return this.write(expression.body, instantiate(expression, context), isAction, then);
-      case "apply":
-        return this.#application(expression, context, isAction, then);
-      case "operator":
-        return refuse("an operator as a formula", expression.place);
-      default:
-        return this.conjuncts.guard(expression, context, then);
-    }
+    const named = standsFor(expression, context);
+    if (named !== null) return this.write(named.expression, named.context, isAction, then);
+    if (expression.kind === "let") return this.#let(expression, context, isAction, then);
+    if (expression.kind === "operator") return refuse("an operator as a formula", expression.place);
+    if (expression.kind !== "apply") return this.conjuncts.guard(expression, context, then);
+    const { operator, operands } = expression;
+    if (operator.kind === "builtin") return this.#builtin(expression, context, isAction, then);
+    if (operator.kind === "definition")
+      return this.calls.write(operator.id, expression, context, isAction, then);
+    const binding = context.bindings.get(operator.id);
+    if (binding?.kind !== "operator") return this.conjuncts.guard(expression, context, then);
+    const inner = reached(binding.context, context);
+    const carried = carryOperands(this.#writer, operands, context, inner);
+    const passed = { ...expression, operator: binding.operator, operands: carried.operands };
+    return this.write(passed, carried.context, isAction, then);
   }
 
   #let(expression: LetExpression, context: Context, isAction: boolean, then: Then): string {
     const { preparations, inner } = bindDefinitions(this.#writer, expression, context, "states");
     const body = this.write(expression.body, inner, isAction, then);
     return [...preparations.map((each) => `${each};`), body].join("\n");
-  }
-
-  #application(expression: Application, context: Context, isAction: boolean, then: Then): string {
-    const { operator, operands } = expression;
-    switch (operator.kind) {
-      case "builtin":
-        return this.#builtin(expression, context, isAction, then);
-      case "definition":
-        return this.calls.write(operator.id, expression, context, isAction, then);
-      case "parameter": {
-        const binding = context.bindings.get(operator.id);
-        if (binding?.kind !== "expression" && binding?.kind !== "operator")
-          return this.conjuncts.guard(expression, context, then);
-        const inner = reached(binding.context, context);
-        if (binding.kind === "expression")
-          return this.write(binding.expression, inner, isAction, then);
-        const carried = carryOperands(this.#writer, operands, context, inner);
-        const named = { ...expression, operator: binding.operator, operands: carried.operands };
-        return this.write(named, carried.context, isAction, then);
-      }
-      case "declaration": {
-        const substitution = context.instance?.substitutions.get(operator.id);
-        if (substitution === undefined || operands.length > 0)
-          return this.conjuncts.guard(expression, context, then);
-        const inner = reached(substitution.context, context);
-        return this.write(substitution.argument, inner, isAction, then);
-      }
-    }
   }
 
   #builtin(expression: Application, context: Context, isAction: boolean, then: Then): string {
@@ -114,7 +89,10 @@ export class Actions {
     }
     switch (form) {
       case "and":
-        return this.#conjunction(operands, 0, context, isAction, then);
+        return this.conjunction(
+          operands.map((expression) => ({ expression, context })),
+          then,
+        );
       case "or":
         return this.#branches(operands.length, then, (next) =>
           operands.map((operand) => this.write(operand, context, isAction, next)).join("\n"),
@@ -154,26 +132,20 @@ export class Actions {
     }
   }
 
-  #conjunction(
-    operands: readonly Argument[],
-    at: number,
-    context: Context,
-    isAction: boolean,
-    then: Then,
-  ): string {
-    const operand = operands[at];
-    if (operand === undefined) return then();
-    const rest = () => this.#conjunction(operands, at + 1, context, false, then);
-    if (at > 0) return this.writeFurther(operand, context, rest);
-    // What stands in a conjunction is a part of an action and no action by itself.
-    return this.write(operand, context, isAction && operands.length === 1, rest);
+  /** The same of conjuncts, one after the other: each is a part of an action, and none by itself. */
+  conjunction(conjuncts: readonly Formula[], then: Then, at = 0): string {
+    const conjunct = conjuncts[at];
+    if (conjunct === undefined) return then();
+    const rest = () => this.conjunction(conjuncts, then, at + 1);
+    if (at > 0) return this.#writeFurther(conjunct.expression, conjunct.context, rest);
+    return this.write(conjunct.expression, conjunct.context, false, rest);
   }
 
   /**
    * The same of a conjunct that others have come before. Once every variable has its value, TLC takes
    * nothing more apart: alternatives then make a state once, and not once for each that is true.
    */
-  writeFurther(operand: Argument, context: Context, then: Then): string {
+  #writeFurther(operand: Argument, context: Context, then: Then): string {
     const { analysis, output } = this.#writer;
     if (!this.#isExploring || !analysis.hasBranches(operand))
       return this.write(operand, context, false, then);
@@ -272,7 +244,7 @@ export class Actions {
     const { loops, inner } = boundVariables(this.#writer, expression, context);
     const each = (at: number, following: Then): string => {
       const loop = loops[at];
-      if (loop === undefined) return this.writeFurther(body, inner, following);
+      if (loop === undefined) return this.#writeFurther(body, inner, following);
       const [from, place, all] = ["from", "place", "all"].map((name) => output.fresh(name));
       const further = output.block(() => each(at + 1, () => `${from}(${place} + 1);`));
       return [

@@ -4,7 +4,7 @@ import { Evaluation } from "./evaluation.ts";
 import { builtinOperator, formOf, type StaticType, standardOperator } from "./operators.ts";
 import { Primes } from "./primes.ts";
 import { Reading } from "./reads.ts";
-import type { Argument, Id } from "./tree.ts";
+import type { Application, Argument, Id } from "./tree.ts";
 
 export class Analysis extends Definitions {
   readonly primes = new Primes(this);
@@ -33,6 +33,15 @@ export class Analysis extends Definitions {
         return operands.slice(...branches).some((operand) => this.hasBranches(operand, seen));
       }
     }
+  }
+
+  /** The sign of a comparison; null for any other formula. */
+  signOf({ operator, operands }: Application): string | null {
+    if (operator.kind === "builtin")
+      return builtinOperator(operator.name).isComparison ? operator.name : null;
+    if (operator.kind !== "definition" || operands.length !== 2) return null;
+    const definition = this.definition(operator.id);
+    return standardOperator(definition)?.type === "boolean" ? definition.name : null;
   }
 
   /** Whether an expression is sure to give a boolean or a number. */

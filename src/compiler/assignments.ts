@@ -2,8 +2,8 @@
 import type { Conjuncts, Then } from "./conjuncts.ts";
 import { formOf } from "./operators.ts";
 import { indent } from "./output.ts";
-import { type Context, instantiate, reached } from "./scope.ts";
-import { type Application, type Argument, applied, type Id, operandAt } from "./tree.ts";
+import { type Context, standsFor } from "./scope.ts";
+import { type Application, type Argument, applied, operandAt } from "./tree.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
 /** The state that a formula makes, in JavaScript: an initial one, or the one after a step. */
@@ -38,14 +38,14 @@ export class Assignments {
     const value = this.#writer.value(operandAt(expression, 1), context).js;
     const target = `${made(context)}.${variable}`;
     const [before, after] = this.#names(variable);
-    const number = this.#conjuncts.number(expression, variable, "variable");
+    this.#conjuncts.number(expression, variable, "variable");
     return [
       "{",
       `  const ${before} = ${target};`,
       `  const ${after} = ${value};`,
       `  if (R.agree(${before}, ${after})) {`,
       indent(indent([`${target} = ${after};`, then(), `${target} = ${before};`].join("\n"))),
-      `  } else if (R.failedConjuncts.isOn) R.failedConjuncts.mismatch(${number}, ${after}, ${before});`,
+      "  }",
       "}",
     ].join("\n");
   }
@@ -77,10 +77,7 @@ export class Assignments {
       const before = this.#writer.output.fresh(`${variable}Before`);
       return { variable, before, agrees: `R.agree(${before}, now.${variable})` };
     });
-    const mismatches = all.map(({ variable, before, agrees }) => {
-      const number = this.#conjuncts.number(operand, variable, "variable");
-      return `if (!${agrees}) R.failedConjuncts.mismatch(${number}, now.${variable}, ${before});`;
-    });
+    for (const variable of variables) this.#conjuncts.number(operand, variable, "variable");
     const step = [
       ...all.map(({ variable }) => `after.${variable} = now.${variable};`),
       then(),
@@ -91,8 +88,6 @@ export class Assignments {
       ...all.map(({ variable, before }) => `  const ${before} = after.${variable};`),
       `  if (${all.map(({ agrees }) => agrees).join(" && ")}) {`,
       indent(indent(step.join("\n"))),
-      "  } else if (R.failedConjuncts.isOn) {",
-      indent(indent(mismatches.join("\n"))),
       "  }",
       "}",
     ].join("\n");
@@ -101,17 +96,18 @@ export class Assignments {
   /** The variable that an expression is, and that this formula may give a value; null for any other. */
   #assigned(argument: Argument, context: Context): string | null {
     if (argument.kind !== "apply") return null;
+    const named = standsFor(argument, context);
+    if (named !== null) return this.#assigned(named.expression, named.context);
     const { operator, operands } = argument;
     switch (operator.kind) {
       case "builtin":
         if (formOf(argument) !== "prime" || context.isInitial || context.isPrimed) return null;
         return this.#assigned(operandAt(argument, 0), { ...context, isPrimed: true });
       case "parameter":
+        return null;
       case "declaration": {
-        const named = standsFor(operator, context);
-        if (named !== null) return this.#assigned(named.argument, named.context);
         const declaration = this.#writer.analysis.spec.declarations.get(operator.id);
-        if (operator.kind === "parameter" || declaration?.kind !== "variable") return null;
+        if (declaration?.kind !== "variable") return null;
         return context.isPrimed === context.isInitial ? null : declaration.name;
       }
       case "definition": {
@@ -130,41 +126,17 @@ export class Assignments {
   #variables(argument: Argument, context: Context): readonly string[] | null {
     const variable = this.#assigned(argument, { ...context, isPrimed: true });
     if (variable !== null) return [variable];
-    if (argument.kind === "instantiated")
-      return this.#variables(argument.body, instantiate(argument, context));
+    const named = standsFor(argument, context);
+    if (named !== null) return this.#variables(named.expression, named.context);
     if (argument.kind !== "apply") return null;
     const { operator, operands } = argument;
-    switch (operator.kind) {
-      case "builtin": {
-        if (formOf(argument) !== "tuple") return null;
-        const parts = operands.map((operand) => this.#variables(operand, context));
-        return parts.some((part) => part === null) ? null : parts.flatMap((part) => part ?? []);
-      }
-      case "parameter":
-      case "declaration": {
-        const named = standsFor(operator, context);
-        return named === null ? null : this.#variables(named.argument, named.context);
-      }
-      case "definition": {
-        if (operands.length > 0 || context.bindings.has(operator.id)) return null;
-        const { body } = this.#writer.analysis.definition(operator.id);
-        return this.#variables(body, { ...context, bindings: new Map() });
-      }
+    if (formOf(argument) === "tuple") {
+      const parts = operands.map((operand) => this.#variables(operand, context));
+      return parts.every((part) => part !== null) ? parts.flat() : null;
     }
+    if (operator.kind !== "definition" || operands.length > 0) return null;
+    if (context.bindings.has(operator.id)) return null;
+    const { body } = this.#writer.analysis.definition(operator.id);
+    return this.#variables(body, { ...context, bindings: new Map() });
   }
-}
-
-/** The expression that a parameter or a declaration stands for; null where it stands for none. */
-function standsFor(
-  { kind, id }: { readonly kind: "parameter" | "declaration"; readonly id: Id },
-  context: Context,
-): { readonly argument: Argument; readonly context: Context } | null {
-  if (kind === "declaration") {
-    const substitution = context.instance?.substitutions.get(id);
-    if (substitution === undefined) return null;
-    return { argument: substitution.argument, context: reached(substitution.context, context) };
-  }
-  const binding = context.bindings.get(id);
-  if (binding?.kind !== "expression") return null;
-  return { argument: binding.expression, context: reached(binding.context, context) };
 }

@@ -62,8 +62,7 @@ export function builtinValue(
   name: string,
   context: Context,
 ): Code {
-  if (!shouldHoist(writer, expression, name, context))
-    return written(writer, expression, name, context);
+  if (!shouldHoist(writer, expression, context)) return written(writer, expression, name, context);
   return code(hoisted(writer, expression, () => written(writer, expression, name, TOP)));
 }
 

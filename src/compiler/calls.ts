@@ -8,14 +8,7 @@ import { argumentCode, boundValue } from "./references.ts";
 import { instanceOf } from "./rigidity.ts";
 import { type Context, TOP } from "./scope.ts";
 import { selectedSequence } from "./selection.ts";
-import {
-  type Application,
-  type Argument,
-  type Definition,
-  type Expression,
-  type Id,
-  refuse,
-} from "./tree.ts";
+import { type Application, type Definition, type Expression, type Id, refuse } from "./tree.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
 /** The value of a definition applied. */
@@ -35,10 +28,14 @@ export function callValue(
   const replaced = constantNames.get(id);
   if (replaced !== undefined) return code(replaced, "unknown", true);
   if (analysis.isStandard(definition)) return standardCall(writer, definition, expression, context);
-  if (foreign.has(definition.name)) return foreignCall(writer, definition, expression, context);
+  if (foreign.has(definition.name)) {
+    const operands = operandsOf(writer, expression, context);
+    const supplied = `R.foreign(H, ${JSON.stringify(definition.name)})`;
+    return code(`${writer.output.constant(`${definition.name}_supplied`, supplied)}(${operands})`);
+  }
   const { kind } = definition.body;
   if (kind === "number" || kind === "string") return writer.value(definition.body, TOP);
-  if (!mustExpand(analysis, definition, expression.operands, context))
+  if (!mustExpand(analysis, definition, expression, context))
     return sharedCall(writer, definition, expression, context);
   const expanded = expandOnce(writer, definition, expression, context, "value", write);
   return after(expanded.preparations, expanded.body);
@@ -64,30 +61,17 @@ function standardCall(
   return selected ?? code(`R.${runtime}(${operandsOf(writer, expression, context)})`, type);
 }
 
-function foreignCall(
-  writer: ExpressionWriter,
-  { name }: Definition,
-  expression: Application,
-  context: Context,
-): Code {
-  const operands = operandsOf(writer, expression, context);
-  const supplied = writer.output.shared(
-    `foreign:${name}`,
-    `${name}_supplied`,
-    (chosen) => `const ${chosen} = R.foreign(H, ${JSON.stringify(name)});`,
-  );
-  return code(`${supplied}(${operands})`);
-}
-
 function sharedCall(
   writer: ExpressionWriter,
   definition: Definition,
   expression: Application,
   context: Context,
 ): Code {
-  const operands = expression.operands.map((operand, i) =>
-    operandOf(writer, definition, operand, i, context),
-  );
+  const operands = expression.operands.map((operand, i) => {
+    const value = argumentCode(writer, operand, context);
+    if (!isLazy(writer.analysis, definition, definition.parameters[i] as Id)) return value;
+    return `R.lazy(${writer.output.arrow([], () => writer.value(operand, context).js)})`;
+  });
   const { name, states } = sharedFunction(writer, definition, context);
   if (definition.parameters.length === 0 && states.length === 0) return code(`${name}()`);
   if (context.isPrimed && states.includes("after"))
@@ -95,19 +79,6 @@ function sharedCall(
   const passed = states.map((state) => (context.isPrimed ? "after" : state));
   const type = writer.analysis.typeOf(definition.body);
   return code(`${name}(${[...passed, ...operands].join(", ")})`, type);
-}
-
-function operandOf(
-  writer: ExpressionWriter,
-  definition: Definition,
-  operand: Argument,
-  i: number,
-  context: Context,
-): string {
-  const value = argumentCode(writer, operand, context);
-  const parameter = definition.parameters[i];
-  if (parameter === undefined || !isLazy(writer.analysis, definition, parameter)) return value;
-  return `R.lazy(${writer.output.arrow([], () => writer.value(operand, context).js)})`;
 }
 
 /** The function of a definition, written the first time it is asked for, and the states that it takes. */
@@ -169,10 +140,7 @@ function alternative(
   const type = analysis.typeOf(definition.body);
   const cast = output.isTyped && type !== "unknown" ? ` as ${type}` : "";
   // A constant of the module, so that asking it costs a step nothing.
-  const isReplaced = output.shared(
-    `replaced ${definition.id}`,
-    `isReplaced_${definition.name}`,
-    (chosen) => `const ${chosen} = R.isReplaced(C, ${JSON.stringify(definition.name)});`,
-  );
+  const asked = `R.isReplaced(C, ${JSON.stringify(definition.name)})`;
+  const isReplaced = output.constant(`isReplaced_${definition.name}`, asked);
   return `  if (${isReplaced}) return ${name}(${[...states, ...names].join(", ")})${cast};\n`;
 }

@@ -20,8 +20,6 @@ export interface Configuration {
   readonly actionConstraints: readonly string[];
   readonly symmetry: string | null;
   readonly view: string | null;
-  /** What TLC prints in place of the states of a counterexample. */
-  readonly alias: string | null;
   /** What must hold once the search is over. */
   readonly postcondition: string | null;
   readonly checkDeadlock: boolean;
@@ -114,7 +112,6 @@ export function parseConfiguration(text: string): Configuration {
     actionConstraints: list("ACTION_CONSTRAINT"),
     symmetry: only("SYMMETRY"),
     view: only("VIEW"),
-    alias: only("ALIAS"),
     postcondition: only("POSTCONDITION"),
     checkDeadlock: list("CHECK_DEADLOCK")[0] !== "FALSE",
     constants,

@@ -1,7 +1,6 @@
 /** The conjuncts of actions: one that is false is reported with its place and its values. */
 import { type Place, showPlace } from "../engine/errors.ts";
 import type { Conjunct } from "../engine/spec.ts";
-import { builtinOperator, standardOperator } from "./operators.ts";
 import { indent } from "./output.ts";
 import { isAtomic } from "./rigidity.ts";
 import type { Context } from "./scope.ts";
@@ -46,22 +45,12 @@ export class Conjuncts {
   /** The values on both sides of a comparison, or of the parameters that an operator is applied to. */
   #reported(expression: Argument, context: Context): Reported {
     if (expression.kind !== "apply") return { values: [] };
-    const comparison = this.#comparison(expression);
+    const comparison = this.#writer.analysis.signOf(expression);
     if (comparison === null) return this.#reportedParameters(expression, context);
     const values = expression.operands
       .filter(isExpression)
       .map((operand) => this.#writer.value(operand, context).js);
     return { values, comparison };
-  }
-
-  /** The operator of a comparison; null for any other formula. */
-  #comparison({ operator, operands }: Application): string | null {
-    if (operands.length !== 2) return null;
-    if (operator.kind === "builtin")
-      return builtinOperator(operator.name).isComparison ? operator.name : null;
-    if (operator.kind !== "definition") return null;
-    const definition = this.#writer.analysis.definition(operator.id);
-    return standardOperator(definition)?.type === "boolean" ? definition.name : null;
   }
 
   /** Parameters that have their values already, where all operands are that. */

@@ -5,7 +5,6 @@ import {
   type Definition,
   type Expression,
   type Id,
-  isExpression,
   parts,
   type SpecTree,
   within,
@@ -95,10 +94,7 @@ export class Definitions {
         if (each.operator.kind === "definition") definitions.push(each.operator.id);
         if (each.operator.kind === "declaration") declarations.push(each.operator.id);
       }
-      if (each.kind === "operator") return;
-      if (each.kind === "apply")
-        for (const operand of each.operands) if (!isExpression(operand)) visit(operand);
-      if (each.kind === "let") for (const id of each.definitions) definitions.push(id);
+      if (each.kind === "let") definitions.push(...each.definitions);
       if (each.kind === "instantiated") {
         for (const { argument } of each.substitutions) visit(argument);
         const inner = this.named(each.body);
@@ -123,18 +119,15 @@ export class Definitions {
   declarationsIn(id: Id): ReadonlySet<Id> {
     const known = this.#declarations.get(id);
     if (known !== undefined) return known;
-    const seen = new Set<Id>();
+    const reached = new Set([id]);
     const found = new Set<Id>();
-    const walk = (each: Id): void => {
+    for (const each of reached) {
       const definition = this.definition(each);
-      if (seen.has(definition.id)) return;
-      seen.add(definition.id);
-      if (this.isStandard(definition) || this.isConstant(each)) return;
+      if (this.isStandard(definition) || this.isConstant(each)) continue;
       const named = this.named(definition.body);
       for (const declaration of named.declarations) found.add(declaration);
-      for (const inner of named.definitions) walk(inner);
-    };
-    walk(id);
+      for (const inner of named.definitions) reached.add(inner);
+    }
     this.#declarations.set(id, found);
     return found;
   }

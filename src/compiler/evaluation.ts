@@ -1,7 +1,7 @@
 /** What evaluating an expression is sure to evaluate, and how often. */
 import type { Definitions } from "./definitions.ts";
 import { builtinOperator, formOf } from "./operators.ts";
-import { type Application, type Argument, type Expression, type Id, isExpression } from "./tree.ts";
+import { type Application, type Argument, type Expression, type Id, parts } from "./tree.ts";
 
 export class Evaluation {
   readonly #definitions: Definitions;
@@ -30,15 +30,9 @@ export class Evaluation {
   }
 
   /** The parameters (and definitions of a LET) that evaluating an expression is sure to evaluate. */
-  evaluated(expression: Expression): ReadonlySet<Id> {
-    switch (expression.kind) {
-      case "let":
-        return this.#evaluatedInLet(expression.body);
-      case "apply":
-        return this.#evaluatedInApplication(expression);
-      default:
-        return new Set();
-    }
+  evaluated(expression: Argument): ReadonlySet<Id> {
+    if (expression.kind === "let") return this.#evaluatedInLet(expression.body);
+    return expression.kind === "apply" ? this.#evaluatedInApplication(expression) : new Set();
   }
 
   #evaluatedInLet(body: Expression): ReadonlySet<Id> {
@@ -52,17 +46,14 @@ export class Evaluation {
   }
 
   #evaluatedInApplication(expression: Application): ReadonlySet<Id> {
-    const { operator, bounds } = expression;
-    const operands = expression.operands.filter(isExpression);
-    switch (operator.kind) {
-      case "parameter":
-        return new Set([operator.id, ...this.#any(operands)]);
-      case "declaration":
-        return new Set();
-      case "definition":
-        return this.#evaluatedInCall(operator.id, expression.operands);
-      case "builtin":
-        break;
+    const { operator, operands, bounds } = expression;
+    if (operator.kind === "declaration") return new Set();
+    if (operator.kind === "parameter") return new Set([operator.id, ...this.#any(operands)]);
+    if (operator.kind === "definition") {
+      const { id, parameters } = this.#definitions.definition(operator.id);
+      const strict = this.strictParameters(operator.id);
+      const needed = operands.filter((_, i) => strict.has(parameters[i] as Id));
+      return new Set([id, ...this.#any(needed)]);
     }
     const domain = bounds[0]?.domain ?? null;
     if (domain !== null) return this.evaluated(domain);
@@ -78,34 +69,20 @@ export class Evaluation {
       case "some": {
         if (formOf(expression) === "if") return this.#evaluatedInIf(first, others);
         // The condition of a CASE's first arm.
-        const condition = first.kind === "apply" ? first.operands[0] : undefined;
-        if (condition === undefined || !isExpression(condition)) return new Set();
-        return this.evaluated(condition);
+        return this.#any(parts(first).slice(0, 1));
       }
     }
   }
 
   /** The condition, and what both branches evaluate. */
-  #evaluatedInIf(condition: Expression, branches: readonly Expression[]): ReadonlySet<Id> {
+  #evaluatedInIf(condition: Argument, branches: readonly Argument[]): ReadonlySet<Id> {
     const [then, otherwise] = branches.map((branch) => this.evaluated(branch));
     const inBoth = [...(then ?? [])].filter((id) => otherwise?.has(id));
     return new Set([...this.evaluated(condition), ...inBoth]);
   }
 
-  #any(operands: readonly Expression[]): ReadonlySet<Id> {
+  #any(operands: readonly Argument[]): ReadonlySet<Id> {
     return new Set(operands.flatMap((operand) => [...this.evaluated(operand)]));
-  }
-
-  #evaluatedInCall(id: Id, operands: readonly Argument[]): ReadonlySet<Id> {
-    const callee = this.#definitions.definition(id);
-    const strict = this.strictParameters(id);
-    const found = new Set<Id>([callee.id]);
-    operands.forEach((operand, i) => {
-      const parameter = callee.parameters[i];
-      if (!isExpression(operand) || parameter === undefined || !strict.has(parameter)) return;
-      for (const each of this.evaluated(operand)) found.add(each);
-    });
-    return found;
   }
 
   /** How often a parameter is used; within a quantifier or the like counts as twice. */
@@ -122,7 +99,7 @@ export class Evaluation {
     }
     if (expression.kind === "instantiated") return 2;
     if (expression.kind !== "apply") return 0;
-    const { operator, operands, bounds } = expression;
+    const { operator, bounds } = expression;
     const own = operator.kind === "parameter" && operator.id === id ? 1 : 0;
     const factor =
       bounds.length > 0 ||
@@ -130,7 +107,6 @@ export class Evaluation {
         !this.#definitions.isStandard(this.#definitions.definition(operator.id)))
         ? 2
         : 1;
-    const below = [...operands, ...bounds.flatMap(({ domain }) => domain ?? [])];
-    return own + factor * below.reduce((sum, each) => sum + this.usesOf(id, each), 0);
+    return own + factor * parts(expression).reduce((sum, each) => sum + this.usesOf(id, each), 0);
   }
 }

@@ -14,6 +14,7 @@ import {
   type Expression,
   type Id,
   type Operator,
+  operandAt,
   refuse,
 } from "./tree.ts";
 import type { ExpressionWriter } from "./writer.ts";
@@ -25,13 +26,13 @@ type WriteBody<T> = (body: Expression, inner: Context) => T;
 export function mustExpand(
   analysis: Analysis,
   definition: Definition,
-  operands: readonly Argument[],
+  call: Application,
   context: Context,
 ): boolean {
   if (instanceOf(analysis, definition, context)?.isGlobal === false) return true;
   const strict = analysis.evaluation.strictParameters(definition.id);
   const isByName = (parameter: Id, i: number): boolean => {
-    const operand = operands[i];
+    const operand = call.operands[i];
     if (operand === undefined) return false;
     if (operand.kind === "operator")
       return !definition.isRecursive && analysis.reads.in(operand, context.instance).next;
@@ -40,26 +41,15 @@ export function mustExpand(
     if (analysis.alternativeOf(definition) !== undefined && isParameter(operand)) return false;
     return !isAtomic(analysis, operand, context);
   };
-  const expanding =
-    primesOperand(analysis, definition, operands, context) || definition.parameters.some(isByName);
+  const expanding = primesOperand(analysis, call, context) || definition.parameters.some(isByName);
   if (expanding && definition.isRecursive)
     return refuse(`a state passed to the recursive ${definition.name}`, definition.place);
   return expanding;
 }
 
 /** Whether something of a state is passed that then stands under a prime: `Add(v) == v' = v + 1`. */
-export function primesOperand(
-  analysis: Analysis,
-  { id, parameters }: Definition,
-  operands: readonly Argument[],
-  context: Context,
-): boolean {
-  const primed = analysis.primes.parametersOf(id);
-  return operands.some((operand, i) => {
-    const parameter = parameters[i];
-    const isPrimed = parameter !== undefined && primed.has(parameter);
-    return isPrimed && !isRigid(analysis, operand, context);
-  });
+export function primesOperand(analysis: Analysis, call: Application, context: Context): boolean {
+  return analysis.primes.operandsOf(call).some((operand) => !isRigid(analysis, operand, context));
 }
 
 function isParameter(operand: Argument): boolean {
@@ -152,8 +142,7 @@ export function expandLocal<T>(
 ): T {
   return writer.inPlaceOf(application, definition, () => {
     const bindings = definition.parameters.map((parameter, i): readonly [Id, Binding] => {
-      const operand = application.operands[i];
-      if (operand === undefined) return refuse("an operand that is missing", application.place);
+      const operand = operandAt(application, i);
       if (operand.kind === "operator") return [parameter, bindingOf(operand.operator, context)];
       return [parameter, { kind: "expression", expression: operand, context }];
     });

@@ -6,7 +6,7 @@
 import type { ExplainedDefinition, ExplainedText, Part } from "../engine/explained.ts";
 import { Analysis } from "./analysis.ts";
 import type { Configuration } from "./configuration.ts";
-import { builtinOperator, formOf, standardOperator } from "./operators.ts";
+import { formOf } from "./operators.ts";
 import { armsOf, operandsOf, variableIn } from "./protocol/syntax.ts";
 import { endOf } from "./read.ts";
 import {
@@ -14,6 +14,7 @@ import {
   type Argument,
   applied,
   type Definition,
+  definitionsByName,
   type Expression,
   type Id,
   isExpression,
@@ -95,8 +96,7 @@ class Explaining {
     this.#definitions = new Map(spec.definitions);
     this.#parameters = new Map(spec.parameters);
     this.#unused = 1 + Math.max(...this.#definitions.keys(), ...this.#parameters.keys());
-    const named = spec.rootDefinitions.flatMap((id) => spec.definitions.get(id) ?? []);
-    this.#byName = new Map(named.map((definition) => [definition.name, definition]));
+    this.#byName = definitionsByName(spec);
     this.#reporting = new Map(
       Object.entries(REPORTING).map(([name, count]) => [name, this.#lastOperand(name, count)]),
     );
@@ -292,23 +292,13 @@ class Explaining {
       const number = this.#number(expression, "effect", this.#variableOf(expression));
       return this.#report("$End", number, expression);
     }
-    const sign = expression.kind === "apply" ? this.#signOf(expression) : null;
+    const sign = expression.kind === "apply" ? this.#analysis.signOf(expression) : null;
     const number = this.#number(expression, kind, sign);
     if (sign === null || expression.kind !== "apply") {
       return this.#report("$End", this.#report("$Begin", number), expression);
     }
     const operands = expression.operands.map((operand) => this.#report("$Operand", operand));
     return this.#report("$End", number, { ...expression, operands });
-  }
-
-  /** The sign of a comparison; null for any other formula. */
-  #signOf({ operator, operands }: Application): string | null {
-    if (operator.kind === "builtin") {
-      return builtinOperator(operator.name).isComparison ? operator.name : null;
-    }
-    if (operator.kind !== "definition" || operands.length !== 2) return null;
-    const definition = this.#analysis.definition(operator.id);
-    return standardOperator(definition)?.type === "boolean" ? definition.name : null;
   }
 
   /** The variable that `x' = value` gives. */

@@ -2,14 +2,8 @@
 import type { Analysis } from "./analysis.ts";
 import { formOf } from "./operators.ts";
 import { instanceOf } from "./rigidity.ts";
-import { type Context, instantiate } from "./scope.ts";
+import { type Context, type Formula, instantiate } from "./scope.ts";
 import { type Argument, operandAt, refuse } from "./tree.ts";
-
-/** A formula with the context in which its names have their meaning. */
-export interface Formula {
-  readonly expression: Argument;
-  readonly context: Context;
-}
 
 /** A temporal formula taken apart. */
 export interface Behaviour {

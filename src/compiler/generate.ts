@@ -20,13 +20,20 @@ import { Analysis } from "./analysis.ts";
 import { unchanged } from "./builtins.ts";
 import { sharedFunction } from "./calls.ts";
 import type { Configuration } from "./configuration.ts";
-import type { TextAt, Then } from "./conjuncts.ts";
+import type { TextAt } from "./conjuncts.ts";
 import { Expressions } from "./expressions.ts";
-import { type Behaviour, behaviourOf, type Formula } from "./formulas.ts";
+import { type Behaviour, behaviourOf } from "./formulas.ts";
 import { indent, Output } from "./output.ts";
 import { overriddenBy } from "./overrides.ts";
-import { TOP } from "./scope.ts";
-import { applied, type Definition, type Id, refuse, type SpecTree } from "./tree.ts";
+import { type Formula, TOP } from "./scope.ts";
+import {
+  applied,
+  type Definition,
+  definitionsByName,
+  type Id,
+  refuse,
+  type SpecTree,
+} from "./tree.ts";
 
 export interface GenerateOptions {
   readonly spec: SpecTree;
@@ -60,7 +67,7 @@ interface Named {
 
 class Generator {
   readonly #options: GenerateOptions;
-  readonly #byName = new Map<string, Definition>();
+  readonly #byName: ReadonlyMap<string, Definition>;
   readonly #output: Output;
   /** The constants that get their values when the spec is run, and their names in JavaScript. */
   readonly #constants: Named[] = [];
@@ -76,10 +83,7 @@ class Generator {
     if (configuration.postcondition !== null) {
       throw new RefusedError("The configuration has a POSTCONDITION, which only TLC evaluates.");
     }
-    for (const id of spec.rootDefinitions) {
-      const definition = spec.definitions.get(id);
-      if (definition !== undefined) this.#byName.set(definition.name, definition);
-    }
+    this.#byName = definitionsByName(spec);
     const overrides = overriddenBy(spec, configuration.overrides, (name) => this.#definition(name));
     const names = this.#declaredConstants();
     const replaced = new Set<Id>();
@@ -180,10 +184,9 @@ class Generator {
       "return {",
       `  name: ${JSON.stringify(rootModule)},`,
       `  variables: ${JSON.stringify(variables)},`,
-      `  constants: ${JSON.stringify(this.#constants.map(({ name }) => name))},`,
       "  blank,",
       "  copy,",
-      ...parts.map(({ name, js }) => `  ${name}: ${js},`),
+      ...Object.entries(parts).map(([name, js]) => `  ${name}: ${js},`),
       `  conjuncts: ${JSON.stringify(this.#actions.conjuncts.list)},`,
       `  actions: ${JSON.stringify([...this.#actions.calls.actions])},`,
       `  places: ${JSON.stringify(this.#places())},`,
@@ -207,7 +210,7 @@ class Generator {
   }
 
   /** The fields of a CompiledSpec that come of the configuration, in the order in which they are written. */
-  #parts(): readonly Named[] {
+  #parts(): Readonly<Record<string, string>> {
     const { configuration, spec } = this.#options;
     const { analysis } = this.#expressions;
     const specified = this.#specification();
@@ -221,56 +224,32 @@ class Generator {
     const ofStateByName = (name: string) => named(name, ofState(this.#formula(name)));
     const invariants = configuration.invariants.map(ofStateByName);
     const { symmetry, view } = configuration;
-    return [
-      { name: "init", js: specified === null ? "null" : this.#init(specified) },
-      { name: "next", js: specified === null ? "null" : this.#next(specified) },
-      {
-        name: "invariants",
-        js: list([...invariants, ...ofProperties(({ always }) => always.map(ofState))]),
-      },
-      {
-        name: "initialProperties",
-        js: list(ofProperties(({ initial }) => initial.map(ofState))),
-      },
-      {
-        name: "stepProperties",
-        js: list(ofProperties(({ steps }) => steps.map((step) => this.#ofStep(step)))),
-      },
-      { name: "constraints", js: list(configuration.constraints.map(ofStateByName)) },
-      {
-        name: "actionConstraints",
-        js: list(
-          configuration.actionConstraints.map((name) => {
-            const { expression, context } = this.#formula(name);
-            const truth = () => this.#expressions.truth(expression, context);
-            return named(name, this.#output.arrow(["now", "after"], truth));
-          }),
-        ),
-      },
-      {
-        name: "symmetry",
-        js: symmetry === null ? "null" : this.#output.arrow([], () => this.#symmetry(symmetry)),
-      },
-      {
-        name: "view",
-        js: view === null ? "null" : this.#output.arrow(["now"], () => this.#value(view)),
-      },
-      { name: "checkDeadlock", js: String(configuration.checkDeadlock) },
-      {
-        name: "assumptions",
-        js: list(
-          spec.assumptions.map((each) =>
-            this.#output.arrow([], () => this.#expressions.truth(each, TOP)),
-          ),
-        ),
-      },
-      { name: "operators", js: this.#exports() },
-    ];
+    const ofStepByName = (name: string) =>
+      named(name, this.#predicate(["now", "after"], this.#formula(name)));
+    const assumed = spec.assumptions.map((expression) => ({ expression, context: TOP }));
+    return {
+      init: specified === null ? "null" : this.#init(specified),
+      next: specified === null ? "null" : this.#next(specified),
+      invariants: list([...invariants, ...ofProperties(({ always }) => always.map(ofState))]),
+      initialProperties: list(ofProperties(({ initial }) => initial.map(ofState))),
+      stepProperties: list(ofProperties(({ steps }) => steps.map((step) => this.#ofStep(step)))),
+      constraints: list(configuration.constraints.map(ofStateByName)),
+      actionConstraints: list(configuration.actionConstraints.map(ofStepByName)),
+      symmetry: symmetry === null ? "null" : this.#output.arrow([], () => this.#symmetry(symmetry)),
+      view: view === null ? "null" : this.#output.arrow(["now"], () => this.#value(view)),
+      checkDeadlock: String(configuration.checkDeadlock),
+      assumptions: list(assumed.map((formula) => this.#predicate([], formula))),
+      operators: this.#exports(),
+    };
+  }
+
+  #predicate(states: readonly string[], { expression, context }: Formula): string {
+    return this.#output.arrow(states, () => this.#expressions.truth(expression, context));
   }
 
   /** A function of a state: whether a formula is true of it. */
   #ofState({ expression, context }: Formula): string {
-    const js = this.#output.arrow(["now"], () => this.#expressions.truth(expression, context));
+    const js = this.#predicate(["now"], { expression, context });
     if (this.#expressions.analysis.reads.in(expression, context.instance).next)
       refuse("a prime in what is said of one state", expression.place);
     return js;
@@ -313,16 +292,11 @@ class Generator {
   }
 
   #init({ initial }: Behaviour): string {
-    const write = initial.reduceRight<Then>(
-      (then, { expression, context }, at) => {
-        const scope = { ...context, isInitial: true };
-        return () =>
-          at === 0
-            ? this.#actions.write(expression, scope, false, then)
-            : this.#actions.writeFurther(expression, scope, then);
-      },
-      () => "emit(now);",
-    );
+    const conjuncts = initial.map((each) => ({
+      ...each,
+      context: { ...each.context, isInitial: true },
+    }));
+    const write = () => this.#actions.conjunction(conjuncts, () => "emit(now);");
     return `(now, emit) => {\n${indent(indent(this.#output.block(write)))}\n  }`;
   }
 

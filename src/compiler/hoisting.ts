@@ -1,6 +1,6 @@
 /** Values that depend on constants only: evaluated once, for the whole module. */
 import type { Code } from "./code.ts";
-import { builtinOperator } from "./operators.ts";
+import { builtinIn, builtinOperator } from "./operators.ts";
 import type { Context } from "./scope.ts";
 import type { Application, Argument } from "./tree.ts";
 import type { ExpressionWriter } from "./writer.ts";
@@ -9,10 +9,9 @@ import type { ExpressionWriter } from "./writer.ts";
 export function shouldHoist(
   writer: ExpressionWriter,
   expression: Application,
-  name: string,
   context: Context,
 ): boolean {
-  const isLarge = expression.operands.length > 0 && builtinOperator(name).isHoisted;
+  const isLarge = expression.operands.length > 0 && builtinIn(expression).isHoisted;
   return isLarge && isClosed(writer, expression, context);
 }
 

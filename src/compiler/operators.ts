@@ -170,10 +170,15 @@ export function builtinOperator(name: string): BuiltinOperator {
   return BUILTINS.get(name) ?? PLAIN;
 }
 
+/** What is known of the built-in operator that an expression applies; of any other expression, nothing. */
+export function builtinIn(expression: Argument): BuiltinOperator {
+  if (expression.kind !== "apply" || expression.operator.kind !== "builtin") return PLAIN;
+  return builtinOperator(expression.operator.name);
+}
+
 /** The form of a built-in operator that an expression applies; null for any other expression. */
 export function formOf(expression: Argument): Form | null {
-  if (expression.kind !== "apply" || expression.operator.kind !== "builtin") return null;
-  return builtinOperator(expression.operator.name).form;
+  return builtinIn(expression).form;
 }
 
 /** An operator of a standard module. */

@@ -100,6 +100,11 @@ export class Output {
     return chosen;
   }
 
+  /** The name of a constant of the module that has this value. */
+  constant(name: string, js: string): string {
+    return this.shared(js, name, (chosen) => `const ${chosen} = ${js};`);
+  }
+
   /** A function of one argument; `write` gives the expression that it returns. */
   lambda(name: string, write: () => string): string {
     const { body, declarations } = this.#scoped(write);
@@ -148,8 +153,5 @@ export class Output {
 
 /** Code with every line moved in by one step. */
 export function indent(code: string): string {
-  return code
-    .split("\n")
-    .map((line) => (line === "" ? line : `  ${line}`))
-    .join("\n");
+  return code.replace(/[^\n]+/g, "  $&");
 }

@@ -1,7 +1,7 @@
 /** What stands under a prime, itself or through the definitions that it is passed to. */
 import type { Definitions } from "./definitions.ts";
-import { builtinOperator } from "./operators.ts";
-import type { Application, Argument, Expression, Id } from "./tree.ts";
+import { builtinIn } from "./operators.ts";
+import { type Argument, type Expression, type Id, parts } from "./tree.ts";
 
 export class Primes {
   readonly #definitions: Definitions;
@@ -39,39 +39,25 @@ export class Primes {
         found.add(operator.id);
       }
     }
-    switch (expression.kind) {
-      case "let":
-        for (const id of expression.definitions)
-          this.#collect(this.#definitions.definition(id).body, under || found.has(id), found);
-        this.#collect(expression.body, under, found);
-        return;
-      case "instantiated":
-        // A substituted expression may be used under a prime anywhere in the module.
-        for (const { argument } of expression.substitutions) this.#collect(argument, true, found);
-        this.#collect(expression.body, under, found);
-        return;
-      case "apply":
-        this.#collectInApplication(expression, under, found);
-        return;
-      default:
-        return;
+    if (expression.kind === "let") {
+      for (const id of expression.definitions)
+        this.#collect(this.#definitions.definition(id).body, under || found.has(id), found);
     }
+    if (expression.kind === "instantiated") {
+      // A substituted expression may be used under a prime anywhere in the module.
+      for (const { argument } of expression.substitutions) this.#collect(argument, true, found);
+    }
+    const below = under || builtinIn(expression).spansStates;
+    const primed = this.operandsOf(expression);
+    for (const part of parts(expression))
+      this.#collect(part, below || primed.includes(part), found);
   }
 
-  #collectInApplication(expression: Application, under: boolean, found: Set<Id>): void {
-    const { operator } = expression;
-    const below =
-      under || (operator.kind === "builtin" && builtinOperator(operator.name).spansStates);
-    for (const bound of expression.bounds) {
-      if (bound.domain !== null) this.#collect(bound.domain, below, found);
-    }
-    const callee =
-      operator.kind === "definition" ? this.#definitions.definition(operator.id) : null;
-    const primed = callee === null ? null : this.parametersOf(callee.id);
-    expression.operands.forEach((operand, i) => {
-      const parameter = callee?.parameters[i];
-      const reaches = parameter !== undefined && primed?.has(parameter) === true;
-      this.#collect(operand, below || reaches, found);
-    });
+  /** The operands that the applied definition has under a prime: `x` of `Add(x)`, with `Add(v) == v' = v + 1`. */
+  operandsOf(expression: Argument): readonly Argument[] {
+    if (expression.kind !== "apply" || expression.operator.kind !== "definition") return [];
+    const { id, parameters } = this.#definitions.definition(expression.operator.id);
+    const primed = this.parametersOf(id);
+    return expression.operands.filter((_, i) => primed.has(parameters[i] as Id));
   }
 }

@@ -41,6 +41,11 @@ function contents(element: XmlElement): readonly XmlElement[] {
   return element.children.filter((each) => each.name !== "location" && each.name !== "level");
 }
 
+/** What the children of a name refer to. */
+function idsOf({ children }: XmlElement, name: string): readonly Id[] {
+  return children.filter((each) => each.name === name).map((each) => numberOf(each, "UID"));
+}
+
 function only(element: XmlElement): XmlElement {
   const first = contents(element)[0];
   if (first === undefined) throw new Error(`SANY's XML has an empty <${element.name}>.`);
@@ -77,24 +82,19 @@ class SpecReader {
       if (node.name === "ModuleNode" && need(node, "uniquename").text === rootModule) module = node;
     }
     if (module === undefined) throw new Error(`SANY's XML lacks the module ${rootModule}.`);
-    const parts = contents(module);
-    const idsOf = (name: string): Id[] =>
-      parts.filter((part) => part.name === name).map((part) => numberOf(part, "UID"));
     return {
       rootModule,
       definitions,
       declarations,
       parameters,
-      rootDeclarations: idsOf("OpDeclNodeRef"),
-      rootDefinitions: idsOf("UserDefinedOpKindRef"),
-      assumptions: idsOf("AssumeNodeRef").map((id) => this.#assumption(id)),
+      rootDeclarations: idsOf(module, "OpDeclNodeRef"),
+      rootDefinitions: idsOf(module, "UserDefinedOpKindRef"),
+      assumptions: idsOf(module, "AssumeNodeRef").map((id) => this.#body(this.#entry(id))),
     };
   }
 
-  #assumption(id: Id): Expression {
-    const node = this.#entry(id);
-    const body = only(need(node, "body"));
-    return this.#expression(body);
+  #body(node: XmlElement): Expression {
+    return this.#expression(only(need(node, "body")));
   }
 
   #entry(id: Id): XmlElement {
@@ -110,7 +110,7 @@ class SpecReader {
       name: need(node, "uniquename").text,
       place: placeOf(node),
       parameters: parameters.map((each) => numberOf(need(each, "FormalParamNodeRef"), "UID")),
-      body: this.#expression(only(need(node, "body"))),
+      body: this.#body(node),
       isRecursive: child(node, "recursive") !== undefined,
     };
   }
@@ -130,7 +130,7 @@ class SpecReader {
       case "AtNode":
         return { kind: "at", place };
       case "LabelNode":
-        return this.#expression(only(need(node, "body")));
+        return this.#body(node);
       case "LetInNode":
         return this.#let(node, place);
       case "SubstInNode":
@@ -163,10 +163,8 @@ class SpecReader {
     return {
       kind: "let",
       place,
-      definitions: definitions
-        .filter((each) => each.name === "UserDefinedOpKindRef")
-        .map((each) => numberOf(each, "UID")),
-      body: this.#expression(only(need(node, "body"))),
+      definitions: idsOf(need(node, "opDefs"), "UserDefinedOpKindRef"),
+      body: this.#body(node),
     };
   }
 
@@ -178,7 +176,7 @@ class SpecReader {
         declaration: numberOf(need(each, "OpDeclNodeRef"), "UID"),
         argument: this.#argument(each.children[1] ?? each),
       })),
-      body: this.#expression(only(need(node, "body"))),
+      body: this.#body(node),
     };
   }
 
@@ -202,9 +200,7 @@ class SpecReader {
       (part) => part.name !== "FormalParamNodeRef" && part.name !== "tuple",
     );
     return {
-      parameters: parts
-        .filter((part) => part.name === "FormalParamNodeRef")
-        .map((part) => numberOf(part, "UID")),
+      parameters: idsOf(node, "FormalParamNodeRef"),
       isTuple: parts.some((part) => part.name === "tuple"),
       domain: domain === undefined ? null : this.#expression(domain),
     };
@@ -236,13 +232,8 @@ class SpecReader {
 }
 
 function declaration(id: Id, node: XmlElement): Declaration {
-  return {
-    id,
-    name: need(node, "uniquename").text,
-    place: placeOf(node),
-    kind: numberOf(node, "kind") === 3 ? "variable" : "constant",
-    arity: numberOf(node, "arity"),
-  };
+  const { arity, ...named } = parameter(id, node);
+  return { ...named, kind: numberOf(node, "kind") === 3 ? "variable" : "constant", arity };
 }
 
 function parameter(id: Id, node: XmlElement): Parameter {

@@ -1,16 +1,9 @@
 /** Which states an expression reads: the present one, the next one, or none. */
 import type { Definitions } from "./definitions.ts";
-import { builtinOperator, formOf } from "./operators.ts";
+import { builtinIn, formOf } from "./operators.ts";
 import type { Primes } from "./primes.ts";
 import type { InstanceScope } from "./scope.ts";
-import {
-  type Application,
-  type Argument,
-  type Expression,
-  type Id,
-  isExpression,
-  parts,
-} from "./tree.ts";
+import { type Argument, type Expression, type Id, parts } from "./tree.ts";
 
 export interface Reads {
   readonly state: boolean;
@@ -34,11 +27,7 @@ export class Reading {
   }
 
   /** Whether a definition reads the present and the next state, under an instance. */
-  of(id: Id, instance: InstanceScope | null): Reads {
-    return this.#readsOfDefinition(id, instance, new Set());
-  }
-
-  #readsOfDefinition(id: Id, instance: InstanceScope | null, open: Set<string>): Reads {
+  of(id: Id, instance: InstanceScope | null, open = new Set<string>()): Reads {
     const definition = this.#definitions.definition(id);
     if (this.#definitions.isConstant(id) || this.#definitions.isStandard(definition))
       return NOTHING;
@@ -49,8 +38,8 @@ export class Reading {
     open.add(key);
     const alternative = this.#definitions.alternativeOf(definition);
     const reads = both(
-      this.#readsIn(definition.body, instance, open),
-      alternative === undefined ? NOTHING : this.#readsOfDefinition(alternative.id, instance, open),
+      this.in(definition.body, instance, open),
+      alternative === undefined ? NOTHING : this.of(alternative.id, instance, open),
     );
     open.delete(key);
     if (open.size === 0) this.#reads.set(key, reads);
@@ -58,50 +47,25 @@ export class Reading {
   }
 
   /** Whether an expression reads the present and the next state; parameters not counted. */
-  in(expression: Argument, instance: InstanceScope | null): Reads {
-    return this.#readsIn(expression, instance, new Set());
-  }
-
-  #readsIn(expression: Argument, instance: InstanceScope | null, open: Set<string>): Reads {
+  in(expression: Argument, instance: InstanceScope | null, open = new Set<string>()): Reads {
     let reads = NOTHING;
     if (expression.kind === "apply" || expression.kind === "operator") {
       const { operator } = expression;
       if (operator.kind === "declaration")
         reads = this.#declarationReads(operator.id, instance, open);
-      if (operator.kind === "definition")
-        reads = this.#readsOfDefinition(operator.id, instance, open);
+      if (operator.kind === "definition") reads = this.of(operator.id, instance, open);
     }
-    if (expression.kind === "operator") return reads;
     if (expression.kind === "instantiated")
       return this.#instantiatedReads(expression, instance, open);
-    for (const part of parts(expression)) reads = both(reads, this.#readsIn(part, instance, open));
-    if (expression.kind !== "apply") return reads;
-    reads = both(reads, this.#primedOperandsRead(expression, instance, open));
-    for (const operand of expression.operands) {
-      if (!isExpression(operand)) reads = both(reads, this.#readsIn(operand, instance, open));
+    const primed = this.#primes.operandsOf(expression);
+    for (const part of parts(expression)) {
+      const { state, next } = this.in(part, instance, open);
+      reads = both(reads, { state, next: next || (state && primed.includes(part)) });
     }
-    const { operator } = expression;
-    if (operator.kind !== "builtin" || !builtinOperator(operator.name).spansStates) return reads;
+    if (!builtinIn(expression).spansStates) return reads;
     if (formOf(expression) === "prime")
       return { state: reads.next && reads.state, next: reads.state || reads.next };
     return { state: true, next: true };
-  }
-
-  /** What an operator has under a prime of the operands that it is applied to. */
-  #primedOperandsRead(
-    { operator, operands }: Application,
-    instance: InstanceScope | null,
-    open: Set<string>,
-  ): Reads {
-    if (operator.kind !== "definition") return NOTHING;
-    const { parameters } = this.#definitions.definition(operator.id);
-    const primed = this.#primes.parametersOf(operator.id);
-    return operands.reduce<Reads>((all, operand, i) => {
-      const parameter = parameters[i];
-      if (parameter === undefined || !primed.has(parameter)) return all;
-      const { state, next } = this.#readsIn(operand, instance, open);
-      return both(all, { state: false, next: state || next });
-    }, NOTHING);
   }
 
   #instantiatedReads(
@@ -112,7 +76,7 @@ export class Reading {
     const named = this.#definitions.declarationsOf(this.#definitions.named(expression.body));
     let reads = NOTHING;
     for (const { declaration, argument } of expression.substitutions) {
-      if (named.has(declaration)) reads = both(reads, this.#readsIn(argument, instance, open));
+      if (named.has(declaration)) reads = both(reads, this.in(argument, instance, open));
     }
     const spansStates = this.#definitions.says(expression.body, (each) => each.spansStates);
     return spansStates ? { state: true, next: true } : reads;
@@ -121,7 +85,7 @@ export class Reading {
   #declarationReads(id: Id, instance: InstanceScope | null, open: Set<string>): Reads {
     const substitution = instance?.substitutions.get(id);
     if (substitution !== undefined) {
-      const reads = this.#readsIn(substitution.argument, substitution.context.instance, open);
+      const reads = this.in(substitution.argument, substitution.context.instance, open);
       return substitution.context.isPrimed
         ? { state: false, next: reads.state || reads.next }
         : reads;

@@ -16,10 +16,9 @@ export function functionApplied(
   if (known !== null) return known;
   const applied = writer.value(f, context).js;
   if (x.kind !== "string") return code(`R.apply(${applied}, ${writer.value(x, context).js})`);
-  const name = writer.output.shared(
-    `field:${x.value}`,
+  const name = writer.output.constant(
     `field_${x.value}`,
-    (chosen) => `const ${chosen} = R.fieldName(${JSON.stringify(x.value)});`,
+    `R.fieldName(${JSON.stringify(x.value)})`,
   );
   return code(`R.field(${applied}, ${name})`);
 }
@@ -54,11 +53,7 @@ function fieldsOf(
 export function record(writer: ExpressionWriter, expression: Application, context: Context): Code {
   const { names, values } = fieldsOf(writer, expression, context);
   const key = JSON.stringify(names);
-  const shape = writer.output.shared(
-    `shape:${key}`,
-    `shape_${names.join("_")}`,
-    (chosen) => `const ${chosen} = R.recordShape(${key});`,
-  );
+  const shape = writer.output.constant(`shape_${names.join("_")}`, `R.recordShape(${key})`);
   return code(`R.record(${shape}, ${values})`);
 }
 

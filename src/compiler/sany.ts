@@ -1,18 +1,16 @@
 /** SANY, TLA+'s parser, run from TLC's jar: it resolves a spec and writes it as XML. */
 import { execFile } from "node:child_process";
-import { delimiter, dirname, resolve } from "node:path";
+import { delimiter, dirname, join, resolve } from "node:path";
 import { promisify } from "node:util";
+import { packageFolder } from "../setup/environment.ts";
 import { makeScratchFolder } from "../setup/scratch.ts";
-import { exportInTurn, FLAGS } from "./sany-in-turn.ts";
+import { WarmJvms } from "../setup/warm-jvm.ts";
 
 const execute = promisify(execFile);
 
 /** A spec that SANY does not take; the message is SANY's. */
 export class ParseError extends Error {
-  constructor(message: string) {
-    super(message);
-    this.name = "ParseError";
-  }
+  override name = "ParseError";
 }
 
 export interface SanyOptions {
@@ -97,4 +95,36 @@ export async function exportXml(options: SanyOptions): Promise<string> {
 async function exportAlone(options: SanyOptions, args: readonly string[]): Promise<string> {
   const { stdout, stderr } = await run(options, [...FLAGS, "tla2sany.xml.XMLExporter", ...args]);
   return stderr + stdout;
+}
+
+/** Java that starts fast. */
+const FLAGS = ["-Xmx1g", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"];
+
+const PROGRAM = join(packageFolder(), "src", "compiler", "SanyInTurn.java");
+
+/** Those of this process, by the Java and the jar that they run on. */
+const jvms = new Map<string, WarmJvms>();
+let specs = 0;
+
+/**
+ * Runs the exporter in a Java that stays: a start takes ten times as long as one more spec.
+ *
+ * @returns what it wrote, and what it said before that; null where it has to run alone: for the first
+ * two specs, where this Java cannot do it, and where it fails, to say why
+ */
+async function exportInTurn(
+  { java = "java", jar }: SanyOptions,
+  args: readonly string[],
+): Promise<string | null> {
+  if (++specs <= 2) return null;
+  const key = `${java}\n${jar}`;
+  const mine =
+    jvms.get(key) ?? new WarmJvms({ java, classPath: [jar], flags: FLAGS, program: PROGRAM });
+  jvms.set(key, mine);
+  const written: string[] = [];
+  const done = await mine.run(() => args.join("\t"), {
+    onText: (text) => written.push(text),
+    onError: () => undefined,
+  });
+  return done?.code === 0 ? written.join("") : null;
 }

@@ -78,3 +78,28 @@ export function instantiate({ substitutions }: Instantiated, context: Context): 
   };
   return { ...context, instance };
 }
+
+/** A formula with the context in which its names have their meaning. */
+export interface Formula {
+  readonly expression: Argument;
+  readonly context: Context;
+}
+
+/**
+ * What stands in the place of an expression: an argument by name for its parameter, a substitution
+ * for its declaration, the body of what an INSTANCE brings. Null where it stands for itself.
+ */
+export function standsFor(argument: Argument, context: Context): Formula | null {
+  if (argument.kind === "instantiated")
+    return { expression: argument.body, context: instantiate(argument, context) };
+  if (argument.kind !== "apply" || argument.operands.length > 0) return null;
+  const { operator } = argument;
+  if (operator.kind === "declaration") {
+    const substitution = context.instance?.substitutions.get(operator.id);
+    if (substitution === undefined) return null;
+    return { expression: substitution.argument, context: reached(substitution.context, context) };
+  }
+  const binding = operator.kind === "parameter" ? context.bindings.get(operator.id) : undefined;
+  if (binding?.kind !== "expression") return null;
+  return { expression: binding.expression, context: reached(binding.context, context) };
+}

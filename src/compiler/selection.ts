@@ -9,7 +9,7 @@ import { bindDefinitions } from "./lets.ts";
 import { formOf, standardOperator } from "./operators.ts";
 import { argumentCode } from "./references.ts";
 import { instanceOf } from "./rigidity.ts";
-import { type Binding, bind, type Context, reached } from "./scope.ts";
+import { type Binding, bind, type Context, standsFor } from "./scope.ts";
 import {
   type Application,
   type Argument,
@@ -20,9 +20,6 @@ import {
   type Operator,
 } from "./tree.ts";
 import type { ExpressionWriter } from "./writer.ts";
-
-/** A number of no parameter that any spec has. */
-const ELEMENT: Id = Number.MIN_SAFE_INTEGER;
 
 /** The value of SelectSeq(sequence, test); null where the sequence says nothing of its parts. */
 export function selectedSequence(
@@ -107,32 +104,17 @@ class Selection {
     }
     if (sequence.kind !== "apply") return [this.#whole(sequence, context)];
     const { operator, operands } = sequence;
-    switch (operator.kind) {
-      case "builtin":
-        return this.#builtin(sequence, context);
-      case "parameter": {
-        const binding = context.bindings.get(operator.id);
-        if (binding?.kind !== "expression") return [this.#whole(sequence, context)];
-        return this.steps(binding.expression, reached(binding.context, context));
-      }
-      case "declaration":
-        return [this.#whole(sequence, context)];
-      case "definition": {
-        if (isConcatenation(this.#writer, operator.id))
-          return operands.flatMap((operand) => this.steps(operand, context));
-        const definition = expandable(this.#writer, operator.id, context);
-        if (definition === null) return [this.#whole(sequence, context)];
-        const { preparations, body } = expandOnce(
-          this.#writer,
-          definition,
-          sequence,
-          context,
-          "value",
-          (each, inner) => this.steps(each, inner),
-        );
-        return [...preparations, ...body];
-      }
-    }
+    if (operator.kind === "builtin") return this.#builtin(sequence, context);
+    const named = operator.kind === "parameter" ? standsFor(sequence, context) : null;
+    if (named !== null) return this.steps(named.expression, named.context);
+    if (operator.kind !== "definition") return [this.#whole(sequence, context)];
+    if (isConcatenation(this.#writer, operator.id))
+      return operands.flatMap((operand) => this.steps(operand, context));
+    const definition = expandable(this.#writer, operator.id, context);
+    if (definition === null) return [this.#whole(sequence, context)];
+    const write = (body: Expression, inner: Context) => this.steps(body, inner);
+    const expanded = expandOnce(this.#writer, definition, sequence, context, "value", write);
+    return [...expanded.preparations, ...expanded.body];
   }
 
   #builtin(sequence: Application, context: Context): readonly string[] {
@@ -181,9 +163,10 @@ class Selection {
 
   /** The test of one element, its parts had already: the definition of the test in place. */
   #truth({ place }: Argument, binding: Binding): string {
-    const element = applied({ kind: "parameter", id: ELEMENT }, place);
+    const id = this.#writer.freshParameterId();
+    const element = applied({ kind: "parameter", id }, place);
     const test = applied(this.#test, place, [element]);
-    const context = bind(this.#testContext, [[ELEMENT, binding]]);
+    const context = bind(this.#testContext, [[id, binding]]);
     const writer = this.#writer;
     if (this.#test.kind !== "definition") return writer.truth(test, context);
     const definition = writer.analysis.definition(this.#test.id);

@@ -63,12 +63,8 @@ export interface Definition {
   readonly isRecursive: boolean;
 }
 
-export interface Declaration {
-  readonly id: Id;
-  readonly name: string;
-  readonly place: Place;
+export interface Declaration extends Parameter {
   readonly kind: "constant" | "variable";
-  readonly arity: number;
 }
 
 export interface Parameter {
@@ -90,32 +86,25 @@ export interface SpecTree {
   readonly assumptions: readonly Expression[];
 }
 
-/** The expressions right below one, bounds and operands, operator arguments left out. */
-export function parts(expression: Expression): readonly Expression[] {
-  switch (expression.kind) {
-    case "apply": {
-      const domains = expression.bounds.flatMap((bound) => bound.domain ?? []);
-      return [...domains, ...expression.operands.filter(isExpression)];
-    }
-    case "let":
-      return [expression.body];
-    case "instantiated":
-      return [expression.body];
-    default:
-      return [];
-  }
+/** What stands right below an expression: the sets of its bounds and its operands, or its body. */
+export function parts(argument: Argument): readonly Argument[] {
+  if (argument.kind === "let" || argument.kind === "instantiated") return [argument.body];
+  if (argument.kind !== "apply") return [];
+  return [...argument.bounds.flatMap((bound) => bound.domain ?? []), ...argument.operands];
+}
+
+/** What the root module defines, by name and in order. */
+export function definitionsByName(spec: SpecTree): ReadonlyMap<string, Definition> {
+  const definitions = spec.rootDefinitions.flatMap((id) => spec.definitions.get(id) ?? []);
+  return new Map(definitions.map((each) => [each.name, each]));
 }
 
 /** An expression and all below it, operator arguments included, in the order of the text. */
 export function* within(argument: Argument): Iterable<Argument> {
   yield argument;
-  if (argument.kind === "apply") {
-    for (const { domain } of argument.bounds) if (domain !== null) yield* within(domain);
-    for (const operand of argument.operands) yield* within(operand);
-  }
   if (argument.kind === "instantiated")
     for (const substitution of argument.substitutions) yield* within(substitution.argument);
-  if (argument.kind === "let" || argument.kind === "instantiated") yield* within(argument.body);
+  for (const part of parts(argument)) yield* within(part);
 }
 
 export function isExpression(argument: Argument): argument is Expression {

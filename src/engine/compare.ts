@@ -5,20 +5,11 @@ import { FunctionValue, LazyFunction, ModelValue, SetValue, type Value, whole } 
 
 /** The kind of a value in TLC's messages. */
 export function kindOf(value: Value): string {
-  switch (typeof value) {
-    case "boolean":
-      return "boolean";
-    case "number":
-      return "integer";
-    case "string":
-      return "string";
-    default:
-      break;
-  }
+  if (typeof value !== "object") return typeof value === "number" ? "integer" : typeof value;
   if (value instanceof ModelValue) return "model value";
   if (value instanceof SetValue) return "set";
   if (value instanceof LazyFunction) return "function";
-  return value.domain.kind === "tuple" ? "tuple" : value.domain.kind;
+  return value.domain.kind;
 }
 
 /** Whether a and b are equal; throws where TLC cannot compare them. */
@@ -144,6 +135,20 @@ function compareFirst(a: readonly Value[], b: readonly Value[], count: number): 
     if (order !== 0) return order;
   }
   return 0;
+}
+
+/** The position of x in a sorted list; where it is not there, -1 - (where it would be). */
+export function find(sorted: readonly Value[], x: Value): number {
+  let low = 0;
+  let high = sorted.length - 1;
+  while (low <= high) {
+    const middle = (low + high) >> 1;
+    const order = compare(sorted[middle] as Value, x);
+    if (order === 0) return middle;
+    if (order < 0) low = middle + 1;
+    else high = middle - 1;
+  }
+  return -1 - low;
 }
 
 function incomparable(a: Value, b: Value): EvaluationError {

@@ -1,5 +1,5 @@
 /** Domains of functions, shared among all functions with the same domain. */
-import { compare, equal } from "./compare.ts";
+import { equal, find } from "./compare.ts";
 import { hashLane } from "./hash.ts";
 import { Domain, type Value } from "./values.ts";
 
@@ -83,16 +83,7 @@ class SortedDomain extends ListedDomain {
   readonly kind = "function";
 
   position(key: Value): number {
-    let low = 0;
-    let high = this.size - 1;
-    while (low <= high) {
-      const middle = (low + high) >> 1;
-      const order = compare(this.key(middle), key);
-      if (order === 0) return middle;
-      if (order < 0) low = middle + 1;
-      else high = middle - 1;
-    }
-    return -1;
+    return Math.max(-1, find(this.list, key));
   }
 }
 

@@ -9,18 +9,12 @@ export interface Place {
 
 /** An expression has no value: TLC stops at the same place. */
 export class EvaluationError extends Error {
-  constructor(message: string) {
-    super(message);
-    this.name = "EvaluationError";
-  }
+  override name = "EvaluationError";
 }
 
 /** Something that TLC may evaluate and this engine refuses, rather than answer wrongly. */
 export class RefusedError extends Error {
-  constructor(message: string) {
-    super(message);
-    this.name = "RefusedError";
-  }
+  override name = "RefusedError";
 }
 
 /** "module M, line L, column C", as everything here names a place. */

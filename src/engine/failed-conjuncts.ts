@@ -1,4 +1,4 @@
-/** What a compiled spec notes while it makes a step: the action, and which conjuncts were false. */
+/** What a compiled spec notes while it makes a step: the action, and which guards were false. */
 import { equal } from "./compare.ts";
 import { enumerated } from "./set-operators.ts";
 import { isIn } from "./sets.ts";
@@ -45,11 +45,6 @@ class FailedConjuncts {
   guard(conjunct: number, ...values: readonly Value[]): boolean {
     this.#failed.push({ conjunct, values });
     return this.#waivesGuards;
-  }
-
-  /** Notes a variable that has another value than its conjunct gives it. */
-  mismatch(conjunct: number, expected: Value, actual: Value | undefined): void {
-    this.#failed.push({ conjunct, values: actual === undefined ? [expected] : [expected, actual] });
   }
 }
 

@@ -67,19 +67,14 @@ function permutationsOf(symmetry: Value): readonly Permutation[] {
 
 function closure(given: readonly Permutation[]): readonly Permutation[] {
   const size = Math.max(0, ...given.map((each) => each.length));
-  const full = given.map((each) => Array.from({ length: size }, (_, i) => each[i] ?? i));
-  const known = new Map<string, Permutation>();
   const identity = Array.from({ length: size }, (_, i) => i);
-  let newest: Permutation[] = [identity];
-  while (newest.length > 0) {
-    const next: Permutation[] = [];
-    for (const each of newest) {
-      if (known.has(each.join())) continue;
-      known.set(each.join(), each);
-      for (const other of full) next.push(each.map((to) => other[to] ?? to));
+  const known = new Map([[identity.join(), identity]]);
+  // The loop also comes to those that it adds.
+  for (const each of known.values()) {
+    for (const other of given) {
+      const composed = each.map((to) => other[to] ?? to);
+      known.set(composed.join(), composed);
     }
-    newest = next;
   }
-  known.delete(identity.join());
-  return [...known.values()];
+  return [...known.values()].slice(1);
 }

@@ -67,11 +67,8 @@ export function power(a: Value, b: Value): number {
       `The second argument of ^ should be a natural number, but instead it is:\n${y}`,
     );
   if (x === 0 && y === 0) throw new EvaluationError("0^0 is undefined.");
-  let result = 1;
-  for (let i = 0; i < y && Math.abs(result) <= 2 ** 31 && Math.abs(x) > 1; i++) result *= x;
-  if (x === 0) result = 0;
-  if (x === -1) result = y % 2 === 0 ? 1 : -1;
-  return inRange(result, x, "^", y);
+  // A power of floating-point numbers may be off in its last digit.
+  return inRange(Math.round(x ** y), x, "^", y);
 }
 
 export function less(a: Value, b: Value): boolean {

@@ -1,5 +1,5 @@
 /** Sets held as their sorted elements: the normal form of every set that is listed. */
-import { compare, equal } from "./compare.ts";
+import { compare, equal, find } from "./compare.ts";
 import { type Domain, ModelValue, SetValue, type Value } from "./values.ts";
 
 /** A set held as its sorted elements. */
@@ -56,20 +56,6 @@ export class ListedSet extends SetValue {
   override get size(): number {
     return this.elements.length;
   }
-}
-
-/** The position of x in a sorted list; where it is not there, -1 - (where it would be). */
-export function find(sorted: readonly Value[], x: Value): number {
-  let low = 0;
-  let high = sorted.length - 1;
-  while (low <= high) {
-    const middle = (low + high) >> 1;
-    const order = compare(sorted[middle] as Value, x);
-    if (order === 0) return middle;
-    if (order < 0) low = middle + 1;
-    else high = middle - 1;
-  }
-  return -1 - low;
 }
 
 export const EMPTY_SET = new ListedSet([]);

@@ -10,20 +10,7 @@ export * from "./functions.ts";
 export * from "./integers.ts";
 export * from "./intervals.ts";
 export { EMPTY_SET, ListedSet, setOf } from "./listed-set.ts";
-export {
-  choose,
-  exists,
-  existsFrom,
-  filter,
-  flatMap,
-  forAll,
-  forAllFrom,
-  lazy,
-  map,
-  noCase,
-  primed,
-  truth,
-} from "./logic.ts";
+export * from "./logic.ts";
 export * from "./rule-sets.ts";
 export * from "./sequences.ts";
 export * from "./set-operators.ts";

@@ -11,8 +11,6 @@ import type { CompiledSpec, State, StepPredicate } from "./spec.ts";
 import { whole } from "./values.ts";
 
 export interface ExploreOptions {
-  /** Stop, without a result, after so many distinct states. */
-  readonly maxStates?: number;
   readonly onProgress?: (progress: Progress) => void;
 }
 
@@ -39,8 +37,6 @@ export interface Violation {
 
 export interface Exploration extends Progress {
   readonly violation: Violation | null;
-  /** Whether every state was visited. */
-  readonly isComplete: boolean;
   /**
    * Whether the counts must be TLC's. Under a symmetry and a view they need not be: TLC 2.18 takes the
    * view of the least of the permuted states, in an order of names that is that in which its parser met
@@ -106,7 +102,7 @@ class Search {
   }
 
   #explore(): Exploration {
-    this.#guarded(-1, null, () => this.#assume());
+    this.#guarded(-1, () => this.#assume());
     let frontier = this.#found === null ? this.#initialStates() : [];
     let first = 0;
     while (frontier.length > 0 && this.#found === null) {
@@ -117,16 +113,14 @@ class Search {
         this.#queue = frontier.length - i - 1 + next.length;
         if (i % PROGRESS_EVERY === 0) this.#options.onProgress?.(this.#progress());
         this.#visit(frontier[i] as State, first + i, next);
-        if (this.#seen.count > (this.#options.maxStates ?? Infinity))
-          return this.#result(null, false);
       }
       first = after;
       frontier = next;
     }
-    if (this.#found === null) return this.#result(null, true);
+    if (this.#found === null) return this.#result(null);
     const { kind, name } = this.#found;
     if (this.#depth > 0) this.#depth = this.#deepest;
-    return this.#result({ kind, name, trace: this.#trace(this.#found) }, false);
+    return this.#result({ kind, name, trace: this.#trace(this.#found) });
   }
 
   #assume(): void {
@@ -144,9 +138,9 @@ class Search {
     };
   }
 
-  #result(violation: Violation | null, isComplete: boolean): Exploration {
+  #result(violation: Violation | null): Exploration {
     const countsAsTlc = this.#spec.symmetry === null || this.#spec.view === null;
-    return { ...this.#progress(), violation, isComplete, countsAsTlc, actions: this.#actions };
+    return { ...this.#progress(), violation, countsAsTlc, actions: this.#actions };
   }
 
   #initialStates(): State[] {
@@ -154,7 +148,7 @@ class Search {
     const spec = this.#spec;
     if (spec.init === null || spec.next === null)
       throw new EvaluationError("The configuration names no specification to explore.");
-    this.#guarded(-1, null, () => {
+    this.#guarded(-1, () => {
       spec.init?.(spec.blank(), (made) => {
         if (this.#found !== null) return;
         this.#generated++;
@@ -222,7 +216,7 @@ class Search {
   #visit(state: State, number: number, frontier: State[]): void {
     const spec = this.#spec;
     let hasNext = false;
-    this.#guarded(number, state, () => {
+    this.#guarded(number, () => {
       spec.next?.(state, spec.blank(), (made) => {
         if (this.#found !== null) return;
         hasNext = true;
@@ -249,12 +243,12 @@ class Search {
   }
 
   /** An error of evaluation is a result, as it is for TLC. */
-  #guarded(from: number, state: State | null, work: () => void): void {
+  #guarded(from: number, work: () => void): void {
     try {
       work();
     } catch (error) {
       if (!(error instanceof EvaluationError)) throw error;
-      this.#found = { kind: "error", name: error.message, from, state: from < 0 ? state : null };
+      this.#found = { kind: "error", name: error.message, from, state: null };
     }
   }
 

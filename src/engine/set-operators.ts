@@ -1,6 +1,6 @@
 /** Sets made of sets: union, intersection, difference, UNION. */
-import { compare, equal } from "./compare.ts";
-import { EMPTY_SET, find, ListedSet, setOf } from "./listed-set.ts";
+import { compare, equal, find } from "./compare.ts";
+import { EMPTY_SET, ListedSet, setOf } from "./listed-set.ts";
 import { RuleSet } from "./rule-sets.ts";
 import { asSet, elements } from "./sets.ts";
 import { show } from "./show.ts";

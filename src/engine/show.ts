@@ -16,18 +16,12 @@ export function show(value: Value): string {
   if (value instanceof ModelValue) return value.name;
   if (value instanceof LazyFunction && value.whole !== null) return showFunction(value.whole);
   if (value instanceof LazyFunction) return `[x \\in ${show(value.domain)} |-> ...]`;
-  if (value instanceof SetValue) return showSet(value);
+  if (value instanceof SetValue) return value.symbol ?? `{${value.list().map(show).join(", ")}}`;
   return showFunction(value);
 }
 
 function showString(text: string): string {
   return `"${text.replace(/\\/g, "\\\\").replace(/"/g, '\\"').replace(/\n/g, "\\n").replace(/\t/g, "\\t")}"`;
-}
-
-function showSet(set: SetValue): string {
-  const { symbol } = set;
-  if (symbol !== null) return symbol;
-  return `{${set.list().map(show).join(", ")}}`;
 }
 
 function showFunction(value: FunctionValue): string {

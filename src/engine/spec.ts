@@ -47,7 +47,6 @@ export type Operator = (...operands: never[]) => unknown;
 export interface CompiledSpec {
   readonly name: string;
   readonly variables: readonly string[];
-  readonly constants: readonly string[];
   /** A state without values. */
   readonly blank: () => State;
   /** A state with the values of another. JavaScript runs fastest where all states are made alike. */

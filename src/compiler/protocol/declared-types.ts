@@ -1,5 +1,6 @@
 /** The types that the spec's type invariants give to variables and to the fields of messages. */
 import { RefusedError, showPlace } from "../../engine/errors.ts";
+import type { Domains } from "../../protocol/index.ts";
 import type { Argument, Definition, Id, SpecTree } from "../tree.ts";
 import { appliedIn, armsOf, operandsOf, textOf, variableIn } from "./syntax.ts";
 
@@ -7,18 +8,7 @@ import { appliedIn, armsOf, operandsOf, textOf, variableIn } from "./syntax.ts";
  * The values that a variable or a field may have. `natural` is a number from 0, `positive` one
  * from 1; `vote` a server or nobody; `records` what no trace logs as a value.
  */
-export type Domain =
-  | "natural"
-  | "positive"
-  | "boolean"
-  | "true"
-  | "false"
-  | "server"
-  | "vote"
-  | "servers"
-  | "role"
-  | "entries"
-  | "records";
+export type Domain = keyof Domains | "records";
 
 export interface VariableType {
   readonly domain: Domain;

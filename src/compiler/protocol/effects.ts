@@ -1,6 +1,6 @@
 /** What an action reads, writes, asks and sends, through all operators that it uses. */
 import type { Argument, Id, SpecTree } from "../tree.ts";
-import { isExpression, parts } from "../tree.ts";
+import { type Application, parts } from "../tree.ts";
 import { appliedIn, armsOf, operandsOf, textOf, variableIn } from "./syntax.ts";
 
 export interface Effects {
@@ -51,7 +51,8 @@ class EffectsWalk implements Effects {
    *   the variable is left alone and not read
    * @param at the variable for whose part `@` stands
    */
-  visit(expression: Argument, kept: Id | null, at: Id | null): void {
+  visit(expression: Argument | undefined, kept: Id | null, at: Id | null): void {
+    if (expression === undefined) return;
     if (expression.kind === "at" && at !== null && at !== kept) this.reads.add(at);
     if (expression.kind === "let") this.visit(expression.body, kept, at);
     if (expression.kind === "operator" && expression.operator.kind === "definition") {
@@ -81,19 +82,14 @@ class EffectsWalk implements Effects {
     this.visit(definition.body, result, null);
   }
 
-  #builtin(
-    expression: Argument & { kind: "apply" },
-    name: string,
-    kept: Id | null,
-    at: Id | null,
-  ): void {
+  #builtin(expression: Application, name: string, kept: Id | null, at: Id | null): void {
     const { operands } = expression;
     const [first, second, third] = operands;
     switch (name) {
       case "'":
         return;
       case "UNCHANGED":
-        if (first !== undefined) this.#keep(first);
+        this.#keep(first);
         return;
       case "=":
       case "\\in": {
@@ -104,15 +100,14 @@ class EffectsWalk implements Effects {
         return;
       }
       case "$FcnApply":
-        if (first !== undefined) this.visit(first, kept, at);
-        if (second !== undefined) this.visit(second, null, at);
+        this.visit(first, kept, at);
+        this.visit(second, null, at);
         return;
       case "$IfThenElse":
         // What depends on the next state rests on what the step makes of it, which is read elsewhere.
         if (first !== undefined && !isPrimed(first)) this.visit(first, null, at);
-        for (const branch of [second, third]) {
-          if (branch !== undefined) this.visit(branch, kept, at);
-        }
+        this.visit(second, kept, at);
+        this.visit(third, kept, at);
         return;
       case "$Case":
         for (const [condition, result] of armsOf(expression)) {
@@ -132,11 +127,10 @@ class EffectsWalk implements Effects {
       }
     }
     for (const part of parts(expression)) this.visit(part, null, at);
-    for (const operand of operands) if (!isExpression(operand)) this.visit(operand, null, at);
   }
 
   /** The variables of a tuple, which may have a name and hold others. */
-  #keep(variables: Argument): void {
+  #keep(variables: Argument | undefined): void {
     const variable = variableIn(variables, this.#spec);
     if (variable !== null) this.keeps.add(variable);
     const definition = appliedIn(variables, this.#spec);
@@ -145,19 +139,18 @@ class EffectsWalk implements Effects {
   }
 
   #except([base, ...changes]: readonly Argument[], kept: Id | null): void {
-    if (base !== undefined) this.visit(base, kept, null);
+    this.visit(base, kept, null);
     const variable = variableIn(base, this.#spec);
     for (const change of changes) {
       const [path, value] = operandsOf(change, "$Pair") ?? [];
-      if (path !== undefined) this.visit(path, null, null);
-      if (value !== undefined) this.visit(value, kept, variable);
+      this.visit(path, null, null);
+      this.visit(value, kept, variable);
     }
   }
 }
 
 /** Whether an expression itself speaks of the next state. */
 function isPrimed(expression: Argument): boolean {
-  if (!isExpression(expression)) return false;
   return operandsOf(expression, "'") !== null || parts(expression).some(isPrimed);
 }
 

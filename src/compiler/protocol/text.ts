@@ -49,6 +49,8 @@ export function vocabularyText(vocabulary: Vocabulary): string {
     [...named].filter(([, each]) => each.module === module).map(([name]) => name);
   const logged = new Map([...variables].filter(([, { domain }]) => domain !== "records"));
   const parameters = new Set([...actions.values()].flatMap((action) => action.parameters));
+  const taken = [...actions].map(([name, { rest: _, ...facts }]) => [name, facts] as const);
+  const sent = [...messages].map(([type, { invariant: _, ...facts }]) => [type, facts] as const);
   return [
     HEAD,
     "/** The names of the actions, in the spec's order. */",
@@ -79,16 +81,12 @@ export function vocabularyText(vocabulary: Vocabulary): string {
       " as const",
     ),
     TYPES,
-    table("ACTION", [...actions], "", "Readonly<Record<ActionName, ActionFacts>>"),
+    table("ACTION", taken, "", "Readonly<Record<ActionName, ActionFacts>>"),
     "/**",
     " * Of each type of message the action that handles it, and the forms that it has: the fields of",
     " * each, with what they may be (`natural` from 0, `positive` from 1).",
     " */",
-    table(
-      "MESSAGE",
-      [...messages].map(([type, { invariant: _invariant, ...facts }]) => [type, facts]),
-      " as const",
-    ),
+    table("MESSAGE", sent, " as const"),
     "/** Of each variable what it may be, and whether it has such a value for each other server. */",
     table("VARIABLE", [...variables], " as const"),
     "/** Where each rule is defined. */",

@@ -1,7 +1,7 @@
 /** The text of `spec/TraceActions.tla`: the lists of actions, messages and variables for traces. */
 import { RefusedError } from "../../engine/errors.ts";
 import { IN_TRACE } from "./steps.ts";
-import type { Rest, VariableFacts, Vocabulary } from "./vocabulary.ts";
+import type { VariableFacts, Vocabulary } from "./vocabulary.ts";
 
 const HEAD = `---------------------------- MODULE TraceActions ---------------------------
 (***************************************************************************)
@@ -22,8 +22,6 @@ const TOLD_BY: Readonly<Record<string, string>> = {
   prevLogIndex: "e.prevLogIndex",
   count: "e.count",
 };
-
-const NOTHING_ELSE: Rest = { isRestated: false, endings: [], variables: [] };
 
 export function traceActions(vocabulary: Vocabulary): string {
   const requests = [...vocabulary.messages.keys()].filter((type) => type.endsWith("Request"));
@@ -66,10 +64,10 @@ function messageTypes({ messages }: Vocabulary): readonly string[] {
   ];
 }
 
-function steps({ actions, rests }: Vocabulary): readonly string[] {
-  return [...actions].map(([name, { parameters }], place) => {
+function steps({ actions }: Vocabulary): readonly string[] {
+  return [...actions].map(([name, { parameters, rest }], place) => {
     const begin = `  ${place === 0 ? "CASE" : "  []"} e.action = "${name}" ->\n         `;
-    const { isRestated, endings, variables } = rests.get(name) ?? NOTHING_ELSE;
+    const { isRestated, endings, variables } = rest;
     const step = isRestated
       ? `${begin}${name}${IN_TRACE}(e, s)`
       : `${begin}${name}(${["s", ...parameters.map((each) => toldBy(each, name))].join(", ")})`;

@@ -3,7 +3,13 @@
  * `spec/TraceActions.tla`. The rules are the definitions that have a forgotten form.
  */
 import { RefusedError } from "../../engine/errors.ts";
-import type { Declaration, Definition, Id, SpecTree } from "../tree.ts";
+import {
+  type Declaration,
+  type Definition,
+  definitionsByName,
+  type Id,
+  type SpecTree,
+} from "../tree.ts";
 import {
   type Fields,
   messageForms,
@@ -29,6 +35,7 @@ export interface ActionFacts extends Place {
   readonly reads: readonly string[];
   readonly writes: readonly string[];
   readonly rules: readonly string[];
+  readonly rest: Rest;
 }
 
 /** What a step says in a trace, besides what its action says. */
@@ -58,7 +65,6 @@ type Named<Facts> = ReadonlyMap<string, Facts>;
 
 export interface Vocabulary {
   readonly actions: Named<ActionFacts>;
-  readonly rests: Named<Rest>;
   readonly messages: Named<MessageFacts>;
   readonly variables: Named<VariableFacts>;
   readonly rules: Named<Place>;
@@ -78,43 +84,48 @@ export function vocabularyOf(spec: SpecTree): Vocabulary {
 
 class Reader {
   readonly #spec: SpecTree;
-  readonly #definitions: ReadonlyMap<string, Definition>;
+  readonly #byName: Named<Definition>;
+  readonly #all: readonly Definition[];
   /** In the order in which they extend each other. */
   readonly #modules: readonly string[];
+  readonly #rules: readonly Definition[];
+  readonly #types: ReadonlyMap<Id, VariableType>;
+  /** The variables of a server: those of which a type invariant says what a server has. */
+  readonly #variables: readonly Declaration[];
 
   constructor(spec: SpecTree) {
     this.#spec = spec;
-    const definitions = spec.rootDefinitions.flatMap((id) => spec.definitions.get(id) ?? []);
-    this.#definitions = new Map(definitions.map((each) => [each.name, each]));
-    this.#modules = [...new Set(definitions.map(({ place }) => place.module))];
+    this.#byName = definitionsByName(spec);
+    this.#all = [...this.#byName.values()];
+    this.#modules = [...new Set(this.#all.map(({ place }) => place.module))];
+    this.#rules = this.#inOrder(this.#all).filter(({ name }) => this.#byName.has(FORGOTTEN + name));
+    const invariants = this.#all.filter(({ name }) => name.includes("TypeOK"));
+    this.#types = variableTypes(invariants, spec);
+    this.#variables = this.#declared().filter(({ id }) => this.#types.has(id));
   }
 
   read(): Vocabulary {
-    const rules = this.#rules();
-    const variables = this.#variables();
-    const actions = new Map<string, ActionFacts>();
-    const rests = new Map<string, Rest>();
-    for (const definition of this.#inOrder(
-      actionsOf([...this.#definitions.values()], this.#spec),
-    )) {
-      const { facts, rest } = this.#action(definition, rules, variables);
-      actions.set(definition.name, facts);
-      rests.set(definition.name, rest);
-    }
+    const steps = this.#inOrder(actionsOf(this.#all, this.#spec));
+    const actions = factsOf(steps, (step) => this.#action(step));
+    const sent = new Set([...actions.values()].flatMap(({ sends }) => sends));
+    const messages = this.#inOrder([...sent].map((type) => this.#definition(type)));
+    const roles = rolesOfVariables(this.#all, this.#spec);
     return {
       actions,
-      rests,
-      messages: this.#messages(actions),
-      variables: new Map(variables.map(({ name, facts }) => [name, facts])),
-      rules: new Map(rules.map((rule) => [rule.name, placeOf(rule)])),
-      inits: this.#inOrder([...this.#definitions.values()])
+      messages: factsOf(messages, (message) => this.#message(message, actions)),
+      variables: factsOf(this.#variables, ({ id }) => ({
+        ...(this.#types.get(id) as VariableType),
+        role: roles.get(id) ?? null,
+      })),
+      rules: factsOf(this.#rules, () => ({})),
+      inits: this.#inOrder(this.#all)
         .map(({ name }) => name)
         .filter((name) => name.endsWith("Init") && !GIVEN.includes(name)),
     };
   }
 
   #definition(name: string): Definition {
-    const definition = this.#definitions.get(name);
+    const definition = this.#byName.get(name);
     if (definition !== undefined) return definition;
     throw new RefusedError(`Module ${this.#spec.rootModule} does not define ${name}.`);
   }
@@ -122,31 +133,6 @@ class Reader {
   #inOrder<T extends { readonly place: Place }>(items: readonly T[]): readonly T[] {
     const rank = ({ place }: T): number => this.#modules.indexOf(place.module);
     return [...items].sort((a, b) => rank(a) - rank(b) || a.place.line - b.place.line);
-  }
-
-  #rules(): readonly Definition[] {
-    const definitions = [...this.#definitions.values()];
-    return this.#inOrder(
-      definitions.filter(({ name }) => this.#definitions.has(`${FORGOTTEN}${name}`)),
-    );
-  }
-
-  /** The variables of a server: those of which a type invariant says what a server has. */
-  #variables(): readonly {
-    readonly id: Id;
-    readonly name: string;
-    readonly facts: VariableFacts;
-  }[] {
-    const invariants = [...this.#definitions.values()].filter(({ name }) =>
-      name.includes("TypeOK"),
-    );
-    const types = variableTypes(invariants, this.#spec);
-    const roles = rolesOfVariables([...this.#definitions.values()], this.#spec);
-    return this.#declared().flatMap(({ id, name, place }) => {
-      const type = types.get(id);
-      if (type === undefined) return [];
-      return [{ id, name, facts: { ...placeOf({ place }), ...type, role: roles.get(id) ?? null } }];
-    });
   }
 
   /** All that the protocol's modules declare, in order: none of what belongs to traces. */
@@ -157,41 +143,27 @@ class Reader {
     return this.#inOrder(declarations.filter(({ place }) => !place.module.startsWith("Trace")));
   }
 
-  #action(
-    definition: Definition,
-    rules: readonly Definition[],
-    variables: readonly { readonly id: Id; readonly name: string; readonly facts: VariableFacts }[],
-  ): { readonly facts: ActionFacts; readonly rest: Rest } {
-    const { name, body, parameters } = definition;
-    const ruleIds = new Set(rules.map(({ id }) => id));
-    const inTrace = this.#definitions.get(`${name}${IN_TRACE}`)?.body;
+  #action({ name, body, parameters }: Definition): Omit<ActionFacts, keyof Place> {
+    const ruleIds = new Set(this.#rules.map(({ id }) => id));
+    const inTrace = this.#byName.get(`${name}${IN_TRACE}`)?.body;
     const own = effectsOf([inTrace ?? body], this.#spec, ruleIds);
-    const endings = variables.some(({ id, facts }) => facts.domain === "role" && own.writes.has(id))
-      ? this.#endingsBeside(own)
-      : [];
-    const effects = effectsOf(
-      [inTrace ?? body, ...endings.map((ending) => ending.body)],
-      this.#spec,
-      ruleIds,
-    );
+    const changesRole = [...own.writes].some((id) => this.#types.get(id)?.domain === "role");
+    const endings = changesRole ? this.#endingsBeside(own) : [];
+    const conjuncts = [inTrace ?? body, ...endings.map((ending) => ending.body)];
+    const effects = effectsOf(conjuncts, this.#spec, ruleIds);
     const untold = this.#declared()
       .filter(({ id, kind }) => kind === "variable" && !isTold(id, effects))
       .map((each) => each.name)
       .filter((each) => each !== "messages");
-    const named = (
-      of: ReadonlySet<Id>,
-      all: readonly { readonly id: Id; readonly name: string }[],
-    ) => all.filter(({ id }) => of.has(id)).map((each) => each.name);
+    const named = (of: ReadonlySet<Id>, all: readonly (Definition | Declaration)[]) =>
+      all.filter(({ id }) => of.has(id)).map((each) => each.name);
     return {
-      facts: {
-        ...placeOf(definition),
-        parameters: parameters.slice(1).map((id) => this.#spec.parameters.get(id)?.name ?? ""),
-        receives: receivedBy(body, this.#spec),
-        sends: [...effects.sends],
-        reads: named(effects.reads, variables),
-        writes: named(effects.writes, variables),
-        rules: named(effects.rules, rules),
-      },
+      parameters: parameters.slice(1).map((id) => this.#spec.parameters.get(id)?.name ?? ""),
+      receives: receivedBy(body, this.#spec),
+      sends: [...effects.sends],
+      reads: named(effects.reads, this.#variables),
+      writes: named(effects.writes, this.#variables),
+      rules: named(effects.rules, this.#rules),
       rest: {
         isRestated: inTrace !== undefined,
         endings: endings.map((ending) => ending.name),
@@ -202,31 +174,23 @@ class Reader {
 
   /** What ends with a role, as far as the step does not say it itself. */
   #endingsBeside(step: Effects): readonly Definition[] {
-    return [...this.#definitions.values()].filter(({ name, parameters, body }) => {
+    return this.#all.filter(({ name, parameters, body }) => {
       if (!name.endsWith(ENDING) || parameters.length !== 1) return false;
       const { writes } = effectsOf([body], this.#spec, new Set());
       return ![...writes].some((id) => isTold(id, step));
     });
   }
 
-  #messages(actions: Named<ActionFacts>): Named<MessageFacts> {
-    const types = new Set([...actions.values()].flatMap(({ sends }) => sends));
-    const definitions = this.#inOrder([...types].map((type) => this.#definition(type)));
-    return new Map(
-      definitions.map((definition) => {
-        const { name, place } = definition;
-        const handler = [...actions].find(([, { receives }]) => receives === name)?.[0];
-        if (handler === undefined) throw new RefusedError(`No action handles a ${name}.`);
-        const invariant = [...this.#definitions.values()].find(
-          (each) => each.name.endsWith("MessageTypeOK") && each.place.module === place.module,
-        );
-        if (invariant === undefined) {
-          throw new RefusedError(`Module ${place.module} has no MessageTypeOK for its ${name}.`);
-        }
-        const forms = messageForms(name, invariant, this.#spec);
-        return [name, { ...placeOf(definition), invariant: invariant.name, handler, forms }];
-      }),
+  #message({ name, place }: Definition, actions: Named<ActionFacts>) {
+    const handler = [...actions].find(([, { receives }]) => receives === name)?.[0];
+    if (handler === undefined) throw new RefusedError(`No action handles a ${name}.`);
+    const invariant = this.#all.find(
+      (each) => each.name.endsWith("MessageTypeOK") && each.place.module === place.module,
     );
+    if (invariant === undefined) {
+      throw new RefusedError(`Module ${place.module} has no MessageTypeOK for its ${name}.`);
+    }
+    return { invariant: invariant.name, handler, forms: messageForms(name, invariant, this.#spec) };
   }
 }
 
@@ -234,6 +198,11 @@ function isTold(variable: Id, { writes, keeps }: Effects): boolean {
   return writes.has(variable) || keeps.has(variable);
 }
 
-function placeOf({ place }: { readonly place: Place }): Place {
-  return { module: place.module, line: place.line };
+/** By name, where each is defined and what else there is to say of it. */
+function factsOf<Item extends Definition | Declaration, Facts>(
+  items: readonly Item[],
+  facts: (item: Item) => Facts,
+): Named<Place & Facts> {
+  const placeOf = ({ place }: Item): Place => ({ module: place.module, line: place.line });
+  return new Map(items.map((item) => [item.name, { ...placeOf(item), ...facts(item) }]));
 }
