@@ -1,22 +1,11 @@
 import type { TraceAction } from "../src/trace/format.ts";
 import { lineOfEvent } from "../src/trace/reader.ts";
-import { readEtcdTraces } from "./etcd-raft/traces.ts";
+import { readEtcdTraces } from "./etcd-raft/read.ts";
 import { type Explanation, explain } from "./explaining/explain.ts";
 import { rulesIn, type Words } from "./explaining/meanings.ts";
 import { countRules, noAnswers, noCoverage, type Tried } from "./judging/coverage.ts";
-import {
-  type Engine,
-  EngineError,
-  type FileCheck,
-  type RuleCount,
-  type Verdict,
-} from "./judging/engine.ts";
-import {
-  type ReadResult,
-  readTraces,
-  type StreamingCheck,
-  type ValidFile,
-} from "./reading/files.ts";
+import { type Engine, EngineError, type RuleCount, type Verdict } from "./judging/engine.ts";
+import { type ReadResult, readTraces, type ValidFile } from "./reading/files.ts";
 import { listTraces } from "./reading/list.ts";
 import type { LoadedTrace, MalformedTrace, TraceToCheck } from "./reading/traces.ts";
 
@@ -44,7 +33,7 @@ export interface CheckOptions {
   readonly from?: "etcd-raft";
   /** Count what the rules answered, which takes the compiled spec through every trace once more. */
   readonly countRules?: boolean;
-  /** ReportSection of every trace with its verdict, and what there is to say of a divergence. */
+  /** Gets every trace with its verdict, and what there is to say of a divergence. */
   readonly onVerdict?: (judged: Judged) => void;
   /** Writes the fewest events that still diverge to a file, and says where and how many. */
   readonly minimise?: (judged: Judged) => Promise<Explanation["minimal"]>;
@@ -53,9 +42,7 @@ export interface CheckOptions {
    * Otherwise an engine that can checks a file as it reads it, and its trace has no events.
    */
   readonly needsEvents?: boolean;
-  /** How many events to have in memory before they are checked. */
-  readonly eventsAtOnce?: number;
-  /** ReportSection how far it is. */
+  /** Gets how far the check is. */
   readonly onProgress?: (traces: number, events: number) => void;
 }
 
@@ -66,6 +53,7 @@ export interface Judged {
   readonly explanation: Explanation | null;
 }
 
+/** How many events to have in memory before they are checked. */
 const EVENTS_AT_ONCE = 100_000;
 
 /** Checks the traces of files and folders. @throws EngineError where the engine cannot */
@@ -76,69 +64,23 @@ export async function checkPaths(
   const { engine } = options;
   const rules = options.countRules === true ? rulesIn(options.words) : null;
   const isWhole = options.needsEvents === true || options.from !== undefined;
-  const streaming = isWhole ? undefined : streamingOf(engine, rules);
-  if (streaming !== undefined) await engine.expect?.(await filesOf(paths));
+  if (!isWhole) await engine.expect?.(await filesOf(paths));
   try {
+    const streaming = { engine: isWhole ? {} : engine, rules };
     const traces =
       options.from === undefined ? readTraces(paths, streaming) : readEtcdTraces(paths);
-    return await checkAll(traces, new Tally(options), options);
+    const tally = new Tally(options, rules);
+    for await (const result of traces) await tally.add(result);
+    return await tally.result();
   } finally {
     await engine.close?.();
   }
 }
 
-/** How an engine checks files as they are read; undefined where it cannot. */
-function streamingOf(engine: Engine, rules: readonly string[] | null): StreamingCheck | undefined {
-  if (engine.checkFile === undefined) return undefined;
-  return {
-    file: async (file) => (await engine.checkFile?.(file, rules)) ?? WHOLE,
-    execution: async (files) => (await engine.checkExecution?.(files, rules)) ?? WHOLE,
-  };
-}
-
-const WHOLE: FileCheck = { kind: "whole" };
-
 async function filesOf(paths: readonly string[]): Promise<readonly string[]> {
   const files: string[] = [];
   for await (const found of listTraces(paths)) if (found.kind === "file") files.push(found.file);
   return files;
-}
-
-async function checkAll(
-  results: AsyncIterable<ReadResult>,
-  tally: Tally,
-  options: CheckOptions,
-): Promise<CheckResult> {
-  let waiting: LoadedTrace[] = [];
-  let events = 0;
-  for await (const result of results) {
-    if (result.kind === "malformed") {
-      tally.malformed.push(result.malformed);
-      continue;
-    }
-    if (result.kind === "unread") {
-      tally.notes.push(result.note);
-      continue;
-    }
-    if (result.kind === "checked") {
-      // Those before it are told before it.
-      await tally.check(waiting);
-      waiting = [];
-      events = 0;
-      tally.notes.push(...result.notes);
-      tally.take(result.name, result.check);
-      continue;
-    }
-    tally.notes.push(...result.notes);
-    waiting.push(result.loaded);
-    events += result.loaded.trace.events.length;
-    if (events < (options.eventsAtOnce ?? EVENTS_AT_ONCE)) continue;
-    await tally.check(waiting);
-    waiting = [];
-    events = 0;
-  }
-  await tally.check(waiting);
-  return tally.result();
 }
 
 /** Whether the compiled spec has judged a trace while it was read, and no other engine is asked. */
@@ -148,26 +90,43 @@ function isSettledFor(engine: Engine, { isSettled }: LoadedTrace): boolean {
 
 /** Adds up what the engine says of one batch after the other. */
 class Tally {
-  readonly malformed: MalformedTrace[] = [];
-  readonly notes: string[] = [];
+  readonly #malformed: MalformedTrace[] = [];
+  readonly #notes: string[] = [];
   readonly #options: CheckOptions;
   readonly #coverage = noCoverage();
   readonly #rules: Record<string, RuleCount> | null;
   readonly #started = performance.now();
   readonly #divergences: Explanation[] = [];
+  readonly #waiting: LoadedTrace[] = [];
+  #eventsWaiting = 0;
   #traces = 0;
   #events = 0;
   #milliseconds = 0;
   /** Whether files were checked while they were read: then their reading counts as well. */
   #isInOneGo = false;
 
-  constructor(options: CheckOptions) {
+  constructor(options: CheckOptions, rules: readonly string[] | null) {
     this.#options = options;
-    this.#rules = options.countRules === true ? noAnswers(rulesIn(options.words)) : null;
+    this.#rules = rules === null ? null : noAnswers(rules);
+  }
+
+  async add(result: ReadResult): Promise<void> {
+    if ("notes" in result) this.#notes.push(...result.notes);
+    if (result.kind === "malformed") this.#malformed.push(result.malformed);
+    else if (result.kind === "unread") this.#notes.push(result.note);
+    else if (result.kind === "checked") {
+      // Those before it are told before it.
+      await this.#checkWaiting();
+      this.#take(result.name, result.check);
+    } else {
+      this.#waiting.push(result.loaded);
+      this.#eventsWaiting += result.loaded.trace.events.length;
+      if (this.#eventsWaiting >= EVENTS_AT_ONCE) await this.#checkWaiting();
+    }
   }
 
   /** Adds what came of a file that was checked while it was read. */
-  take(name: string, { header, events, coverage, rules }: ValidFile): void {
+  #take(name: string, { header, events, coverage, rules }: ValidFile): void {
     this.#traces++;
     this.#events += events;
     this.#isInOneGo = true;
@@ -191,7 +150,9 @@ class Tally {
     this.#options.onProgress?.(this.#traces, this.#events);
   }
 
-  async check(batch: readonly LoadedTrace[]): Promise<void> {
+  async #checkWaiting(): Promise<void> {
+    const batch = this.#waiting.splice(0);
+    this.#eventsWaiting = 0;
     if (batch.length === 0) return;
     const { engine, words } = this.#options;
     const started = performance.now();
@@ -233,7 +194,8 @@ class Tally {
     for (const { action } of trace.events.slice(0, events)) this.#coverage[action]++;
   }
 
-  result(): CheckResult {
+  async result(): Promise<CheckResult> {
+    await this.#checkWaiting();
     const invalid = this.#divergences.length;
     const elapsed = this.#isInOneGo ? performance.now() - this.#started : this.#milliseconds;
     return {
@@ -246,8 +208,8 @@ class Tally {
       rules: this.#rules,
       eventsPerSecond: elapsed === 0 ? 0 : Math.round((1000 * this.#events) / elapsed),
       divergences: this.#divergences,
-      malformed: this.malformed,
-      notes: [...new Set(this.notes)],
+      malformed: this.#malformed,
+      notes: [...new Set(this.#notes)],
     };
   }
 }

@@ -19,9 +19,8 @@ export class SentMessages {
   readonly #isWhole: boolean;
   readonly #sent = new Map<string, Sent>();
   readonly #early: Received[] = [];
-  readonly #misdelivered: Suspicion[] = [];
-  #received = 0;
-  #firstSent = 0;
+  readonly #misdelivered: (Received & { readonly problem: string })[] = [];
+  #hasReceived = false;
 
   constructor(header: TraceHeader) {
     this.#isWhole = header.server === undefined;
@@ -30,10 +29,7 @@ export class SentMessages {
   take(event: TraceEvent, line: number): void {
     if (!this.#isWhole) return;
     if (event.received !== undefined) this.#receive(event, event.received, line);
-    for (const { id, type, to } of event.sent ?? []) {
-      if (this.#sent.size === 0) this.#firstSent = line;
-      this.#sent.set(id, { line, type, to });
-    }
+    for (const { id, type, to } of event.sent ?? []) this.#sent.set(id, { line, type, to });
   }
 
   found(): readonly Suspicion[] {
@@ -51,48 +47,35 @@ export class SentMessages {
         problem: `${id} is received, and no event sends it`,
         remedy: "Log every message in the event that sends it, and receive it under the same id",
       })),
-      ...this.#misdelivered.slice(0, 1).map((first) => ({
-        ...first,
-        count: this.#misdelivered.length,
+      ...counted(this.#misdelivered, ({ problem }) => ({
+        rule: "wrongReceiver",
+        problem,
+        remedy: "Receive a message by its own id, at the server it was sent to, in its own action",
       })),
-      ...this.#nothingReceived(),
+      ...counted(this.#hasReceived ? [] : [...this.#sent.values()], () => ({
+        rule: "nothingReceived",
+        problem: "messages are sent, and none is ever received",
+        remedy:
+          "A message may be lost, but hardly every one: log the Handle... actions, with the id in received",
+      })),
     ];
   }
 
   #receive({ server, action }: TraceEvent, id: string, line: number): void {
-    this.#received++;
+    this.#hasReceived = true;
     const sent = this.#sent.get(id);
     if (sent === undefined) {
       this.#early.push({ line, id });
     } else if (sent.to !== server || action !== `Handle${sent.type}`) {
-      this.#misdelivered.push({
-        rule: "wrongReceiver",
-        line,
-        count: 1,
-        problem: `${id} is ${withArticle(sent.type)} to ${sent.to}, and ${server} takes it in ${withArticle(action)}`,
-        remedy: "Receive a message by its own id, at the server it was sent to, in its own action",
-      });
+      const problem = `${id} is ${withArticle(sent.type)} to ${sent.to}, and ${server} takes it in ${withArticle(action)}`;
+      this.#misdelivered.push({ line, id, problem });
     }
-  }
-
-  #nothingReceived(): readonly Suspicion[] {
-    if (this.#received > 0 || this.#sent.size === 0) return [];
-    return [
-      {
-        rule: "nothingReceived",
-        line: this.#firstSent,
-        count: this.#sent.size,
-        problem: "messages are sent, and none is ever received",
-        remedy:
-          "A message may be lost, but hardly every one: log the Handle... actions, with the id in received",
-      },
-    ];
   }
 }
 
-function counted(
-  found: readonly Received[],
-  tell: (first: Received) => Omit<Suspicion, "line" | "count">,
+function counted<Found extends { readonly line: number }>(
+  found: readonly Found[],
+  tell: (first: Found) => Omit<Suspicion, "line" | "count">,
 ): readonly Suspicion[] {
   const [first] = found;
   return first === undefined ? [] : [{ ...tell(first), line: first.line, count: found.length }];

@@ -33,14 +33,14 @@ const WORTH_LISTING = ["currentTerm", "votedFor", "log", "role", "commitIndex"] 
 /** Gathers what is suspicious about a trace, event by event; each kind once, with its count. */
 export class Suspicions {
   readonly #header: TraceHeader;
-  readonly #found = new Map<string, { line: number; count: number; what: FirstSuspicion }>();
+  readonly #found = new Map<string, Suspicion>();
   readonly #messages: SentMessages;
   readonly #servers = new Set<string>();
   /** Those logged anywhere but in a Restart, which has to carry them. */
   readonly #logged = new Set<TraceVariable>();
   readonly #unlogged = new Map<TraceVariable, Unlogged>();
   readonly #actionLines = new Map<TraceEvent["action"], number>();
-  readonly #logs = new LogHabits();
+  readonly #lastIndexes = new Map<string, number>();
 
   constructor(header: TraceHeader) {
     this.#header = header;
@@ -59,7 +59,7 @@ export class Suspicions {
     if (!this.#actionLines.has(event.action)) this.#actionLines.set(event.action, line);
     this.#takeVariables(event, line);
     for (const what of stepSuspicions(event, this.#header)) this.#add(line, what);
-    for (const what of this.#logs.take(event)) this.#add(line, what);
+    this.#takeLog(event, line);
     this.#messages.take(event, line);
   }
 
@@ -75,23 +75,37 @@ export class Suspicions {
     else known.count++;
   }
 
+  /** How servers log their logs: what only shows over several events. */
+  #takeLog({ server, action, changed }: TraceEvent, line: number): void {
+    if (changed?.log === undefined) return;
+    const [from, entries] = changed.log;
+    const [before, after] = [this.#lastIndexes.get(server) ?? 0, from - 1 + entries.length];
+    this.#lastIndexes.set(server, after);
+    if (action === "Restart" && before > 0 && after === 0) {
+      this.#add(line, {
+        rule: "restartWithoutLog",
+        problem: "a Restart recovers an empty log though the server had entries",
+        remedy: "Write the whole log as it was read from stable storage, [1,[...]]",
+      });
+    } else if (action !== "Restart" && from === 1 && before >= 2 && after > before) {
+      this.#add(line, {
+        rule: "wholeLogs",
+        problem: "the whole log is logged where entries were appended",
+        remedy: "Right, but it makes traces long: write only what is new, [fromIndex, newEntries]",
+      });
+    }
+  }
+
   /** All that was found, by line. */
   found(): readonly Suspicion[] {
-    const found = [...this.#found.values()].map(({ line, count, what }) => ({
-      ...what,
-      line,
-      count,
-    }));
-    return [...this.#ofTheWhole(), ...found, ...this.#messages.found()].sort(
-      (a, b) => a.line - b.line,
-    );
+    const all = [...this.#ofTheWhole(), ...this.#found.values(), ...this.#messages.found()];
+    return all.sort((a, b) => a.line - b.line);
   }
 
   #add(line: number, what: FirstSuspicion): void {
     const key = `${what.rule} ${what.problem}`;
-    const known = this.#found.get(key);
-    if (known === undefined) this.#found.set(key, { line, count: 1, what });
-    else known.count++;
+    const known = this.#found.get(key) ?? { ...what, line, count: 0 };
+    this.#found.set(key, { ...known, count: known.count + 1 });
   }
 
   #ofTheWhole(): readonly Suspicion[] {
@@ -167,35 +181,4 @@ function neverLogged(variable: TraceVariable, detail: string): FirstSuspicion {
 function recoversSomething({ action, changed }: TraceEvent): boolean {
   if (action !== "Restart") return false;
   return (changed?.currentTerm ?? 0) > 0 || (changed?.log?.[1].length ?? 0) > 0;
-}
-
-/** How servers log their logs: what only shows over several events. */
-class LogHabits {
-  readonly #lastIndexes = new Map<string, number>();
-
-  take(event: TraceEvent): readonly FirstSuspicion[] {
-    const log = event.changed?.log;
-    if (log === undefined) return [];
-    const before = this.#lastIndexes.get(event.server) ?? 0;
-    const [from, entries] = log;
-    this.#lastIndexes.set(event.server, from - 1 + entries.length);
-    if (event.action === "Restart") {
-      if (before === 0 || from - 1 + entries.length > 0) return [];
-      return [
-        {
-          rule: "restartWithoutLog",
-          problem: "a Restart recovers an empty log though the server had entries",
-          remedy: "Write the whole log as it was read from stable storage, [1,[...]]",
-        },
-      ];
-    }
-    if (from > 1 || before < 2 || entries.length <= before) return [];
-    return [
-      {
-        rule: "wholeLogs",
-        problem: "the whole log is logged where entries were appended",
-        remedy: "Right, but it makes traces long: write only what is new, [fromIndex, newEntries]",
-      },
-    ];
-  }
 }

@@ -49,8 +49,10 @@ export async function lintTrace(
   mostErrors = MOST_ERRORS,
 ): Promise<LintReport> {
   const linter = new Linter(file, mostErrors);
+  const splitter = new LineSplitter((line, isWhole) => linter.takeLine(line, isWhole));
   try {
-    for await (const chunk of chunksOf(source)) linter.push(chunk);
+    for await (const chunk of chunksOf(source)) splitter.push(chunk);
+    splitter.end();
     linter.end();
   } catch (error) {
     linter.stopAt(error);
@@ -58,10 +60,24 @@ export async function lintTrace(
   return linter.report();
 }
 
+/** A fault as a finding. */
+export function errorIn(
+  file: string,
+  line: number,
+  fault: FormFault | TraceFormatError,
+): LintFinding {
+  const { field, problem, remedy } = fault;
+  return { severity: "error", rule: "malformed", file, line, field, problem, remedy, count: 1 };
+}
+
+/** Suspicions as findings. */
+export function warningsIn(file: string, found: readonly Suspicion[]): readonly LintFinding[] {
+  return found.map((suspicion) => ({ severity: "warning", file, field: "", ...suspicion }));
+}
+
 class Linter {
   readonly #file: string;
   readonly #mostErrors: number;
-  readonly #splitter: LineSplitter;
   readonly #findings: LintFinding[] = [];
   #errors = 0;
   #line = 0;
@@ -73,15 +89,9 @@ class Linter {
   constructor(file: string, mostErrors: number) {
     this.#file = file;
     this.#mostErrors = mostErrors;
-    this.#splitter = new LineSplitter((line, isWhole) => this.#takeLine(line, isWhole));
-  }
-
-  push(chunk: Uint8Array): void {
-    this.#splitter.push(chunk);
   }
 
   end(): void {
-    this.#splitter.end();
     if (this.#line === 0) {
       this.#fault(1, new FormFault("", "the file is empty", "Write a header and events"));
     }
@@ -93,30 +103,19 @@ class Linter {
   /** What can no longer be split into lines, or read at all, ends the linting. */
   stopAt(error: unknown): void {
     if (error instanceof FormFault) this.#fault(this.#line + 1, error);
-    else if (error instanceof TraceFormatError) {
-      this.#fault(error.line, new FormFault(error.field, error.problem, error.remedy));
-    } else throw error;
+    else if (error instanceof TraceFormatError) this.#fault(error.line, error);
+    else throw error;
   }
 
   report(): LintReport {
-    const warnings = this.#suspicions?.found() ?? [];
-    return {
-      file: this.#file,
-      events: this.#events,
-      findings: [
-        ...this.#findings,
-        ...warnings.map((found) => ({
-          severity: "warning" as const,
-          file: this.#file,
-          field: "",
-          ...found,
-        })),
-      ],
-      errors: this.#errors,
-    };
+    const findings = [
+      ...this.#findings,
+      ...warningsIn(this.#file, this.#suspicions?.found() ?? []),
+    ];
+    return { file: this.#file, events: this.#events, findings, errors: this.#errors };
   }
 
-  #takeLine(line: string, isWhole: boolean): void {
+  takeLine(line: string, isWhole: boolean): void {
     this.#line++;
     try {
       const value = parseLine(line, isWhole);
@@ -150,19 +149,9 @@ class Linter {
     }
   }
 
-  #fault(line: number, fault: FormFault): void {
+  #fault(line: number, fault: FormFault | TraceFormatError): void {
     this.#errors++;
-    if (this.#errors > this.#mostErrors) return;
-    const { field, problem, remedy } = fault;
-    const place = { file: this.#file, line, field };
-    this.#findings.push({
-      severity: "error",
-      rule: "malformed",
-      ...place,
-      problem,
-      remedy,
-      count: 1,
-    });
+    if (this.#errors <= this.#mostErrors) this.#findings.push(errorIn(this.#file, line, fault));
   }
 }
 

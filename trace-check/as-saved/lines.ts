@@ -73,14 +73,15 @@ export function savedLines(content: Uint8Array, file: string): SavedLines {
       if (again === null) logs.remember(read);
       isBehindPrefix ||= again === null && read.json !== text;
       const twice = countKeys(read.json) === keysOf(read.value) ? null : duplicateKey(read.json);
-      if (twice !== null) throw fault(file, line, new FormFault(twice, TWICE, "Write it once"));
+      if (twice !== null)
+        throw new TraceFormatError(file, line, new FormFault(twice, TWICE, "Write it once"));
       lines.push({ value: read.value, line });
     } else if (place === last && !hasEnd && lines.length > 0) {
       notices.push(
         `${file}:${line}: the last line is cut off, so it was left out: it is still being written, or its writer was stopped`,
       );
     } else if (isBehindPrefix && !text.includes("{")) others++;
-    else throw fault(file, line, notJson(text, hasEnd, whyNotJson(text)));
+    else throw new TraceFormatError(file, line, notJson(text, hasEnd, whyNotJson(text)));
   }
   if (others > 0) notices.push(`${file}: ${counted(others, "line")} without JSON left out`);
   return { file, lines, notices };
@@ -113,10 +114,6 @@ function isWrittenAgain(header: unknown, last: unknown): boolean {
 
 const TWICE = "the field is there twice";
 
-function fault(file: string, line: number, what: FormFault): TraceFormatError {
-  return new TraceFormatError(file, line, what);
-}
-
 interface TextLine {
   readonly text: string;
   readonly line: number;
@@ -136,7 +133,7 @@ function textsOf(content: Uint8Array, file: string): readonly TextLine[] {
     const line = texts.length + 1;
     const piece = bytes.subarray(start, stop);
     // A character that is cut off at the end of the file belongs to a line that is, too.
-    if (!isUtf8(piece) && found >= 0) throw fault(file, line, notUtf8(piece));
+    if (!isUtf8(piece) && found >= 0) throw new TraceFormatError(file, line, notUtf8(piece));
     texts.push({ text: withoutZeros(piece.toString("utf8")).trim(), line, hasEnd: found >= 0 });
     start = stop + 1;
   }
@@ -170,7 +167,7 @@ function unzipped(bytes: Buffer, file: string): Buffer {
   } catch (error) {
     const what = error instanceof Error ? error.message : String(error);
     const problem = `the file is compressed, and cannot be decompressed (${what})`;
-    throw fault(file, 0, new FormFault("", problem, "Decompress it first"));
+    throw new TraceFormatError(file, 0, new FormFault("", problem, "Decompress it first"));
   }
 }
 

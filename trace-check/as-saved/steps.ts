@@ -7,7 +7,6 @@ import {
   EVENT_FIELDS,
   formOf,
   MESSAGES,
-  type MessageName,
   messageToPeer,
   VARIABLE,
 } from "../../src/protocol/index.ts";
@@ -18,10 +17,10 @@ import { checkHeader } from "../../src/trace/header.ts";
 import { emptyFile, noEvents } from "../../src/trace/parser.ts";
 import { asObject, told } from "../../src/trace/shape.ts";
 import { traceForm } from "../../src/trace/trace-form.ts";
-import type { SavedTrace } from "../reading/traces.ts";
+import { atLine, type SavedTrace } from "../reading/traces.ts";
 import type { SavedLines } from "./lines.ts";
 import { plain, Spelling } from "./spelling.ts";
-import { commandText, messageType, roleNamed } from "./values.ts";
+import { commandText, fieldsOfMessage, messageType, numberOf, roleNamed } from "./values.ts";
 
 type Fields = Record<string, unknown>;
 
@@ -33,21 +32,16 @@ export function stepsAsSaved({ lines, notices, ...named }: SavedLines): SavedTra
   const { file } = named;
   const [first, ...rest] = lines;
   if (first === undefined) throw new TraceFormatError(file, 1, emptyFile());
-  const at = <Result>(line: number, read: () => Result): Result => {
-    try {
-      return read();
-    } catch (error) {
-      throw error instanceof FormFault ? new TraceFormatError(file, line, error) : error;
-    }
-  };
   const reader = new StepReader();
-  const header = at(first.line, () => checkHeader(reader.header(first.value), { keys: 0 }));
+  const header = atLine(file, first.line, () =>
+    checkHeader(reader.header(first.value), { keys: 0 }),
+  );
   const spelled = rest.flatMap(({ value, line }) =>
-    at(line, () => reader.events(value)).map((event) => ({ event, line })),
+    atLine(file, line, () => reader.events(value)).map((event) => ({ event, line })),
   );
   const form = traceForm(header);
   const events = spelled.map(({ event, line }) =>
-    at(line, () => checkEvent(reader.withReceipt(event), form)),
+    atLine(file, line, () => checkEvent(reader.withReceipt(event), form)),
   );
   if (events.length === 0 && header.server === undefined) {
     throw new TraceFormatError(file, first.line, noEvents());
@@ -86,18 +80,6 @@ const ENTRY = new Spelling("an entry", ["term", "command"], {
   data: "command",
   value: "command",
 });
-const MESSAGE_FIELDS = Object.fromEntries(
-  MESSAGES.map((type) => [type, ["id", "type", "from", "to", ...fieldsOfType(type)]]),
-);
-
-function fieldsOfType(type: MessageName): readonly string[] {
-  return [
-    ...new Set([
-      ...Object.keys(formOf(type, { success: true })),
-      ...Object.keys(formOf(type, { success: false })),
-    ]),
-  ];
-}
 
 /** Names that have a place in the format: where they are in another one, the format says so. */
 const NAMES = new Set([
@@ -206,7 +188,7 @@ class StepReader {
     const type = MESSAGES.find((name) => name === given.type) ?? messageType(given);
     if (type === null) return { ...given };
     if (type !== given.type) this.otherwise.add(`${told(given.type)} for ${type}`);
-    const known = new Spelling(`a message ${type}`, MESSAGE_FIELDS[type] ?? []);
+    const known = new Spelling(`a message ${type}`, fieldsOfMessage(type));
     const { fields, unknown } = known.read(value);
     for (const name of unknown) this.ignored.add(`${type}.${name}`);
     const message: Fields = { id: fields.id, type };
@@ -317,11 +299,6 @@ function oneForEachMessage(event: Fields): readonly Fields[] {
 
 function isTrue(value: unknown): boolean {
   return value === true || value === "true";
-}
-
-/** An integer may be written as a string. */
-function numberOf(value: unknown): unknown {
-  return typeof value === "string" && /^[0-9]{1,10}$/.test(value) ? Number(value) : value;
 }
 
 /** The name of a server, or of an execution, may be written as a number. */

@@ -1,23 +1,19 @@
 /** Values as programs in many languages write them: a name as a number, a number as a string. */
+
+import { formsOf, type MessageName, MODULE, ROLES, type Role } from "../../src/protocol/index.ts";
 import { FormFault } from "../../src/trace/error.ts";
 import { MAX_INTEGER, SERVER_NAME } from "../../src/trace/format.ts";
 import { told } from "../../src/trace/shape.ts";
 import { plain } from "./spelling.ts";
 
-export type MessageType =
-  | "RequestVoteRequest"
-  | "RequestVoteResponse"
-  | "AppendEntriesRequest"
-  | "AppendEntriesResponse"
-  | "InstallSnapshotRequest";
+/** The messages that a trace by handler can have. */
+export const MESSAGE_TYPES = [...MODULE.Raft.messages, ...MODULE.RaftSnapshots.messages];
+export type MessageType = (typeof MESSAGE_TYPES)[number];
 
-const MESSAGE_TYPES: readonly MessageType[] = [
-  "RequestVoteRequest",
-  "RequestVoteResponse",
-  "AppendEntriesRequest",
-  "AppendEntriesResponse",
-  "InstallSnapshotRequest",
-];
+/** The fields that a message has in any of its forms. */
+export function fieldsOfMessage(type: MessageName): readonly string[] {
+  return ["id", "type", ...new Set(formsOf(type).flatMap((form) => Object.keys(form)))];
+}
 
 /** What programs call the messages, without case and punctuation. */
 const TYPE_NAMES: Readonly<Record<string, MessageType>> = {
@@ -92,9 +88,9 @@ export function isPreCandidate(value: unknown): boolean {
   return plain(String(value)).endsWith("precandidate");
 }
 
-export function roleNamed(value: unknown): "Follower" | "Candidate" | "Leader" {
+export function roleNamed(value: unknown): Role {
   const name = plain(String(value));
-  for (const role of ["Follower", "Candidate", "Leader"] as const) {
+  for (const role of ROLES) {
     if (name.endsWith(role.toLowerCase())) return role;
   }
   throw new FormFault("", `${told(value)} is not a role`, "Write Follower, Candidate or Leader");
@@ -132,8 +128,13 @@ export function member(value: unknown, servers: ReadonlySet<string>): string {
   );
 }
 
+/** An integer may be written as a string. */
+export function numberOf(value: unknown): unknown {
+  return typeof value === "string" && /^[0-9]{1,10}$/.test(value) ? Number(value) : value;
+}
+
 export function integer(value: unknown, least: number): number {
-  const number = typeof value === "string" && /^[0-9]{1,10}$/.test(value) ? Number(value) : value;
+  const number = numberOf(value);
   if (Number.isInteger(number) && Number(number) >= least && Number(number) <= MAX_INTEGER) {
     return Number(number);
   }
@@ -144,20 +145,20 @@ export function integer(value: unknown, least: number): number {
   );
 }
 
-export function optionalBooleans<Name extends string>(
+export function boolean(value: unknown): boolean {
+  if (typeof value === "boolean") return value;
+  throw new FormFault("", `${told(value)} is neither true nor false`, "Write true or false");
+}
+
+/** A field by itself, as a reader gives it; null where it is absent or null. */
+export function optional<Name extends string, Result>(
   fields: Readonly<Record<string, unknown>>,
-  names: readonly Name[],
-): Partial<Record<Name, boolean>> {
-  const found: Partial<Record<Name, boolean>> = {};
-  for (const name of names) {
-    const value = fields[name];
-    if (value === undefined || value === null) continue;
-    if (typeof value !== "boolean") {
-      throw new FormFault(name, `${told(value)} is neither true nor false`, "Write true or false");
-    }
-    found[name] = value;
-  }
-  return found;
+  name: Name,
+  read: (value: unknown) => Result,
+): Record<Name, Result> | null {
+  const value = fields[name];
+  if (value === undefined || value === null) return null;
+  return { [name]: within(name, () => read(value)) } as Record<Name, Result>;
 }
 
 /** What a reader gives; its fault is told from the field that holds the value. */

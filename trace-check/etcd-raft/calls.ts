@@ -6,7 +6,13 @@
  */
 import { FormFault } from "../../src/trace/error.ts";
 import type { TraceConfiguration } from "../../src/trace/format.ts";
-import type { Call, LoggedEntry, LoggedMessage, LoggedState } from "../handlers/call.ts";
+import {
+  type Call,
+  emptyCall,
+  type LoggedEntry,
+  type LoggedMessage,
+  type LoggedState,
+} from "../handlers/call.ts";
 import type { WrittenCall } from "../handlers/mistakes.ts";
 import type { Place } from "../reading/traces.ts";
 import { configurationAfter, isSame } from "./configuration.ts";
@@ -70,14 +76,7 @@ export class EtcdCalls {
     const [{ event: first, place }] = step as [WrittenEvent];
     const events = step.map(({ event }) => event);
     const add = (call: Partial<Call>) =>
-      this.calls.push({
-        call: {
-          ...{ server: first.server, isRestart: false, isInitial: false },
-          ...{ received: null, sent: [], state: {} },
-          ...call,
-        },
-        place,
-      });
+      this.calls.push({ call: { ...emptyCall(first.server), ...call }, place });
     if (first.name === "InitState") {
       this.#begin(events, next, add);
       return;

@@ -1,21 +1,17 @@
 /** Files that etcd-io/raft writes, as traces by handler. */
 import { FormFault, TraceFormatError } from "../../src/trace/error.ts";
-import type { SavedLines } from "../as-saved/lines.ts";
-import type { HandlerFile } from "../handlers/translate.ts";
+import { readSavedLines, type SavedLines } from "../as-saved/lines.ts";
+import { type HandlerFile, stepsOfCalls } from "../handlers/translate.ts";
+import type { ReadResult } from "../reading/files.ts";
+import { listTraces } from "../reading/list.ts";
+import { atLine, malformedBy } from "../reading/traces.ts";
 import { EtcdCalls, endsStep, type WrittenEvent } from "./calls.ts";
 import { readEtcdEvent } from "./event.ts";
 
 /** Reads the lines of a file. @throws TraceFormatError for what raft does not write */
 export function etcdTrace({ file, lines, notices }: SavedLines): HandlerFile {
-  const at = <Result>(line: number, read: () => Result): Result => {
-    try {
-      return read();
-    } catch (error) {
-      throw error instanceof FormFault ? new TraceFormatError(file, line, error) : error;
-    }
-  };
   const events = lines.flatMap(({ value, line }) => {
-    const event = at(line, () => readEtcdEvent(value));
+    const event = atLine(file, line, () => readEtcdEvent(value));
     return event === null ? [] : [{ event, place: { file, line } }];
   });
   if (events.length === 0) {
@@ -31,14 +27,15 @@ export function etcdTrace({ file, lines, notices }: SavedLines): HandlerFile {
   const changes = events.some(({ event }) => event.name === "ChangeConf");
   const calls = new EtcdCalls(voters);
   for (const { step, next } of stepsOf(events)) {
-    at(step[0]?.place.line ?? 0, () => calls.take(step, next?.event ?? null));
+    atLine(file, step[0]?.place.line ?? 0, () => calls.take(step, next?.event ?? null));
   }
   return {
     file,
     header: {
       servers: [...new Set([...voters, ...others])],
       ...(changes ? { voters, goesByApplied: true } : {}),
-      ...{ server: null, execution: null, replay: null },
+      server: null,
+      execution: null,
     },
     calls: calls.calls,
     notices,
@@ -55,29 +52,41 @@ function firstVoters(events: readonly WrittenEvent[]): readonly string[] {
 }
 
 interface Step {
-  readonly step: readonly WrittenEvent[];
-  readonly next: WrittenEvent | undefined;
+  readonly step: WrittenEvent[];
+  next?: WrittenEvent;
 }
 
 /** The events of all servers by steps, in the order of their first lines. */
 function stepsOf(events: readonly WrittenEvent[]): readonly Step[] {
-  const open = new Map<string, WrittenEvent[]>();
-  const steps: { step: WrittenEvent[]; next: WrittenEvent | undefined }[] = [];
-  const stepOf = new Map<WrittenEvent[], (typeof steps)[number]>();
+  const open = new Map<string, Step>();
+  const steps: Step[] = [];
   for (const written of events) {
-    const { server } = written.event;
-    const step = open.get(server);
-    if (step !== undefined && !endsStep(step, written.event)) {
-      step.push(written);
+    const last = open.get(written.event.server);
+    if (last !== undefined && !endsStep(last.step, written.event)) {
+      last.step.push(written);
       continue;
     }
-    const ended = step === undefined ? undefined : stepOf.get(step);
-    if (ended !== undefined) ended.next = written;
-    const begun = [written];
-    const added = { step: begun, next: undefined };
-    open.set(server, begun);
-    stepOf.set(begun, added);
-    steps.push(added);
+    if (last !== undefined) last.next = written;
+    const begun = { step: [written] };
+    open.set(written.event.server, begun);
+    steps.push(begun);
   }
   return steps;
+}
+
+/** Reads files, and every `*.ndjson` below folders. */
+export async function* readEtcdTraces(paths: readonly string[]): AsyncGenerator<ReadResult> {
+  for await (const found of listTraces(paths)) {
+    if (found.kind !== "file") {
+      yield found;
+      continue;
+    }
+    try {
+      const calls = etcdTrace(await readSavedLines(found.file));
+      const loaded = stepsOfCalls(found.file, [calls]);
+      yield { kind: "trace", loaded, notes: calls.notices };
+    } catch (error) {
+      yield malformedBy(error);
+    }
+  }
 }

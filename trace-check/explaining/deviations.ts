@@ -7,7 +7,7 @@ import { EvaluationError } from "../../src/engine/errors.ts";
 import { equal } from "../../src/engine/runtime.ts";
 import type { Value as SpecValue } from "../../src/engine/values.ts";
 import { ACTION, ACTIONS, RULES, type RuleName } from "../../src/protocol/index.ts";
-import type { TraceAction, TraceEvent, TraceMessage } from "../../src/trace/format.ts";
+import type { TraceAction, TraceEvent } from "../../src/trace/format.ts";
 import type { Finding } from "../judging/engine.ts";
 import type { Names } from "../judging/names.ts";
 import { elementsOf, plainValue, type ServerState } from "../judging/plain-values.ts";
@@ -16,12 +16,12 @@ import type { TraceWalk } from "../judging/walk.ts";
 import { countDetails, type Renamed, renameAction } from "./as-action.ts";
 import { type Scene, walkWithout } from "./diagnose.ts";
 import { type Difference, differencesIn, inOrder, type Mood } from "./differences.ts";
+import type { EventContext } from "./facts.ts";
 
 /** In what an event differs from an action. */
 export interface ActionDeviation {
-  readonly action: TraceAction;
-  /** What the action is about, where it is an index. */
-  readonly index: number | undefined;
+  /** The event under the name of that action. */
+  readonly event: TraceEvent;
   /** The guards that are false. */
   readonly guards: readonly Finding[];
   /** The same as conjuncts of the action, by their numbers: the operators that they are. */
@@ -69,23 +69,17 @@ export function rulesAskedBy(action: TraceAction): readonly RuleName[] {
 }
 
 /** What the deviations of one event are asked of. */
-interface Asked {
+interface Asking extends EventContext {
   readonly scene: Scene;
-  readonly event: TraceEvent;
-  readonly received: TraceMessage | undefined;
-  readonly state: ServerState;
-}
-
-interface Asking extends Asked {
-  readonly tellings: Readonly<Record<Mood, DifferenceTexts>>;
+  readonly tellings: Readonly<Record<Mood, (row: SpecValue) => readonly Difference[]>>;
 }
 
 /** Null where the spec does not get to the event, or the guards of its action have no value. */
-export function deviationsAt(asked: Asked): Deviations | null {
-  const { scene, event, state } = asked;
-  const tellingsIn = (mood: Mood) => new DifferenceTexts(scene.names, state, mood);
+export function deviationsAt(scene: Scene, context: EventContext): Deviations | null {
+  const { event, state } = context;
+  const tellingsIn = (mood: Mood) => differenceTexts(scene.names, state, mood);
   const tellings = { does: tellingsIn("does"), "would do": tellingsIn("would do") };
-  const asking = { ...asked, tellings };
+  const asking = { ...context, scene, tellings };
   const own = deviationFrom(scene.walk, asking, { event, surplus: [] });
   if (own === null) return null;
   const combinations = own.isWhole ? combinationsFor(asking, own) : [];
@@ -126,10 +120,9 @@ function deviationFrom(
   if (deviation === null) return null;
   const guards = deviation.guards.map((row) => guardFinding(row, names));
   const telling = tellings[mood ?? (guards.length > 0 ? "would do" : "does")];
-  const differences = inOrder((deviation.differences ?? []).flatMap((row) => telling.of(row)));
+  const differences = inOrder((deviation.differences ?? []).flatMap(telling));
   return {
-    action: event.action,
-    index: event.index,
+    event,
     guards,
     conjuncts: deviation.conjuncts,
     differences: [...surplus, ...differences],
@@ -219,34 +212,26 @@ function othersWithin(asked: Asking, most: number): readonly ActionDeviation[] {
 function isNear(other: ActionDeviation, event: TraceEvent): boolean {
   const size = sizeOf(other);
   if (!other.isWhole || (size > 0 && 2 * size >= countDetails(event))) return false;
-  return other.action !== "Restart" || other.differences.every(({ name }) => !RECOVERED.has(name));
+  return (
+    other.event.action !== "Restart" || other.differences.every(({ name }) => !RECOVERED.has(name))
+  );
 }
 
 /**
- * What `Differences` of the spec found, in words. Each row is put into words once: most sets of rules that are forgotten leave the same ones, and a log
- * of some thousand entries takes much longer to be put into words than to be compared.
+ * Puts the rows of the spec's `Differences` into words, each once: most sets of forgotten rules leave
+ * the same ones, and a long log takes much longer to be put into words than to be compared.
+ *
+ * @param state its server before the event, by the spec
  */
-export class DifferenceTexts {
-  readonly #names: Names;
-  readonly #state: ServerState;
-  readonly #mood: Mood;
-  readonly #told: { readonly row: SpecValue; readonly differences: readonly Difference[] }[] = [];
-
-  /** @param state its server before the event, by the spec */
-  constructor(names: Names, state: ServerState, mood: Mood) {
-    this.#names = names;
-    this.#state = state;
-    this.#mood = mood;
-  }
-
-  of(row: SpecValue): readonly Difference[] {
-    const known = this.#told.find((each) => isSame(each.row, row));
-    if (known !== undefined) return known.differences;
-    const finding = differenceFinding(elementsOf(row).map(plainValue), this.#names);
-    const differences = differencesIn(finding, this.#state, this.#mood);
-    this.#told.push({ row, differences });
+function differenceTexts(names: Names, state: ServerState, mood: Mood) {
+  const told = new Map<SpecValue, readonly Difference[]>();
+  return (row: SpecValue): readonly Difference[] => {
+    for (const [known, differences] of told) if (isSame(known, row)) return differences;
+    const finding = differenceFinding(elementsOf(row).map(plainValue), names);
+    const differences = differencesIn(finding, state, mood);
+    told.set(row, differences);
     return differences;
-  }
+  };
 }
 
 function isSame(row: SpecValue, other: SpecValue): boolean {

@@ -8,6 +8,7 @@ import { failedConjuncts } from "../../src/engine/failed-conjuncts.ts";
 import { show } from "../../src/engine/show.ts";
 import type { Conjunct, State } from "../../src/engine/spec.ts";
 import type { Value } from "../../src/engine/values.ts";
+import { ACTION, MODULE } from "../../src/protocol/index.ts";
 import type { Divergence } from "../judging/engine.ts";
 import { Events } from "../judging/events.ts";
 import { Names } from "../judging/names.ts";
@@ -37,14 +38,6 @@ export interface ExplainedConjunct {
   readonly values: string | null;
 }
 
-/** Where the spec defines an action. */
-export interface ActionLines {
-  /** Its first line, as "spec/Raft.tla:490". */
-  readonly place?: string | undefined;
-  /** The line on which the next one begins. */
-  readonly end?: number | undefined;
-}
-
 const NOTHING: Diagnosis = { looksLike: [], place: null, conjunct: null, state: null };
 
 /** How the spec writes what SANY has another name for. */
@@ -56,23 +49,13 @@ const MOST_VALUE = 80;
 /**
  * Takes the compiled spec to the event, whichever engine judged it, and tries each rule.
  *
- * @param action where the spec defines the event's action
+ * @param scene where the spec was taken there already
  */
 export function diagnose(
   trace: TraceToCheck,
-  divergence: Pick<Divergence, "event" | "kind" | "server"> & Partial<Divergence>,
+  divergence: Divergence,
   rules: readonly string[],
-  action?: ActionLines,
-): Diagnosis {
-  return diagnoseScene(sceneAt(trace, divergence.event), divergence, rules, action);
-}
-
-/** The same, where the spec was taken there already. */
-export function diagnoseScene(
-  scene: Scene,
-  divergence: Parameters<typeof diagnose>[1],
-  rules: readonly string[],
-  action?: ActionLines,
+  scene = sceneAt(trace, divergence.event),
 ): Diagnosis {
   const { names, walk, before } = scene;
   if (before === null) return NOTHING;
@@ -85,7 +68,7 @@ export function diagnoseScene(
   });
   const conjunct =
     divergence.kind === "mismatch"
-      ? assigning(walk, divergence.findings?.[0]?.name, action)
+      ? assigning(walk, divergence)
       : falseGuard(walk, before, divergence.event, names);
   return { looksLike, place: conjunct?.place ?? null, conjunct, state };
 }
@@ -113,9 +96,8 @@ function falseGuard(
   for (const { conjunct, values } of failed) {
     const guard = walk.spec.conjuncts[conjunct];
     if (guard?.kind !== "guard") continue;
-    const place = placeOf(guard);
-    if (place === null) return null;
-    return { place, text: guard.text ?? guard.name, values: guardValues(guard, values, names) };
+    const { place, text } = located(guard);
+    return { place, text, values: guardValues(guard, values, names) };
   }
   return null;
 }
@@ -124,29 +106,21 @@ function falseGuard(
  * The conjunct of an action that gives a variable its value: the first one in its definition; null
  * where an operator that it applies gives that, which may stand anywhere.
  */
-function assigning(
-  walk: TraceWalk,
-  variable: string | undefined,
-  { place: actionPlace, end = Number.POSITIVE_INFINITY }: ActionLines = {},
-): ExplainedConjunct | null {
-  const [file, start] = actionPlace?.split(":") ?? [];
-  const lineOf = (place: string) => Number(place.split(":")[1]);
-  const after = walk.spec.conjuncts
-    .filter(({ kind, name }) => kind === "variable" && name === variable)
-    .flatMap((each): readonly ExplainedConjunct[] => {
-      const place = placeOf(each);
-      const isOfFile = place?.startsWith(`${file}:`) === true;
-      if (place === null || !isOfFile) return [];
-      if (lineOf(place) < Number(start) || lineOf(place) >= end) return [];
-      return [{ place, text: each.text ?? each.name, values: null }];
-    })
-    .sort((a, b) => lineOf(a.place) - lineOf(b.place));
-  return after[0] ?? null;
+function assigning(walk: TraceWalk, { action, findings }: Divergence): ExplainedConjunct | null {
+  const { module, line: start } = ACTION[action];
+  const starts = MODULE[module].actions.map((other) => ACTION[other].line);
+  const end = Math.min(...starts.filter((line) => line > start));
+  const [first] = walk.spec.conjuncts
+    .filter(({ kind, name }) => kind === "variable" && name === findings[0]?.name)
+    .map(located)
+    .filter((each) => each.module === module && each.line >= start && each.line < end)
+    .sort((a, b) => a.line - b.line);
+  return first === undefined ? null : { place: first.place, text: first.text, values: null };
 }
 
-function placeOf({ place }: Conjunct): string | null {
+function located({ place, name, text = name }: Conjunct) {
   const [, module, line] = /^module (\w+), line (\d+)/.exec(place) ?? [];
-  return module === undefined ? null : `spec/${module}.tla:${line}`;
+  return { module, line: Number(line), place: `spec/${module}.tla:${line}`, text };
 }
 
 /** What a guard came to, servers by the names that the trace has for them. */

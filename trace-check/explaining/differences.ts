@@ -5,9 +5,10 @@ import type { Finding, Value } from "../judging/engine.ts";
 import type { ServerState } from "../judging/plain-values.ts";
 import {
   cut,
-  domainOf,
   entryText,
   fieldOf,
+  firstDifference,
+  isAlike,
   isByPeer,
   joined,
   list,
@@ -61,20 +62,13 @@ export function inOrder(differences: readonly Difference[]): readonly Difference
 function partsOf(finding: Finding, state: ServerState, mood: Mood): readonly Part[] {
   const { name, expected, actual } = finding;
   if (name === "sent") return messageParts(list(expected), list(actual), mood);
-  if (name === "read") {
-    return [one(`The spec ${has(mood)} ${fieldsText(expected)}, the trace ${fieldsText(actual)}.`)];
-  }
+  if (name === "log") return [one(logText(list(expected), list(actual), mood))];
   if (isByPeer(name)) return peerParts(finding, state, mood);
-  switch (domainOf(name)) {
-    case "entries":
-      return [one(logText(list(expected), list(actual), mood))];
-    case "servers": {
-      const [own, other] = [serversText(expected), serversText(actual)];
-      return [one(`The spec ${has(mood)} ${own}, the trace ${other}.`)];
-    }
-    default:
-      return [one(valueText(expected, actual, Reflect.get(state, name), mood))];
+  if (name === "read" || name === "votesGranted") {
+    const text = name === "read" ? fieldsText : serversText;
+    return [one(`The spec ${has(mood)} ${text(expected)}, the trace ${text(actual)}.`)];
   }
+  return [one(`The ${valueText(expected, actual, Reflect.get(state, name), mood)}`)];
 }
 
 function one(text: string): Part {
@@ -83,7 +77,7 @@ function one(text: string): Part {
 
 function valueText(expected: Value, actual: Value, before: unknown, mood: Mood): string {
   const verb = JSON.stringify(expected) === JSON.stringify(before) ? keeps(mood) : gives(mood);
-  return `The spec ${verb} ${quoteValue(expected)}, the trace says ${quoteValue(actual)}.`;
+  return `spec ${verb} ${quoteValue(expected)}, the trace says ${quoteValue(actual)}.`;
 }
 
 function peerParts(
@@ -96,16 +90,13 @@ function peerParts(
     const own = fieldOf(expected, peer);
     const other = fieldOf(actual, peer);
     if (own === other) return [];
-    const verb = own === Reflect.get(Object(before), peer) ? keeps(mood) : gives(mood);
-    const text = `Of ${peer} the spec ${verb} ${quoteValue(own)}, the trace says ${quoteValue(other)}.`;
+    const text = `Of ${peer} the ${valueText(own, other, Reflect.get(Object(before), peer), mood)}`;
     return [{ part: peer, text, weight: 1 }];
   });
 }
 
 function logText(expected: readonly Value[], actual: readonly Value[], mood: Mood): string {
-  const isSame = (entry: Value, place: number) =>
-    JSON.stringify(entry) === JSON.stringify(actual[place]);
-  const place = expected.findIndex((entry, index) => !isSame(entry, index));
+  const place = firstDifference(expected, actual);
   const [own, other] = [expected[place], actual[place]];
   if (own === undefined || other === undefined) {
     const length = (log: readonly Value[]) =>
@@ -137,11 +128,7 @@ function messageParts(
   };
   const missing = without(expected, actual);
   const toSame = missing.map((message) => ({ message, other: take(["type", "to"], message) }));
-  const pairs = toSame.map(({ message, other }) => ({
-    message,
-    other: other ?? take(["type"], message),
-  }));
-  const all = pairs.flatMap(({ message, other }) =>
+  const all = toSame.flatMap(({ message, other = take(["type"], message) }) =>
     other === undefined ? [missed(message, mood)] : fieldsOf(message, other, mood),
   );
   return together([...all, ...extra.map((message) => surplus(message, mood))]);
@@ -184,13 +171,12 @@ function whole(message: Value, tell: (text: string) => string): OfMessage {
 function fieldsOf(message: Value, other: Value, mood: Mood): readonly OfMessage[] {
   const [names, others] = [Object.keys(Object(message)), Object.keys(Object(other))];
   const type = String(fieldOf(message, "type"));
-  const has = would(mood, "has", "have");
   const told = (field: string, weight: number, own: string, its: string): OfMessage => ({
     part: `${type} ${field}`,
     to: String(fieldOf(message, "to")),
     weight,
     tell: (receivers) =>
-      `The ${type} to ${joined(receivers, "and")} ${has} ${own} by the spec, ${its} in the trace.`,
+      `The ${type} to ${joined(receivers, "and")} ${has(mood)} ${own} by the spec, ${its} in the trace.`,
   });
   if (names.join() !== others.join()) {
     const size = new Set([...names, ...others]).size;
@@ -208,25 +194,14 @@ function fieldsOf(message: Value, other: Value, mood: Mood): readonly OfMessage[
 
 /** The fields of a message but for who sends it to whom. */
 function fieldsText(record: Value): string {
-  const fields = Object.entries(Object(record)).filter(
-    ([name]) => name !== "type" && name !== "from" && name !== "to",
-  );
-  return cut(
-    joined(
-      fields.map(([name, value]) => `${name} ${JSON.stringify(value)}`),
-      "and",
-    ),
-    MOST_MESSAGE,
-  );
+  const { type: _type, from: _from, to: _to, ...fields } = Object(record);
+  const texts = Object.entries(fields).map(([name, value]) => `${name} ${JSON.stringify(value)}`);
+  return cut(joined(texts, "and"), MOST_MESSAGE);
 }
 
 function serversText(servers: Value): string {
   const names = list(servers).map(String);
   return names.length === 0 ? "nobody" : joined(names, "and");
-}
-
-function isAlike(fields: readonly string[], message: Value, other: Value): boolean {
-  return fields.every((name) => fieldOf(message, name) === fieldOf(other, name));
 }
 
 function would(mood: Mood, does: string, base: string): string {

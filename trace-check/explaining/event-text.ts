@@ -8,7 +8,7 @@ import type {
   TraceLogChange,
   TraceMessage,
 } from "../../src/trace/format.ts";
-import { joined, oneLine } from "./text.ts";
+import { cut, joined, oneLine } from "./text.ts";
 
 /** A description of an event is cut to so many characters. */
 const MOST_TEXT = 160;
@@ -126,12 +126,13 @@ function takenText(change: TraceLogChange | undefined, received: TraceMessage | 
   const isUnknown = received?.type !== "AppendEntriesRequest" || change === undefined;
   if (isUnknown || change[0] <= received.prevLogIndex) return logText(change, "unknown");
   const brought = received.entries.slice(change[0] - 1 - received.prevLogIndex);
-  const isAsCame = change[1].every((entry, place) => isSame(entry, brought[place]));
+  const isAsCame = change[1].every((entry, place) => isSameEntry(entry, brought[place]));
   if (!isAsCame) return logText(change, "otherwise");
   return logText(change, change[1].length === brought.length ? "as it came" : "in part");
 }
 
-function isSame(entry: TraceEntry, other: TraceEntry | undefined): boolean {
+/** Whether two entries have the same term and command. */
+export function isSameEntry(entry: TraceEntry, other: TraceEntry | undefined): boolean {
   return entry.term === other?.term && entry.command === other.command;
 }
 
@@ -209,6 +210,5 @@ export function describeEvent(event: TraceEvent): string {
       `changes ${changed.map(([name, value]) => `${name} ${JSON.stringify(value)}`).join(", ")}`,
     );
   }
-  const text = parts.join("  ");
-  return text.length <= MOST_TEXT ? text : `${text.slice(0, MOST_TEXT - 1)}…`;
+  return cut(parts.join("  "), MOST_TEXT);
 }

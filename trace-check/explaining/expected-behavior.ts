@@ -4,7 +4,18 @@ import { counted, withArticle } from "../../src/trace/counted.ts";
 import type { TraceAction } from "../../src/trace/format.ts";
 import type { Divergence, Finding, Value } from "../judging/engine.ts";
 import type { ServerState } from "../judging/plain-values.ts";
-import { cut, entryText, fieldOf, isByPeer, joined, list, quoteValue, without } from "./text.ts";
+import {
+  cut,
+  entryText,
+  fieldOf,
+  firstDifference,
+  isAlike,
+  isByPeer,
+  joined,
+  list,
+  quoteValue,
+  without,
+} from "./text.ts";
 
 /** So much of a message's fields is told, and of so many messages. */
 const MOST_FIELDS = 120;
@@ -113,7 +124,7 @@ function expectedForPeers({ name, expected, actual }: Finding): readonly string[
 /** The one field that differs where there is one message, else what is missing and what is too much. */
 function expectedMessages(expected: readonly Value[], actual: readonly Value[]): string {
   const [one, other] = [expected[0], actual[0]];
-  if (expected.length === 1 && actual.length === 1 && isAlike(one, other)) {
+  if (expected.length === 1 && actual.length === 1 && isAlike(["type", "to"], one, other)) {
     const fields = Object.entries(Object(one)).filter(
       ([name, value]) => JSON.stringify(Reflect.get(Object(other), name)) !== JSON.stringify(value),
     );
@@ -136,21 +147,13 @@ function fieldTexts(fields: readonly (readonly [string, unknown])[]): readonly s
   return fits < 0 ? texts : [...texts.slice(0, fits), "…"];
 }
 
-function isAlike(one: Value | undefined, other: Value | undefined): boolean {
-  return (
-    fieldOf(one, "type") === fieldOf(other, "type") && fieldOf(one, "to") === fieldOf(other, "to")
-  );
-}
-
 function messageText(message: Value): string {
   const { type, from: _, to, ...fields } = Object(message);
   return `${to} ${withArticle(type)} (${fieldTexts(Object.entries(fields)).join(", ")})`;
 }
 
 function expectedLog(expected: readonly Value[], actual: readonly Value[]): string {
-  const place = expected.findIndex(
-    (entry, index) => JSON.stringify(entry) !== JSON.stringify(actual[index]),
-  );
+  const place = firstDifference(expected, actual);
   if (place < 0) {
     return `have a log of ${counted(expected.length, "entry", "entries")} and not of ${actual.length}`;
   }

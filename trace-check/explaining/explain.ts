@@ -1,20 +1,13 @@
-import { ACTION, MODULE } from "../../src/protocol/index.ts";
-import type { TraceAction, TraceMessage } from "../../src/trace/format.ts";
+import type { TraceMessage } from "../../src/trace/format.ts";
 import type { Decision, Divergence, Finding, Value } from "../judging/engine.ts";
 import type { ServerState } from "../judging/plain-values.ts";
 import type { LoadedTrace, LoggingMistake, Place } from "../reading/traces.ts";
 import { causesOf } from "./causes.ts";
-import { type Deviations, deviationsAt } from "./deviations.ts";
-import {
-  type ActionLines,
-  diagnoseScene,
-  type ExplainedConjunct,
-  type Scene,
-  sceneAt,
-} from "./diagnose.ts";
+import { deviationsAt } from "./deviations.ts";
+import { diagnose, type ExplainedConjunct, sceneAt } from "./diagnose.ts";
 import { describeEvent, receivedBy, summarizeEvent } from "./event-text.ts";
 import { expectedBehavior } from "./expected-behavior.ts";
-import { describeState, type EventContext } from "./facts.ts";
+import { describeState } from "./facts.ts";
 import { idOfBroadcast, loggingHints, mergedStepsHint, stepsInOne } from "./logging-hints.ts";
 import { type Meaning, rulesIn, type Words } from "./meanings.ts";
 import { type Particular, particularOf } from "./particulars.ts";
@@ -109,15 +102,16 @@ export function explain(loaded: LoadedTrace, divergence: Divergence, words: Word
   const event = trace.events[divergence.event];
   if (event === undefined) throw new RangeError(`${trace.name} has no event ${divergence.event}`);
   const scene = sceneAt(trace, divergence.event);
-  const lines = linesOf(divergence.action);
-  const diagnosis = diagnoseScene(scene, divergence, rulesIn(words), lines);
+  const diagnosis = diagnose(trace, divergence, rulesIn(words), scene);
   const looksLike = mostSpecificFirst(diagnosis.looksLike, divergence);
   const received = receivedBy(trace.events, divergence.event);
   const circumstances =
     diagnosis.state === null
       ? null
       : { event, received, servers: trace.header.servers, state: diagnosis.state };
-  const deviations = deviationsFor(scene, divergence, circumstances);
+  // A step of the spec, or an unknown message, has no action to compare with.
+  const isCompared = divergence.kind === "mismatch" || divergence.kind === "notEnabled";
+  const deviations = isCompared && circumstances ? deviationsAt(scene, circumstances) : null;
   const grounds = { divergence, looksLike, words, circumstances, deviations };
   const mistake = loaded.mistake ?? idOfBroadcast(divergence, trace);
   const explanation: Explanation = {
@@ -176,14 +170,7 @@ function withParticular(
 ): Explanation {
   if (isAll && explanation.looksLike.length === 0) {
     const because = [{ name, holds: null, meaning: undefined, facts: text }];
-    return {
-      ...explanation,
-      because,
-      instead,
-      looksLike: [],
-      comesNearest: [],
-      becauseIsAll: true,
-    };
+    return { ...explanation, because, instead, comesNearest: [], becauseIsAll: true };
   }
   const because = explanation.because.map((reason) => {
     if (reason.name !== name) return reason;
@@ -212,25 +199,6 @@ function ofLogger(
     becauseIsAll: true,
     nearActions: [],
   };
-}
-
-/** Where an action begins, and where the next one after it does. */
-function linesOf(action: TraceAction): ActionLines {
-  const { module, line } = ACTION[action];
-  const actions: readonly TraceAction[] = MODULE[module].actions;
-  const lines = actions.map((other) => ACTION[other].line);
-  const end = Math.min(...lines.filter((start) => start > line));
-  return { place: `spec/${module}.tla:${line}`, end };
-}
-
-/** Null where there is no action to compare with: a step of the spec, or an unknown message. */
-function deviationsFor(
-  scene: Scene,
-  { kind }: Divergence,
-  circumstances: EventContext | null,
-): Deviations | null {
-  if (circumstances === null || kind === "violated" || kind === "notSent") return null;
-  return deviationsAt({ scene, ...circumstances });
 }
 
 function eventsBefore(loaded: LoadedTrace, place: number): readonly EventBefore[] {

@@ -35,39 +35,23 @@ export function stepsInOne(scene: Scene, event: TraceEvent): readonly TraceActio
   const named = events.as(place, event);
   const after = walk.after({ ...before, sent: setOf([]) }, named);
   if (after === null) return [];
-  const isAll = (state: State) => walk.isAsLogged(before, state, named);
-  return following({ scene, event, isAll }, after, [event.action]) ?? [];
-}
-
-interface Search {
-  readonly scene: Scene;
-  readonly event: TraceEvent;
-  /** Whether all is as logged in a state. */
-  readonly isAll: (state: State) => boolean;
-}
-
-function following(
-  search: Search,
-  state: State,
-  taken: readonly TraceAction[],
-): readonly TraceAction[] | null {
-  if (taken.length >= MOST_STEPS) return null;
-  const { scene, event, isAll } = search;
   const { index: _, command: __, ...rest } = event;
-  const next = FOLLOWING.flatMap((action) => {
-    if (taken.includes(action)) return [];
-    const step = renameAction(rest, action, undefined);
-    if (step === null) return [];
-    const after = scene.walk.after(state, scene.events.as(scene.place, step.event));
-    return after === null ? [] : [{ after, actions: [...taken, action] }];
-  });
-  const whole = next.find(({ after }) => isAll(after));
-  if (whole !== undefined) return whole.actions;
-  for (const { after, actions } of next) {
-    const found = following(search, after, actions);
-    if (found !== null) return found;
-  }
-  return null;
+  const following = (state: State, taken: readonly TraceAction[]): readonly TraceAction[] => {
+    if (taken.length >= MOST_STEPS) return [];
+    const next = FOLLOWING.filter((action) => !taken.includes(action)).flatMap((action) => {
+      const step = renameAction(rest, action, undefined);
+      const reached = step && walk.after(state, events.as(place, step.event));
+      return reached === null ? [] : [{ reached, actions: [...taken, action] }];
+    });
+    const whole = next.find(({ reached }) => walk.isAsLogged(before, reached, named));
+    if (whole !== undefined) return whole.actions;
+    for (const { reached, actions } of next) {
+      const found = following(reached, actions);
+      if (found.length > 0) return found;
+    }
+    return [];
+  };
+  return following(after, [event.action]);
 }
 
 /**

@@ -146,10 +146,6 @@ const GUARDS: Readonly<Record<string, Meaning>> = {
     sentence:
       "A joint configuration begins with the present voters, and the new ones alone follow it.",
   },
-  IsRemoved: {
-    section: "6",
-    sentence: "A leader steps down once the configuration without it is committed.",
-  },
   received: { section: "5.1", sentence: "Only a message that was sent can be received." },
 };
 

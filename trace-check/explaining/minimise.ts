@@ -3,14 +3,14 @@
  * or for each server its first events, with the send of every receipt among them, so that what is
  * left is a trace again.
  */
-import { type TraceEvent, type TraceVariable, VARIABLES } from "../../src/trace/format.ts";
+import { type TraceEvent, VARIABLES } from "../../src/trace/format.ts";
+import { asLogged } from "../handlers/differences.ts";
 import { judge } from "../judging/compiled-engine.ts";
 import type { Divergence } from "../judging/engine.ts";
 import type { TraceToCheck } from "../reading/traces.ts";
-import { findingNames, sliceOf } from "./slice.ts";
+import { endsWith, sliceOf } from "./slice.ts";
 
-/** For each server, how many of its events to keep. */
-type Lengths = ReadonlyMap<string, number>;
+type Events = readonly TraceEvent[];
 
 /**
  * @param divergence the first of the trace, by whichever engine
@@ -25,101 +25,50 @@ export function minimise(trace: TraceToCheck, divergence: Divergence): TraceToCh
 
 /** For each server its first events, as few as still diverge. */
 function shortestPrefix(trace: TraceToCheck, divergence: Divergence): TraceToCheck {
-  const events = trace.events.slice(0, divergence.event + 1);
-  const servers = trace.header.servers;
-  const diverges = (lengths: Lengths) => isSame(keep(trace, events, lengths), divergence);
-  const past = causalPast(events);
-  const whole = lengthsOf(events);
-  let lengths = diverges(past) ? past : whole;
-  for (const server of servers) {
+  const all = trace.events.slice(0, divergence.event + 1);
+  const diverges = (events: Events) =>
+    // The diverging event itself may not fall with what it depends on.
+    events.at(-1) === all.at(-1) &&
+    endsWith(judge(inOneFile({ ...trace, events })).divergence, events.length, divergence);
+  const past = causalPast(all);
+  let events = diverges(past) ? past : all;
+  for (const server of trace.header.servers) {
     if (server === divergence.server) continue;
-    lengths = shorten(server, lengths, (shorter) => {
-      const closed = closure(events, shorter);
-      // The diverging event itself may not fall with what it depends on.
-      return closed.get(divergence.server) === whole.get(divergence.server) && diverges(closed)
-        ? closed
-        : null;
-    });
-  }
-  return keep(trace, events, lengths);
-}
-
-/** The shortest length of one server that is still accepted, by halves of what is left to cut. */
-function shorten(
-  server: string,
-  lengths: Lengths,
-  accept: (lengths: Lengths) => Lengths | null,
-): Lengths {
-  let best = lengths;
-  for (let cut = best.get(server) ?? 0; cut > 0; cut = Math.floor(cut / 2)) {
-    for (;;) {
-      const length = (best.get(server) ?? 0) - cut;
-      if (length < 0) break;
-      const accepted = accept(new Map(best).set(server, length));
-      if (accepted === null) break;
-      best = accepted;
+    const own = () => events.filter((event) => event.server === server);
+    // By halves of what is left to cut.
+    for (let cut = own().length; cut > 0; ) {
+      const first = own().at(-cut);
+      const shorter = first && without(events, first);
+      if (shorter !== undefined && diverges(shorter)) events = shorter;
+      else cut = Math.floor(cut / 2);
     }
   }
-  return best;
-}
-
-function lengthsOf(events: readonly TraceEvent[]): Lengths {
-  const lengths = new Map<string, number>();
-  for (const { server } of events) lengths.set(server, (lengths.get(server) ?? 0) + 1);
-  return lengths;
+  return inOneFile({ ...trace, events });
 }
 
 /** What can have led to the last event: its server's events, and those before sends to them. */
-function causalPast(events: readonly TraceEvent[]): Lengths {
-  const senders = new Map<string, { readonly server: string; readonly length: number }>();
-  const lengths = new Map<string, number>();
-  const lengthAt = events.map((event) => {
-    const length = (lengths.get(event.server) ?? 0) + 1;
-    lengths.set(event.server, length);
-    for (const { id } of event.sent ?? []) senders.set(id, { server: event.server, length });
-    return length;
+function causalPast(events: Events): Events {
+  const servers = new Set([events.at(-1)?.server]);
+  const receipts = new Set<string | undefined>();
+  const past = events.toReversed().filter(({ server, received, sent }) => {
+    if (!servers.has(server) && !sent?.some(({ id }) => receipts.has(id))) return false;
+    servers.add(server);
+    receipts.add(received);
+    return true;
   });
-  const wanted = new Map<string, number>();
-  const last = events.at(-1);
-  if (last !== undefined) wanted.set(last.server, lengthAt.at(-1) ?? 0);
-  for (let place = events.length - 1; place >= 0; place--) {
-    const event = events[place];
-    if (event === undefined || (lengthAt[place] ?? 0) > (wanted.get(event.server) ?? 0)) continue;
-    const sender = event.received === undefined ? undefined : senders.get(event.received);
-    if (sender === undefined) continue;
-    wanted.set(sender.server, Math.max(wanted.get(sender.server) ?? 0, sender.length));
-  }
-  return wanted;
+  return past.reverse();
 }
 
-/** The lengths without what receives a message whose send they leave out. */
-function closure(events: readonly TraceEvent[], lengths: Lengths): Lengths {
-  const sentAnywhere = new Set(events.flatMap((event) => (event.sent ?? []).map(({ id }) => id)));
-  const sent = new Set<string>();
-  const kept = new Map<string, number>();
+/** The events without one, and without all that it can have led to. */
+function without(events: Events, first: TraceEvent): Events {
   const ended = new Set<string>();
-  for (const event of events) {
-    const { server, received } = event;
-    const isOrphan = received !== undefined && sentAnywhere.has(received) && !sent.has(received);
-    const length = kept.get(server) ?? 0;
-    if (ended.has(server) || isOrphan || length >= (lengths.get(server) ?? 0)) {
-      ended.add(server);
-      continue;
-    }
-    kept.set(server, length + 1);
-    for (const { id } of event.sent ?? []) sent.add(id);
-  }
-  return kept;
-}
-
-function keep(trace: TraceToCheck, events: readonly TraceEvent[], lengths: Lengths): TraceToCheck {
-  const taken = new Map<string, number>();
-  const kept = events.filter(({ server }) => {
-    const count = (taken.get(server) ?? 0) + 1;
-    taken.set(server, count);
-    return count <= (lengths.get(server) ?? 0);
+  const unsent = new Set<string | undefined>();
+  return events.filter((event) => {
+    if (event !== first && !ended.has(event.server) && !unsent.has(event.received)) return true;
+    ended.add(event.server);
+    for (const { id } of event.sent ?? []) unsent.add(id);
+    return false;
   });
-  return inOneFile({ ...trace, events: kept });
 }
 
 /** The trace with one header for all servers: it lists what every one of them logs. */
@@ -132,27 +81,6 @@ function inOneFile(trace: TraceToCheck): TraceToCheck {
   return {
     name: trace.name,
     header: { ...header, variables },
-    events: trace.events.map((event) => withVariables(event, variables)),
+    events: asLogged(trace.events, variables),
   };
-}
-
-function withVariables(event: TraceEvent, variables: readonly TraceVariable[]): TraceEvent {
-  if (event.changed === undefined) return event;
-  const known: readonly string[] = variables;
-  const changed = Object.entries(event.changed).filter(([name]) => known.includes(name));
-  return { ...event, changed: Object.fromEntries(changed) };
-}
-
-/** Whether the trace's last event diverges as it did: the same step, for the same reasons. */
-function isSame(trace: TraceToCheck, divergence: Divergence): boolean {
-  if (trace.events.length === 0) return false;
-  const found = judge(trace).divergence;
-  return (
-    found !== null &&
-    found.event === trace.events.length - 1 &&
-    found.server === divergence.server &&
-    found.seq === divergence.seq &&
-    found.kind === divergence.kind &&
-    findingNames(found) === findingNames(divergence)
-  );
 }

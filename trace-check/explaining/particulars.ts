@@ -1,9 +1,10 @@
 /** What leads to a bug that the names of rules and variables alone do not tell. */
 import type { TraceEntry, TraceEvent, TraceMessage } from "../../src/trace/format.ts";
-import type { Divergence } from "../judging/engine.ts";
+import type { Divergence, Finding, Value } from "../judging/engine.ts";
 import type { TraceToCheck } from "../reading/traces.ts";
-import { receivedBy } from "./event-text.ts";
+import { isSameEntry, receivedBy } from "./event-text.ts";
 import { type EventContext, explainValues } from "./facts.ts";
+import { fieldOf, firstDifference, isAlike, list } from "./text.ts";
 
 /** What there is to say of a rule or a variable that speaks against an event. */
 export interface Particular {
@@ -23,46 +24,36 @@ export function particularOf(
   circumstances: EventContext | null,
 ): Particular | null {
   if (circumstances === null) return null;
-  const { event } = circumstances;
-  const names = new Set(findings.map(({ name }) => name));
-  if (names.has("commitIndex") && event.action === "HandleAppendEntriesRequest") {
-    const why = explainValues("CommitIndexWithin", circumstances);
-    return why === undefined
-      ? null
-      : {
-          name: "commitIndex",
-          text: `${why} It follows the leader no further than the request covers.`,
-        };
+  const found = (name: string) => findings.find((each) => each.name === name);
+  const [log, sent, applied] = ["log", "sent", "applied"].map(found);
+  switch (circumstances.event.action) {
+    case "HandleAppendEntriesRequest": {
+      if (!found("commitIndex")) return log ? conflictKept(log, circumstances) : null;
+      const why = explainValues("CommitIndexWithin", circumstances);
+      const text = `${why} It follows the leader no further than the request covers.`;
+      return why === undefined ? null : { name: "commitIndex", text };
+    }
+    case "HandleAppendEntriesResponse":
+      return found("matchIndex") && findings.length === 1 ? matchGoesBack(circumstances) : null;
+    case "HandleRequestVoteRequest":
+      return sent ? voteNotGiven(sent, circumstances) : null;
+    case "BecomeLeader":
+      return found("IsMajority") ? voteHeardTwice(trace.events, place) : null;
+    case "SendAppendEntries":
+      return sent ? wrongPrevious(trace.events, place) : null;
+    default:
+      return applied ? wronglyApplied(applied) : null;
   }
-  if (names.has("log") && event.action === "HandleAppendEntriesRequest") {
-    return conflictKept(findings, circumstances);
-  }
-  if (names.has("matchIndex") && event.action === "HandleAppendEntriesResponse") {
-    return matchGoesBack(findings, circumstances);
-  }
-  if (names.has("sent") && event.action === "HandleRequestVoteRequest") {
-    return voteNotGiven(findings, circumstances);
-  }
-  if (names.has("applied")) return wronglyApplied(findings);
-  if (names.has("IsMajority") && event.action === "BecomeLeader") {
-    return voteHeardTwice(trace.events, place);
-  }
-  if (names.has("sent") && event.action === "SendAppendEntries") {
-    return wrongPrevious(trace.events, place);
-  }
-  return null;
 }
 
 /** An entry that should have made way for the leader's. */
 function conflictKept(
-  findings: Divergence["findings"],
+  { expected, actual }: Finding,
   { event, received, state }: EventContext,
 ): Particular | null {
-  const { expected, actual } = findings.find(({ name }) => name === "log") ?? {};
-  if (!Array.isArray(expected) || !Array.isArray(actual) || received === undefined) return null;
-  const textOf = (entry: unknown) => JSON.stringify(entry);
-  const place = expected.findIndex((entry, at) => textOf(entry) !== textOf(actual[at]));
-  const termIn = (log: readonly unknown[]) => Reflect.get(Object(log[place]), "term");
+  if (received === undefined) return null;
+  const place = firstDifference(list(expected), list(actual));
+  const termIn = (log: Value) => Reflect.get(Object(list(log)[place]), "term");
   const isKept = termIn(actual) === state.logTerms[place] && termIn(actual) !== termIn(expected);
   if (place < 0 || !isKept) return null;
   const { from } = received;
@@ -75,12 +66,10 @@ function conflictKept(
 
 /** A server that might have voted for a candidate, and voted for nobody. */
 function voteNotGiven(
-  findings: Divergence["findings"],
+  { expected, actual }: Finding,
   { event, received, state }: EventContext,
 ): Particular | null {
-  const { expected, actual } = findings.find(({ name }) => name === "sent") ?? {};
-  const isGranted = (sent: unknown) =>
-    Reflect.get(Object(Array.isArray(sent) && sent[0]), "voteGranted");
+  const isGranted = (sent: Value) => fieldOf(list(sent)[0], "voteGranted");
   if (received === undefined || isGranted(expected) !== true || isGranted(actual) !== false)
     return null;
   const { changed = {}, server } = event;
@@ -96,14 +85,11 @@ function voteNotGiven(
 }
 
 /** A leader that takes the last acknowledgement to come for the one that reaches furthest. */
-function matchGoesBack(
-  findings: Divergence["findings"],
-  { event, received, state }: EventContext,
-): Particular | null {
+function matchGoesBack({ event, received, state }: EventContext): Particular | null {
   const peer = received?.from ?? "";
   const before = state.matchIndex[peer] ?? 0;
   const after = event.changed?.matchIndex?.[peer] ?? before;
-  if (findings.length > 1 || after >= before) return null;
+  if (after >= before) return null;
   return {
     name: "MatchIndexAfter",
     text: `${event.server}'s matchIndex for ${peer} went back from ${before} to ${after}. This costs time, not safety.`,
@@ -138,7 +124,7 @@ function wrongPrevious(events: readonly TraceEvent[], place: number): Particular
   const { entries, prevLogIndex, prevLogTerm } = message;
   const log = logOf(events.slice(0, place), server);
   const termAt = (index: number) => (index === 0 ? 0 : log[index - 1]?.term);
-  const fits = (index: number) => entries.every((entry, at) => isSame(entry, log[index + at]));
+  const fits = (index: number) => entries.every((entry, at) => isSameEntry(entry, log[index + at]));
   const others = [prevLogIndex + 1, prevLogIndex - 1];
   if (!fits(prevLogIndex)) {
     const after = others.find(fits);
@@ -161,10 +147,6 @@ function wrongPrevious(events: readonly TraceEvent[], place: number): Particular
   };
 }
 
-function isSame(entry: TraceEntry, other: TraceEntry | undefined): boolean {
-  return entry.term === other?.term && entry.command === other.command;
-}
-
 /** A server's log as its events tell it; what a snapshot stands for is not there. */
 function logOf(events: readonly TraceEvent[], server: string): readonly (TraceEntry | undefined)[] {
   const log: (TraceEntry | undefined)[] = [];
@@ -178,17 +160,10 @@ function logOf(events: readonly TraceEvent[], server: string): readonly (TraceEn
 }
 
 /** The first command that was applied and is not the one in the log. */
-function wronglyApplied(findings: Divergence["findings"]): Particular | null {
-  const { expected, actual } = findings.find(({ name }) => name === "applied") ?? {};
-  const [right, wrong] = [expected, actual].map((side) => (Array.isArray(side) ? side : []));
-  if (right === undefined || wrong === undefined) return null;
-  const fieldOf = (entry: unknown, name: string) =>
-    JSON.stringify(Reflect.get(Object(entry), name) ?? null);
-  const told = (entry: unknown) => fieldOf(entry, "command");
-  const place = right.findIndex(
-    (each, at) =>
-      told(each) !== told(wrong[at]) || fieldOf(each, "term") !== fieldOf(wrong[at], "term"),
-  );
+function wronglyApplied({ expected, actual }: Finding): Particular | null {
+  const [right, wrong] = [list(expected), list(actual)];
+  const told = (entry?: Value) => JSON.stringify(fieldOf(entry, "command"));
+  const place = right.findIndex((each, at) => !isAlike(["command", "term"], each, wrong[at]));
   return {
     name: "applied",
     text:

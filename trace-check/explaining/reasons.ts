@@ -2,7 +2,7 @@
 import { ACTION } from "../../src/protocol/index.ts";
 import type { TraceAction } from "../../src/trace/format.ts";
 import type { Divergence, Finding } from "../judging/engine.ts";
-import type { ActionDeviation, Deviations } from "./deviations.ts";
+import type { Deviations } from "./deviations.ts";
 import type { Difference } from "./differences.ts";
 import { type EventContext, explainValues } from "./facts.ts";
 import type { Meaning, Words } from "./meanings.ts";
@@ -91,24 +91,14 @@ export function comesNearest({ deviations, looksLike, words }: Grounds): readonl
 
 export function nearActions({ deviations, words, circumstances }: Grounds): readonly NearAction[] {
   if (deviations === null || circumstances === null) return [];
-  return deviations.others.map((other) => ({
-    action: other.action,
-    because: [
-      ...other.guards.map((guard) => guardReason(guard, other, words, circumstances)),
-      ...other.differences.map(reasonOf),
-    ],
-  }));
-}
-
-function guardReason(
-  guard: Finding,
-  { action, index }: ActionDeviation,
-  words: Words,
-  circumstances: EventContext,
-): Reason {
-  const event = { ...circumstances.event, action, ...(index === undefined ? {} : { index }) };
-  const facts = explainValues(guard.name, { ...circumstances, event }) ?? needed(guard);
-  return { name: guard.name, holds: false, meaning: words.get(guard.name), facts: facts ?? null };
+  return deviations.others.map(({ event, guards, differences }) => {
+    const context = { ...circumstances, event: { ...circumstances.event, ...event } };
+    const against = guards.map((guard): Reason => {
+      const facts = explainValues(guard.name, context) ?? needed(guard) ?? null;
+      return { name: guard.name, holds: false, meaning: words.get(guard.name), facts };
+    });
+    return { action: event.action, because: [...against, ...differences.map(reasonOf)] };
+  });
 }
 
 function reasonOf({ name, text }: Difference): Reason {

@@ -24,13 +24,16 @@ const FEW = 300;
  */
 export function sliceOf(trace: TraceToCheck, divergence: Divergence): TraceToCheck | null {
   const slice = new Slice(trace, divergence);
-  return slice.find() ? slice.trace() : null;
+  // A receipt of what nobody has sent diverges in any state.
+  const alone = [divergence.event];
+  if (divergence.kind === "notSent" && slice.isSame(alone)) return renumbered(trace, alone);
+  return slice.find() ? renumbered(trace, slice.places()) : null;
 }
 
 class Slice {
   readonly #trace: TraceToCheck;
   readonly #divergence: Divergence;
-  readonly #kept = new Set<number>();
+  #kept = new Set<number>();
   #judged = 0;
 
   constructor(trace: TraceToCheck, divergence: Divergence) {
@@ -40,13 +43,12 @@ class Slice {
 
   /** Adds what is missing until the last event diverges as it did, then leaves out what is not needed. */
   find(): boolean {
-    if (this.#isEnough()) return true;
     this.#add(this.#divergence.event);
     for (;;) {
-      const places = this.#places();
+      const places = this.places();
       if (places.length > MOST_KEPT || this.#judged > MOST_JUDGED) return false;
       const found = this.#judge(places);
-      const diverges = this.#diverges(found, places);
+      const diverges = endsWith(found, places.length, this.#divergence);
       const malformed = diverges ? this.#malformedAt(places) : null;
       if (diverges && malformed === null) break;
       const place = malformed ?? places[found?.event ?? places.length - 1];
@@ -57,23 +59,7 @@ class Slice {
     return true;
   }
 
-  /**
-   * Whether the event diverges by itself, as a receipt of what nobody has sent does in any state: it
-   * is kept then.
-   */
-  #isEnough(): boolean {
-    if (this.#divergence.kind !== "notSent") return false;
-    const places = [this.#divergence.event];
-    if (!this.#isSame(this.#judge(places), places)) return false;
-    this.#kept.add(this.#divergence.event);
-    return true;
-  }
-
-  trace(): TraceToCheck {
-    return renumbered(this.#trace, this.#places());
-  }
-
-  #places(): readonly number[] {
+  places(): readonly number[] {
     return [...this.#kept].sort((a, b) => a - b);
   }
 
@@ -83,20 +69,9 @@ class Slice {
   }
 
   /** Whether the last event diverges as it did, and what is left can be read again. */
-  #isSame(found: Divergence | null, places: readonly number[]): boolean {
-    return this.#diverges(found, places) && this.#malformedAt(places) === null;
-  }
-
-  #diverges(found: Divergence | null, places: readonly number[]): boolean {
-    const { kind, action, server } = this.#divergence;
-    return (
-      found !== null &&
-      found.event === places.length - 1 &&
-      found.kind === kind &&
-      found.action === action &&
-      found.server === server &&
-      findingNames(found) === findingNames(this.#divergence)
-    );
+  isSame(places: readonly number[]): boolean {
+    const found = this.#judge(places);
+    return endsWith(found, places.length, this.#divergence) && this.#malformedAt(places) === null;
   }
 
   /**
@@ -150,11 +125,10 @@ class Slice {
   #leaveOut(): void {
     for (let isShorter = true; isShorter; ) {
       isShorter = false;
-      for (const place of this.#places().toReversed()) {
+      for (const place of this.places().toReversed()) {
         const without = this.#without(place);
-        if (without === null || !this.#isSame(this.#judge(without), without)) continue;
-        this.#kept.clear();
-        for (const each of without) this.#kept.add(each);
+        if (without === null || !this.isSame(without)) continue;
+        this.#kept = new Set(without);
         isShorter = true;
       }
     }
@@ -163,7 +137,7 @@ class Slice {
   #without(place: number): readonly number[] | null {
     if (!this.#kept.has(place) || place === this.#divergence.event) return null;
     const gone = new Set<string>();
-    const left = this.#places().filter((each) => {
+    const left = this.places().filter((each) => {
       const event = this.#trace.events[each];
       const isOrphan = event?.received !== undefined && gone.has(event.received);
       if (each !== place && !isOrphan) return true;
@@ -178,34 +152,25 @@ class Slice {
 function renumbered(trace: TraceToCheck, places: readonly number[]): TraceToCheck {
   const counts = new Map<string, number>();
   const ids = new Map<string, string>();
-  const events = places.flatMap((place): readonly TraceEvent[] => {
-    const event = trace.events[place];
-    if (event === undefined) return [];
+  const events = places.map((place): TraceEvent => {
+    const event = trace.events[place] as TraceEvent;
     const seq = (counts.get(event.server) ?? 0) + 1;
     counts.set(event.server, seq);
-    const { received, sent } = event;
-    return [
-      {
-        ...event,
-        seq,
-        ...(received === undefined ? {} : { received: ids.get(received) ?? received }),
-        ...(sent === undefined
-          ? {}
-          : {
-              sent: sent.map((message, number) => {
-                const id = `${event.server}:${seq}:${number + 1}`;
-                ids.set(message.id, id);
-                return { ...message, id };
-              }),
-            }),
-        ...(seq === event.seq ? {} : { note: `${event.server} #${event.seq}` }),
-      },
-    ];
+    const received = ids.get(event.received ?? "");
+    const sent = event.sent?.map((message, number) => {
+      const id = `${event.server}:${seq}:${number + 1}`;
+      ids.set(message.id, id);
+      return { ...message, id };
+    });
+    const note = seq === event.seq ? {} : { note: `${event.server} #${event.seq}` };
+    return { ...event, seq, ...(received && { received }), ...(sent && { sent }), ...note };
   });
   return { ...trace, events };
 }
 
-/** What was found, as one text. */
-export function findingNames({ findings }: Divergence): string {
-  return findings.map(({ name }) => name).join();
+/** Whether the last of so many events was found to diverge as before, for the same reasons. */
+export function endsWith(found: Divergence | null, events: number, before: Divergence): boolean {
+  const outline = ({ kind, action, server, findings }: Divergence) =>
+    [kind, action, server, ...findings.map(({ name }) => name)].join();
+  return found?.event === events - 1 && outline(found) === outline(before);
 }

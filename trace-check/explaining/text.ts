@@ -16,6 +16,16 @@ export function fieldOf(record: Value | undefined, name: string): Value {
   return value === undefined ? null : (value as Value);
 }
 
+/** The first place at which a list has something that another has not there; -1 for none. */
+export function firstDifference(some: readonly Value[], others: readonly Value[]): number {
+  return some.findIndex((each, place) => JSON.stringify(each) !== JSON.stringify(others[place]));
+}
+
+/** Whether two records have the same in these fields. */
+export function isAlike(fields: readonly string[], one?: Value, other?: Value): boolean {
+  return fields.every((name) => fieldOf(one, name) === fieldOf(other, name));
+}
+
 /** Those that are not among the others. */
 export function without(some: readonly Value[], others: readonly Value[]): readonly Value[] {
   const known = new Set(others.map((each) => JSON.stringify(each)));
@@ -29,6 +39,7 @@ export function entryText(entry: Value): string {
   const what = command === null ? "the empty entry" : `the command ${oneLine(String(command))}`;
   return `${what} of term ${quoteValue(fieldOf(entry, "term"))}`;
 }
+
 /** A paragraph as lines of at most so many characters; a longer word is a line of its own. */
 export function wrapped(text: string, width: number): readonly string[] {
   const lines: string[] = [];
@@ -67,16 +78,7 @@ export function cut(text: string, most: number): string {
   return text.length <= most ? text : `${text.slice(0, most - 1)}…`;
 }
 
-/** What a variable of the spec may be; undefined for another name. */
-export function domainOf(name: string): (typeof VARIABLE)[VariableName]["domain"] | undefined {
-  return isVariable(name) ? VARIABLE[name].domain : undefined;
-}
-
 /** Whether a variable has a value for each other server. */
 export function isByPeer(name: string): boolean {
-  return isVariable(name) && VARIABLE[name].isByPeer;
-}
-
-function isVariable(name: string): name is VariableName {
-  return name in VARIABLE;
+  return name in VARIABLE && VARIABLE[name as VariableName].isByPeer;
 }

@@ -3,7 +3,7 @@
  * came in, what was sent, and the server's state afterwards. `docs/your-own-raft.md` documents it.
  */
 import { FormFault } from "../../src/trace/error.ts";
-import type { TraceConfiguration, TraceHeader } from "../../src/trace/format.ts";
+import type { TraceChanges, TraceConfiguration, TraceHeader } from "../../src/trace/format.ts";
 import { callsWithoutHeader } from "../../src/trace/header.ts";
 import { asArray, asObject, told } from "../../src/trace/shape.ts";
 import { type MessageType, member, serverName, within } from "../as-saved/values.ts";
@@ -20,26 +20,28 @@ export interface LoggedEntry {
   readonly configuration?: TraceConfiguration;
 }
 
-/** What a message says beyond its sender, receiver, type and term, as far as it was logged. */
-export interface MessageFields {
-  readonly lastLogIndex?: number;
-  readonly lastLogTerm?: number;
-  readonly voteGranted?: boolean;
-  readonly prevLogIndex?: number;
-  readonly prevLogTerm?: number;
-  readonly entries?: readonly LoggedEntry[];
-  readonly leaderCommit?: number;
-  readonly success?: boolean;
-  readonly matchIndex?: number;
-  readonly lastIncludedIndex?: number;
-  readonly lastIncludedTerm?: number;
-}
+/** The terms and indexes that a message may have beside its own term. */
+export const MESSAGE_INTEGERS = [
+  "lastLogIndex",
+  "lastLogTerm",
+  "prevLogIndex",
+  "prevLogTerm",
+  "leaderCommit",
+  "matchIndex",
+  "lastIncludedIndex",
+  "lastIncludedTerm",
+] as const;
 
-export interface LoggedMessage extends MessageFields {
+/** A message, as far as it was logged. */
+export interface LoggedMessage
+  extends Readonly<Partial<Record<(typeof MESSAGE_INTEGERS)[number], number>>> {
   readonly type: MessageType;
   readonly from: string;
   readonly to: string;
   readonly term: number;
+  readonly voteGranted?: boolean;
+  readonly success?: boolean;
+  readonly entries?: readonly LoggedEntry[];
   /** The logger's own name of the message, if it has one. */
   readonly id?: string;
 }
@@ -51,21 +53,12 @@ export interface LoggedLog {
 }
 
 /** A server's state after a call, as far as it was logged. */
-export interface LoggedState {
-  readonly currentTerm?: number;
-  readonly votedFor?: string | null;
-  readonly role?: "Follower" | "Candidate" | "Leader";
+export interface LoggedState extends Omit<TraceChanges, "log"> {
   readonly log?: LoggedLog;
   readonly lastLogIndex?: number;
   readonly lastLogTerm?: number;
-  readonly commitIndex?: number;
-  readonly lastApplied?: number;
-  readonly snapshotIndex?: number;
   /** The term of the last entry that the snapshot includes: of an initial state. */
   readonly snapshotTerm?: number;
-  readonly votesGranted?: readonly string[];
-  readonly nextIndex?: Readonly<Record<string, number>>;
-  readonly matchIndex?: Readonly<Record<string, number>>;
 }
 
 /** One call of a handler. */
@@ -82,13 +75,17 @@ export interface Call {
   readonly applied?: readonly LoggedEntry[];
 }
 
+/** A call in which nothing came in, went out or was logged. */
+export function emptyCall(server: string): Call {
+  return { server, isRestart: false, isInitial: false, received: null, sent: [], state: {} };
+}
+
 export interface HandlerHeader extends Pick<TraceHeader, "voters" | "goesByApplied"> {
   readonly servers: readonly string[];
   /** The server whose file this is; null where one file has the calls of all. */
   readonly server: string | null;
   /** What joins the files of one execution; null where this file is alone. */
   readonly execution: string | null;
-  readonly replay: string | null;
 }
 
 /** Reads the first line. Throws a FormFault. */
@@ -115,6 +112,5 @@ export function readHandlerHeader(value: unknown): HandlerHeader {
     server:
       header.server === undefined ? null : within("server", () => member(header.server, known)),
     execution: header.execution === undefined ? null : String(header.execution),
-    replay: typeof header.replay === "string" ? header.replay : null,
   };
 }

@@ -1,15 +1,8 @@
 /** What was logged of a server's state, held against the state that the spec gives it. */
 import type { Value } from "../../src/engine/values.ts";
-import type {
-  TraceChanges,
-  TraceEvent,
-  TraceLogChange,
-  TraceVariable,
-} from "../../src/trace/format.ts";
+import type { TraceEvent, TraceLogChange, TraceVariable } from "../../src/trace/format.ts";
 import type { LoggedState } from "./call.ts";
-import type { SpecCluster } from "./spec-cluster.ts";
-
-export type LoggedChanges = { -readonly [Name in keyof TraceChanges]: TraceChanges[Name] };
+import type { LoggedChanges, SpecCluster } from "./spec-cluster.ts";
 
 /** What to know of a server besides its state. */
 interface Before {

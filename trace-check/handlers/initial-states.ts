@@ -1,8 +1,9 @@
 /** The states in which the servers of a trace by handler begin, where its first lines tell them. */
-import { FormFault, TraceFormatError } from "../../src/trace/error.ts";
+import { FormFault } from "../../src/trace/error.ts";
 import type { InitialState, TraceHeader } from "../../src/trace/format.ts";
 import { checkInitial } from "../../src/trace/initial.ts";
-import type { Call, LoggedState } from "./call.ts";
+import { atLine } from "../reading/traces.ts";
+import type { Call } from "./call.ts";
 import { unknownCommand } from "./differences.ts";
 import type { WrittenCall } from "./mistakes.ts";
 
@@ -24,13 +25,10 @@ export function withoutInitialStates(
   const seen = new Set<string>();
   for (const { call, place } of calls) {
     if (call.isInitial) {
-      try {
+      atLine(place.file, place.line, () => {
         initial[call.server] = initialState(call, seen);
         checkInitial(initial, header);
-      } catch (error) {
-        if (!(error instanceof FormFault)) throw error;
-        throw new TraceFormatError(place.file, place.line, error);
-      }
+      });
     }
     seen.add(call.server);
   }
@@ -58,18 +56,14 @@ function initialState(
     term,
     command: command === undefined ? unknownCommand(log.from + place, term) : command,
   }));
-  return { currentTerm, log: [log.from, entries], ...optional(state) };
-}
-
-function optional({
-  votedFor,
-  commitIndex,
-  lastApplied,
-  snapshotIndex,
-  snapshotTerm,
-}: LoggedState): Partial<InitialState> {
-  const fields = { votedFor, commitIndex, lastApplied, snapshotIndex, snapshotTerm };
-  return Object.fromEntries(
-    Object.entries(fields).filter(([, value]) => value !== undefined && value !== 0),
-  );
+  const names = [
+    "votedFor",
+    "commitIndex",
+    "lastApplied",
+    "snapshotIndex",
+    "snapshotTerm",
+  ] as const;
+  const given = names.filter((name) => state[name] !== undefined && state[name] !== 0);
+  const optional = Object.fromEntries(given.map((name) => [name, state[name]]));
+  return { currentTerm, log: [log.from, entries], ...optional };
 }

@@ -1,6 +1,6 @@
 /** The messages that the spec has sent, found again by what was logged of them. */
 import { MESSAGE } from "../../src/protocol/index.ts";
-import type { TraceEntry, TraceEvent, TraceMessage } from "../../src/trace/format.ts";
+import type { TraceEvent, TraceMessage } from "../../src/trace/format.ts";
 import type { LoggedEntry, LoggedMessage } from "./call.ts";
 import type { SpecMessage } from "./spec-cluster.ts";
 
@@ -166,14 +166,11 @@ export function says(message: Omit<TraceMessage, "id">, logged: LoggedMessage): 
   for (const name of ["lastLogTerm", "prevLogTerm", "lastIncludedTerm"] as const) {
     if (logged[name] !== undefined && logged[name] !== its[name]) return false;
   }
-  return (
-    logged.entries === undefined ||
-    agree((its.entries ?? []) as readonly TraceEntry[], logged.entries)
-  );
+  return logged.entries === undefined || agree(its.entries ?? [], logged.entries);
 }
 
 /** Whether entries are as they were logged. */
-export function agree(entries: readonly TraceEntry[], logged: readonly LoggedEntry[]): boolean {
+function agree(entries: readonly LoggedEntry[], logged: readonly LoggedEntry[]): boolean {
   return (
     entries.length === logged.length &&
     entries.every(({ term, command }, place) => {

@@ -1,26 +1,32 @@
 /** Reads the lines of a trace by handler, however a program spells what is in them. */
+
+import { withArticle } from "../../src/trace/counted.ts";
 import { MAX_INTEGER } from "../../src/trace/format.ts";
 import { asArray, asObject, told } from "../../src/trace/shape.ts";
 import { plain, Spelling } from "../as-saved/spelling.ts";
 import {
+  boolean,
   commandText,
+  fieldsOfMessage,
   integer,
   isPreCandidate,
   isPreVote,
+  MESSAGE_TYPES,
   type MessageType,
   member,
   messageType,
-  optionalBooleans,
+  optional,
   roleNamed,
   within,
 } from "../as-saved/values.ts";
-import type {
-  Call,
-  HandlerHeader,
-  LoggedEntry,
-  LoggedLog,
-  LoggedMessage,
-  LoggedState,
+import {
+  type Call,
+  type HandlerHeader,
+  type LoggedEntry,
+  type LoggedLog,
+  type LoggedMessage,
+  type LoggedState,
+  MESSAGE_INTEGERS,
 } from "./call.ts";
 import { Counting } from "./counting.ts";
 
@@ -53,30 +59,19 @@ export class CallReader {
     const server = within("server", () =>
       member(fields.server ?? this.#header.server, this.#servers),
     );
-    const { received, sent, state, restarted, initial, applied } = fields;
+    const { sent, state, restarted, initial } = fields;
     return {
       server,
       isRestart: restarted === true,
       isInitial: initial === true,
-      received:
-        received === undefined || received === null
-          ? null
-          : within("received", () => this.#message(received, { to: server })),
-      sent:
-        sent === undefined || sent === null
-          ? []
-          : asArray(sent, "the messages sent").flatMap((message, place) => {
-              const read = within(`sent[${place}]`, () => this.#message(message, { from: server }));
-              return read === null ? [] : [read];
-            }),
+      received: null,
+      ...optional(fields, "received", (message) => this.#message(message, { to: server })),
+      sent: asArray(sent ?? [], "the messages sent").flatMap(
+        (message, place) =>
+          within(`sent[${place}]`, () => this.#message(message, { from: server })) ?? [],
+      ),
       state: within("state", () => this.#state(state ?? {})),
-      ...(applied === undefined || applied === null
-        ? {}
-        : {
-            applied: within("applied", () =>
-              asArray(applied, "what was applied").map(appliedEntry),
-            ),
-          }),
+      ...optional(fields, "applied", (all) => asArray(all, "what was applied").map(appliedEntry)),
     };
   }
 
@@ -105,7 +100,8 @@ export class CallReader {
       term: within("term", () => integer(fields.term, 0)),
       ...(fields.id === undefined ? {} : { id: String(fields.id) }),
       ...this.#integers(fields, integersOf(fields.success)),
-      ...optionalBooleans(fields, ["voteGranted", "success"]),
+      ...optional(fields, "voteGranted", boolean),
+      ...optional(fields, "success", boolean),
       ...(fields.entries === undefined
         ? {}
         : { entries: within("entries", () => entries(fields.entries)) }),
@@ -136,7 +132,7 @@ export class CallReader {
 
   #state(value: unknown): LoggedState {
     const fields = this.#fieldsOf(value, STATE, "state.");
-    const { votedFor, role, log: its, votesGranted, nextIndex, matchIndex } = fields;
+    const { votedFor, role, log: its } = fields;
     const log = its === undefined ? undefined : within("log", () => wholeOrChange(its, fields));
     if (log !== undefined) this.counting.sawLog(log);
     return {
@@ -144,19 +140,11 @@ export class CallReader {
       ...(votedFor === undefined
         ? {}
         : { votedFor: within("votedFor", () => this.#vote(votedFor)) }),
-      ...(role === undefined || role === null || isPreCandidate(role)
-        ? {}
-        : { role: within("role", () => roleNamed(role)) }),
+      ...(isPreCandidate(role) ? null : optional(fields, "role", roleNamed)),
       ...(log === undefined ? {} : { log }),
-      ...(votesGranted === undefined || votesGranted === null
-        ? {}
-        : { votesGranted: within("votesGranted", () => this.#votes(votesGranted)) }),
-      ...(nextIndex === undefined || nextIndex === null
-        ? {}
-        : { nextIndex: within("nextIndex", () => this.#byPeer(nextIndex)) }),
-      ...(matchIndex === undefined || matchIndex === null
-        ? {}
-        : { matchIndex: within("matchIndex", () => this.#byPeer(matchIndex)) }),
+      ...optional(fields, "votesGranted", (votes) => this.#votes(votes)),
+      ...optional(fields, "nextIndex", (indexes) => this.#byPeer(indexes)),
+      ...optional(fields, "matchIndex", (indexes) => this.#byPeer(indexes)),
     };
   }
 
@@ -204,17 +192,6 @@ const STATE = new Spelling(
   { term: "currentTerm", vote: "votedFor", state: "role", entries: "log", votes: "votesGranted" },
 );
 
-const MESSAGE_INTEGERS = [
-  "lastLogIndex",
-  "lastLogTerm",
-  "prevLogIndex",
-  "prevLogTerm",
-  "leaderCommit",
-  "matchIndex",
-  "lastIncludedIndex",
-  "lastIncludedTerm",
-] as const;
-
 /** A response has those of its outcome; structures in Go have the others too, with a 0. */
 function integersOf(success: unknown): readonly (typeof MESSAGE_INTEGERS)[number][] {
   if (success === true) return INTEGERS_OF_SUCCESS;
@@ -224,7 +201,6 @@ function integersOf(success: unknown): readonly (typeof MESSAGE_INTEGERS)[number
 const INTEGERS_OF_SUCCESS = MESSAGE_INTEGERS.filter((name) => !/^(prev|last)LogIndex$/.test(name));
 const INTEGERS_OF_REFUSAL = MESSAGE_INTEGERS.filter((name) => name !== "matchIndex");
 
-const ENDS = ["type", "from", "to", "term", "id"];
 const ALIASES = {
   ...{ candidateId: "from", leaderId: "from", candidate: "from", leader: "from" },
   ...{ sender: "from", source: "from", src: "from" },
@@ -232,26 +208,12 @@ const ALIASES = {
   ...{ granted: "voteGranted", commitIndex: "leaderCommit" },
 };
 
-function message(name: string, ...fields: readonly string[]): Spelling {
-  return new Spelling(name, [...ENDS, ...fields], ALIASES);
-}
-
-const MESSAGES: Readonly<Record<MessageType, Spelling>> = {
-  RequestVoteRequest: message("a RequestVoteRequest", "lastLogIndex", "lastLogTerm"),
-  RequestVoteResponse: message("a RequestVoteResponse", "voteGranted"),
-  AppendEntriesRequest: message(
-    "an AppendEntriesRequest",
-    ...["prevLogIndex", "prevLogTerm", "entries", "leaderCommit"],
-  ),
-  AppendEntriesResponse: message(
-    "an AppendEntriesResponse",
-    ...["success", "matchIndex", "prevLogIndex", "lastLogIndex"],
-  ),
-  InstallSnapshotRequest: message(
-    "an InstallSnapshotRequest",
-    ...["lastIncludedIndex", "lastIncludedTerm"],
-  ),
-};
+const MESSAGES = Object.fromEntries(
+  MESSAGE_TYPES.map((type) => [
+    type,
+    new Spelling(withArticle(type), fieldsOfMessage(type), ALIASES),
+  ]),
+) as Readonly<Record<MessageType, Spelling>>;
 
 /** The whole log, or `[from, entries]`: it was cut before that index, and the entries follow. */
 function wholeOrChange(value: unknown, state: Readonly<Record<string, unknown>>): LoggedLog {

@@ -1,5 +1,5 @@
 /** The spec's state of a cluster, taken on step by step, and what it says of one server. */
-import { equal, field, fieldName, setOf } from "../../src/engine/runtime.ts";
+import { apply, equal, field, fieldName, setOf } from "../../src/engine/runtime.ts";
 import type { State } from "../../src/engine/spec.ts";
 import { FunctionValue, type Value } from "../../src/engine/values.ts";
 import { LOGGED_VARIABLES, ROLE_OF, VARIABLE } from "../../src/protocol/index.ts";
@@ -19,7 +19,7 @@ const TERM = fieldName("term");
 const COMMAND = fieldName("command");
 const NO_VALUES: readonly Value[] = [];
 
-type Changes = { -readonly [Name in keyof TraceChanges]: TraceChanges[Name] };
+export type LoggedChanges = { -readonly [Name in keyof TraceChanges]: TraceChanges[Name] };
 
 /** A message that the spec has sent, as a trace and as the spec have it. */
 export interface SpecMessage {
@@ -39,9 +39,6 @@ export type StepToTake = Pick<
   readonly nextIndex?: Readonly<Record<string, number>>;
 };
 
-/** What a header says of the servers. */
-export type Cluster = Pick<TraceHeader, "servers" | "initial" | "voters" | "goesByApplied">;
-
 export class SpecCluster {
   readonly #names: Names;
   readonly #records: EventRecords;
@@ -54,19 +51,11 @@ export class SpecCluster {
    */
   isSettled: boolean;
 
-  constructor({ servers, initial, voters, goesByApplied }: Cluster) {
+  constructor(cluster: TraceHeader) {
+    const { servers } = cluster;
     this.#names = new Names(servers);
     this.#records = new EventRecords(this.#names);
-    const header = {
-      format: "lockstep-raft-trace",
-      version: 1,
-      servers,
-      variables: ["nextIndex"],
-      implementation: { name: "", version: "" },
-      ...(initial === undefined ? {} : { initial }),
-      ...(voters === undefined ? {} : { voters }),
-      ...(goesByApplied === undefined ? {} : { goesByApplied }),
-    } as const;
+    const header = { ...cluster, variables: ["nextIndex"] } as const;
     const events = { at: () => false };
     this.#walk = new TraceWalk({ name: "", header }, this.#names, events);
     this.state = this.#walk.initial();
@@ -99,8 +88,7 @@ export class SpecCluster {
 
   /** What a variable has for a server. */
   own(variable: string, server: string): Value {
-    const values = this.state[variable] as FunctionValue;
-    return values.values[values.domain.position(this.#names.server(server))] as Value;
+    return apply(this.state[variable] as Value, this.#names.server(server));
   }
 
   number(variable: string, server: string): number {
@@ -127,11 +115,7 @@ export class SpecCluster {
   }
 
   termAt(server: string, index: number): number {
-    if (index === 0) return 0;
-    return field(
-      (this.own("log", server) as FunctionValue).values[index - 1] as Value,
-      TERM,
-    ) as number;
+    return index === 0 ? 0 : (field(apply(this.own("log", server), index), TERM) as number);
   }
 
   /** Whether a server's log is as it was logged from an index on; a command may not be known. */
@@ -175,8 +159,8 @@ export class SpecCluster {
   }
 
   /** What changed of a server since then, as a trace has it. */
-  changesSince(server: string, before: readonly Value[]): Changes {
-    const changed: Changes = {};
+  changesSince(server: string, before: readonly Value[]): LoggedChanges {
+    const changed: LoggedChanges = {};
     const role = this.own("role", server);
     LOGGED_VARIABLES.forEach((name, place) => {
       const old = before[place] as Value;

@@ -3,12 +3,11 @@
  * a call, its events say what was logged, and one of them diverges.
  */
 import { MESSAGE } from "../../src/protocol/index.ts";
-import type { TraceEvent } from "../../src/trace/format.ts";
-import { AsLogged } from "./as-logged.ts";
-import type { Call, LoggedMessage } from "./call.ts";
+import type { TraceEvent, TraceHeader } from "../../src/trace/format.ts";
+import { isAsLogged, sayWhatWasLogged } from "./as-logged.ts";
+import { type Call, emptyCall, type LoggedMessage } from "./call.ts";
 import { isWhole, matchIndexOf, type Sent } from "./mail.ts";
-import { NextSteps } from "./next-steps.ts";
-import type { Cluster } from "./spec-cluster.ts";
+import { append, handle, takeCall } from "./next-steps.ts";
 import { TakenSteps } from "./taken-steps.ts";
 
 /** Of so many messages that a logged one may be each is tried. */
@@ -16,17 +15,13 @@ const MOST_MEANT = 64;
 
 export class CallSteps {
   readonly #steps: TakenSteps;
-  readonly #next: NextSteps;
-  readonly #logged: AsLogged;
 
   /**
    * @param isExact each call is one that took effect at once: none dropped what it received, sent an
    * earlier answer, or acted as a follower though the spec has another role
    */
-  constructor(cluster: Cluster, isExact = false) {
+  constructor(cluster: TraceHeader, isExact = false) {
     this.#steps = new TakenSteps(cluster, isExact);
-    this.#next = new NextSteps(this.#steps);
-    this.#logged = new AsLogged(this.#steps);
   }
 
   /**
@@ -35,11 +30,8 @@ export class CallSteps {
    */
   fitting(call: Call): readonly TraceEvent[] | null {
     const { received } = call;
-    if (received === null) {
-      const fits = this.#attempt(call, null) || this.#attemptUnlogged(call, null);
-      return fits ? this.#steps.events : null;
-    }
-    const sent = this.#steps.mail.findAll(received).slice(0, MOST_MEANT);
+    const sent =
+      received === null ? [null] : this.#steps.mail.findAll(received).slice(0, MOST_MEANT);
     for (const each of sent) if (this.#attempt(call, each)) return this.#steps.events;
     for (const each of sent) if (this.#attemptUnlogged(call, each)) return this.#steps.events;
     // The message may have been dropped unread: then the call did what it did without it.
@@ -59,10 +51,8 @@ export class CallSteps {
   /** Whether steps fit a call once its server has become a follower of itself, which is not logged. */
   wouldFitFollower(call: Call): boolean {
     const undo = this.#steps.undoFor(call.server);
-    const { server } = call;
-    const stepsDown = { server, isRestart: false, isInitial: false, received: null, sent: [] };
-    const fits =
-      this.fitting({ ...stepsDown, state: { role: "Follower" } }) !== null && this.wouldFit(call);
+    const stepsDown: Call = { ...emptyCall(call.server), state: { role: "Follower" } };
+    const fits = this.fitting(stepsDown) !== null && this.wouldFit(call);
     undo();
     return fits;
   }
@@ -103,7 +93,7 @@ export class CallSteps {
       const { server, received } = call;
       const action = MESSAGE[received.type].handler;
       this.#steps.add({ server, action, received: `${received.from}:0:0` }, []);
-    } else if (this.#next.take(sent)) this.#logged.sayWhatWasLogged();
+    } else if (takeCall(this.#steps, sent)) sayWhatWasLogged(this.#steps);
     return this.#steps.events;
   }
 
@@ -118,7 +108,7 @@ export class CallSteps {
   #attempt(call: Call, received: Sent | null, unlogged = () => true): boolean {
     const undo = this.#steps.undoFor(call.server);
     this.#steps.begin(call);
-    if (unlogged() && this.#next.take(received) && this.#logged.isAsLogged()) return true;
+    if (unlogged() && takeCall(this.#steps, received) && isAsLogged(this.#steps)) return true;
     undo();
     return false;
   }
@@ -131,17 +121,13 @@ export class CallSteps {
     const { currentTerm } = call.state;
     if (!call.isRestart || this.#steps.isExact || currentTerm === undefined) return false;
     const unheard = this.#steps.mail.allTo(call.server, currentTerm).slice(0, MOST_MEANT);
+    const begins = currentTerm > this.#steps.cluster.number("currentTerm", call.server);
     const unlogged: readonly (() => boolean)[] = [
-      () =>
-        this.#begins(currentTerm) && this.#steps.take({ server: call.server, action: "Timeout" }),
-      () => this.#next.append(),
-      ...unheard.map((sent) => () => this.#next.handle(sent)),
+      () => begins && this.#steps.take({ server: call.server, action: "Timeout" }),
+      () => append(this.#steps),
+      ...unheard.map((sent) => () => handle(this.#steps, sent)),
     ];
     return unlogged.some((take) => this.#attempt(call, received, take));
-  }
-
-  #begins(term: number): boolean {
-    return term > this.#steps.cluster.number("currentTerm", this.#steps.call.server);
   }
 }
 

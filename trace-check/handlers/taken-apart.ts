@@ -2,11 +2,12 @@
  * A trace of steps in which an event has also what follows of itself on its step: the events are
  * taken apart as calls of handlers are.
  */
+
+import { ACTION } from "../../src/protocol/index.ts";
 import type {
   TraceAction,
   TraceChanges,
   TraceEvent,
-  TraceMessage,
   TraceVariable,
 } from "../../src/trace/format.ts";
 import { isSeveralSteps } from "../../src/trace/lint-steps.ts";
@@ -83,7 +84,7 @@ function nextCall(
 }
 
 function isOfReads({ action }: TraceEvent): boolean {
-  return /Read|ConfirmLeadership/.test(action);
+  return ACTION[action].module === "RaftReads";
 }
 
 function divergingPlace(trace: TraceToCheck): number | null {
@@ -107,7 +108,7 @@ class EventCalls {
 
   next(event: TraceEvent): Call {
     const { server, action, received, sent = [] } = event;
-    const messages = sent.map(loggedMessage);
+    const messages = sent as readonly LoggedMessage[];
     for (const message of messages) this.#messages.set(message.id ?? "", message);
     const state = this.#stateAfter(event);
     this.#states.set(server, { ...state, log: unchangedLog(state.log) });
@@ -169,8 +170,4 @@ function restartedAt({ snapshotIndex = 0 }: TraceChanges): LoggedState {
 /** That nothing follows what is there. */
 function unchangedLog({ from, entries }: LoggedLog = NO_LOG): LoggedLog {
   return { from: from + entries.length, entries: [] };
-}
-
-function loggedMessage(message: TraceMessage): LoggedMessage {
-  return message as unknown as LoggedMessage;
 }

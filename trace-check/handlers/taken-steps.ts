@@ -5,11 +5,11 @@
 
 import type { Value } from "../../src/engine/values.ts";
 import { ACTION } from "../../src/protocol/index.ts";
-import type { TraceAction, TraceEvent, TraceMessage } from "../../src/trace/format.ts";
-import type { Call } from "./call.ts";
-import { differences, type LoggedChanges } from "./differences.ts";
+import type { TraceAction, TraceEvent, TraceHeader, TraceMessage } from "../../src/trace/format.ts";
+import { type Call, emptyCall } from "./call.ts";
+import { differences } from "./differences.ts";
 import { Mail, type Sent } from "./mail.ts";
-import { type Cluster, SpecCluster, type StepToTake } from "./spec-cluster.ts";
+import { type LoggedChanges, SpecCluster, type StepToTake } from "./spec-cluster.ts";
 
 export type Event = { -readonly [Name in keyof TraceEvent]: TraceEvent[Name] } & {
   changed?: LoggedChanges;
@@ -22,17 +22,14 @@ export class TakenSteps {
   readonly isExact: boolean;
   /** Of the call that is being taken apart. */
   events: Event[] = [];
-  call: Call = {
-    ...{ server: "", isRestart: false, isInitial: false },
-    ...{ received: null, sent: [], state: {} },
-  };
+  call = emptyCall("");
   readonly #seqs = new Map<string, number>();
   /** Servers that act as followers though they have heard of no larger term and no leader. */
   readonly #steppedDown = new Set<string>();
   /** The log that the spec had for the server before the call. */
   #logBefore: Value | null = null;
 
-  constructor(cluster: Cluster, isExact: boolean) {
+  constructor(cluster: TraceHeader, isExact: boolean) {
     this.cluster = new SpecCluster(cluster);
     this.isExact = isExact;
   }
@@ -121,10 +118,7 @@ export class TakenSteps {
   }
 
   add(
-    fields: Pick<
-      TraceEvent,
-      "server" | "action" | "received" | "command" | "configuration" | "index"
-    >,
+    fields: Omit<TraceEvent, "seq">,
     messages: readonly Pick<Sent, "message" | "value">[],
   ): Event {
     const seq = (this.#seqs.get(fields.server) ?? 0) + 1;

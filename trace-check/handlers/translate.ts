@@ -1,5 +1,5 @@
 /** Traces by handler as traces of steps: the calls of all servers in an order that causes allow. */
-import { FormFault, TraceFormatError } from "../../src/trace/error.ts";
+import { TraceFormatError } from "../../src/trace/error.ts";
 import {
   TRACE_VERSION,
   TRACE_VERSION_OF_CHANGES,
@@ -9,7 +9,7 @@ import {
 } from "../../src/trace/format.ts";
 import { emptyFile } from "../../src/trace/parser.ts";
 import { type SavedLines, savedLines } from "../as-saved/lines.ts";
-import type { LoadedTrace, Place } from "../reading/traces.ts";
+import { atLine, type LoadedTrace, type Place } from "../reading/traces.ts";
 import {
   anotherRun,
   hintsOfBeginning,
@@ -54,20 +54,14 @@ export function parseHandlerTrace(text: string, file: string): HandlerFile {
 /** The calls of a file whose lines are there. @throws TraceFormatError */
 export function handlerTrace({ lines, notices, ...named }: SavedLines): HandlerFile {
   const { file } = named;
-  let header: HandlerHeader | null = null;
-  let reader: CallReader | null = null;
-  const calls: WrittenCall[] = [];
-  for (const { value, line } of lines) {
-    try {
-      if (reader === null) {
-        header = readHandlerHeader(value);
-        reader = new CallReader(header);
-      } else calls.push({ call: reader.read(value), place: { file, line } });
-    } catch (error) {
-      throw error instanceof FormFault ? new TraceFormatError(file, line, error) : error;
-    }
-  }
-  if (header === null || reader === null) throw new TraceFormatError(file, 1, emptyFile());
+  const [first, ...rest] = lines;
+  if (first === undefined) throw new TraceFormatError(file, 1, emptyFile());
+  const header = atLine(file, first.line, () => readHandlerHeader(first.value));
+  const reader = new CallReader(header);
+  const calls = rest.map(({ value, line }) => ({
+    call: atLine(file, line, () => reader.read(value)),
+    place: { file, line },
+  }));
   const ignored = [...reader.ignored];
   return {
     ...named,
@@ -88,9 +82,7 @@ export function handlerTrace({ lines, notices, ...named }: SavedLines): HandlerF
 }
 
 /** What every Raft has, and what a wrong step shows in. */
-const EXPECTED: readonly TraceVariable[] = [
-  ...(["currentTerm", "votedFor", "role", "log", "commitIndex"] as const),
-];
+const EXPECTED = ["currentTerm", "votedFor", "role", "log", "commitIndex"] as const;
 
 /** Says which of these no line has: its name may be another, and then the check would find less. */
 function notLogged(file: string, calls: readonly WrittenCall[]): readonly string[] {
@@ -110,7 +102,7 @@ export function stepsOfCalls(name: string, files: readonly HandlerFile[]): Loade
   const [first] = files;
   if (first === undefined) throw new RangeError("no files");
   const { servers, voters, goesByApplied } = first.header;
-  const variables = [...loggedVariables(files)];
+  const variables = [...variablesIn(files.flatMap(({ calls }) => calls))];
   const withoutStates: TraceHeader = {
     format: "lockstep-raft-trace",
     version: voters === undefined ? TRACE_VERSION : TRACE_VERSION_OF_CHANGES,
@@ -231,10 +223,6 @@ function takeAll(
     );
   }
   return null;
-}
-
-function loggedVariables(files: readonly HandlerFile[]): ReadonlySet<TraceVariable> {
-  return new Set(files.flatMap(({ calls }) => [...variablesIn(calls)]));
 }
 
 function variablesIn(calls: readonly WrittenCall[]): ReadonlySet<TraceVariable> {

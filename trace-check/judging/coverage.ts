@@ -11,12 +11,7 @@ import { TraceWalk } from "./walk.ts";
  * What an implementation may have and need not: the actions and rules of these modules count once
  * one of the actions was taken.
  */
-const EXTENSIONS = [
-  MODULE.RaftSnapshots,
-  MODULE.RaftReads,
-  MODULE.RaftLeadership,
-  MODULE.RaftMembership,
-];
+const EXTENSIONS = Object.values(MODULE).filter((module) => module !== MODULE.Raft);
 
 /** How many events of each action there were. */
 export type Coverage = Record<TraceAction, number>;

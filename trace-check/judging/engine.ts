@@ -78,7 +78,7 @@ export interface Engine {
   checkFile?(file: string, rules: readonly string[] | null): Promise<FileCheck>;
   /** The same for the files of one execution, one of each server; `checkFile` found each a part. */
   checkExecution?(files: readonly string[], rules: readonly string[] | null): Promise<FileCheck>;
-  /** ReportSection beforehand which files `checkFile` will be asked for; it may take several at once. */
+  /** Says beforehand which files `checkFile` will be asked for; it may take several at once. */
   expect?(files: readonly string[]): Promise<void>;
   /** No more files come: ends what the engine holds for them. */
   close?(): Promise<void>;
@@ -111,8 +111,5 @@ export interface RuleCount {
 
 /** An engine could not do its work: what happened, and what to do. */
 export class EngineError extends EnvironmentError {
-  constructor(message: string) {
-    super(message);
-    this.name = "EngineError";
-  }
+  override name = "EngineError";
 }

@@ -1,4 +1,6 @@
 /** Values of the compiled spec, and the variables of one server, as plain data. */
+
+import { apply } from "../../src/engine/runtime.ts";
 import type { State } from "../../src/engine/spec.ts";
 import {
   FunctionValue,
@@ -26,19 +28,12 @@ export type ServerState = {
 
 export function serverState(state: State, server: string, names: Names): ServerState {
   const variables = LOGGED_VARIABLES.map((name) => {
-    const value = of(state[name], names.server(server));
+    const value = plainValue(apply(state[name] as SpecValue, names.server(server)));
     if (name !== "log") return [name, inTermsOfTrace(value, names)];
     const entries: readonly unknown[] = Array.isArray(value) ? value : [];
     return ["logTerms", entries.map((entry) => Reflect.get(Object(entry), "term"))];
   });
   return Object.fromEntries(variables) as ServerState;
-}
-
-/** What a variable has for a server, as plain data. */
-function of(variable: SpecValue | undefined, server: string): Value {
-  if (!(variable instanceof FunctionValue)) return null;
-  const value = variable.values[variable.domain.position(server)];
-  return value === undefined ? null : plainValue(value);
 }
 
 /** A value of the spec as plain data: sequences and sets as arrays, functions as objects. */
@@ -47,10 +42,6 @@ export function plainValue(value: SpecValue): Value {
   if (value instanceof ModelValue) return value.name;
   if (value instanceof SetValue) return value.list().map(plainValue);
   if (value instanceof LazyFunction) return null;
-  return plainFunction(value);
-}
-
-function plainFunction(value: FunctionValue): Value {
   const { domain } = value;
   const values = value.list();
   if (domain.kind === "tuple") return values.map(plainValue);

@@ -1,6 +1,5 @@
 /** Files checked by several threads at once. */
 import { existsSync } from "node:fs";
-import { fileURLToPath } from "node:url";
 import { Worker } from "node:worker_threads";
 import { EngineError, type FileCheck } from "./engine.ts";
 
@@ -20,24 +19,17 @@ interface Waiting {
   readonly reject: (error: Error) => void;
 }
 
-/** The worker's module; null where the package runs from its sources, which a thread cannot. */
-function workerModule(): URL | null {
-  const module = new URL("./worker.js", import.meta.url);
-  return existsSync(fileURLToPath(module)) ? module : null;
-}
-
-/** A pool of so many workers; null where there can be none. */
+/** A pool of so many workers; null where the package runs from its sources, which a thread cannot. */
 export function openPool(workers: number): Pool | null {
-  const module = workerModule();
-  return module === null ? null : new Pool(module, workers);
+  const module = new URL("./worker.js", import.meta.url);
+  return existsSync(module) ? new Pool(module, workers) : null;
 }
 
 export class Pool {
   readonly #module: URL;
-  readonly #idle: Worker[] = [];
-  readonly #all = new Set<Worker>();
+  /** Each with the task that it is at; null for one that is idle. */
+  readonly #workers = new Map<Worker, Waiting | null>();
   readonly #waiting: Waiting[] = [];
-  readonly #busy = new Map<Worker, Waiting>();
   #isClosed = false;
 
   constructor(module: URL, workers: number) {
@@ -47,7 +39,7 @@ export class Pool {
 
   /** What a worker makes of a task. @throws EngineError where the worker fails on it */
   check(task: Task): Promise<FileCheck> {
-    if (this.#all.size === 0) this.#start();
+    if (this.#workers.size === 0) this.#start();
     return new Promise((resolve, reject) => {
       this.#waiting.push({ task, resolve, reject });
       this.#next();
@@ -56,7 +48,7 @@ export class Pool {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    await Promise.all([...this.#all].map((worker) => worker.terminate()));
+    await Promise.all([...this.#workers.keys()].map((worker) => worker.terminate()));
   }
 
   #start(): void {
@@ -69,44 +61,33 @@ export class Pool {
       fault = String(error);
     });
     worker.on("exit", () => this.#ended(worker, fault));
-    this.#all.add(worker);
-    this.#idle.push(worker);
+    this.#workers.set(worker, null);
   }
 
   #next(): void {
-    const worker = this.#idle.pop();
-    if (worker === undefined) return;
-    const waiting = this.#waiting.shift();
-    if (waiting === undefined) {
-      this.#idle.push(worker);
-      return;
-    }
-    this.#busy.set(worker, waiting);
+    const [worker] = [...this.#workers].find(([, task]) => task === null) ?? [];
+    const waiting = worker && this.#waiting.shift();
+    if (worker === undefined || waiting === undefined) return;
+    this.#workers.set(worker, waiting);
     worker.ref();
     worker.postMessage(waiting.task);
   }
 
   #done(worker: Worker, answer: Answer): void {
-    const waiting = this.#busy.get(worker);
-    this.#busy.delete(worker);
+    const waiting = this.#workers.get(worker);
+    this.#workers.set(worker, null);
     worker.unref();
-    this.#idle.push(worker);
-    if (waiting !== undefined) {
-      if ("check" in answer) waiting.resolve(answer.check);
-      else waiting.reject(failure(waiting.task, answer.fault));
-    }
+    if ("check" in answer) waiting?.resolve(answer.check);
+    else waiting?.reject(failure(waiting.task, answer.fault));
     this.#next();
   }
 
   /** A thread that has ended fails what it was at; the next task gets another thread. */
   #ended(worker: Worker, fault: string): void {
-    const waiting = this.#busy.get(worker);
-    this.#busy.delete(worker);
-    this.#all.delete(worker);
-    const place = this.#idle.indexOf(worker);
-    if (place >= 0) this.#idle.splice(place, 1);
+    const waiting = this.#workers.get(worker);
+    this.#workers.delete(worker);
     waiting?.reject(failure(waiting.task, fault));
-    if (this.#isClosed || waiting === undefined) return;
+    if (this.#isClosed || !waiting) return;
     this.#start();
     this.#next();
   }

@@ -1,3 +1,4 @@
+import type { TraceEvent } from "../../src/trace/format.ts";
 import type { TraceToCheck } from "../reading/traces.ts";
 import type { PreparedTrace } from "../tlc/prepare.ts";
 import {
@@ -40,27 +41,30 @@ export function verdictOf(
   if (event === undefined) {
     throw new EngineError(`TLC gave a verdict on event ${position} of ${trace.name}: it has none`);
   }
-  if (printed.kind === "DONE") {
-    if (position !== trace.events.length) {
-      throw new EngineError(`TLC was done with ${trace.name} after ${position} events`);
-    }
-    return { trace: trace.name, eventsChecked: position, divergence: null };
+  const isDone = printed.kind === "DONE";
+  if (isDone && position !== trace.events.length) {
+    throw new EngineError(`TLC was done with ${trace.name} after ${position} events`);
   }
+  const divergence = isDone ? null : divergenceOf(printed, event, prepared.names);
+  return { trace: trace.name, eventsChecked: position, divergence };
+}
+
+/** The same of a verdict against an event. */
+export function divergenceOf(printed: PrintedVerdict, event: TraceEvent, names: Names): Divergence {
   const kind = KINDS[printed.kind];
   if (kind === undefined) throw new EngineError(`TLC gave an unknown verdict, ${printed.kind}`);
-  const divergence: Divergence = {
+  return {
     kind,
-    event: position - 1,
+    event: printed.position - 1,
     server: event.server,
     seq: event.seq,
     action: event.action,
-    findings: findingsOf(kind, printed, event.received ?? null, prepared.names),
+    findings: findingsOf(kind, printed, event.received ?? null, names),
     decisions: printed.decisions.map(([rule, holds]) => ({
       rule: String(rule),
       holds: holds === true,
     })),
   };
-  return { trace: trace.name, eventsChecked: position, divergence };
 }
 
 function findingsOf(
@@ -80,28 +84,18 @@ function findingsOf(
     case "mismatch":
       return printed.findings.map((row) => differenceFinding(row, names));
     case "violated":
-      return printed.findings.map(([name]) => finding(name, undefined, undefined, names));
+      return printed.findings.map(([name]) => differenceFinding([name ?? null], names));
   }
 }
 
 /** A guard as the spec has it in `Guards`: its name, whether it holds, both sides. */
 export function guardFinding(row: readonly Value[], names: Names): Finding {
-  const [name, , expected, actual] = row;
-  return finding(name, expected, actual, names);
+  return differenceFinding(row.toSpliced(1, 1), names);
 }
 
 /** A variable as the spec has it in `Differences`: its name and both sides. */
 export function differenceFinding(row: readonly Value[], names: Names): Finding {
   const [name, expected, actual] = row;
-  return finding(name, expected, actual, names);
-}
-
-function finding(
-  name: Value | undefined,
-  expected: Value | undefined,
-  actual: Value | undefined,
-  names: Names,
-): Finding {
   return {
     name: String(name),
     expected: inTermsOfTrace(expected ?? null, names),
@@ -116,7 +110,7 @@ export function inTermsOfTrace(value: Value, names: Names): Value {
     return names.serverNamed(value) ?? value;
   }
   if (value === null || typeof value !== "object") return value;
-  if (isList(value)) return value.map((element) => inTermsOfTrace(element, names));
+  if (Array.isArray(value)) return value.map((element) => inTermsOfTrace(element, names));
   const fields = inOrder(Object.entries(value)).map(([name, field]): [string, Value] => [
     names.serverNamed(name) ?? name,
     name === "command" && typeof field === "number"
@@ -135,8 +129,4 @@ function inOrder<Field extends readonly [string, Value]>(fields: readonly Field[
     return place < 0 ? FIRST_FIELDS.length : place;
   };
   return [...fields].sort((a, b) => rank(a) - rank(b) || (a[0] < b[0] ? -1 : 1));
-}
-
-function isList(value: Value): value is readonly Value[] {
-  return Array.isArray(value);
 }

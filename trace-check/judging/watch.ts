@@ -5,14 +5,19 @@ import type { TraceEvent, TraceHeader } from "../../src/trace/format.ts";
 import { type Divergence, EngineError } from "./engine.ts";
 import { EventStream } from "./event-stream.ts";
 import { Names } from "./names.ts";
-import type { PrintedVerdict } from "./verdict.ts";
-import { verdictOf } from "./verdict.ts";
-import { TraceWalk } from "./walk.ts";
+import type { ReceiptCounts } from "./receipts.ts";
+import type { SpecOptions } from "./trace-spec.ts";
+import { divergenceOf } from "./verdict.ts";
+import { type TraceToWalk, TraceWalk } from "./walk.ts";
+
+interface WatchOptions extends SpecOptions, Pick<TraceToWalk, "loggedBy"> {
+  /** What will be received, where that is known: else no message is forgotten. */
+  readonly receipts?: ReceiptCounts;
+}
 
 /** Takes the events of one execution as they happen. */
 export class Watch {
   readonly #name: string;
-  readonly #header: TraceHeader;
   readonly #names: Names;
   readonly #stream: EventStream;
   readonly #walk: TraceWalk;
@@ -20,13 +25,11 @@ export class Watch {
   #divergence: Divergence | null = null;
   #events = 0;
 
-  constructor(name: string, header: TraceHeader) {
+  constructor(name: string, header: TraceHeader, options: WatchOptions = {}) {
     this.#name = name;
-    this.#header = header;
     this.#names = new Names(header.servers);
-    // What will be received is not known yet: no message is forgotten.
-    this.#stream = new EventStream(this.#names, null);
-    this.#walk = new TraceWalk({ name, header }, this.#names, this.#stream);
+    this.#stream = new EventStream(this.#names, options.receipts ?? null);
+    this.#walk = new TraceWalk({ ...options, name, header }, this.#names, this.#stream, options);
     this.#now = this.#walk.initial();
   }
 
@@ -43,16 +46,11 @@ export class Watch {
   /** Takes the next event. After the first that diverges it takes no more. */
   take(event: TraceEvent): void {
     if (this.#divergence !== null) return;
-    const step = this.#step(event);
-    this.#events++;
-    if ("kind" in step) this.#divergence = this.#divergenceAt(step, event);
-    else this.#now = step.after;
-  }
-
-  #step(event: TraceEvent): ReturnType<TraceWalk["step"]> {
     try {
       this.#stream.take(event);
-      return this.#walk.step(this.#now, this.#events);
+      const step = this.#walk.step(this.#now, this.#events++);
+      if ("kind" in step) this.#divergence = divergenceOf(step, event, this.#names);
+      else this.#now = step.after;
     } catch (error) {
       if (error instanceof EvaluationError || error instanceof RefusedError) {
         throw new EngineError(
@@ -61,12 +59,5 @@ export class Watch {
       }
       throw error;
     }
-  }
-
-  #divergenceAt(printed: PrintedVerdict, event: TraceEvent): Divergence | null {
-    const events: TraceEvent[] = [];
-    events[printed.position - 1] = event;
-    const trace = { name: this.#name, header: this.#header, events };
-    return verdictOf(printed, trace, { names: this.#names }).divergence;
   }
 }

@@ -1,6 +1,4 @@
 import { codeOf } from "../../src/setup/system-error.ts";
-import { TraceFormatError } from "../../src/trace/error.ts";
-import type { TraceHeader } from "../../src/trace/format.ts";
 import { readTrace } from "../../src/trace/reader.ts";
 import { executionsIn, readSavedLines, type SavedLines } from "../as-saved/lines.ts";
 import { stepsAsSaved } from "../as-saved/steps.ts";
@@ -11,10 +9,17 @@ import {
   isHandlerTrace,
   stepsOfCalls,
 } from "../handlers/translate.ts";
-import type { FileCheck } from "../judging/engine.ts";
+import type { Engine, FileCheck } from "../judging/engine.ts";
 import { type Listed, listTraces, type Unread } from "./list.ts";
 import { isOfExecution, merge, nameOfExecution, notesOnMissing } from "./merge.ts";
-import { type LoadedTrace, lineIn, type MalformedTrace, type SavedTrace } from "./traces.ts";
+import {
+  type LoadedTrace,
+  lineIn,
+  type Malformed,
+  malformedBy,
+  malformedFile,
+  type SavedTrace,
+} from "./traces.ts";
 
 /** What comes of reading paths, one at a time. */
 export type ReadResult =
@@ -26,24 +31,17 @@ export type ReadResult =
       readonly check: ValidFile;
       readonly notes: readonly string[];
     }
-  | { readonly kind: "malformed"; readonly malformed: MalformedTrace }
+  | Malformed
   | Unread;
 
 /** A file that was checked while it was read. */
 export type ValidFile = Extract<FileCheck, { readonly kind: "valid" }>;
 
-/** Checks files while they are read. */
-export interface StreamingCheck {
-  /** A file. */
-  file(file: string): Promise<FileCheck>;
-  /** The files of an execution. */
-  execution(files: readonly string[]): Promise<FileCheck>;
+/** What checks files while they are read, if it can, and the rules whose answers it counts. */
+interface StreamingCheck {
+  readonly engine: Pick<Engine, "checkFile" | "checkExecution">;
+  readonly rules: readonly string[] | null;
 }
-
-const NO_CHECK: StreamingCheck = {
-  file: async () => ({ kind: "whole" }),
-  execution: async () => ({ kind: "whole" }),
-};
 
 /** So many files are asked for before the first of them is done. */
 const FILES_AHEAD = 64;
@@ -53,17 +51,17 @@ const FILES_AHEAD = 64;
  * names. The files of an execution come merged, after all others. What is malformed, missing
  * or empty is told, and the rest goes on.
  *
- * @param check where it is given, it is asked first, and what it found valid is not read
+ * @param streaming where it is given, it is asked first, and what it found valid is not read
  */
 export async function* readTraces(
   paths: readonly string[],
-  streaming: StreamingCheck = NO_CHECK,
+  streaming: StreamingCheck = { engine: {}, rules: null },
 ): AsyncGenerator<ReadResult> {
   const executions = new Map<string, Part[]>();
   const read = new Set<string>();
   const calls: HandlerFile[] = [];
-  const add = (header: TraceHeader, part: Part): void => {
-    const execution = header.execution ?? "";
+  const add = (part: Part): void => {
+    const execution = part.header.execution ?? "";
     executions.set(execution, [...(executions.get(execution) ?? []), part]);
   };
   const take = function* (result: FileResult): Generator<ReadResult> {
@@ -72,29 +70,17 @@ export async function* readTraces(
     else if (!isOfExecution(result.trace.header)) {
       yield asSteps(standingAlone(result.trace), result.trace.notices ?? []);
     } else if (read.has(result.trace.header.execution ?? "")) yield isReadAlready(result.trace);
-    else {
-      const { trace } = result;
-      add(trace.header, { file: trace.file, header: trace.header, trace });
-    }
+    else add(result.trace);
   };
-  for await (const { found, check } of checkedAhead(listTraces(paths), streaming)) {
-    if (found.kind !== "file") {
-      yield found;
-      continue;
+  for await (const [found, check] of checkedAhead(listTraces(paths), streaming)) {
+    if (found.kind !== "file") yield found;
+    else if (check?.kind === "valid") yield { kind: "checked", name: found.file, check, notes: [] };
+    else if (check?.kind === "part") add({ file: found.file, header: check.header });
+    else {
+      const { file } = found;
+      const results = check?.kind === "malformed" ? readAsSaved(file, check) : readFile(file);
+      for (const result of await results) yield* take(result);
     }
-    if (check.kind === "valid") {
-      yield { kind: "checked", name: found.file, check, notes: [] };
-      continue;
-    }
-    if (check.kind === "part") {
-      add(check.header, { file: found.file, header: check.header, trace: null });
-      continue;
-    }
-    const results =
-      check.kind === "malformed"
-        ? await readAsSaved(found.file, check.malformed)
-        : await readFile(found.file);
-    for (const result of results) yield* take(result);
   }
   for (const [execution, parts] of executions) {
     read.add(execution);
@@ -118,10 +104,9 @@ function* readCalls(all: readonly HandlerFile[]): Generator<ReadResult> {
     try {
       const loaded = stepsOfCalls(name, files);
       if (loaded.trace.events.length > 0) yield { kind: "trace", loaded, notes };
-      else yield malformed(files[0]?.file ?? name, 0, "", `${name}: it has no calls. Log some.`);
+      else yield malformedFile(files[0]?.file ?? name, `${name}: it has no calls. Log some.`);
     } catch (error) {
-      if (!(error instanceof TraceFormatError)) throw error;
-      yield malformed(error.file, error.line, error.field, error.message);
+      yield malformedBy(error);
     }
   }
 }
@@ -137,32 +122,26 @@ function asSteps(loaded: LoadedTrace, notes: readonly string[]): ReadResult {
 }
 
 /** A file of an execution; its trace where it was read already. */
-interface Part {
-  readonly file: string;
-  readonly header: TraceHeader;
-  readonly trace: SavedTrace | null;
-}
+type Part = SavedTrace | Pick<SavedTrace, "file" | "header">;
 
 /** @param others where what else is in the files goes */
 async function* readExecution(
   execution: string,
   parts: readonly Part[],
-  streaming: StreamingCheck,
+  { engine, rules }: StreamingCheck,
   others: FileResult[],
 ): AsyncGenerator<ReadResult> {
-  const isUnread = parts.every(({ trace }) => trace === null);
-  const check = isUnread ? await streaming.execution(parts.map(({ file }) => file)) : null;
+  const isUnread = !parts.some((part) => "events" in part);
+  const files = parts.map(({ file }) => file);
+  const check = isUnread ? await engine.checkExecution?.(files, rules) : null;
   if (check?.kind === "valid") {
-    const notes = notesOnMissing(
-      execution,
-      parts.map(({ header }) => header),
-    );
+    const notes = notesOnMissing(execution, parts);
     yield { kind: "checked", name: nameOfExecution(execution), check, notes };
     return;
   }
   const traces: SavedTrace[] = [];
-  for (const { file, trace } of parts) {
-    for (const result of trace === null ? await readFile(file) : [fileOf(trace)]) {
+  for (const part of parts) {
+    for (const result of "events" in part ? [fileOf(part)] : await readFile(part.file)) {
       const isPart = result.kind === "file" && result.trace.header.execution === execution;
       if (isPart) traces.push(result.trace);
       else others.push(result);
@@ -190,28 +169,21 @@ function withReceipts(traces: readonly SavedTrace[]): readonly SavedTrace[] {
   }));
 }
 
-interface Asked {
-  readonly found: Listed;
-  readonly check: FileCheck;
-}
-
 /** What was listed and what came of checking it, in order; several are asked for at once. */
 async function* checkedAhead(
   listed: AsyncIterable<Listed>,
-  streaming: StreamingCheck,
-): AsyncGenerator<Asked> {
-  const waiting: Promise<Asked>[] = [];
-  const take = async () => await (waiting.shift() as Promise<Asked>);
+  { engine, rules }: StreamingCheck,
+): AsyncGenerator<readonly [Listed, FileCheck | undefined]> {
+  const waiting: Promise<readonly [Listed, FileCheck | undefined]>[] = [];
   for await (const found of listed) {
-    const check: Promise<FileCheck> =
-      found.kind === "file" ? streaming.file(found.file) : Promise.resolve({ kind: "whole" });
-    const asked = check.then((done) => ({ found, check: done }));
+    const check = found.kind === "file" ? engine.checkFile?.(found.file, rules) : undefined;
+    const asked = Promise.all([found, check]);
     // It is awaited in its turn; until then its failure is nobody's.
     asked.catch(() => {});
     waiting.push(asked);
-    if (waiting.length >= FILES_AHEAD) yield await take();
+    if (waiting.length >= FILES_AHEAD) yield* waiting.splice(0, 1);
   }
-  while (waiting.length > 0) yield await take();
+  yield* waiting;
 }
 
 /** What a file holds: steps, or calls of handlers. */
@@ -219,18 +191,16 @@ export type SavedFile =
   | { readonly kind: "file"; readonly trace: SavedTrace }
   | { readonly kind: "calls"; readonly calls: HandlerFile };
 
-type FileResult = SavedFile | { readonly kind: "malformed"; readonly malformed: MalformedTrace };
+type FileResult = SavedFile | Malformed;
 
 async function readFile(file: string): Promise<readonly FileResult[]> {
   try {
     const trace = await readTrace(file);
     const isWhole = !isOfExecution(trace.header);
     if (trace.events.length > 0 || !isWhole) return [fileOf(trace)];
-    return [malformed(file, 0, "", `${file}: it has a header and no events. Record some.`)];
+    return [malformedFile(file, `${file}: it has a header and no events. Record some.`)];
   } catch (error) {
-    if (!(error instanceof TraceFormatError)) throw error;
-    const { malformed: fault } = malformed(file, error.line, error.field, error.message);
-    return await readAsSaved(file, fault);
+    return await readAsSaved(file, malformedBy(error));
   }
 }
 
@@ -239,22 +209,17 @@ async function readFile(file: string): Promise<readonly FileResult[]> {
  *
  * @param fault what the format has against it, which is the answer where nothing of it can be read
  */
-async function readAsSaved(file: string, fault: MalformedTrace): Promise<readonly FileResult[]> {
-  const faultOf = (error: unknown): FileResult => {
-    if (codeOf(error) !== "") return { kind: "malformed", malformed: fault };
-    if (!(error instanceof TraceFormatError)) throw error;
-    return malformed(file, error.line, error.field, error.message);
-  };
+async function readAsSaved(file: string, fault: Malformed): Promise<readonly FileResult[]> {
   try {
     return executionsIn(await readSavedLines(file)).map((saved) => {
       try {
         return savedFile(saved);
       } catch (error) {
-        return faultOf(error);
+        return malformedBy(error);
       }
     });
   } catch (error) {
-    return [faultOf(error)];
+    return [codeOf(error) === "" ? malformedBy(error) : fault];
   }
 }
 
@@ -271,16 +236,10 @@ function fileOf(trace: SavedTrace): SavedFile {
 /** A part of an execution whose verdict is out. */
 function isReadAlready({ file, name = file, header }: SavedTrace): ReadResult {
   const remedy = "Write each execution to files of its own";
-  return malformed(
+  return malformedFile(
     file,
-    0,
-    "",
     `${name}: execution ${header.execution} is in other files, too. ${remedy}`,
   );
-}
-
-function malformed(file: string, line: number, field: string, message: string) {
-  return { kind: "malformed", malformed: { file, line, field, message } } as const;
 }
 
 function standingAlone(trace: SavedTrace): LoadedTrace {

@@ -1,7 +1,13 @@
 /** The form of files alone, also of those that are not written as the format has it. */
 import { codeOf } from "../../src/setup/system-error.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
-import { type LintFinding, type LintReport, lintTrace } from "../../src/trace/lint.ts";
+import {
+  errorIn,
+  type LintFinding,
+  type LintReport,
+  lintTrace,
+  warningsIn,
+} from "../../src/trace/lint.ts";
 import { Suspicions } from "../../src/trace/lint-suspicions.ts";
 import { executionsIn, readSavedLines } from "../as-saved/lines.ts";
 import { type SavedFile, savedFile } from "./files.ts";
@@ -27,10 +33,8 @@ export async function lintFile(file: string): Promise<LintReport> {
   } catch (error) {
     if (codeOf(error) !== "") return report;
     if (!(error instanceof TraceFormatError)) throw error;
-    const { line, field, problem, remedy } = error;
-    if (report.findings[0]?.line === line) return report;
-    const its = { file, line, field, problem, remedy, count: 1 };
-    return { ...report, findings: [{ severity: "error", rule: "malformed", ...its }], errors: 1 };
+    if (report.findings[0]?.line === error.line) return report;
+    return { ...report, findings: [errorIn(file, error.line, error)], errors: 1 };
   }
 }
 
@@ -46,9 +50,7 @@ function ofSteps(trace: SavedTrace): SavedReport {
   const { file, header, events, notices = [] } = trace;
   const suspicions = new Suspicions(header);
   for (const [place, event] of events.entries()) suspicions.take(event, lineIn(trace, place));
-  const found = suspicions.found().map((suspicion) => {
-    return { severity: "warning" as const, file, field: "", ...suspicion };
-  });
+  const found = warningsIn(file, suspicions.found());
   return { events: events.length, findings: [...warnings(file, notices), ...found] };
 }
 

@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 import { codeOf, reasonOf } from "../../src/setup/system-error.ts";
 import { counted } from "../../src/trace/counted.ts";
 import { firstValueOf } from "../as-saved/lines.ts";
-import type { MalformedTrace } from "./traces.ts";
+import { type Malformed, malformedFile } from "./traces.ts";
 
 /** Files of a folder that could be traces by their names, and are none. */
 export interface Unread {
@@ -14,10 +14,7 @@ export interface Unread {
 }
 
 /** A file to read, a path that leads to none, or what of a folder is not read. */
-export type Listed =
-  | Unread
-  | { readonly kind: "file"; readonly file: string }
-  | { readonly kind: "malformed"; readonly malformed: MalformedTrace };
+export type Listed = Unread | { readonly kind: "file"; readonly file: string } | Malformed;
 
 /**
  * The files that paths lead to, each once: themselves, or below a folder every `*.ndjson`, and what
@@ -27,7 +24,7 @@ export async function* listTraces(paths: readonly string[]): AsyncGenerator<List
   const seen = new Set<string>();
   for (const path of paths) {
     const { files, faults, unread } = await filesBelow(path);
-    for (const malformed of faults) yield { kind: "malformed", malformed };
+    yield* faults;
     for (const file of files) {
       if (seen.has(resolve(file))) continue;
       seen.add(resolve(file));
@@ -45,21 +42,18 @@ async function filesBelow(path: string): Promise<Below> {
     await collect(path, found);
   } catch (error) {
     if (codeOf(error) === "") throw error;
-    const isMissing = codeOf(error) === "ENOENT";
-    return withFault(
-      found,
-      path,
-      isMissing ? "there is no such file or folder. Check the path" : unreadable(error),
-    );
+    const missing = "there is no such file or folder. Check the path";
+    found.faults.push(pathFault(path, codeOf(error) === "ENOENT" ? missing : unreadable(error)));
   }
   if (found.files.length > 0 || found.faults.length > 0) return found;
-  return withFault(found, path, "no trace (*.ndjson) is below this folder. Name one that has some");
+  const none = "no trace (*.ndjson) is below this folder. Name one that has some";
+  return { ...found, faults: [pathFault(path, none)] };
 }
 
 /** What was found at a path: the files, and what is wrong there. */
 interface Below {
   readonly files: string[];
-  readonly faults: MalformedTrace[];
+  readonly faults: Malformed[];
   /** Files that could be traces by their names, and are none. */
   readonly unread: string[];
 }
@@ -75,16 +69,12 @@ function unreadText(folder: string, files: readonly string[]): string {
   return `${folder}: ${counted(files.length, "file")} not read, without the header of a trace: ${names.join(", ")}${more}`;
 }
 
-function withFault(below: Below, path: string, message: string): Below {
-  return { ...below, faults: [...below.faults, pathFault(path, message)] };
-}
-
 function unreadable(error: unknown): string {
   return `it cannot be read (${reasonOf(error)}). Check its permissions`;
 }
 
-function pathFault(path: string, message: string): MalformedTrace {
-  return { file: path, line: 0, field: "", message: `${path}: ${message}.` };
+function pathFault(path: string, message: string): Malformed {
+  return malformedFile(path, `${path}: ${message}.`);
 }
 
 /** A folder that cannot be read is told, as a file is, and the rest goes on. */

@@ -3,16 +3,16 @@ import type { TraceEvent, TraceHeader } from "../../src/trace/format.ts";
 import { withAllInitial } from "../../src/trace/initial.ts";
 import type { Trace } from "../../src/trace/reader.ts";
 import { sameServers } from "../../src/trace/same-servers.ts";
-import { type LoadedTrace, lineIn, type MalformedTrace, type Place } from "./traces.ts";
+import { type LoadedTrace, lineIn, type Malformed } from "./traces.ts";
 
 /** What became of the files of one execution. */
 export type Merged =
   | { readonly kind: "merged"; readonly loaded: LoadedTrace; readonly notes: readonly string[] }
-  | { readonly kind: "malformed"; readonly malformed: MalformedTrace };
+  | Malformed;
 
 /** One event of the merged trace: which file, and the event's place in it. */
 interface Step {
-  readonly file: number;
+  readonly trace: Trace;
   readonly place: number;
 }
 
@@ -33,32 +33,20 @@ export function merge(execution: string, files: readonly Trace[]): Merged {
   const first = files[0];
   if (first === undefined) throw new RangeError(`execution ${execution} has no files`);
   const { servers } = first.header;
-  const fault = disagreement(execution, files, servers) ?? missingSender(execution, files, servers);
-  if (fault !== undefined) return { kind: "malformed", malformed: fault };
-
+  const fault = disagreement(execution, files) ?? missingSender(execution, files);
+  if (fault !== undefined) return fault;
   if (files.every((file) => file.events.length === 0)) {
-    return {
-      kind: "malformed",
-      malformed: headerFault(first.file, "", `execution ${execution} has no events. Record some`),
-    };
+    return faultIn(first.file, "", `execution ${execution} has no events. Record some`);
   }
   const ordered = servers.flatMap((server) =>
     files.filter((file) => file.header.server === server),
   );
-  const steps = orderByCause(ordered);
-  const notes = notesOnMissing(
-    execution,
-    files.map(({ header }) => header),
-  );
+  const notes = notesOnMissing(execution, files);
   try {
-    return { kind: "merged", loaded: loadedOf(execution, ordered, steps), notes };
+    return { kind: "merged", loaded: loadedOf(execution, ordered), notes };
   } catch (error) {
     if (!(error instanceof FormFault)) throw error;
-    const { field, problem, remedy } = error;
-    return {
-      kind: "malformed",
-      malformed: headerFault(first.file, field, `${problem}. ${remedy}`),
-    };
+    return faultIn(first.file, error.field, `${error.problem}. ${error.remedy}`);
   }
 }
 
@@ -70,52 +58,46 @@ export function nameOfExecution(execution: string): string {
 /** A note for each server of which an execution that can be merged has no file. */
 export function notesOnMissing(
   execution: string,
-  headers: readonly TraceHeader[],
+  files: readonly Pick<Trace, "header">[],
 ): readonly string[] {
-  const servers = headers[0]?.servers ?? [];
-  const missing = servers.filter((server) => !headers.some((header) => header.server === server));
-  return missing.map(
+  return missingServers(files).map(
     (server) =>
       `execution ${execution}: there is no file of ${server}, and no other server received a message from it`,
   );
 }
 
-function loadedOf(execution: string, files: readonly Trace[], steps: readonly Step[]): LoadedTrace {
-  const [first] = files;
-  if (first === undefined) throw new RangeError(`execution ${execution} has no files`);
-  const events = steps.flatMap(({ file, place }) => files[file]?.events[place] ?? []);
+function missingServers(files: readonly Pick<Trace, "header">[]): readonly string[] {
+  const servers = files[0]?.header.servers ?? [];
+  return servers.filter((server) => !files.some(({ header }) => header.server === server));
+}
+
+function loadedOf(execution: string, files: readonly Trace[]): LoadedTrace {
+  const headers = files.map(({ header }) => header);
+  const steps = orderByCause(files);
   return {
     trace: {
       name: nameOfExecution(execution),
-      header: withAllInitial(
-        first.header,
-        files.map(({ header }) => header),
-      ),
-      events,
-      loggedBy: new Map(files.map(({ header }) => [header.server ?? "", header.variables])),
+      header: withAllInitial(headers[0] as TraceHeader, headers),
+      events: steps.flatMap(({ trace, place }) => trace.events[place] ?? []),
+      loggedBy: new Map(headers.map(({ server = "", variables }) => [server, variables])),
     },
-    placeOf: (event) => placeOf(steps[event], files),
+    placeOf: (event) => {
+      const step = steps[event];
+      if (step === undefined) throw new RangeError("there is no such event");
+      return { file: step.trace.file, line: lineIn(step.trace, step.place) };
+    },
   };
 }
 
-function placeOf(step: Step | undefined, files: readonly Trace[]): Place {
-  const file = step === undefined ? undefined : files[step.file];
-  if (step === undefined || file === undefined) throw new RangeError("there is no such event");
-  return { file: file.file, line: lineIn(file, step.place) };
-}
-
 /** Two files of the same server, or files that do not agree on the cluster. */
-function disagreement(
-  execution: string,
-  files: readonly Trace[],
-  servers: readonly string[],
-): MalformedTrace | undefined {
+function disagreement(execution: string, files: readonly Trace[]): Malformed | undefined {
+  const { servers = [], voters } = files[0]?.header ?? {};
   const fileOf = new Map<string, string>();
   for (const { file, header } of files) {
     const server = header.server ?? "";
     const other = fileOf.get(server);
     if (other !== undefined) {
-      return headerFault(
+      return faultIn(
         file,
         "server",
         `${other} is of server ${server} in execution ${execution} too. Remove one of them`,
@@ -123,16 +105,15 @@ function disagreement(
     }
     fileOf.set(server, file);
     if (!sameServers(header.servers, servers)) {
-      return headerFault(
+      return faultIn(
         file,
         "servers",
         `the cluster of execution ${execution} is ${servers.join(", ")} in ${files[0]?.file}. ` +
           "Give every file of an execution the same servers",
       );
     }
-    const voters = files[0]?.header.voters;
     if (!sameServers(header.voters ?? [], voters ?? [])) {
-      return headerFault(
+      return faultIn(
         file,
         "voters",
         `in ${files[0]?.file} they are ${voters?.join(", ") ?? "not named"}. ` +
@@ -143,38 +124,24 @@ function disagreement(
   return undefined;
 }
 
-function headerFault(file: string, field: string, message: string): MalformedTrace {
-  return {
-    file,
-    line: 1,
-    field,
-    message: `${file}:1: ${field === "" ? "" : `${field}: `}${message}.`,
-  };
+/** @param line by default that of the header */
+function faultIn(file: string, field: string, text: string, line = 1): Malformed {
+  const message = `${file}:${line}: ${field === "" ? "" : `${field}: `}${text}.`;
+  return { kind: "malformed", malformed: { file, line, field, message } };
 }
 
 /** A receipt from a server whose file is missing. */
-function missingSender(
-  execution: string,
-  files: readonly Trace[],
-  servers: readonly string[],
-): MalformedTrace | undefined {
-  const present = new Set(files.map((file) => file.header.server));
-  const missing = servers.filter((server) => !present.has(server));
+function missingSender(execution: string, files: readonly Trace[]): Malformed | undefined {
+  const missing = missingServers(files);
   if (missing.length === 0) return undefined;
   for (const trace of files) {
-    const { file } = trace;
     for (const [place, event] of trace.events.entries()) {
       const sender = event.received === undefined ? undefined : senderOf(event.received);
       if (sender === undefined || !missing.includes(sender)) continue;
-      const line = lineIn(trace, place);
-      return {
-        file,
-        line,
-        field: "received",
-        message:
-          `${file}:${line}: received: ${event.received} was sent by ${sender}, and there is no file ` +
-          `of ${sender} in execution ${execution} that can be read. Add that file, or correct it.`,
-      };
+      const text =
+        `${event.received} was sent by ${sender}, and there is no file ` +
+        `of ${sender} in execution ${execution} that can be read. Add that file, or correct it`;
+      return faultIn(trace.file, "received", text, lineIn(trace, place));
     }
   }
   return undefined;
@@ -186,34 +153,17 @@ export function senderOf(id: string): string {
 }
 
 function orderByCause(files: readonly Trace[]): readonly Step[] {
-  const sentSomewhere = new Set(files.flatMap((file) => file.events.flatMap(idsSent)));
-  const sent = new Set<string>();
-  const next = files.map(() => 0);
+  const unsent = new Set(files.flatMap((file) => file.events.flatMap(idsSent)));
+  const heads = files.map((trace) => ({ trace, place: 0 }));
+  const isOpen = ({ trace, place }: Step) => place < trace.events.length;
+  const eventOf = ({ trace, place }: Step) => trace.events[place] as TraceEvent;
+  const isReady = (head: Step) => isOpen(head) && !unsent.has(eventOf(head).received ?? "");
   const steps: Step[] = [];
-  const isReady = (event: TraceEvent) =>
-    event.received === undefined || sent.has(event.received) || !sentSomewhere.has(event.received);
-  const take = (file: number, event: TraceEvent) => {
-    const place = next[file] ?? 0;
-    next[file] = place + 1;
-    steps.push({ file, place });
-    for (const id of idsSent(event)) sent.add(id);
-  };
   for (;;) {
-    let waiting: { readonly file: number; readonly event: TraceEvent } | undefined;
-    let taken = false;
-    for (const [file, { events }] of files.entries()) {
-      const event = events[next[file] ?? 0];
-      if (event === undefined) continue;
-      if (isReady(event)) {
-        take(file, event);
-        taken = true;
-        break;
-      }
-      waiting ??= { file, event };
-    }
-    if (taken) continue;
-    if (waiting === undefined) return steps;
-    take(waiting.file, waiting.event);
+    const head = heads.find(isReady) ?? heads.find(isOpen);
+    if (head === undefined) return steps;
+    for (const id of idsSent(eventOf(head))) unsent.delete(id);
+    steps.push({ trace: head.trace, place: head.place++ });
   }
 }
 

@@ -1,4 +1,6 @@
 /** What is checked: a trace, and where it is written. */
+
+import { FormFault, TraceFormatError } from "../../src/trace/error.ts";
 import type { TraceEvent, TraceHeader, TraceVariable } from "../../src/trace/format.ts";
 import { lineOfEvent, type Trace } from "../../src/trace/reader.ts";
 
@@ -73,4 +75,31 @@ export interface MalformedTrace {
   readonly field: string;
   /** What, where, and what to do. */
   readonly message: string;
+}
+
+/** Something malformed, among what comes of reading. */
+export interface Malformed {
+  readonly kind: "malformed";
+  readonly malformed: MalformedTrace;
+}
+
+/** A file or a path that is wrong as a whole. */
+export function malformedFile(file: string, message: string): Malformed {
+  return { kind: "malformed", malformed: { file, line: 0, field: "", message } };
+}
+
+/** What a TraceFormatError says; any other error is thrown again. */
+export function malformedBy(error: unknown): Malformed {
+  if (!(error instanceof TraceFormatError)) throw error;
+  const { file, line, field, message } = error;
+  return { kind: "malformed", malformed: { file, line, field, message } };
+}
+
+/** What a reader gives. @throws TraceFormatError for its FormFault, with the place */
+export function atLine<Result>(file: string, line: number, read: () => Result): Result {
+  try {
+    return read();
+  } catch (error) {
+    throw error instanceof FormFault ? new TraceFormatError(file, line, error) : error;
+  }
 }

@@ -11,7 +11,7 @@ import { actionCounts, coverageGaps, ruleCounts } from "../judging/coverage.ts";
 import type { Value } from "../judging/engine.ts";
 import { STYLE } from "./html-style.ts";
 import { nearActionText, nearestText, notAllText } from "./sections.ts";
-import { HEADLINES, messageOf, specText } from "./text.ts";
+import { factsOf, HEADLINES } from "./text.ts";
 import type { Timeline } from "./timeline.ts";
 import { legendHtml, timelineSvg } from "./timeline-svg.ts";
 
@@ -172,19 +172,17 @@ function findingsHtml({ kind, findings }: Explanation, title: string): string {
 }
 
 function factsHtml(divergence: Explanation): string {
-  const { received, decisions, minimal } = divergence;
-  const rules = decisions.map(({ rule, holds }) => `${rule} is ${holds}`).join(", ");
-  const facts: readonly (readonly [string, string | null])[] = [
-    ["Before it", divergence.stateText],
-    ["The event", divergence.event],
-    ["It received", received === null ? null : JSON.stringify(messageOf(received))],
-    ["The rules", rules === "" ? null : rules],
-    ["The spec", specText(divergence).join("; ") || null],
-    ["Minimal", minimal === null ? null : `${minimal.file} (${counted(minimal.events, "event")})`],
-    ["Replay", divergence.replay],
-  ];
-  const items = facts.flatMap(([name, fact]) =>
-    fact === null ? [] : [row(name, `<code>${text(fact)}</code>`)],
+  const facts = factsOf(divergence);
+  const items = Object.entries({
+    "Before it": facts.before,
+    "The event": [divergence.event],
+    "It received": facts.received,
+    "The rules": facts.rules,
+    "The spec": facts.spec,
+    Minimal: facts.minimal,
+    Replay: facts.replay,
+  }).map(([name, all]) =>
+    all.length === 0 ? "" : row(name, `<code>${text(all.join("; "))}</code>`),
   );
   return `<dl class="facts">${items.join("")}</dl>`;
 }

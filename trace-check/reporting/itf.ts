@@ -72,7 +72,8 @@ function itfValue(value: SpecValue | undefined, names: Names): unknown {
 }
 
 /** A function on servers as a map, a record as an object. */
-function itfFunction({ domain, values }: FunctionValue, names: Names): unknown {
+function itfFunction(value: FunctionValue, names: Names): unknown {
+  const [domain, values] = [value.domain, value.list()];
   if (domain.kind === "tuple") return values.map((each) => itfValue(each, names));
   const fields = values.map((each, place) => {
     const key = String(domain.key(place));

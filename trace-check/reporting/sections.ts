@@ -50,13 +50,11 @@ function plain(text: string): Sentence {
   return { text, facts: [] };
 }
 
-/** Without a meaning, its text has the facts. */
-function reasonSentence(reason: Reason): Sentence {
-  const { meaning, facts } = reason;
-  return {
-    text: reasonText(reason),
-    facts: meaning === undefined || facts === null ? [] : [facts],
-  };
+/** What speaks against the event, in the words of its rule; of a variable, both its values. */
+function reasonSentence({ name, holds, meaning, facts }: Reason): Sentence {
+  const says = holds === null ? name : `${name} is ${holds}`;
+  if (meaning === undefined) return plain(facts === null ? `${says}.` : `${says}: ${facts}`);
+  return { text: `${says}: ${meaningText(meaning)}`, facts: facts === null ? [] : [facts] };
 }
 
 function nearActionSentences(near: NearAction): readonly Sentence[] {
@@ -69,13 +67,6 @@ export function notAllText({ becauseIsAll, kind }: Explanation): readonly string
   return [
     "There may be more differences: the spec has no result for this action while that guard is false.",
   ];
-}
-
-/** What speaks against the event, in the words of its rule; of a variable, both its values. */
-export function reasonText({ name, holds, meaning, facts }: Reason): string {
-  const says = holds === null ? name : `${name} is ${holds}`;
-  if (meaning !== undefined) return `${says}: ${meaningText(meaning)}`;
-  return facts === null ? `${says}.` : `${says}: ${facts}`;
 }
 
 /** Which rules forgotten come nearest to the event, and what they leave. */

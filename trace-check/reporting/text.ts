@@ -1,8 +1,7 @@
 import { counted, withCommas } from "../../src/trace/counted.ts";
-import type { TraceMessage } from "../../src/trace/format.ts";
 import type { CheckResult } from "../check.ts";
 import type { EventBefore, ExplainedFinding, Explanation } from "../explaining/explain.ts";
-import { wrapped } from "../explaining/text.ts";
+import { cut, firstDifference, wrapped } from "../explaining/text.ts";
 import { actionCounts, coverageGaps, ruleCounts, unseenRules } from "../judging/coverage.ts";
 import type { Value } from "../judging/engine.ts";
 import { paragraphsOf, reportSections } from "./sections.ts";
@@ -63,6 +62,8 @@ export const HEADLINES: Readonly<Record<Explanation["kind"], string>> = {
 
 /** One divergence: the verdict first, then the reasons. */
 export function explanationText(divergence: Explanation, style: Style = PLAIN): string {
+  const facts = factsOf(divergence);
+  const received = facts.received.map((text) => cut(text, MOST_VALUE_TEXT));
   const where = `${divergence.file}:${divergence.line}`;
   const what = `${divergence.server} #${divergence.seq} ${divergence.action}`;
   return [
@@ -70,32 +71,37 @@ export function explanationText(divergence: Explanation, style: Style = PLAIN): 
     ...labelled("what", [style.strong(divergence.did)]),
     ...reportSections(divergence).flatMap((told) => labelled(told.label, paragraphsOf(told))),
     ...labelled("event", [divergence.event], Number.POSITIVE_INFINITY),
-    ...labelled(
-      "received",
-      divergence.received === null ? [] : [valueText(messageOf(divergence.received))],
-      Number.POSITIVE_INFINITY,
-    ),
-    ...labelled("before it", divergence.stateText === null ? [] : [divergence.stateText]),
+    ...labelled("received", received, Number.POSITIVE_INFINITY),
+    ...labelled("before it", facts.before),
     ...divergence.findings.flatMap((finding) => findingText(divergence.kind, finding)),
-    ...labelled("the rules", rulesSaid(divergence)),
-    ...labelled("the spec", specText(divergence)),
+    ...labelled("the rules", facts.rules),
+    ...labelled("the spec", facts.spec),
     ...labelled(
       "led here",
       divergence.before.map((event) => `${placeText(event, divergence)}: ${event.text}`),
     ),
-    ...labelled(
-      "minimal",
-      divergence.minimal === null
-        ? []
-        : [`${divergence.minimal.file} (${counted(divergence.minimal.events, "event")})`],
-    ),
-    ...labelled("replay", divergence.replay === null ? [] : [divergence.replay]),
+    ...labelled("minimal", facts.minimal),
+    ...labelled("replay", facts.replay),
     "",
   ].join("\n");
 }
 
+/** What a divergence rests on, as paragraphs: none where there is nothing to say. */
+export function factsOf(divergence: Explanation) {
+  const { received, stateText, decisions, minimal, replay } = divergence;
+  const rules = decisions.map(({ rule, holds }) => `${rule} is ${holds}`);
+  return {
+    received: received === null ? [] : [JSON.stringify({ ...received, id: undefined })],
+    before: stateText === null ? [] : [stateText],
+    rules: rules.length === 0 ? [] : [rules.join(", ")],
+    spec: specText(divergence),
+    minimal: minimal === null ? [] : [`${minimal.file} (${counted(minimal.events, "event")})`],
+    replay: replay === null ? [] : [replay],
+  };
+}
+
 /** Where the spec says otherwise, what it says there, and what that came to. */
-export function specText({ spec, conjunct, kind }: Explanation): readonly string[] {
+function specText({ spec, conjunct, kind }: Explanation): readonly string[] {
   if (spec === null) return [];
   if (conjunct === null || conjunct === undefined) return [spec];
   const says = kind === "mismatch" ? "gives the value" : "is false";
@@ -133,11 +139,11 @@ function findingText(kind: Explanation["kind"], finding: ExplainedFinding): read
 
 /** Of two long lists that begin alike, what comes after: cut, they could be the same text. */
 function sidesText({ expected, actual }: ExplainedFinding): readonly [string, string] {
-  const isLong = [expected, actual].some((value) => textOf(value).length > MOST_VALUE_TEXT);
+  const isLong = [expected, actual].some((value) => JSON.stringify(value).length > MOST_VALUE_TEXT);
   if (!isLong || !Array.isArray(expected) || !Array.isArray(actual)) {
     return [valueText(expected), valueText(actual)];
   }
-  const differs = expected.findIndex((item, i) => textOf(item) !== textOf(actual[i] ?? null));
+  const differs = firstDifference(expected, actual);
   const alike = differs < 0 ? expected.length : differs;
   if (alike === 0) return [valueText(expected), valueText(actual)];
   const after = (list: readonly Value[]): string =>
@@ -145,24 +151,8 @@ function sidesText({ expected, actual }: ExplainedFinding): readonly [string, st
   return [after(expected), after(actual)];
 }
 
-/** A message as a value to be shown. */
-export function messageOf(message: TraceMessage): Value {
-  const { id: _, ...fields } = message;
-  return JSON.parse(JSON.stringify(fields)) as Value;
-}
-
-function rulesSaid({ decisions }: Explanation): readonly string[] {
-  if (decisions.length === 0) return [];
-  return [decisions.map(({ rule, holds }) => `${rule} is ${holds}`).join(", ")];
-}
-
-function textOf(value: Value): string {
-  return JSON.stringify(value);
-}
-
 function valueText(value: Value): string {
-  const text = textOf(value);
-  return text.length <= MOST_VALUE_TEXT ? text : `${text.slice(0, MOST_VALUE_TEXT - 1)}…`;
+  return cut(JSON.stringify(value), MOST_VALUE_TEXT);
 }
 
 /** The counts, at the end. */
