@@ -14,14 +14,7 @@ import {
 } from "./quantifiers.ts";
 import { except, functionApplied, record, setOfRecords } from "./records.ts";
 import { type Context, TOP } from "./scope.ts";
-import {
-  type Application,
-  type Argument,
-  type Expression,
-  isExpression,
-  operandAt,
-  refuse,
-} from "./tree.ts";
+import { type Application, type Argument, operandAt, refuse } from "./tree.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
 type Write = (writer: ExpressionWriter, expression: Application, context: Context) => Code;
@@ -129,12 +122,10 @@ function conditional(writer: ExpressionWriter, expression: Application, context:
 /** The arms of a CASE as pairs of a condition (null for OTHER) and a result. */
 export function armsOf(
   expression: Application,
-): readonly { readonly condition: Expression | null; readonly result: Expression }[] {
+): readonly { readonly condition: Argument | null; readonly result: Argument }[] {
   return expression.operands.map((arm) => {
     const [condition, result] = arm.kind === "apply" ? arm.operands : [];
     if (condition === undefined || result === undefined)
-      return refuse("a CASE of this form", arm.place);
-    if (!isExpression(condition) || !isExpression(result))
       return refuse("a CASE of this form", arm.place);
     const isOther = condition.kind === "string" && condition.value === "$Other";
     return { condition: isOther ? null : condition, result };

@@ -11,14 +11,12 @@ const COMMENT = /\\\*.*$|\(\*.*?\*\)/g;
  */
 export function conjunctTexts(folder: string): (place: Place) => string {
   const modules = new Map<string, readonly string[]>();
-  const linesOf = (module: string): readonly string[] => {
-    const known = modules.get(module);
-    if (known !== undefined) return known;
-    const lines = readFileSync(join(folder, `${module}.tla`), "utf8").split("\n");
+  return ({ module, line, column }) => {
+    const file = join(folder, `${module}.tla`);
+    const lines = modules.get(module) ?? readFileSync(file, "utf8").split("\n");
     modules.set(module, lines);
-    return lines;
+    return textFrom(lines, line, column);
   };
-  return ({ module, line, column }) => textFrom(linesOf(module), line, column);
 }
 
 /** `line` and `column` are counted from 1. */

@@ -93,44 +93,29 @@ class Parser {
   }
 
   #primary(): PrintedValue {
-    if (this.skip("<<")) return { kind: "sequence", items: this.#items(">>") };
-    if (this.skip("{")) return { kind: "set", items: this.#items("}") };
-    if (this.skip("[")) return this.#record();
-    if (this.skip("(")) return this.#function();
+    const item = () => this.value();
+    const field = () => this.#pair(this.word(), "|->");
+    const point = () => this.#pair(showValue(this.value()), ":>");
+    if (this.skip("<<")) return { kind: "sequence", items: this.#items(">>", item) };
+    if (this.skip("{")) return { kind: "set", items: this.#items("}", item) };
+    if (this.skip("[")) return { kind: "record", parts: new Map(this.#items("]", field)) };
+    if (this.skip("(")) return { kind: "function", parts: new Map(this.#items(")", point, "@@")) };
     if (this.#text[this.#position] === '"') return { kind: "atom", text: this.#string() };
     return { kind: "atom", text: this.word() };
   }
 
-  #items(close: string): readonly PrintedValue[] {
-    const items: PrintedValue[] = [];
+  #items<Item>(close: string, item: () => Item, between = ","): readonly Item[] {
+    const items: Item[] = [];
     if (this.skip(close)) return items;
-    do items.push(this.value());
-    while (this.skip(","));
+    do items.push(item());
+    while (this.skip(between));
     this.expect(close);
     return items;
   }
 
-  #record(): PrintedValue {
-    const parts = new Map<string, PrintedValue>();
-    if (this.skip("]")) return { kind: "record", parts };
-    do {
-      const name = this.word();
-      this.expect("|->");
-      parts.set(name, this.value());
-    } while (this.skip(","));
-    this.expect("]");
-    return { kind: "record", parts };
-  }
-
-  #function(): PrintedValue {
-    const parts = new Map<string, PrintedValue>();
-    do {
-      const argument = showValue(this.value());
-      this.expect(":>");
-      parts.set(argument, this.value());
-    } while (this.skip("@@"));
-    this.expect(")");
-    return { kind: "function", parts };
+  #pair(key: string, arrow: string): readonly [string, PrintedValue] {
+    this.expect(arrow);
+    return [key, this.value()];
   }
 
   #string(): string {

@@ -2,7 +2,7 @@
  * `spec/trace.schema.json` with what the spec says of actions, messages and variables. All else in
  * it, the descriptions of those too, is by hand and stays.
  */
-import { fieldsOfEvent } from "../../protocol/index.ts";
+import { fieldsOfEvent, ROLES } from "../../protocol/index.ts";
 import type { Domain } from "./declared-types.ts";
 import type { ActionFacts, VariableFacts, Vocabulary } from "./vocabulary.ts";
 
@@ -115,7 +115,7 @@ function schemaOfValue(name: string, domain: Domain): Json {
     case "servers":
       return { type: "array", items: ref("serverName"), uniqueItems: true };
     case "role":
-      return { enum: ["Follower", "Candidate", "Leader"] };
+      return { enum: ROLES };
     case "entries":
       return ref("entries");
     case "records":
