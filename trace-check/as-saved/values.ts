@@ -158,7 +158,10 @@ export function optional<Name extends string, Result>(
 ): Record<Name, Result> | null {
   const value = fields[name];
   if (value === undefined || value === null) return null;
-  return { [name]: within(name, () => read(value)) } as Record<Name, Result>;
+  // A literal with a computed key takes longer to make.
+  const field = {} as Record<Name, Result>;
+  field[name] = within(name, () => read(value));
+  return field;
 }
 
 /** What a reader gives; its fault is told from the field that holds the value. */

@@ -59,13 +59,15 @@ export class CallReader {
     const server = within("server", () =>
       member(fields.server ?? this.#header.server, this.#servers),
     );
-    const { sent, state, restarted, initial } = fields;
+    const { received = null, sent, state, restarted, initial } = fields;
     return {
       server,
       isRestart: restarted === true,
       isInitial: initial === true,
-      received: null,
-      ...optional(fields, "received", (message) => this.#message(message, { to: server })),
+      received:
+        received === null
+          ? null
+          : within("received", () => this.#message(received, { to: server })),
       sent: asArray(sent ?? [], "the messages sent").flatMap(
         (message, place) =>
           within(`sent[${place}]`, () => this.#message(message, { from: server })) ?? [],
