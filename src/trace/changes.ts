@@ -132,6 +132,24 @@ export function changesSince(
   return changed;
 }
 
+const BY_NAME = [
+  "role",
+  "currentTerm",
+  "votedFor",
+  "log",
+  "votesGranted",
+  "commitIndex",
+  "lastApplied",
+  "snapshotIndex",
+  "round",
+  "nextIndex",
+  "matchIndex",
+  "confirmedRound",
+];
+
+/** The variables that `isAsTold` does not know: one that the spec gains is recorded all the same. */
+const NOT_BY_NAME = VARIABLES.filter((name) => !BY_NAME.includes(name));
+
 /**
  * Whether a leader has nothing new but for its log, as when it takes a command: most steps do that. One
  * look at each variable by its own name takes a fraction of the time of the loops for all of them.
@@ -152,7 +170,8 @@ function isAsTold(
     server.round === told.round &&
     areSameIndexes(server.nextIndex, told.nextIndex, servers) &&
     areSameIndexes(server.matchIndex, told.matchIndex, servers) &&
-    areSameIndexes(server.confirmedRound, told.confirmedRound, servers)
+    areSameIndexes(server.confirmedRound, told.confirmedRound, servers) &&
+    NOT_BY_NAME.every((variable) => server[variable] === told[variable])
   );
 }
 
