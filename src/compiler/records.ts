@@ -97,7 +97,7 @@ function changed(
 ): string {
   const [key, ...deeper] = path;
   if (key === undefined) return value(f);
-  const base = writer.output.temporary("base", "R.FunctionValue");
+  const base = writer.output.temporary("base", "runtime.FunctionValue");
   const place = writer.output.temporary("place", "number");
   const at = `R.valueAt(${base}, ${place})`;
   const found = `${place} = R.placeOf(${base}, ${writer.value(key, context).js})`;

@@ -142,11 +142,14 @@ function engineText(
   const [types, ...rest] = body.split("\n/** The constants of module");
   return [
     GENERATED,
-    'import * as R from "../runtime.ts";',
+    'import * as runtime from "../runtime.ts";',
     'import type { CompiledSpec, Constants, Foreign } from "../spec.ts";',
     ...(explaining === null ? [] : ['import type { ExplainedText } from "../explained.ts";']),
     "",
-    "type Value = R.Value;",
+    "// V8 takes the fields of an object for constants, but looks up those of a module at each call.",
+    "const R = { ...runtime };",
+    "",
+    "type Value = runtime.Value;",
     types?.trimEnd() ?? "",
     "",
     "/** The spec, for constants and for what it leaves to whoever runs it. */",

@@ -98,6 +98,14 @@ function unescaped(text: string): string {
 }
 
 const ZERO = 0x30;
+const COLON = 0x3a;
+
+/** Negative where there is none. For a few characters, `lastIndexOf` takes several times as long. */
+function colonBefore(text: string, end: number): number {
+  let at = end - 1;
+  while (at >= 0 && text.charCodeAt(at) !== COLON) at--;
+  return at;
+}
 
 /** The number of decimal digits from `start` to before `end` of a text; -1 where it is none. */
 function numberIn(text: string, start: number, end: number): number {
@@ -129,8 +137,8 @@ export class ReceiptCounts {
 
   /** Counts a receipt of the message with this id, `server:seq:k`; none where it is no id. */
   add(id: string): void {
-    const beforeK = id.lastIndexOf(":");
-    const beforeSeq = id.lastIndexOf(":", beforeK - 1);
+    const beforeK = colonBefore(id, id.length);
+    const beforeSeq = colonBefore(id, beforeK);
     if (beforeSeq < 0) return;
     const seq = numberIn(id, beforeSeq + 1, beforeK);
     const k = numberIn(id, beforeK + 1, id.length);

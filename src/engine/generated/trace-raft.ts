@@ -2,10 +2,13 @@
 // biome-ignore-all format: generated
 // biome-ignore-all lint: generated
 // biome-ignore-all assist: generated
-import * as R from "../runtime.ts";
+import * as runtime from "../runtime.ts";
 import type { CompiledSpec, Constants, Foreign } from "../spec.ts";
 
-type Value = R.Value;
+// V8 takes the fields of an object for constants, but looks up those of a module at each call.
+const R = { ...runtime };
+
+type Value = runtime.Value;
 type State = {
   configurations: Value;
   confirmedRound: Value;
@@ -312,7 +315,7 @@ function IsJoint(configuration: Value): boolean {
 
 /** NewVotersAlone, module RaftMembership, line 85. */
 function NewVotersAlone(configuration: Value): Value {
-let base!: R.FunctionValue, place!: number, base_2!: R.FunctionValue, place_2!: number;
+let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
   return (base_2 = R.changeable((base = R.changeable(configuration), place = R.placeOf(base, "voters"), place < 0 ? base : R.replaced(base, place, R.field(configuration, field_newVoters)))), place_2 = R.placeOf(base_2, "newVoters"), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.EMPTY_SET));
 }
 
@@ -430,7 +433,7 @@ function ChangeConfigurationInTrace_step(now: State, after: State, e: Value, s: 
   if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(18, R.apply(now.role, s), "Leader"))) {
     if ((LatestChangeIsCommitted(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(19, s))) {
       MayFollow_step(now, after, s, (next ??= R.apply(R.field(e, field_configuration), 1)), () => {
-        let base!: R.FunctionValue, place!: number;
+        let base!: runtime.FunctionValue, place!: number;
         {
           const logBefore = after.log;
           const logAfter = (base = R.changeable(now.log), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.Append(R.valueAt(base, place), R.record(shape_term_command, [R.apply(now.currentTerm, s), R.field(Event(now), field_command)]))));
@@ -493,7 +496,7 @@ const field_action = R.fieldName("action");
 
 /** VolatileStateEndsWithRole, module Raft, line 291: makes states. */
 function VolatileStateEndsWithRole_step(now: State, after: State, s: Value, then: () => void): void {
-  let base!: R.FunctionValue, place!: number, base_2!: R.FunctionValue, place_2!: number, base_3!: R.FunctionValue, place_3!: number;
+  let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number;
   {
     const votesGrantedBefore = after.votesGranted;
     const votesGrantedAfter = (R.equal(R.apply(R.primed(after.role, "role'"), s), "Candidate") ? now.votesGranted : (base = R.changeable(now.votesGranted), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.EMPTY_SET)));
@@ -523,7 +526,7 @@ function VolatileStateEndsWithRole_step(now: State, after: State, s: Value, then
 
 /** StepDown, module RaftLeadership, line 45: makes states. */
 function StepDown_step(now: State, after: State, s: Value, then: () => void): void {
-  let base!: R.FunctionValue, place!: number;
+  let base!: runtime.FunctionValue, place!: number;
   if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(45, R.apply(now.role, s), "Leader"))) {
     {
       const roleBefore = after.role;
@@ -568,7 +571,7 @@ function StepDown_step(now: State, after: State, s: Value, then: () => void): vo
 
 /** ReadsEndWithRole, module RaftReads, line 92: makes states. */
 function ReadsEndWithRole_step(now: State, after: State, s: Value, then: () => void): void {
-  let base!: R.FunctionValue, place!: number, base_2!: R.FunctionValue, place_2!: number, base_3!: R.FunctionValue, place_3!: number;
+  let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number;
   if ((R.equal(R.apply(now.role, s), "Leader") && !R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader"))) {
     {
       const roundBefore = after.round;
@@ -665,7 +668,7 @@ const shape_type_from_to_term_lastLogIndex_lastLogTerm = R.recordShape(["type","
 
 /** Timeout, module Raft, line 331: makes states. */
 function Timeout_step(now: State, after: State, s: Value, then: () => void): void {
-  let base!: R.FunctionValue, place!: number, base_2!: R.FunctionValue, place_2!: number, base_3!: R.FunctionValue, place_3!: number, base_4!: R.FunctionValue, place_4!: number;
+  let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number, base_4!: runtime.FunctionValue, place_4!: number;
   if ((!R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(70, R.apply(now.role, s), "Leader"))) {
     {
       const currentTermBefore = after.currentTerm;
@@ -844,7 +847,7 @@ function LatestAnswer(now: State, s: Value, read: Value): Value {
 
 /** Answer, module RaftReads, line 166: makes states. */
 function Answer_step(now: State, after: State, s: Value, read: Value, then: () => void): void {
-  let base!: R.FunctionValue, place!: number;
+  let base!: runtime.FunctionValue, place!: number;
   {
     const readsBefore = after.reads;
     const readsAfter = (base = R.changeable(now.reads), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.difference(R.valueAt(base, place), R.setOf([read]))));
@@ -1024,7 +1027,7 @@ function RoleAfter(now: State, s: Value, m: Value): Value {
 
 /** AdoptTerm, module Raft, line 305: makes states. */
 function AdoptTerm_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
-  let base!: R.FunctionValue, place!: number, base_2!: R.FunctionValue, place_2!: number, base_3!: R.FunctionValue, place_3!: number;
+  let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number;
   {
     const currentTermBefore = after.currentTerm;
     const currentTermAfter = (base = R.changeable(now.currentTerm), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, TermAfter(now, s, m)));
@@ -1136,7 +1139,7 @@ function Ignore_step(now: State, after: State, then: () => void): void {
 
 /** HandleConfirmLeadershipResponse, module RaftReads, line 149: makes states. */
 function HandleConfirmLeadershipResponse_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
-  let base!: R.FunctionValue, place!: number, base_2!: R.FunctionValue, place_2!: number;
+  let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
   if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(128, m))) {
     if ((R.equal(R.field(m, field_type), "ConfirmLeadershipResponse")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(129, R.field(m, field_type), "ConfirmLeadershipResponse"))) {
       if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(130, R.field(m, field_to), s))) {
@@ -1273,7 +1276,7 @@ function RoleUnderLeader(now: State, s: Value, m: Value): Value {
 
 /** HearLeader, module Raft, line 315: makes states. */
 function HearLeader_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
-  let base!: R.FunctionValue, place!: number, base_2!: R.FunctionValue, place_2!: number, base_3!: R.FunctionValue, place_3!: number;
+  let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number;
   {
     const currentTermBefore = after.currentTerm;
     const currentTermAfter = (base = R.changeable(now.currentTerm), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, TermAfter(now, s, m)));
@@ -1350,7 +1353,7 @@ function HandleConfirmLeadershipRequest_step(now: State, after: State, s: Value,
 
 /** ConfirmLeadership, module RaftReads, line 117: makes states. */
 function ConfirmLeadership_step(now: State, after: State, s: Value, then: () => void): void {
-  let base!: R.FunctionValue, place!: number;
+  let base!: runtime.FunctionValue, place!: number;
   if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(185, R.apply(now.role, s), "Leader"))) {
     {
       const roundBefore = after.round;
@@ -1456,7 +1459,7 @@ const shape_round_index_committedBefore = R.recordShape(["round","index","commit
 
 /** ReadRequest, module RaftReads, line 106: makes states. */
 function ReadRequest_step(now: State, after: State, s: Value, then: () => void): void {
-  let base!: R.FunctionValue, place!: number;
+  let base!: runtime.FunctionValue, place!: number;
   if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(203, R.apply(now.role, s), "Leader"))) {
     if ((HasCommittedInTerm(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(204, s))) {
       {
@@ -1562,7 +1565,7 @@ const shape_type_from_to_term_success_prevLogIndex_lastLogIndex = R.recordShape(
 
 /** HandleInstallSnapshotRequest, module RaftSnapshots, line 108: makes states. */
 function HandleInstallSnapshotRequest_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
-  let base!: R.FunctionValue, place!: number, base_2!: R.FunctionValue, place_2!: number, base_3!: R.FunctionValue, place_3!: number, base_4!: R.FunctionValue, place_4!: number, base_5!: R.FunctionValue, place_5!: number;
+  let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number, base_4!: runtime.FunctionValue, place_4!: number, base_5!: runtime.FunctionValue, place_5!: number;
   if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(222, m))) {
     if ((R.equal(R.field(m, field_type), "InstallSnapshotRequest")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(223, R.field(m, field_type), "InstallSnapshotRequest"))) {
       if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(224, R.field(m, field_to), s))) {
@@ -1737,7 +1740,7 @@ function MayCompact(now: State, s: Value, index: Value): boolean {
 
 /** CompactLog, module RaftSnapshots, line 68: makes states. */
 function CompactLog_step(now: State, after: State, s: Value, index: Value, then: () => void): void {
-  let base!: R.FunctionValue, place!: number;
+  let base!: runtime.FunctionValue, place!: number;
   if ((R.isInInterval(index, R.add(R.apply(now.snapshotIndex, s), 1), LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(265, index, R.interval(R.add(R.apply(now.snapshotIndex, s), 1), LastIndex(now, s))))) {
     if ((MayCompact(now, s, index)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(266, s, index))) {
       {
@@ -1851,7 +1854,7 @@ function LogOnStorage(now: State, s: Value): Value {
 
 /** RestartFromSnapshot, module RaftSnapshots, line 145: makes states. */
 function RestartFromSnapshot_step(now: State, after: State, s: Value, then: () => void): void {
-  let base!: R.FunctionValue, place!: number, base_2!: R.FunctionValue, place_2!: number, base_3!: R.FunctionValue, place_3!: number, base_4!: R.FunctionValue, place_4!: number, base_5!: R.FunctionValue, place_5!: number, base_6!: R.FunctionValue, place_6!: number, base_7!: R.FunctionValue, place_7!: number;
+  let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number, base_4!: runtime.FunctionValue, place_4!: number, base_5!: runtime.FunctionValue, place_5!: number, base_6!: runtime.FunctionValue, place_6!: number, base_7!: runtime.FunctionValue, place_7!: number;
   {
     const currentTermBefore = after.currentTerm;
     const currentTermAfter = (base = R.changeable(now.currentTerm), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, RecoveredCurrentTerm(now, s)));
@@ -1947,7 +1950,7 @@ function MayApply(now: State, s: Value, index: Value): boolean {
 
 /** Apply, module Raft, line 519: makes states. */
 function Apply_step(now: State, after: State, s: Value, index: Value, then: () => void): void {
-  let base!: R.FunctionValue, place!: number;
+  let base!: runtime.FunctionValue, place!: number;
   if ((R.isInInterval(index, R.add(R.apply(now.lastApplied, s), 1), LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(294, index, R.interval(R.add(R.apply(now.lastApplied, s), 1), LastIndex(now, s))))) {
     if ((MayApply(now, s, index)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(295, s, index))) {
       {
@@ -2037,13 +2040,13 @@ function CommittedInPlace(now: State, s: Value, index: Value): Value {
 let known!: number, isInPlace!: boolean, lowered!: Value;
   known = R.Len(now.committed);
   isInPlace = (R.equal(known, 0) || R.lessOrEqual(R.field(R.apply(now.committed, Min(known, index)), field_term), R.apply(now.currentTerm, s)));
-  lowered = ((isInPlace && !R.truth(WholeProperties)) ? now.committed : R.makeFunction(R.interval(1, known), (i_2) => { let base_2!: R.FunctionValue, place_2!: number; return (R.lessOrEqual(i_2, index) ? (base_2 = R.changeable(R.apply(now.committed, i_2)), place_2 = R.placeOf(base_2, "term"), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, Min(R.valueAt(base_2, place_2), R.apply(now.currentTerm, s)))) : R.apply(now.committed, i_2)); }));
+  lowered = ((isInPlace && !R.truth(WholeProperties)) ? now.committed : R.makeFunction(R.interval(1, known), (i_2) => { let base_2!: runtime.FunctionValue, place_2!: number; return (R.lessOrEqual(i_2, index) ? (base_2 = R.changeable(R.apply(now.committed, i_2)), place_2 = R.placeOf(base_2, "term"), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, Min(R.valueAt(base_2, place_2), R.apply(now.currentTerm, s)))) : R.apply(now.committed, i_2)); }));
   return R.concat(lowered, R.makeFunction(R.interval(1, R.subtract(index, known)), (i_3) => R.record(shape_term_entry, [R.apply(now.currentTerm, s), R.apply(R.apply(now.log, s), R.add(known, i_3))])));
 }
 
 /** AdvanceCommitIndexInTrace, module TraceOperators, line 124: makes states. */
 function AdvanceCommitIndexInTrace_step(now: State, after: State, e: Value, s: Value, then: () => void): void {
-  let index!: Value, servers!: Value, index_2!: Value, base!: R.FunctionValue, place!: number, index_3!: Value, index_4!: Value, base_2!: R.FunctionValue, place_2!: number;
+  let index!: Value, servers!: Value, index_2!: Value, base!: runtime.FunctionValue, place!: number, index_3!: Value, index_4!: Value, base_2!: runtime.FunctionValue, place_2!: number;
   if (R.truth(MembersChange)) {
     if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(313, R.apply(now.role, s), "Leader"))) {
       if ((R.isInInterval((index ??= R.field(e, field_index)), R.add(R.apply(now.commitIndex, s), 1), LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(314, (index ??= R.field(e, field_index)), R.interval(R.add(R.apply(now.commitIndex, s), 1), LastIndex(now, s))))) {
@@ -2217,7 +2220,7 @@ function MatchIndexAfter(now: State, s: Value, m: Value): Value {
 
 /** HandleAppendEntriesResponse, module Raft, line 473: makes states. */
 function HandleAppendEntriesResponse_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
-  let base!: R.FunctionValue, place!: number, base_2!: R.FunctionValue, place_2!: number;
+  let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
   if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(349, m))) {
     if ((R.equal(R.field(m, field_type), "AppendEntriesResponse")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(350, R.field(m, field_type), "AppendEntriesResponse"))) {
       if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(351, R.field(m, field_to), s))) {
@@ -2233,7 +2236,7 @@ function HandleAppendEntriesResponse_step(now: State, after: State, s: Value, m:
               if (R.agree(matchIndexBefore, matchIndexAfter)) {
                 after.matchIndex = matchIndexAfter;
                 for (const next of R.enumerated(LoggedNextIndex(now, s, (R.truth(IsAcknowledgement(m)) ? MatchIndexAfter(now, s, m) : R.apply(R.apply(now.matchIndex, s), R.field(m, field_from)))))) {
-                  let base_3!: R.FunctionValue, place_3!: number, base_4!: R.FunctionValue, place_4!: number;
+                  let base_3!: runtime.FunctionValue, place_3!: number, base_4!: runtime.FunctionValue, place_4!: number;
                   {
                     const nextIndexBefore = after.nextIndex;
                     const nextIndexAfter = (base_3 = R.changeable(now.nextIndex), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, (base_4 = R.changeable(R.valueAt(base_3, place_3)), place_4 = R.placeOf(base_4, R.field(m, field_from)), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, next))));
@@ -2408,7 +2411,7 @@ function AcknowledgedIndex(now: State, s: Value, m: Value): number {
 
 /** HandleAppendEntriesRequest, module Raft, line 442: makes states. */
 function HandleAppendEntriesRequest_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
-  let base!: R.FunctionValue, place!: number, base_2!: R.FunctionValue, place_2!: number;
+  let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
   if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(365, m))) {
     if ((R.equal(R.field(m, field_type), "AppendEntriesRequest")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(366, R.field(m, field_type), "AppendEntriesRequest"))) {
       if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(367, R.field(m, field_to), s))) {
@@ -2488,7 +2491,7 @@ function SendAppendEntriesInTrace_step(now: State, after: State, e: Value, s: Va
         if ((R.lessOrEqual(R.add((prevLogIndex_2 ??= prevLogIndex), (count_2 ??= (count ??= R.field(e, field_count)))), LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(381, R.add((prevLogIndex_2 ??= prevLogIndex), (count_2 ??= (count ??= R.field(e, field_count)))), LastIndex(now, s)))) {
           SendAndForget_step(now, after, R.setOf([R.record(shape_type_from_to_term_prevLogIndex_prevLogTerm_entries_leaderCommit, ["AppendEntriesRequest", s, (p_2 ??= (p ??= R.field(e, field_to))), R.apply(now.currentTerm, s), (prevLogIndex_2 ??= prevLogIndex), (index = (prevLogIndex_2 ??= prevLogIndex), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term))), R.SubSeq(R.apply(now.log, s), R.add((prevLogIndex_2 ??= prevLogIndex), 1), R.add((prevLogIndex_2 ??= prevLogIndex), (count_2 ??= (count ??= R.field(e, field_count))))), R.apply(now.commitIndex, s)])]), () => {
             for (const next of R.enumerated(LoggedNextIndex(now, s, R.apply(R.apply(now.matchIndex, s), (p_2 ??= (p ??= R.field(e, field_to))))))) {
-              let base!: R.FunctionValue, place!: number, base_2!: R.FunctionValue, place_2!: number;
+              let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
               {
                 const nextIndexBefore = after.nextIndex;
                 const nextIndexAfter = (base = R.changeable(now.nextIndex), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, (base_2 = R.changeable(R.valueAt(base, place)), place_2 = R.placeOf(base_2, (p_2 ??= (p ??= R.field(e, field_to)))), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, next))));
@@ -2549,7 +2552,7 @@ function SendAppendEntriesInTrace_step(now: State, after: State, e: Value, s: Va
 
 /** AppendEntry, module Raft, line 400: makes states. */
 function AppendEntry_step(now: State, after: State, s: Value, command: Value, then: () => void): void {
-  let base!: R.FunctionValue, place!: number;
+  let base!: runtime.FunctionValue, place!: number;
   {
     const logBefore = after.log;
     const logAfter = (base = R.changeable(now.log), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.Append(R.valueAt(base, place), R.record(shape_term_command, [R.apply(now.currentTerm, s), command]))));
@@ -2625,7 +2628,7 @@ const shape_term_leader = R.recordShape(["term","leader"]);
 
 /** Lead, module Raft, line 379: makes states. */
 function Lead_step(now: State, after: State, s: Value, then: () => void): void {
-  let base!: R.FunctionValue, place!: number, base_2!: R.FunctionValue, place_2!: number, base_3!: R.FunctionValue, place_3!: number, base_4!: R.FunctionValue, place_4!: number;
+  let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number, base_4!: runtime.FunctionValue, place_4!: number;
   {
     const roleBefore = after.role;
     const roleAfter = (base = R.changeable(now.role), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, "Leader"));
@@ -2759,7 +2762,7 @@ function VoteIsGranted(m: Value): Value {
 
 /** HandleRequestVoteResponse, module Raft, line 365: makes states. */
 function HandleRequestVoteResponse_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
-  let base!: R.FunctionValue, place!: number;
+  let base!: runtime.FunctionValue, place!: number;
   if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(453, m))) {
     if ((R.equal(R.field(m, field_type), "RequestVoteResponse")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(454, R.field(m, field_type), "RequestVoteResponse"))) {
       if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(455, R.field(m, field_to), s))) {
@@ -2885,7 +2888,7 @@ const shape_type_from_to_term_voteGranted = R.recordShape(["type","from","to","t
 
 /** HandleRequestVoteRequest, module Raft, line 346: makes states. */
 function HandleRequestVoteRequest_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
-  let granted!: boolean, base!: R.FunctionValue, place!: number;
+  let granted!: boolean, base!: runtime.FunctionValue, place!: number;
   if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(469, m))) {
     if ((R.equal(R.field(m, field_type), "RequestVoteRequest")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(470, R.field(m, field_type), "RequestVoteRequest"))) {
       if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(471, R.field(m, field_to), s))) {
@@ -2895,7 +2898,7 @@ function HandleRequestVoteRequest_step(now: State, after: State, s: Value, m: Va
           if (R.agree(votedForBefore, votedForAfter)) {
             after.votedFor = votedForAfter;
             SendAndForget_step(now, after, R.setOf([R.record(shape_type_from_to_term_voteGranted, ["RequestVoteResponse", s, R.field(m, field_from), TermAfter(now, s, m), (granted ??= (!TermIsStale(now, s, m) && VoteIsFree(s, m, VoteAfter(now, s, m)) && LogIsUpToDate(now, s, m)))])]), () => {
-              let base_2!: R.FunctionValue, place_2!: number, base_3!: R.FunctionValue, place_3!: number;
+              let base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number;
               {
                 const currentTermBefore = after.currentTerm;
                 const currentTermAfter = (base_2 = R.changeable(now.currentTerm), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, TermAfter(now, s, m)));
@@ -2945,7 +2948,7 @@ function HandleRequestVoteRequest_step(now: State, after: State, s: Value, m: Va
 
 /** Take, module TraceActions, line 31: makes states. */
 function Take_step(now: State, after: State, e: Value, s: Value, then: () => void): void {
-  let p!: Value, p_2!: Value, index!: Value, command!: Value, base_3!: R.FunctionValue, place_3!: number;
+  let p!: Value, p_2!: Value, index!: Value, command!: Value, base_3!: runtime.FunctionValue, place_3!: number;
   R.currentStep.action = "Take";
   if (R.equal(R.field(e, field_action), "Timeout")) {
     Timeout_step(now, after, s, () => {
@@ -3269,7 +3272,7 @@ function Take_step(now: State, after: State, e: Value, s: Value, then: () => voi
                                   if ((R.greater(R.apply(now.snapshotIndex, s), 0)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(247, R.apply(now.snapshotIndex, s), 0))) {
                                     SendAndForget_step(now, after, R.setOf([R.record(shape_type_from_to_term_lastIncludedIndex_lastIncludedTerm_included, ["InstallSnapshotRequest", s, (p_2 ??= R.field(e, field_to)), R.apply(now.currentTerm, s), R.apply(now.snapshotIndex, s), (index = R.apply(now.snapshotIndex, s), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term))), NoEntries(s)])]), () => {
                                       for (const next of R.enumerated(LoggedNextIndex(now, s, R.apply(R.apply(now.matchIndex, s), (p_2 ??= R.field(e, field_to)))))) {
-                                        let base!: R.FunctionValue, place!: number, base_2!: R.FunctionValue, place_2!: number;
+                                        let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
                                         {
                                           const nextIndexBefore_2 = after.nextIndex;
                                           const nextIndexAfter = (base = R.changeable(now.nextIndex), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, (base_2 = R.changeable(R.valueAt(base, place)), place_2 = R.placeOf(base_2, (p_2 ??= R.field(e, field_to))), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, next))));
