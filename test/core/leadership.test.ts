@@ -200,6 +200,15 @@ describe("a successor", () => {
     expect(sentTo(server, "s3")).toContain("TimeoutNow");
   });
 
+  test("is forgotten with the leadership: whoever is elected again takes commands", () => {
+    const server = elected();
+    transferLeadership(server, "s2");
+    stepDown(server);
+    electionTimeout(server);
+    give(server, { type: "RequestVoteResponse", voteGranted: true });
+    expect(propose(server, ["a"])).toBe(3);
+  });
+
   test("that is the only voter leads at once", () => {
     const server = follower({ servers: ["s1"] });
     give(server, { type: "TimeoutNow" });

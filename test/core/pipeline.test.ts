@@ -136,3 +136,9 @@ test("who does not lead has the initial indexes of the specification, also for a
   expect(Object.fromEntries(server.nextIndex)).toEqual({ s2: 1, s3: 1, s4: 1 });
   expect(Object.fromEntries(server.matchIndex)).toEqual({ s2: 0, s3: 0, s4: 0 });
 });
+
+test("nextIndex stays within the log where a host asks to send more than there is", () => {
+  const server = leader();
+  sendAppendEntries(server, "s2", 0, 5);
+  expect(server.nextIndex.get("s2")).toBe(2);
+});

@@ -33,9 +33,13 @@ test("no mutation changes the signal that a process gets", () => {
 });
 
 test("each mutation that is explained is one of the source as it is", () => {
-  const gone = EXPLAINED.filter(({ file, code, what }) => {
-    const mutations = mutationsOf(file, readSource(file));
-    return !mutations.some((one) => one.code === code && one.what === what);
+  const gone = Object.entries(EXPLAINED).flatMap(([file, lines]) => {
+    const all = mutationsOf(file, readSource(file)).map(
+      ({ code, what }) => `${file}: ${code} ${what}`,
+    );
+    return Object.entries(lines)
+      .flatMap(([code, reasons]) => Object.keys(reasons).map((what) => `${file}: ${code} ${what}`))
+      .filter((name) => !all.includes(name));
   });
   expect(gone).toEqual([]);
 });

@@ -95,8 +95,8 @@ describe("the format that users have on their disks", () => {
   test("of a segment and its checkpoint", () => {
     const number = 2 ** 32 + 5;
     const bytes = segment(1, record(number, checkpoint(3)));
-    expect(bytes.toString("hex")).toMatchInlineSnapshot(
-      `"6c6f636b7374657001000000070000000100000000000000b4f89177724563b7070000000500000001000000629473be02010000000301"`,
+    expect(bytes.toString("hex")).toBe(
+      "6c6f636b7374657001000000070000000100000000000000b4f89177724563b7070000000500000001000000629473be02010000000301",
     );
     expect(readRecord(bytes, 28, SALT)?.number).toBe(number);
   });
