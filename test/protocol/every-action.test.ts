@@ -1,5 +1,5 @@
 /** Every action is taken through every table that knows actions: no one is left out of any. */
-import { readdirSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { raftRules } from "../../src/core/index.ts";
@@ -63,4 +63,11 @@ describe.each(ACTIONS)("%s", (action) => {
     const { section, sentence, explanation, mark } = ACTION_WORDS[action];
     for (const text of [section, sentence, explanation, mark]) expect(text).not.toBe("");
   });
+});
+
+test("Guards in spec/TraceRaft.tla has every action that can be refused", () => {
+  const module = readFileSync(join(packageFolder(), "spec", "TraceRaft.tla"), "utf8");
+  const guards = /^Guards\(e, s\) ==.*?OTHER/ms.exec(module)?.[0] ?? "";
+  const without = ACTIONS.filter((action) => !guards.includes(`e.action = "${action}"`));
+  expect(without).toEqual(["Restart"]);
 });
