@@ -77,4 +77,4 @@ jobs:
       - run: npm run test:long
       # Other changes of the source each night: the log lists those that nothing finds.
       - if: always()
-        run: npm run test:mutations -- --count 30 --seed ${{ github.run_number }}
+        run: npm run test:mutations -- --count 100 --seed ${{ github.run_number }}

@@ -91,7 +91,7 @@ describe("lockstep cluster", () => {
       });
       const closed = once(parent, "close");
       const pids = await serverPids(out);
-      process.kill(pids[0] ?? 0, "SIGSTOP");
+      process.kill(pids[0] ?? Number.NaN, "SIGSTOP");
       for (const signal of signals) {
         parent.kill(signal);
         await wait(300);
@@ -239,7 +239,8 @@ describe("a server with a bug is caught", () => {
 async function serverPids(out: string): Promise<readonly number[]> {
   for (;;) {
     const pids = locksBelow(join(out, "servers")).map((text) => Number(text.split(" ")[0]));
-    if (pids.length === 3) return pids;
+    // A signal to 0 would go to the tests themselves.
+    if (pids.filter((pid) => pid > 0).length === 3) return pids;
     await wait(50);
   }
 }

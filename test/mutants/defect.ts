@@ -21,8 +21,8 @@ export interface Replacement {
  */
 export type Kind = "safety" | "liveness" | "cost" | "none";
 
-/** Who sees that a run went wrong; "simulator" stands for the invariants and the oracles together. */
-export type Observer = "trace check" | "invariants" | "oracles" | "simulator";
+/** Who sees that a run went wrong. */
+export type Observer = "trace check" | "invariants" | "oracles";
 
 /** A defect in what is not simulated, and the tests that must see it, as files. */
 export interface TestedDefect {

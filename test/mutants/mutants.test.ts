@@ -246,8 +246,6 @@ function resultBy(result: Observed | undefined, observer: Observer) {
       return result?.invariants;
     case "oracles":
       return result?.oracles;
-    case "simulator":
-      return undefined;
   }
 }
 

@@ -141,7 +141,7 @@ interface Found {
 function seenInSimulation({ events, property }: Run, observer: Observer): Found | null {
   if (property === null) return null;
   const isOfOracles = ORACLES.includes(property);
-  if (observer !== "simulator" && isOfOracles !== (observer === "oracles")) return null;
+  if (isOfOracles !== (observer === "oracles")) return null;
   return { seen: seenAs(property), event: events };
 }
 
