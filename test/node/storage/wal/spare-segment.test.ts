@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { SpareSegment } from "../../../../src/node/storage/wal/spare-segment.ts";
 import { MemoryFiles } from "../../memory-files.ts";
 
@@ -62,6 +62,18 @@ test("a spare segment that had no room leaves nothing, and can be prepared again
   spares.prepare();
   await spares.take(100);
   expect(files.contents().size).toBe(1);
+});
+
+test("a discarded segment that fails does not make the next one forgotten", async () => {
+  const { files, spares } = sparesOf(100);
+  vi.spyOn(files, "open").mockRejectedValueOnce(new Error("ENOSPC"));
+  spares.prepare();
+  const discarded = spares.discard();
+  spares.prepare();
+  await discarded;
+  expect(spares.diskBytes).toBe(100);
+  await spares.discard();
+  expect([files.contents().size, files.opened]).toEqual([0, 0]);
 });
 
 test("four old segments are kept, once no loss of power can give them their names back", async () => {
