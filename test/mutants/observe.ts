@@ -8,11 +8,18 @@ import type { Workshop } from "./workshop.ts";
 const run = promisify(execFile);
 
 /** The simulator without its invariants, so that a run goes on to what another observer sees. */
-const BLINDFOLD: Replacement = {
-  file: "src/sim/world.ts",
-  find: "    const violation = this.invariants.check(record);\n",
-  by: "    this.invariants.check(record);\n    const violation = null;\n",
-};
+const BLINDFOLD: readonly Replacement[] = [
+  {
+    file: "src/sim/world.ts",
+    find: "    const violation = this.invariants.check(record);\n",
+    by: "    this.invariants.check(record);\n    const violation = null;\n",
+  },
+  {
+    file: "src/sim/oracles/output.ts",
+    find: "if (missing === null) return null;",
+    by: "return null;",
+  },
+];
 
 /** A run of the implementation without a defect. */
 export const UNPLANTED: Pick<Defect, "name" | "planted"> = { name: "Nothing", planted: [] };
@@ -49,7 +56,7 @@ export async function observeInTurn(
     const isBlind = observer === "trace check" || observer === "oracles";
     const folder = workshop.plant({
       name: `${defect.name}-${isBlind ? "blind" : "seeing"}`,
-      planted: [...defect.planted, ...(isBlind ? [BLINDFOLD] : [])],
+      planted: [...defect.planted, ...(isBlind ? BLINDFOLD : [])],
     });
     return { folder, observer, events, rules };
   });
@@ -57,7 +64,10 @@ export async function observeInTurn(
   const options = { timeout: PATIENCE_MS * looks.length, maxBuffer: 1e8 };
   const stdout = await run(process.execPath, args, options).then(
     (ended) => ended.stdout,
-    (error: { readonly stdout: string }) => error.stdout,
+    (error: { readonly stdout: string; readonly stderr: string }) => {
+      process.stderr.write(error.stderr);
+      return error.stdout;
+    },
   );
   const lines = stdout.split("\n").slice(0, -1);
   return lines.map((line) => JSON.parse(line));

@@ -141,6 +141,9 @@ interface Found {
 function seenInSimulation({ events, property }: Run, observer: Observer): Found | null {
   if (property === null) return null;
   const isOfOracles = ORACLES.includes(property);
+  if (observer === "oracles" && !isOfOracles) {
+    throw new Error(`${property} ended a run: add it to ORACLES, or to BLINDFOLD in observe.ts`);
+  }
   if (isOfOracles !== (observer === "oracles")) return null;
   return { seen: seenAs(property), event: events };
 }
