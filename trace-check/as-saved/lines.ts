@@ -63,7 +63,7 @@ export function savedLines(content: Uint8Array, file: string): SavedLines {
   const logs = new RepeatedLogs();
   let others = 0;
   let isBehindPrefix = false;
-  const texts = textsOf(content, file);
+  const texts = textsOf(content, file, notices);
   const last = texts.findLastIndex(({ text }) => text !== "");
   for (const [place, { text, line, hasEnd }] of texts.entries()) {
     if (text === "") continue;
@@ -123,8 +123,10 @@ interface TextLine {
 const NEWLINE = 0x0a;
 const RETURN = 0x0d;
 
-function textsOf(content: Uint8Array, file: string): readonly TextLine[] {
-  const bytes = utf8Of(Buffer.from(content.buffer, content.byteOffset, content.byteLength), file);
+function textsOf(content: Uint8Array, file: string, notices: string[] = []): readonly TextLine[] {
+  let bytes = Buffer.from(content.buffer, content.byteOffset, content.byteLength);
+  while (bytes[0] === 0x1f && bytes[1] === 0x8b) bytes = unzipped(bytes, file, notices);
+  bytes = utf8Of(bytes);
   const end = bytes.includes(NEWLINE) ? NEWLINE : RETURN;
   const texts: TextLine[] = [];
   for (let start = 0; start < bytes.length; ) {
@@ -146,8 +148,7 @@ function withoutZeros(text: string): string {
 }
 
 /** The text of a file in UTF-8, without a byte-order mark. */
-function utf8Of(bytes: Buffer, file: string): Buffer {
-  if (bytes[0] === 0x1f && bytes[1] === 0x8b) return utf8Of(unzipped(bytes, file), file);
+function utf8Of(bytes: Buffer): Buffer {
   if (bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf) return bytes.subarray(3);
   const encoding = utf16Of(bytes);
   return encoding === null ? bytes : Buffer.from(new TextDecoder(encoding).decode(bytes), "utf8");
@@ -161,10 +162,16 @@ function utf16Of([first, second]: Buffer): "utf-16le" | "utf-16be" | null {
 }
 
 /** What is there of a compressed file, which may still be being written. */
-function unzipped(bytes: Buffer, file: string): Buffer {
+function unzipped(bytes: Buffer, file: string, notices: string[]): Buffer {
   try {
-    return gunzipSync(bytes, { finishFlush: constants.Z_SYNC_FLUSH });
+    return gunzipSync(bytes);
   } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "Z_BUF_ERROR") {
+      notices.push(
+        `${file}: the compressed file is incomplete, so only its beginning was read: let its writer close it, or copy it again`,
+      );
+      return gunzipSync(bytes, { finishFlush: constants.Z_SYNC_FLUSH });
+    }
     const what = error instanceof Error ? error.message : String(error);
     const problem = `the file is compressed, and cannot be decompressed (${what})`;
     throw new TraceFormatError(file, 0, new FormFault("", problem, "Decompress it first"));

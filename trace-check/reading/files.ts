@@ -104,7 +104,10 @@ function* readCalls(all: readonly HandlerFile[]): Generator<ReadResult> {
     try {
       const loaded = stepsOfCalls(name, files);
       if (loaded.trace.events.length > 0) yield { kind: "trace", loaded, notes };
-      else yield malformedFile(files[0]?.file ?? name, `${name}: it has no calls. Log some.`);
+      else {
+        const advice = notes[0] ?? "Log some";
+        yield malformedFile(files[0]?.file ?? name, `${name}: it has no calls. ${advice}.`);
+      }
     } catch (error) {
       yield malformedBy(error);
     }

@@ -40,8 +40,9 @@ and every step must keep every property.
 Usage: lockstep check PATH... [OPTIONS]
        lockstep check --history FILE [--json]
 
-PATH is a trace, or a folder: then every *.ndjson below it. The files of one execution, one
-from each server, are joined. docs/your-own-raft.md and spec/TRACE.md have the formats.
+PATH is a trace, or a folder: then every trace below it (*.ndjson, *.jsonl, *.log, *.gz). The files
+of one execution, one from each server, are joined. docs/your-own-raft.md and spec/TRACE.md have the
+formats.
 
 Options:
   --engine tlc|compiled|both
@@ -113,6 +114,10 @@ export const checkCommand: Command = {
     }
     const { result, pictured } = await judge(options, reports, io, onUnwritten);
     for (const report of reports) report.finish?.(result, pictured);
+    // The other formats have no place for what was left unchecked.
+    if (options.format !== "text" && options.format !== "json") {
+      for (const note of result.notes) io.stderr(`note  ${note}\n`);
+    }
     if (options.format === "text" && result.eventsPerSecond > 0) {
       io.stderr(`${withCommas(result.eventsPerSecond)} events a second\n`);
     }

@@ -1,9 +1,11 @@
 /** Traces as people log and save them: read as they are meant, or refused with what to write. */
+
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { gzipSync } from "node:zlib";
+import { constants, gzipSync } from "node:zlib";
 import { afterAll, describe, expect, test } from "vitest";
+import { FORMATS } from "../../../src/cli/check/arguments.ts";
 import { traceText } from "../../../src/trace/writer.ts";
 import { byHandler } from "../handlers/by-handler.ts";
 import { check, divergingTrace, valid } from "../reports/run-check.ts";
@@ -205,5 +207,22 @@ describe("a compressed trace keeps", () => {
     );
     const { divergences } = await compressed(traceText(valid.header, events));
     expect(divergences).toMatchObject([{ property: "applied" }]);
+  });
+});
+
+describe("a compressed file that was not closed", () => {
+  const unclosed = (text: string) =>
+    save("unclosed.ndjson.gz", gzipSync(text, { finishFlush: constants.Z_SYNC_FLUSH }));
+  const NOTE = "unclosed.ndjson.gz: the compressed file is incomplete";
+
+  test.each(FORMATS)("is named once with --format %s", async (format) => {
+    const { exitCode, stdout, stderr } = await check("--format", format, unclosed(STEPS));
+    expect(exitCode).toBe(0);
+    expect((stdout + stderr).split(NOTE)).toHaveLength(2);
+  });
+
+  test("is named as the reason why a trace has no calls", async () => {
+    const { malformed } = await reportOf(unclosed(CALLS.slice(0, CALLS.indexOf("\n") + 1)));
+    expect(malformed).toMatchObject([{ message: expect.stringContaining(NOTE) }]);
   });
 });
