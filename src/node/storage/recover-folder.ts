@@ -35,7 +35,8 @@ interface Found extends Recovery {
 /**
  * Says what `recoverFolder` would do, and changes nothing.
  *
- * @throws SettingError where the folder is no server's, or its server would not be a member
+ * @throws SettingError where the folder is no server's, its server would not be a member, or it
+ * does not know one of the members
  */
 export async function planRecovery(
   files: Files,
@@ -102,11 +103,19 @@ async function look(files: Files, folder: string, members: readonly ServerId[]):
   const configuration = configurationIn(inLog?.command ?? null) ??
     snapshot?.configuration ?? { voters: servers, newVoters: [], learners: [] };
   const { voters, newVoters } = configuration;
+  const lastIndex = base.index + entries.length;
+  const known = membersOf(configuration);
+  const stranger = members.find((member) => member !== id && !known.includes(member));
+  if (stranger !== undefined) {
+    throw new SettingError(
+      `${stranger} is not a member: ${folder} has entries up to ${lastIndex}, and knows ${known.join(", ")}. Correct the name. If ${stranger} joined later, recover from a folder whose log goes further.`,
+    );
+  }
   return {
     id,
     before: membersOf({ voters, newVoters, learners: [] }),
     members,
-    lastIndex: base.index + entries.length,
+    lastIndex,
     configuration,
     currentTerm,
   };

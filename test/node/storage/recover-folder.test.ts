@@ -87,3 +87,17 @@ test("the state is not loaded: it may be longer than a string can be", async () 
   await recoverFolder(files, folder, ["s3"]);
   expect(textOf).not.toHaveBeenCalled();
 });
+
+test.each(["s9", "s1"])("%s, which is no member, is refused and nothing changes", async (name) => {
+  await store(5, ["a"]);
+  const contents = files.contents();
+  await expect(recoverFolder(files, folder, ["s3", name])).rejects.toThrow(
+    `${name} is not a member: ${folder} has entries up to 6, and knows s2, s3, s4.`,
+  );
+  expect(files.contents()).toEqual(contents);
+});
+
+test("learners may be the new voters, also one that does not know yet that it was added", async () => {
+  await store(0, [commandOf({ voters: ["s1"], newVoters: [], learners: ["s5"] })]);
+  expect(await planRecovery(files, folder, ["s3", "s5"])).toMatchObject({ before: ["s1"] });
+});
