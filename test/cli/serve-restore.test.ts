@@ -9,6 +9,9 @@ import { StoreClient } from "../../src/index.ts";
 import { until } from "../node/cluster.ts";
 import { lockstepAgain, MAIN, type ProgramResult } from "./program.ts";
 
+/** In a folder that the command has to make. */
+const BACKUP = join("backups", "a.backup");
+
 let folder: string;
 let running: ChildProcess[];
 let env: NodeJS.ProcessEnv;
@@ -55,7 +58,7 @@ function client(...args: string[]): Promise<ProgramResult> {
 
 function restore(id: string): Promise<ProgramResult> {
   const own = ["--id", id, "--cluster", "new", "--folder", `new-${id}`];
-  return run("restore", "a.backup", ...own);
+  return run("restore", BACKUP, ...own);
 }
 
 test("a cluster is founded from a backup, and takes no server that begins without it", async () => {
@@ -69,8 +72,8 @@ test("a cluster is founded from a backup, and takes no server that begins withou
   });
   for (const key of ["x", "y"]) await store.put(key, value);
   store.close();
-  expect(await client("backup", "a.backup")).toMatchObject({ exitCode: 0, stderr: "" });
-  expect(await client("backup", "a.backup")).toMatchObject({ exitCode: 2 });
+  expect(await client("backup", BACKUP)).toMatchObject({ exitCode: 0, stderr: "" });
+  expect(await client("backup", BACKUP)).toMatchObject({ exitCode: 2 });
   for (const child of running.splice(0)) child.kill("SIGKILL");
 
   for (const id of ["s1", "s2"]) expect(await restore(id)).toMatchObject({ exitCode: 0 });
@@ -81,8 +84,8 @@ test("a cluster is founded from a backup, and takes no server that begins withou
   expect(await client("get", "x")).toMatchObject({ exitCode: 0, stdout: `${value}\n` });
   expect(await client("put", "x", "after")).toMatchObject({ exitCode: 0 });
 
-  const bytes = readFileSync(join(folder, "a.backup"));
+  const bytes = readFileSync(join(folder, BACKUP));
   bytes[bytes.length - 5] = 0;
-  writeFileSync(join(folder, "a.backup"), bytes);
+  writeFileSync(join(folder, BACKUP), bytes);
   expect((await restore("s3")).stderr).toContain("its checksum is wrong");
 });

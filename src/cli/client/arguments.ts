@@ -37,7 +37,7 @@ export type ClientArguments = Readonly<ReturnType<typeof parseClientArguments>>;
 export function parseClientArguments(args: readonly string[], env: Environment) {
   const { values, positionals } = parseWords(args, {
     ...CLUSTER_OPTIONS,
-    timeout: { type: "string", default: "10" },
+    timeout: { type: "string" },
     absent: { type: "boolean", default: false },
     learner: { type: "boolean", default: false },
   });
@@ -48,7 +48,9 @@ export function parseClientArguments(args: readonly string[], env: Environment) 
     clusterId: typeof clusterId === "string" ? clusterId : null,
     /** The paths of PEM files. */
     tls: checkTls(tls),
-    timeoutMilliseconds: millisecondsOf(values.timeout),
+    timeoutMilliseconds: millisecondsOf(values.timeout ?? "10"),
+    /** How long a change of the members may make no progress. */
+    patienceMilliseconds: millisecondsOf(values.timeout ?? "30"),
     json: values.json,
   };
 }

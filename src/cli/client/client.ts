@@ -1,6 +1,8 @@
 /** `lockstep client`: reads and changes the key-value store of a cluster. */
 
+import { dirname } from "node:path";
 import { ClientError, type ClusterBackup, StoreClient } from "../../node/client/index.ts";
+import { NoProgress } from "../../node/members/carry-out.ts";
 import { MembersError } from "../../node/members/types.ts";
 import type { ServerStatus } from "../../node/running-server.ts";
 import { SettingError } from "../../node/settings/settings.ts";
@@ -12,6 +14,7 @@ import {
   EXIT,
   type ExitCode,
 } from "../command.ts";
+import { outFolder } from "../out-folder.ts";
 import { table } from "../progress.ts";
 import { readTls, SERVERS_VARIABLE } from "../serve/arguments.ts";
 import { type ClientArguments, parseClientArguments } from "./arguments.ts";
@@ -48,7 +51,7 @@ Options:
   --cluster NAME           the name of the cluster; servers of others are refused
   --tls-authority FILE, --tls-certificate FILE, --tls-key FILE
                            mutual TLS, PEM; required for addresses that are not loopback
-  --timeout SECONDS        how long to try (10)
+  --timeout SECONDS        how long to try (10), and to wait for a new server to answer (30)
   --json                   one JSON document on standard output
 
 Examples:
@@ -58,7 +61,8 @@ Examples:
   lockstep client replace s3 s4=127.0.0.1:7004
 
 Exit codes: 0 done; 1 the key has no value, or not the expected one; 2 bad usage; 3 the cluster does
-not answer (the message says whether the command may have been executed).
+not answer (the message says whether the command may have been executed), or a change of the members
+makes no progress.
 `;
 
 export const clientCommand: Command = {
@@ -70,6 +74,8 @@ export const clientCommand: Command = {
     try {
       return await act(client, parsed, io);
     } catch (error) {
+      if (error instanceof NoProgress)
+        throw new CommandError(EXIT.environment, `${error.message}.`);
       if (error instanceof MembersError) throw badInput(`${error.message}.`);
       if (!(error instanceof ClientError)) throw error;
       throw new CommandError(
@@ -105,7 +111,7 @@ function connect({ servers, clusterId, tls, timeoutMilliseconds }: ClientArgumen
 
 async function act(
   client: StoreClient,
-  { action, servers, json }: ClientArguments,
+  { action, servers, json, patienceMilliseconds }: ClientArguments,
   io: CommandIo,
 ): Promise<ExitCode> {
   const tell = (document: object, text: string): void =>
@@ -144,6 +150,7 @@ async function act(
       return result.isSet ? EXIT.holds : EXIT.violated;
     }
     case "backup": {
+      outFolder(dirname(action.file), "the folder");
       const { index } = await backUp(client, Object.keys(servers), action.file);
       const { file } = action;
       tell({ file, index }, `done: ${file} has the state after entry ${index}`);
@@ -154,7 +161,8 @@ async function act(
       return EXIT.holds;
     case "change": {
       const onProgress = ({ text }: { readonly text: string }) => io.stderr(`${text}\n`);
-      io.stdout(membersText(await client.changeMembers(action.change, { onProgress }), json));
+      const options = { onProgress, patienceMilliseconds };
+      io.stdout(membersText(await client.changeMembers(action.change, options), json));
       return EXIT.holds;
     }
     case "transfer": {

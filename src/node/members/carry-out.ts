@@ -43,6 +43,9 @@ export interface ChangeOptions {
   readonly patienceMilliseconds?: number;
 }
 
+/** The change is possible, but a server that it waits for does not answer or catch up. */
+export class NoProgress extends MembersError {}
+
 const PATIENCE_MILLISECONDS = 30_000;
 
 /** So often the leader is asked how far it is: a new server is to have what was there that long ago. */
@@ -67,7 +70,7 @@ export async function carryOut(
   options: ChangeOptions = {},
 ): Promise<ClusterMembers> {
   const { patienceMilliseconds = PATIENCE_MILLISECONDS, onProgress } = options;
-  let told = { kind: "", at: 0 };
+  let told = { kind: "", text: "", at: 0 };
   let reached: Index = 0;
   let refusal: string | null = null;
   let movedAt = performance.now();
@@ -81,8 +84,8 @@ export async function carryOut(
     const text = refusal ?? next.text;
     const kind = text.replaceAll(/ \d+/g, "");
     if (kind !== told.kind || (next.type === "wait" && next.reached !== reached)) movedAt = now;
-    if (kind !== told.kind || now - told.at > TELL_MILLISECONDS) {
-      told = { kind, at: now };
+    if (kind !== told.kind || (text !== told.text && now - told.at > TELL_MILLISECONDS)) {
+      told = { kind, text, at: now };
       onProgress?.({ text, members });
     }
     reached = next.type === "wait" ? next.reached : 0;
@@ -93,7 +96,7 @@ export async function carryOut(
     }
     const isAlive = next.type === "wait" && next.isAlive;
     if (now - movedAt > patienceMilliseconds * (isAlive ? TIMES_FOR_SNAPSHOTS : 1)) {
-      throw new MembersError(
+      throw new NoProgress(
         `the change makes no progress: ${refusal ?? text}. Ask for the same change again to continue it`,
       );
     }
