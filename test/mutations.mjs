@@ -1,5 +1,5 @@
 // `npm run test:mutations`: makes small changes of the source at random, one at a time, and lists
-// those that no test, no simulation and no compiler finds. It takes minutes for ten of them.
+// those that no test, no simulation and no compiler finds. A survivor takes minutes.
 //   npm run test:mutations -- --count 50 --seed 7 --in src/core --in src/node/storage
 // @ts-check
 import { readFile } from "node:fs/promises";
