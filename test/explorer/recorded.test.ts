@@ -67,3 +67,13 @@ test("a link carries a recorded trace to the same moment, and none that diverges
   );
   expect(takenAnew(wrong, 1)).toBeNull();
 });
+
+test("a message is not called lost where the trace ends right after it was sent", () => {
+  const { trace } = pathOf("counterexamples/Figure8.ndjson");
+  const fates = (events: number) =>
+    new RecordedPath({ ...trace, events: trace.events.slice(0, events) })
+      .at(1)
+      .network.inFlight.map(({ isLost }) => isLost);
+  expect(fates(1)).toEqual([false, false]);
+  expect(fates(trace.events.length)).toContain(true);
+});

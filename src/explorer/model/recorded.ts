@@ -128,7 +128,9 @@ export class RecordedPath extends Path {
     for (const { message, sent, landed } of this.#flights.values()) {
       if (sent > place) break;
       const isOnItsWay = landed >= 0 ? landed > place : place - sent < LOST_AFTER;
-      if (isOnItsWay) inFlight.push({ message, copies: 1, isHeld: false, isLost: landed < 0 });
+      // What is sent shortly before a trace ends had no time to arrive.
+      const isLost = landed < 0 && sent + LOST_AFTER <= this.trace.events.length;
+      if (isOnItsWay) inFlight.push({ message, copies: 1, isHeld: false, isLost });
     }
     return { inFlight, down: new Set(), groups: null };
   }
