@@ -22,7 +22,8 @@ Usage: lockstep explore [TRACE...] [OPTIONS]
        lockstep explore MODEL.cfg [OPTIONS]
 
   TRACE         a trace file to walk through (*.ndjson), valid or not; several where each is of one
-                server of the same execution; where a line is malformed, up to that line
+                server of the same execution; where a line is malformed, up to that line. For
+                a trace by handler use lockstep check --open
   MODEL.cfg     a model on Raft.tla, as lockstep model takes it: TLC looks for a counterexample, and
                 the page plays it
 
