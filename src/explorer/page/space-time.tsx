@@ -59,7 +59,8 @@ export function SpaceTime({ session, initialWidth = 1200, hasCaption = false }: 
           >
             <rect y={2} width={STEP * (to - from + 1)} height={ROW - 4} />
             {to > from && (
-              <text x={3} y={11}>
+              // More digits go to the left, where the mark does not cover them.
+              <text x={7} y={10} text-anchor="end">
                 {term}
               </text>
             )}
