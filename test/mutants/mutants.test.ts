@@ -21,12 +21,12 @@ const UNPLANTED_EVENTS = 300_000;
 /** How many defects are measured at once. */
 const AT_ONCE = 2;
 /** `npm test` plants again those that fall so early, and `npm run test:long` all of them. */
-const EARLY = isLong ? Infinity : 300;
+const EARLY = isLong ? Infinity : 5000;
 
 /** For a few dozen trials, or the tests of a part, on a loaded machine. */
 const PATIENCE_MS = 900_000;
 
-/** Of the tested ones, those that `npm run test:long` plants again. */
+/** Of the tested ones, those that are planted again. */
 const RETESTED = ["GoesOnAfterAFailedFsync"];
 
 /** Measures everything with 1; else those that it names, and all that has no result yet. */
@@ -166,7 +166,7 @@ describe("what came of them", () => {
   });
 
   // The others pass: that the copy is otherwise right is seen from the same run.
-  nightly.each(RETESTED)(
+  test.each(RETESTED)(
     "%s fails its tests again, and no others",
     { timeout: PATIENCE_MS },
     async (name) => {
