@@ -46,6 +46,14 @@ it("nothing is lost where execution is thousands of commands behind, with reads,
 
 // The above has the same with a shorter log.
 nightly("logs pass the index 65,536", { timeout: 900_000 }, () => {
-  const { actions } = runBusy({ ...burst, clients: 40, keys: 40, steps: 300_000 });
-  expect(actions.ClientRequest).toBeGreaterThan(2 ** 16);
+  let committed = 0;
+  const { violation } = runExecution({
+    dials: { ...burst, clients: 40, keys: 40, steps: 500_000 },
+    seed: 1,
+    trace: ({ changed }) => {
+      committed = Math.max(committed, changed?.commitIndex ?? 0);
+    },
+  });
+  expect(violation).toBe(null);
+  expect(committed).toBeGreaterThan(2 ** 16);
 });
