@@ -60,7 +60,7 @@ function parseObject(text: string): Readonly<Record<string, unknown>> {
   try {
     value = JSON.parse(text);
   } catch {
-    throw new ScheduleFormatError("it is not JSON, as a file *.schedule.json is");
+    throw new ScheduleFormatError("it is not JSON. Name a *.schedule.json file");
   }
   if (!isObject(value)) throw new ScheduleFormatError("it is not a JSON object");
   return value;

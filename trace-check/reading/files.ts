@@ -105,7 +105,7 @@ function* readCalls(all: readonly HandlerFile[]): Generator<ReadResult> {
       const loaded = stepsOfCalls(name, files);
       if (loaded.trace.events.length > 0) yield { kind: "trace", loaded, notes };
       else {
-        const advice = notes[0] ?? "Log some";
+        const advice = [...notes.slice(0, 1), "Log at least one call"].join(". ");
         yield malformedFile(files[0]?.file ?? name, `${name}: it has no calls. ${advice}.`);
       }
     } catch (error) {

@@ -114,7 +114,7 @@ export const checkCommand: Command = {
     }
     const { result, pictured } = await judge(options, reports, io, onUnwritten);
     for (const report of reports) report.finish?.(result, pictured);
-    // The other formats have no place for what was left unchecked.
+    // Only text and JSON have a place for notes, which say what was not checked.
     if (options.format !== "text" && options.format !== "json") {
       for (const note of result.notes) io.stderr(`note  ${note}\n`);
     }

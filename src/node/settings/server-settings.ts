@@ -155,7 +155,7 @@ function checkServers({ id, servers, http, joins, listen }: NodeServerOptions): 
     }
   } else if (!names.includes(id)) {
     throw new SettingError(
-      `server ${id} is not in the cluster: ${names.join(", ") || "no servers are named"}. Correct its name, or start a new server with --join (joins).`,
+      `server ${id} is not in the cluster: ${names.join(", ") || "no servers are named"}. Correct its name. A new server needs --join, or the option joins.`,
     );
   }
   for (const name of [id, ...names]) {
