@@ -14,8 +14,9 @@ import {
   parseModule,
   readParsed,
 } from "../model-check/compiled/parsed-models.ts";
-import { modelsFolder, readManifest } from "../model-check/manifest.ts";
+import { readManifest } from "../model-check/manifest.ts";
 import { packageFolder } from "../setup/environment.ts";
+import { modulePath } from "../setup/spec-folders.ts";
 import { badInput, type Command, type CommandIo, EXIT } from "./command.ts";
 import { jsonText } from "./io.ts";
 import { parseFlags } from "./options.ts";
@@ -24,12 +25,11 @@ import { counted } from "./progress.ts";
 
 const HELP = `Writes the files that are generated from the spec:
 
-  spec/TraceActions.tla      the actions, with the names that the events of a trace have
+  spec/generated/            the actions, with the names that the events of a trace have; the models
+                             as SANY, the parser of TLC, reads them, for \`--engine compiled\`
   spec/trace.schema.json     the schema of a trace's lines
   src/protocol/generated.ts  the names of actions, messages, variables and rules
   src/engine/generated/      the spec in TypeScript, for \`lockstep check --engine compiled\`
-  spec/models/parsed.json    the models as SANY, the parser of TLC, reads them, for
-                             \`lockstep model --engine compiled\`
 
 It needs Java if something has changed. After a change of the spec, run it before you build.
 
@@ -84,20 +84,19 @@ async function compileAll(isCheck: boolean, io: CommandIo): Promise<readonly Com
   const specs = await compileSpecs({ ...parser, specFolder: join(folder, "spec") });
   return [
     ...(await Promise.all(specs.map(({ module, file, text }) => update(module, file, text)))),
-    await update("spec/models/*.tla", `spec/models/${PARSED_FILE}`, await parseModels(parser, io)),
+    await update("spec/models/*.tla", PARSED_FILE, await parseModels(parser, io)),
   ];
 }
 
 /** What SANY reads in the models; modules whose text is the one that was read are not read again. */
 async function parseModels(parser: ModelChecker, io: CommandIo): Promise<string> {
-  const folder = modelsFolder();
-  const parsed = await readParsed(folder).catch(() => null);
+  const parsed = await readParsed().catch(() => null);
   const roots = new Set(readManifest().map(({ module }) => module));
-  return await parsedText([...roots], folder, async (module) => {
-    const current = await currentTree(parsed, module, folder);
+  return await parsedText([...roots], async (module) => {
+    const current = await currentTree(parsed, module);
     if (current !== null) return current;
-    io.stderr(`SANY reads spec/models/${module}.tla\n`);
-    return await parseModule(module, folder, parser);
+    io.stderr(`SANY reads ${modulePath(module)}\n`);
+    return await parseModule(module, parser);
   });
 }
 

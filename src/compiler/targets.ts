@@ -1,7 +1,8 @@
 /** The specs that are compiled into this package, and the text of their modules. */
-import { copyFile, readdir, readFile, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { copyFile, readFile, writeFile } from "node:fs/promises";
+import { basename, join } from "node:path";
 import { makeScratchFolder } from "../setup/scratch.ts";
+import { specFolders, specModules } from "../setup/spec-folders.ts";
 import { type Configuration, parseConfiguration } from "./configuration.ts";
 import { conjunctTexts } from "./conjunct-text.ts";
 import { type Explains, explained, textModule } from "./explained.ts";
@@ -24,7 +25,7 @@ interface EngineModule {
   /** Formulas that make states: the first ones where the name ends in Init, else the next. */
   readonly steps: readonly string[];
   readonly values: readonly string[];
-  /** Operators that stay what they are, though spec/TraceRaft.cfg has others in their place. */
+  /** Operators that stay what they are, though spec/traces/TraceRaft.cfg has others in their place. */
   readonly kept: readonly string[];
   /** What the spec explains: then it reports what its formulas come to. */
   readonly explains?: Explains;
@@ -72,10 +73,10 @@ export async function compileSpecs(options: CompileOptions): Promise<readonly Ge
   // In a copy, since what is made first is a module of the spec itself.
   const { folder, remove } = makeScratchFolder("lockstep-compile-");
   try {
-    for (const name of await readdir(options.specFolder)) {
-      if (/\.(tla|cfg)$|^trace\.schema/.test(name)) {
-        await copyFile(join(options.specFolder, name), join(folder, name));
-      }
+    const folders = specFolders(options.specFolder);
+    for (const ending of [".tla", ".cfg", ".schema.json"]) {
+      for (const file of specModules(ending, folders))
+        await copyFile(file, join(folder, basename(file)));
     }
     return await compileIn(folder, options);
   } finally {
@@ -107,7 +108,7 @@ async function compileIn(
   const configuration = parseConfiguration(await readFile(join(folder, "TraceRaft.cfg"), "utf8"));
   const schema = await readFile(join(folder, "trace.schema.json"), "utf8");
   const texts = [
-    ["spec/TraceActions.tla", actions],
+    ["spec/generated/TraceActions.tla", actions],
     ...ENGINE_MODULES.map((each): readonly [file: string, text: string] => {
       const overrides = configuration.overrides.filter(({ name }) => !each.kept.includes(name));
       const text = engineText(spec, each, { ...configuration, overrides }, folder);
@@ -116,7 +117,7 @@ async function compileIn(
     ["src/protocol/generated.ts", vocabularyText(vocabulary)],
     ["spec/trace.schema.json", traceSchema(schema, vocabulary)],
   ] as const;
-  return texts.map(([file, text]) => ({ module: `spec/${MODULE}.tla`, file, text }));
+  return texts.map(([file, text]) => ({ module: `spec/traces/${MODULE}.tla`, file, text }));
 }
 
 function engineText(

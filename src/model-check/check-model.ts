@@ -3,7 +3,7 @@
 import type { Environment } from "../setup/environment.ts";
 import { locateJava, locateTlc } from "../setup/tlc.ts";
 import type { TlcInTurn } from "../setup/tlc-in-turn.ts";
-import { type Model, modelsFolder } from "./manifest.ts";
+import { folderOf, type Model } from "./manifest.ts";
 import { runTlc, type TlcRun } from "./run-tlc.ts";
 import { judge, type ModelVerdict } from "./verdict.ts";
 
@@ -39,7 +39,7 @@ export async function checkModel(
   options: CheckModelOptions,
 ): Promise<ModelVerdict> {
   const begin = performance.now();
-  const { workers, folder = modelsFolder(), checkpoints } = options;
+  const { workers, folder = folderOf(model), checkpoints } = options;
   const coverage = countsActions(model) && checkpoints === undefined;
   const report = await runTlc({ ...checker, ...options, model, folder, coverage });
   const seconds = (performance.now() - begin) / 1000;

@@ -7,9 +7,10 @@ import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { type AddressInfo, createServer } from "node:net";
-import { join } from "node:path";
+import { delimiter, join } from "node:path";
 import { parseConfiguration } from "../compiler/configuration.ts";
 import { killAtExit, withScratchFolder } from "../setup/scratch.ts";
+import { specFolders } from "../setup/spec-folders.ts";
 import type { ModelChecker } from "./check-model.ts";
 import type { Model } from "./manifest.ts";
 import { runTlcProcess } from "./run-tlc.ts";
@@ -158,11 +159,11 @@ function startWorker(
   return worker;
 }
 
-function serverArguments(scratch: string, { jar, folder, model, meeting }: DistributedRun) {
+function serverArguments(scratch: string, { jar, model, meeting }: DistributedRun) {
   return [
     "-XX:+UseParallelGC",
     `-Djava.io.tmpdir=${scratch}`,
-    `-DTLA-Library=${join(folder, "..")}`,
+    `-DTLA-Library=${specFolders().join(delimiter)}`,
     `-Djava.rmi.server.hostname=${meeting.host}`,
     `-Dtlc2.tool.distributed.TLCServer.port=${meeting.port}`,
     // This mode takes no notice of CHECK_DEADLOCK FALSE, which all of our models have.

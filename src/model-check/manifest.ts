@@ -1,7 +1,8 @@
 /** Reads spec/models/manifest.json: the models, and what TLC must report of each. */
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { packageFolder } from "../setup/environment.ts";
+import { specFile } from "../setup/spec-folders.ts";
 
 export const SIZES = ["smoke", "full", "deep"] as const;
 /** Seconds, minutes, hours. */
@@ -10,7 +11,7 @@ export type Size = (typeof SIZES)[number];
 /** One model, as spec/models/manifest.schema.json documents it. */
 export interface Model {
   readonly name: string;
-  /** The module that TLC is given, in spec/models, without `.tla`. */
+  /** The module that TLC is given, in spec/models or below, without `.tla`. */
   readonly module: string;
   readonly config: string;
   /** What it is for, in one sentence. */
@@ -54,7 +55,12 @@ export interface Simulation {
   readonly seed: number;
 }
 
-/** The folder of the models: TLC runs there. */
+/** The folder of a model's module and configuration: TLC runs there. */
+export function folderOf({ module }: Pick<Model, "module">): string {
+  return dirname(specFile(`${module}.tla`));
+}
+
+/** The folder of the manifest. */
 export function modelsFolder(): string {
   return join(packageFolder(), "spec", "models");
 }

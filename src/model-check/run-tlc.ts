@@ -3,6 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { delimiter, join, relative, resolve } from "node:path";
 import { killAtExit, withScratchFolder } from "../setup/scratch.ts";
+import { specFolders } from "../setup/spec-folders.ts";
 import { FOR_SHORT_SEARCHES, TlcInTurn } from "../setup/tlc-in-turn.ts";
 import type { Checkpoints } from "./checkpoints.ts";
 import type { Model, Simulation } from "./manifest.ts";
@@ -14,7 +15,7 @@ export interface TlcRun extends Observer {
   readonly jar: string;
   /** The folder of the model's module. */
   readonly folder: string;
-  /** Where other modules are; absent: in the folder's parent. */
+  /** Where other modules are; absent: in spec/. */
   readonly libraries?: readonly string[];
   readonly model: Pick<
     Model,
@@ -92,7 +93,7 @@ function runAlone(run: TlcRun): Promise<TlcReport> {
   );
 }
 
-function libraryOf({ folder, libraries = [join(folder, "..")] }: TlcRun): string {
+function libraryOf({ libraries = specFolders() }: TlcRun): string {
   return libraries.join(delimiter);
 }
 

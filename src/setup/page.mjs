@@ -87,7 +87,12 @@ export function readSources() {
   const spec = {};
   for (const name of MODULES) {
     // The lines of its headings are not shown: the others keep their numbers.
-    spec[name] = read("spec", `${name}.tla`).replaceAll(/^\(\*.*\*\)$/gm, "");
+    const folder = name.startsWith("Trace")
+      ? "traces"
+      : name.startsWith("Forgotten")
+        ? "models"
+        : "";
+    spec[name] = read("spec", folder, `${name}.tla`).replaceAll(/^\(\*.*\*\)$/gm, "");
   }
   /** @type {Record<string, string>} */
   const core = {};

@@ -6,7 +6,7 @@ const followed = new WeakSet<PlacedConfiguration>();
 
 /**
  * What is left of each rule once it is forgotten: the same as in the models of
- * `spec/models/*Forget*.tla`, under the same names.
+ * `spec/models/Forgotten*.tla`, under the same names.
  */
 const forgotten: Rules = {
   // Terms, §5.1

@@ -12,7 +12,7 @@ test("the committed modules are what the specs give", { timeout: 120_000 }, asyn
   const options = { java, jar: await locateTlc(), specFolder: join(folder, "spec") };
   const files = await compileSpecs(options);
   expect(files.map(({ file }) => file)).toEqual([
-    "spec/TraceActions.tla",
+    "spec/generated/TraceActions.tla",
     "src/engine/generated/trace-raft.ts",
     "src/engine/generated/explained-raft.ts",
     "src/protocol/generated.ts",

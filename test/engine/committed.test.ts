@@ -1,5 +1,5 @@
 /**
- * `CommittedInPlace` of spec/TraceRaft.tla leaves what is committed where it is, unless a commit
+ * `CommittedInPlace` of spec/traces/TraceRaft.tla leaves what is committed where it is, unless a commit
  * changes something there. With WholeProperties it makes all of it anew, as `CommittedAfter` of
  * spec/Raft.tla does: held against each other on commits into histories made at random, and on
  * recorded executions.

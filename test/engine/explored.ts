@@ -63,7 +63,7 @@ const trees = new Map<string, Promise<SpecTree>>();
 async function treeOf(model: Model): Promise<SpecTree> {
   const folder = dirname(model.module);
   const name = basename(model.module, ".tla");
-  const committed = await currentTree(await readParsed(folder), name, folder);
+  const committed = await currentTree(await readParsed(), name, [folder, ...model.libraries]);
   if (committed !== null) return committed;
   const { java } = await locateJava();
   const jar = await locateTlc();

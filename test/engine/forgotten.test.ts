@@ -1,7 +1,6 @@
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { expect, test } from "vitest";
-import { packageFolder } from "../../src/setup/environment.ts";
+import { specFile } from "../../src/setup/spec-folders.ts";
 import { forgetRule } from "../../src/sim/forgotten-rules.ts";
 import { createCompiledEngine } from "../../trace-check/index.ts";
 import { record } from "../trace-check/record.ts";
@@ -11,9 +10,9 @@ const tlc = tlcForTests();
 
 const RULE = "MayApply";
 
-/** The rule's forgotten form, as spec/ForgottenRules.tla has it, on one line. */
+/** The rule's forgotten form, as spec/models/ForgottenRules.tla has it, on one line. */
 function definition(): string {
-  const text = readFileSync(join(packageFolder(), "spec", "ForgottenRules.tla"), "utf8");
+  const text = readFileSync(specFile("ForgottenRules.tla"), "utf8");
   return text.split("\n").find((line) => line.startsWith(`Forgotten${RULE}(`)) ?? "";
 }
 

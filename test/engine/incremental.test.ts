@@ -1,5 +1,5 @@
 /**
- * The properties of spec/TraceRaft.tla in their incremental form are the whole ones: held against
+ * The properties of spec/traces/TraceRaft.tla in their incremental form are the whole ones: held against
  * each other on steps of recorded executions of which the outcome was changed at random, in what
  * the acting server and the history may change, so that properties fall.
  */

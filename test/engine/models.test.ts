@@ -1,8 +1,7 @@
 import { readFile } from "node:fs/promises";
-import { join } from "node:path";
 import { expect, test } from "vitest";
 import { RefusedError } from "../../src/engine/errors.ts";
-import { packageFolder } from "../../src/setup/environment.ts";
+import { specFile, specFolders } from "../../src/setup/spec-folders.ts";
 import { exploredByEngine } from "./explored.ts";
 
 interface Entry {
@@ -17,14 +16,11 @@ interface Entry {
   readonly depth?: number;
 }
 
-const SPEC = join(packageFolder(), "spec");
-const MODELS = join(SPEC, "models");
-
 /** LOCKSTEP_MODELS says up to how many states; TLC's own figures are in the manifest. */
 const MOST_STATES = Number(process.env.LOCKSTEP_MODELS ?? 800);
 
 const entries: readonly Entry[] = JSON.parse(
-  await readFile(join(MODELS, "manifest.json"), "utf8"),
+  await readFile(specFile("manifest.json"), "utf8"),
 ).models;
 /** A simulation has no counts, nor an end. Liveness is refused before any state is made. */
 const chosen = entries.filter(
@@ -34,9 +30,9 @@ const chosen = entries.filter(
 
 function modelOf(entry: Entry) {
   return {
-    module: join(MODELS, `${entry.module}.tla`),
-    configuration: join(MODELS, entry.config),
-    libraries: [SPEC, MODELS],
+    module: specFile(`${entry.module}.tla`),
+    configuration: specFile(entry.config),
+    libraries: specFolders(),
   };
 }
 

@@ -15,14 +15,14 @@ import {
   readParsed,
 } from "../../src/model-check/compiled/parsed-models.ts";
 import { ModelCompiler } from "../../src/model-check/compiled/spec-of-model.ts";
-import { type Model, modelsFolder, readManifest } from "../../src/model-check/manifest.ts";
+import { type Model, readManifest } from "../../src/model-check/manifest.ts";
 import { packageFolder } from "../../src/setup/environment.ts";
 import { locateJava } from "../../src/setup/java.ts";
+import { specFile, specFolders } from "../../src/setup/spec-folders.ts";
 import { locateTlc } from "../../src/setup/tlc.ts";
 import { isLong, nightly } from "../nightly.ts";
 import { TLC_MILLISECONDS } from "../spec/checker.ts";
 
-const FOLDER = modelsFolder();
 const models = readManifest();
 
 /** Of these the committed form is made again; LOCKSTEP_PARSED=all has SANY read every module. */
@@ -40,10 +40,10 @@ function withoutParser(): ModelCompiler {
 
 describe("what SANY read in the models is committed", () => {
   test("and is of the text that the modules have now: else run `lockstep compile`", async () => {
-    const parsed = await readParsed(FOLDER);
+    const parsed = await readParsed();
     const stale: string[] = [];
     for (const { module } of models) {
-      if (!(await isCurrent(parsed, module, FOLDER))) stale.push(module);
+      if (!(await isCurrent(parsed, module))) stale.push(module);
     }
     expect(stale).toEqual([]);
   });
@@ -52,9 +52,9 @@ describe("what SANY read in the models is committed", () => {
   const again = process.env.LOCKSTEP_PARSED === "all" ? modules : AGAIN;
   test.each(again)("%s gives the code that it gives when SANY reads it now", async (module) => {
     const parser = { java: (await locateJava()).java, jar: await locateTlc() };
-    const read = await parseModule(module, FOLDER, parser);
-    const committed = await currentTree(await readParsed(FOLDER), module, FOLDER);
-    const text = await readFile(join(FOLDER, `${module}.cfg`), "utf8");
+    const read = await parseModule(module, parser);
+    const committed = await currentTree(await readParsed(), module);
+    const text = await readFile(specFile(`${module}.cfg`), "utf8");
     const configuration = parseConfiguration(text);
     if (committed === null) throw new Error(`${module} is not committed`);
     expect(generate({ spec: committed, configuration })).toBe(
@@ -74,9 +74,8 @@ describe("what SANY read in the models is committed", () => {
     test("SANY is asked, for those alone that rest on it", async () => {
       const file = join(copy, "spec", "RaftReads.tla");
       await writeFile(file, `${await readFile(file, "utf8")}\n\\* More is said.\n`);
-      const folder = join(copy, "spec", "models");
       const parser = () => Promise.reject(new Error("SANY was asked for"));
-      const compiler = new ModelCompiler(parser, folder);
+      const compiler = new ModelCompiler(parser, specFolders(join(copy, "spec")));
       await expect(compiler.compile(modelNamed("Smoke"))).resolves.toMatchObject({
         name: "MCSmoke",
       });

@@ -13,6 +13,7 @@ import {
 } from "../../src/protocol/index.ts";
 import { TraceReplay } from "../../src/replay/replay-trace.ts";
 import { packageFolder } from "../../src/setup/environment.ts";
+import { specFile } from "../../src/setup/spec-folders.ts";
 import { checkEvent } from "../../src/trace/event.ts";
 import { readTrace } from "../../src/trace/index.ts";
 import { traceForm } from "../../src/trace/trace-form.ts";
@@ -65,8 +66,8 @@ describe.each(ACTIONS)("%s", (action) => {
   });
 });
 
-test("Guards in spec/TraceRaft.tla has every action that can be refused", () => {
-  const module = readFileSync(join(packageFolder(), "spec", "TraceRaft.tla"), "utf8");
+test("Guards in spec/traces/TraceRaft.tla has every action that can be refused", () => {
+  const module = readFileSync(specFile("TraceRaft.tla"), "utf8");
   const guards = /^Guards\(e, s\) ==.*?OTHER/ms.exec(module)?.[0] ?? "";
   const without = ACTIONS.filter((action) => !guards.includes(`e.action = "${action}"`));
   expect(without).toEqual(["Restart"]);

@@ -14,7 +14,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, test } from "vitest";
 import type { ModelChecker } from "../../src/model-check/check-model.ts";
-import { type Model, modelsFolder, readManifest } from "../../src/model-check/manifest.ts";
+import { folderOf, type Model, readManifest } from "../../src/model-check/manifest.ts";
 import { runTlc } from "../../src/model-check/run-tlc.ts";
 import type { PrintedState } from "../../src/model-check/tlc-report.ts";
 import { judge, type ModelVerdict } from "../../src/model-check/verdict.ts";
@@ -128,14 +128,14 @@ async function check(model: Model): Promise<Checked> {
     const report = await runTlc({
       ...found,
       inTurn,
-      folder: modelsFolder(),
+      folder: folderOf(model),
       model: { ...model, seconds: 1 },
       workers: 1,
       coverage: false,
     });
     const seconds = (performance.now() - begin) / 1000;
     const expected = isMeasuring ? uncounted(model) : model;
-    const verdict = judge(expected, { report, seconds, workers: 1, folder: modelsFolder() });
+    const verdict = judge(expected, { report, seconds, workers: 1, folder: folderOf(model) });
     return { verdict, printed: report.counterexample };
   });
 }

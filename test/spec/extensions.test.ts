@@ -4,10 +4,10 @@
  * manifest. The models of minutes are those of `lockstep model --size full`.
  */
 import { readFileSync } from "node:fs";
-import { resolve } from "node:path";
 import { describe, expect, test } from "vitest";
 import { checkModel } from "../../src/model-check/check-model.ts";
-import { modelsFolder, readManifest } from "../../src/model-check/manifest.ts";
+import { readManifest } from "../../src/model-check/manifest.ts";
+import { specFile } from "../../src/setup/spec-folders.ts";
 import { atMost, findChecker, TLC_MILLISECONDS } from "./checker.ts";
 import { onRecord } from "./on-record.ts";
 
@@ -18,7 +18,7 @@ const askUnlessKnown = onRecord("extensions", ["ReadsForgetMayAnswer"]);
 
 /** The operators between the header "Rules" of a module and the next header. */
 function rulesOf(module: string): readonly string[] {
-  const text = readFileSync(resolve(modelsFolder(), `../${module}.tla`), "utf8");
+  const text = readFileSync(specFile(`${module}.tla`), "utf8");
   const [, rules = ""] = /\(\* Rules {2,}\*\)\n\(\*+\)\n([\s\S]*?)\n-{20,}/.exec(text) ?? [];
   return [...rules.matchAll(/^(\w+)\([\w, ]+\) ==/gm)].map(([, name = ""]) => name);
 }
@@ -42,8 +42,7 @@ describe.each([
   });
 
   test("is forgotten by the configuration of each, and kept by those that pass", () => {
-    const configOf = (name: string): string =>
-      readFileSync(resolve(modelsFolder(), `MC${name}.cfg`), "utf8");
+    const configOf = (name: string): string => readFileSync(specFile(`MC${name}.cfg`), "utf8");
     for (const { name, rule } of forgetting) {
       const forgotten = `Forgotten${name.replace(prefix, "")}`;
       expect(configOf(name), name).toContain(`  ${rule} <- ${forgotten}\n`);

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { afterAll } from "vitest";
 import { isCurrent, readParsed } from "../../src/model-check/compiled/parsed-models.ts";
-import { type Model, modelsFolder } from "../../src/model-check/manifest.ts";
+import { folderOf, type Model } from "../../src/model-check/manifest.ts";
 import { TLC } from "../../src/setup/tlc.ts";
 import { isMeasuring } from "./measurements.ts";
 
@@ -45,14 +45,14 @@ export function onRecord(
   };
 }
 
-const parsed = await readParsed(modelsFolder());
+const parsed = await readParsed();
 
 /** Null where the module is another than the one that `lockstep compile` has seen. */
 async function digestOf(model: Model, texts: readonly string[]): Promise<string | null> {
   const { module, config, expected, distinctStates, generatedStates, depth, notTaken } = model;
-  if (!(await isCurrent(parsed, module, modelsFolder()))) return null;
+  if (!(await isCurrent(parsed, module))) return null;
   const figures = { expected, distinctStates, generatedStates, depth, notTaken };
-  const configuration = readFileSync(resolve(modelsFolder(), config), "utf8");
+  const configuration = readFileSync(resolve(folderOf(model), config), "utf8");
   const all = [TLC.sha256, parsed?.digests[module], configuration, figures, ...texts];
   return createHash("sha256").update(JSON.stringify(all)).digest("hex");
 }

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { raftRules } from "../../src/core/index.ts";
+import { specFile } from "../../src/setup/spec-folders.ts";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 
@@ -46,7 +47,7 @@ export function rulesOfCore(): readonly string[] {
 
 /** The overrides `Rule <- ForgottenRule` of a model's configuration. */
 export function forgottenIn(config: string): readonly string[] {
-  const overrides = [...read(`spec/models/${config}`).matchAll(OVERRIDE)];
+  const overrides = [...read(specFile(config)).matchAll(OVERRIDE)];
   for (const [line, rule, by] of overrides) {
     if (!by?.startsWith(`Forgotten${rule}`))
       throw new Error(`${config}: ${line.trim()} is misnamed`);
@@ -56,7 +57,7 @@ export function forgottenIn(config: string): readonly string[] {
 
 /** A model's configuration with its rules in place again. */
 export function rememberedConfig(config: string): string {
-  return read(`spec/models/${config}`).replaceAll(OVERRIDE, "");
+  return read(specFile(config)).replaceAll(OVERRIDE, "");
 }
 
 const OVERRIDE = /^ +(\w+) <- (Forgotten\w+)\n/gm;

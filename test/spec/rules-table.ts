@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { type Model, readManifest } from "../../src/model-check/manifest.ts";
+import { modulePath } from "../../src/setup/spec-folders.ts";
 import { type RuleDescription, readRules } from "./rule-names.ts";
 
 const README = resolve(import.meta.dirname, "../../spec/README.md");
@@ -23,7 +24,7 @@ export function rulesTable(): string {
     ...forgetting.map((model) => {
       const rule = readRules().find(({ name }) => name === model.rule);
       if (rule === undefined) throw new Error(`there is no rule ${model.rule}`);
-      const name = `[\`${rule.name}\`](models/${model.module}.tla)`;
+      const name = `[\`${rule.name}\`](${linkTo(model.module)})`;
       return `| ${name} | ${rule.section} | ${lossOf(rule, model, models)}. ${model.shows} |`;
     }),
   ].join("\n");
@@ -41,7 +42,7 @@ function lossOf(rule: RuleDescription, model: Model, models: readonly Model[]): 
       kind === "liveness" && name === rule.name && expected !== "pass",
   );
   if (rule.kind === "liveness" && liveness !== undefined) {
-    return `[**${liveness.expected}**](models/${liveness.module}.tla) (liveness)`;
+    return `[**${liveness.expected}**](${linkTo(liveness.module)}) (liveness)`;
   }
   return rule.kind === "cost" ? "only time" : "nothing unsafe";
 }
@@ -69,11 +70,15 @@ function exhaustedTable(isListed: (name: string) => boolean): string {
     "| model | bounds | distinct states |",
     "| --- | --- | ---: |",
     ...exhausted.map(({ name, module, bounds, distinctStates }) => {
-      const link = `[${name}](models/${module}.tla)`;
+      const link = `[${name}](${linkTo(module)})`;
       const limits = bounds.replace(", restarts without bound", "");
       return `| ${link} | ${limits} | ${grouped(distinctStates)} |`;
     }),
   ].join("\n");
+}
+
+function linkTo(module: string): string {
+  return modulePath(module).slice("spec/".length);
 }
 
 function grouped(count: number | undefined): string {

@@ -1,12 +1,11 @@
 import { readFileSync } from "node:fs";
-import { resolve } from "node:path";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { describe, expect, test } from "vitest";
 import { readManifest } from "../../src/model-check/manifest.ts";
+import { specFile } from "../../src/setup/spec-folders.ts";
 import { forgottenIn, readRules, rulesOfCore, rulesOfSpec } from "./rule-names.ts";
 import { tablesInReadme, updateRulesTable } from "./rules-table.ts";
 
-const MODELS = resolve(import.meta.dirname, "../../spec/models");
 const rules = readRules();
 const models = readManifest();
 
@@ -50,7 +49,7 @@ describe("a model that forgets a rule", () => {
 
   test("has the property that must fall among the consequences, beside those of Figure 3", () => {
     for (const { config, expected } of forgetting) {
-      const text = readFileSync(resolve(MODELS, config), "utf8");
+      const text = readFileSync(specFile(config), "utf8");
       const checked = text.slice(text.indexOf("INVARIANTS")).split(/\s+/);
       for (const property of FIGURE_3) expect(checked, config).toContain(property);
       if (expected !== "pass") expect(checked, config).toContain(expected);
@@ -59,7 +58,7 @@ describe("a model that forgets a rule", () => {
 
   test("says what it restricts in a header", () => {
     for (const { module } of forgetting) {
-      const text = readFileSync(resolve(MODELS, `${module}.tla`), "utf8");
+      const text = readFileSync(specFile(`${module}.tla`), "utf8");
       expect(text, module).toMatch(/^-+ MODULE \w+ -+\n\(\*{70,}\)\n\(\* \w/);
     }
   });
@@ -71,8 +70,8 @@ const FIGURE_3 = [
 ];
 
 test("the manifest is as its schema says", () => {
-  const schema: object = JSON.parse(readFileSync(resolve(MODELS, "manifest.schema.json"), "utf8"));
-  const manifest: unknown = JSON.parse(readFileSync(resolve(MODELS, "manifest.json"), "utf8"));
+  const schema: object = JSON.parse(readFileSync(specFile("manifest.schema.json"), "utf8"));
+  const manifest: unknown = JSON.parse(readFileSync(specFile("manifest.json"), "utf8"));
   const validate = new Ajv2020({ allErrors: true }).compile(schema);
   validate(manifest);
   expect(validate.errors).toBeNull();

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { packageFolder } from "../../src/setup/environment.ts";
+import { specFile } from "../../src/setup/spec-folders.ts";
 import type { TraceChanges, TraceEvent } from "../../src/trace/format.ts";
 import { readTrace } from "../../src/trace/reader.ts";
 import { explain } from "../../trace-check/browser.ts";
@@ -14,7 +15,7 @@ const spec = (...names: readonly string[]) => join(packageFolder(), "spec", ...n
 describe("a rule under why not", () => {
   test("speaks against an event by the answer that the spec's forgotten rule never gives", () => {
     const modules = ["ForgottenRules", "ForgottenSnapshotRules", "ForgottenReadRules"];
-    const text = modules.map((name) => readFileSync(spec(`${name}.tla`), "utf8")).join("\n");
+    const text = modules.map((name) => readFileSync(specFile(`${name}.tla`), "utf8")).join("\n");
     const neverTrue = [...text.matchAll(/^Forgotten(\w+)\([^)]*\) == FALSE$/gm)];
     expect([...FORBIDS_WHERE_TRUE].sort()).toEqual(neverTrue.map(([, rule]) => rule).sort());
   });

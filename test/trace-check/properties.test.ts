@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { packageFolder } from "../../src/setup/environment.ts";
 import { makeScratchFolder } from "../../src/setup/scratch.ts";
+import { specFile } from "../../src/setup/spec-folders.ts";
 import { locateTlcInstallation, readWords } from "../../trace-check/index.ts";
 import { compileTraceData } from "../../trace-check/tlc/installation.ts";
 import { TlcOutput } from "../../trace-check/tlc/output.ts";
@@ -13,11 +14,9 @@ import { nightly } from "../nightly.ts";
 import { record } from "./record.ts";
 import { TLC_MILLISECONDS } from "./tlc.ts";
 
-const specFolder = join(packageFolder(), "spec");
-
 /** Those of a module that take no parameter, from a line on; a step's is its property's. */
 async function propertiesIn(module: string, from: string): Promise<readonly string[]> {
-  const text = await readFile(join(specFolder, `${module}.tla`), "utf8");
+  const text = await readFile(specFile(`${module}.tla`), "utf8");
   const properties = text.slice(text.indexOf(from));
   return (properties.match(/^\w+(?= +==)/gm) ?? []).map((name) => name.replace(/Step$/, ""));
 }
@@ -39,7 +38,7 @@ async function propertiesOfSpec(): Promise<readonly string[]> {
 }
 
 async function propertiesOfChecker(operator: string): Promise<readonly string[]> {
-  const text = await readFile(join(specFolder, "TraceRaft.tla"), "utf8");
+  const text = await readFile(specFile("TraceRaft.tla"), "utf8");
   const start = text.indexOf(`\n${operator}`);
   const body = text.slice(start, text.indexOf("\n\n", start));
   return [...body.matchAll(/<<"(\w+)"/g)].map((match) => match[1] ?? "");

@@ -1,10 +1,10 @@
 /** The rules that are tried together on an action are those that the spec asks in it. */
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { expect, test } from "vitest";
 import { definitionsOf } from "../../src/explorer/model/sources.ts";
 import { ACTIONS } from "../../src/protocol/index.ts";
 import { packageFolder } from "../../src/setup/environment.ts";
+import { specFile } from "../../src/setup/spec-folders.ts";
 import type { TraceAction } from "../../src/trace/format.ts";
 import { rulesAskedBy } from "../../trace-check/explaining/deviations.ts";
 import { rulesIn } from "../../trace-check/explaining/meanings.ts";
@@ -16,11 +16,11 @@ const modules = [
   ...["ForgottenRules", "ForgottenSnapshotRules", "ForgottenReadRules"],
   "ForgottenMembershipRules",
 ].map((module) => {
-  return [module, readFileSync(join(packageFolder(), "spec", `${module}.tla`), "utf8")] as const;
+  return [module, readFileSync(specFile(`${module}.tla`), "utf8")] as const;
 });
 const definitions = definitionsOf(Object.fromEntries(modules));
 
-/** What spec/TraceRaft.tla takes in their place. */
+/** What spec/traces/TraceRaft.tla takes in their place. */
 const IN_A_TRACE: Readonly<Partial<Record<TraceAction, string>>> = {
   Restart: "RestartFromSnapshot",
   SendAppendEntries: "SendEntriesAfterSnapshot",

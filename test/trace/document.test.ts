@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { describe, expect, test } from "vitest";
 import { EVENT_FIELDS, formsOf, MESSAGES } from "../../src/protocol/index.ts";
+import { specModules } from "../../src/setup/spec-folders.ts";
 import { ACTIONS, MAX_LINE_BYTES, parseTrace, VARIABLES } from "../../src/trace/index.ts";
 
 const spec = fileURLToPath(new URL("../../spec/", import.meta.url));
@@ -62,8 +63,9 @@ describe("spec/TRACE.md", () => {
     const [, after = ""] = document.split("**Allowed as it is.**");
     const [table = ""] = after.split("**To be mapped by the logger.**");
     const allowed = table.match(/^\| .* \|$/gm)?.slice(1) ?? [];
-    const modules = readdirSync(spec).filter((name) => name.endsWith(".tla"));
-    const source = modules.map((name) => readFileSync(join(spec, name), "utf8")).join("\n");
+    const source = specModules()
+      .map((file) => readFileSync(file, "utf8"))
+      .join("\n");
     expect(allowed.length).toBeGreaterThan(8);
     for (const row of allowed) {
       const names = [...(row.split("|").at(-2) ?? "").matchAll(/`(\w+)`/g)].map(([, name]) => name);

@@ -56,7 +56,7 @@ const MOST_OTHERS = 2;
 /** What a restart is about: an event that has them otherwise is none. */
 const RECOVERED: ReadonlySet<string> = new Set(ACTION.Restart.reads);
 
-/** What a forgotten rule asks in its place: spec/ForgottenRules.tla. */
+/** What a forgotten rule asks in its place: spec/models/ForgottenRules.tla. */
 const ASKED_WHERE_FORGOTTEN: Readonly<Partial<Record<RuleName, RuleName>>> = {
   RoleUnderLeader: "RoleInLargerTerm",
 };

@@ -8,7 +8,7 @@ import { failedConjuncts } from "../../src/engine/failed-conjuncts.ts";
 import { show } from "../../src/engine/show.ts";
 import type { Conjunct, State } from "../../src/engine/spec.ts";
 import type { Value } from "../../src/engine/values.ts";
-import { ACTION, MODULE } from "../../src/protocol/index.ts";
+import { ACTION, fileOfModule, MODULE } from "../../src/protocol/index.ts";
 import type { Divergence } from "../judging/engine.ts";
 import { Events } from "../judging/events.ts";
 import { Names } from "../judging/names.ts";
@@ -119,8 +119,8 @@ function assigning(walk: TraceWalk, { action, findings }: Divergence): Explained
 }
 
 function located({ place, name, text = name }: Conjunct) {
-  const [, module, line] = /^module (\w+), line (\d+)/.exec(place) ?? [];
-  return { module, line: Number(line), place: `spec/${module}.tla:${line}`, text };
+  const [, module = "", line] = /^module (\w+), line (\d+)/.exec(place) ?? [];
+  return { module, line: Number(line), place: `${fileOfModule(module)}:${line}`, text };
 }
 
 /** What a guard came to, servers by the names that the trace has for them. */

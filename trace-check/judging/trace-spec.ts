@@ -34,7 +34,7 @@ interface Operators {
 export interface SpecOptions {
   /** Evaluate every property in full on every step, which is slower and must be the same. */
   readonly wholeProperties?: boolean;
-  /** Rules of the spec that are forgotten: ForgottenXxx of spec/ForgottenRules.tla stands for each. */
+  /** Rules of the spec that are forgotten: ForgottenXxx of spec/models/ForgottenRules.tla stands for each. */
   readonly forgotten?: readonly string[];
 }
 

@@ -1,6 +1,6 @@
-import { copyFile, readdir, readFile, writeFile } from "node:fs/promises";
-import { join } from "node:path";
-import { packageFolder } from "../../src/setup/environment.ts";
+import { copyFile, readFile, writeFile } from "node:fs/promises";
+import { basename, join } from "node:path";
+import { specFile, specModules } from "../../src/setup/spec-folders.ts";
 import { NIL } from "../judging/names.ts";
 import type { Batch } from "./batch.ts";
 import { literalModules, moduleText, preparedLines } from "./feeds.ts";
@@ -19,13 +19,10 @@ export interface Run extends Omit<Batch, "places"> {
 
 /** Writes all that TLC needs into a folder: `Check.tla` is the module, `Check.cfg` its configuration. */
 export async function fillWorkspace(folder: string, run: Run): Promise<void> {
-  const specFolder = join(packageFolder(), "spec");
   const path = (name: string) => join(folder, name);
-  for (const name of await readdir(specFolder)) {
-    if (name.endsWith(".tla")) await copyFile(join(specFolder, name), path(name));
-  }
+  for (const file of specModules()) await copyFile(file, path(basename(file)));
   await writeFile(path("Check.tla"), moduleText("Check", ["TraceRaft"], run.definitions ?? []));
-  const judging = await readFile(join(specFolder, "TraceRaft.cfg"), "utf8");
+  const judging = await readFile(specFile("TraceRaft.cfg"), "utf8");
   await writeFile(path("Check.cfg"), configuration(run, judging));
   if (run.feed === "file") {
     // Where TraceData.java looks for it.

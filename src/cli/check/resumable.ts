@@ -1,7 +1,6 @@
 /** A check in parts, each of which is remembered: interrupted, it goes on where it was. */
 import { createHash } from "node:crypto";
-import { readdirSync, readFileSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { readFileSync, statSync } from "node:fs";
 import {
   type CheckOptions,
   type CheckResult,
@@ -11,7 +10,7 @@ import {
   type MalformedTrace,
   type PicturedDivergence,
 } from "../../../trace-check/index.ts";
-import { packageFolder } from "../../setup/environment.ts";
+import { specModules } from "../../setup/spec-folders.ts";
 import { ACTIONS } from "../../trace/format.ts";
 import { addPart, digestOf, type JudgedBy, openJournal, type Part } from "./journal.ts";
 import { picturesOf } from "./reports.ts";
@@ -77,10 +76,8 @@ export async function checkResumably(
 
 /** The SHA-256 of the modules of the spec. */
 export function specDigest(): string {
-  const folder = join(packageFolder(), "spec");
   const hash = createHash("sha256");
-  const modules = readdirSync(folder).filter((name) => name.endsWith(".tla"));
-  for (const name of modules.sort()) hash.update(readFileSync(join(folder, name)));
+  for (const file of specModules()) hash.update(readFileSync(file));
   return hash.digest("hex");
 }
 

@@ -26,7 +26,7 @@ export async function* compiledVerdicts(
   io: CommandIo,
 ): AsyncGenerator<CompiledVerdict | LeftOut> {
   const whyJava =
-    "The spec is not the one in spec/models/parsed.json: SANY, the parser of TLC, has to read it anew.";
+    "The spec is not the one in spec/generated/parsed.json: SANY, the parser of TLC, has to read it anew.";
   const compiler = new ModelCompiler(() => locateChecker(io, whyJava));
   for (const model of models) {
     try {

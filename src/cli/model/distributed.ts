@@ -11,7 +11,7 @@ import {
   runDistributed,
   whyNotDistributed,
 } from "../../model-check/distributed.ts";
-import { type Model, modelsFolder } from "../../model-check/manifest.ts";
+import { folderOf, type Model } from "../../model-check/manifest.ts";
 import { judge, type ModelVerdict } from "../../model-check/verdict.ts";
 import { badInput, CommandError, type CommandIo, EXIT, type ExitCode } from "../command.ts";
 import { counted } from "../progress.ts";
@@ -30,7 +30,7 @@ export async function* distributedVerdicts(
   io: CommandIo,
 ): AsyncGenerator<ModelVerdict> {
   for (const model of models) {
-    const why = await whyNotDistributed(modelsFolder(), model);
+    const why = await whyNotDistributed(folderOf(model), model);
     if (why === null) continue;
     throw badInput(`${model.name} cannot be distributed: ${why}. Run it without --distributed.`);
   }
@@ -38,8 +38,8 @@ export async function* distributedVerdicts(
     throw badInput("--listen takes the name of one model.");
   }
   const workers = options.workers ?? (options.isOpen ? 0 : 2);
-  const folder = modelsFolder();
   for (const model of models) {
+    const folder = folderOf(model);
     const begin = performance.now();
     const report = await runDistributed({
       ...checker,

@@ -65,7 +65,7 @@ export async function searchOwn(
 
 function compilerOf({ folder, libraries }: OwnModel, io: CommandIo): ModelCompiler {
   const why = "SANY, the parser of TLC, has to read the spec, whatever engine checks it.";
-  return new ModelCompiler(() => locateChecker(io, why), folder, libraries);
+  return new ModelCompiler(() => locateChecker(io, why), [folder, ...libraries]);
 }
 
 /**

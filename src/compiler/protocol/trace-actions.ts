@@ -1,4 +1,4 @@
-/** The text of `spec/TraceActions.tla`: the lists of actions, messages and variables for traces. */
+/** The text of `spec/generated/TraceActions.tla`: the lists of actions, messages and variables for traces. */
 import { RefusedError } from "../../engine/errors.ts";
 import { IN_TRACE } from "./steps.ts";
 import type { VariableFacts, Vocabulary } from "./vocabulary.ts";
@@ -81,7 +81,7 @@ function toldBy(parameter: string, action: string): string {
   const told = TOLD_BY[parameter];
   if (told !== undefined) return told;
   throw new RefusedError(
-    `No event tells ${parameter}, a parameter of ${action}: define ${action}${IN_TRACE}(e, s) in spec/TraceOperators.tla.`,
+    `No event tells ${parameter}, a parameter of ${action}: define ${action}${IN_TRACE}(e, s) in spec/traces/TraceOperators.tla.`,
   );
 }
 

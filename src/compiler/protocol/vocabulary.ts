@@ -1,6 +1,6 @@
 /**
  * The protocol as the spec defines it: what `src/protocol/generated.ts` says, and
- * `spec/TraceActions.tla`. The rules are the definitions that have a forgotten form.
+ * `spec/generated/TraceActions.tla`. The rules are the definitions that have a forgotten form.
  */
 import { RefusedError } from "../../engine/errors.ts";
 import {
@@ -73,7 +73,7 @@ export interface Vocabulary {
 }
 
 const FORGOTTEN = "Forgotten";
-/** First states that `InitialProtocol` in spec/TraceRaft.tla takes from the trace. */
+/** First states that `InitialProtocol` in spec/traces/TraceRaft.tla takes from the trace. */
 const GIVEN: readonly string[] = ["NetworkInit", "Init", "SnapshotsInit"];
 /** What ends the names of operators by which variables end with their role. */
 const ENDING = "EndWithRole";

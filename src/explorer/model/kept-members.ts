@@ -1,5 +1,5 @@
 /**
- * The spec without its rule ConfigurationOf, as spec/models/MCMembershipForgetConfigurationOf.tla has it:
+ * The spec without its rule ConfigurationOf, as spec/models/forgotten/MCMembershipForgetConfigurationOf.tla has it:
  * a server keeps a configuration whose entry was erased. The spec has the configurations of the whole
  * cluster in one history; here is which of them a server knows.
  */

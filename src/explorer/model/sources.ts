@@ -1,6 +1,7 @@
 /** The texts of the spec and of the code, and where in them a definition or a function is. */
 import { text } from "../../engine/generated/explained-raft.ts";
 import type { RuleName } from "../../protocol/index.ts";
+import { fileOfModule } from "../../protocol/index.ts";
 
 /** What the page is built with. */
 export interface Sources {
@@ -40,7 +41,7 @@ export interface Excerpt {
 export function definitionsOf(spec: Sources["spec"]): ReadonlyMap<string, Excerpt> {
   return new Map(
     Object.entries(text.definitions).map(([name, [module, line, endLine]]) => {
-      const where = `spec/${module}.tla`;
+      const where = fileOfModule(module);
       const lines = spec[module]?.split("\n") ?? [];
       const comment = commentBefore(lines, line - 1);
       return [name, { where, line, comment, text: lines.slice(line - 1, endLine).join("\n") }];

@@ -4,7 +4,7 @@ import { show } from "../../engine/show.ts";
 import type { CompiledSpec, State } from "../../engine/spec.ts";
 import type { Value } from "../../engine/values.ts";
 import { walk } from "../../engine/walk.ts";
-import { type Model, modelsFolder, type Simulation } from "../manifest.ts";
+import { folderOf, type Model, type Simulation } from "../manifest.ts";
 import type { Observer, PrintedState, TlcProgress, TlcReport } from "../tlc-report.ts";
 import { judge, type ModelVerdict } from "../verdict.ts";
 
@@ -27,7 +27,7 @@ export function exploreModel(
   const notCompared = "countsAsTlc" in found ? whyNotCompared(model, found) : null;
   const seconds = (performance.now() - begin) / 1000;
   const engine = "the compiled engine";
-  const measured = { report, seconds, workers: 1, folder: modelsFolder(), engine };
+  const measured = { report, seconds, workers: 1, folder: folderOf(model), engine };
   const { distinctStates, generatedStates, ...uncounted } = model;
   return { ...judge(notCompared === null ? model : uncounted, measured), notCompared };
 }

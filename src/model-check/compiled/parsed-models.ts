@@ -10,6 +10,8 @@ import { type PackedSpecs, pack, unpack } from "../../compiler/packed.ts";
 import { readSpec } from "../../compiler/read.ts";
 import { exportXml } from "../../compiler/sany.ts";
 import type { SpecTree } from "../../compiler/tree.ts";
+import { packageFolder } from "../../setup/environment.ts";
+import { specFile, specFolders } from "../../setup/spec-folders.ts";
 import type { ModelChecker } from "../check-model.ts";
 import { readModules } from "../own/definitions.ts";
 
@@ -18,12 +20,12 @@ export interface ParsedModels extends PackedSpecs {
   readonly digests: Readonly<Record<string, string>>;
 }
 
-/** The file of a models' folder that holds what SANY resolved. */
-export const PARSED_FILE = "parsed.json";
+/** The file that holds what SANY resolved, from the package's folder. */
+export const PARSED_FILE = "spec/generated/parsed.json";
 
-/** What was committed of a folder of models; null where nothing was. */
-export async function readParsed(folder: string): Promise<ParsedModels | null> {
-  const file = join(folder, PARSED_FILE);
+/** What was committed; null where nothing was. */
+export async function readParsed(): Promise<ParsedModels | null> {
+  const file = join(packageFolder(), PARSED_FILE);
   if (!existsSync(file)) return null;
   const parsed: unknown = JSON.parse(await readFile(file, "utf8"));
   if (!isParsed(parsed)) throw new Error(`${file} is not what lockstep compile writes: run it.`);
@@ -39,44 +41,42 @@ function isParsed(value: unknown): value is ParsedModels {
 export async function isCurrent(
   parsed: ParsedModels | null,
   module: string,
-  folder: string,
+  folders = specFolders(),
 ): Promise<boolean> {
-  return parsed?.digests[module] === digestOf(module, folder);
+  return parsed?.digests[module] === digestOf(module, folders);
 }
 
 /** A root module as it was parsed; null where its text, or one it rests on, is another since. */
 export async function currentTree(
   parsed: ParsedModels | null,
   module: string,
-  folder: string,
+  folders = specFolders(),
 ): Promise<SpecTree | null> {
-  return parsed !== null && (await isCurrent(parsed, module, folder))
+  return parsed !== null && (await isCurrent(parsed, module, folders))
     ? unpack(parsed, module)
     : null;
 }
 
-/** Has SANY resolve a root module of the folder. @throws ParseError for what is no TLA+ */
+/** Has SANY resolve a root module. @throws ParseError for what is no TLA+ */
 export async function parseModule(
   module: string,
-  folder: string,
   { java, jar }: ModelChecker,
-  libraries: readonly string[] = [join(folder, "..")],
+  libraries = specFolders(),
 ): Promise<SpecTree> {
-  const file = join(folder, `${module}.tla`);
+  const file = specFile(`${module}.tla`, libraries);
   return readSpec(await exportXml({ java, jar, file, libraries }));
 }
 
 /** The text of the file for root modules, as it is to be committed. */
 export async function parsedText(
   modules: readonly string[],
-  folder: string,
   treeOf: (module: string) => Promise<SpecTree>,
 ): Promise<string> {
   const trees: SpecTree[] = [];
   const digests: Record<string, string> = {};
   for (const module of modules) {
     trees.push(await treeOf(module));
-    digests[module] = digestOf(module, folder);
+    digests[module] = digestOf(module, specFolders());
   }
   return textOf({ digests, ...pack(trees) });
 }
@@ -96,8 +96,8 @@ function textOf({ specs, digests, ...tables }: ParsedModels): string {
 }
 
 /** The digest of a root module and of what it rests on, the standard modules aside. */
-function digestOf(module: string, folder: string): string {
-  const modules = readModules(module, [folder, join(folder, "..")]);
+function digestOf(module: string, folders: readonly string[]): string {
+  const modules = readModules(module, folders);
   const hash = createHash("sha256");
   for (const [name, { text }] of [...modules].sort(([a], [b]) => (a < b ? -1 : 1))) {
     hash.update(`${name} ${text.length}\n${text}`);

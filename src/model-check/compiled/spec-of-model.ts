@@ -1,31 +1,25 @@
 /** A model of the manifest as the compiled engine runs it. */
 import { readFile } from "node:fs/promises";
-import { join } from "node:path";
 import { parseConfiguration } from "../../compiler/configuration.ts";
 import { generate } from "../../compiler/generate.ts";
 import type { SpecTree } from "../../compiler/tree.ts";
 import { constantsOf, loadSpec, ModelValues } from "../../engine/load.ts";
 import type { CompiledSpec } from "../../engine/spec.ts";
+import { specFile, specFolders } from "../../setup/spec-folders.ts";
 import type { ModelChecker } from "../check-model.ts";
-import { type Model, modelsFolder } from "../manifest.ts";
+import type { Model } from "../manifest.ts";
 import { currentTree, type ParsedModels, parseModule, readParsed } from "./parsed-models.ts";
 
 /** Compiles models, each module read once. */
 export class ModelCompiler {
-  readonly #folder: string;
-  readonly #libraries: readonly string[] | undefined;
+  readonly #folders: readonly string[];
   readonly #parser: () => Promise<ModelChecker>;
   readonly #trees = new Map<string, Promise<SpecTree>>();
   #parsed: Promise<ParsedModels | null> | null = null;
 
   /** `parser` is asked for only where a module's text is not the one that was committed parsed. */
-  constructor(
-    parser: () => Promise<ModelChecker>,
-    folder = modelsFolder(),
-    libraries?: readonly string[],
-  ) {
-    this.#folder = folder;
-    this.#libraries = libraries;
+  constructor(parser: () => Promise<ModelChecker>, folders = specFolders()) {
+    this.#folders = folders;
     this.#parser = parser;
   }
 
@@ -35,7 +29,9 @@ export class ModelCompiler {
    * @throws RefusedError for what the engine does not cover, by name and place
    */
   async compile({ module, config }: Pick<Model, "module" | "config">): Promise<CompiledSpec> {
-    const configuration = parseConfiguration(await readFile(join(this.#folder, config), "utf8"));
+    const configuration = parseConfiguration(
+      await readFile(specFile(config, this.#folders), "utf8"),
+    );
     const text = generate({ spec: await this.treeOf(module), configuration });
     return loadSpec(text, constantsOf(configuration.constants, new ModelValues()));
   }
@@ -48,10 +44,8 @@ export class ModelCompiler {
   }
 
   async #read(module: string): Promise<SpecTree> {
-    this.#parsed ??= readParsed(this.#folder);
-    const committed = await currentTree(await this.#parsed, module, this.#folder);
-    return (
-      committed ?? (await parseModule(module, this.#folder, await this.#parser(), this.#libraries))
-    );
+    this.#parsed ??= readParsed();
+    const committed = await currentTree(await this.#parsed, module, this.#folders);
+    return committed ?? (await parseModule(module, await this.#parser(), this.#folders));
   }
 }

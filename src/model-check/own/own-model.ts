@@ -2,7 +2,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { type Configuration, parseConfiguration } from "../../compiler/configuration.ts";
-import { type Model, modelsFolder } from "../manifest.ts";
+import { specFolders } from "../../setup/spec-folders.ts";
+import type { Model } from "../manifest.ts";
 
 export interface OwnModel {
   readonly model: Model;
@@ -28,7 +29,8 @@ export function isModelFile(word: string): boolean {
  *
  * @throws NoModelError where a file is missing, or is no configuration
  */
-export function findOwnModel(files: readonly string[]): OwnModel {
+export function findOwnModel(named: readonly string[]): OwnModel {
+  const files = named.map(located);
   const [file = "", other] = files;
   const config = files.find((each) => /\.cfg$/i.test(each)) ?? sibling(file, ".cfg");
   const module = files.find((each) => /\.tla$/i.test(each)) ?? sibling(file, ".tla");
@@ -46,7 +48,7 @@ export function findOwnModel(files: readonly string[]): OwnModel {
   return {
     files,
     folder,
-    libraries: [modelsFolder(), join(modelsFolder(), "..")],
+    libraries: specFolders(),
     configuration,
     model: {
       name: basename(config).slice(0, -".cfg".length),
@@ -56,6 +58,13 @@ export function findOwnModel(files: readonly string[]): OwnModel {
       ...{ shows: "", bounds: config, expected: "pass", size: "smoke" },
     },
   };
+}
+
+/** A model in spec/models/forgotten may also be named as if it were in spec/models. */
+function located(file: string): string {
+  const below = join(dirname(file), "forgotten", basename(file));
+  const isOurs = resolve(dirname(file)).endsWith(join("spec", "models"));
+  return isOurs && !existsSync(file) && existsSync(below) ? below : file;
 }
 
 function sibling(file: string, ending: string): string {
