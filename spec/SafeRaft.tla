@@ -127,6 +127,9 @@ LogIsUpToDate(s, m)    == \/ m.lastLogTerm > LastTerm(s)
 VoteIsOfThisTerm(s, m) == m.term = currentTerm[s]
 IsCandidate(s)         == role[s] = Candidate
 
+\* An entry of this term shows that the term has a leader already, unless it was there at the start.
+TermOfElection(s) == LastTerm(s) < currentTerm[s] \/ LastIndex(s) <= Len(StartOf(s).committed)
+
 \* No message shows the votes and acknowledgements from before the start, so this rule replaces them.
 ContinuesStart(s) ==
   LET past == StartOf(s).committed
@@ -282,7 +285,7 @@ CountVote(s, m) ==
   /\ Send({}) /\ UNCHANGED <<ballot, role, log, promised, agreed, marks, matchIndex, history>>
 
 Lead(s) ==
-  /\ IsCandidate(s) /\ MayElect(s) /\ ContinuesStart(s)
+  /\ IsCandidate(s) /\ MayElect(s) /\ TermOfElection(s) /\ ContinuesStart(s)
   /\ role'        = [role EXCEPT ![s] = Leader]
   /\ agreed'      = [agreed EXCEPT ![s] = LastIndex(s)]
   /\ commitIndex' = [commitIndex EXCEPT ![s] = Max(@, Len(StartOf(s).committed))]
