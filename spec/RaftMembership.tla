@@ -69,11 +69,22 @@ ConfigurationAt(entries, index) ==
 
 LatestConfiguration(entries) == ConfigurationAt(entries, LatestConfigurationIndex(entries))
 
-\* The entries from which s knows the members: all that it has.
-LogOfMembers(s) == log[s]
-
-\* s goes by the latest configuration that it has applied, as servers of etcd do.  In Raft nobody does.
+\* s goes by the latest configuration that it has applied, as servers of etcd do.  In Raft nobody
+\* does.  All servers of a cluster must do the same.
 GoesByApplied(s) == FALSE
+
+\* The entries from which s knows the members.
+LogOfMembers(s) == IF GoesByApplied(s) THEN SubSeq(log[s], 1, lastApplied[s]) ELSE log[s]
+
+\* Where the log of s has configurations that s does not go by yet.
+UnappliedChanges(s) == {index \in ConfigurationIndexes(log[s]) : index > Len(LogOfMembers(s))}
+
+\* Only majorities of successive configurations meet.  So a server that goes by what it has applied
+\* must not lead while it is two changes behind its own log, as it may be after a restart ...
+AtMostOneChangeIsUnapplied(s) == GoesByApplied(s) => \A i, j \in UnappliedChanges(s) : i = j
+
+\* ... and it appends a change only when it has applied the one before.
+EveryChangeIsApplied(s) == GoesByApplied(s) => UnappliedChanges(s) = {}
 
 \* The command by which an entry holds a configuration.
 CommandOf(configuration) == configuration
@@ -136,6 +147,7 @@ AreEnoughFor(s, servers) ==
 BecomeLeaderByVoters(s) ==
   /\ role[s] = Candidate
   /\ AreEnoughFor(s, votesGranted[s])
+  /\ AtMostOneChangeIsUnapplied(s)
   /\ Lead(s)
 
 \* AdvanceCommitIndex: enough voters hold the entry at index, and so all before it.
@@ -165,6 +177,7 @@ MayFollow(s, next) ==
 ChangeConfiguration(s, next) ==
   /\ role[s] = Leader
   /\ LatestChangeIsCommitted(s)
+  /\ EveryChangeIsApplied(s)
   /\ MayFollow(s, next)
   /\ AppendEntry(s, CommandOf(next))
 
@@ -246,7 +259,8 @@ WouldVoteFor(p, s) ==
 \* whatever configuration it goes.
 CommittedIsDurable ==
   \A s \in Server :
-    CanDecide(LatestConfiguration(log[s]), {p \in Server : WouldVoteFor(p, s)}) =>
-      \A index \in 1 .. Len(committed) : HoldsCommitted(s, index)
+    /\ AtMostOneChangeIsUnapplied(s)
+    /\ CanDecide(LatestConfiguration(LogOfMembers(s)), {p \in Server : WouldVoteFor(p, s)})
+    => \A index \in 1 .. Len(committed) : HoldsCommitted(s, index)
 
 =============================================================================

@@ -30,87 +30,77 @@ OthersInit == ReadsInit /\ HistoryInit
 \* The step of s that the event e names.
 Take(e, s) ==
   CASE e.action = "Timeout" ->
-         Timeout(s)
-           /\ ReadsEndWithRole(s)
-           /\ UNCHANGED <<snapshotIndex, configurations>>
+         /\ DoTimeout(s)
+         /\ UNCHANGED configurations
     [] e.action = "HandleRequestVoteRequest" ->
-         HandleRequestVoteRequest(s, e.received[1])
-           /\ ReadsEndWithRole(s)
-           /\ UNCHANGED <<snapshotIndex, configurations>>
+         /\ DoHandleRequestVoteRequest(s, e.received[1])
+         /\ UNCHANGED configurations
     [] e.action = "HandleRequestVoteResponse" ->
-         HandleRequestVoteResponse(s, e.received[1])
-           /\ ReadsEndWithRole(s)
-           /\ UNCHANGED <<snapshotIndex, configurations>>
+         /\ DoHandleRequestVoteResponse(s, e.received[1])
+         /\ UNCHANGED configurations
     [] e.action = "BecomeLeader" ->
-         BecomeLeaderInTrace(e, s)
-           /\ ReadsEndWithRole(s)
-           /\ UNCHANGED <<snapshotIndex, configurations>>
+         /\ DoBecomeLeader(s)
+         /\ UNCHANGED configurations
     [] e.action = "ClientRequest" ->
-         ClientRequest(s, e.command)
-           /\ UNCHANGED <<snapshotIndex, round, confirmedRound, reads, answered, configurations>>
+         /\ DoClientRequest(s, e.command)
+         /\ UNCHANGED configurations
     [] e.action = "AppendNoOp" ->
-         AppendNoOp(s)
-           /\ UNCHANGED <<snapshotIndex, round, confirmedRound, reads, answered, configurations>>
+         /\ DoAppendNoOp(s)
+         /\ UNCHANGED configurations
     [] e.action = "SendAppendEntries" ->
-         SendAppendEntriesInTrace(e, s)
-           /\ UNCHANGED <<round, confirmedRound, reads, answered, configurations>>
+         /\ DoSendAppendEntries(s, e.to, e.prevLogIndex, e.count)
+         /\ UNCHANGED configurations
     [] e.action = "HandleAppendEntriesRequest" ->
-         HandleAppendEntriesRequest(s, e.received[1])
-           /\ ReadsEndWithRole(s)
-           /\ UNCHANGED <<snapshotIndex, configurations>>
+         /\ DoHandleAppendEntriesRequest(s, e.received[1])
+         /\ UNCHANGED configurations
     [] e.action = "HandleAppendEntriesResponse" ->
-         HandleAppendEntriesResponse(s, e.received[1])
-           /\ ReadsEndWithRole(s)
-           /\ UNCHANGED <<snapshotIndex, configurations>>
+         /\ DoHandleAppendEntriesResponse(s, e.received[1])
+         /\ UNCHANGED configurations
     [] e.action = "AdvanceCommitIndex" ->
-         AdvanceCommitIndexInTrace(e, s)
-           /\ UNCHANGED <<snapshotIndex, round, confirmedRound, reads, answered, configurations>>
+         /\ DoAdvanceCommitIndex(s, e.index)
+         /\ UNCHANGED configurations
     [] e.action = "Apply" ->
-         Apply(s, e.index)
-           /\ UNCHANGED <<snapshotIndex, round, confirmedRound, reads, answered, configurations>>
+         /\ DoApply(s, e.index)
+         /\ UNCHANGED configurations
     [] e.action = "Restart" ->
-         RestartInTrace(e, s)
-           /\ ReadsEndWithRole(s)
-           /\ UNCHANGED configurations
+         /\ DoRestart(s)
+         /\ UNCHANGED configurations
     [] e.action = "CompactLog" ->
-         CompactLog(s, e.index)
-           /\ UNCHANGED <<round, confirmedRound, reads, answered, configurations>>
+         /\ DoCompactLog(s, e.index)
+         /\ UNCHANGED configurations
     [] e.action = "SendInstallSnapshot" ->
-         SendInstallSnapshot(s, e.to)
-           /\ UNCHANGED <<round, confirmedRound, reads, answered, configurations>>
+         /\ DoSendInstallSnapshot(s, e.to)
+         /\ UNCHANGED configurations
     [] e.action = "HandleInstallSnapshotRequest" ->
-         HandleInstallSnapshotRequest(s, e.received[1])
-           /\ ReadsEndWithRole(s)
-           /\ UNCHANGED configurations
+         /\ DoHandleInstallSnapshotRequest(s, e.received[1])
+         /\ UNCHANGED configurations
     [] e.action = "ReadRequest" ->
-         ReadRequest(s)
-           /\ UNCHANGED <<snapshotIndex, configurations>>
+         /\ DoReadRequest(s)
+         /\ UNCHANGED configurations
     [] e.action = "ConfirmLeadership" ->
-         ConfirmLeadership(s)
-           /\ UNCHANGED <<snapshotIndex, configurations>>
+         /\ DoConfirmLeadership(s)
+         /\ UNCHANGED configurations
     [] e.action = "HandleConfirmLeadershipRequest" ->
-         HandleConfirmLeadershipRequest(s, e.received[1])
-           /\ UNCHANGED <<snapshotIndex, configurations>>
+         /\ DoHandleConfirmLeadershipRequest(s, e.received[1])
+         /\ UNCHANGED configurations
     [] e.action = "HandleConfirmLeadershipResponse" ->
-         HandleConfirmLeadershipResponse(s, e.received[1])
-           /\ UNCHANGED <<snapshotIndex, configurations>>
+         /\ DoHandleConfirmLeadershipResponse(s, e.received[1])
+         /\ UNCHANGED configurations
     [] e.action = "AnswerRead" ->
-         AnswerReadInTrace(e, s)
-           /\ UNCHANGED <<snapshotIndex, configurations>>
+         /\ \E read \in MostDemanding(ReadsNamed(e, s)) : DoAnswerRead(s, read)
+         /\ UNCHANGED configurations
     [] e.action = "SendTimeoutNow" ->
-         SendTimeoutNow(s, e.to)
-           /\ UNCHANGED <<snapshotIndex, round, confirmedRound, reads, answered, configurations>>
+         /\ DoSendTimeoutNow(s, e.to)
+         /\ UNCHANGED configurations
     [] e.action = "HandleTimeoutNow" ->
-         HandleTimeoutNow(s, e.received[1])
-           /\ ReadsEndWithRole(s)
-           /\ UNCHANGED <<snapshotIndex, configurations>>
+         /\ DoHandleTimeoutNow(s, e.received[1])
+         /\ UNCHANGED configurations
     [] e.action = "StepDown" ->
-         StepDown(s)
-           /\ ReadsEndWithRole(s)
-           /\ UNCHANGED <<snapshotIndex, configurations>>
+         /\ DoStepDown(s)
+         /\ UNCHANGED configurations
     [] e.action = "ChangeConfiguration" ->
-         ChangeConfigurationInTrace(e, s)
-           /\ UNCHANGED <<snapshotIndex, round, confirmedRound, reads, answered>>
+         /\ DoChangeConfiguration(s, e.configuration[1])
+         /\ configurations' = ConfigurationsAfter(s, e.command, e.configuration[1])
 
 \* <<name, expected by the spec, logged>> of all that the event can tell.
 Comparisons(e, s) ==

@@ -6,13 +6,12 @@
 (* with more servers connected. Nothing is lost: that error needs a        *)
 (* server that goes by a change which is undone.                           *)
 (*                                                                         *)
-(* A server applies what it knows to be committed at once. etcd's begin no *)
-(* election before.                                                        *)
+(* A server applies a committed change whenever it likes.                  *)
 (***************************************************************************)
 EXTENDS MCMembershipRestricted
 
 Everybody(s)  == TRUE
-AppliedLog(s) == SubSeq(log[s], 1, commitIndex[s])
+AppliedLog(s) == SubSeq(log[s], 1, lastApplied[s])
 
 EachOther   == <<{Only({s1, s3, s4})}, {Only({s2, s3, s4})}, {}>>
 Partitioned == <<{s1}, Server, Server>>

@@ -64,6 +64,12 @@ TakeChangeConfiguration(s) ==
        /\ ChangeConfiguration(s, next)
        /\ Ends([action |-> "ChangeConfiguration", server |-> s, configuration |-> next], {})
 
+\* Applying matters only where it changes the configuration that a server goes by.
+TakeApplyChange(s) ==
+  \E index \in UnappliedChanges(s) :
+    /\ Apply(s, index)
+    /\ Ends([action |-> "Apply", server |-> s, index |-> index], {})
+
 TakeStepDown(s) ==
   /\ IsRemoved(s)
   /\ StepDown(s)
@@ -100,6 +106,8 @@ MembershipRestrictedNext ==
     \/ TakeAdvanceCommitIndexByVoters(s)
     \/ TakeChangeConfiguration(s)
     \/ TakeStepDown(s)
+    \/ TakeApplyChange(s)
+    \/ TakeRestart(s)
 
 MembershipRestrictedSpec == MembershipRestrictedInit /\ [][MembershipRestrictedNext]_modelVars
 

@@ -1,15 +1,12 @@
 --------------------------- MODULE TraceOperators --------------------------
 (***************************************************************************)
-(* What traces need of Raft, snapshots and reads: the operators that stand *)
-(* in place of others (TraceRaft.cfg), and what the actions of one module  *)
-(* leave of the variables of the others.  TraceActions.tla has the actions *)
-(* themselves.                                                             *)
+(* What traces need beside RaftComplete: the operators that stand in place *)
+(* of others (TraceRaft.cfg), and how an event is compared with a step.    *)
+(* There is no action here.                                                *)
 (***************************************************************************)
-EXTENDS RaftSnapshots, RaftReads, RaftMembershipHistory, TraceData, TLC
+EXTENDS RaftComplete, RaftMembershipHistory, TraceData, TLC
 
-CONSTANTS
-  \* Whether the members may change.  Where they may not, majorities are those of Server.
-  MembersChange,
+CONSTANT
   \* TRUE: evaluate every property in full on every step.  FALSE: only where the step
   \* changed what the property talks about, which is the same and is not slower the
   \* longer the trace.
@@ -95,10 +92,8 @@ LoggedNextIndex(s, match) ==
 \* For Configurations: they are numbers, as all commands are.
 NoCommands == {}
 
-\* For GoesByApplied and LogOfMembers.  With one change at a time, majorities of what is applied meet
-\* those of what is appended.
+\* For GoesByApplied.
 LogsApplied(s) == "appliedConfiguration" \in LoggedVariables(trace, s)
-LogInForce(s) == IF LogsApplied(s) THEN SubSeq(log[s], 1, lastApplied[s]) ELSE log[s]
 
 \* For InitialConfiguration where TLC judges traces together that begin with different voters.
 FirstConfiguration ==
@@ -111,33 +106,11 @@ LoggedCommand(configuration) == Event.command
 
 -----------------------------------------------------------------------------
 (***************************************************************************)
-(* Actions, beside what their module says of them                          *)
+(* What an event names                                                     *)
 (***************************************************************************)
-
-\* With snapshots these two are what RaftSnapshots says.
-SendAppendEntriesInTrace(e, s) == SendEntriesAfterSnapshot(s, e.to, e.prevLogIndex, e.count)
-RestartInTrace(e, s)           == RestartFromSnapshot(s)
-
-\* What takes a majority takes those of a configuration where the members change.
-BecomeLeaderInTrace(e, s) == IF MembersChange THEN BecomeLeaderByVoters(s) ELSE BecomeLeader(s)
-
-AdvanceCommitIndexInTrace(e, s) ==
-  IF MembersChange THEN AdvanceCommitIndexByVoters(s, e.index) ELSE AdvanceCommitIndex(s, e.index)
-
-\* The leader s answers a read, confirmed by majorities of its configuration.
-AnswerReadByVoters(s, read) ==
-  /\ role[s] = Leader
-  /\ read \in reads[s]
-  /\ AreEnoughFor(s, ConfirmersOf(s, read))
-  /\ MayAnswer(s, read)
-  /\ Answer(s, read)
 
 \* The servers are enough to decide, by what s knows of the members.
 CanDecideFor(s, servers) == IF MembersChange THEN AreEnoughFor(s, servers) ELSE IsMajority(servers)
-
-ChangeConfigurationInTrace(e, s) ==
-  /\ ChangeConfiguration(s, e.configuration[1])
-  /\ configurations' = ConfigurationsAfter(s, e.command, e.configuration[1])
 
 \* The reads at s for which the event stands.  Of those that wait for the same the one that
 \* was asked last must see the most.
@@ -145,10 +118,6 @@ ReadsNamed(e, s) == {read \in reads[s] : read.round = e.readRound /\ read.index 
 
 MostDemanding(some) ==
   {read \in some : \A other \in some : other.committedBefore <= read.committedBefore}
-
-AnswerReadInTrace(e, s) ==
-  \E read \in MostDemanding(ReadsNamed(e, s)) :
-    IF MembersChange THEN AnswerReadByVoters(s, read) ELSE AnswerRead(s, read)
 
 -----------------------------------------------------------------------------
 (***************************************************************************)

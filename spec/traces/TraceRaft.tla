@@ -29,6 +29,9 @@ MajorityGuard(rule, s, servers) ==
   THEN <<"VoterSets", AreEnoughFor(s, servers), VoterSets(ConfigurationOf(s)), servers>>
   ELSE <<rule, IsMajority(servers), Server, servers>>
 
+AppliedGuard(name, holds, s) ==
+  IF GoesByApplied(s) THEN << <<name, holds, UnappliedChanges(s), lastApplied[s]>> >> ELSE <<>>
+
 IndexGuard(first, index, s) ==
   <<"index", index \in first .. LastIndex(s), <<first, LastIndex(s)>>, index>>
 
@@ -58,6 +61,7 @@ Guards(e, s) ==
     [] e.action = "BecomeLeader" ->
          << RoleGuard(s, Candidate),
             MajorityGuard("IsMajority", s, votesGranted[s]) >>
+         \o AppliedGuard("AtMostOneChangeIsUnapplied", AtMostOneChangeIsUnapplied(s), s)
     [] e.action = "ClientRequest" ->
          << <<"TakesCommands", TakesCommands(s), Leader, role[s]>> >>
     [] e.action = "AppendNoOp" ->
@@ -130,6 +134,7 @@ Guards(e, s) ==
          IN  << RoleGuard(s, Leader),
                 <<"LatestChangeIsCommitted", LatestChangeIsCommitted(s),
                   LatestConfigurationIndex(log[s]), commitIndex[s]>> >>
+             \o AppliedGuard("EveryChangeIsApplied", EveryChangeIsApplied(s), s)
              \o IF IsJoint(now) THEN << <<"MayFollow", MayFollow(s, next), NewVotersAlone(now), next>> >>
                 ELSE IF IsJoint(next) THEN << <<"MayFollow", MayFollow(s, next), now.voters, next.voters>> >>
                 ELSE << <<"MayFollow", next # now, "", next>>,
@@ -387,23 +392,20 @@ IncrementalExtensions(s) ==
          <<"ReadsSeeWhatWasCommitted", \A read \in answered' : SeesWhatWasCommitted(read)>>,
          <<"OnlyLeadersHaveReads", HasReadsAsLeader(s)'>> >>
 
-\* By what s can be elected.  Who goes by what is applied begins no election before it has applied
-\* the configurations that it knows to be committed.
-ElectingConfigurationOf(s) ==
-  IF GoesByApplied(s) THEN LatestConfiguration(SubSeq(log[s], 1, commitIndex[s]))
-                      ELSE ConfigurationOf(s)
-
 \* While Log Matching holds, whoever holds the last committed entry holds all before it.
 LastCommittedIsDurable ==
   committed # <<>> =>
     \A s \in Server :
-      HoldsCommitted(s, Len(committed)) \/
-      ~CanDecide(ElectingConfigurationOf(s), {p \in Server : WouldVoteFor(p, s)})
+      \/ HoldsCommitted(s, Len(committed))
+      \/ ~AtMostOneChangeIsUnapplied(s)
+      \/ ~CanDecide(ConfigurationOf(s), {p \in Server : WouldVoteFor(p, s)})
 
 IncrementalMembership(s) ==
   LET logChanged == log'[s] # log[s]
   IN  << <<"CommittedIsDurable",
-           logChanged \/ committed' # committed => LastCommittedIsDurable'>>,
+           \/ logChanged \/ committed' # committed
+           \/ GoesByApplied(s) /\ lastApplied'[s] # lastApplied[s]
+           => LastCommittedIsDurable'>>,
          <<"OneChangeAtATime", logChanged => OneChangeAtATime'>>,
          <<"SuccessiveMajoritiesMeet",
            \/ configurations' # configurations
@@ -459,7 +461,7 @@ Step(e, s) ==
           /\ Verdict("NOT_ENABLED", Guards(e, s), <<>>)
           /\ FALSE
 
-ProtocolInit == Init /\ SnapshotsInit /\ OthersInit
+ProtocolInit == CompleteInit /\ HistoryInit
 
 \* The same of servers that began before the trace: what they had is given, and each is a follower.
 InitialProtocol(given) ==

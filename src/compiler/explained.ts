@@ -157,7 +157,8 @@ class Explaining {
     const name = operandsOf(condition, "=")?.find((each) => each.kind === "string");
     const before = this.#actions.size;
     this.#findActions(action);
-    const [first] = [...this.#actions].slice(before);
+    // DoXxx only adds what happens to the variables of other modules.
+    const [outer, first = outer] = [...this.#actions].slice(before);
     if (name?.kind !== "string" || first === undefined) {
       throw new RangeError(
         `${this.#options.step} has an arm that is no e.action = "Name" -> action.`,

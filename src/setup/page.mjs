@@ -22,6 +22,7 @@ const MODULES = [
   "RaftSnapshots",
   "RaftReads",
   "RaftMembership",
+  "RaftComplete",
   "TraceOperators",
   "ForgottenRules",
   "ForgottenSnapshotRules",

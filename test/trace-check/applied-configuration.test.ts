@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parseTrace } from "../../src/trace/index.ts";
 import { TLC_MILLISECONDS, tlcForTests } from "./tlc.ts";
@@ -43,4 +44,20 @@ test("where the applied configuration counts, its majorities must meet those of 
   expect(verdict?.divergence?.findings.map(({ name }) => name)).toContain(
     "SuccessiveMajoritiesMeet",
   );
+});
+
+test("a server does not lead two changes behind its log, or append a change before it has applied the last", {
+  timeout: TLC_MILLISECONDS,
+}, async () => {
+  const text = readFileSync(new URL("leads-with-one-of-three.ndjson", import.meta.url), "utf8");
+  const behind = { name: "behind", ...parseTrace(text, "behind") };
+  const events = behind.events
+    .slice(0, 6)
+    .filter(({ action }) => action !== "Apply")
+    .map((event, at) => ({ ...event, seq: at + 1 }));
+  const verdicts = await tlc().check([behind, { ...behind, name: "early", events }]);
+  expect(verdicts.map(({ divergence }) => divergence?.findings[0]?.name)).toEqual([
+    "AtMostOneChangeIsUnapplied",
+    "EveryChangeIsApplied",
+  ]);
 });

@@ -5,29 +5,19 @@ import { definitionsOf } from "../../src/explorer/model/sources.ts";
 import { ACTIONS } from "../../src/protocol/index.ts";
 import { packageFolder } from "../../src/setup/environment.ts";
 import { specFile } from "../../src/setup/spec-folders.ts";
-import type { TraceAction } from "../../src/trace/format.ts";
 import { rulesAskedBy } from "../../trace-check/explaining/deviations.ts";
 import { rulesIn } from "../../trace-check/explaining/meanings.ts";
 import { readWords } from "../../trace-check/index.ts";
 
 const rules = new Set(rulesIn(await readWords(packageFolder())));
 const modules = [
-  ...["Raft", "RaftSnapshots", "RaftReads", "RaftLeadership", "RaftMembership", "TraceOperators"],
+  ...["Raft", "RaftSnapshots", "RaftReads", "RaftLeadership", "RaftMembership", "RaftComplete"],
   ...["ForgottenRules", "ForgottenSnapshotRules", "ForgottenReadRules"],
   "ForgottenMembershipRules",
 ].map((module) => {
   return [module, readFileSync(specFile(`${module}.tla`), "utf8")] as const;
 });
 const definitions = definitionsOf(Object.fromEntries(modules));
-
-/** What spec/traces/TraceRaft.tla takes in their place. */
-const IN_A_TRACE: Readonly<Partial<Record<TraceAction, string>>> = {
-  Restart: "RestartFromSnapshot",
-  SendAppendEntries: "SendEntriesAfterSnapshot",
-  BecomeLeader: "BecomeLeaderInTrace",
-  AdvanceCommitIndex: "AdvanceCommitIndexInTrace",
-  AnswerRead: "AnswerReadInTrace",
-};
 
 /** The names that a definition speaks of, itself or in what it speaks of, forgotten or not. */
 function namesIn(name: string, known = new Set<string>()): ReadonlySet<string> {
@@ -42,6 +32,6 @@ function namesIn(name: string, known = new Set<string>()): ReadonlySet<string> {
 }
 
 test.each(ACTIONS)("of %s", (action) => {
-  const asked = [...namesIn(IN_A_TRACE[action] ?? action)].filter((name) => rules.has(name));
+  const asked = [...namesIn(`Do${action}`)].filter((name) => rules.has(name));
   expect([...rulesAskedBy(action)].sort()).toEqual(asked.sort());
 });

@@ -60,6 +60,9 @@ export function explainValues(rule: string, circumstances: EventContext): string
       return `Entry ${event.index} is of term ${state.logTerms[(event.index ?? 0) - 1] ?? 0}, ${who} ${termText(state)}.`;
     case "MayApply":
       return `${who}'s commit index was ${state.commitIndex}, and it applied up to index ${event.index}.`;
+    case "AtMostOneChangeIsUnapplied":
+    case "EveryChangeIsApplied":
+      return `${who} had applied up to index ${state.lastApplied} of ${state.logTerms.length}.`;
     case "MayCompact":
       return `${who} had applied up to index ${state.lastApplied}, and compacted up to index ${event.index}.`;
     case "SnapshotIsNews":

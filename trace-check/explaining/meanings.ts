@@ -141,6 +141,16 @@ const GUARDS: Readonly<Record<string, Meaning>> = {
   },
   reads: { section: "8", sentence: "Only a read that was asked, and waits, can be answered." },
   read: { section: "8", sentence: "A read waits for the next round, and what is committed now." },
+  AtMostOneChangeIsUnapplied: {
+    section: "6",
+    sentence:
+      "A server that uses its applied configuration must not lead while its log has two later ones.",
+  },
+  EveryChangeIsApplied: {
+    section: "6",
+    sentence:
+      "A leader that uses its applied configuration applies a change before it appends the next.",
+  },
   MayFollow: {
     section: "6",
     sentence:

@@ -8,8 +8,6 @@ export interface Effects {
   readonly reads: ReadonlySet<Id>;
   /** The variables that it may change. */
   readonly writes: ReadonlySet<Id>;
-  /** Those of which it says that they stay. */
-  readonly keeps: ReadonlySet<Id>;
   /** Definitions. */
   readonly rules: ReadonlySet<Id>;
   /** The types of the messages that it may send. */
@@ -34,7 +32,6 @@ export function effectsOf(
 class EffectsWalk implements Effects {
   readonly reads = new Set<Id>();
   readonly writes = new Set<Id>();
-  readonly keeps = new Set<Id>();
   readonly rules = new Set<Id>();
   readonly sends = new Set<string>();
   readonly #spec: SpecTree;
@@ -87,9 +84,7 @@ class EffectsWalk implements Effects {
     const [first, second, third] = operands;
     switch (name) {
       case "'":
-        return;
       case "UNCHANGED":
-        this.#keep(first);
         return;
       case "=":
       case "\\in": {
@@ -127,15 +122,6 @@ class EffectsWalk implements Effects {
       }
     }
     for (const part of parts(expression)) this.visit(part, null, at);
-  }
-
-  /** The variables of a tuple, which may have a name and hold others. */
-  #keep(variables: Argument | undefined): void {
-    const variable = variableIn(variables, this.#spec);
-    if (variable !== null) this.keeps.add(variable);
-    const definition = appliedIn(variables, this.#spec);
-    if (definition !== null) this.#keep(definition.body);
-    for (const each of operandsOf(variables, "$Tuple") ?? []) this.#keep(each);
   }
 
   #except([base, ...changes]: readonly Argument[], kept: Id | null): void {

@@ -49,7 +49,7 @@ export function vocabularyText(vocabulary: Vocabulary): string {
     [...named].filter(([, each]) => each.module === module).map(([name]) => name);
   const logged = new Map([...variables].filter(([, { domain }]) => domain !== "records"));
   const parameters = new Set([...actions.values()].flatMap((action) => action.parameters));
-  const taken = [...actions].map(([name, { rest: _, ...facts }]) => [name, facts] as const);
+  const taken = [...actions];
   const sent = [...messages].map(([type, { invariant: _, ...facts }]) => [type, facts] as const);
   return [
     HEAD,

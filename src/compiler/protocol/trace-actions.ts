@@ -1,6 +1,6 @@
 /** The text of `spec/generated/TraceActions.tla`: the lists of actions, messages and variables for traces. */
 import { RefusedError } from "../../engine/errors.ts";
-import { IN_TRACE } from "./steps.ts";
+import { DO } from "./steps.ts";
 import type { VariableFacts, Vocabulary } from "./vocabulary.ts";
 
 const HEAD = `---------------------------- MODULE TraceActions ---------------------------
@@ -21,6 +21,8 @@ const TOLD_BY: Readonly<Record<string, string>> = {
   p: "e.to",
   prevLogIndex: "e.prevLogIndex",
   count: "e.count",
+  read: "read",
+  next: "e.configuration[1]",
 };
 
 export function traceActions(vocabulary: Vocabulary): string {
@@ -65,15 +67,17 @@ function messageTypes({ messages }: Vocabulary): readonly string[] {
 }
 
 function steps({ actions }: Vocabulary): readonly string[] {
-  return [...actions].map(([name, { parameters, rest }], place) => {
+  return [...actions].map(([name, { parameters }], place) => {
     const begin = `  ${place === 0 ? "CASE" : "  []"} e.action = "${name}" ->\n         `;
-    const { isRestated, endings, variables } = rest;
-    const step = isRestated
-      ? `${begin}${name}${IN_TRACE}(e, s)`
-      : `${begin}${name}(${["s", ...parameters.map((each) => toldBy(each, name))].join(", ")})`;
-    const all = variables.length === 1 ? `${variables[0]}` : `<<${variables.join(", ")}>>`;
-    const kept = variables.length === 0 ? [] : [`UNCHANGED ${all}`];
-    return [step, ...endings.map((ending) => `${ending}(s)`), ...kept].join("\n           /\\ ");
+    const operands = ["s", ...parameters.map((each) => toldBy(each, name))];
+    const step = `${DO}${name}(${operands.join(", ")})`;
+    const choice = parameters.includes("read")
+      ? "\\E read \\in MostDemanding(ReadsNamed(e, s)) : "
+      : "";
+    const history = parameters.includes("next")
+      ? "configurations' = ConfigurationsAfter(s, e.command, e.configuration[1])"
+      : "UNCHANGED configurations";
+    return `${begin}/\\ ${choice}${step}\n         /\\ ${history}`;
   });
 }
 
@@ -81,7 +85,7 @@ function toldBy(parameter: string, action: string): string {
   const told = TOLD_BY[parameter];
   if (told !== undefined) return told;
   throw new RefusedError(
-    `No event tells ${parameter}, a parameter of ${action}: define ${action}${IN_TRACE}(e, s) in spec/traces/TraceOperators.tla.`,
+    `No event tells ${parameter}, a parameter of ${action}: add it to TOLD_BY in src/compiler/protocol/trace-actions.ts.`,
   );
 }
 

@@ -17,8 +17,8 @@ import {
   type VariableType,
   variableTypes,
 } from "./declared-types.ts";
-import { type Effects, effectsOf, receivedBy } from "./effects.ts";
-import { actionsOf, IN_TRACE } from "./steps.ts";
+import { effectsOf, receivedBy } from "./effects.ts";
+import { DO, NEXT, stepsIn } from "./steps.ts";
 
 /** Where the spec defines something. */
 export interface Place {
@@ -35,17 +35,6 @@ export interface ActionFacts extends Place {
   readonly reads: readonly string[];
   readonly writes: readonly string[];
   readonly rules: readonly string[];
-  readonly rest: Rest;
-}
-
-/** What a step says in a trace, besides what its action says. */
-export interface Rest {
-  /** The action has a definition of its own for traces. */
-  readonly isRestated: boolean;
-  /** The operators by which what belongs to a role ends with it, where the step may end one. */
-  readonly endings: readonly string[];
-  /** The variables that stay. */
-  readonly variables: readonly string[];
 }
 
 export interface MessageFacts extends Place {
@@ -74,9 +63,7 @@ export interface Vocabulary {
 
 const FORGOTTEN = "Forgotten";
 /** First states that `InitialProtocol` in spec/traces/TraceRaft.tla takes from the trace. */
-const GIVEN: readonly string[] = ["NetworkInit", "Init", "SnapshotsInit"];
-/** What ends the names of operators by which variables end with their role. */
-const ENDING = "EndWithRole";
+const GIVEN: readonly string[] = ["NetworkInit", "Init", "SnapshotsInit", "CompleteInit"];
 
 export function vocabularyOf(spec: SpecTree): Vocabulary {
   return new Reader(spec).read();
@@ -105,7 +92,10 @@ class Reader {
   }
 
   read(): Vocabulary {
-    const steps = this.#inOrder(actionsOf(this.#all, this.#spec));
+    const complete = stepsIn(this.#definition(NEXT).body, this.#spec);
+    const steps = this.#inOrder(
+      complete.map(({ name }) => this.#definition(name.slice(DO.length))),
+    );
     const actions = factsOf(steps, (step) => this.#action(step));
     const sent = new Set([...actions.values()].flatMap(({ sends }) => sends));
     const messages = this.#inOrder([...sent].map((type) => this.#definition(type)));
@@ -145,16 +135,7 @@ class Reader {
 
   #action({ name, body, parameters }: Definition): Omit<ActionFacts, keyof Place> {
     const ruleIds = new Set(this.#rules.map(({ id }) => id));
-    const inTrace = this.#byName.get(`${name}${IN_TRACE}`)?.body;
-    const own = effectsOf([inTrace ?? body], this.#spec, ruleIds);
-    const changesRole = [...own.writes].some((id) => this.#types.get(id)?.domain === "role");
-    const endings = changesRole ? this.#endingsBeside(own) : [];
-    const conjuncts = [inTrace ?? body, ...endings.map((ending) => ending.body)];
-    const effects = effectsOf(conjuncts, this.#spec, ruleIds);
-    const untold = this.#declared()
-      .filter(({ id, kind }) => kind === "variable" && !isTold(id, effects))
-      .map((each) => each.name)
-      .filter((each) => each !== "messages");
+    const effects = effectsOf([this.#definition(DO + name).body], this.#spec, ruleIds);
     const named = (of: ReadonlySet<Id>, all: readonly (Definition | Declaration)[]) =>
       all.filter(({ id }) => of.has(id)).map((each) => each.name);
     return {
@@ -164,21 +145,7 @@ class Reader {
       reads: named(effects.reads, this.#variables),
       writes: named(effects.writes, this.#variables),
       rules: named(effects.rules, this.#rules),
-      rest: {
-        isRestated: inTrace !== undefined,
-        endings: endings.map((ending) => ending.name),
-        variables: untold,
-      },
     };
-  }
-
-  /** What ends with a role, as far as the step does not say it itself. */
-  #endingsBeside(step: Effects): readonly Definition[] {
-    return this.#all.filter(({ name, parameters, body }) => {
-      if (!name.endsWith(ENDING) || parameters.length !== 1) return false;
-      const { writes } = effectsOf([body], this.#spec, new Set());
-      return ![...writes].some((id) => isTold(id, step));
-    });
   }
 
   #message({ name, place }: Definition, actions: Named<ActionFacts>) {
@@ -192,10 +159,6 @@ class Reader {
     }
     return { invariant: invariant.name, handler, forms: messageForms(name, invariant, this.#spec) };
   }
-}
-
-function isTold(variable: Id, { writes, keeps }: Effects): boolean {
-  return writes.has(variable) || keeps.has(variable);
 }
 
 /** By name, where each is defined and what else there is to say of it. */

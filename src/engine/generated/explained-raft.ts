@@ -93,7 +93,7 @@ const shape_type_from_to_term_lastLogIndex_lastLogTerm = R.recordShape(["type","
 
 /** Send, module Network, line 23. */
 function Send(now: State, after: State, sent: Value): Value {
-  return _End_supplied(7, R.equal(R.primed(after.messages, "messages'"), R.union(now.messages, sent)));
+  return _End_supplied(9, R.equal(R.primed(after.messages, "messages'"), R.union(now.messages, sent)));
 }
 
 /** historyVars, module Raft, line 82. */
@@ -104,7 +104,7 @@ function historyVars(now: State): Value {
 /** Timeout, module Raft, line 331. */
 function Timeout(now: State, after: State, s: Value): boolean {
 let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number, base_4!: runtime.FunctionValue, place_4!: number;
-  return (R.truth(_End_supplied(0, !R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(1, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base = R.changeable(now.currentTerm), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, TermOfElection(now, s)))))) && R.truth(_End_supplied(2, R.equal(R.primed(after.votedFor, "votedFor'"), (base_2 = R.changeable(now.votedFor), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, s))))) && R.truth(_End_supplied(3, R.equal(R.primed(after.role, "role'"), (base_3 = R.changeable(now.role), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, "Candidate"))))) && R.truth(_End_supplied(4, R.equal(R.primed(after.votesGranted, "votesGranted'"), (base_4 = R.changeable(now.votesGranted), place_4 = R.placeOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, R.setOf([s])))))) && R.truth(_End_supplied(5, Send(now, after, R.map(Peers(s), (p) => R.record(shape_type_from_to_term_lastLogIndex_lastLogTerm, ["RequestVoteRequest", s, p, TermOfElection(now, s), LastIndex(now, s), LastTerm(now, s)]))))) && R.truth(_End_supplied(6, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), historyVars(after)]), R.tuple([now.log, now.commitIndex, now.lastApplied, now.nextIndex, now.matchIndex, historyVars(now)])))));
+  return (R.truth(_End_supplied(2, !R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(3, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base = R.changeable(now.currentTerm), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, TermOfElection(now, s)))))) && R.truth(_End_supplied(4, R.equal(R.primed(after.votedFor, "votedFor'"), (base_2 = R.changeable(now.votedFor), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, s))))) && R.truth(_End_supplied(5, R.equal(R.primed(after.role, "role'"), (base_3 = R.changeable(now.role), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, "Candidate"))))) && R.truth(_End_supplied(6, R.equal(R.primed(after.votesGranted, "votesGranted'"), (base_4 = R.changeable(now.votesGranted), place_4 = R.placeOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, R.setOf([s])))))) && R.truth(_End_supplied(7, Send(now, after, R.map(Peers(s), (p) => R.record(shape_type_from_to_term_lastLogIndex_lastLogTerm, ["RequestVoteRequest", s, p, TermOfElection(now, s), LastIndex(now, s), LastTerm(now, s)]))))) && R.truth(_End_supplied(8, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), historyVars(after)]), R.tuple([now.log, now.commitIndex, now.lastApplied, now.nextIndex, now.matchIndex, historyVars(now)])))));
 }
 
 /** readVars, module RaftReads, line 37. */
@@ -115,7 +115,17 @@ function readVars(now: State): Value {
 /** ReadsEndWithRole, module RaftReads, line 92. */
 function ReadsEndWithRole(now: State, after: State, s: Value): Value {
 let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number;
-  return ((R.truth(_End_supplied(8, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(9, !R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader")))) ? (R.truth(_End_supplied(10, R.equal(R.primed(after.round, "round'"), (base = R.changeable(now.round), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, 0))))) && R.truth(_End_supplied(11, R.equal(R.primed(after.confirmedRound, "confirmedRound'"), (base_2 = R.changeable(now.confirmedRound), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.makeFunction(Server, (_p) => 0)))))) && R.truth(_End_supplied(12, R.equal(R.primed(after.reads, "reads'"), (base_3 = R.changeable(now.reads), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, R.EMPTY_SET))))) && R.truth(_End_supplied(13, R.equal(R.primed(after.answered, "answered'"), now.answered)))) : _End_supplied(14, R.equal(readVars(after), readVars(now))));
+  return ((R.truth(_End_supplied(12, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(13, !R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader")))) ? (R.truth(_End_supplied(14, R.equal(R.primed(after.round, "round'"), (base = R.changeable(now.round), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, 0))))) && R.truth(_End_supplied(15, R.equal(R.primed(after.confirmedRound, "confirmedRound'"), (base_2 = R.changeable(now.confirmedRound), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.makeFunction(Server, (_p) => 0)))))) && R.truth(_End_supplied(16, R.equal(R.primed(after.reads, "reads'"), (base_3 = R.changeable(now.reads), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, R.EMPTY_SET))))) && R.truth(_End_supplied(17, R.equal(R.primed(after.answered, "answered'"), now.answered)))) : _End_supplied(18, R.equal(readVars(after), readVars(now))));
+}
+
+/** MayEndRole, module RaftComplete, line 22. */
+function MayEndRole(now: State, after: State, s: Value): boolean {
+  return (R.truth(_End_supplied(10, ReadsEndWithRole(now, after, s))) && R.truth(_End_supplied(11, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), now.snapshotIndex))));
+}
+
+/** DoTimeout, module RaftComplete, line 29. */
+function DoTimeout(now: State, after: State, s: Value): boolean {
+  return (R.truth(_End_supplied(0, Timeout(now, after, s))) && R.truth(_End_supplied(1, MayEndRole(now, after, s))));
 }
 
 const field_received = R.fieldName("received");
@@ -124,7 +134,7 @@ const _Begin_supplied = R.foreign(H, "$Begin");
 
 /** CanReceive, module Network, line 26. */
 function CanReceive(now: State, m: Value): Value {
-  return _End_supplied(27, R.isIn(_Operand_supplied(m), _Operand_supplied(now.messages)));
+  return _End_supplied(33, R.isIn(_Operand_supplied(m), _Operand_supplied(now.messages)));
 }
 
 const field_type = R.fieldName("type");
@@ -133,7 +143,7 @@ const field_to = R.fieldName("to");
 
 /** ForgottenTermIsStale, module ForgottenRules, line 23. */
 function ForgottenTermIsStale(_s: Value, _m: Value): Value {
-  return _End_supplied(_Begin_supplied(29), false);
+  return _End_supplied(_Begin_supplied(35), false);
 }
 
 const isReplaced_TermIsStale = R.isReplaced(C, "TermIsStale");
@@ -141,12 +151,12 @@ const isReplaced_TermIsStale = R.isReplaced(C, "TermIsStale");
 /** TermIsStale, module Raft, line 173. */
 function TermIsStale(now: State, s: Value, m: Value): Value {
   if (isReplaced_TermIsStale) return ForgottenTermIsStale(s, m);
-  return _End_supplied(28, R.less(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.apply(now.currentTerm, s))));
+  return _End_supplied(34, R.less(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.apply(now.currentTerm, s))));
 }
 
 /** ForgottenTermIsLarger, module ForgottenRules, line 14. */
 function ForgottenTermIsLarger(_s: Value, _m: Value): Value {
-  return _End_supplied(_Begin_supplied(33), false);
+  return _End_supplied(_Begin_supplied(39), false);
 }
 
 const isReplaced_TermIsLarger = R.isReplaced(C, "TermIsLarger");
@@ -154,7 +164,7 @@ const isReplaced_TermIsLarger = R.isReplaced(C, "TermIsLarger");
 /** TermIsLarger, module Raft, line 164. */
 function TermIsLarger(now: State, s: Value, m: Value): Value {
   if (isReplaced_TermIsLarger) return ForgottenTermIsLarger(s, m);
-  return _End_supplied(32, R.greater(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.apply(now.currentTerm, s))));
+  return _End_supplied(38, R.greater(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.apply(now.currentTerm, s))));
 }
 
 /** ForgottenVoteInLargerTerm, module ForgottenRules, line 20. */
@@ -177,7 +187,7 @@ function VoteAfter(now: State, s: Value, m: Value): Value {
 
 /** ForgottenVoteIsFree, module ForgottenRules, line 31. */
 function ForgottenVoteIsFree(_s: Value, _m: Value, _vote: Value): Value {
-  return _End_supplied(_Begin_supplied(31), true);
+  return _End_supplied(_Begin_supplied(37), true);
 }
 
 const isReplaced_VoteIsFree = R.isReplaced(C, "VoteIsFree");
@@ -187,19 +197,19 @@ const field_from = R.fieldName("from");
 /** VoteIsFree, module Raft, line 181. */
 function VoteIsFree(s: Value, m: Value, vote: Value): Value {
   if (isReplaced_VoteIsFree) return ForgottenVoteIsFree(s, m, vote);
-  return _End_supplied(30, R.isIn(_Operand_supplied(vote), _Operand_supplied(R.setOf([Nil, R.field(m, field_from)]))));
+  return _End_supplied(36, R.isIn(_Operand_supplied(vote), _Operand_supplied(R.setOf([Nil, R.field(m, field_from)]))));
 }
 
 /** ForgottenLogIsUpToDate, module ForgottenRules, line 107. */
 function ForgottenLogIsUpToDate(_s: Value, _m: Value): Value {
-  return _End_supplied(_Begin_supplied(41), true);
+  return _End_supplied(_Begin_supplied(47), true);
 }
 
 const isReplaced_LogIsUpToDate = R.isReplaced(C, "LogIsUpToDate");
 
 /** ForgottenLastTermsDiffer, module ForgottenRules, line 101. */
 function ForgottenLastTermsDiffer(_s: Value, _m: Value): Value {
-  return _End_supplied(_Begin_supplied(38), false);
+  return _End_supplied(_Begin_supplied(44), false);
 }
 
 const isReplaced_LastTermsDiffer = R.isReplaced(C, "LastTermsDiffer");
@@ -209,12 +219,12 @@ const field_lastLogTerm = R.fieldName("lastLogTerm");
 /** LastTermsDiffer, module Raft, line 254. */
 function LastTermsDiffer(now: State, s: Value, m: Value): Value {
   if (isReplaced_LastTermsDiffer) return ForgottenLastTermsDiffer(s, m);
-  return _End_supplied(37, !R.equal(_Operand_supplied(R.field(m, field_lastLogTerm)), _Operand_supplied(LastTerm(now, s))));
+  return _End_supplied(43, !R.equal(_Operand_supplied(R.field(m, field_lastLogTerm)), _Operand_supplied(LastTerm(now, s))));
 }
 
 /** ForgottenLogIsAtLeastAsLong, module ForgottenRules, line 104. */
 function ForgottenLogIsAtLeastAsLong(_s: Value, _m: Value): Value {
-  return _End_supplied(_Begin_supplied(40), true);
+  return _End_supplied(_Begin_supplied(46), true);
 }
 
 const isReplaced_LogIsAtLeastAsLong = R.isReplaced(C, "LogIsAtLeastAsLong");
@@ -224,13 +234,13 @@ const field_lastLogIndex = R.fieldName("lastLogIndex");
 /** LogIsAtLeastAsLong, module Raft, line 257. */
 function LogIsAtLeastAsLong(now: State, s: Value, m: Value): Value {
   if (isReplaced_LogIsAtLeastAsLong) return ForgottenLogIsAtLeastAsLong(s, m);
-  return _End_supplied(39, R.greaterOrEqual(_Operand_supplied(R.field(m, field_lastLogIndex)), _Operand_supplied(LastIndex(now, s))));
+  return _End_supplied(45, R.greaterOrEqual(_Operand_supplied(R.field(m, field_lastLogIndex)), _Operand_supplied(LastIndex(now, s))));
 }
 
 /** LogIsUpToDate, module Raft, line 260. */
 function LogIsUpToDate(now: State, s: Value, m: Value): Value {
   if (isReplaced_LogIsUpToDate) return ForgottenLogIsUpToDate(s, m);
-  return (R.truth(_End_supplied(_Begin_supplied(34), LastTermsDiffer(now, s, m))) ? _End_supplied(35, R.greater(_Operand_supplied(R.field(m, field_lastLogTerm)), _Operand_supplied(LastTerm(now, s)))) : _End_supplied(_Begin_supplied(36), LogIsAtLeastAsLong(now, s, m)));
+  return (R.truth(_End_supplied(_Begin_supplied(40), LastTermsDiffer(now, s, m))) ? _End_supplied(41, R.greater(_Operand_supplied(R.field(m, field_lastLogTerm)), _Operand_supplied(LastTerm(now, s)))) : _End_supplied(_Begin_supplied(42), LogIsAtLeastAsLong(now, s, m)));
 }
 
 /** TermAfter, module Raft, line 300. */
@@ -261,24 +271,29 @@ function RoleAfter(now: State, s: Value, m: Value): Value {
 /** VolatileStateEndsWithRole, module Raft, line 291. */
 function VolatileStateEndsWithRole(now: State, after: State, s: Value): boolean {
 let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number;
-  return (R.truth(_End_supplied(42, R.equal(R.primed(after.votesGranted, "votesGranted'"), (R.equal(R.apply(R.primed(after.role, "role'"), s), "Candidate") ? now.votesGranted : (base = R.changeable(now.votesGranted), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.EMPTY_SET)))))) && R.truth(_End_supplied(43, R.equal(R.primed(after.nextIndex, "nextIndex'"), (R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader") ? now.nextIndex : (base_2 = R.changeable(now.nextIndex), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.makeFunction(Server, (_p) => 1))))))) && R.truth(_End_supplied(44, R.equal(R.primed(after.matchIndex, "matchIndex'"), (R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader") ? now.matchIndex : (base_3 = R.changeable(now.matchIndex), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, R.makeFunction(Server, (_p_2) => 0))))))));
+  return (R.truth(_End_supplied(48, R.equal(R.primed(after.votesGranted, "votesGranted'"), (R.equal(R.apply(R.primed(after.role, "role'"), s), "Candidate") ? now.votesGranted : (base = R.changeable(now.votesGranted), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.EMPTY_SET)))))) && R.truth(_End_supplied(49, R.equal(R.primed(after.nextIndex, "nextIndex'"), (R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader") ? now.nextIndex : (base_2 = R.changeable(now.nextIndex), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.makeFunction(Server, (_p) => 1))))))) && R.truth(_End_supplied(50, R.equal(R.primed(after.matchIndex, "matchIndex'"), (R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader") ? now.matchIndex : (base_3 = R.changeable(now.matchIndex), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, R.makeFunction(Server, (_p_2) => 0))))))));
 }
 
 /** HandleRequestVoteRequest, module Raft, line 346. */
 function HandleRequestVoteRequest(now: State, after: State, s: Value, m: Value): boolean {
 let granted!: () => boolean, base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number;
-  return (R.truth(_End_supplied(_Begin_supplied(15), CanReceive(now, m))) && R.truth(_End_supplied(16, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("RequestVoteRequest")))) && R.truth(_End_supplied(17, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && (granted = R.lazy(() => (R.truth(_End_supplied(_Begin_supplied(18), !R.truth(TermIsStale(now, s, m)))) && R.truth(_End_supplied(_Begin_supplied(19), VoteIsFree(s, m, VoteAfter(now, s, m)))) && R.truth(_End_supplied(_Begin_supplied(20), LogIsUpToDate(now, s, m))))), (R.truth(_End_supplied(21, R.equal(R.primed(after.votedFor, "votedFor'"), (base = R.changeable(now.votedFor), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, (granted() ? R.field(m, field_from) : VoteAfter(now, s, m))))))) && R.truth(_End_supplied(22, Send(now, after, R.setOf([R.record(shape_type_from_to_term_voteGranted, ["RequestVoteResponse", s, R.field(m, field_from), TermAfter(now, s, m), granted()])])))))) && R.truth(_End_supplied(23, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base_2 = R.changeable(now.currentTerm), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, TermAfter(now, s, m)))))) && R.truth(_End_supplied(24, R.equal(R.primed(after.role, "role'"), (base_3 = R.changeable(now.role), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, RoleAfter(now, s, m)))))) && R.truth(_End_supplied(25, VolatileStateEndsWithRole(now, after, s))) && R.truth(_End_supplied(26, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), historyVars(after)]), R.tuple([now.log, now.commitIndex, now.lastApplied, historyVars(now)])))));
+  return (R.truth(_End_supplied(_Begin_supplied(21), CanReceive(now, m))) && R.truth(_End_supplied(22, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("RequestVoteRequest")))) && R.truth(_End_supplied(23, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && (granted = R.lazy(() => (R.truth(_End_supplied(_Begin_supplied(24), !R.truth(TermIsStale(now, s, m)))) && R.truth(_End_supplied(_Begin_supplied(25), VoteIsFree(s, m, VoteAfter(now, s, m)))) && R.truth(_End_supplied(_Begin_supplied(26), LogIsUpToDate(now, s, m))))), (R.truth(_End_supplied(27, R.equal(R.primed(after.votedFor, "votedFor'"), (base = R.changeable(now.votedFor), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, (granted() ? R.field(m, field_from) : VoteAfter(now, s, m))))))) && R.truth(_End_supplied(28, Send(now, after, R.setOf([R.record(shape_type_from_to_term_voteGranted, ["RequestVoteResponse", s, R.field(m, field_from), TermAfter(now, s, m), granted()])])))))) && R.truth(_End_supplied(29, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base_2 = R.changeable(now.currentTerm), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, TermAfter(now, s, m)))))) && R.truth(_End_supplied(30, R.equal(R.primed(after.role, "role'"), (base_3 = R.changeable(now.role), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, RoleAfter(now, s, m)))))) && R.truth(_End_supplied(31, VolatileStateEndsWithRole(now, after, s))) && R.truth(_End_supplied(32, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), historyVars(after)]), R.tuple([now.log, now.commitIndex, now.lastApplied, historyVars(now)])))));
+}
+
+/** DoHandleRequestVoteRequest, module RaftComplete, line 30. */
+function DoHandleRequestVoteRequest(now: State, after: State, s: Value, m: Value): boolean {
+  return (R.truth(_End_supplied(19, HandleRequestVoteRequest(now, after, s, m))) && R.truth(_End_supplied(20, MayEndRole(now, after, s))));
 }
 
 /** AdoptTerm, module Raft, line 305. */
 function AdoptTerm(now: State, after: State, s: Value, m: Value): boolean {
 let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number;
-  return (R.truth(_End_supplied(57, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base = R.changeable(now.currentTerm), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, TermAfter(now, s, m)))))) && R.truth(_End_supplied(58, R.equal(R.primed(after.votedFor, "votedFor'"), (base_2 = R.changeable(now.votedFor), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, VoteAfter(now, s, m)))))) && R.truth(_End_supplied(59, R.equal(R.primed(after.role, "role'"), (base_3 = R.changeable(now.role), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, RoleAfter(now, s, m)))))) && R.truth(_End_supplied(60, VolatileStateEndsWithRole(now, after, s))) && R.truth(_End_supplied(61, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(62, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), historyVars(after)]), R.tuple([now.log, now.commitIndex, now.lastApplied, historyVars(now)])))));
+  return (R.truth(_End_supplied(65, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base = R.changeable(now.currentTerm), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, TermAfter(now, s, m)))))) && R.truth(_End_supplied(66, R.equal(R.primed(after.votedFor, "votedFor'"), (base_2 = R.changeable(now.votedFor), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, VoteAfter(now, s, m)))))) && R.truth(_End_supplied(67, R.equal(R.primed(after.role, "role'"), (base_3 = R.changeable(now.role), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, RoleAfter(now, s, m)))))) && R.truth(_End_supplied(68, VolatileStateEndsWithRole(now, after, s))) && R.truth(_End_supplied(69, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(70, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), historyVars(after)]), R.tuple([now.log, now.commitIndex, now.lastApplied, historyVars(now)])))));
 }
 
 /** ForgottenVoteIsOfThisTerm, module ForgottenRules, line 34. */
 function ForgottenVoteIsOfThisTerm(_s: Value, _m: Value): Value {
-  return _End_supplied(_Begin_supplied(64), true);
+  return _End_supplied(_Begin_supplied(72), true);
 }
 
 const isReplaced_VoteIsOfThisTerm = R.isReplaced(C, "VoteIsOfThisTerm");
@@ -286,12 +301,12 @@ const isReplaced_VoteIsOfThisTerm = R.isReplaced(C, "VoteIsOfThisTerm");
 /** VoteIsOfThisTerm, module Raft, line 184. */
 function VoteIsOfThisTerm(now: State, s: Value, m: Value): Value {
   if (isReplaced_VoteIsOfThisTerm) return ForgottenVoteIsOfThisTerm(s, m);
-  return _End_supplied(63, R.equal(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.apply(now.currentTerm, s))));
+  return _End_supplied(71, R.equal(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.apply(now.currentTerm, s))));
 }
 
 /** ForgottenVoteIsGranted, module ForgottenRules, line 37. */
 function ForgottenVoteIsGranted(_m: Value): Value {
-  return _End_supplied(_Begin_supplied(65), true);
+  return _End_supplied(_Begin_supplied(73), true);
 }
 
 const isReplaced_VoteIsGranted = R.isReplaced(C, "VoteIsGranted");
@@ -316,13 +331,18 @@ function volatileVars(now: State): Value {
 
 /** Ignore, module Raft, line 322. */
 function Ignore(now: State, after: State): boolean {
-  return (R.truth(_End_supplied(66, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(67, R.equal(R.tuple([persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([persistentVars(now), volatileVars(now), historyVars(now)])))));
+  return (R.truth(_End_supplied(74, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(75, R.equal(R.tuple([persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([persistentVars(now), volatileVars(now), historyVars(now)])))));
 }
 
 /** HandleRequestVoteResponse, module Raft, line 365. */
 function HandleRequestVoteResponse(now: State, after: State, s: Value, m: Value): boolean {
 let base!: runtime.FunctionValue, place!: number;
-  return (R.truth(_End_supplied(_Begin_supplied(45), CanReceive(now, m))) && R.truth(_End_supplied(46, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("RequestVoteResponse")))) && R.truth(_End_supplied(47, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth((R.truth(_End_supplied(_Begin_supplied(48), TermIsLarger(now, s, m))) ? _End_supplied(49, AdoptTerm(now, after, s, m)) : (((R.truth(_End_supplied(50, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Candidate")))) && R.truth(_End_supplied(_Begin_supplied(51), VoteIsOfThisTerm(now, s, m)))) && R.truth(_End_supplied(_Begin_supplied(52), VoteIsGranted(m)))) ? (R.truth(_End_supplied(53, R.equal(R.primed(after.votesGranted, "votesGranted'"), (base = R.changeable(now.votesGranted), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.union(R.valueAt(base, place), R.setOf([R.field(m, field_from)]))))))) && R.truth(_End_supplied(54, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(55, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), historyVars(after)]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.lastApplied, now.nextIndex, now.matchIndex, historyVars(now)]))))) : _End_supplied(56, Ignore(now, after))))));
+  return (R.truth(_End_supplied(_Begin_supplied(53), CanReceive(now, m))) && R.truth(_End_supplied(54, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("RequestVoteResponse")))) && R.truth(_End_supplied(55, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth((R.truth(_End_supplied(_Begin_supplied(56), TermIsLarger(now, s, m))) ? _End_supplied(57, AdoptTerm(now, after, s, m)) : (((R.truth(_End_supplied(58, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Candidate")))) && R.truth(_End_supplied(_Begin_supplied(59), VoteIsOfThisTerm(now, s, m)))) && R.truth(_End_supplied(_Begin_supplied(60), VoteIsGranted(m)))) ? (R.truth(_End_supplied(61, R.equal(R.primed(after.votesGranted, "votesGranted'"), (base = R.changeable(now.votesGranted), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.union(R.valueAt(base, place), R.setOf([R.field(m, field_from)]))))))) && R.truth(_End_supplied(62, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(63, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), historyVars(after)]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.lastApplied, now.nextIndex, now.matchIndex, historyVars(now)]))))) : _End_supplied(64, Ignore(now, after))))));
+}
+
+/** DoHandleRequestVoteResponse, module RaftComplete, line 31. */
+function DoHandleRequestVoteResponse(now: State, after: State, s: Value, m: Value): boolean {
+  return (R.truth(_End_supplied(51, HandleRequestVoteResponse(now, after, s, m))) && R.truth(_End_supplied(52, MayEndRole(now, after, s))));
 }
 
 const shape_voters_newVoters_learners = R.recordShape(["voters","newVoters","learners"]);
@@ -345,26 +365,26 @@ const isReplaced_ConfigurationOf = R.isReplaced(C, "ConfigurationOf");
 
 const LoggedVariables_supplied = R.foreign(H, "LoggedVariables");
 
-/** LogsApplied, module TraceOperators, line 100. */
+/** LogsApplied, module TraceOperators, line 96. */
 function LogsApplied(now: State, s: Value): Value {
-  return _End_supplied(80, R.isIn(_Operand_supplied("appliedConfiguration"), _Operand_supplied(LoggedVariables_supplied(now.trace, s))));
+  return _End_supplied(91, R.isIn(_Operand_supplied("appliedConfiguration"), _Operand_supplied(LoggedVariables_supplied(now.trace, s))));
 }
 
-/** LogInForce, module TraceOperators, line 101. */
-function LogInForce(now: State, s: Value): Value {
+/** LogOfMembers, module RaftMembership, line 77. */
+function LogOfMembers(now: State, s: Value): Value {
   return (R.truth(LogsApplied(now, s)) ? R.SubSeq(R.apply(now.log, s), 1, R.apply(now.lastApplied, s)) : R.apply(now.log, s));
 }
 
 /** StandsIn, module RaftMembershipHistory, line 16. */
 function StandsIn(entries: Value, appended: Value): boolean {
-  return (R.truth(_End_supplied(78, R.lessOrEqual(_Operand_supplied(R.field(appended, field_index)), _Operand_supplied(R.Len(entries))))) && R.truth(_End_supplied(79, R.equal(_Operand_supplied(R.apply(entries, R.field(appended, field_index))), _Operand_supplied(R.field(appended, field_entry))))));
+  return (R.truth(_End_supplied(88, R.lessOrEqual(_Operand_supplied(R.field(appended, field_index)), _Operand_supplied(R.Len(entries))))) && R.truth(_End_supplied(89, R.equal(_Operand_supplied(R.apply(entries, R.field(appended, field_index))), _Operand_supplied(R.field(appended, field_entry))))));
 }
 
-/** ConfigurationOf, module RaftMembership, line 95. */
+/** ConfigurationOf, module RaftMembership, line 106. */
 function ConfigurationOf(now: State, s: Value): Value {
   if (isReplaced_ConfigurationOf) return ForgottenConfigurationOf(now, s);
 let entries!: Value, entries_2!: Value, entries_3!: Value, entries_5!: Value, indexes!: Value, index_2!: Value;
-  return (index_2 = (indexes = R.map(R.filter(now.configurations, (each_2) => StandsIn((entries_5 ??= (entries_3 ??= (entries ??= LogInForce(now, s)))), each_2)), (appended_2) => R.field(appended_2, field_index)), (R.equal(indexes, R.EMPTY_SET) ? 0 : R.choose(indexes, (last) => R.forAll(indexes, (index) => R.lessOrEqual(index, last)), "module RaftMembership, line 65, column 35"))), (R.equal(index_2, 0) ? InitialConfiguration() : R.field(R.choose(now.configurations, (appended_3) => (R.equal(R.field(appended_3, field_index), index_2) && R.equal(R.field(appended_3, field_entry), R.apply((entries_2 ??= (entries ??= LogInForce(now, s))), index_2))), "module RaftMembershipHistory, line 24, column 9"), field_configuration)));
+  return (index_2 = (indexes = R.map(R.filter(now.configurations, (each_2) => StandsIn((entries_5 ??= (entries_3 ??= (entries ??= LogOfMembers(now, s)))), each_2)), (appended_2) => R.field(appended_2, field_index)), (R.equal(indexes, R.EMPTY_SET) ? 0 : R.choose(indexes, (last) => R.forAll(indexes, (index) => R.lessOrEqual(index, last)), "module RaftMembership, line 65, column 35"))), (R.equal(index_2, 0) ? InitialConfiguration() : R.field(R.choose(now.configurations, (appended_3) => (R.equal(R.field(appended_3, field_index), index_2) && R.equal(R.field(appended_3, field_entry), R.apply((entries_2 ??= (entries ??= LogOfMembers(now, s))), index_2))), "module RaftMembershipHistory, line 24, column 9"), field_configuration)));
 }
 
 const field_voters = R.fieldName("voters");
@@ -378,12 +398,12 @@ function ForgottenVoterSets(configuration: Value): Value {
 
 const isReplaced_VoterSets = R.isReplaced(C, "VoterSets");
 
-/** IsJoint, module RaftMembership, line 82. */
+/** IsJoint, module RaftMembership, line 93. */
 function IsJoint(configuration: Value): Value {
-  return _End_supplied(76, !R.equal(_Operand_supplied(R.field(configuration, field_newVoters)), _Operand_supplied(R.EMPTY_SET)));
+  return _End_supplied(86, !R.equal(_Operand_supplied(R.field(configuration, field_newVoters)), _Operand_supplied(R.EMPTY_SET)));
 }
 
-/** VoterSets, module RaftMembership, line 98. */
+/** VoterSets, module RaftMembership, line 109. */
 function VoterSets(configuration: Value): Value {
   if (isReplaced_VoterSets) return ForgottenVoterSets(configuration);
   return (R.truth(IsJoint(configuration)) ? R.setOf([R.field(configuration, field_voters), R.field(configuration, field_newVoters)]) : R.setOf([R.field(configuration, field_voters)]));
@@ -391,58 +411,69 @@ function VoterSets(configuration: Value): Value {
 
 /** ForgottenCountsItself, module ForgottenMembershipRules, line 20. */
 function ForgottenCountsItself(_s: Value, _voters: Value): Value {
-  return _End_supplied(_Begin_supplied(83), true);
+  return _End_supplied(_Begin_supplied(94), true);
 }
 
 const isReplaced_CountsItself = R.isReplaced(C, "CountsItself");
 
-/** CountsItself, module RaftMembership, line 106. */
+/** CountsItself, module RaftMembership, line 117. */
 function CountsItself(s: Value, voters: Value): Value {
   if (isReplaced_CountsItself) return ForgottenCountsItself(s, voters);
-  return _End_supplied(82, R.isIn(_Operand_supplied(s), _Operand_supplied(voters)));
+  return _End_supplied(93, R.isIn(_Operand_supplied(s), _Operand_supplied(voters)));
 }
 
 const field_learners = R.fieldName("learners");
 
 /** ForgottenCountsPeer, module ForgottenMembershipRules, line 17. */
 function ForgottenCountsPeer(now: State, s: Value, p: Value, voters: Value): Value {
-  return _End_supplied(85, R.isIn(_Operand_supplied(p), _Operand_supplied(R.union(voters, R.field(ConfigurationOf(now, s), field_learners)))));
+  return _End_supplied(96, R.isIn(_Operand_supplied(p), _Operand_supplied(R.union(voters, R.field(ConfigurationOf(now, s), field_learners)))));
 }
 
 const isReplaced_CountsPeer = R.isReplaced(C, "CountsPeer");
 
-/** CountsPeer, module RaftMembership, line 103. */
+/** CountsPeer, module RaftMembership, line 114. */
 function CountsPeer(now: State, s: Value, p: Value, voters: Value): Value {
   if (isReplaced_CountsPeer) return ForgottenCountsPeer(now, s, p, voters);
-  return _End_supplied(84, R.isIn(_Operand_supplied(p), _Operand_supplied(voters)));
+  return _End_supplied(95, R.isIn(_Operand_supplied(p), _Operand_supplied(voters)));
 }
 
-/** IsMajorityOf, module RaftMembership, line 126. */
+/** IsMajorityOf, module RaftMembership, line 137. */
 function IsMajorityOf(now: State, voters: Value, s: Value, servers: Value): Value {
 let counted!: Value;
   counted = R.filter(servers, (p_2) => R.truth((R.equal(p_2, s) ? CountsItself(s, voters) : CountsPeer(now, s, p_2, voters))));
-  return _End_supplied(81, R.greater(_Operand_supplied(R.multiply(2, R.Cardinality(counted))), _Operand_supplied(R.Cardinality(voters))));
+  return _End_supplied(92, R.greater(_Operand_supplied(R.multiply(2, R.Cardinality(counted))), _Operand_supplied(R.Cardinality(voters))));
 }
 
 const _Element_supplied = R.foreign(H, "$Element");
+
+/** UnappliedChanges, module RaftMembership, line 80. */
+function UnappliedChanges(now: State, s: Value): Value {
+let entries!: Value;
+  return R.filter(R.map(R.filter(now.configurations, (each) => StandsIn((entries ??= R.apply(now.log, s)), each)), (appended) => R.field(appended, field_index)), (index) => R.greater(index, R.Len(LogOfMembers(now, s))));
+}
+
+/** AtMostOneChangeIsUnapplied, module RaftMembership, line 84. */
+function AtMostOneChangeIsUnapplied(now: State, s: Value): boolean {
+  return (!R.truth(_End_supplied(_Begin_supplied(97), LogsApplied(now, s))) || R.truth(_End_supplied(_Begin_supplied(98), R.forAll(UnappliedChanges(now, s), (i) => R.forAll(UnappliedChanges(now, s), (j) => R.truth(_Element_supplied(R.tuple([i, j]), _End_supplied(99, R.equal(_Operand_supplied(i), _Operand_supplied(j))))))))));
+}
 
 const shape_term_leader = R.recordShape(["term","leader"]);
 
 /** Lead, module Raft, line 379. */
 function Lead(now: State, after: State, s: Value): boolean {
 let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number, base_4!: runtime.FunctionValue, place_4!: number;
-  return (R.truth(_End_supplied(86, R.equal(R.primed(after.role, "role'"), (base = R.changeable(now.role), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, "Leader"))))) && R.truth(_End_supplied(87, R.equal(R.primed(after.votesGranted, "votesGranted'"), (base_2 = R.changeable(now.votesGranted), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.EMPTY_SET))))) && R.truth(_End_supplied(88, R.equal(R.primed(after.nextIndex, "nextIndex'"), (base_3 = R.changeable(now.nextIndex), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, R.makeFunction(Server, (_p) => R.add(LastIndex(now, s), 1))))))) && R.truth(_End_supplied(89, R.equal(R.primed(after.matchIndex, "matchIndex'"), (base_4 = R.changeable(now.matchIndex), place_4 = R.placeOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, R.makeFunction(Server, (_p_2) => 0)))))) && R.truth(_End_supplied(90, R.equal(R.primed(after.elections, "elections'"), R.union(now.elections, R.setOf([R.record(shape_term_leader, [R.apply(now.currentTerm, s), s])]))))) && R.truth(_End_supplied(91, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(92, R.equal(R.tuple([persistentVars(after), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.committed, "committed'")]), R.tuple([persistentVars(now), now.commitIndex, now.lastApplied, now.committed])))));
+  return (R.truth(_End_supplied(100, R.equal(R.primed(after.role, "role'"), (base = R.changeable(now.role), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, "Leader"))))) && R.truth(_End_supplied(101, R.equal(R.primed(after.votesGranted, "votesGranted'"), (base_2 = R.changeable(now.votesGranted), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.EMPTY_SET))))) && R.truth(_End_supplied(102, R.equal(R.primed(after.nextIndex, "nextIndex'"), (base_3 = R.changeable(now.nextIndex), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, R.makeFunction(Server, (_p) => R.add(LastIndex(now, s), 1))))))) && R.truth(_End_supplied(103, R.equal(R.primed(after.matchIndex, "matchIndex'"), (base_4 = R.changeable(now.matchIndex), place_4 = R.placeOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, R.makeFunction(Server, (_p_2) => 0)))))) && R.truth(_End_supplied(104, R.equal(R.primed(after.elections, "elections'"), R.union(now.elections, R.setOf([R.record(shape_term_leader, [R.apply(now.currentTerm, s), s])]))))) && R.truth(_End_supplied(105, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(106, R.equal(R.tuple([persistentVars(after), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.committed, "committed'")]), R.tuple([persistentVars(now), now.commitIndex, now.lastApplied, now.committed])))));
 }
 
-/** BecomeLeaderByVoters, module RaftMembership, line 136. */
+/** BecomeLeaderByVoters, module RaftMembership, line 147. */
 function BecomeLeaderByVoters(now: State, after: State, s: Value): boolean {
 let servers!: Value;
-  return (R.truth(_End_supplied(71, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Candidate")))) && R.truth(_End_supplied(_Begin_supplied(72), _End_supplied(_Begin_supplied(74), R.forAll(VoterSets(ConfigurationOf(now, s)), (voters) => R.truth(_Element_supplied(R.tuple([voters]), _End_supplied(_Begin_supplied(75), IsMajorityOf(now, voters, s, (servers ??= R.apply(now.votesGranted, s)))))))))) && R.truth(_End_supplied(73, Lead(now, after, s))));
+  return (R.truth(_End_supplied(80, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Candidate")))) && R.truth(_End_supplied(_Begin_supplied(81), _End_supplied(_Begin_supplied(84), R.forAll(VoterSets(ConfigurationOf(now, s)), (voters) => R.truth(_Element_supplied(R.tuple([voters]), _End_supplied(_Begin_supplied(85), IsMajorityOf(now, voters, s, (servers ??= R.apply(now.votesGranted, s)))))))))) && R.truth(_End_supplied(_Begin_supplied(82), AtMostOneChangeIsUnapplied(now, s))) && R.truth(_End_supplied(83, Lead(now, after, s))));
 }
 
 /** ForgottenIsMajority, module ForgottenRules, line 40. */
 function ForgottenIsMajority(servers: Value): Value {
-  return _End_supplied(97, R.greaterOrEqual(_Operand_supplied(R.Cardinality(servers)), _Operand_supplied(R.divide(R.Cardinality(Server), 2))));
+  return _End_supplied(111, R.greaterOrEqual(_Operand_supplied(R.Cardinality(servers)), _Operand_supplied(R.divide(R.Cardinality(Server), 2))));
 }
 
 const isReplaced_IsMajority = R.isReplaced(C, "IsMajority");
@@ -450,24 +481,24 @@ const isReplaced_IsMajority = R.isReplaced(C, "IsMajority");
 /** IsMajority, module Raft, line 190. */
 function IsMajority(servers: Value): Value {
   if (isReplaced_IsMajority) return ForgottenIsMajority(servers);
-  return _End_supplied(96, R.greater(_Operand_supplied(R.multiply(2, R.Cardinality(servers))), _Operand_supplied(R.Cardinality(Server))));
+  return _End_supplied(110, R.greater(_Operand_supplied(R.multiply(2, R.Cardinality(servers))), _Operand_supplied(R.Cardinality(Server))));
 }
 
 /** BecomeLeader, module Raft, line 389. */
 function BecomeLeader(now: State, after: State, s: Value): boolean {
-  return (R.truth(_End_supplied(93, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Candidate")))) && R.truth(_End_supplied(_Begin_supplied(94), IsMajority(R.apply(now.votesGranted, s)))) && R.truth(_End_supplied(95, Lead(now, after, s))));
+  return (R.truth(_End_supplied(107, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Candidate")))) && R.truth(_End_supplied(_Begin_supplied(108), IsMajority(R.apply(now.votesGranted, s)))) && R.truth(_End_supplied(109, Lead(now, after, s))));
 }
 
-/** BecomeLeaderInTrace, module TraceOperators, line 122. */
-function BecomeLeaderInTrace(now: State, after: State, _e: Value, s: Value): Value {
-  return (R.truth(_End_supplied(_Begin_supplied(68), MembersChange)) ? _End_supplied(69, BecomeLeaderByVoters(now, after, s)) : _End_supplied(70, BecomeLeader(now, after, s)));
+/** DoBecomeLeader, module RaftComplete, line 33. */
+function DoBecomeLeader(now: State, after: State, s: Value): boolean {
+  return (R.truth((R.truth(_End_supplied(_Begin_supplied(76), MembersChange)) ? _End_supplied(77, BecomeLeaderByVoters(now, after, s)) : _End_supplied(78, BecomeLeader(now, after, s)))) && R.truth(_End_supplied(79, MayEndRole(now, after, s))));
 }
 
 const field_command = R.fieldName("command");
 
 /** ForgottenTakesCommands, module ForgottenRules, line 48. */
 function ForgottenTakesCommands(_s: Value): Value {
-  return _End_supplied(_Begin_supplied(101), true);
+  return _End_supplied(_Begin_supplied(117), true);
 }
 
 const isReplaced_TakesCommands = R.isReplaced(C, "TakesCommands");
@@ -475,20 +506,30 @@ const isReplaced_TakesCommands = R.isReplaced(C, "TakesCommands");
 /** TakesCommands, module Raft, line 198. */
 function TakesCommands(now: State, s: Value): Value {
   if (isReplaced_TakesCommands) return ForgottenTakesCommands(s);
-  return _End_supplied(100, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")));
+  return _End_supplied(116, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")));
 }
 
 const shape_term_command = R.recordShape(["term","command"]);
 
+/** KeepsRole, module RaftComplete, line 21. */
+function KeepsRole(now: State, after: State): Value {
+  return _End_supplied(121, R.equal(R.tuple([R.primed(after.snapshotIndex, "snapshotIndex'"), readVars(after)]), R.tuple([now.snapshotIndex, readVars(now)])));
+}
+
 /** AppendEntry, module Raft, line 400. */
 function AppendEntry(now: State, after: State, s: Value, command: Value): boolean {
 let base!: runtime.FunctionValue, place!: number;
-  return (R.truth(_End_supplied(102, R.equal(R.primed(after.log, "log'"), (base = R.changeable(now.log), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.Append(R.valueAt(base, place), R.record(shape_term_command, [R.apply(now.currentTerm, s), command]))))))) && R.truth(_End_supplied(103, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(104, R.equal(R.tuple([R.primed(after.currentTerm, "currentTerm'"), R.primed(after.votedFor, "votedFor'"), volatileVars(after), historyVars(after)]), R.tuple([now.currentTerm, now.votedFor, volatileVars(now), historyVars(now)])))));
+  return (R.truth(_End_supplied(118, R.equal(R.primed(after.log, "log'"), (base = R.changeable(now.log), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.Append(R.valueAt(base, place), R.record(shape_term_command, [R.apply(now.currentTerm, s), command]))))))) && R.truth(_End_supplied(119, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(120, R.equal(R.tuple([R.primed(after.currentTerm, "currentTerm'"), R.primed(after.votedFor, "votedFor'"), volatileVars(after), historyVars(after)]), R.tuple([now.currentTerm, now.votedFor, volatileVars(now), historyVars(now)])))));
 }
 
 /** AppendNoOp, module Raft, line 411. */
 function AppendNoOp(now: State, after: State, s: Value): boolean {
-  return (R.truth(_End_supplied(105, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(106, !R.equal(_Operand_supplied(LastTerm(now, s)), _Operand_supplied(R.apply(now.currentTerm, s))))) && R.truth(_End_supplied(107, AppendEntry(now, after, s, NoOp))));
+  return (R.truth(_End_supplied(124, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(125, !R.equal(_Operand_supplied(LastTerm(now, s)), _Operand_supplied(R.apply(now.currentTerm, s))))) && R.truth(_End_supplied(126, AppendEntry(now, after, s, NoOp))));
+}
+
+/** DoAppendNoOp, module RaftComplete, line 43. */
+function DoAppendNoOp(now: State, after: State, s: Value): boolean {
+  return (R.truth(_End_supplied(122, AppendNoOp(now, after, s))) && R.truth(_End_supplied(123, KeepsRole(now, after))));
 }
 
 const field_prevLogIndex = R.fieldName("prevLogIndex");
@@ -499,38 +540,32 @@ const shape_type_from_to_term_prevLogIndex_prevLogTerm_entries_leaderCommit = R.
 
 const EventAt_supplied = R.foreign(H, "EventAt");
 
-/** Event, module TraceOperators, line 23. */
+/** Event, module TraceOperators, line 20. */
 function Event(now: State): Value {
   return EventAt_supplied(now.trace, R.add(now.position, 1));
 }
 
-/** PeerOf, module TraceOperators, line 74. */
+/** PeerOf, module TraceOperators, line 71. */
 function PeerOf(e: Value): Value {
   return (R.equal(R.field(e, field_received), R.EMPTY_TUPLE) ? R.field(e, field_to) : R.field(R.apply(R.field(e, field_received), 1), field_from));
 }
 
 const field_nextIndex = R.fieldName("nextIndex");
 
-/** LoggedNextIndexOf, module TraceOperators, line 77. */
+/** LoggedNextIndexOf, module TraceOperators, line 74. */
 function LoggedNextIndexOf(now: State, e: Value, s: Value, peer: Value): Value {
   return ((!R.equal(R.field(e, field_nextIndex), R.EMPTY_TUPLE) && R.isIn(peer, R.domain(R.apply(R.field(e, field_nextIndex), 1)))) ? R.apply(R.apply(R.field(e, field_nextIndex), 1), peer) : R.apply(R.apply(now.nextIndex, s), peer));
 }
 
-/** LoggedNextIndex, module TraceOperators, line 89. */
+/** LoggedNextIndex, module TraceOperators, line 86. */
 function LoggedNextIndex(now: State, s: Value, match: Value): Value {
 let next!: Value, next_2!: Value;
-  return (R.isIn("nextIndex", LoggedVariables_supplied(now.trace, s)) ? ((!R.truth(_End_supplied(118, R.lessOrEqual(_Operand_supplied(match), _Operand_supplied(LastIndex(now, s))))) || R.truth(_End_supplied(119, R.isIn(_Operand_supplied((next_2 ??= (next ??= LoggedNextIndexOf(now, Event(now), s, PeerOf(Event(now)))))), _Operand_supplied(R.interval(R.add(match, 1), R.add(LastIndex(now, s), 1))))))) ? R.setOf([(next ??= LoggedNextIndexOf(now, Event(now), s, PeerOf(Event(now))))]) : R.EMPTY_SET) : R.setOf([R.add(match, 1)]));
-}
-
-/** SendAppendEntriesInTrace, module TraceOperators, line 118. */
-function SendAppendEntriesInTrace(now: State, after: State, e: Value, s: Value): Value {
-let p!: Value, prevLogIndex!: Value, count!: Value, p_2!: Value, prevLogIndex_2!: Value, count_2!: Value, index!: Value;
-  return _End_supplied(108, (prevLogIndex = R.field(e, field_prevLogIndex), (R.truth(_End_supplied(109, R.greaterOrEqual(_Operand_supplied(prevLogIndex), _Operand_supplied(R.apply(now.snapshotIndex, s))))) && R.truth(_End_supplied(110, (R.truth(_End_supplied(112, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(113, R.isIn(_Operand_supplied((p_2 ??= (p ??= R.field(e, field_to)))), _Operand_supplied(Peers(s))))) && R.truth(_End_supplied(114, R.lessOrEqual(_Operand_supplied(R.add((prevLogIndex_2 ??= prevLogIndex), (count_2 ??= (count ??= R.field(e, field_count))))), _Operand_supplied(LastIndex(now, s))))) && R.truth(_End_supplied(115, Send(now, after, R.setOf([R.record(shape_type_from_to_term_prevLogIndex_prevLogTerm_entries_leaderCommit, ["AppendEntriesRequest", s, (p_2 ??= (p ??= R.field(e, field_to))), R.apply(now.currentTerm, s), (prevLogIndex_2 ??= prevLogIndex), (index = (prevLogIndex_2 ??= prevLogIndex), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term))), R.SubSeq(R.apply(now.log, s), R.add((prevLogIndex_2 ??= prevLogIndex), 1), R.add((prevLogIndex_2 ??= prevLogIndex), (count_2 ??= (count ??= R.field(e, field_count))))), R.apply(now.commitIndex, s)])])))) && R.exists(LoggedNextIndex(now, s, R.apply(R.apply(now.matchIndex, s), (p_2 ??= (p ??= R.field(e, field_to))))), (next) => { let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number; return R.truth(_End_supplied(116, R.equal(R.primed(after.nextIndex, "nextIndex'"), (base = R.changeable(now.nextIndex), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, (base_2 = R.changeable(R.valueAt(base, place)), place_2 = R.placeOf(base_2, (p_2 ??= (p ??= R.field(e, field_to)))), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, next))))))); }) && R.truth(_End_supplied(117, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.matchIndex, "matchIndex'"), historyVars(after)]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.lastApplied, now.votesGranted, now.matchIndex, historyVars(now)]))))))) && R.truth(_End_supplied(111, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), now.snapshotIndex))))));
+  return (R.isIn("nextIndex", LoggedVariables_supplied(now.trace, s)) ? ((!R.truth(_End_supplied(138, R.lessOrEqual(_Operand_supplied(match), _Operand_supplied(LastIndex(now, s))))) || R.truth(_End_supplied(139, R.isIn(_Operand_supplied((next_2 ??= (next ??= LoggedNextIndexOf(now, Event(now), s, PeerOf(Event(now)))))), _Operand_supplied(R.interval(R.add(match, 1), R.add(LastIndex(now, s), 1))))))) ? R.setOf([(next ??= LoggedNextIndexOf(now, Event(now), s, PeerOf(Event(now))))]) : R.EMPTY_SET) : R.setOf([R.add(match, 1)]));
 }
 
 /** ForgottenMayBeOverwritten, module ForgottenRules, line 51. */
 function ForgottenMayBeOverwritten(_s: Value, _m: Value): Value {
-  return _End_supplied(_Begin_supplied(137), true);
+  return _End_supplied(_Begin_supplied(159), true);
 }
 
 const isReplaced_MayBeOverwritten = R.isReplaced(C, "MayBeOverwritten");
@@ -538,12 +573,12 @@ const isReplaced_MayBeOverwritten = R.isReplaced(C, "MayBeOverwritten");
 /** MayBeOverwritten, module Raft, line 201. */
 function MayBeOverwritten(now: State, s: Value, m: Value): boolean {
   if (isReplaced_MayBeOverwritten) return ForgottenMayBeOverwritten(s, m) as boolean;
-  return (!R.truth(_End_supplied(135, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) || R.truth(_End_supplied(136, !R.equal(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.apply(now.currentTerm, s))))));
+  return (!R.truth(_End_supplied(157, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) || R.truth(_End_supplied(158, !R.equal(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.apply(now.currentTerm, s))))));
 }
 
 /** ForgottenPreviousEntryExists, module ForgottenRules, line 54. */
 function ForgottenPreviousEntryExists(_s: Value, _m: Value): Value {
-  return _End_supplied(_Begin_supplied(139), true);
+  return _End_supplied(_Begin_supplied(161), true);
 }
 
 const isReplaced_PreviousEntryExists = R.isReplaced(C, "PreviousEntryExists");
@@ -551,12 +586,12 @@ const isReplaced_PreviousEntryExists = R.isReplaced(C, "PreviousEntryExists");
 /** PreviousEntryExists, module Raft, line 204. */
 function PreviousEntryExists(now: State, s: Value, m: Value): Value {
   if (isReplaced_PreviousEntryExists) return ForgottenPreviousEntryExists(s, m);
-  return _End_supplied(138, R.lessOrEqual(_Operand_supplied(R.field(m, field_prevLogIndex)), _Operand_supplied(LastIndex(now, s))));
+  return _End_supplied(160, R.lessOrEqual(_Operand_supplied(R.field(m, field_prevLogIndex)), _Operand_supplied(LastIndex(now, s))));
 }
 
 /** ForgottenPreviousTermMatches, module ForgottenRules, line 57. */
 function ForgottenPreviousTermMatches(_s: Value, _m: Value): Value {
-  return _End_supplied(_Begin_supplied(142), true);
+  return _End_supplied(_Begin_supplied(164), true);
 }
 
 const isReplaced_PreviousTermMatches = R.isReplaced(C, "PreviousTermMatches");
@@ -567,12 +602,12 @@ const field_prevLogTerm = R.fieldName("prevLogTerm");
 function PreviousTermMatches(now: State, s: Value, m: Value): boolean {
   if (isReplaced_PreviousTermMatches) return ForgottenPreviousTermMatches(s, m) as boolean;
 let index!: Value;
-  return (!R.truth(_End_supplied(140, R.lessOrEqual(_Operand_supplied(R.field(m, field_prevLogIndex)), _Operand_supplied(LastIndex(now, s))))) || R.truth(_End_supplied(141, R.equal(_Operand_supplied((index = R.field(m, field_prevLogIndex), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term)))), _Operand_supplied(R.field(m, field_prevLogTerm))))));
+  return (!R.truth(_End_supplied(162, R.lessOrEqual(_Operand_supplied(R.field(m, field_prevLogIndex)), _Operand_supplied(LastIndex(now, s))))) || R.truth(_End_supplied(163, R.equal(_Operand_supplied((index = R.field(m, field_prevLogIndex), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term)))), _Operand_supplied(R.field(m, field_prevLogTerm))))));
 }
 
 /** ForgottenEntriesAgree, module ForgottenRules, line 60. */
 function ForgottenEntriesAgree(_s: Value, _m: Value): Value {
-  return _End_supplied(_Begin_supplied(145), false);
+  return _End_supplied(_Begin_supplied(167), false);
 }
 
 const isReplaced_EntriesAgree = R.isReplaced(C, "EntriesAgree");
@@ -597,7 +632,7 @@ function OverlapWith(now: State, s: Value, m: Value): Value {
 /** EntriesAgree, module Raft, line 212. */
 function EntriesAgree(now: State, s: Value, m: Value): Value {
   if (isReplaced_EntriesAgree) return ForgottenEntriesAgree(s, m);
-  return _End_supplied(_Begin_supplied(143), R.forAll(OverlapWith(now, s, m), (index) => R.truth(_Element_supplied(R.tuple([index]), _End_supplied(144, R.equal(_Operand_supplied((R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term))), _Operand_supplied(R.field(R.apply(R.field(m, field_entries), R.subtract(index, R.field(m, field_prevLogIndex))), field_term))))))));
+  return _End_supplied(_Begin_supplied(165), R.forAll(OverlapWith(now, s, m), (index) => R.truth(_Element_supplied(R.tuple([index]), _End_supplied(166, R.equal(_Operand_supplied((R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term))), _Operand_supplied(R.field(R.apply(R.field(m, field_entries), R.subtract(index, R.field(m, field_prevLogIndex))), field_term))))))));
 }
 
 /** ForgottenLogBeforeConflict, module ForgottenRules, line 63. */
@@ -681,18 +716,23 @@ function RoleUnderLeader(now: State, s: Value, m: Value): Value {
 /** HearLeader, module Raft, line 315. */
 function HearLeader(now: State, after: State, s: Value, m: Value): boolean {
 let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number;
-  return (R.truth(_End_supplied(146, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base = R.changeable(now.currentTerm), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, TermAfter(now, s, m)))))) && R.truth(_End_supplied(147, R.equal(R.primed(after.votedFor, "votedFor'"), (base_2 = R.changeable(now.votedFor), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, VoteAfter(now, s, m)))))) && R.truth(_End_supplied(148, R.equal(R.primed(after.role, "role'"), (base_3 = R.changeable(now.role), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, (R.truth(TermIsStale(now, s, m)) ? R.valueAt(base_3, place_3) : RoleUnderLeader(now, s, m))))))) && R.truth(_End_supplied(149, VolatileStateEndsWithRole(now, after, s))));
+  return (R.truth(_End_supplied(168, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base = R.changeable(now.currentTerm), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, TermAfter(now, s, m)))))) && R.truth(_End_supplied(169, R.equal(R.primed(after.votedFor, "votedFor'"), (base_2 = R.changeable(now.votedFor), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, VoteAfter(now, s, m)))))) && R.truth(_End_supplied(170, R.equal(R.primed(after.role, "role'"), (base_3 = R.changeable(now.role), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, (R.truth(TermIsStale(now, s, m)) ? R.valueAt(base_3, place_3) : RoleUnderLeader(now, s, m))))))) && R.truth(_End_supplied(171, VolatileStateEndsWithRole(now, after, s))));
 }
 
 /** HandleAppendEntriesRequest, module Raft, line 442. */
 function HandleAppendEntriesRequest(now: State, after: State, s: Value, m: Value): boolean {
 let matches!: boolean, base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
-  return (R.truth(_End_supplied(_Begin_supplied(120), CanReceive(now, m))) && R.truth(_End_supplied(121, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("AppendEntriesRequest")))) && R.truth(_End_supplied(122, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth(_End_supplied(_Begin_supplied(123), MayBeOverwritten(now, s, m))) && (matches = (R.truth(_End_supplied(_Begin_supplied(124), !R.truth(TermIsStale(now, s, m)))) && R.truth(_End_supplied(_Begin_supplied(125), PreviousEntryExists(now, s, m))) && R.truth(_End_supplied(_Begin_supplied(126), PreviousTermMatches(now, s, m)))), (R.truth(_End_supplied(_Begin_supplied(127), matches)) ? (R.truth(_End_supplied(128, R.equal(R.primed(after.log, "log'"), (base = R.changeable(now.log), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, LogAfter(now, s, m)))))) && R.truth(_End_supplied(129, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_2 = R.changeable(now.commitIndex), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, CommitIndexAfter(now, s, CommitIndexWithin(now, s, m))))))) && R.truth(_End_supplied(130, Send(now, after, R.setOf([R.record(shape_type_from_to_term_success_matchIndex, ["AppendEntriesResponse", s, R.field(m, field_from), TermAfter(now, s, m), true, AcknowledgedIndex(now, s, m)])]))))) : (R.truth(_End_supplied(131, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'")]), R.tuple([now.log, now.commitIndex])))) && R.truth(_End_supplied(132, Send(now, after, R.setOf([R.record(shape_type_from_to_term_success_prevLogIndex_lastLogIndex, ["AppendEntriesResponse", s, R.field(m, field_from), TermAfter(now, s, m), false, R.field(m, field_prevLogIndex), LastIndex(now, s)])]))))))) && R.truth(_End_supplied(133, HearLeader(now, after, s, m))) && R.truth(_End_supplied(134, R.equal(R.tuple([R.primed(after.lastApplied, "lastApplied'"), historyVars(after)]), R.tuple([now.lastApplied, historyVars(now)])))));
+  return (R.truth(_End_supplied(_Begin_supplied(142), CanReceive(now, m))) && R.truth(_End_supplied(143, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("AppendEntriesRequest")))) && R.truth(_End_supplied(144, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth(_End_supplied(_Begin_supplied(145), MayBeOverwritten(now, s, m))) && (matches = (R.truth(_End_supplied(_Begin_supplied(146), !R.truth(TermIsStale(now, s, m)))) && R.truth(_End_supplied(_Begin_supplied(147), PreviousEntryExists(now, s, m))) && R.truth(_End_supplied(_Begin_supplied(148), PreviousTermMatches(now, s, m)))), (R.truth(_End_supplied(_Begin_supplied(149), matches)) ? (R.truth(_End_supplied(150, R.equal(R.primed(after.log, "log'"), (base = R.changeable(now.log), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, LogAfter(now, s, m)))))) && R.truth(_End_supplied(151, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_2 = R.changeable(now.commitIndex), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, CommitIndexAfter(now, s, CommitIndexWithin(now, s, m))))))) && R.truth(_End_supplied(152, Send(now, after, R.setOf([R.record(shape_type_from_to_term_success_matchIndex, ["AppendEntriesResponse", s, R.field(m, field_from), TermAfter(now, s, m), true, AcknowledgedIndex(now, s, m)])]))))) : (R.truth(_End_supplied(153, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'")]), R.tuple([now.log, now.commitIndex])))) && R.truth(_End_supplied(154, Send(now, after, R.setOf([R.record(shape_type_from_to_term_success_prevLogIndex_lastLogIndex, ["AppendEntriesResponse", s, R.field(m, field_from), TermAfter(now, s, m), false, R.field(m, field_prevLogIndex), LastIndex(now, s)])]))))))) && R.truth(_End_supplied(155, HearLeader(now, after, s, m))) && R.truth(_End_supplied(156, R.equal(R.tuple([R.primed(after.lastApplied, "lastApplied'"), historyVars(after)]), R.tuple([now.lastApplied, historyVars(now)])))));
+}
+
+/** DoHandleAppendEntriesRequest, module RaftComplete, line 48. */
+function DoHandleAppendEntriesRequest(now: State, after: State, s: Value, m: Value): boolean {
+  return (R.truth(_End_supplied(140, HandleAppendEntriesRequest(now, after, s, m))) && R.truth(_End_supplied(141, MayEndRole(now, after, s))));
 }
 
 /** ForgottenResponseIsOfThisTerm, module ForgottenRules, line 69. */
 function ForgottenResponseIsOfThisTerm(_s: Value, _m: Value): Value {
-  return _End_supplied(_Begin_supplied(163), true);
+  return _End_supplied(_Begin_supplied(187), true);
 }
 
 const isReplaced_ResponseIsOfThisTerm = R.isReplaced(C, "ResponseIsOfThisTerm");
@@ -700,12 +740,12 @@ const isReplaced_ResponseIsOfThisTerm = R.isReplaced(C, "ResponseIsOfThisTerm");
 /** ResponseIsOfThisTerm, module Raft, line 223. */
 function ResponseIsOfThisTerm(now: State, s: Value, m: Value): Value {
   if (isReplaced_ResponseIsOfThisTerm) return ForgottenResponseIsOfThisTerm(s, m);
-  return _End_supplied(162, R.equal(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.apply(now.currentTerm, s))));
+  return _End_supplied(186, R.equal(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.apply(now.currentTerm, s))));
 }
 
 /** ForgottenIsAcknowledgement, module ForgottenRules, line 72. */
 function ForgottenIsAcknowledgement(_m: Value): Value {
-  return _End_supplied(_Begin_supplied(164), true);
+  return _End_supplied(_Begin_supplied(188), true);
 }
 
 const isReplaced_IsAcknowledgement = R.isReplaced(C, "IsAcknowledgement");
@@ -741,7 +781,12 @@ function MatchIndexAfter(now: State, s: Value, m: Value): Value {
 /** HandleAppendEntriesResponse, module Raft, line 473. */
 function HandleAppendEntriesResponse(now: State, after: State, s: Value, m: Value): boolean {
 let match!: Value, base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
-  return (R.truth(_End_supplied(_Begin_supplied(150), CanReceive(now, m))) && R.truth(_End_supplied(151, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("AppendEntriesResponse")))) && R.truth(_End_supplied(152, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth((R.truth(_End_supplied(_Begin_supplied(153), TermIsLarger(now, s, m))) ? _End_supplied(154, AdoptTerm(now, after, s, m)) : ((R.truth(_End_supplied(155, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(_Begin_supplied(156), ResponseIsOfThisTerm(now, s, m)))) ? (R.truth(_End_supplied(157, R.equal(R.primed(after.matchIndex, "matchIndex'"), (base = R.changeable(now.matchIndex), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, (base_2 = R.changeable(R.valueAt(base, place)), place_2 = R.placeOf(base_2, R.field(m, field_from)), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, (match ??= (R.truth(IsAcknowledgement(m)) ? MatchIndexAfter(now, s, m) : R.apply(R.apply(now.matchIndex, s), R.field(m, field_from))))))))))) && R.exists(LoggedNextIndex(now, s, (match ??= (R.truth(IsAcknowledgement(m)) ? MatchIndexAfter(now, s, m) : R.apply(R.apply(now.matchIndex, s), R.field(m, field_from))))), (next) => { let base_3!: runtime.FunctionValue, place_3!: number, base_4!: runtime.FunctionValue, place_4!: number; return R.truth(_End_supplied(158, R.equal(R.primed(after.nextIndex, "nextIndex'"), (base_3 = R.changeable(now.nextIndex), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, (base_4 = R.changeable(R.valueAt(base_3, place_3)), place_4 = R.placeOf(base_4, R.field(m, field_from)), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, next))))))); }) && R.truth(_End_supplied(159, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(160, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), historyVars(after)]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.lastApplied, now.votesGranted, historyVars(now)]))))) : _End_supplied(161, Ignore(now, after))))));
+  return (R.truth(_End_supplied(_Begin_supplied(174), CanReceive(now, m))) && R.truth(_End_supplied(175, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("AppendEntriesResponse")))) && R.truth(_End_supplied(176, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth((R.truth(_End_supplied(_Begin_supplied(177), TermIsLarger(now, s, m))) ? _End_supplied(178, AdoptTerm(now, after, s, m)) : ((R.truth(_End_supplied(179, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(_Begin_supplied(180), ResponseIsOfThisTerm(now, s, m)))) ? (R.truth(_End_supplied(181, R.equal(R.primed(after.matchIndex, "matchIndex'"), (base = R.changeable(now.matchIndex), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, (base_2 = R.changeable(R.valueAt(base, place)), place_2 = R.placeOf(base_2, R.field(m, field_from)), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, (match ??= (R.truth(IsAcknowledgement(m)) ? MatchIndexAfter(now, s, m) : R.apply(R.apply(now.matchIndex, s), R.field(m, field_from))))))))))) && R.exists(LoggedNextIndex(now, s, (match ??= (R.truth(IsAcknowledgement(m)) ? MatchIndexAfter(now, s, m) : R.apply(R.apply(now.matchIndex, s), R.field(m, field_from))))), (next) => { let base_3!: runtime.FunctionValue, place_3!: number, base_4!: runtime.FunctionValue, place_4!: number; return R.truth(_End_supplied(182, R.equal(R.primed(after.nextIndex, "nextIndex'"), (base_3 = R.changeable(now.nextIndex), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, (base_4 = R.changeable(R.valueAt(base_3, place_3)), place_4 = R.placeOf(base_4, R.field(m, field_from)), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, next))))))); }) && R.truth(_End_supplied(183, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(184, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), historyVars(after)]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.lastApplied, now.votesGranted, historyVars(now)]))))) : _End_supplied(185, Ignore(now, after))))));
+}
+
+/** DoHandleAppendEntriesResponse, module RaftComplete, line 49. */
+function DoHandleAppendEntriesResponse(now: State, after: State, s: Value, m: Value): boolean {
+  return (R.truth(_End_supplied(172, HandleAppendEntriesResponse(now, after, s, m))) && R.truth(_End_supplied(173, MayEndRole(now, after, s))));
 }
 
 /** ForgottenHoldersOf, module ForgottenRules, line 83. */
@@ -759,7 +804,7 @@ function HoldersOf(now: State, s: Value, index: Value): Value {
 
 /** ForgottenEntryIsOfThisTerm, module ForgottenRules, line 87. */
 function ForgottenEntryIsOfThisTerm(_s: Value, _index: Value): Value {
-  return _End_supplied(_Begin_supplied(174), true);
+  return _End_supplied(_Begin_supplied(199), true);
 }
 
 const isReplaced_EntryIsOfThisTerm = R.isReplaced(C, "EntryIsOfThisTerm");
@@ -767,12 +812,12 @@ const isReplaced_EntryIsOfThisTerm = R.isReplaced(C, "EntryIsOfThisTerm");
 /** EntryIsOfThisTerm, module Raft, line 240. */
 function EntryIsOfThisTerm(now: State, s: Value, index: Value): Value {
   if (isReplaced_EntryIsOfThisTerm) return ForgottenEntryIsOfThisTerm(s, index);
-  return _End_supplied(173, R.equal(_Operand_supplied((R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term))), _Operand_supplied(R.apply(now.currentTerm, s))));
+  return _End_supplied(198, R.equal(_Operand_supplied((R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term))), _Operand_supplied(R.apply(now.currentTerm, s))));
 }
 
 const shape_term_entry = R.recordShape(["term","entry"]);
 
-/** CommittedInPlace, module TraceOperators, line 58. */
+/** CommittedInPlace, module TraceOperators, line 55. */
 function CommittedInPlace(now: State, s: Value, index: Value): Value {
 let known!: number, isInPlace!: boolean, lowered!: Value;
   known = R.Len(now.committed);
@@ -781,15 +826,9 @@ let known!: number, isInPlace!: boolean, lowered!: Value;
   return R.concat(lowered, R.makeFunction(R.interval(1, R.subtract(index, known)), (i_3) => R.record(shape_term_entry, [R.apply(now.currentTerm, s), R.apply(R.apply(now.log, s), R.add(known, i_3))])));
 }
 
-/** AdvanceCommitIndexInTrace, module TraceOperators, line 124. */
-function AdvanceCommitIndexInTrace(now: State, after: State, e: Value, s: Value): Value {
-let index!: Value, servers!: Value, index_2!: Value, base!: runtime.FunctionValue, place!: number, index_3!: Value, index_4!: Value, base_2!: runtime.FunctionValue, place_2!: number;
-  return (R.truth(_End_supplied(_Begin_supplied(165), MembersChange)) ? _End_supplied(166, (R.truth(_End_supplied(168, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(169, R.isIn(_Operand_supplied((index ??= R.field(e, field_index))), _Operand_supplied(R.interval(R.add(R.apply(now.commitIndex, s), 1), LastIndex(now, s)))))) && R.truth(_End_supplied(_Begin_supplied(170), _End_supplied(_Begin_supplied(74), R.forAll(VoterSets(ConfigurationOf(now, s)), (voters) => R.truth(_Element_supplied(R.tuple([voters]), _End_supplied(_Begin_supplied(75), IsMajorityOf(now, voters, s, (servers ??= HoldersOf(now, s, (index ??= R.field(e, field_index)))))))))))) && R.truth(_End_supplied(_Begin_supplied(171), EntryIsOfThisTerm(now, s, (index ??= R.field(e, field_index))))) && R.truth(_End_supplied(172, (R.truth(_End_supplied(175, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base = R.changeable(now.commitIndex), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, (index_2 ??= (index ??= R.field(e, field_index)))))))) && R.truth(_End_supplied(176, R.equal(R.primed(after.committed, "committed'"), CommittedInPlace(now, s, (index_2 ??= (index ??= R.field(e, field_index))))))) && R.truth(_End_supplied(177, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(178, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), R.primed(after.elections, "elections'")]), R.tuple([persistentVars(now), now.role, now.lastApplied, now.votesGranted, now.nextIndex, now.matchIndex, now.elections]))))))))) : _End_supplied(167, (R.truth(_End_supplied(179, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(180, R.isIn(_Operand_supplied((index_3 ??= R.field(e, field_index))), _Operand_supplied(R.interval(R.add(R.apply(now.commitIndex, s), 1), LastIndex(now, s)))))) && R.truth(_End_supplied(_Begin_supplied(181), IsMajority(HoldersOf(now, s, (index_3 ??= R.field(e, field_index)))))) && R.truth(_End_supplied(_Begin_supplied(182), EntryIsOfThisTerm(now, s, (index_3 ??= R.field(e, field_index))))) && R.truth(_End_supplied(183, (R.truth(_End_supplied(175, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_2 = R.changeable(now.commitIndex), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, (index_4 ??= (index_3 ??= R.field(e, field_index)))))))) && R.truth(_End_supplied(176, R.equal(R.primed(after.committed, "committed'"), CommittedInPlace(now, s, (index_4 ??= (index_3 ??= R.field(e, field_index))))))) && R.truth(_End_supplied(177, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(178, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), R.primed(after.elections, "elections'")]), R.tuple([persistentVars(now), now.role, now.lastApplied, now.votesGranted, now.nextIndex, now.matchIndex, now.elections]))))))))));
-}
-
 /** ForgottenMayApply, module ForgottenRules, line 96. */
 function ForgottenMayApply(_s: Value, _index: Value): Value {
-  return _End_supplied(_Begin_supplied(190), true);
+  return _End_supplied(_Begin_supplied(217), true);
 }
 
 const isReplaced_MayApply = R.isReplaced(C, "MayApply");
@@ -797,13 +836,18 @@ const isReplaced_MayApply = R.isReplaced(C, "MayApply");
 /** MayApply, module Raft, line 249. */
 function MayApply(now: State, s: Value, index: Value): Value {
   if (isReplaced_MayApply) return ForgottenMayApply(s, index);
-  return _End_supplied(189, R.lessOrEqual(_Operand_supplied(index), _Operand_supplied(R.apply(now.commitIndex, s))));
+  return _End_supplied(216, R.lessOrEqual(_Operand_supplied(index), _Operand_supplied(R.apply(now.commitIndex, s))));
 }
 
 /** Apply, module Raft, line 519. */
 function Apply(now: State, after: State, s: Value, index: Value): boolean {
 let base!: runtime.FunctionValue, place!: number;
-  return (R.truth(_End_supplied(184, R.isIn(_Operand_supplied(index), _Operand_supplied(R.interval(R.add(R.apply(now.lastApplied, s), 1), LastIndex(now, s)))))) && R.truth(_End_supplied(_Begin_supplied(185), MayApply(now, s, index))) && R.truth(_End_supplied(186, R.equal(R.primed(after.lastApplied, "lastApplied'"), (base = R.changeable(now.lastApplied), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, index))))) && R.truth(_End_supplied(187, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(188, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), historyVars(after)]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.votesGranted, now.nextIndex, now.matchIndex, historyVars(now)])))));
+  return (R.truth(_End_supplied(211, R.isIn(_Operand_supplied(index), _Operand_supplied(R.interval(R.add(R.apply(now.lastApplied, s), 1), LastIndex(now, s)))))) && R.truth(_End_supplied(_Begin_supplied(212), MayApply(now, s, index))) && R.truth(_End_supplied(213, R.equal(R.primed(after.lastApplied, "lastApplied'"), (base = R.changeable(now.lastApplied), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, index))))) && R.truth(_End_supplied(214, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(215, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), historyVars(after)]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.votesGranted, now.nextIndex, now.matchIndex, historyVars(now)])))));
+}
+
+/** DoApply, module RaftComplete, line 55. */
+function DoApply(now: State, after: State, s: Value, index: Value): boolean {
+  return (R.truth(_End_supplied(209, Apply(now, after, s, index))) && R.truth(_End_supplied(210, KeepsRole(now, after))));
 }
 
 /** ForgottenRecoveredCurrentTerm, module ForgottenRules, line 112. */
@@ -866,17 +910,17 @@ function LogOnStorage(now: State, s: Value): Value {
 /** RestartFromSnapshot, module RaftSnapshots, line 145. */
 function RestartFromSnapshot(now: State, after: State, s: Value): boolean {
 let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number, base_4!: runtime.FunctionValue, place_4!: number, base_5!: runtime.FunctionValue, place_5!: number, base_6!: runtime.FunctionValue, place_6!: number, base_7!: runtime.FunctionValue, place_7!: number;
-  return (R.truth(_End_supplied(192, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base = R.changeable(now.currentTerm), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, RecoveredCurrentTerm(now, s)))))) && R.truth(_End_supplied(193, R.equal(R.primed(after.votedFor, "votedFor'"), (base_2 = R.changeable(now.votedFor), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, RecoveredVotedFor(now, s)))))) && R.truth(_End_supplied(194, R.equal(R.primed(after.log, "log'"), (base_3 = R.changeable(now.log), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, LogOnStorage(now, s)))))) && R.truth(_End_supplied(195, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), (base_4 = R.changeable(now.snapshotIndex), place_4 = R.placeOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, RecoveredSnapshotIndex(now, s)))))) && R.truth(_End_supplied(196, R.equal(R.primed(after.role, "role'"), (base_5 = R.changeable(now.role), place_5 = R.placeOf(base_5, s), place_5 < 0 ? base_5 : R.replaced(base_5, place_5, "Follower"))))) && R.truth(_End_supplied(197, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_6 = R.changeable(now.commitIndex), place_6 = R.placeOf(base_6, s), place_6 < 0 ? base_6 : R.replaced(base_6, place_6, RecoveredSnapshotIndex(now, s)))))) && R.truth(_End_supplied(198, R.equal(R.primed(after.lastApplied, "lastApplied'"), (base_7 = R.changeable(now.lastApplied), place_7 = R.placeOf(base_7, s), place_7 < 0 ? base_7 : R.replaced(base_7, place_7, RecoveredSnapshotIndex(now, s)))))) && R.truth(_End_supplied(199, VolatileStateEndsWithRole(now, after, s))) && R.truth(_End_supplied(200, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(201, R.equal(historyVars(after), historyVars(now)))));
+  return (R.truth(_End_supplied(220, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base = R.changeable(now.currentTerm), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, RecoveredCurrentTerm(now, s)))))) && R.truth(_End_supplied(221, R.equal(R.primed(after.votedFor, "votedFor'"), (base_2 = R.changeable(now.votedFor), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, RecoveredVotedFor(now, s)))))) && R.truth(_End_supplied(222, R.equal(R.primed(after.log, "log'"), (base_3 = R.changeable(now.log), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, LogOnStorage(now, s)))))) && R.truth(_End_supplied(223, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), (base_4 = R.changeable(now.snapshotIndex), place_4 = R.placeOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, RecoveredSnapshotIndex(now, s)))))) && R.truth(_End_supplied(224, R.equal(R.primed(after.role, "role'"), (base_5 = R.changeable(now.role), place_5 = R.placeOf(base_5, s), place_5 < 0 ? base_5 : R.replaced(base_5, place_5, "Follower"))))) && R.truth(_End_supplied(225, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_6 = R.changeable(now.commitIndex), place_6 = R.placeOf(base_6, s), place_6 < 0 ? base_6 : R.replaced(base_6, place_6, RecoveredSnapshotIndex(now, s)))))) && R.truth(_End_supplied(226, R.equal(R.primed(after.lastApplied, "lastApplied'"), (base_7 = R.changeable(now.lastApplied), place_7 = R.placeOf(base_7, s), place_7 < 0 ? base_7 : R.replaced(base_7, place_7, RecoveredSnapshotIndex(now, s)))))) && R.truth(_End_supplied(227, VolatileStateEndsWithRole(now, after, s))) && R.truth(_End_supplied(228, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(229, R.equal(historyVars(after), historyVars(now)))));
 }
 
-/** RestartInTrace, module TraceOperators, line 119. */
-function RestartInTrace(now: State, after: State, _e: Value, s: Value): Value {
-  return _End_supplied(191, RestartFromSnapshot(now, after, s));
+/** DoRestart, module RaftComplete, line 62. */
+function DoRestart(now: State, after: State, s: Value): boolean {
+  return (R.truth(_End_supplied(218, RestartFromSnapshot(now, after, s))) && R.truth(_End_supplied(219, ReadsEndWithRole(now, after, s))));
 }
 
 /** ForgottenMayCompact, module ForgottenSnapshotRules, line 11. */
 function ForgottenMayCompact(_s: Value, _index: Value): Value {
-  return _End_supplied(_Begin_supplied(208), true);
+  return _End_supplied(_Begin_supplied(238), true);
 }
 
 const isReplaced_MayCompact = R.isReplaced(C, "MayCompact");
@@ -884,16 +928,21 @@ const isReplaced_MayCompact = R.isReplaced(C, "MayCompact");
 /** MayCompact, module RaftSnapshots, line 45. */
 function MayCompact(now: State, s: Value, index: Value): Value {
   if (isReplaced_MayCompact) return ForgottenMayCompact(s, index);
-  return _End_supplied(207, R.lessOrEqual(_Operand_supplied(index), _Operand_supplied(R.apply(now.lastApplied, s))));
+  return _End_supplied(237, R.lessOrEqual(_Operand_supplied(index), _Operand_supplied(R.apply(now.lastApplied, s))));
 }
 
 /** CompactLog, module RaftSnapshots, line 68. */
 function CompactLog(now: State, after: State, s: Value, index: Value): boolean {
 let base!: runtime.FunctionValue, place!: number;
-  return (R.truth(_End_supplied(202, R.isIn(_Operand_supplied(index), _Operand_supplied(R.interval(R.add(R.apply(now.snapshotIndex, s), 1), LastIndex(now, s)))))) && R.truth(_End_supplied(_Begin_supplied(203), MayCompact(now, s, index))) && R.truth(_End_supplied(204, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), (base = R.changeable(now.snapshotIndex), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, index))))) && R.truth(_End_supplied(205, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(206, R.equal(R.tuple([persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([persistentVars(now), volatileVars(now), historyVars(now)])))));
+  return (R.truth(_End_supplied(232, R.isIn(_Operand_supplied(index), _Operand_supplied(R.interval(R.add(R.apply(now.snapshotIndex, s), 1), LastIndex(now, s)))))) && R.truth(_End_supplied(_Begin_supplied(233), MayCompact(now, s, index))) && R.truth(_End_supplied(234, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), (base = R.changeable(now.snapshotIndex), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, index))))) && R.truth(_End_supplied(235, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(236, R.equal(R.tuple([persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([persistentVars(now), volatileVars(now), historyVars(now)])))));
 }
 
-/** NoEntries, module TraceOperators, line 46. */
+/** DoCompactLog, module RaftComplete, line 63. */
+function DoCompactLog(now: State, after: State, s: Value, index: Value): boolean {
+  return (R.truth(_End_supplied(230, CompactLog(now, after, s, index))) && R.truth(_End_supplied(231, R.equal(readVars(after), readVars(now)))));
+}
+
+/** NoEntries, module TraceOperators, line 43. */
 function NoEntries(_s: Value): Value {
   return R.EMPTY_TUPLE;
 }
@@ -902,7 +951,7 @@ const shape_type_from_to_term_lastIncludedIndex_lastIncludedTerm_included = R.re
 
 /** ForgottenSnapshotIsNews, module ForgottenSnapshotRules, line 14. */
 function ForgottenSnapshotIsNews(_s: Value, _m: Value): Value {
-  return _End_supplied(_Begin_supplied(235), true);
+  return _End_supplied(_Begin_supplied(269), true);
 }
 
 const isReplaced_SnapshotIsNews = R.isReplaced(C, "SnapshotIsNews");
@@ -912,12 +961,12 @@ const field_lastIncludedIndex = R.fieldName("lastIncludedIndex");
 /** SnapshotIsNews, module RaftSnapshots, line 49. */
 function SnapshotIsNews(now: State, s: Value, m: Value): Value {
   if (isReplaced_SnapshotIsNews) return ForgottenSnapshotIsNews(s, m);
-  return _End_supplied(234, R.greater(_Operand_supplied(R.field(m, field_lastIncludedIndex)), _Operand_supplied(R.apply(now.commitIndex, s))));
+  return _End_supplied(268, R.greater(_Operand_supplied(R.field(m, field_lastIncludedIndex)), _Operand_supplied(R.apply(now.commitIndex, s))));
 }
 
 /** ForgottenSnapshotMatchesLog, module ForgottenSnapshotRules, line 17. */
 function ForgottenSnapshotMatchesLog(_s: Value, _m: Value): Value {
-  return _End_supplied(_Begin_supplied(238), false);
+  return _End_supplied(_Begin_supplied(272), false);
 }
 
 const isReplaced_SnapshotMatchesLog = R.isReplaced(C, "SnapshotMatchesLog");
@@ -928,10 +977,10 @@ const field_lastIncludedTerm = R.fieldName("lastIncludedTerm");
 function SnapshotMatchesLog(now: State, s: Value, m: Value): boolean {
   if (isReplaced_SnapshotMatchesLog) return ForgottenSnapshotMatchesLog(s, m) as boolean;
 let index!: Value;
-  return (R.truth(_End_supplied(236, R.lessOrEqual(_Operand_supplied(R.field(m, field_lastIncludedIndex)), _Operand_supplied(LastIndex(now, s))))) && R.truth(_End_supplied(237, R.equal(_Operand_supplied((index = R.field(m, field_lastIncludedIndex), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term)))), _Operand_supplied(R.field(m, field_lastIncludedTerm))))));
+  return (R.truth(_End_supplied(270, R.lessOrEqual(_Operand_supplied(R.field(m, field_lastIncludedIndex)), _Operand_supplied(LastIndex(now, s))))) && R.truth(_End_supplied(271, R.equal(_Operand_supplied((index = R.field(m, field_lastIncludedIndex), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term)))), _Operand_supplied(R.field(m, field_lastIncludedTerm))))));
 }
 
-/** CommittedEntries, module TraceOperators, line 47. */
+/** CommittedEntries, module TraceOperators, line 44. */
 function CommittedEntries(now: State, m: Value): Value {
   return R.makeFunction(R.interval(1, R.field(m, field_lastIncludedIndex)), (index) => R.field(R.apply(now.committed, index), field_entry));
 }
@@ -939,12 +988,17 @@ function CommittedEntries(now: State, m: Value): Value {
 /** HandleInstallSnapshotRequest, module RaftSnapshots, line 108. */
 function HandleInstallSnapshotRequest(now: State, after: State, s: Value, m: Value): boolean {
 let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number, base_4!: runtime.FunctionValue, place_4!: number, base_5!: runtime.FunctionValue, place_5!: number;
-  return (R.truth(_End_supplied(_Begin_supplied(215), CanReceive(now, m))) && R.truth(_End_supplied(216, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("InstallSnapshotRequest")))) && R.truth(_End_supplied(217, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth(_End_supplied(_Begin_supplied(218), MayBeOverwritten(now, s, m))) && (R.truth(_End_supplied(_Begin_supplied(219), !R.truth(TermIsStale(now, s, m)))) ? (R.truth((R.truth(_End_supplied(_Begin_supplied(220), !R.truth(SnapshotIsNews(now, s, m)))) ? _End_supplied(221, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.snapshotIndex, "snapshotIndex'")]), R.tuple([now.log, now.commitIndex, now.lastApplied, now.snapshotIndex]))) : (R.truth(_End_supplied(_Begin_supplied(222), SnapshotMatchesLog(now, s, m))) ? (R.truth(_End_supplied(223, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base = R.changeable(now.commitIndex), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.field(m, field_lastIncludedIndex)))))) && R.truth(_End_supplied(224, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.snapshotIndex, "snapshotIndex'")]), R.tuple([now.log, now.lastApplied, now.snapshotIndex]))))) : (R.truth(_End_supplied(225, R.equal(R.primed(after.log, "log'"), (base_2 = R.changeable(now.log), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, CommittedEntries(now, m)))))) && R.truth(_End_supplied(226, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_3 = R.changeable(now.commitIndex), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, R.field(m, field_lastIncludedIndex)))))) && R.truth(_End_supplied(227, R.equal(R.primed(after.lastApplied, "lastApplied'"), (base_4 = R.changeable(now.lastApplied), place_4 = R.placeOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, R.field(m, field_lastIncludedIndex)))))) && R.truth(_End_supplied(228, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), (base_5 = R.changeable(now.snapshotIndex), place_5 = R.placeOf(base_5, s), place_5 < 0 ? base_5 : R.replaced(base_5, place_5, R.field(m, field_lastIncludedIndex)))))))))) && R.truth(_End_supplied(229, Send(now, after, R.setOf([R.record(shape_type_from_to_term_success_matchIndex, ["AppendEntriesResponse", s, R.field(m, field_from), TermAfter(now, s, m), true, R.field(m, field_lastIncludedIndex)])]))))) : (R.truth(_End_supplied(230, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.snapshotIndex, "snapshotIndex'")]), R.tuple([now.log, now.commitIndex, now.lastApplied, now.snapshotIndex])))) && R.truth(_End_supplied(231, Send(now, after, R.setOf([R.record(shape_type_from_to_term_success_prevLogIndex_lastLogIndex, ["AppendEntriesResponse", s, R.field(m, field_from), TermAfter(now, s, m), false, R.field(m, field_lastIncludedIndex), LastIndex(now, s)])])))))) && R.truth(_End_supplied(232, HearLeader(now, after, s, m))) && R.truth(_End_supplied(233, R.equal(historyVars(after), historyVars(now)))));
+  return (R.truth(_End_supplied(_Begin_supplied(249), CanReceive(now, m))) && R.truth(_End_supplied(250, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("InstallSnapshotRequest")))) && R.truth(_End_supplied(251, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth(_End_supplied(_Begin_supplied(252), MayBeOverwritten(now, s, m))) && (R.truth(_End_supplied(_Begin_supplied(253), !R.truth(TermIsStale(now, s, m)))) ? (R.truth((R.truth(_End_supplied(_Begin_supplied(254), !R.truth(SnapshotIsNews(now, s, m)))) ? _End_supplied(255, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.snapshotIndex, "snapshotIndex'")]), R.tuple([now.log, now.commitIndex, now.lastApplied, now.snapshotIndex]))) : (R.truth(_End_supplied(_Begin_supplied(256), SnapshotMatchesLog(now, s, m))) ? (R.truth(_End_supplied(257, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base = R.changeable(now.commitIndex), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.field(m, field_lastIncludedIndex)))))) && R.truth(_End_supplied(258, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.snapshotIndex, "snapshotIndex'")]), R.tuple([now.log, now.lastApplied, now.snapshotIndex]))))) : (R.truth(_End_supplied(259, R.equal(R.primed(after.log, "log'"), (base_2 = R.changeable(now.log), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, CommittedEntries(now, m)))))) && R.truth(_End_supplied(260, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_3 = R.changeable(now.commitIndex), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, R.field(m, field_lastIncludedIndex)))))) && R.truth(_End_supplied(261, R.equal(R.primed(after.lastApplied, "lastApplied'"), (base_4 = R.changeable(now.lastApplied), place_4 = R.placeOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, R.field(m, field_lastIncludedIndex)))))) && R.truth(_End_supplied(262, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), (base_5 = R.changeable(now.snapshotIndex), place_5 = R.placeOf(base_5, s), place_5 < 0 ? base_5 : R.replaced(base_5, place_5, R.field(m, field_lastIncludedIndex)))))))))) && R.truth(_End_supplied(263, Send(now, after, R.setOf([R.record(shape_type_from_to_term_success_matchIndex, ["AppendEntriesResponse", s, R.field(m, field_from), TermAfter(now, s, m), true, R.field(m, field_lastIncludedIndex)])]))))) : (R.truth(_End_supplied(264, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.snapshotIndex, "snapshotIndex'")]), R.tuple([now.log, now.commitIndex, now.lastApplied, now.snapshotIndex])))) && R.truth(_End_supplied(265, Send(now, after, R.setOf([R.record(shape_type_from_to_term_success_prevLogIndex_lastLogIndex, ["AppendEntriesResponse", s, R.field(m, field_from), TermAfter(now, s, m), false, R.field(m, field_lastIncludedIndex), LastIndex(now, s)])])))))) && R.truth(_End_supplied(266, HearLeader(now, after, s, m))) && R.truth(_End_supplied(267, R.equal(historyVars(after), historyVars(now)))));
+}
+
+/** DoHandleInstallSnapshotRequest, module RaftComplete, line 66. */
+function DoHandleInstallSnapshotRequest(now: State, after: State, s: Value, m: Value): boolean {
+  return (R.truth(_End_supplied(247, HandleInstallSnapshotRequest(now, after, s, m))) && R.truth(_End_supplied(248, ReadsEndWithRole(now, after, s))));
 }
 
 /** ForgottenHasCommittedInTerm, module ForgottenReadRules, line 11. */
 function ForgottenHasCommittedInTerm(_s: Value): Value {
-  return _End_supplied(_Begin_supplied(245), true);
+  return _End_supplied(_Begin_supplied(281), true);
 }
 
 const isReplaced_HasCommittedInTerm = R.isReplaced(C, "HasCommittedInTerm");
@@ -953,7 +1007,7 @@ const isReplaced_HasCommittedInTerm = R.isReplaced(C, "HasCommittedInTerm");
 function HasCommittedInTerm(now: State, s: Value): Value {
   if (isReplaced_HasCommittedInTerm) return ForgottenHasCommittedInTerm(s);
 let index!: Value;
-  return _End_supplied(244, R.equal(_Operand_supplied((index = R.apply(now.commitIndex, s), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term)))), _Operand_supplied(R.apply(now.currentTerm, s))));
+  return _End_supplied(280, R.equal(_Operand_supplied((index = R.apply(now.commitIndex, s), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term)))), _Operand_supplied(R.apply(now.currentTerm, s))));
 }
 
 /** ForgottenRoundOfRead, module ForgottenReadRules, line 14. */
@@ -987,7 +1041,12 @@ const shape_round_index_committedBefore = R.recordShape(["round","index","commit
 /** ReadRequest, module RaftReads, line 106. */
 function ReadRequest(now: State, after: State, s: Value): boolean {
 let base!: runtime.FunctionValue, place!: number;
-  return (R.truth(_End_supplied(239, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(_Begin_supplied(240), HasCommittedInTerm(now, s))) && R.truth(_End_supplied(241, R.equal(R.primed(after.reads, "reads'"), (base = R.changeable(now.reads), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.union(R.valueAt(base, place), R.setOf([R.record(shape_round_index_committedBefore, [RoundOfRead(now, s), IndexOfRead(now, s), R.Len(now.committed)])]))))))) && R.truth(_End_supplied(242, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(243, R.equal(R.tuple([R.primed(after.round, "round'"), R.primed(after.confirmedRound, "confirmedRound'"), R.primed(after.answered, "answered'"), persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([now.round, now.confirmedRound, now.answered, persistentVars(now), volatileVars(now), historyVars(now)])))));
+  return (R.truth(_End_supplied(275, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(_Begin_supplied(276), HasCommittedInTerm(now, s))) && R.truth(_End_supplied(277, R.equal(R.primed(after.reads, "reads'"), (base = R.changeable(now.reads), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.union(R.valueAt(base, place), R.setOf([R.record(shape_round_index_committedBefore, [RoundOfRead(now, s), IndexOfRead(now, s), R.Len(now.committed)])]))))))) && R.truth(_End_supplied(278, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(279, R.equal(R.tuple([R.primed(after.round, "round'"), R.primed(after.confirmedRound, "confirmedRound'"), R.primed(after.answered, "answered'"), persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([now.round, now.confirmedRound, now.answered, persistentVars(now), volatileVars(now), historyVars(now)])))));
+}
+
+/** DoReadRequest, module RaftComplete, line 73. */
+function DoReadRequest(now: State, after: State, s: Value): boolean {
+  return (R.truth(_End_supplied(273, ReadRequest(now, after, s))) && R.truth(_End_supplied(274, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), now.snapshotIndex))));
 }
 
 const shape_type_from_to_term_round = R.recordShape(["type","from","to","term","round"]);
@@ -995,7 +1054,12 @@ const shape_type_from_to_term_round = R.recordShape(["type","from","to","term","
 /** ConfirmLeadership, module RaftReads, line 117. */
 function ConfirmLeadership(now: State, after: State, s: Value): boolean {
 let base!: runtime.FunctionValue, place!: number;
-  return (R.truth(_End_supplied(246, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(247, R.equal(R.primed(after.round, "round'"), (base = R.changeable(now.round), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.add(R.valueAt(base, place), 1)))))) && R.truth(_End_supplied(248, Send(now, after, R.map(Peers(s), (p) => R.record(shape_type_from_to_term_round, ["ConfirmLeadershipRequest", s, p, R.apply(now.currentTerm, s), R.add(R.apply(now.round, s), 1)]))))) && R.truth(_End_supplied(249, R.equal(R.tuple([R.primed(after.confirmedRound, "confirmedRound'"), R.primed(after.reads, "reads'"), R.primed(after.answered, "answered'"), persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([now.confirmedRound, now.reads, now.answered, persistentVars(now), volatileVars(now), historyVars(now)])))));
+  return (R.truth(_End_supplied(284, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(285, R.equal(R.primed(after.round, "round'"), (base = R.changeable(now.round), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.add(R.valueAt(base, place), 1)))))) && R.truth(_End_supplied(286, Send(now, after, R.map(Peers(s), (p) => R.record(shape_type_from_to_term_round, ["ConfirmLeadershipRequest", s, p, R.apply(now.currentTerm, s), R.add(R.apply(now.round, s), 1)]))))) && R.truth(_End_supplied(287, R.equal(R.tuple([R.primed(after.confirmedRound, "confirmedRound'"), R.primed(after.reads, "reads'"), R.primed(after.answered, "answered'"), persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([now.confirmedRound, now.reads, now.answered, persistentVars(now), volatileVars(now), historyVars(now)])))));
+}
+
+/** DoConfirmLeadership, module RaftComplete, line 74. */
+function DoConfirmLeadership(now: State, after: State, s: Value): boolean {
+  return (R.truth(_End_supplied(282, ConfirmLeadership(now, after, s))) && R.truth(_End_supplied(283, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), now.snapshotIndex))));
 }
 
 const field_round = R.fieldName("round");
@@ -1007,12 +1071,17 @@ function RoundConfirmed(now: State, s: Value, m: Value): Value {
 
 /** HandleConfirmLeadershipRequest, module RaftReads, line 134. */
 function HandleConfirmLeadershipRequest(now: State, after: State, s: Value, m: Value): boolean {
-  return (R.truth(_End_supplied(_Begin_supplied(250), CanReceive(now, m))) && R.truth(_End_supplied(251, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("ConfirmLeadershipRequest")))) && R.truth(_End_supplied(252, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth(_End_supplied(_Begin_supplied(253), MayBeOverwritten(now, s, m))) && R.truth(_End_supplied(254, HearLeader(now, after, s, m))) && R.truth(_End_supplied(255, Send(now, after, R.setOf([R.record(shape_type_from_to_term_round, ["ConfirmLeadershipResponse", s, R.field(m, field_from), TermAfter(now, s, m), RoundConfirmed(now, s, m)])])))) && R.truth(_End_supplied(256, ReadsEndWithRole(now, after, s))) && R.truth(_End_supplied(257, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), historyVars(after)]), R.tuple([now.log, now.commitIndex, now.lastApplied, historyVars(now)])))));
+  return (R.truth(_End_supplied(_Begin_supplied(290), CanReceive(now, m))) && R.truth(_End_supplied(291, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("ConfirmLeadershipRequest")))) && R.truth(_End_supplied(292, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth(_End_supplied(_Begin_supplied(293), MayBeOverwritten(now, s, m))) && R.truth(_End_supplied(294, HearLeader(now, after, s, m))) && R.truth(_End_supplied(295, Send(now, after, R.setOf([R.record(shape_type_from_to_term_round, ["ConfirmLeadershipResponse", s, R.field(m, field_from), TermAfter(now, s, m), RoundConfirmed(now, s, m)])])))) && R.truth(_End_supplied(296, ReadsEndWithRole(now, after, s))) && R.truth(_End_supplied(297, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), historyVars(after)]), R.tuple([now.log, now.commitIndex, now.lastApplied, historyVars(now)])))));
+}
+
+/** DoHandleConfirmLeadershipRequest, module RaftComplete, line 76. */
+function DoHandleConfirmLeadershipRequest(now: State, after: State, s: Value, m: Value): boolean {
+  return (R.truth(_End_supplied(288, HandleConfirmLeadershipRequest(now, after, s, m))) && R.truth(_End_supplied(289, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), now.snapshotIndex))));
 }
 
 /** ForgottenConfirmationIsOfThisTerm, module ForgottenReadRules, line 20. */
 function ForgottenConfirmationIsOfThisTerm(_s: Value, _m: Value): Value {
-  return _End_supplied(_Begin_supplied(272), true);
+  return _End_supplied(_Begin_supplied(314), true);
 }
 
 const isReplaced_ConfirmationIsOfThisTerm = R.isReplaced(C, "ConfirmationIsOfThisTerm");
@@ -1020,25 +1089,30 @@ const isReplaced_ConfirmationIsOfThisTerm = R.isReplaced(C, "ConfirmationIsOfThi
 /** ConfirmationIsOfThisTerm, module RaftReads, line 71. */
 function ConfirmationIsOfThisTerm(now: State, s: Value, m: Value): Value {
   if (isReplaced_ConfirmationIsOfThisTerm) return ForgottenConfirmationIsOfThisTerm(s, m);
-  return _End_supplied(271, R.equal(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.apply(now.currentTerm, s))));
+  return _End_supplied(313, R.equal(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.apply(now.currentTerm, s))));
 }
 
 /** HandleConfirmLeadershipResponse, module RaftReads, line 149. */
 function HandleConfirmLeadershipResponse(now: State, after: State, s: Value, m: Value): boolean {
 let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
-  return (R.truth(_End_supplied(_Begin_supplied(258), CanReceive(now, m))) && R.truth(_End_supplied(259, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("ConfirmLeadershipResponse")))) && R.truth(_End_supplied(260, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && (R.truth(_End_supplied(_Begin_supplied(261), TermIsLarger(now, s, m))) ? (R.truth(_End_supplied(262, AdoptTerm(now, after, s, m))) && R.truth(_End_supplied(263, ReadsEndWithRole(now, after, s)))) : ((R.truth(_End_supplied(264, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(_Begin_supplied(265), ConfirmationIsOfThisTerm(now, s, m)))) ? (R.truth(_End_supplied(266, R.equal(R.primed(after.confirmedRound, "confirmedRound'"), (base = R.changeable(now.confirmedRound), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, (base_2 = R.changeable(R.valueAt(base, place)), place_2 = R.placeOf(base_2, R.field(m, field_from)), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, Max(R.valueAt(base_2, place_2), R.field(m, field_round))))))))) && R.truth(_End_supplied(267, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(268, R.equal(R.tuple([R.primed(after.round, "round'"), R.primed(after.reads, "reads'"), R.primed(after.answered, "answered'"), persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([now.round, now.reads, now.answered, persistentVars(now), volatileVars(now), historyVars(now)]))))) : (R.truth(_End_supplied(269, Ignore(now, after))) && R.truth(_End_supplied(270, R.equal(readVars(after), readVars(now))))))));
+  return (R.truth(_End_supplied(_Begin_supplied(300), CanReceive(now, m))) && R.truth(_End_supplied(301, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("ConfirmLeadershipResponse")))) && R.truth(_End_supplied(302, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && (R.truth(_End_supplied(_Begin_supplied(303), TermIsLarger(now, s, m))) ? (R.truth(_End_supplied(304, AdoptTerm(now, after, s, m))) && R.truth(_End_supplied(305, ReadsEndWithRole(now, after, s)))) : ((R.truth(_End_supplied(306, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(_Begin_supplied(307), ConfirmationIsOfThisTerm(now, s, m)))) ? (R.truth(_End_supplied(308, R.equal(R.primed(after.confirmedRound, "confirmedRound'"), (base = R.changeable(now.confirmedRound), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, (base_2 = R.changeable(R.valueAt(base, place)), place_2 = R.placeOf(base_2, R.field(m, field_from)), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, Max(R.valueAt(base_2, place_2), R.field(m, field_round))))))))) && R.truth(_End_supplied(309, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(310, R.equal(R.tuple([R.primed(after.round, "round'"), R.primed(after.reads, "reads'"), R.primed(after.answered, "answered'"), persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([now.round, now.reads, now.answered, persistentVars(now), volatileVars(now), historyVars(now)]))))) : (R.truth(_End_supplied(311, Ignore(now, after))) && R.truth(_End_supplied(312, R.equal(readVars(after), readVars(now))))))));
+}
+
+/** DoHandleConfirmLeadershipResponse, module RaftComplete, line 79. */
+function DoHandleConfirmLeadershipResponse(now: State, after: State, s: Value, m: Value): boolean {
+  return (R.truth(_End_supplied(298, HandleConfirmLeadershipResponse(now, after, s, m))) && R.truth(_End_supplied(299, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), now.snapshotIndex))));
 }
 
 const field_readRound = R.fieldName("readRound");
 
-/** ReadsNamed, module TraceOperators, line 144. */
+/** ReadsNamed, module TraceOperators, line 117. */
 function ReadsNamed(now: State, e: Value, s: Value): Value {
   return R.filter(R.apply(now.reads, s), (read) => (R.equal(R.field(read, field_round), R.field(e, field_readRound)) && R.equal(R.field(read, field_index), R.field(e, field_index))));
 }
 
 const field_committedBefore = R.fieldName("committedBefore");
 
-/** MostDemanding, module TraceOperators, line 146. */
+/** MostDemanding, module TraceOperators, line 119. */
 function MostDemanding(some: Value): Value {
   return R.filter(some, (read) => R.forAll(some, (other) => R.lessOrEqual(R.field(other, field_committedBefore), R.field(read, field_committedBefore))));
 }
@@ -1058,7 +1132,7 @@ function ConfirmersOf(now: State, s: Value, read: Value): Value {
 
 /** ForgottenMayAnswer, module ForgottenReadRules, line 26. */
 function ForgottenMayAnswer(_s: Value, _read: Value): Value {
-  return _End_supplied(_Begin_supplied(282), true);
+  return _End_supplied(_Begin_supplied(325), true);
 }
 
 const isReplaced_MayAnswer = R.isReplaced(C, "MayAnswer");
@@ -1066,12 +1140,12 @@ const isReplaced_MayAnswer = R.isReplaced(C, "MayAnswer");
 /** MayAnswer, module RaftReads, line 77. */
 function MayAnswer(now: State, s: Value, read: Value): Value {
   if (isReplaced_MayAnswer) return ForgottenMayAnswer(s, read);
-  return _End_supplied(281, R.greaterOrEqual(_Operand_supplied(R.apply(now.lastApplied, s)), _Operand_supplied(R.field(read, field_index))));
+  return _End_supplied(324, R.greaterOrEqual(_Operand_supplied(R.apply(now.lastApplied, s)), _Operand_supplied(R.field(read, field_index))));
 }
 
 const shape_committedBefore_lastApplied = R.recordShape(["committedBefore","lastApplied"]);
 
-/** LatestAnswer, module TraceOperators, line 70. */
+/** LatestAnswer, module TraceOperators, line 67. */
 function LatestAnswer(now: State, s: Value, read: Value): Value {
   return R.setOf([R.record(shape_committedBefore_lastApplied, [R.field(read, field_committedBefore), R.apply(now.lastApplied, s)])]);
 }
@@ -1079,53 +1153,68 @@ function LatestAnswer(now: State, s: Value, read: Value): Value {
 /** Answer, module RaftReads, line 166. */
 function Answer(now: State, after: State, s: Value, read: Value): boolean {
 let base!: runtime.FunctionValue, place!: number;
-  return (R.truth(_End_supplied(283, R.equal(R.primed(after.reads, "reads'"), (base = R.changeable(now.reads), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.difference(R.valueAt(base, place), R.setOf([read]))))))) && R.truth(_End_supplied(284, R.equal(R.primed(after.answered, "answered'"), LatestAnswer(now, s, read)))) && R.truth(_End_supplied(285, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(286, R.equal(R.tuple([R.primed(after.round, "round'"), R.primed(after.confirmedRound, "confirmedRound'"), persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([now.round, now.confirmedRound, persistentVars(now), volatileVars(now), historyVars(now)])))));
+  return (R.truth(_End_supplied(326, R.equal(R.primed(after.reads, "reads'"), (base = R.changeable(now.reads), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.difference(R.valueAt(base, place), R.setOf([read]))))))) && R.truth(_End_supplied(327, R.equal(R.primed(after.answered, "answered'"), LatestAnswer(now, s, read)))) && R.truth(_End_supplied(328, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(329, R.equal(R.tuple([R.primed(after.round, "round'"), R.primed(after.confirmedRound, "confirmedRound'"), persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([now.round, now.confirmedRound, persistentVars(now), volatileVars(now), historyVars(now)])))));
 }
 
-/** AnswerReadByVoters, module TraceOperators, line 128. */
+/** AnswerReadByVoters, module RaftComplete, line 83. */
 function AnswerReadByVoters(now: State, after: State, s: Value, read: Value): boolean {
 let servers!: Value;
-  return (R.truth(_End_supplied(276, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(277, R.isIn(_Operand_supplied(read), _Operand_supplied(R.apply(now.reads, s))))) && R.truth(_End_supplied(_Begin_supplied(278), _End_supplied(_Begin_supplied(74), R.forAll(VoterSets(ConfigurationOf(now, s)), (voters) => R.truth(_Element_supplied(R.tuple([voters]), _End_supplied(_Begin_supplied(75), IsMajorityOf(now, voters, s, (servers ??= ConfirmersOf(now, s, read)))))))))) && R.truth(_End_supplied(_Begin_supplied(279), MayAnswer(now, s, read))) && R.truth(_End_supplied(280, Answer(now, after, s, read))));
+  return (R.truth(_End_supplied(319, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(320, R.isIn(_Operand_supplied(read), _Operand_supplied(R.apply(now.reads, s))))) && R.truth(_End_supplied(_Begin_supplied(321), _End_supplied(_Begin_supplied(84), R.forAll(VoterSets(ConfigurationOf(now, s)), (voters) => R.truth(_Element_supplied(R.tuple([voters]), _End_supplied(_Begin_supplied(85), IsMajorityOf(now, voters, s, (servers ??= ConfirmersOf(now, s, read)))))))))) && R.truth(_End_supplied(_Begin_supplied(322), MayAnswer(now, s, read))) && R.truth(_End_supplied(323, Answer(now, after, s, read))));
 }
 
 /** AnswerRead, module RaftReads, line 173. */
 function AnswerRead(now: State, after: State, s: Value, read: Value): boolean {
-  return (R.truth(_End_supplied(287, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(288, R.isIn(_Operand_supplied(read), _Operand_supplied(R.apply(now.reads, s))))) && R.truth(_End_supplied(_Begin_supplied(289), IsMajority(ConfirmersOf(now, s, read)))) && R.truth(_End_supplied(_Begin_supplied(290), MayAnswer(now, s, read))) && R.truth(_End_supplied(291, Answer(now, after, s, read))));
+  return (R.truth(_End_supplied(330, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(331, R.isIn(_Operand_supplied(read), _Operand_supplied(R.apply(now.reads, s))))) && R.truth(_End_supplied(_Begin_supplied(332), IsMajority(ConfirmersOf(now, s, read)))) && R.truth(_End_supplied(_Begin_supplied(333), MayAnswer(now, s, read))) && R.truth(_End_supplied(334, Answer(now, after, s, read))));
 }
 
-/** AnswerReadInTrace, module TraceOperators, line 149. */
-function AnswerReadInTrace(now: State, after: State, e: Value, s: Value): boolean {
-  return R.exists(MostDemanding(ReadsNamed(now, e, s)), (read) => R.truth((R.truth(_End_supplied(_Begin_supplied(273), MembersChange)) ? _End_supplied(274, AnswerReadByVoters(now, after, s, read)) : _End_supplied(275, AnswerRead(now, after, s, read)))));
+/** DoAnswerRead, module RaftComplete, line 90. */
+function DoAnswerRead(now: State, after: State, s: Value, read: Value): boolean {
+  return (R.truth((R.truth(_End_supplied(_Begin_supplied(315), MembersChange)) ? _End_supplied(316, AnswerReadByVoters(now, after, s, read)) : _End_supplied(317, AnswerRead(now, after, s, read)))) && R.truth(_End_supplied(318, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), now.snapshotIndex))));
 }
 
 const shape_type_from_to_term = R.recordShape(["type","from","to","term"]);
 
 /** HandleTimeoutNow, module RaftLeadership, line 38. */
 function HandleTimeoutNow(now: State, after: State, s: Value, m: Value): boolean {
-  return (R.truth(_End_supplied(_Begin_supplied(296), CanReceive(now, m))) && R.truth(_End_supplied(297, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("TimeoutNow")))) && R.truth(_End_supplied(298, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth(_End_supplied(299, Timeout(now, after, s))));
+  return (R.truth(_End_supplied(_Begin_supplied(343), CanReceive(now, m))) && R.truth(_End_supplied(344, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("TimeoutNow")))) && R.truth(_End_supplied(345, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth(_End_supplied(346, Timeout(now, after, s))));
+}
+
+/** DoHandleTimeoutNow, module RaftComplete, line 100. */
+function DoHandleTimeoutNow(now: State, after: State, s: Value, m: Value): boolean {
+  return (R.truth(_End_supplied(341, HandleTimeoutNow(now, after, s, m))) && R.truth(_End_supplied(342, MayEndRole(now, after, s))));
 }
 
 /** StepDown, module RaftLeadership, line 45. */
 function StepDown(now: State, after: State, s: Value): boolean {
 let base!: runtime.FunctionValue, place!: number;
-  return (R.truth(_End_supplied(300, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(301, R.equal(R.primed(after.role, "role'"), (base = R.changeable(now.role), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, "Follower"))))) && R.truth(_End_supplied(302, VolatileStateEndsWithRole(now, after, s))) && R.truth(_End_supplied(303, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(304, R.equal(R.tuple([persistentVars(after), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), historyVars(after)]), R.tuple([persistentVars(now), now.commitIndex, now.lastApplied, historyVars(now)])))));
+  return (R.truth(_End_supplied(349, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(350, R.equal(R.primed(after.role, "role'"), (base = R.changeable(now.role), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, "Follower"))))) && R.truth(_End_supplied(351, VolatileStateEndsWithRole(now, after, s))) && R.truth(_End_supplied(352, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(353, R.equal(R.tuple([persistentVars(after), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), historyVars(after)]), R.tuple([persistentVars(now), now.commitIndex, now.lastApplied, historyVars(now)])))));
+}
+
+/** DoStepDown, module RaftComplete, line 101. */
+function DoStepDown(now: State, after: State, s: Value): boolean {
+  return (R.truth(_End_supplied(347, StepDown(now, after, s))) && R.truth(_End_supplied(348, MayEndRole(now, after, s))));
 }
 
 /** ForgottenLatestChangeIsCommitted, module ForgottenMembershipRules, line 23. */
 function ForgottenLatestChangeIsCommitted(_s: Value): Value {
-  return _End_supplied(_Begin_supplied(312), true);
+  return _End_supplied(_Begin_supplied(363), true);
 }
 
 const isReplaced_LatestChangeIsCommitted = R.isReplaced(C, "LatestChangeIsCommitted");
 
-/** LatestChangeIsCommitted, module RaftMembership, line 109. */
+/** LatestChangeIsCommitted, module RaftMembership, line 120. */
 function LatestChangeIsCommitted(now: State, s: Value): Value {
   if (isReplaced_LatestChangeIsCommitted) return ForgottenLatestChangeIsCommitted(s);
 let entries!: Value, entries_3!: Value, indexes!: Value;
-  return _End_supplied(311, R.lessOrEqual(_Operand_supplied((indexes = R.map(R.filter(now.configurations, (each_2) => StandsIn((entries_3 ??= (entries ??= R.apply(now.log, s))), each_2)), (appended_2) => R.field(appended_2, field_index)), (R.equal(indexes, R.EMPTY_SET) ? 0 : R.choose(indexes, (last) => R.forAll(indexes, (index) => R.lessOrEqual(index, last)), "module RaftMembership, line 65, column 35")))), _Operand_supplied(R.apply(now.commitIndex, s))));
+  return _End_supplied(362, R.lessOrEqual(_Operand_supplied((indexes = R.map(R.filter(now.configurations, (each_2) => StandsIn((entries_3 ??= (entries ??= R.apply(now.log, s))), each_2)), (appended_2) => R.field(appended_2, field_index)), (R.equal(indexes, R.EMPTY_SET) ? 0 : R.choose(indexes, (last) => R.forAll(indexes, (index) => R.lessOrEqual(index, last)), "module RaftMembership, line 65, column 35")))), _Operand_supplied(R.apply(now.commitIndex, s))));
 }
 
-/** NewVotersAlone, module RaftMembership, line 85. */
+/** EveryChangeIsApplied, module RaftMembership, line 87. */
+function EveryChangeIsApplied(now: State, s: Value): boolean {
+  return (!R.truth(_End_supplied(_Begin_supplied(364), LogsApplied(now, s))) || R.truth(_End_supplied(365, R.equal(_Operand_supplied(UnappliedChanges(now, s)), _Operand_supplied(R.EMPTY_SET)))));
+}
+
+/** NewVotersAlone, module RaftMembership, line 96. */
 function NewVotersAlone(configuration: Value): Value {
 let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
   return (base_2 = R.changeable((base = R.changeable(configuration), place = R.placeOf(base, "voters"), place < 0 ? base : R.replaced(base, place, R.field(configuration, field_newVoters)))), place_2 = R.placeOf(base_2, "newVoters"), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.EMPTY_SET));
@@ -1133,36 +1222,36 @@ let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue
 
 /** ForgottenIsOneVoterApart, module ForgottenMembershipRules, line 26. */
 function ForgottenIsOneVoterApart(_voters: Value, _next: Value): Value {
-  return _End_supplied(_Begin_supplied(322), true);
+  return _End_supplied(_Begin_supplied(375), true);
 }
 
 const isReplaced_IsOneVoterApart = R.isReplaced(C, "IsOneVoterApart");
 
-/** IsOneVoterApart, module RaftMembership, line 112. */
+/** IsOneVoterApart, module RaftMembership, line 123. */
 function IsOneVoterApart(voters: Value, next: Value): Value {
   if (isReplaced_IsOneVoterApart) return ForgottenIsOneVoterApart(voters, next);
-  return _End_supplied(321, R.lessOrEqual(_Operand_supplied(R.Cardinality(R.union(R.difference(voters, next), R.difference(next, voters)))), _Operand_supplied(1)));
+  return _End_supplied(374, R.lessOrEqual(_Operand_supplied(R.Cardinality(R.union(R.difference(voters, next), R.difference(next, voters)))), _Operand_supplied(1)));
 }
 
 /** ForgottenOwnTermIsCommitted, module ForgottenMembershipRules, line 29. */
 function ForgottenOwnTermIsCommitted(_s: Value): Value {
-  return _End_supplied(_Begin_supplied(325), true);
+  return _End_supplied(_Begin_supplied(377), true);
 }
 
 const isReplaced_OwnTermIsCommitted = R.isReplaced(C, "OwnTermIsCommitted");
 
-/** OwnTermIsCommitted, module RaftMembership, line 118. */
+/** OwnTermIsCommitted, module RaftMembership, line 129. */
 function OwnTermIsCommitted(now: State, s: Value): Value {
   if (isReplaced_OwnTermIsCommitted) return ForgottenOwnTermIsCommitted(s);
 let index!: Value;
-  return _End_supplied(324, R.equal(_Operand_supplied((index = R.apply(now.commitIndex, s), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term)))), _Operand_supplied(R.apply(now.currentTerm, s))));
+  return _End_supplied(376, R.equal(_Operand_supplied((index = R.apply(now.commitIndex, s), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term)))), _Operand_supplied(R.apply(now.currentTerm, s))));
 }
 
-/** MayFollow, module RaftMembership, line 156. */
+/** MayFollow, module RaftMembership, line 168. */
 function MayFollow(now: State, s: Value, next: Value): Value {
 let now_!: Value;
   now_ = ConfigurationOf(now, s);
-  return (R.truth(_End_supplied(_Begin_supplied(313), IsJoint(now_))) ? _End_supplied(314, R.equal(_Operand_supplied(next), _Operand_supplied(NewVotersAlone(now_)))) : (R.truth(_End_supplied(_Begin_supplied(315), IsJoint(next))) ? _End_supplied(316, R.equal(_Operand_supplied(R.field(next, field_voters)), _Operand_supplied(R.field(now_, field_voters)))) : (R.truth(_End_supplied(317, !R.equal(_Operand_supplied(next), _Operand_supplied(now_)))) && R.truth(_End_supplied(_Begin_supplied(318), IsOneVoterApart(R.field(now_, field_voters), R.field(next, field_voters)))) && (R.truth(_End_supplied(_Begin_supplied(319), LogsApplied(now, s))) || R.truth(_End_supplied(_Begin_supplied(320), OwnTermIsCommitted(now, s)))))));
+  return (R.truth(_End_supplied(_Begin_supplied(366), IsJoint(now_))) ? _End_supplied(367, R.equal(_Operand_supplied(next), _Operand_supplied(NewVotersAlone(now_)))) : (R.truth(_End_supplied(_Begin_supplied(368), IsJoint(next))) ? _End_supplied(369, R.equal(_Operand_supplied(R.field(next, field_voters)), _Operand_supplied(R.field(now_, field_voters)))) : (R.truth(_End_supplied(370, !R.equal(_Operand_supplied(next), _Operand_supplied(now_)))) && R.truth(_End_supplied(_Begin_supplied(371), IsOneVoterApart(R.field(now_, field_voters), R.field(next, field_voters)))) && (R.truth(_End_supplied(_Begin_supplied(372), LogsApplied(now, s))) || R.truth(_End_supplied(_Begin_supplied(373), OwnTermIsCommitted(now, s)))))));
 }
 
 const shape_index_entry_configuration = R.recordShape(["index","entry","configuration"]);
@@ -1172,35 +1261,29 @@ function ConfigurationsAfter(now: State, s: Value, command: Value, configuration
   return R.union(now.configurations, R.setOf([R.record(shape_index_entry_configuration, [R.add(LastIndex(now, s), 1), R.record(shape_term_command, [R.apply(now.currentTerm, s), command]), configuration])]));
 }
 
-/** ChangeConfigurationInTrace, module TraceOperators, line 138. */
-function ChangeConfigurationInTrace(now: State, after: State, e: Value, s: Value): boolean {
-let next!: Value, command!: Value, base!: runtime.FunctionValue, place!: number;
-  return (R.truth(_End_supplied(305, (R.truth(_End_supplied(307, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(_Begin_supplied(308), LatestChangeIsCommitted(now, s))) && R.truth(_End_supplied(_Begin_supplied(309), MayFollow(now, s, (next ??= R.apply(R.field(e, field_configuration), 1))))) && R.truth(_End_supplied(310, (R.truth(_End_supplied(102, R.equal(R.primed(after.log, "log'"), (base = R.changeable(now.log), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.Append(R.valueAt(base, place), R.record(shape_term_command, [R.apply(now.currentTerm, s), (command ??= R.field(Event(now), field_command))]))))))) && R.truth(_End_supplied(103, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(104, R.equal(R.tuple([R.primed(after.currentTerm, "currentTerm'"), R.primed(after.votedFor, "votedFor'"), volatileVars(after), historyVars(after)]), R.tuple([now.currentTerm, now.votedFor, volatileVars(now), historyVars(now)])))))))))) && R.truth(_End_supplied(306, R.equal(R.primed(after.configurations, "configurations'"), ConfigurationsAfter(now, s, R.field(e, field_command), R.apply(R.field(e, field_configuration), 1))))));
-}
-
 const field_action = R.fieldName("action");
 
 /** Take, module TraceActions, line 31. */
 function Take(now: State, after: State, e: Value, s: Value): Value {
-let command!: Value, command_2!: Value, base!: runtime.FunctionValue, place!: number, p!: Value, index!: Value, p_2!: Value;
-  return (R.equal(R.field(e, field_action), "Timeout") ? ((Timeout(now, after, s) && R.truth(ReadsEndWithRole(now, after, s))) && R.equal(R.tuple([R.primed(after.snapshotIndex, "snapshotIndex'"), R.primed(after.configurations, "configurations'")]), R.tuple([now.snapshotIndex, now.configurations]))) : (R.equal(R.field(e, field_action), "HandleRequestVoteRequest") ? ((HandleRequestVoteRequest(now, after, s, R.apply(R.field(e, field_received), 1)) && R.truth(ReadsEndWithRole(now, after, s))) && R.equal(R.tuple([R.primed(after.snapshotIndex, "snapshotIndex'"), R.primed(after.configurations, "configurations'")]), R.tuple([now.snapshotIndex, now.configurations]))) : (R.equal(R.field(e, field_action), "HandleRequestVoteResponse") ? ((HandleRequestVoteResponse(now, after, s, R.apply(R.field(e, field_received), 1)) && R.truth(ReadsEndWithRole(now, after, s))) && R.equal(R.tuple([R.primed(after.snapshotIndex, "snapshotIndex'"), R.primed(after.configurations, "configurations'")]), R.tuple([now.snapshotIndex, now.configurations]))) : (R.equal(R.field(e, field_action), "BecomeLeader") ? ((R.truth(BecomeLeaderInTrace(now, after, e, s)) && R.truth(ReadsEndWithRole(now, after, s))) && R.equal(R.tuple([R.primed(after.snapshotIndex, "snapshotIndex'"), R.primed(after.configurations, "configurations'")]), R.tuple([now.snapshotIndex, now.configurations]))) : (R.equal(R.field(e, field_action), "ClientRequest") ? ((R.truth(_End_supplied(_Begin_supplied(98), TakesCommands(now, s))) && R.truth(_End_supplied(99, (R.truth(_End_supplied(102, R.equal(R.primed(after.log, "log'"), (base = R.changeable(now.log), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.Append(R.valueAt(base, place), R.record(shape_term_command, [R.apply(now.currentTerm, s), (command_2 ??= (command ??= R.field(e, field_command)))]))))))) && R.truth(_End_supplied(103, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(104, R.equal(R.tuple([R.primed(after.currentTerm, "currentTerm'"), R.primed(after.votedFor, "votedFor'"), volatileVars(after), historyVars(after)]), R.tuple([now.currentTerm, now.votedFor, volatileVars(now), historyVars(now)])))))))) && R.equal(R.tuple([R.primed(after.snapshotIndex, "snapshotIndex'"), R.primed(after.round, "round'"), R.primed(after.confirmedRound, "confirmedRound'"), R.primed(after.reads, "reads'"), R.primed(after.answered, "answered'"), R.primed(after.configurations, "configurations'")]), R.tuple([now.snapshotIndex, now.round, now.confirmedRound, now.reads, now.answered, now.configurations]))) : (R.equal(R.field(e, field_action), "AppendNoOp") ? (AppendNoOp(now, after, s) && R.equal(R.tuple([R.primed(after.snapshotIndex, "snapshotIndex'"), R.primed(after.round, "round'"), R.primed(after.confirmedRound, "confirmedRound'"), R.primed(after.reads, "reads'"), R.primed(after.answered, "answered'"), R.primed(after.configurations, "configurations'")]), R.tuple([now.snapshotIndex, now.round, now.confirmedRound, now.reads, now.answered, now.configurations]))) : (R.equal(R.field(e, field_action), "SendAppendEntries") ? (R.truth(SendAppendEntriesInTrace(now, after, e, s)) && R.equal(R.tuple([R.primed(after.round, "round'"), R.primed(after.confirmedRound, "confirmedRound'"), R.primed(after.reads, "reads'"), R.primed(after.answered, "answered'"), R.primed(after.configurations, "configurations'")]), R.tuple([now.round, now.confirmedRound, now.reads, now.answered, now.configurations]))) : (R.equal(R.field(e, field_action), "HandleAppendEntriesRequest") ? ((HandleAppendEntriesRequest(now, after, s, R.apply(R.field(e, field_received), 1)) && R.truth(ReadsEndWithRole(now, after, s))) && R.equal(R.tuple([R.primed(after.snapshotIndex, "snapshotIndex'"), R.primed(after.configurations, "configurations'")]), R.tuple([now.snapshotIndex, now.configurations]))) : (R.equal(R.field(e, field_action), "HandleAppendEntriesResponse") ? ((HandleAppendEntriesResponse(now, after, s, R.apply(R.field(e, field_received), 1)) && R.truth(ReadsEndWithRole(now, after, s))) && R.equal(R.tuple([R.primed(after.snapshotIndex, "snapshotIndex'"), R.primed(after.configurations, "configurations'")]), R.tuple([now.snapshotIndex, now.configurations]))) : (R.equal(R.field(e, field_action), "AdvanceCommitIndex") ? (R.truth(AdvanceCommitIndexInTrace(now, after, e, s)) && R.equal(R.tuple([R.primed(after.snapshotIndex, "snapshotIndex'"), R.primed(after.round, "round'"), R.primed(after.confirmedRound, "confirmedRound'"), R.primed(after.reads, "reads'"), R.primed(after.answered, "answered'"), R.primed(after.configurations, "configurations'")]), R.tuple([now.snapshotIndex, now.round, now.confirmedRound, now.reads, now.answered, now.configurations]))) : (R.equal(R.field(e, field_action), "Apply") ? (Apply(now, after, s, R.field(e, field_index)) && R.equal(R.tuple([R.primed(after.snapshotIndex, "snapshotIndex'"), R.primed(after.round, "round'"), R.primed(after.confirmedRound, "confirmedRound'"), R.primed(after.reads, "reads'"), R.primed(after.answered, "answered'"), R.primed(after.configurations, "configurations'")]), R.tuple([now.snapshotIndex, now.round, now.confirmedRound, now.reads, now.answered, now.configurations]))) : (R.equal(R.field(e, field_action), "Restart") ? ((R.truth(RestartInTrace(now, after, e, s)) && R.truth(ReadsEndWithRole(now, after, s))) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "CompactLog") ? (CompactLog(now, after, s, R.field(e, field_index)) && R.equal(R.tuple([R.primed(after.round, "round'"), R.primed(after.confirmedRound, "confirmedRound'"), R.primed(after.reads, "reads'"), R.primed(after.answered, "answered'"), R.primed(after.configurations, "configurations'")]), R.tuple([now.round, now.confirmedRound, now.reads, now.answered, now.configurations]))) : (R.equal(R.field(e, field_action), "SendInstallSnapshot") ? ((R.truth(_End_supplied(209, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(210, R.isIn(_Operand_supplied((p ??= R.field(e, field_to))), _Operand_supplied(Peers(s))))) && R.truth(_End_supplied(211, R.greater(_Operand_supplied(R.apply(now.snapshotIndex, s)), _Operand_supplied(0)))) && R.truth(_End_supplied(212, Send(now, after, R.setOf([R.record(shape_type_from_to_term_lastIncludedIndex_lastIncludedTerm_included, ["InstallSnapshotRequest", s, (p ??= R.field(e, field_to)), R.apply(now.currentTerm, s), R.apply(now.snapshotIndex, s), (index = R.apply(now.snapshotIndex, s), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term))), NoEntries(s)])])))) && R.exists(LoggedNextIndex(now, s, R.apply(R.apply(now.matchIndex, s), (p ??= R.field(e, field_to)))), (next) => { let base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number; return R.truth(_End_supplied(213, R.equal(R.primed(after.nextIndex, "nextIndex'"), (base_2 = R.changeable(now.nextIndex), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, (base_3 = R.changeable(R.valueAt(base_2, place_2)), place_3 = R.placeOf(base_3, (p ??= R.field(e, field_to))), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, next))))))); }) && R.truth(_End_supplied(214, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.matchIndex, "matchIndex'"), historyVars(after), R.primed(after.snapshotIndex, "snapshotIndex'")]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.lastApplied, now.votesGranted, now.matchIndex, historyVars(now), now.snapshotIndex]))))) && R.equal(R.tuple([R.primed(after.round, "round'"), R.primed(after.confirmedRound, "confirmedRound'"), R.primed(after.reads, "reads'"), R.primed(after.answered, "answered'"), R.primed(after.configurations, "configurations'")]), R.tuple([now.round, now.confirmedRound, now.reads, now.answered, now.configurations]))) : (R.equal(R.field(e, field_action), "HandleInstallSnapshotRequest") ? ((HandleInstallSnapshotRequest(now, after, s, R.apply(R.field(e, field_received), 1)) && R.truth(ReadsEndWithRole(now, after, s))) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "ReadRequest") ? (ReadRequest(now, after, s) && R.equal(R.tuple([R.primed(after.snapshotIndex, "snapshotIndex'"), R.primed(after.configurations, "configurations'")]), R.tuple([now.snapshotIndex, now.configurations]))) : (R.equal(R.field(e, field_action), "ConfirmLeadership") ? (ConfirmLeadership(now, after, s) && R.equal(R.tuple([R.primed(after.snapshotIndex, "snapshotIndex'"), R.primed(after.configurations, "configurations'")]), R.tuple([now.snapshotIndex, now.configurations]))) : (R.equal(R.field(e, field_action), "HandleConfirmLeadershipRequest") ? (HandleConfirmLeadershipRequest(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.tuple([R.primed(after.snapshotIndex, "snapshotIndex'"), R.primed(after.configurations, "configurations'")]), R.tuple([now.snapshotIndex, now.configurations]))) : (R.equal(R.field(e, field_action), "HandleConfirmLeadershipResponse") ? (HandleConfirmLeadershipResponse(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.tuple([R.primed(after.snapshotIndex, "snapshotIndex'"), R.primed(after.configurations, "configurations'")]), R.tuple([now.snapshotIndex, now.configurations]))) : (R.equal(R.field(e, field_action), "AnswerRead") ? (AnswerReadInTrace(now, after, e, s) && R.equal(R.tuple([R.primed(after.snapshotIndex, "snapshotIndex'"), R.primed(after.configurations, "configurations'")]), R.tuple([now.snapshotIndex, now.configurations]))) : (R.equal(R.field(e, field_action), "SendTimeoutNow") ? ((R.truth(_End_supplied(292, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(293, R.isIn(_Operand_supplied((p_2 ??= R.field(e, field_to))), _Operand_supplied(Peers(s))))) && R.truth(_End_supplied(294, Send(now, after, R.setOf([R.record(shape_type_from_to_term, ["TimeoutNow", s, (p_2 ??= R.field(e, field_to)), R.apply(now.currentTerm, s)])])))) && R.truth(_End_supplied(295, R.equal(R.tuple([persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([persistentVars(now), volatileVars(now), historyVars(now)]))))) && R.equal(R.tuple([R.primed(after.snapshotIndex, "snapshotIndex'"), R.primed(after.round, "round'"), R.primed(after.confirmedRound, "confirmedRound'"), R.primed(after.reads, "reads'"), R.primed(after.answered, "answered'"), R.primed(after.configurations, "configurations'")]), R.tuple([now.snapshotIndex, now.round, now.confirmedRound, now.reads, now.answered, now.configurations]))) : (R.equal(R.field(e, field_action), "HandleTimeoutNow") ? ((HandleTimeoutNow(now, after, s, R.apply(R.field(e, field_received), 1)) && R.truth(ReadsEndWithRole(now, after, s))) && R.equal(R.tuple([R.primed(after.snapshotIndex, "snapshotIndex'"), R.primed(after.configurations, "configurations'")]), R.tuple([now.snapshotIndex, now.configurations]))) : (R.equal(R.field(e, field_action), "StepDown") ? ((StepDown(now, after, s) && R.truth(ReadsEndWithRole(now, after, s))) && R.equal(R.tuple([R.primed(after.snapshotIndex, "snapshotIndex'"), R.primed(after.configurations, "configurations'")]), R.tuple([now.snapshotIndex, now.configurations]))) : (R.equal(R.field(e, field_action), "ChangeConfiguration") ? (ChangeConfigurationInTrace(now, after, e, s) && R.equal(R.tuple([R.primed(after.snapshotIndex, "snapshotIndex'"), R.primed(after.round, "round'"), R.primed(after.confirmedRound, "confirmedRound'"), R.primed(after.reads, "reads'"), R.primed(after.answered, "answered'")]), R.tuple([now.snapshotIndex, now.round, now.confirmedRound, now.reads, now.answered]))) : R.noCase("module TraceActions, line 32, column 3")))))))))))))))))))))))));
+let command!: Value, command_2!: Value, command_3!: Value, base!: runtime.FunctionValue, place!: number, p!: Value, prevLogIndex!: Value, count!: Value, p_2!: Value, prevLogIndex_2!: Value, count_2!: Value, p_3!: Value, prevLogIndex_3!: Value, count_3!: Value, index!: Value, index_2!: Value, index_3!: Value, servers!: Value, index_4!: Value, base_4!: runtime.FunctionValue, place_4!: number, index_5!: Value, index_6!: Value, base_5!: runtime.FunctionValue, place_5!: number, p_4!: Value, p_5!: Value, index_7!: Value, p_6!: Value, p_7!: Value, next_3!: Value, next_4!: Value, command_4!: Value, base_8!: runtime.FunctionValue, place_8!: number;
+  return (R.equal(R.field(e, field_action), "Timeout") ? (DoTimeout(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleRequestVoteRequest") ? (DoHandleRequestVoteRequest(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleRequestVoteResponse") ? (DoHandleRequestVoteResponse(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "BecomeLeader") ? (DoBecomeLeader(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "ClientRequest") ? ((R.truth(_End_supplied(112, (R.truth(_End_supplied(_Begin_supplied(114), TakesCommands(now, s))) && R.truth(_End_supplied(115, (R.truth(_End_supplied(118, R.equal(R.primed(after.log, "log'"), (base = R.changeable(now.log), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.Append(R.valueAt(base, place), R.record(shape_term_command, [R.apply(now.currentTerm, s), (command_3 ??= (command_2 ??= (command ??= R.field(e, field_command))))]))))))) && R.truth(_End_supplied(119, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(120, R.equal(R.tuple([R.primed(after.currentTerm, "currentTerm'"), R.primed(after.votedFor, "votedFor'"), volatileVars(after), historyVars(after)]), R.tuple([now.currentTerm, now.votedFor, volatileVars(now), historyVars(now)])))))))))) && R.truth(_End_supplied(113, KeepsRole(now, after)))) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "AppendNoOp") ? (DoAppendNoOp(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "SendAppendEntries") ? ((prevLogIndex = R.field(e, field_prevLogIndex), (R.truth(_End_supplied(127, (prevLogIndex_2 = prevLogIndex, (R.truth(_End_supplied(129, R.greaterOrEqual(_Operand_supplied(prevLogIndex_2), _Operand_supplied(R.apply(now.snapshotIndex, s))))) && R.truth(_End_supplied(130, (R.truth(_End_supplied(132, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(133, R.isIn(_Operand_supplied((p_3 ??= (p_2 ??= (p ??= R.field(e, field_to))))), _Operand_supplied(Peers(s))))) && R.truth(_End_supplied(134, R.lessOrEqual(_Operand_supplied(R.add((prevLogIndex_3 ??= prevLogIndex_2), (count_3 ??= (count_2 ??= (count ??= R.field(e, field_count)))))), _Operand_supplied(LastIndex(now, s))))) && R.truth(_End_supplied(135, Send(now, after, R.setOf([R.record(shape_type_from_to_term_prevLogIndex_prevLogTerm_entries_leaderCommit, ["AppendEntriesRequest", s, (p_3 ??= (p_2 ??= (p ??= R.field(e, field_to)))), R.apply(now.currentTerm, s), (prevLogIndex_3 ??= prevLogIndex_2), (index = (prevLogIndex_3 ??= prevLogIndex_2), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term))), R.SubSeq(R.apply(now.log, s), R.add((prevLogIndex_3 ??= prevLogIndex_2), 1), R.add((prevLogIndex_3 ??= prevLogIndex_2), (count_3 ??= (count_2 ??= (count ??= R.field(e, field_count)))))), R.apply(now.commitIndex, s)])])))) && R.exists(LoggedNextIndex(now, s, R.apply(R.apply(now.matchIndex, s), (p_3 ??= (p_2 ??= (p ??= R.field(e, field_to)))))), (next) => { let base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number; return R.truth(_End_supplied(136, R.equal(R.primed(after.nextIndex, "nextIndex'"), (base_2 = R.changeable(now.nextIndex), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, (base_3 = R.changeable(R.valueAt(base_2, place_2)), place_3 = R.placeOf(base_3, (p_3 ??= (p_2 ??= (p ??= R.field(e, field_to))))), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, next))))))); }) && R.truth(_End_supplied(137, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.matchIndex, "matchIndex'"), historyVars(after)]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.lastApplied, now.votesGranted, now.matchIndex, historyVars(now)]))))))) && R.truth(_End_supplied(131, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), now.snapshotIndex))))))) && R.truth(_End_supplied(128, R.equal(readVars(after), readVars(now)))))) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleAppendEntriesRequest") ? (DoHandleAppendEntriesRequest(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleAppendEntriesResponse") ? (DoHandleAppendEntriesResponse(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "AdvanceCommitIndex") ? ((R.truth((R.truth(_End_supplied(_Begin_supplied(189), MembersChange)) ? _End_supplied(190, (R.truth(_End_supplied(193, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(194, R.isIn(_Operand_supplied((index_3 ??= (index_2 ??= R.field(e, field_index)))), _Operand_supplied(R.interval(R.add(R.apply(now.commitIndex, s), 1), LastIndex(now, s)))))) && R.truth(_End_supplied(_Begin_supplied(195), _End_supplied(_Begin_supplied(84), R.forAll(VoterSets(ConfigurationOf(now, s)), (voters) => R.truth(_Element_supplied(R.tuple([voters]), _End_supplied(_Begin_supplied(85), IsMajorityOf(now, voters, s, (servers ??= HoldersOf(now, s, (index_3 ??= (index_2 ??= R.field(e, field_index))))))))))))) && R.truth(_End_supplied(_Begin_supplied(196), EntryIsOfThisTerm(now, s, (index_3 ??= (index_2 ??= R.field(e, field_index)))))) && R.truth(_End_supplied(197, (R.truth(_End_supplied(200, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_4 = R.changeable(now.commitIndex), place_4 = R.placeOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, (index_4 ??= (index_3 ??= (index_2 ??= R.field(e, field_index))))))))) && R.truth(_End_supplied(201, R.equal(R.primed(after.committed, "committed'"), CommittedInPlace(now, s, (index_4 ??= (index_3 ??= (index_2 ??= R.field(e, field_index)))))))) && R.truth(_End_supplied(202, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(203, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), R.primed(after.elections, "elections'")]), R.tuple([persistentVars(now), now.role, now.lastApplied, now.votesGranted, now.nextIndex, now.matchIndex, now.elections]))))))))) : _End_supplied(191, (R.truth(_End_supplied(204, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(205, R.isIn(_Operand_supplied((index_5 ??= (index_2 ??= R.field(e, field_index)))), _Operand_supplied(R.interval(R.add(R.apply(now.commitIndex, s), 1), LastIndex(now, s)))))) && R.truth(_End_supplied(_Begin_supplied(206), IsMajority(HoldersOf(now, s, (index_5 ??= (index_2 ??= R.field(e, field_index))))))) && R.truth(_End_supplied(_Begin_supplied(207), EntryIsOfThisTerm(now, s, (index_5 ??= (index_2 ??= R.field(e, field_index)))))) && R.truth(_End_supplied(208, (R.truth(_End_supplied(200, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_5 = R.changeable(now.commitIndex), place_5 = R.placeOf(base_5, s), place_5 < 0 ? base_5 : R.replaced(base_5, place_5, (index_6 ??= (index_5 ??= (index_2 ??= R.field(e, field_index))))))))) && R.truth(_End_supplied(201, R.equal(R.primed(after.committed, "committed'"), CommittedInPlace(now, s, (index_6 ??= (index_5 ??= (index_2 ??= R.field(e, field_index)))))))) && R.truth(_End_supplied(202, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(203, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), R.primed(after.elections, "elections'")]), R.tuple([persistentVars(now), now.role, now.lastApplied, now.votesGranted, now.nextIndex, now.matchIndex, now.elections]))))))))))) && R.truth(_End_supplied(192, KeepsRole(now, after)))) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "Apply") ? (DoApply(now, after, s, R.field(e, field_index)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "Restart") ? (DoRestart(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "CompactLog") ? (DoCompactLog(now, after, s, R.field(e, field_index)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "SendInstallSnapshot") ? ((R.truth(_End_supplied(239, (R.truth(_End_supplied(241, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(242, R.isIn(_Operand_supplied((p_5 ??= (p_4 ??= R.field(e, field_to)))), _Operand_supplied(Peers(s))))) && R.truth(_End_supplied(243, R.greater(_Operand_supplied(R.apply(now.snapshotIndex, s)), _Operand_supplied(0)))) && R.truth(_End_supplied(244, Send(now, after, R.setOf([R.record(shape_type_from_to_term_lastIncludedIndex_lastIncludedTerm_included, ["InstallSnapshotRequest", s, (p_5 ??= (p_4 ??= R.field(e, field_to))), R.apply(now.currentTerm, s), R.apply(now.snapshotIndex, s), (index_7 = R.apply(now.snapshotIndex, s), (R.equal(index_7, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index_7), field_term))), NoEntries(s)])])))) && R.exists(LoggedNextIndex(now, s, R.apply(R.apply(now.matchIndex, s), (p_5 ??= (p_4 ??= R.field(e, field_to))))), (next_2) => { let base_6!: runtime.FunctionValue, place_6!: number, base_7!: runtime.FunctionValue, place_7!: number; return R.truth(_End_supplied(245, R.equal(R.primed(after.nextIndex, "nextIndex'"), (base_6 = R.changeable(now.nextIndex), place_6 = R.placeOf(base_6, s), place_6 < 0 ? base_6 : R.replaced(base_6, place_6, (base_7 = R.changeable(R.valueAt(base_6, place_6)), place_7 = R.placeOf(base_7, (p_5 ??= (p_4 ??= R.field(e, field_to)))), place_7 < 0 ? base_7 : R.replaced(base_7, place_7, next_2))))))); }) && R.truth(_End_supplied(246, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.matchIndex, "matchIndex'"), historyVars(after), R.primed(after.snapshotIndex, "snapshotIndex'")]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.lastApplied, now.votesGranted, now.matchIndex, historyVars(now), now.snapshotIndex]))))))) && R.truth(_End_supplied(240, R.equal(readVars(after), readVars(now))))) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleInstallSnapshotRequest") ? (DoHandleInstallSnapshotRequest(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "ReadRequest") ? (DoReadRequest(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "ConfirmLeadership") ? (DoConfirmLeadership(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleConfirmLeadershipRequest") ? (DoHandleConfirmLeadershipRequest(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleConfirmLeadershipResponse") ? (DoHandleConfirmLeadershipResponse(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "AnswerRead") ? (R.exists(MostDemanding(ReadsNamed(now, e, s)), (read) => DoAnswerRead(now, after, s, read)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "SendTimeoutNow") ? ((R.truth(_End_supplied(335, (R.truth(_End_supplied(337, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(338, R.isIn(_Operand_supplied((p_7 ??= (p_6 ??= R.field(e, field_to)))), _Operand_supplied(Peers(s))))) && R.truth(_End_supplied(339, Send(now, after, R.setOf([R.record(shape_type_from_to_term, ["TimeoutNow", s, (p_7 ??= (p_6 ??= R.field(e, field_to))), R.apply(now.currentTerm, s)])])))) && R.truth(_End_supplied(340, R.equal(R.tuple([persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([persistentVars(now), volatileVars(now), historyVars(now)]))))))) && R.truth(_End_supplied(336, KeepsRole(now, after)))) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleTimeoutNow") ? (DoHandleTimeoutNow(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "StepDown") ? (DoStepDown(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "ChangeConfiguration") ? (((R.truth(_End_supplied(_Begin_supplied(354), MembersChange)) && R.truth(_End_supplied(355, (R.truth(_End_supplied(357, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(_Begin_supplied(358), LatestChangeIsCommitted(now, s))) && R.truth(_End_supplied(_Begin_supplied(359), EveryChangeIsApplied(now, s))) && R.truth(_End_supplied(_Begin_supplied(360), MayFollow(now, s, (next_4 ??= (next_3 ??= R.apply(R.field(e, field_configuration), 1)))))) && R.truth(_End_supplied(361, (R.truth(_End_supplied(118, R.equal(R.primed(after.log, "log'"), (base_8 = R.changeable(now.log), place_8 = R.placeOf(base_8, s), place_8 < 0 ? base_8 : R.replaced(base_8, place_8, R.Append(R.valueAt(base_8, place_8), R.record(shape_term_command, [R.apply(now.currentTerm, s), (command_4 ??= R.field(Event(now), field_command))]))))))) && R.truth(_End_supplied(119, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(120, R.equal(R.tuple([R.primed(after.currentTerm, "currentTerm'"), R.primed(after.votedFor, "votedFor'"), volatileVars(after), historyVars(after)]), R.tuple([now.currentTerm, now.votedFor, volatileVars(now), historyVars(now)]))))))))))) && R.truth(_End_supplied(356, KeepsRole(now, after)))) && R.equal(R.primed(after.configurations, "configurations'"), ConfigurationsAfter(now, s, R.field(e, field_command), R.apply(R.field(e, field_configuration), 1)))) : R.noCase("module TraceActions, line 32, column 3")))))))))))))))))))))))));
 }
 
 const same = R.lazy(() => R.setOf([0]));
 
 /** SnapshotMessageTypeOK, module RaftSnapshots, line 35. */
 function SnapshotMessageTypeOK(m: Value): boolean {
-  return ((R.truth(_End_supplied(326, R.isIn(_Operand_supplied(R.field(m, field_from)), _Operand_supplied(Server)))) && R.truth(_End_supplied(327, R.isIn(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(R.difference(Server, R.setOf([R.field(m, field_from)]))))))) && ((R.truth(_End_supplied(328, R.isIn(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(329, R.isIn(_Operand_supplied(R.field(m, field_lastIncludedIndex)), _Operand_supplied(R.difference(R.Nat, same())))))) && R.truth(_End_supplied(330, R.isIn(_Operand_supplied(R.field(m, field_lastIncludedTerm)), _Operand_supplied(R.interval(0, R.field(m, field_term))))))));
+  return ((R.truth(_End_supplied(378, R.isIn(_Operand_supplied(R.field(m, field_from)), _Operand_supplied(Server)))) && R.truth(_End_supplied(379, R.isIn(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(R.difference(Server, R.setOf([R.field(m, field_from)]))))))) && ((R.truth(_End_supplied(380, R.isIn(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(381, R.isIn(_Operand_supplied(R.field(m, field_lastIncludedIndex)), _Operand_supplied(R.difference(R.Nat, same())))))) && R.truth(_End_supplied(382, R.isIn(_Operand_supplied(R.field(m, field_lastIncludedTerm)), _Operand_supplied(R.interval(0, R.field(m, field_term))))))));
 }
 
 /** ReadMessageTypeOK, module RaftReads, line 51. */
 function ReadMessageTypeOK(m: Value): boolean {
-  return (((R.truth(_End_supplied(331, R.isIn(_Operand_supplied(R.field(m, field_from)), _Operand_supplied(Server)))) && R.truth(_End_supplied(332, R.isIn(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(R.difference(Server, R.setOf([R.field(m, field_from)]))))))) && R.truth(_End_supplied(333, R.isIn(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.Nat))))) && R.truth(_End_supplied(_Begin_supplied(334), (R.equal(R.field(m, field_type), "ConfirmLeadershipRequest") ? R.isIn(R.field(m, field_round), R.difference(R.Nat, same())) : (R.equal(R.field(m, field_type), "ConfirmLeadershipResponse") ? R.isIn(R.field(m, field_round), R.Nat) : R.noCase("module RaftReads, line 53, column 6"))))));
+  return (((R.truth(_End_supplied(383, R.isIn(_Operand_supplied(R.field(m, field_from)), _Operand_supplied(Server)))) && R.truth(_End_supplied(384, R.isIn(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(R.difference(Server, R.setOf([R.field(m, field_from)]))))))) && R.truth(_End_supplied(385, R.isIn(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.Nat))))) && R.truth(_End_supplied(_Begin_supplied(386), (R.equal(R.field(m, field_type), "ConfirmLeadershipRequest") ? R.isIn(R.field(m, field_round), R.difference(R.Nat, same())) : (R.equal(R.field(m, field_type), "ConfirmLeadershipResponse") ? R.isIn(R.field(m, field_round), R.Nat) : R.noCase("module RaftReads, line 53, column 6"))))));
 }
 
 /** LeadershipMessageTypeOK, module RaftLeadership, line 27. */
 function LeadershipMessageTypeOK(m: Value): boolean {
-  return ((R.truth(_End_supplied(335, R.isIn(_Operand_supplied(R.field(m, field_from)), _Operand_supplied(Server)))) && R.truth(_End_supplied(336, R.isIn(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(R.difference(Server, R.setOf([R.field(m, field_from)]))))))) && R.truth(_End_supplied(337, R.isIn(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.Nat)))));
+  return ((R.truth(_End_supplied(387, R.isIn(_Operand_supplied(R.field(m, field_from)), _Operand_supplied(Server)))) && R.truth(_End_supplied(388, R.isIn(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(R.difference(Server, R.setOf([R.field(m, field_from)]))))))) && R.truth(_End_supplied(389, R.isIn(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.Nat)))));
 }
 
 const same_3 = R.lazy(() => R.setOf([NoOp]));
@@ -1212,12 +1295,12 @@ const Entry = R.lazy(() => R.recordsOf(["term","command"], [R.difference(R.Nat, 
 
 /** IsLog, module Raft, line 89. */
 function IsLog(entries: Value): Value {
-  return _End_supplied(_Begin_supplied(342), R.forAllFrom(1, R.Len(entries), (index) => R.truth(_Element_supplied(R.tuple([index]), _End_supplied(343, R.isIn(_Operand_supplied(R.apply(entries, index)), _Operand_supplied(Entry())))))));
+  return _End_supplied(_Begin_supplied(394), R.forAllFrom(1, R.Len(entries), (index) => R.truth(_Element_supplied(R.tuple([index]), _End_supplied(395, R.isIn(_Operand_supplied(R.apply(entries, index)), _Operand_supplied(Entry())))))));
 }
 
 /** MessageTypeOK, module Raft, line 105. */
 function MessageTypeOK(m: Value): boolean {
-  return (R.truth(_End_supplied(338, R.isIn(_Operand_supplied(R.field(m, field_from)), _Operand_supplied(Server)))) && R.truth(_End_supplied(339, R.isIn(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(R.difference(Server, R.setOf([R.field(m, field_from)])))))) && R.truth(_End_supplied(340, R.isIn(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(_Begin_supplied(341), (R.equal(R.field(m, field_type), "RequestVoteRequest") ? (R.isIn(R.field(m, field_lastLogIndex), R.Nat) && R.isInInterval(R.field(m, field_lastLogTerm), 0, R.field(m, field_term))) : (R.equal(R.field(m, field_type), "RequestVoteResponse") ? R.isIn(R.field(m, field_voteGranted), R.BOOLEAN) : (R.equal(R.field(m, field_type), "AppendEntriesRequest") ? ((R.isIn(R.field(m, field_prevLogIndex), R.Nat) && R.isInInterval(R.field(m, field_prevLogTerm), 0, R.field(m, field_term))) && (R.truth(IsLog(R.field(m, field_entries))) && R.isIn(R.field(m, field_leaderCommit), R.Nat))) : (R.equal(R.field(m, field_type), "AppendEntriesResponse") ? (R.truth(R.field(m, field_success)) ? R.isIn(R.field(m, field_matchIndex), R.Nat) : (R.isIn(R.field(m, field_prevLogIndex), R.Nat) && R.isIn(R.field(m, field_lastLogIndex), R.Nat))) : R.noCase("module Raft, line 109, column 6"))))))));
+  return (R.truth(_End_supplied(390, R.isIn(_Operand_supplied(R.field(m, field_from)), _Operand_supplied(Server)))) && R.truth(_End_supplied(391, R.isIn(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(R.difference(Server, R.setOf([R.field(m, field_from)])))))) && R.truth(_End_supplied(392, R.isIn(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(_Begin_supplied(393), (R.equal(R.field(m, field_type), "RequestVoteRequest") ? (R.isIn(R.field(m, field_lastLogIndex), R.Nat) && R.isInInterval(R.field(m, field_lastLogTerm), 0, R.field(m, field_term))) : (R.equal(R.field(m, field_type), "RequestVoteResponse") ? R.isIn(R.field(m, field_voteGranted), R.BOOLEAN) : (R.equal(R.field(m, field_type), "AppendEntriesRequest") ? ((R.isIn(R.field(m, field_prevLogIndex), R.Nat) && R.isInInterval(R.field(m, field_prevLogTerm), 0, R.field(m, field_term))) && (R.truth(IsLog(R.field(m, field_entries))) && R.isIn(R.field(m, field_leaderCommit), R.Nat))) : (R.equal(R.field(m, field_type), "AppendEntriesResponse") ? (R.truth(R.field(m, field_success)) ? R.isIn(R.field(m, field_matchIndex), R.Nat) : (R.isIn(R.field(m, field_prevLogIndex), R.Nat) && R.isIn(R.field(m, field_lastLogIndex), R.Nat))) : R.noCase("module Raft, line 109, column 6"))))))));
 }
 
 /** AnyMessageTypeOK, module TraceActions, line 17. */
@@ -1233,64 +1316,64 @@ const same_6 = R.lazy(() => R.setOf(["Follower", "Candidate", "Leader"]));
 
 /** ServerTypeOKButEntries, module Raft, line 92. */
 function ServerTypeOKButEntries(now: State, s: Value): boolean {
-  return (R.truth(_End_supplied(346, R.isIn(_Operand_supplied(R.apply(now.currentTerm, s)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(347, R.isIn(_Operand_supplied(R.apply(now.votedFor, s)), _Operand_supplied(same_4())))) && R.truth(_End_supplied(348, R.isIn(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied(same_6())))) && R.truth(_End_supplied(349, R.isIn(_Operand_supplied(R.apply(now.commitIndex, s)), _Operand_supplied(R.interval(0, R.Len(R.apply(now.log, s))))))) && R.truth(_End_supplied(350, R.isIn(_Operand_supplied(R.apply(now.lastApplied, s)), _Operand_supplied(R.interval(0, R.apply(now.commitIndex, s)))))) && R.truth(_End_supplied(_Begin_supplied(351), R.isSubset(R.apply(now.votesGranted, s), Server))) && R.truth(_End_supplied(_Begin_supplied(352), R.forAll(Server, (p) => R.truth(_Element_supplied(R.tuple([p]), _End_supplied(353, R.isIn(_Operand_supplied(R.apply(R.apply(now.nextIndex, s), p)), _Operand_supplied(R.interval(1, R.add(R.Len(R.apply(now.log, s)), 1)))))))))) && R.truth(_End_supplied(_Begin_supplied(354), R.forAll(Server, (p_2) => R.truth(_Element_supplied(R.tuple([p_2]), _End_supplied(355, R.isIn(_Operand_supplied(R.apply(R.apply(now.matchIndex, s), p_2)), _Operand_supplied(R.interval(0, R.subtract(R.apply(R.apply(now.nextIndex, s), p_2), 1)))))))))));
+  return (R.truth(_End_supplied(398, R.isIn(_Operand_supplied(R.apply(now.currentTerm, s)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(399, R.isIn(_Operand_supplied(R.apply(now.votedFor, s)), _Operand_supplied(same_4())))) && R.truth(_End_supplied(400, R.isIn(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied(same_6())))) && R.truth(_End_supplied(401, R.isIn(_Operand_supplied(R.apply(now.commitIndex, s)), _Operand_supplied(R.interval(0, R.Len(R.apply(now.log, s))))))) && R.truth(_End_supplied(402, R.isIn(_Operand_supplied(R.apply(now.lastApplied, s)), _Operand_supplied(R.interval(0, R.apply(now.commitIndex, s)))))) && R.truth(_End_supplied(_Begin_supplied(403), R.isSubset(R.apply(now.votesGranted, s), Server))) && R.truth(_End_supplied(_Begin_supplied(404), R.forAll(Server, (p) => R.truth(_Element_supplied(R.tuple([p]), _End_supplied(405, R.isIn(_Operand_supplied(R.apply(R.apply(now.nextIndex, s), p)), _Operand_supplied(R.interval(1, R.add(R.Len(R.apply(now.log, s)), 1)))))))))) && R.truth(_End_supplied(_Begin_supplied(406), R.forAll(Server, (p_2) => R.truth(_Element_supplied(R.tuple([p_2]), _End_supplied(407, R.isIn(_Operand_supplied(R.apply(R.apply(now.matchIndex, s), p_2)), _Operand_supplied(R.interval(0, R.subtract(R.apply(R.apply(now.nextIndex, s), p_2), 1)))))))))));
 }
 
 /** ServerTypeOK, module Raft, line 103. */
 function ServerTypeOK(now: State, s: Value): boolean {
-  return (R.truth(_End_supplied(_Begin_supplied(344), IsLog(R.apply(now.log, s)))) && R.truth(_End_supplied(_Begin_supplied(345), ServerTypeOKButEntries(now, s))));
+  return (R.truth(_End_supplied(_Begin_supplied(396), IsLog(R.apply(now.log, s)))) && R.truth(_End_supplied(_Begin_supplied(397), ServerTypeOKButEntries(now, s))));
 }
 
 const field_leader = R.fieldName("leader");
 
 /** HistoryTypeOK, module Raft, line 120. */
 function HistoryTypeOK(now: State): boolean {
-  return (R.truth(_End_supplied(_Begin_supplied(356), R.forAll(now.elections, (election) => R.truth(_Element_supplied(R.tuple([election]), (R.truth(_End_supplied(357, R.isIn(_Operand_supplied(R.field(election, field_term)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(358, R.isIn(_Operand_supplied(R.field(election, field_leader)), _Operand_supplied(Server)))))))))) && R.truth(_End_supplied(_Begin_supplied(359), R.forAllFrom(1, R.Len(now.committed), (index) => R.truth(_Element_supplied(R.tuple([index]), (R.truth(_End_supplied(360, R.isIn(_Operand_supplied(R.field(R.apply(now.committed, index), field_term)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(361, R.isIn(_Operand_supplied(R.field(R.apply(now.committed, index), field_entry)), _Operand_supplied(Entry())))))))))));
+  return (R.truth(_End_supplied(_Begin_supplied(408), R.forAll(now.elections, (election) => R.truth(_Element_supplied(R.tuple([election]), (R.truth(_End_supplied(409, R.isIn(_Operand_supplied(R.field(election, field_term)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(410, R.isIn(_Operand_supplied(R.field(election, field_leader)), _Operand_supplied(Server)))))))))) && R.truth(_End_supplied(_Begin_supplied(411), R.forAllFrom(1, R.Len(now.committed), (index) => R.truth(_Element_supplied(R.tuple([index]), (R.truth(_End_supplied(412, R.isIn(_Operand_supplied(R.field(R.apply(now.committed, index), field_term)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(413, R.isIn(_Operand_supplied(R.field(R.apply(now.committed, index), field_entry)), _Operand_supplied(Entry())))))))))));
 }
 
 /** SnapshotTypeOKOf, module RaftSnapshots, line 31. */
 function SnapshotTypeOKOf(now: State, s: Value): Value {
-  return _End_supplied(364, R.isIn(_Operand_supplied(R.apply(now.snapshotIndex, s)), _Operand_supplied(R.interval(0, R.Len(R.apply(now.log, s))))));
+  return _End_supplied(416, R.isIn(_Operand_supplied(R.apply(now.snapshotIndex, s)), _Operand_supplied(R.interval(0, R.Len(R.apply(now.log, s))))));
 }
 
 /** SnapshotsTypeOK, module RaftSnapshots, line 33. */
 function SnapshotsTypeOK(now: State): Value {
-  return _End_supplied(_Begin_supplied(362), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(363), SnapshotTypeOKOf(now, s))))));
+  return _End_supplied(_Begin_supplied(414), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(415), SnapshotTypeOKOf(now, s))))));
 }
 
 /** ReadsTypeOKOf, module RaftReads, line 39. */
 function ReadsTypeOKOf(now: State, s: Value): boolean {
-  return (R.truth(_End_supplied(370, R.isIn(_Operand_supplied(R.apply(now.round, s)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(_Begin_supplied(371), R.forAll(Server, (p) => R.truth(_Element_supplied(R.tuple([p]), _End_supplied(372, R.isIn(_Operand_supplied(R.apply(R.apply(now.confirmedRound, s), p)), _Operand_supplied(R.Nat)))))))) && R.truth(_End_supplied(_Begin_supplied(373), R.forAll(R.apply(now.reads, s), (read) => R.truth(_Element_supplied(R.tuple([read]), (R.truth(_End_supplied(374, R.isIn(_Operand_supplied(R.field(read, field_round)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(375, R.isIn(_Operand_supplied(R.field(read, field_index)), _Operand_supplied(R.interval(0, R.apply(now.commitIndex, s)))))) && R.truth(_End_supplied(376, R.isIn(_Operand_supplied(R.field(read, field_committedBefore)), _Operand_supplied(R.Nat)))))))))));
+  return (R.truth(_End_supplied(422, R.isIn(_Operand_supplied(R.apply(now.round, s)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(_Begin_supplied(423), R.forAll(Server, (p) => R.truth(_Element_supplied(R.tuple([p]), _End_supplied(424, R.isIn(_Operand_supplied(R.apply(R.apply(now.confirmedRound, s), p)), _Operand_supplied(R.Nat)))))))) && R.truth(_End_supplied(_Begin_supplied(425), R.forAll(R.apply(now.reads, s), (read) => R.truth(_Element_supplied(R.tuple([read]), (R.truth(_End_supplied(426, R.isIn(_Operand_supplied(R.field(read, field_round)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(427, R.isIn(_Operand_supplied(R.field(read, field_index)), _Operand_supplied(R.interval(0, R.apply(now.commitIndex, s)))))) && R.truth(_End_supplied(428, R.isIn(_Operand_supplied(R.field(read, field_committedBefore)), _Operand_supplied(R.Nat)))))))))));
 }
 
 const field_lastApplied = R.fieldName("lastApplied");
 
 /** ReadsTypeOK, module RaftReads, line 47. */
 function ReadsTypeOK(now: State): boolean {
-  return (R.truth(_End_supplied(_Begin_supplied(365), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(366), ReadsTypeOKOf(now, s))))))) && R.truth(_End_supplied(_Begin_supplied(367), R.forAll(now.answered, (read) => R.truth(_Element_supplied(R.tuple([read]), (R.truth(_End_supplied(368, R.isIn(_Operand_supplied(R.field(read, field_committedBefore)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(369, R.isIn(_Operand_supplied(R.field(read, field_lastApplied)), _Operand_supplied(R.Nat)))))))))));
+  return (R.truth(_End_supplied(_Begin_supplied(417), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(418), ReadsTypeOKOf(now, s))))))) && R.truth(_End_supplied(_Begin_supplied(419), R.forAll(now.answered, (read) => R.truth(_Element_supplied(R.tuple([read]), (R.truth(_End_supplied(420, R.isIn(_Operand_supplied(R.field(read, field_committedBefore)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(421, R.isIn(_Operand_supplied(R.field(read, field_lastApplied)), _Operand_supplied(R.Nat)))))))))));
 }
 
-/** Property_TypeOK, module TraceRaft, line 212. */
+/** Property_TypeOK, module TraceRaft, line 217. */
 function Property_TypeOK(_now: State, after: State): boolean {
   return (R.forAll(R.primed(after.messages, "messages'"), (m) => AnyMessageTypeOK(m)) && R.forAll(Server, (s) => ServerTypeOK(after, s)) && HistoryTypeOK(after) && R.truth(SnapshotsTypeOK(after)) && ReadsTypeOK(after));
 }
 
 /** CommitIndexWithinLog, module RaftProperties, line 170. */
 function CommitIndexWithinLog(now: State): Value {
-  return _End_supplied(_Begin_supplied(377), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(378, R.lessOrEqual(_Operand_supplied(R.apply(now.commitIndex, s)), _Operand_supplied(R.Len(R.apply(now.log, s)))))))));
+  return _End_supplied(_Begin_supplied(429), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(430, R.lessOrEqual(_Operand_supplied(R.apply(now.commitIndex, s)), _Operand_supplied(R.Len(R.apply(now.log, s)))))))));
 }
 
-/** Property_CommitIndexWithinLog, module TraceRaft, line 217. */
+/** Property_CommitIndexWithinLog, module TraceRaft, line 222. */
 function Property_CommitIndexWithinLog(_now: State, after: State): Value {
   return CommitIndexWithinLog(after);
 }
 
 /** ElectionSafety, module RaftProperties, line 31. */
 function ElectionSafety(now: State): Value {
-  return _End_supplied(_Begin_supplied(379), R.forAll(now.elections, (e) => R.forAll(now.elections, (f) => R.truth(_Element_supplied(R.tuple([e, f]), (!R.truth(_End_supplied(380, R.equal(_Operand_supplied(R.field(e, field_term)), _Operand_supplied(R.field(f, field_term))))) || R.truth(_End_supplied(381, R.equal(_Operand_supplied(e), _Operand_supplied(f))))))))));
+  return _End_supplied(_Begin_supplied(431), R.forAll(now.elections, (e) => R.forAll(now.elections, (f) => R.truth(_Element_supplied(R.tuple([e, f]), (!R.truth(_End_supplied(432, R.equal(_Operand_supplied(R.field(e, field_term)), _Operand_supplied(R.field(f, field_term))))) || R.truth(_End_supplied(433, R.equal(_Operand_supplied(e), _Operand_supplied(f))))))))));
 }
 
-/** Property_ElectionSafety, module TraceRaft, line 220. */
+/** Property_ElectionSafety, module TraceRaft, line 225. */
 function Property_ElectionSafety(_now: State, after: State): Value {
   return ElectionSafety(after);
 }
@@ -1302,60 +1385,60 @@ function CommonLength(now: State, i: Value, j: Value): Value {
 
 /** EntriesMatch, module RaftProperties, line 53. */
 function EntriesMatch(now: State, i: Value, j: Value, index: Value): boolean {
-  return (!R.truth(_End_supplied(387, R.equal(_Operand_supplied(R.field(R.apply(R.apply(now.log, i), index), field_term)), _Operand_supplied(R.field(R.apply(R.apply(now.log, j), index), field_term))))) || (R.truth(_End_supplied(388, R.equal(_Operand_supplied(R.field(R.apply(R.apply(now.log, i), index), field_command)), _Operand_supplied(R.field(R.apply(R.apply(now.log, j), index), field_command))))) && (R.truth(_End_supplied(389, R.equal(_Operand_supplied(index), _Operand_supplied(1)))) || R.truth(_End_supplied(390, R.equal(_Operand_supplied(R.field(R.apply(R.apply(now.log, i), R.subtract(index, 1)), field_term)), _Operand_supplied(R.field(R.apply(R.apply(now.log, j), R.subtract(index, 1)), field_term))))))));
+  return (!R.truth(_End_supplied(439, R.equal(_Operand_supplied(R.field(R.apply(R.apply(now.log, i), index), field_term)), _Operand_supplied(R.field(R.apply(R.apply(now.log, j), index), field_term))))) || (R.truth(_End_supplied(440, R.equal(_Operand_supplied(R.field(R.apply(R.apply(now.log, i), index), field_command)), _Operand_supplied(R.field(R.apply(R.apply(now.log, j), index), field_command))))) && (R.truth(_End_supplied(441, R.equal(_Operand_supplied(index), _Operand_supplied(1)))) || R.truth(_End_supplied(442, R.equal(_Operand_supplied(R.field(R.apply(R.apply(now.log, i), R.subtract(index, 1)), field_term)), _Operand_supplied(R.field(R.apply(R.apply(now.log, j), R.subtract(index, 1)), field_term))))))));
 }
 
 /** LogsMatch, module RaftProperties, line 58. */
 function LogsMatch(now: State, i: Value, j: Value): boolean {
-  return (R.truth(_End_supplied(384, R.equal(_Operand_supplied(R.apply(now.log, i)), _Operand_supplied(R.apply(now.log, j))))) || R.truth(_End_supplied(_Begin_supplied(385), R.forAllFrom(1, CommonLength(now, i, j), (index) => R.truth(_Element_supplied(R.tuple([index]), _End_supplied(_Begin_supplied(386), EntriesMatch(now, i, j, index))))))));
+  return (R.truth(_End_supplied(436, R.equal(_Operand_supplied(R.apply(now.log, i)), _Operand_supplied(R.apply(now.log, j))))) || R.truth(_End_supplied(_Begin_supplied(437), R.forAllFrom(1, CommonLength(now, i, j), (index) => R.truth(_Element_supplied(R.tuple([index]), _End_supplied(_Begin_supplied(438), EntriesMatch(now, i, j, index))))))));
 }
 
 /** LogMatching, module RaftProperties, line 61. */
 function LogMatching(now: State): Value {
-  return _End_supplied(_Begin_supplied(382), R.forAll(Server, (i) => R.forAll(Server, (j) => R.truth(_Element_supplied(R.tuple([i, j]), _End_supplied(_Begin_supplied(383), LogsMatch(now, i, j)))))));
+  return _End_supplied(_Begin_supplied(434), R.forAll(Server, (i) => R.forAll(Server, (j) => R.truth(_Element_supplied(R.tuple([i, j]), _End_supplied(_Begin_supplied(435), LogsMatch(now, i, j)))))));
 }
 
-/** Property_LogMatching, module TraceRaft, line 221. */
+/** Property_LogMatching, module TraceRaft, line 226. */
 function Property_LogMatching(_now: State, after: State): Value {
   return LogMatching(after);
 }
 
 /** HoldsCommitted, module RaftProperties, line 22. */
 function HoldsCommitted(now: State, s: Value, index: Value): boolean {
-  return (R.truth(_End_supplied(398, R.lessOrEqual(_Operand_supplied(index), _Operand_supplied(R.Len(R.apply(now.log, s)))))) && R.truth(_End_supplied(399, R.equal(_Operand_supplied(R.apply(R.apply(now.log, s), index)), _Operand_supplied(R.field(R.apply(now.committed, index), field_entry))))));
+  return (R.truth(_End_supplied(450, R.lessOrEqual(_Operand_supplied(index), _Operand_supplied(R.Len(R.apply(now.log, s)))))) && R.truth(_End_supplied(451, R.equal(_Operand_supplied(R.apply(R.apply(now.log, s), index)), _Operand_supplied(R.field(R.apply(now.committed, index), field_entry))))));
 }
 
 /** LeaderHolds, module RaftProperties, line 65. */
 function LeaderHolds(now: State, s: Value, index: Value): boolean {
-  return (!R.truth(_End_supplied(396, R.less(_Operand_supplied(R.field(R.apply(now.committed, index), field_term)), _Operand_supplied(R.apply(now.currentTerm, s))))) || R.truth(_End_supplied(_Begin_supplied(397), HoldsCommitted(now, s, index))));
+  return (!R.truth(_End_supplied(448, R.less(_Operand_supplied(R.field(R.apply(now.committed, index), field_term)), _Operand_supplied(R.apply(now.currentTerm, s))))) || R.truth(_End_supplied(_Begin_supplied(449), HoldsCommitted(now, s, index))));
 }
 
 /** LeaderIsComplete, module RaftProperties, line 68. */
 function LeaderIsComplete(now: State, s: Value): boolean {
-  return (!R.truth(_End_supplied(393, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) || R.truth(_End_supplied(_Begin_supplied(394), R.forAllFrom(1, R.Len(now.committed), (index) => R.truth(_Element_supplied(R.tuple([index]), _End_supplied(_Begin_supplied(395), LeaderHolds(now, s, index))))))));
+  return (!R.truth(_End_supplied(445, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) || R.truth(_End_supplied(_Begin_supplied(446), R.forAllFrom(1, R.Len(now.committed), (index) => R.truth(_Element_supplied(R.tuple([index]), _End_supplied(_Begin_supplied(447), LeaderHolds(now, s, index))))))));
 }
 
 /** LeaderCompleteness, module RaftProperties, line 71. */
 function LeaderCompleteness(now: State): Value {
-  return _End_supplied(_Begin_supplied(391), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(392), LeaderIsComplete(now, s))))));
+  return _End_supplied(_Begin_supplied(443), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(444), LeaderIsComplete(now, s))))));
 }
 
-/** Property_LeaderCompleteness, module TraceRaft, line 222. */
+/** Property_LeaderCompleteness, module TraceRaft, line 227. */
 function Property_LeaderCompleteness(_now: State, after: State): Value {
   return LeaderCompleteness(after);
 }
 
 /** ServerIsSafe, module RaftProperties, line 76. */
 function ServerIsSafe(now: State, s: Value): boolean {
-  return (R.truth(_End_supplied(402, R.lessOrEqual(_Operand_supplied(R.apply(now.commitIndex, s)), _Operand_supplied(R.Len(now.committed))))) && R.truth(_End_supplied(_Begin_supplied(403), R.forAllFrom(1, R.apply(now.commitIndex, s), (index) => R.truth(_Element_supplied(R.tuple([index]), _End_supplied(_Begin_supplied(404), HoldsCommitted(now, s, index))))))));
+  return (R.truth(_End_supplied(454, R.lessOrEqual(_Operand_supplied(R.apply(now.commitIndex, s)), _Operand_supplied(R.Len(now.committed))))) && R.truth(_End_supplied(_Begin_supplied(455), R.forAllFrom(1, R.apply(now.commitIndex, s), (index) => R.truth(_Element_supplied(R.tuple([index]), _End_supplied(_Begin_supplied(456), HoldsCommitted(now, s, index))))))));
 }
 
 /** StateMachineSafety, module RaftProperties, line 80. */
 function StateMachineSafety(now: State): Value {
-  return _End_supplied(_Begin_supplied(400), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(401), ServerIsSafe(now, s))))));
+  return _End_supplied(_Begin_supplied(452), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(453), ServerIsSafe(now, s))))));
 }
 
-/** Property_StateMachineSafety, module TraceRaft, line 223. */
+/** Property_StateMachineSafety, module TraceRaft, line 228. */
 function Property_StateMachineSafety(_now: State, after: State): Value {
   return StateMachineSafety(after);
 }
@@ -1367,120 +1450,120 @@ function AppliedIndexes(now: State, s: Value): Value {
 
 /** AppliedEntriesAgree, module RaftProperties, line 86. */
 function AppliedEntriesAgree(now: State): Value {
-  return _End_supplied(_Begin_supplied(405), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(406), R.forAll(AppliedIndexes(now, s), (index) => R.truth(_Element_supplied(R.tuple([index]), _End_supplied(_Begin_supplied(407), R.forAll(Server, (p) => R.truth(_Element_supplied(R.tuple([p]), (!R.truth(_End_supplied(408, R.isIn(_Operand_supplied(index), _Operand_supplied(AppliedIndexes(now, p))))) || R.truth(_End_supplied(409, R.equal(_Operand_supplied(R.apply(R.apply(now.log, s), index)), _Operand_supplied(R.apply(R.apply(now.log, p), index))))))))))))))))));
+  return _End_supplied(_Begin_supplied(457), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(458), R.forAll(AppliedIndexes(now, s), (index) => R.truth(_Element_supplied(R.tuple([index]), _End_supplied(_Begin_supplied(459), R.forAll(Server, (p) => R.truth(_Element_supplied(R.tuple([p]), (!R.truth(_End_supplied(460, R.isIn(_Operand_supplied(index), _Operand_supplied(AppliedIndexes(now, p))))) || R.truth(_End_supplied(461, R.equal(_Operand_supplied(R.apply(R.apply(now.log, s), index)), _Operand_supplied(R.apply(R.apply(now.log, p), index))))))))))))))))));
 }
 
-/** Property_AppliedEntriesAgree, module TraceRaft, line 224. */
+/** Property_AppliedEntriesAgree, module TraceRaft, line 229. */
 function Property_AppliedEntriesAgree(_now: State, after: State): Value {
   return AppliedEntriesAgree(after);
 }
 
 /** LeaderVotedForItself, module RaftProperties, line 113. */
 function LeaderVotedForItself(now: State): Value {
-  return _End_supplied(_Begin_supplied(410), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), (!R.truth(_End_supplied(411, !R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Follower")))) || R.truth(_End_supplied(412, R.equal(_Operand_supplied(R.apply(now.votedFor, s)), _Operand_supplied(s)))))))));
+  return _End_supplied(_Begin_supplied(462), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), (!R.truth(_End_supplied(463, !R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Follower")))) || R.truth(_End_supplied(464, R.equal(_Operand_supplied(R.apply(now.votedFor, s)), _Operand_supplied(s)))))))));
 }
 
-/** Property_LeaderVotedForItself, module TraceRaft, line 225. */
+/** Property_LeaderVotedForItself, module TraceRaft, line 230. */
 function Property_LeaderVotedForItself(_now: State, after: State): Value {
   return LeaderVotedForItself(after);
 }
 
 /** IsTrueMajority, module RaftProperties, line 19. */
 function IsTrueMajority(servers: Value): Value {
-  return _End_supplied(416, R.greater(_Operand_supplied(R.multiply(2, R.Cardinality(servers))), _Operand_supplied(R.Cardinality(Server))));
+  return _End_supplied(468, R.greater(_Operand_supplied(R.multiply(2, R.Cardinality(servers))), _Operand_supplied(R.Cardinality(Server))));
 }
 
 /** EntryIsOnMajority, module RaftProperties, line 131. */
 function EntryIsOnMajority(now: State, index: Value): Value {
-  return _End_supplied(_Begin_supplied(415), IsTrueMajority(R.filter(Server, (s) => HoldsCommitted(now, s, index))));
+  return _End_supplied(_Begin_supplied(467), IsTrueMajority(R.filter(Server, (s) => HoldsCommitted(now, s, index))));
 }
 
 /** CommittedOnMajority, module RaftProperties, line 133. */
 function CommittedOnMajority(now: State): Value {
-  return _End_supplied(_Begin_supplied(413), R.forAllFrom(1, R.Len(now.committed), (index) => R.truth(_Element_supplied(R.tuple([index]), _End_supplied(_Begin_supplied(414), EntryIsOnMajority(now, index))))));
+  return _End_supplied(_Begin_supplied(465), R.forAllFrom(1, R.Len(now.committed), (index) => R.truth(_Element_supplied(R.tuple([index]), _End_supplied(_Begin_supplied(466), EntryIsOnMajority(now, index))))));
 }
 
-/** Property_CommittedOnMajority, module TraceRaft, line 226. */
+/** Property_CommittedOnMajority, module TraceRaft, line 231. */
 function Property_CommittedOnMajority(_now: State, after: State): boolean {
   return (R.truth(MembersChange) || R.truth(CommittedOnMajority(after)));
 }
 
 /** AppliedIsCommitted, module RaftProperties, line 166. */
 function AppliedIsCommitted(now: State): Value {
-  return _End_supplied(_Begin_supplied(417), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(418, R.lessOrEqual(_Operand_supplied(R.apply(now.lastApplied, s)), _Operand_supplied(R.apply(now.commitIndex, s))))))));
+  return _End_supplied(_Begin_supplied(469), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(470, R.lessOrEqual(_Operand_supplied(R.apply(now.lastApplied, s)), _Operand_supplied(R.apply(now.commitIndex, s))))))));
 }
 
-/** Property_AppliedIsCommitted, module TraceRaft, line 227. */
+/** Property_AppliedIsCommitted, module TraceRaft, line 232. */
 function Property_AppliedIsCommitted(_now: State, after: State): Value {
   return AppliedIsCommitted(after);
 }
 
 /** MatchIndexIsTrueOf, module RaftProperties, line 179. */
 function MatchIndexIsTrueOf(now: State, s: Value): boolean {
-  return (!R.truth(_End_supplied(421, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) || R.truth(_End_supplied(_Begin_supplied(422), R.forAll(Peers(s), (p) => R.truth(_Element_supplied(R.tuple([p]), (R.truth(_End_supplied(423, R.lessOrEqual(_Operand_supplied(R.apply(R.apply(now.matchIndex, s), p)), _Operand_supplied(R.Len(R.apply(now.log, s)))))) && (!R.truth(_End_supplied(424, R.equal(_Operand_supplied(R.apply(now.currentTerm, p)), _Operand_supplied(R.apply(now.currentTerm, s))))) || (R.truth(_End_supplied(425, R.lessOrEqual(_Operand_supplied(R.apply(R.apply(now.matchIndex, s), p)), _Operand_supplied(R.Len(R.apply(now.log, p)))))) && (R.truth(_End_supplied(426, R.equal(_Operand_supplied(R.apply(R.apply(now.matchIndex, s), p)), _Operand_supplied(0)))) || R.truth(_End_supplied(427, R.equal(_Operand_supplied(R.apply(R.apply(now.log, p), R.apply(R.apply(now.matchIndex, s), p))), _Operand_supplied(R.apply(R.apply(now.log, s), R.apply(R.apply(now.matchIndex, s), p))))))))))))))));
+  return (!R.truth(_End_supplied(473, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) || R.truth(_End_supplied(_Begin_supplied(474), R.forAll(Peers(s), (p) => R.truth(_Element_supplied(R.tuple([p]), (R.truth(_End_supplied(475, R.lessOrEqual(_Operand_supplied(R.apply(R.apply(now.matchIndex, s), p)), _Operand_supplied(R.Len(R.apply(now.log, s)))))) && (!R.truth(_End_supplied(476, R.equal(_Operand_supplied(R.apply(now.currentTerm, p)), _Operand_supplied(R.apply(now.currentTerm, s))))) || (R.truth(_End_supplied(477, R.lessOrEqual(_Operand_supplied(R.apply(R.apply(now.matchIndex, s), p)), _Operand_supplied(R.Len(R.apply(now.log, p)))))) && (R.truth(_End_supplied(478, R.equal(_Operand_supplied(R.apply(R.apply(now.matchIndex, s), p)), _Operand_supplied(0)))) || R.truth(_End_supplied(479, R.equal(_Operand_supplied(R.apply(R.apply(now.log, p), R.apply(R.apply(now.matchIndex, s), p))), _Operand_supplied(R.apply(R.apply(now.log, s), R.apply(R.apply(now.matchIndex, s), p))))))))))))))));
 }
 
 /** MatchIndexIsTrue, module RaftProperties, line 188. */
 function MatchIndexIsTrue(now: State): Value {
-  return _End_supplied(_Begin_supplied(419), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(420), MatchIndexIsTrueOf(now, s))))));
+  return _End_supplied(_Begin_supplied(471), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(472), MatchIndexIsTrueOf(now, s))))));
 }
 
-/** Property_MatchIndexIsTrue, module TraceRaft, line 228. */
+/** Property_MatchIndexIsTrue, module TraceRaft, line 233. */
 function Property_MatchIndexIsTrue(_now: State, after: State): Value {
   return MatchIndexIsTrue(after);
 }
 
 /** NextIndexAboveMatchIndexOf, module RaftProperties, line 197. */
 function NextIndexAboveMatchIndexOf(now: State, s: Value): boolean {
-  return (!R.truth(_End_supplied(430, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) || R.truth(_End_supplied(_Begin_supplied(431), R.forAll(Peers(s), (p) => R.truth(_Element_supplied(R.tuple([p]), (R.truth(_End_supplied(432, R.less(_Operand_supplied(R.apply(R.apply(now.matchIndex, s), p)), _Operand_supplied(R.apply(R.apply(now.nextIndex, s), p))))) && R.truth(_End_supplied(433, R.lessOrEqual(_Operand_supplied(R.apply(R.apply(now.nextIndex, s), p)), _Operand_supplied(R.add(R.Len(R.apply(now.log, s)), 1))))))))))));
+  return (!R.truth(_End_supplied(482, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) || R.truth(_End_supplied(_Begin_supplied(483), R.forAll(Peers(s), (p) => R.truth(_Element_supplied(R.tuple([p]), (R.truth(_End_supplied(484, R.less(_Operand_supplied(R.apply(R.apply(now.matchIndex, s), p)), _Operand_supplied(R.apply(R.apply(now.nextIndex, s), p))))) && R.truth(_End_supplied(485, R.lessOrEqual(_Operand_supplied(R.apply(R.apply(now.nextIndex, s), p)), _Operand_supplied(R.add(R.Len(R.apply(now.log, s)), 1))))))))))));
 }
 
 /** NextIndexAboveMatchIndex, module RaftProperties, line 202. */
 function NextIndexAboveMatchIndex(now: State): Value {
-  return _End_supplied(_Begin_supplied(428), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(429), NextIndexAboveMatchIndexOf(now, s))))));
+  return _End_supplied(_Begin_supplied(480), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(481), NextIndexAboveMatchIndexOf(now, s))))));
 }
 
-/** Property_NextIndexAboveMatchIndex, module TraceRaft, line 229. */
+/** Property_NextIndexAboveMatchIndex, module TraceRaft, line 234. */
 function Property_NextIndexAboveMatchIndex(_now: State, after: State): Value {
   return NextIndexAboveMatchIndex(after);
 }
 
 /** LeaderAppendOnlyStep, module RaftProperties, line 43. */
 function LeaderAppendOnlyStep(now: State, after: State): Value {
-  return _End_supplied(_Begin_supplied(434), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), (!((R.truth(_End_supplied(435, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(436, R.equal(_Operand_supplied(R.apply(R.primed(after.role, "role'"), s)), _Operand_supplied("Leader"))))) && R.truth(_End_supplied(437, !R.equal(_Operand_supplied(R.apply(R.primed(after.log, "log'"), s)), _Operand_supplied(R.apply(now.log, s)))))) || (R.truth(_End_supplied(438, R.greaterOrEqual(_Operand_supplied(R.Len(R.apply(R.primed(after.log, "log'"), s))), _Operand_supplied(R.Len(R.apply(now.log, s)))))) && R.truth(_End_supplied(439, R.equal(_Operand_supplied(R.SubSeq(R.apply(R.primed(after.log, "log'"), s), 1, R.Len(R.apply(now.log, s)))), _Operand_supplied(R.apply(now.log, s)))))))))));
+  return _End_supplied(_Begin_supplied(486), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), (!((R.truth(_End_supplied(487, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(488, R.equal(_Operand_supplied(R.apply(R.primed(after.role, "role'"), s)), _Operand_supplied("Leader"))))) && R.truth(_End_supplied(489, !R.equal(_Operand_supplied(R.apply(R.primed(after.log, "log'"), s)), _Operand_supplied(R.apply(now.log, s)))))) || (R.truth(_End_supplied(490, R.greaterOrEqual(_Operand_supplied(R.Len(R.apply(R.primed(after.log, "log'"), s))), _Operand_supplied(R.Len(R.apply(now.log, s)))))) && R.truth(_End_supplied(491, R.equal(_Operand_supplied(R.SubSeq(R.apply(R.primed(after.log, "log'"), s), 1, R.Len(R.apply(now.log, s)))), _Operand_supplied(R.apply(now.log, s)))))))))));
 }
 
-/** Property_LeaderAppendOnly, module TraceRaft, line 230. */
+/** Property_LeaderAppendOnly, module TraceRaft, line 235. */
 function Property_LeaderAppendOnly(now: State, after: State): Value {
   return LeaderAppendOnlyStep(now, after);
 }
 
 /** OneVoteATermStep, module RaftProperties, line 96. */
 function OneVoteATermStep(now: State, after: State): Value {
-  return _End_supplied(_Begin_supplied(440), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), (!(R.truth(_End_supplied(441, R.equal(_Operand_supplied(R.apply(R.primed(after.currentTerm, "currentTerm'"), s)), _Operand_supplied(R.apply(now.currentTerm, s))))) && R.truth(_End_supplied(442, !R.equal(_Operand_supplied(R.apply(now.votedFor, s)), _Operand_supplied(Nil))))) || R.truth(_End_supplied(443, R.equal(_Operand_supplied(R.apply(R.primed(after.votedFor, "votedFor'"), s)), _Operand_supplied(R.apply(now.votedFor, s))))))))));
+  return _End_supplied(_Begin_supplied(492), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), (!(R.truth(_End_supplied(493, R.equal(_Operand_supplied(R.apply(R.primed(after.currentTerm, "currentTerm'"), s)), _Operand_supplied(R.apply(now.currentTerm, s))))) && R.truth(_End_supplied(494, !R.equal(_Operand_supplied(R.apply(now.votedFor, s)), _Operand_supplied(Nil))))) || R.truth(_End_supplied(495, R.equal(_Operand_supplied(R.apply(R.primed(after.votedFor, "votedFor'"), s)), _Operand_supplied(R.apply(now.votedFor, s))))))))));
 }
 
-/** Property_OneVoteATerm, module TraceRaft, line 231. */
+/** Property_OneVoteATerm, module TraceRaft, line 236. */
 function Property_OneVoteATerm(now: State, after: State): Value {
   return OneVoteATermStep(now, after);
 }
 
 /** TermGrowsStep, module RaftProperties, line 101. */
 function TermGrowsStep(now: State, after: State): Value {
-  return _End_supplied(_Begin_supplied(444), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(445, R.greaterOrEqual(_Operand_supplied(R.apply(R.primed(after.currentTerm, "currentTerm'"), s)), _Operand_supplied(R.apply(now.currentTerm, s))))))));
+  return _End_supplied(_Begin_supplied(496), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(497, R.greaterOrEqual(_Operand_supplied(R.apply(R.primed(after.currentTerm, "currentTerm'"), s)), _Operand_supplied(R.apply(now.currentTerm, s))))))));
 }
 
-/** Property_TermGrows, module TraceRaft, line 232. */
+/** Property_TermGrows, module TraceRaft, line 237. */
 function Property_TermGrows(now: State, after: State): Value {
   return TermGrowsStep(now, after);
 }
 
 /** TermsBeginWithElectionsStep, module RaftProperties, line 106. */
 function TermsBeginWithElectionsStep(now: State, after: State): Value {
-  return _End_supplied(_Begin_supplied(446), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), (!R.truth(_End_supplied(_Begin_supplied(447), R.forAll(Server, (p) => R.truth(_Element_supplied(R.tuple([p]), _End_supplied(448, R.greater(_Operand_supplied(R.apply(R.primed(after.currentTerm, "currentTerm'"), s)), _Operand_supplied(R.apply(now.currentTerm, p))))))))) || (R.truth(_End_supplied(_Begin_supplied(449), R.exists(Server, (p_2) => R.equal(R.apply(R.primed(after.currentTerm, "currentTerm'"), s), R.add(R.apply(now.currentTerm, p_2), 1))))) && R.truth(_End_supplied(450, R.equal(_Operand_supplied(R.apply(R.primed(after.role, "role'"), s)), _Operand_supplied("Candidate"))))))))));
+  return _End_supplied(_Begin_supplied(498), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), (!R.truth(_End_supplied(_Begin_supplied(499), R.forAll(Server, (p) => R.truth(_Element_supplied(R.tuple([p]), _End_supplied(500, R.greater(_Operand_supplied(R.apply(R.primed(after.currentTerm, "currentTerm'"), s)), _Operand_supplied(R.apply(now.currentTerm, p))))))))) || (R.truth(_End_supplied(_Begin_supplied(501), R.exists(Server, (p_2) => R.equal(R.apply(R.primed(after.currentTerm, "currentTerm'"), s), R.add(R.apply(now.currentTerm, p_2), 1))))) && R.truth(_End_supplied(502, R.equal(_Operand_supplied(R.apply(R.primed(after.role, "role'"), s)), _Operand_supplied("Candidate"))))))))));
 }
 
-/** Property_TermsBeginWithElections, module TraceRaft, line 233. */
+/** Property_TermsBeginWithElections, module TraceRaft, line 238. */
 function Property_TermsBeginWithElections(now: State, after: State): Value {
   return TermsBeginWithElectionsStep(now, after);
 }
@@ -1492,90 +1575,90 @@ const AllRequestTypes = R.lazy(() => same_7());
 
 /** FollowersIssueNoRequestsStep, module RaftProperties, line 120. */
 function FollowersIssueNoRequestsStep(now: State, after: State): boolean {
-  return (!R.truth(_End_supplied(451, !R.equal(_Operand_supplied(R.primed(after.messages, "messages'")), _Operand_supplied(now.messages)))) || R.truth(_End_supplied(_Begin_supplied(452), R.forAll(R.difference(R.primed(after.messages, "messages'"), now.messages), (m) => R.truth(_Element_supplied(R.tuple([m]), (!R.truth(_End_supplied(453, R.isIn(_Operand_supplied(R.field(m, field_type)), _Operand_supplied(AllRequestTypes())))) || R.truth(_End_supplied(454, !R.equal(_Operand_supplied(R.apply(R.primed(after.role, "role'"), R.field(m, field_from))), _Operand_supplied("Follower")))))))))));
+  return (!R.truth(_End_supplied(503, !R.equal(_Operand_supplied(R.primed(after.messages, "messages'")), _Operand_supplied(now.messages)))) || R.truth(_End_supplied(_Begin_supplied(504), R.forAll(R.difference(R.primed(after.messages, "messages'"), now.messages), (m) => R.truth(_Element_supplied(R.tuple([m]), (!R.truth(_End_supplied(505, R.isIn(_Operand_supplied(R.field(m, field_type)), _Operand_supplied(AllRequestTypes())))) || R.truth(_End_supplied(506, !R.equal(_Operand_supplied(R.apply(R.primed(after.role, "role'"), R.field(m, field_from))), _Operand_supplied("Follower")))))))))));
 }
 
-/** Property_FollowersIssueNoRequests, module TraceRaft, line 234. */
+/** Property_FollowersIssueNoRequests, module TraceRaft, line 239. */
 function Property_FollowersIssueNoRequests(now: State, after: State): boolean {
   return FollowersIssueNoRequestsStep(now, after);
 }
 
 /** OnlyOwnTermIsCountedStep, module RaftProperties, line 137. */
 function OnlyOwnTermIsCountedStep(now: State, after: State): Value {
-  return _End_supplied(_Begin_supplied(455), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), (!((R.truth(_End_supplied(456, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(457, R.equal(_Operand_supplied(R.apply(R.primed(after.role, "role'"), s)), _Operand_supplied("Leader"))))) && R.truth(_End_supplied(458, R.greater(_Operand_supplied(R.apply(R.primed(after.commitIndex, "commitIndex'"), s)), _Operand_supplied(R.apply(now.commitIndex, s)))))) || R.truth(_End_supplied(459, R.equal(_Operand_supplied(R.field(R.apply(R.apply(R.primed(after.log, "log'"), s), R.apply(R.primed(after.commitIndex, "commitIndex'"), s)), field_term)), _Operand_supplied(R.apply(now.currentTerm, s))))))))));
+  return _End_supplied(_Begin_supplied(507), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), (!((R.truth(_End_supplied(508, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(509, R.equal(_Operand_supplied(R.apply(R.primed(after.role, "role'"), s)), _Operand_supplied("Leader"))))) && R.truth(_End_supplied(510, R.greater(_Operand_supplied(R.apply(R.primed(after.commitIndex, "commitIndex'"), s)), _Operand_supplied(R.apply(now.commitIndex, s)))))) || R.truth(_End_supplied(511, R.equal(_Operand_supplied(R.field(R.apply(R.apply(R.primed(after.log, "log'"), s), R.apply(R.primed(after.commitIndex, "commitIndex'"), s)), field_term)), _Operand_supplied(R.apply(now.currentTerm, s))))))))));
 }
 
-/** Property_OnlyOwnTermIsCounted, module TraceRaft, line 235. */
+/** Property_OnlyOwnTermIsCounted, module TraceRaft, line 240. */
 function Property_OnlyOwnTermIsCounted(now: State, after: State): Value {
   return OnlyOwnTermIsCountedStep(now, after);
 }
 
 /** ExchangesNothing, module RaftProperties, line 145. */
 function ExchangesNothing(now: State, after: State, s: Value): boolean {
-  return (R.truth(_End_supplied(_Begin_supplied(467), R.forAll(R.difference(R.primed(after.messages, "messages'"), now.messages), (m) => R.truth(_Element_supplied(R.tuple([m]), _End_supplied(468, !R.equal(_Operand_supplied(R.field(m, field_from)), _Operand_supplied(s)))))))) && R.truth(_End_supplied(_Begin_supplied(469), R.forAll(R.difference(now.messages, R.primed(after.messages, "messages'")), (m_2) => R.truth(_Element_supplied(R.tuple([m_2]), (!R.truth(_End_supplied(470, R.isIn(_Operand_supplied(R.field(m_2, field_type)), _Operand_supplied(AllRequestTypes())))) || R.truth(_End_supplied(471, R.equal(_Operand_supplied(R.field(m_2, field_from)), _Operand_supplied(s)))))))))));
+  return (R.truth(_End_supplied(_Begin_supplied(519), R.forAll(R.difference(R.primed(after.messages, "messages'"), now.messages), (m) => R.truth(_Element_supplied(R.tuple([m]), _End_supplied(520, !R.equal(_Operand_supplied(R.field(m, field_from)), _Operand_supplied(s)))))))) && R.truth(_End_supplied(_Begin_supplied(521), R.forAll(R.difference(now.messages, R.primed(after.messages, "messages'")), (m_2) => R.truth(_Element_supplied(R.tuple([m_2]), (!R.truth(_End_supplied(522, R.isIn(_Operand_supplied(R.field(m_2, field_type)), _Operand_supplied(AllRequestTypes())))) || R.truth(_End_supplied(523, R.equal(_Operand_supplied(R.field(m_2, field_from)), _Operand_supplied(s)))))))))));
 }
 
 /** ReturnsToSnapshot, module RaftSnapshots, line 220. */
 function ReturnsToSnapshot(now: State, after: State, s: Value): boolean {
-  return (R.truth(_End_supplied(463, R.equal(_Operand_supplied(R.apply(R.primed(after.role, "role'"), s)), _Operand_supplied("Follower")))) && (R.truth(_End_supplied(464, R.equal(_Operand_supplied(R.apply(R.primed(after.commitIndex, "commitIndex'"), s)), _Operand_supplied(R.apply(now.snapshotIndex, s))))) && R.truth(_End_supplied(465, R.equal(_Operand_supplied(R.apply(R.primed(after.lastApplied, "lastApplied'"), s)), _Operand_supplied(R.apply(now.snapshotIndex, s)))))) && R.truth(_End_supplied(_Begin_supplied(466), ExchangesNothing(now, after, s))));
+  return (R.truth(_End_supplied(515, R.equal(_Operand_supplied(R.apply(R.primed(after.role, "role'"), s)), _Operand_supplied("Follower")))) && (R.truth(_End_supplied(516, R.equal(_Operand_supplied(R.apply(R.primed(after.commitIndex, "commitIndex'"), s)), _Operand_supplied(R.apply(now.snapshotIndex, s))))) && R.truth(_End_supplied(517, R.equal(_Operand_supplied(R.apply(R.primed(after.lastApplied, "lastApplied'"), s)), _Operand_supplied(R.apply(now.snapshotIndex, s)))))) && R.truth(_End_supplied(_Begin_supplied(518), ExchangesNothing(now, after, s))));
 }
 
 /** CommitIndexGrowsOrReturnsStep, module RaftSnapshots, line 227. */
 function CommitIndexGrowsOrReturnsStep(now: State, after: State): Value {
-  return _End_supplied(_Begin_supplied(460), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), (R.truth(_End_supplied(461, R.greaterOrEqual(_Operand_supplied(R.apply(R.primed(after.commitIndex, "commitIndex'"), s)), _Operand_supplied(R.apply(now.commitIndex, s))))) || R.truth(_End_supplied(_Begin_supplied(462), ReturnsToSnapshot(now, after, s))))))));
+  return _End_supplied(_Begin_supplied(512), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), (R.truth(_End_supplied(513, R.greaterOrEqual(_Operand_supplied(R.apply(R.primed(after.commitIndex, "commitIndex'"), s)), _Operand_supplied(R.apply(now.commitIndex, s))))) || R.truth(_End_supplied(_Begin_supplied(514), ReturnsToSnapshot(now, after, s))))))));
 }
 
-/** Property_CommitIndexGrows, module TraceRaft, line 236. */
+/** Property_CommitIndexGrows, module TraceRaft, line 241. */
 function Property_CommitIndexGrows(now: State, after: State): Value {
   return CommitIndexGrowsOrReturnsStep(now, after);
 }
 
 /** LastAppliedGrowsOrReturnsStep, module RaftSnapshots, line 230. */
 function LastAppliedGrowsOrReturnsStep(now: State, after: State): Value {
-  return _End_supplied(_Begin_supplied(472), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), (R.truth(_End_supplied(473, R.greaterOrEqual(_Operand_supplied(R.apply(R.primed(after.lastApplied, "lastApplied'"), s)), _Operand_supplied(R.apply(now.lastApplied, s))))) || R.truth(_End_supplied(_Begin_supplied(474), ReturnsToSnapshot(now, after, s))))))));
+  return _End_supplied(_Begin_supplied(524), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), (R.truth(_End_supplied(525, R.greaterOrEqual(_Operand_supplied(R.apply(R.primed(after.lastApplied, "lastApplied'"), s)), _Operand_supplied(R.apply(now.lastApplied, s))))) || R.truth(_End_supplied(_Begin_supplied(526), ReturnsToSnapshot(now, after, s))))))));
 }
 
-/** Property_LastAppliedGrows, module TraceRaft, line 237. */
+/** Property_LastAppliedGrows, module TraceRaft, line 242. */
 function Property_LastAppliedGrows(now: State, after: State): Value {
   return LastAppliedGrowsOrReturnsStep(now, after);
 }
 
 /** MatchIndexGrowsStep, module RaftProperties, line 191. */
 function MatchIndexGrowsStep(now: State, after: State): Value {
-  return _End_supplied(_Begin_supplied(475), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), (!(R.truth(_End_supplied(476, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(477, R.equal(_Operand_supplied(R.apply(R.primed(after.role, "role'"), s)), _Operand_supplied("Leader"))))) || R.truth(_End_supplied(_Begin_supplied(478), R.forAll(Peers(s), (p) => R.truth(_Element_supplied(R.tuple([p]), _End_supplied(479, R.greaterOrEqual(_Operand_supplied(R.apply(R.apply(R.primed(after.matchIndex, "matchIndex'"), s), p)), _Operand_supplied(R.apply(R.apply(now.matchIndex, s), p))))))))))))));
+  return _End_supplied(_Begin_supplied(527), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), (!(R.truth(_End_supplied(528, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(529, R.equal(_Operand_supplied(R.apply(R.primed(after.role, "role'"), s)), _Operand_supplied("Leader"))))) || R.truth(_End_supplied(_Begin_supplied(530), R.forAll(Peers(s), (p) => R.truth(_Element_supplied(R.tuple([p]), _End_supplied(531, R.greaterOrEqual(_Operand_supplied(R.apply(R.apply(R.primed(after.matchIndex, "matchIndex'"), s), p)), _Operand_supplied(R.apply(R.apply(now.matchIndex, s), p))))))))))))));
 }
 
-/** Property_MatchIndexGrows, module TraceRaft, line 238. */
+/** Property_MatchIndexGrows, module TraceRaft, line 243. */
 function Property_MatchIndexGrows(now: State, after: State): Value {
   return MatchIndexGrowsStep(now, after);
 }
 
 /** SnapshotIsAppliedOf, module RaftSnapshots, line 195. */
 function SnapshotIsAppliedOf(now: State, s: Value): Value {
-  return _End_supplied(482, R.lessOrEqual(_Operand_supplied(R.apply(now.snapshotIndex, s)), _Operand_supplied(R.apply(now.lastApplied, s))));
+  return _End_supplied(534, R.lessOrEqual(_Operand_supplied(R.apply(now.snapshotIndex, s)), _Operand_supplied(R.apply(now.lastApplied, s))));
 }
 
 /** SnapshotIsApplied, module RaftSnapshots, line 197. */
 function SnapshotIsApplied(now: State): Value {
-  return _End_supplied(_Begin_supplied(480), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(481), SnapshotIsAppliedOf(now, s))))));
+  return _End_supplied(_Begin_supplied(532), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(533), SnapshotIsAppliedOf(now, s))))));
 }
 
-/** Property_SnapshotIsApplied, module TraceRaft, line 239. */
+/** Property_SnapshotIsApplied, module TraceRaft, line 244. */
 function Property_SnapshotIsApplied(_now: State, after: State): Value {
   return SnapshotIsApplied(after);
 }
 
 /** SnapshotIsCommittedOf, module RaftSnapshots, line 214. */
 function SnapshotIsCommittedOf(now: State, s: Value): Value {
-  return _End_supplied(485, R.lessOrEqual(_Operand_supplied(R.apply(now.snapshotIndex, s)), _Operand_supplied(R.Len(now.committed))));
+  return _End_supplied(537, R.lessOrEqual(_Operand_supplied(R.apply(now.snapshotIndex, s)), _Operand_supplied(R.Len(now.committed))));
 }
 
 /** SnapshotIsCommitted, module RaftSnapshots, line 216. */
 function SnapshotIsCommitted(now: State): Value {
-  return _End_supplied(_Begin_supplied(483), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(484), SnapshotIsCommittedOf(now, s))))));
+  return _End_supplied(_Begin_supplied(535), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(536), SnapshotIsCommittedOf(now, s))))));
 }
 
-/** Property_SnapshotIsCommitted, module TraceRaft, line 240. */
+/** Property_SnapshotIsCommitted, module TraceRaft, line 245. */
 function Property_SnapshotIsCommitted(_now: State, after: State): Value {
   return SnapshotIsCommitted(after);
 }
@@ -1587,100 +1670,100 @@ function SaysTermOf(m: Value, index: Value): Value {
 
 /** AgreesWithCompacted, module RaftSnapshots, line 205. */
 function AgreesWithCompacted(now: State, m: Value): boolean {
-  return (!(R.truth(_End_supplied(488, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("AppendEntriesRequest")))) && R.truth(_End_supplied(_Begin_supplied(489), !R.truth(TermIsStale(now, R.field(m, field_to), m))))) || R.truth(_End_supplied(_Begin_supplied(490), R.forAllFrom(Max(1, R.field(m, field_prevLogIndex)), Min(LastIndexOf(m), R.apply(now.snapshotIndex, R.field(m, field_to))), (index) => R.truth(_Element_supplied(R.tuple([index]), _End_supplied(491, R.equal(_Operand_supplied(SaysTermOf(m, index)), _Operand_supplied((R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, R.field(m, field_to)), index), field_term)))))))))));
+  return (!(R.truth(_End_supplied(540, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("AppendEntriesRequest")))) && R.truth(_End_supplied(_Begin_supplied(541), !R.truth(TermIsStale(now, R.field(m, field_to), m))))) || R.truth(_End_supplied(_Begin_supplied(542), R.forAllFrom(Max(1, R.field(m, field_prevLogIndex)), Min(LastIndexOf(m), R.apply(now.snapshotIndex, R.field(m, field_to))), (index) => R.truth(_Element_supplied(R.tuple([index]), _End_supplied(543, R.equal(_Operand_supplied(SaysTermOf(m, index)), _Operand_supplied((R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, R.field(m, field_to)), index), field_term)))))))))));
 }
 
 /** CompactedEntriesAgree, module RaftSnapshots, line 210. */
 function CompactedEntriesAgree(now: State): Value {
-  return _End_supplied(_Begin_supplied(486), R.forAll(now.messages, (m) => R.truth(_Element_supplied(R.tuple([m]), _End_supplied(_Begin_supplied(487), AgreesWithCompacted(now, m))))));
+  return _End_supplied(_Begin_supplied(538), R.forAll(now.messages, (m) => R.truth(_Element_supplied(R.tuple([m]), _End_supplied(_Begin_supplied(539), AgreesWithCompacted(now, m))))));
 }
 
-/** Property_CompactedEntriesAgree, module TraceRaft, line 241. */
+/** Property_CompactedEntriesAgree, module TraceRaft, line 246. */
 function Property_CompactedEntriesAgree(_now: State, after: State): Value {
   return CompactedEntriesAgree(after);
 }
 
 /** SnapshotIndexGrowsStep, module RaftSnapshots, line 225. */
 function SnapshotIndexGrowsStep(now: State, after: State): Value {
-  return _End_supplied(_Begin_supplied(492), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(493, R.greaterOrEqual(_Operand_supplied(R.apply(R.primed(after.snapshotIndex, "snapshotIndex'"), s)), _Operand_supplied(R.apply(now.snapshotIndex, s))))))));
+  return _End_supplied(_Begin_supplied(544), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(545, R.greaterOrEqual(_Operand_supplied(R.apply(R.primed(after.snapshotIndex, "snapshotIndex'"), s)), _Operand_supplied(R.apply(now.snapshotIndex, s))))))));
 }
 
-/** Property_SnapshotIndexGrows, module TraceRaft, line 242. */
+/** Property_SnapshotIndexGrows, module TraceRaft, line 247. */
 function Property_SnapshotIndexGrows(now: State, after: State): Value {
   return SnapshotIndexGrowsStep(now, after);
 }
 
 /** SeesWhatWasCommitted, module RaftReads, line 216. */
 function SeesWhatWasCommitted(read: Value): Value {
-  return _End_supplied(496, R.greaterOrEqual(_Operand_supplied(R.field(read, field_lastApplied)), _Operand_supplied(R.field(read, field_committedBefore))));
+  return _End_supplied(548, R.greaterOrEqual(_Operand_supplied(R.field(read, field_lastApplied)), _Operand_supplied(R.field(read, field_committedBefore))));
 }
 
 /** ReadsSeeWhatWasCommitted, module RaftReads, line 218. */
 function ReadsSeeWhatWasCommitted(now: State): Value {
-  return _End_supplied(_Begin_supplied(494), R.forAll(now.answered, (read) => R.truth(_Element_supplied(R.tuple([read]), _End_supplied(_Begin_supplied(495), SeesWhatWasCommitted(read))))));
+  return _End_supplied(_Begin_supplied(546), R.forAll(now.answered, (read) => R.truth(_Element_supplied(R.tuple([read]), _End_supplied(_Begin_supplied(547), SeesWhatWasCommitted(read))))));
 }
 
-/** Property_ReadsSeeWhatWasCommitted, module TraceRaft, line 243. */
+/** Property_ReadsSeeWhatWasCommitted, module TraceRaft, line 248. */
 function Property_ReadsSeeWhatWasCommitted(_now: State, after: State): Value {
   return ReadsSeeWhatWasCommitted(after);
 }
 
 /** HasReadsAsLeader, module RaftReads, line 221. */
 function HasReadsAsLeader(now: State, s: Value): boolean {
-  return (!R.truth(_End_supplied(499, !R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) || (R.truth(_End_supplied(500, R.equal(_Operand_supplied(R.apply(now.reads, s)), _Operand_supplied(R.EMPTY_SET)))) && R.truth(_End_supplied(501, R.equal(_Operand_supplied(R.apply(now.round, s)), _Operand_supplied(0))))));
+  return (!R.truth(_End_supplied(551, !R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) || (R.truth(_End_supplied(552, R.equal(_Operand_supplied(R.apply(now.reads, s)), _Operand_supplied(R.EMPTY_SET)))) && R.truth(_End_supplied(553, R.equal(_Operand_supplied(R.apply(now.round, s)), _Operand_supplied(0))))));
 }
 
 /** OnlyLeadersHaveReads, module RaftReads, line 223. */
 function OnlyLeadersHaveReads(now: State): Value {
-  return _End_supplied(_Begin_supplied(497), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(498), HasReadsAsLeader(now, s))))));
+  return _End_supplied(_Begin_supplied(549), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(550), HasReadsAsLeader(now, s))))));
 }
 
-/** Property_OnlyLeadersHaveReads, module TraceRaft, line 244. */
+/** Property_OnlyLeadersHaveReads, module TraceRaft, line 249. */
 function Property_OnlyLeadersHaveReads(_now: State, after: State): Value {
   return OnlyLeadersHaveReads(after);
 }
 
-/** WouldVoteFor, module RaftMembership, line 240. */
+/** WouldVoteFor, module RaftMembership, line 253. */
 function WouldVoteFor(now: State, p: Value, s: Value): boolean {
 let last!: (x0: Value) => Value;
   last = (q) => { let index!: number; return R.tuple([(index = R.Len(R.apply(now.log, q)), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, q), index), field_term))), R.Len(R.apply(now.log, q))]); };
-  return (R.truth(_End_supplied(509, R.greater(_Operand_supplied(R.apply(last(s), 1)), _Operand_supplied(R.apply(last(p), 1))))) || (R.truth(_End_supplied(510, R.equal(_Operand_supplied(R.apply(last(s), 1)), _Operand_supplied(R.apply(last(p), 1))))) && R.truth(_End_supplied(511, R.greaterOrEqual(_Operand_supplied(R.apply(last(s), 2)), _Operand_supplied(R.apply(last(p), 2)))))));
+  return (R.truth(_End_supplied(562, R.greater(_Operand_supplied(R.apply(last(s), 1)), _Operand_supplied(R.apply(last(p), 1))))) || (R.truth(_End_supplied(563, R.equal(_Operand_supplied(R.apply(last(s), 1)), _Operand_supplied(R.apply(last(p), 1))))) && R.truth(_End_supplied(564, R.greaterOrEqual(_Operand_supplied(R.apply(last(s), 2)), _Operand_supplied(R.apply(last(p), 2)))))));
 }
 
-/** CanDecide, module RaftMembership, line 213. */
+/** CanDecide, module RaftMembership, line 226. */
 function CanDecide(configuration: Value, servers: Value): boolean {
-  return (R.truth(_End_supplied(506, R.greater(_Operand_supplied(R.multiply(2, R.Cardinality(R.intersection(servers, R.field(configuration, field_voters))))), _Operand_supplied(R.Cardinality(R.field(configuration, field_voters)))))) && (!R.truth(_End_supplied(_Begin_supplied(507), IsJoint(configuration))) || R.truth(_End_supplied(508, R.greater(_Operand_supplied(R.multiply(2, R.Cardinality(R.intersection(servers, R.field(configuration, field_newVoters))))), _Operand_supplied(R.Cardinality(R.field(configuration, field_newVoters))))))));
+  return (R.truth(_End_supplied(559, R.greater(_Operand_supplied(R.multiply(2, R.Cardinality(R.intersection(servers, R.field(configuration, field_voters))))), _Operand_supplied(R.Cardinality(R.field(configuration, field_voters)))))) && (!R.truth(_End_supplied(_Begin_supplied(560), IsJoint(configuration))) || R.truth(_End_supplied(561, R.greater(_Operand_supplied(R.multiply(2, R.Cardinality(R.intersection(servers, R.field(configuration, field_newVoters))))), _Operand_supplied(R.Cardinality(R.field(configuration, field_newVoters))))))));
 }
 
-/** CommittedIsDurable, module RaftMembership, line 247. */
+/** CommittedIsDurable, module RaftMembership, line 260. */
 function CommittedIsDurable(now: State): Value {
-  return _End_supplied(_Begin_supplied(502), R.forAll(Server, (s) => { let entries!: Value, entries_2!: Value, entries_3!: Value, entries_5!: Value, indexes!: Value, index_2!: Value; return R.truth(_Element_supplied(R.tuple([s]), (!R.truth(_End_supplied(_Begin_supplied(503), CanDecide((index_2 = (indexes = R.map(R.filter(now.configurations, (each_2) => StandsIn((entries_5 ??= (entries_3 ??= (entries ??= R.apply(now.log, s)))), each_2)), (appended_2) => R.field(appended_2, field_index)), (R.equal(indexes, R.EMPTY_SET) ? 0 : R.choose(indexes, (last) => R.forAll(indexes, (index) => R.lessOrEqual(index, last)), "module RaftMembership, line 65, column 35"))), (R.equal(index_2, 0) ? InitialConfiguration() : R.field(R.choose(now.configurations, (appended_3) => (R.equal(R.field(appended_3, field_index), index_2) && R.equal(R.field(appended_3, field_entry), R.apply((entries_2 ??= (entries ??= R.apply(now.log, s))), index_2))), "module RaftMembershipHistory, line 24, column 9"), field_configuration))), R.filter(Server, (p) => WouldVoteFor(now, p, s))))) || R.truth(_End_supplied(_Begin_supplied(504), R.forAllFrom(1, R.Len(now.committed), (index_3) => R.truth(_Element_supplied(R.tuple([index_3]), _End_supplied(_Begin_supplied(505), HoldsCommitted(now, s, index_3)))))))))); }));
+  return _End_supplied(_Begin_supplied(554), R.forAll(Server, (s) => { let entries!: Value, entries_2!: Value, entries_3!: Value, entries_5!: Value, indexes!: Value, index_2!: Value; return R.truth(_Element_supplied(R.tuple([s]), (!(R.truth(_End_supplied(_Begin_supplied(555), AtMostOneChangeIsUnapplied(now, s))) && R.truth(_End_supplied(_Begin_supplied(556), CanDecide((index_2 = (indexes = R.map(R.filter(now.configurations, (each_2) => StandsIn((entries_5 ??= (entries_3 ??= (entries ??= LogOfMembers(now, s)))), each_2)), (appended_2) => R.field(appended_2, field_index)), (R.equal(indexes, R.EMPTY_SET) ? 0 : R.choose(indexes, (last) => R.forAll(indexes, (index) => R.lessOrEqual(index, last)), "module RaftMembership, line 65, column 35"))), (R.equal(index_2, 0) ? InitialConfiguration() : R.field(R.choose(now.configurations, (appended_3) => (R.equal(R.field(appended_3, field_index), index_2) && R.equal(R.field(appended_3, field_entry), R.apply((entries_2 ??= (entries ??= LogOfMembers(now, s))), index_2))), "module RaftMembershipHistory, line 24, column 9"), field_configuration))), R.filter(Server, (p) => WouldVoteFor(now, p, s)))))) || R.truth(_End_supplied(_Begin_supplied(557), R.forAllFrom(1, R.Len(now.committed), (index_3) => R.truth(_Element_supplied(R.tuple([index_3]), _End_supplied(_Begin_supplied(558), HoldsCommitted(now, s, index_3)))))))))); }));
 }
 
-/** Property_CommittedIsDurable, module TraceRaft, line 245. */
+/** Property_CommittedIsDurable, module TraceRaft, line 250. */
 function Property_CommittedIsDurable(_now: State, after: State): boolean {
   return (!R.truth(MembersChange) || R.truth(CommittedIsDurable(after)));
 }
 
-/** OneChangeAtATime, module RaftMembership, line 235. */
+/** OneChangeAtATime, module RaftMembership, line 248. */
 function OneChangeAtATime(now: State): Value {
-  return _End_supplied(_Begin_supplied(512), R.forAll(Server, (s) => { let entries!: Value; return R.truth(_Element_supplied(R.tuple([s]), _End_supplied(513, R.lessOrEqual(_Operand_supplied(R.Cardinality(R.filter(R.map(R.filter(now.configurations, (each) => StandsIn((entries ??= R.apply(now.log, s)), each)), (appended) => R.field(appended, field_index)), (index) => R.greater(index, R.Len(now.committed))))), _Operand_supplied(1))))); }));
+  return _End_supplied(_Begin_supplied(565), R.forAll(Server, (s) => { let entries!: Value; return R.truth(_Element_supplied(R.tuple([s]), _End_supplied(566, R.lessOrEqual(_Operand_supplied(R.Cardinality(R.filter(R.map(R.filter(now.configurations, (each) => StandsIn((entries ??= R.apply(now.log, s)), each)), (appended) => R.field(appended, field_index)), (index) => R.greater(index, R.Len(now.committed))))), _Operand_supplied(1))))); }));
 }
 
-/** Property_OneChangeAtATime, module TraceRaft, line 246. */
+/** Property_OneChangeAtATime, module TraceRaft, line 251. */
 function Property_OneChangeAtATime(_now: State, after: State): boolean {
   return (!R.truth(MembersChange) || R.truth(OneChangeAtATime(after)));
 }
 
 const same_8 = R.lazy(() => R.subsetsOf(Server));
 
-/** MajoritiesMeetAfter, module TraceRaft, line 207. */
+/** MajoritiesMeetAfter, module TraceRaft, line 212. */
 function MajoritiesMeetAfter(now: State, after: State, s: Value): boolean {
 let one!: Value, other!: Value;
-  return (!((R.truth(_End_supplied(514, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(515, R.equal(_Operand_supplied(R.apply(R.primed(after.role, "role'"), s)), _Operand_supplied("Leader"))))) && R.truth(_End_supplied(516, !R.equal(_Operand_supplied(ConfigurationOf(after, s)), _Operand_supplied(ConfigurationOf(now, s)))))) || R.truth(_End_supplied(_Begin_supplied(517), _End_supplied(_Begin_supplied(518), R.forAll(same_8(), (servers) => R.truth(_Element_supplied(R.tuple([servers]), _End_supplied(_Begin_supplied(519), !(CanDecide((one ??= ConfigurationOf(now, s)), servers) && CanDecide((other ??= ConfigurationOf(after, s)), R.difference(Server, servers)))))))))));
+  return (!((R.truth(_End_supplied(567, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(568, R.equal(_Operand_supplied(R.apply(R.primed(after.role, "role'"), s)), _Operand_supplied("Leader"))))) && R.truth(_End_supplied(569, !R.equal(_Operand_supplied(ConfigurationOf(after, s)), _Operand_supplied(ConfigurationOf(now, s)))))) || R.truth(_End_supplied(_Begin_supplied(570), _End_supplied(_Begin_supplied(571), R.forAll(same_8(), (servers) => R.truth(_Element_supplied(R.tuple([servers]), _End_supplied(_Begin_supplied(572), !(CanDecide((one ??= ConfigurationOf(now, s)), servers) && CanDecide((other ??= ConfigurationOf(after, s)), R.difference(Server, servers)))))))))));
 }
 
-/** Property_SuccessiveMajoritiesMeet, module TraceRaft, line 247. */
+/** Property_SuccessiveMajoritiesMeet, module TraceRaft, line 252. */
 function Property_SuccessiveMajoritiesMeet(now: State, after: State): boolean {
   return (!R.truth(MembersChange) || R.forAll(Server, (s) => MajoritiesMeetAfter(now, after, s)));
 }
@@ -1743,6 +1826,7 @@ return {
 /** Where in the modules of the spec its formulas stand. */
 export const text: ExplainedText = {
   definitions: {
+    DoTimeout: ["RaftComplete",29,29,[["effect",29,38,29,47],["effect",29,52,29,64]]],
     Timeout: ["Raft",331,343,[["guard",332,6,332,21,"/="],["effect",333,6,333,66,"currentTerm"],["effect",334,6,334,47,"votedFor"],["effect",335,6,335,51,"role"],["effect",336,6,336,53,"votesGranted"],["effect",337,6,342,60],["effect",343,6,343,84]]],
     Leader: ["Raft",37,37,[]],
     TermOfElection: ["Raft",178,178,[]],
@@ -1756,8 +1840,10 @@ export const text: ExplainedText = {
     LastTerm: ["Raft",142,142,[]],
     TermAt: ["Raft",139,139,[]],
     historyVars: ["Raft",82,82,[]],
+    MayEndRole: ["RaftComplete",22,22,[["effect",22,19,22,37],["effect",22,42,22,64]]],
     ReadsEndWithRole: ["RaftReads",92,98,[["condition",93,6,93,21,"="],["effect",93,26,93,42],["effect",94,11,94,42,"round"],["effect",95,11,95,79,"confirmedRound"],["effect",96,11,96,43,"reads"],["effect",97,11,97,28],["effect",98,8,98,25]]],
     readVars: ["RaftReads",37,37,[]],
+    DoHandleRequestVoteRequest: ["RaftComplete",30,30,[["effect",30,38,30,67],["effect",30,72,30,84]]],
     HandleRequestVoteRequest: ["Raft",346,362,[["guard",347,6,347,18],["guard",348,6,348,32,"="],["guard",349,6,349,13,"="],["condition",350,24,350,41],["condition",351,24,351,56],["condition",352,24,352,42],["effect",353,13,353,92,"votedFor"],["effect",354,13,358,45],["effect",359,6,359,63,"currentTerm"],["effect",360,6,360,56,"role"],["effect",361,6,361,33],["effect",362,6,362,61]]],
     CanReceive: ["Network",26,26,[["condition",26,18,26,31,"\\in"]]],
     TermIsStale: ["Raft",173,173,[["condition",173,22,173,44,"<"]]],
@@ -1782,6 +1868,7 @@ export const text: ExplainedText = {
     Follower: ["Raft",35,35,[]],
     ForgottenRoleInLargerTerm: ["ForgottenRules",17,17,[]],
     VolatileStateEndsWithRole: ["Raft",291,297,[["effect",292,6,293,57,"votesGranted"],["effect",294,6,295,72,"nextIndex"],["effect",296,6,297,73,"matchIndex"]]],
+    DoHandleRequestVoteResponse: ["RaftComplete",31,31,[["effect",31,38,31,68],["effect",31,73,31,85]]],
     HandleRequestVoteResponse: ["Raft",365,376,[["guard",366,6,366,18],["guard",367,6,367,33,"="],["guard",368,6,368,13,"="],["condition",369,9,369,26],["effect",370,11,370,25],["condition",371,14,371,32,"="],["condition",371,37,371,58],["condition",371,63,371,78],["effect",372,14,372,73,"votesGranted"],["effect",373,14,373,21],["effect",374,14,375,61],["effect",376,11,376,16]]],
     AdoptTerm: ["Raft",305,311,[["effect",306,6,306,63,"currentTerm"],["effect",307,6,307,60,"votedFor"],["effect",308,6,308,56,"role"],["effect",309,6,309,33],["effect",310,6,310,13],["effect",311,6,311,61]]],
     VoteIsOfThisTerm: ["Raft",184,184,[["condition",184,27,184,49,"="]]],
@@ -1791,13 +1878,13 @@ export const text: ExplainedText = {
     persistentVars: ["Raft",57,57,[]],
     Ignore: ["Raft",322,322,[["effect",322,11,322,18],["effect",322,23,322,77]]],
     volatileVars: ["Raft",74,74,[]],
-    BecomeLeaderInTrace: ["TraceOperators",122,122,[["condition",122,33,122,45],["effect",122,52,122,74],["effect",122,81,122,95]]],
-    BecomeLeaderByVoters: ["RaftMembership",136,139,[["guard",137,6,137,24,"="],["guard",138,6,138,37],["effect",139,6,139,12]]],
-    AreEnoughFor: ["RaftMembership",132,133,[["all",133,3,133,80,"voters"],["condition",133,49,133,80]]],
-    VoterSets: ["RaftMembership",98,100,[]],
-    IsJoint: ["RaftMembership",82,82,[["condition",82,27,82,54,"/="]]],
+    DoBecomeLeader: ["RaftComplete",33,35,[["condition",34,9,34,21],["effect",34,28,34,50],["effect",34,57,34,71],["effect",35,6,35,18]]],
+    BecomeLeaderByVoters: ["RaftMembership",147,151,[["guard",148,6,148,24,"="],["guard",149,6,149,37],["guard",150,6,150,34],["effect",151,6,151,12]]],
+    AreEnoughFor: ["RaftMembership",143,144,[["all",144,3,144,80,"voters"],["condition",144,49,144,80]]],
+    VoterSets: ["RaftMembership",109,111,[]],
+    IsJoint: ["RaftMembership",93,93,[["condition",93,27,93,54,"/="]]],
     ForgottenVoterSets: ["ForgottenMembershipRules",14,14,[]],
-    ConfigurationOf: ["RaftMembership",95,95,[]],
+    ConfigurationOf: ["RaftMembership",106,106,[]],
     LatestConfiguration: ["RaftMembership",70,70,[]],
     ConfigurationAt: ["RaftMembership",67,68,[]],
     InitialConfiguration: ["RaftMembership",44,44,[]],
@@ -1807,40 +1894,46 @@ export const text: ExplainedText = {
     IsConfiguration: ["RaftMembership",57,57,[["condition",57,29,57,69,"\\notin"]]],
     ClientCommands: ["RaftMembership",50,50,[]],
     Configurations: ["RaftMembership",37,42,[]],
-    NoCommands: ["TraceOperators",96,96,[]],
+    NoCommands: ["TraceOperators",93,93,[]],
     KnownConfigurationIndexes: ["RaftMembershipHistory",19,20,[]],
     StandsIn: ["RaftMembershipHistory",16,17,[["condition",17,3,17,32,"\\leq"],["condition",17,37,17,76,"="]]],
-    LogOfMembers: ["RaftMembership",73,73,[]],
-    LogInForce: ["TraceOperators",101,101,[]],
-    LogsApplied: ["TraceOperators",100,100,[["condition",100,19,100,70,"\\in"]]],
+    LogOfMembers: ["RaftMembership",77,77,[]],
+    GoesByApplied: ["RaftMembership",74,74,[["condition",74,21,74,25]]],
+    LogsApplied: ["TraceOperators",96,96,[["condition",96,19,96,70,"\\in"]]],
     LoggedVariables: ["TraceData",47,47,[]],
     ForgottenConfigurationOf: ["RaftMembershipHistory",35,40,[]],
-    IsMajorityOf: ["RaftMembership",126,129,[["condition",129,7,129,52,">"]]],
-    CountsItself: ["RaftMembership",106,106,[["condition",106,28,106,39,"\\in"]]],
+    IsMajorityOf: ["RaftMembership",137,140,[["condition",140,7,140,52,">"]]],
+    CountsItself: ["RaftMembership",117,117,[["condition",117,28,117,39,"\\in"]]],
     ForgottenCountsItself: ["ForgottenMembershipRules",20,20,[["condition",20,37,20,40]]],
-    CountsPeer: ["RaftMembership",103,103,[["condition",103,29,103,40,"\\in"]]],
+    CountsPeer: ["RaftMembership",114,114,[["condition",114,29,114,40,"\\in"]]],
     ForgottenCountsPeer: ["ForgottenMembershipRules",17,17,[["condition",17,38,17,82,"\\in"]]],
+    AtMostOneChangeIsUnapplied: ["RaftMembership",84,84,[["condition",84,34,84,49],["all",84,54,84,92,"i j"],["condition",84,88,84,92,"="]]],
+    UnappliedChanges: ["RaftMembership",80,80,[]],
     Lead: ["Raft",379,386,[["effect",380,6,380,48,"role"],["effect",381,6,381,52,"votesGranted"],["effect",382,6,382,82,"nextIndex"],["effect",383,6,383,68,"matchIndex"],["effect",384,6,384,77,"elections"],["effect",385,6,385,13],["effect",386,6,386,70]]],
     BecomeLeader: ["Raft",389,392,[["guard",390,6,390,24,"="],["guard",391,6,391,32],["effect",392,6,392,12]]],
     IsMajority: ["Raft",190,190,[["condition",190,24,190,69,">"]]],
     ForgottenIsMajority: ["ForgottenRules",40,40,[["condition",40,33,40,82,"\\geq"]]],
+    DoClientRequest: ["RaftComplete",42,42,[["effect",42,32,42,56],["effect",42,61,42,69]]],
     ClientRequest: ["Raft",406,408,[["guard",407,6,407,21],["effect",408,6,408,28]]],
     TakesCommands: ["Raft",198,198,[["condition",198,21,198,36,"="]]],
     ForgottenTakesCommands: ["ForgottenRules",48,48,[["condition",48,30,48,33]]],
     AppendEntry: ["Raft",400,403,[["effect",401,6,401,89,"log"],["effect",402,6,402,13],["effect",403,6,403,67]]],
+    KeepsRole: ["RaftComplete",21,21,[["effect",21,19,21,55]]],
+    DoAppendNoOp: ["RaftComplete",43,43,[["effect",43,32,43,44],["effect",43,49,43,57]]],
     AppendNoOp: ["Raft",411,414,[["guard",412,6,412,21,"="],["guard",413,6,413,33,"/="],["effect",414,6,414,25]]],
-    SendAppendEntriesInTrace: ["TraceOperators",118,118,[["effect",118,35,118,92]]],
+    DoSendAppendEntries: ["RaftComplete",45,46,[["effect",46,3,46,53],["effect",46,58,46,75]]],
     SendEntriesAfterSnapshot: ["RaftSnapshots",77,80,[["guard",78,6,78,37,"\\geq"],["effect",79,6,79,49],["effect",80,6,80,28]]],
     SendAppendEntries: ["Raft",419,434,[["guard",420,6,420,21,"="],["guard",421,6,421,19,"\\in"],["guard",422,6,422,41,"\\leq"],["effect",423,6,430,46],["effect",432,8,432,53,"nextIndex"],["effect",433,6,434,42]]],
     AppendEntriesRequest: ["Raft",42,42,[]],
     NextIndexChoices: ["Raft",232,232,[]],
     ForgottenNextIndexChoices: ["ForgottenRules",78,78,[]],
-    LoggedNextIndex: ["TraceOperators",89,93,[]],
-    LoggedNextIndexOf: ["TraceOperators",77,79,[]],
-    Event: ["TraceOperators",23,23,[]],
+    LoggedNextIndex: ["TraceOperators",86,90,[]],
+    LoggedNextIndexOf: ["TraceOperators",74,76,[]],
+    Event: ["TraceOperators",20,20,[]],
     EventAt: ["TraceData",54,54,[]],
-    PeerOf: ["TraceOperators",74,74,[]],
-    IsNextIndexChoice: ["TraceOperators",84,85,[["condition",85,3,85,23,"\\leq"],["condition",85,28,85,69,"\\in"]]],
+    PeerOf: ["TraceOperators",71,71,[]],
+    IsNextIndexChoice: ["TraceOperators",81,82,[["condition",82,3,82,23,"\\leq"],["condition",82,28,82,69,"\\in"]]],
+    DoHandleAppendEntriesRequest: ["RaftComplete",48,48,[["effect",48,40,48,71],["effect",48,76,48,88]]],
     HandleAppendEntriesRequest: ["Raft",442,469,[["guard",443,6,443,18],["guard",444,6,444,34,"="],["guard",445,6,445,13,"="],["guard",446,6,446,27],["condition",447,24,447,41],["condition",448,24,448,48],["condition",449,24,449,48],["condition",450,13,450,19],["effect",451,18,451,58,"log"],["effect",452,18,453,80,"commitIndex"],["effect",454,18,459,65],["effect",460,18,460,47],["effect",461,18,467,56],["effect",468,6,468,21],["effect",469,6,469,43]]],
     MayBeOverwritten: ["Raft",201,201,[["condition",201,27,201,42,"="],["condition",201,47,201,69,"/="]]],
     ForgottenMayBeOverwritten: ["ForgottenRules",51,51,[["condition",51,36,51,39]]],
@@ -1866,6 +1959,7 @@ export const text: ExplainedText = {
     HearLeader: ["Raft",315,319,[["effect",316,6,316,63,"currentTerm"],["effect",317,6,317,60,"votedFor"],["effect",318,6,318,95,"role"],["effect",319,6,319,33]]],
     RoleUnderLeader: ["Raft",193,193,[]],
     ForgottenRoleUnderLeader: ["ForgottenRules",43,43,[]],
+    DoHandleAppendEntriesResponse: ["RaftComplete",49,49,[["effect",49,40,49,72],["effect",49,77,49,89]]],
     HandleAppendEntriesResponse: ["Raft",473,488,[["guard",474,6,474,18],["guard",475,6,475,35,"="],["guard",476,6,476,13,"="],["condition",477,9,477,26],["effect",478,11,478,25],["condition",479,14,479,29,"="],["condition",479,34,479,59],["effect",482,18,482,71,"matchIndex"],["effect",484,20,484,70,"nextIndex"],["effect",485,18,485,25],["effect",486,18,487,56],["effect",488,11,488,16]]],
     ResponseIsOfThisTerm: ["Raft",223,223,[["condition",223,31,223,53,"="]]],
     ForgottenResponseIsOfThisTerm: ["ForgottenRules",69,69,[["condition",69,40,69,43]]],
@@ -1874,20 +1968,21 @@ export const text: ExplainedText = {
     MatchIndexAfter: ["Raft",229,229,[]],
     IndexAnswered: ["Raft",150,150,[]],
     ForgottenMatchIndexAfter: ["ForgottenRules",75,75,[]],
-    AdvanceCommitIndexInTrace: ["TraceOperators",124,125,[["condition",125,6,125,18],["effect",125,25,125,62],["effect",125,69,125,98]]],
-    AdvanceCommitIndexByVoters: ["RaftMembership",142,147,[["guard",143,6,143,21,"="],["guard",144,6,144,51,"\\in"],["guard",145,6,145,41],["guard",146,6,146,32],["effect",147,6,147,21]]],
+    DoAdvanceCommitIndex: ["RaftComplete",51,53,[["condition",52,9,52,21],["effect",52,28,52,63],["effect",52,70,52,97],["effect",53,6,53,14]]],
+    AdvanceCommitIndexByVoters: ["RaftMembership",154,159,[["guard",155,6,155,21,"="],["guard",156,6,156,51,"\\in"],["guard",157,6,157,41],["guard",158,6,158,32],["effect",159,6,159,21]]],
     HoldersOf: ["Raft",237,237,[]],
     ForgottenHoldersOf: ["ForgottenRules",83,84,[]],
     EntryIsOfThisTerm: ["Raft",240,240,[["condition",240,32,240,69,"="]]],
     ForgottenEntryIsOfThisTerm: ["ForgottenRules",87,87,[["condition",87,41,87,44]]],
     Commit: ["Raft",503,508,[["effect",504,6,504,53,"commitIndex"],["effect",505,6,505,44,"committed"],["effect",506,6,506,13],["effect",507,6,508,28]]],
     CommittedAfter: ["Raft",496,500,[]],
-    CommittedInPlace: ["TraceOperators",58,66,[]],
+    CommittedInPlace: ["TraceOperators",55,63,[]],
     AdvanceCommitIndex: ["Raft",511,516,[["guard",512,6,512,21,"="],["guard",513,6,513,51,"\\in"],["guard",514,6,514,36],["guard",515,6,515,32],["effect",516,6,516,21]]],
+    DoApply: ["RaftComplete",55,55,[["effect",55,22,55,36],["effect",55,41,55,49]]],
     Apply: ["Raft",519,525,[["guard",520,6,520,51,"\\in"],["guard",521,6,521,23],["effect",522,6,522,53,"lastApplied"],["effect",523,6,523,13],["effect",524,6,525,30]]],
     MayApply: ["Raft",249,249,[["condition",249,23,249,45,"\\leq"]]],
     ForgottenMayApply: ["ForgottenRules",96,96,[["condition",96,32,96,35]]],
-    RestartInTrace: ["TraceOperators",119,119,[["effect",119,35,119,56]]],
+    DoRestart: ["RaftComplete",62,62,[["effect",62,32,62,53],["effect",62,58,62,76]]],
     RestartFromSnapshot: ["RaftSnapshots",145,155,[["effect",146,6,146,73,"currentTerm"],["effect",147,6,147,67,"votedFor"],["effect",148,6,148,57,"log"],["effect",149,6,149,77,"snapshotIndex"],["effect",150,6,150,51,"role"],["effect",151,6,151,75,"commitIndex"],["effect",152,6,152,75,"lastApplied"],["effect",153,6,153,33],["effect",154,6,154,13],["effect",155,6,155,26]]],
     RecoveredCurrentTerm: ["Raft",266,266,[]],
     ForgottenRecoveredCurrentTerm: ["ForgottenRules",112,112,[]],
@@ -1898,20 +1993,24 @@ export const text: ExplainedText = {
     ForgottenRecoveredSnapshotIndex: ["ForgottenSnapshotRules",20,20,[]],
     RecoveredLog: ["Raft",268,268,[]],
     ForgottenRecoveredLog: ["ForgottenRules",118,118,[]],
+    DoCompactLog: ["RaftComplete",63,63,[["effect",63,32,63,51],["effect",63,56,63,73]]],
     CompactLog: ["RaftSnapshots",68,73,[["guard",69,6,69,53,"\\in"],["guard",70,6,70,25],["effect",71,6,71,57,"snapshotIndex"],["effect",72,6,72,13],["effect",73,6,73,60]]],
     MayCompact: ["RaftSnapshots",45,45,[["condition",45,25,45,47,"\\leq"]]],
     ForgottenMayCompact: ["ForgottenSnapshotRules",11,11,[["condition",11,34,11,37]]],
+    DoSendInstallSnapshot: ["RaftComplete",64,64,[["effect",64,32,64,56],["effect",64,61,64,78]]],
     SendInstallSnapshot: ["RaftSnapshots",89,103,[["guard",90,6,90,21,"="],["guard",91,6,91,19,"\\in"],["guard",92,6,92,25,">"],["effect",93,6,99,55],["effect",101,8,101,53,"nextIndex"],["effect",102,6,103,57]]],
     InstallSnapshotRequest: ["RaftSnapshots",25,25,[]],
     EntriesIncluded: ["RaftSnapshots",83,83,[]],
-    NoEntries: ["TraceOperators",46,46,[]],
+    NoEntries: ["TraceOperators",43,43,[]],
+    DoHandleInstallSnapshotRequest: ["RaftComplete",66,66,[["effect",66,41,66,74],["effect",66,79,66,97]]],
     HandleInstallSnapshotRequest: ["RaftSnapshots",108,138,[["guard",109,6,109,18],["guard",110,6,110,36,"="],["guard",111,6,111,13,"="],["guard",112,6,112,27],["condition",113,9,113,26],["condition",114,17,114,37],["effect",115,19,115,76],["condition",116,22,116,45],["effect",117,22,117,83,"commitIndex"],["effect",118,22,118,66],["effect",119,22,119,64,"log"],["effect",120,22,120,83,"commitIndex"],["effect",121,22,121,83,"lastApplied"],["effect",122,22,122,87,"snapshotIndex"],["effect",123,14,128,57],["effect",129,14,129,71],["effect",130,14,136,52],["effect",137,6,137,21],["effect",138,6,138,26]]],
     SnapshotIsNews: ["RaftSnapshots",49,49,[["condition",49,25,49,60,">"]]],
     ForgottenSnapshotIsNews: ["ForgottenSnapshotRules",14,14,[["condition",14,34,14,37]]],
     SnapshotMatchesLog: ["RaftSnapshots",53,55,[["condition",54,6,54,40,"\\leq"],["condition",55,6,55,61,"="]]],
     ForgottenSnapshotMatchesLog: ["ForgottenSnapshotRules",17,17,[["condition",17,38,17,42]]],
     LogOfSnapshot: ["RaftSnapshots",86,86,[]],
-    CommittedEntries: ["TraceOperators",47,47,[]],
+    CommittedEntries: ["TraceOperators",44,44,[]],
+    DoReadRequest: ["RaftComplete",73,73,[["effect",73,27,73,40],["effect",73,45,73,67]]],
     ReadRequest: ["RaftReads",106,114,[["guard",107,6,107,21,"="],["guard",108,6,108,26],["effect",109,6,112,63,"reads"],["effect",113,6,113,13],["effect",114,6,114,93]]],
     HasCommittedInTerm: ["RaftReads",62,62,[["condition",62,26,62,72,"="]]],
     ForgottenHasCommittedInTerm: ["ForgottenReadRules",11,11,[["condition",11,35,11,38]]],
@@ -1919,43 +2018,49 @@ export const text: ExplainedText = {
     ForgottenRoundOfRead: ["ForgottenReadRules",14,14,[]],
     IndexOfRead: ["RaftReads",68,68,[]],
     ForgottenIndexOfRead: ["ForgottenReadRules",17,17,[]],
+    DoConfirmLeadership: ["RaftComplete",74,74,[["effect",74,27,74,46],["effect",74,51,74,73]]],
     ConfirmLeadership: ["RaftReads",117,125,[["guard",118,6,118,21,"="],["effect",119,6,119,41,"round"],["effect",120,6,124,54],["effect",125,6,125,93]]],
     ConfirmLeadershipRequest: ["RaftReads",23,23,[]],
+    DoHandleConfirmLeadershipRequest: ["RaftComplete",76,77,[["effect",77,3,77,38],["effect",77,43,77,65]]],
     HandleConfirmLeadershipRequest: ["RaftReads",134,146,[["guard",135,6,135,18],["guard",136,6,136,38,"="],["guard",137,6,137,13,"="],["guard",138,6,138,27],["effect",139,6,139,21],["effect",140,6,144,45],["effect",145,6,145,24],["effect",146,6,146,61]]],
     ConfirmLeadershipResponse: ["RaftReads",24,24,[]],
     RoundConfirmed: ["RaftReads",130,130,[]],
+    DoHandleConfirmLeadershipResponse: ["RaftComplete",79,80,[["effect",80,3,80,39],["effect",80,44,80,66]]],
     HandleConfirmLeadershipResponse: ["RaftReads",149,159,[["guard",150,6,150,18],["guard",151,6,151,39,"="],["guard",152,6,152,13,"="],["condition",153,9,153,26],["effect",154,11,154,25],["effect",154,30,154,48],["condition",155,14,155,29,"="],["condition",155,34,155,63],["effect",156,14,156,85,"confirmedRound"],["effect",157,14,157,21],["effect",158,14,158,92],["effect",159,11,159,16],["effect",159,21,159,38]]],
     ConfirmationIsOfThisTerm: ["RaftReads",71,71,[["condition",71,35,71,57,"="]]],
     ForgottenConfirmationIsOfThisTerm: ["ForgottenReadRules",20,20,[["condition",20,44,20,47]]],
-    AnswerReadInTrace: ["TraceOperators",149,151,[["condition",151,8,151,20],["effect",151,27,151,53],["effect",151,60,151,78]]],
-    MostDemanding: ["TraceOperators",146,147,[]],
-    ReadsNamed: ["TraceOperators",144,144,[]],
-    AnswerReadByVoters: ["TraceOperators",128,133,[["guard",129,6,129,21,"="],["guard",130,6,130,22,"\\in"],["guard",131,6,131,43],["guard",132,6,132,23],["effect",133,6,133,20]]],
+    MostDemanding: ["TraceOperators",119,120,[]],
+    ReadsNamed: ["TraceOperators",117,117,[]],
+    DoAnswerRead: ["RaftComplete",90,92,[["condition",91,9,91,21],["effect",91,28,91,54],["effect",91,61,91,79],["effect",92,6,92,28]]],
+    AnswerReadByVoters: ["RaftComplete",83,88,[["guard",84,6,84,21,"="],["guard",85,6,85,22,"\\in"],["guard",86,6,86,43],["guard",87,6,87,23],["effect",88,6,88,20]]],
     ConfirmersOf: ["RaftReads",74,74,[]],
     ForgottenConfirmersOf: ["ForgottenReadRules",23,23,[]],
     MayAnswer: ["RaftReads",77,77,[["condition",77,23,77,50,"\\geq"]]],
     ForgottenMayAnswer: ["ForgottenReadRules",26,26,[["condition",26,32,26,35]]],
     Answer: ["RaftReads",166,170,[["effect",167,6,167,49,"reads"],["effect",168,6,168,39,"answered"],["effect",169,6,169,13],["effect",170,6,170,83]]],
     AnsweredAfter: ["RaftReads",162,163,[]],
-    LatestAnswer: ["TraceOperators",70,71,[]],
+    LatestAnswer: ["TraceOperators",67,68,[]],
     AnswerRead: ["RaftReads",173,178,[["guard",174,6,174,21,"="],["guard",175,6,175,22,"\\in"],["guard",176,6,176,38],["guard",177,6,177,23],["effect",178,6,178,20]]],
+    DoSendTimeoutNow: ["RaftComplete",99,99,[["effect",99,29,99,48],["effect",99,53,99,61]]],
     SendTimeoutNow: ["RaftLeadership",31,35,[["guard",32,6,32,21,"="],["guard",33,6,33,19,"\\in"],["effect",34,6,34,81],["effect",35,6,35,60]]],
     TimeoutNow: ["RaftLeadership",25,25,[]],
+    DoHandleTimeoutNow: ["RaftComplete",100,100,[["effect",100,29,100,50],["effect",100,55,100,67]]],
     HandleTimeoutNow: ["RaftLeadership",38,42,[["guard",39,6,39,18],["guard",40,6,40,24,"="],["guard",41,6,41,13,"="],["effect",42,6,42,15]]],
+    DoStepDown: ["RaftComplete",101,101,[["effect",101,29,101,39],["effect",101,44,101,56]]],
     StepDown: ["RaftLeadership",45,50,[["guard",46,6,46,21,"="],["effect",47,6,47,42,"role"],["effect",48,6,48,33],["effect",49,6,49,13],["effect",50,6,50,72]]],
-    ChangeConfigurationInTrace: ["TraceOperators",138,140,[["effect",139,6,139,47],["effect",140,6,140,76,"configurations"]]],
-    ChangeConfiguration: ["RaftMembership",165,169,[["guard",166,6,166,21,"="],["guard",167,6,167,31],["guard",168,6,168,23],["effect",169,6,169,36]]],
-    LatestChangeIsCommitted: ["RaftMembership",109,109,[["condition",109,31,109,80,"\\leq"]]],
+    DoChangeConfiguration: ["RaftComplete",103,103,[["guard",103,35,103,47],["effect",103,52,103,79],["effect",103,84,103,92]]],
+    ChangeConfiguration: ["RaftMembership",177,182,[["guard",178,6,178,21,"="],["guard",179,6,179,31],["guard",180,6,180,28],["guard",181,6,181,23],["effect",182,6,182,36]]],
+    LatestChangeIsCommitted: ["RaftMembership",120,120,[["condition",120,31,120,80,"\\leq"]]],
     ForgottenLatestChangeIsCommitted: ["ForgottenMembershipRules",23,23,[["condition",23,40,23,43]]],
-    MayFollow: ["RaftMembership",156,162,[["condition",158,10,158,21],["condition",158,28,158,53,"="],["condition",159,15,159,27],["condition",159,34,159,57,"="],["condition",160,15,160,24,"/="],["condition",161,15,161,54],["condition",162,15,162,30],["condition",162,35,162,55]]],
-    NewVotersAlone: ["RaftMembership",85,86,[]],
-    IsOneVoterApart: ["RaftMembership",112,112,[["condition",112,34,112,87,"\\leq"]]],
+    EveryChangeIsApplied: ["RaftMembership",87,87,[["condition",87,28,87,43],["condition",87,48,87,71,"="]]],
+    MayFollow: ["RaftMembership",168,174,[["condition",170,10,170,21],["condition",170,28,170,53,"="],["condition",171,15,171,27],["condition",171,34,171,57,"="],["condition",172,15,172,24,"/="],["condition",173,15,173,54],["condition",174,15,174,30],["condition",174,35,174,55]]],
+    NewVotersAlone: ["RaftMembership",96,97,[]],
+    IsOneVoterApart: ["RaftMembership",123,123,[["condition",123,34,123,87,"\\leq"]]],
     ForgottenIsOneVoterApart: ["ForgottenMembershipRules",26,26,[["condition",26,43,26,46]]],
-    GoesByApplied: ["RaftMembership",76,76,[["condition",76,21,76,25]]],
-    OwnTermIsCommitted: ["RaftMembership",118,118,[["condition",118,26,118,72,"="]]],
+    OwnTermIsCommitted: ["RaftMembership",129,129,[["condition",129,26,129,72,"="]]],
     ForgottenOwnTermIsCommitted: ["ForgottenMembershipRules",29,29,[["condition",29,35,29,38]]],
-    CommandOf: ["RaftMembership",79,79,[]],
-    LoggedCommand: ["TraceOperators",110,110,[]],
+    CommandOf: ["RaftMembership",90,90,[]],
+    LoggedCommand: ["TraceOperators",105,105,[]],
     ConfigurationsAfter: ["RaftMembershipHistory",28,31,[]],
     SnapshotMessageTypeOK: ["RaftSnapshots",35,37,[["condition",36,6,36,22,"\\in"],["condition",36,27,36,52,"\\in"],["condition",37,6,37,19,"\\in"],["condition",37,24,37,56,"\\in"],["condition",37,61,37,94,"\\in"]]],
     ReadMessageTypeOK: ["RaftReads",51,54,[["condition",52,6,52,22,"\\in"],["condition",52,27,52,52,"\\in"],["condition",52,57,52,70,"\\in"],["condition",53,6,54,63]]],
@@ -2017,13 +2122,13 @@ export const text: ExplainedText = {
     SeesWhatWasCommitted: ["RaftReads",216,216,[["condition",216,31,216,70,"\\geq"]]],
     OnlyLeadersHaveReads: ["RaftReads",223,223,[["all",223,25,223,61,"s"],["condition",223,43,223,61]]],
     HasReadsAsLeader: ["RaftReads",221,221,[["condition",221,24,221,39,"/="],["condition",221,44,221,56,"="],["condition",221,61,221,72,"="]]],
-    CommittedIsDurable: ["RaftMembership",247,250,[["all",248,3,250,65,"s"],["condition",249,5,249,79],["all",250,7,250,65,"index"],["condition",250,42,250,65]]],
-    CanDecide: ["RaftMembership",213,217,[["condition",214,6,214,91,">"],["condition",215,6,215,27],["condition",216,8,217,47,">"]]],
-    WouldVoteFor: ["RaftMembership",240,243,[["condition",242,10,242,32,">"],["condition",243,10,243,32,"="],["condition",243,37,243,60,"\\geq"]]],
-    OneChangeAtATime: ["RaftMembership",235,237,[["all",236,3,237,87,"s"],["condition",237,5,237,87,"\\leq"]]],
-    MajoritiesMeetAfter: ["TraceRaft",207,209,[["condition",208,3,208,18,"="],["condition",208,23,208,39,"="],["condition",208,44,208,83,"/="],["condition",209,5,209,59]]],
-    MajoritiesMeet: ["RaftMembership",221,223,[["all",222,3,223,68,"servers"],["condition",223,5,223,68]]],
+    CommittedIsDurable: ["RaftMembership",260,264,[["all",261,3,264,66,"s"],["condition",262,8,262,36],["condition",263,8,263,91],["all",264,8,264,66,"index"],["condition",264,43,264,66]]],
+    CanDecide: ["RaftMembership",226,230,[["condition",227,6,227,91,">"],["condition",228,6,228,27],["condition",229,8,230,47,">"]]],
+    WouldVoteFor: ["RaftMembership",253,256,[["condition",255,10,255,32,">"],["condition",256,10,256,32,"="],["condition",256,37,256,60,"\\geq"]]],
+    OneChangeAtATime: ["RaftMembership",248,250,[["all",249,3,250,87,"s"],["condition",250,5,250,87,"\\leq"]]],
+    MajoritiesMeetAfter: ["TraceRaft",212,214,[["condition",213,3,213,18,"="],["condition",213,23,213,39,"="],["condition",213,44,213,83,"/="],["condition",214,5,214,59]]],
+    MajoritiesMeet: ["RaftMembership",234,236,[["all",235,3,236,68,"servers"],["condition",236,5,236,68]]],
   },
-  actions: {"Timeout":"Timeout","HandleRequestVoteRequest":"HandleRequestVoteRequest","HandleRequestVoteResponse":"HandleRequestVoteResponse","BecomeLeader":"BecomeLeaderInTrace","ClientRequest":"ClientRequest","AppendNoOp":"AppendNoOp","SendAppendEntries":"SendAppendEntriesInTrace","HandleAppendEntriesRequest":"HandleAppendEntriesRequest","HandleAppendEntriesResponse":"HandleAppendEntriesResponse","AdvanceCommitIndex":"AdvanceCommitIndexInTrace","Apply":"Apply","Restart":"RestartInTrace","CompactLog":"CompactLog","SendInstallSnapshot":"SendInstallSnapshot","HandleInstallSnapshotRequest":"HandleInstallSnapshotRequest","ReadRequest":"ReadRequest","ConfirmLeadership":"ConfirmLeadership","HandleConfirmLeadershipRequest":"HandleConfirmLeadershipRequest","HandleConfirmLeadershipResponse":"HandleConfirmLeadershipResponse","AnswerRead":"AnswerReadInTrace","SendTimeoutNow":"SendTimeoutNow","HandleTimeoutNow":"HandleTimeoutNow","StepDown":"StepDown","ChangeConfiguration":"ChangeConfigurationInTrace"},
+  actions: {"Timeout":"Timeout","HandleRequestVoteRequest":"HandleRequestVoteRequest","HandleRequestVoteResponse":"HandleRequestVoteResponse","BecomeLeader":"BecomeLeaderByVoters","ClientRequest":"ClientRequest","AppendNoOp":"AppendNoOp","SendAppendEntries":"SendEntriesAfterSnapshot","HandleAppendEntriesRequest":"HandleAppendEntriesRequest","HandleAppendEntriesResponse":"HandleAppendEntriesResponse","AdvanceCommitIndex":"AdvanceCommitIndexByVoters","Apply":"Apply","Restart":"RestartFromSnapshot","CompactLog":"CompactLog","SendInstallSnapshot":"SendInstallSnapshot","HandleInstallSnapshotRequest":"HandleInstallSnapshotRequest","ReadRequest":"ReadRequest","ConfirmLeadership":"ConfirmLeadership","HandleConfirmLeadershipRequest":"HandleConfirmLeadershipRequest","HandleConfirmLeadershipResponse":"HandleConfirmLeadershipResponse","AnswerRead":"AnswerReadByVoters","SendTimeoutNow":"SendTimeoutNow","HandleTimeoutNow":"HandleTimeoutNow","StepDown":"StepDown","ChangeConfiguration":"ChangeConfiguration"},
   properties: {"TypeOK":["SnapshotMessageTypeOK","ReadMessageTypeOK","LeadershipMessageTypeOK","MessageTypeOK","IsLog","Entry","ServerTypeOK","ServerTypeOKButEntries","HistoryTypeOK","SnapshotsTypeOK","SnapshotTypeOKOf","ReadsTypeOK","ReadsTypeOKOf"],"CommitIndexWithinLog":["CommitIndexWithinLog"],"ElectionSafety":["ElectionSafety"],"LogMatching":["LogMatching","LogsMatch","CommonLength","EntriesMatch"],"LeaderCompleteness":["LeaderCompleteness","LeaderIsComplete","LeaderHolds","HoldsCommitted"],"StateMachineSafety":["StateMachineSafety","ServerIsSafe","HoldsCommitted"],"AppliedEntriesAgree":["AppliedEntriesAgree","AppliedIndexes"],"LeaderVotedForItself":["LeaderVotedForItself"],"CommittedOnMajority":["CommittedOnMajority","EntryIsOnMajority","IsTrueMajority","HoldsCommitted"],"AppliedIsCommitted":["AppliedIsCommitted"],"MatchIndexIsTrue":["MatchIndexIsTrue","MatchIndexIsTrueOf"],"NextIndexAboveMatchIndex":["NextIndexAboveMatchIndex","NextIndexAboveMatchIndexOf"],"LeaderAppendOnly":["LeaderAppendOnlyStep"],"OneVoteATerm":["OneVoteATermStep"],"TermGrows":["TermGrowsStep"],"TermsBeginWithElections":["TermsBeginWithElectionsStep"],"FollowersIssueNoRequests":["FollowersIssueNoRequestsStep","RequestTypes"],"OnlyOwnTermIsCounted":["OnlyOwnTermIsCountedStep"],"CommitIndexGrows":["CommitIndexGrowsOrReturnsStep","ReturnsToSnapshot","ExchangesNothing","RequestTypes"],"LastAppliedGrows":["LastAppliedGrowsOrReturnsStep","ReturnsToSnapshot","ExchangesNothing","RequestTypes"],"MatchIndexGrows":["MatchIndexGrowsStep"],"SnapshotIsApplied":["SnapshotIsApplied","SnapshotIsAppliedOf"],"SnapshotIsCommitted":["SnapshotIsCommitted","SnapshotIsCommittedOf"],"CompactedEntriesAgree":["CompactedEntriesAgree","AgreesWithCompacted","SaysTermOf"],"SnapshotIndexGrows":["SnapshotIndexGrowsStep"],"ReadsSeeWhatWasCommitted":["ReadsSeeWhatWasCommitted","SeesWhatWasCommitted"],"OnlyLeadersHaveReads":["OnlyLeadersHaveReads","HasReadsAsLeader"],"CommittedIsDurable":["CommittedIsDurable","CanDecide","WouldVoteFor","HoldsCommitted"],"OneChangeAtATime":["OneChangeAtATime"],"SuccessiveMajoritiesMeet":["MajoritiesMeetAfter","MajoritiesMeet","CanDecide"]},
 };

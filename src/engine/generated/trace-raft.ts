@@ -54,7 +54,7 @@ const same_3 = R.lazy(() => R.setOf([R.EMPTY_SET]));
 
 const same = R.lazy(() => R.difference(same_2(), same_3()));
 
-/** NoCommands, module TraceOperators, line 96. */
+/** NoCommands, module TraceOperators, line 93. */
 const NoCommands = R.lazy(() => R.EMPTY_SET);
 
 /** NetworkInit, module Network, line 20: makes states. */
@@ -215,6 +215,17 @@ function ReadsInit_start(now: State, then: () => void): void {
   }
 }
 
+/** CompleteInit, module RaftComplete, line 121: makes states. */
+function CompleteInit_start(now: State, then: () => void): void {
+  Init_start(now, () => {
+    SnapshotsInit_start(now, () => {
+      ReadsInit_start(now, () => {
+        then();
+      });
+    });
+  });
+}
+
 /** HistoryInit, module RaftMembershipHistory, line 12: makes states. */
 function HistoryInit_start(now: State, then: () => void): void {
   {
@@ -228,22 +239,11 @@ function HistoryInit_start(now: State, then: () => void): void {
   }
 }
 
-/** OthersInit, module TraceActions, line 28: makes states. */
-function OthersInit_start(now: State, then: () => void): void {
-  ReadsInit_start(now, () => {
+/** ProtocolInit, module TraceRaft, line 464: makes states. */
+function ProtocolInit_start(now: State, then: () => void): void {
+  CompleteInit_start(now, () => {
     HistoryInit_start(now, () => {
       then();
-    });
-  });
-}
-
-/** ProtocolInit, module TraceRaft, line 462: makes states. */
-function ProtocolInit_start(now: State, then: () => void): void {
-  Init_start(now, () => {
-    SnapshotsInit_start(now, () => {
-      OthersInit_start(now, () => {
-        then();
-      });
     });
   });
 }
@@ -266,11 +266,40 @@ function StandsIn(entries: Value, appended: Value): boolean {
   return (R.lessOrEqual(R.field(appended, field_index), R.Len(entries)) && R.equal(R.apply(entries, R.field(appended, field_index)), R.field(appended, field_entry)));
 }
 
-/** LatestChangeIsCommitted, module RaftMembership, line 109. */
+/** LatestChangeIsCommitted, module RaftMembership, line 120. */
 function LatestChangeIsCommitted(now: State, s: Value): boolean {
   if (isReplaced_LatestChangeIsCommitted) return ForgottenLatestChangeIsCommitted(s) as boolean;
 let entries!: Value, entries_3!: Value, indexes!: Value;
   return R.lessOrEqual((indexes = R.map(R.filter(now.configurations, (each_2) => StandsIn((entries_3 ??= (entries ??= R.apply(now.log, s))), each_2)), (appended_2) => R.field(appended_2, field_index)), (R.equal(indexes, R.EMPTY_SET) ? 0 : R.choose(indexes, (last) => R.forAll(indexes, (index) => R.lessOrEqual(index, last)), "module RaftMembership, line 65, column 35"))), R.apply(now.commitIndex, s));
+}
+
+const LoggedVariables_supplied = R.foreign(H, "LoggedVariables");
+
+/** LogsApplied, module TraceOperators, line 96. */
+function LogsApplied(now: State, s: Value): boolean {
+  return R.isIn("appliedConfiguration", LoggedVariables_supplied(now.trace, s));
+}
+
+/** LogOfMembers, module RaftMembership, line 77. */
+function LogOfMembers(now: State, s: Value): Value {
+  return (LogsApplied(now, s) ? R.SubSeq(R.apply(now.log, s), 1, R.apply(now.lastApplied, s)) : R.apply(now.log, s));
+}
+
+/** UnappliedChanges, module RaftMembership, line 80. */
+function UnappliedChanges(now: State, s: Value): Value {
+let entries!: Value;
+  return R.filter(R.map(R.filter(now.configurations, (each) => StandsIn((entries ??= R.apply(now.log, s)), each)), (appended) => R.field(appended, field_index)), (index) => R.greater(index, R.Len(LogOfMembers(now, s))));
+}
+
+/** EveryChangeIsApplied, module RaftMembership, line 87: makes states. */
+function EveryChangeIsApplied_step(now: State, _after: State, s: Value, then: () => void): void {
+  if (!LogsApplied(now, s)) {
+    then();
+  } else {
+    if ((R.equal(UnappliedChanges(now, s), R.EMPTY_SET)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(21, UnappliedChanges(now, s), R.EMPTY_SET))) {
+      then();
+    }
+  }
 }
 
 const shape_voters_newVoters_learners = R.recordShape(["voters","newVoters","learners"]);
@@ -287,33 +316,21 @@ function ForgottenConfigurationOf(now: State, _s: Value): Value {
 
 const isReplaced_ConfigurationOf = R.isReplaced(C, "ConfigurationOf");
 
-const LoggedVariables_supplied = R.foreign(H, "LoggedVariables");
-
-/** LogsApplied, module TraceOperators, line 100. */
-function LogsApplied(now: State, s: Value): boolean {
-  return R.isIn("appliedConfiguration", LoggedVariables_supplied(now.trace, s));
-}
-
-/** LogInForce, module TraceOperators, line 101. */
-function LogInForce(now: State, s: Value): Value {
-  return (LogsApplied(now, s) ? R.SubSeq(R.apply(now.log, s), 1, R.apply(now.lastApplied, s)) : R.apply(now.log, s));
-}
-
-/** ConfigurationOf, module RaftMembership, line 95. */
+/** ConfigurationOf, module RaftMembership, line 106. */
 function ConfigurationOf(now: State, s: Value): Value {
   if (isReplaced_ConfigurationOf) return ForgottenConfigurationOf(now, s);
 let entries!: Value, entries_2!: Value, entries_3!: Value, entries_5!: Value, indexes!: Value, index_2!: Value;
-  return (index_2 = (indexes = R.map(R.filter(now.configurations, (each_2) => StandsIn((entries_5 ??= (entries_3 ??= (entries ??= LogInForce(now, s)))), each_2)), (appended_2) => R.field(appended_2, field_index)), (R.equal(indexes, R.EMPTY_SET) ? 0 : R.choose(indexes, (last) => R.forAll(indexes, (index) => R.lessOrEqual(index, last)), "module RaftMembership, line 65, column 35"))), (R.equal(index_2, 0) ? InitialConfiguration() : R.field(R.choose(now.configurations, (appended_3) => (R.equal(R.field(appended_3, field_index), index_2) && R.equal(R.field(appended_3, field_entry), R.apply((entries_2 ??= (entries ??= LogInForce(now, s))), index_2))), "module RaftMembershipHistory, line 24, column 9"), field_configuration)));
+  return (index_2 = (indexes = R.map(R.filter(now.configurations, (each_2) => StandsIn((entries_5 ??= (entries_3 ??= (entries ??= LogOfMembers(now, s)))), each_2)), (appended_2) => R.field(appended_2, field_index)), (R.equal(indexes, R.EMPTY_SET) ? 0 : R.choose(indexes, (last) => R.forAll(indexes, (index) => R.lessOrEqual(index, last)), "module RaftMembership, line 65, column 35"))), (R.equal(index_2, 0) ? InitialConfiguration() : R.field(R.choose(now.configurations, (appended_3) => (R.equal(R.field(appended_3, field_index), index_2) && R.equal(R.field(appended_3, field_entry), R.apply((entries_2 ??= (entries ??= LogOfMembers(now, s))), index_2))), "module RaftMembershipHistory, line 24, column 9"), field_configuration)));
 }
 
 const field_newVoters = R.fieldName("newVoters");
 
-/** IsJoint, module RaftMembership, line 82. */
+/** IsJoint, module RaftMembership, line 93. */
 function IsJoint(configuration: Value): boolean {
   return !R.equal(R.field(configuration, field_newVoters), R.EMPTY_SET);
 }
 
-/** NewVotersAlone, module RaftMembership, line 85. */
+/** NewVotersAlone, module RaftMembership, line 96. */
 function NewVotersAlone(configuration: Value): Value {
 let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
   return (base_2 = R.changeable((base = R.changeable(configuration), place = R.placeOf(base, "voters"), place < 0 ? base : R.replaced(base, place, R.field(configuration, field_newVoters)))), place_2 = R.placeOf(base_2, "newVoters"), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.EMPTY_SET));
@@ -328,7 +345,7 @@ function ForgottenIsOneVoterApart(_voters: Value, _next: Value): boolean {
 
 const isReplaced_IsOneVoterApart = R.isReplaced(C, "IsOneVoterApart");
 
-/** IsOneVoterApart, module RaftMembership, line 112. */
+/** IsOneVoterApart, module RaftMembership, line 123. */
 function IsOneVoterApart(voters: Value, next: Value): boolean {
   if (isReplaced_IsOneVoterApart) return ForgottenIsOneVoterApart(voters, next) as boolean;
   return R.lessOrEqual(R.Cardinality(R.union(R.difference(voters, next), R.difference(next, voters))), 1);
@@ -341,33 +358,33 @@ function ForgottenOwnTermIsCommitted(_s: Value): boolean {
 
 const isReplaced_OwnTermIsCommitted = R.isReplaced(C, "OwnTermIsCommitted");
 
-/** OwnTermIsCommitted, module RaftMembership, line 118. */
+/** OwnTermIsCommitted, module RaftMembership, line 129. */
 function OwnTermIsCommitted(now: State, s: Value): boolean {
   if (isReplaced_OwnTermIsCommitted) return ForgottenOwnTermIsCommitted(s) as boolean;
 let index!: Value;
   return R.equal((index = R.apply(now.commitIndex, s), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term))), R.apply(now.currentTerm, s));
 }
 
-/** MayFollow, module RaftMembership, line 156: makes states. */
+/** MayFollow, module RaftMembership, line 168: makes states. */
 function MayFollow_step(now: State, _after: State, s: Value, next: Value, then: () => void): void {
   let now_!: Value;
   now_ = ConfigurationOf(now, s);
   if (IsJoint(now_)) {
-    if ((R.equal(next, NewVotersAlone(now_))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(20, next, NewVotersAlone(now_)))) {
+    if ((R.equal(next, NewVotersAlone(now_))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(22, next, NewVotersAlone(now_)))) {
       then();
     }
   } else {
     if (IsJoint(next)) {
-      if ((R.equal(R.field(next, field_voters), R.field(now_, field_voters))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(21, R.field(next, field_voters), R.field(now_, field_voters)))) {
+      if ((R.equal(R.field(next, field_voters), R.field(now_, field_voters))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(23, R.field(next, field_voters), R.field(now_, field_voters)))) {
         then();
       }
     } else {
-      if ((!R.equal(next, now_)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(22, next, now_))) {
-        if ((IsOneVoterApart(R.field(now_, field_voters), R.field(next, field_voters))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(23))) {
-          if ((LogsApplied(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(24, s))) {
+      if ((!R.equal(next, now_)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(24, next, now_))) {
+        if ((IsOneVoterApart(R.field(now_, field_voters), R.field(next, field_voters))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(25))) {
+          if ((LogsApplied(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(26, s))) {
             then();
           }
-          if ((OwnTermIsCommitted(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(25, s))) {
+          if ((OwnTermIsCommitted(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(27, s))) {
             then();
           }
         }
@@ -378,7 +395,7 @@ function MayFollow_step(now: State, _after: State, s: Value, next: Value, then: 
 
 const EventAt_supplied = R.foreign(H, "EventAt");
 
-/** Event, module TraceOperators, line 23. */
+/** Event, module TraceOperators, line 20. */
 function Event(now: State): Value {
   return EventAt_supplied(now.trace, R.add(now.position, 1));
 }
@@ -393,7 +410,7 @@ const field_received = R.fieldName("received");
 
 const field_kept = R.fieldName("kept");
 
-/** SendAndForget, module TraceOperators, line 35: makes states. */
+/** SendAndForget, module TraceOperators, line 32: makes states. */
 function SendAndForget_step(now: State, after: State, new_: Value, then: () => void): void {
   let e!: Value, forgotten!: Value;
   {
@@ -415,6 +432,30 @@ function SendAndForget_step(now: State, after: State, new_: Value, then: () => v
   }
 }
 
+/** KeepsRole, module RaftComplete, line 21: makes states. */
+function KeepsRole_step(now: State, after: State, then: () => void): void {
+  {
+    const snapshotIndexBefore = after.snapshotIndex;
+    const roundBefore = after.round;
+    const confirmedRoundBefore = after.confirmedRound;
+    const readsBefore = after.reads;
+    const answeredBefore = after.answered;
+    if (R.agree(snapshotIndexBefore, now.snapshotIndex) && R.agree(roundBefore, now.round) && R.agree(confirmedRoundBefore, now.confirmedRound) && R.agree(readsBefore, now.reads) && R.agree(answeredBefore, now.answered)) {
+      after.snapshotIndex = now.snapshotIndex;
+      after.round = now.round;
+      after.confirmedRound = now.confirmedRound;
+      after.reads = now.reads;
+      after.answered = now.answered;
+      then();
+      after.snapshotIndex = snapshotIndexBefore;
+      after.round = roundBefore;
+      after.confirmedRound = confirmedRoundBefore;
+      after.reads = readsBefore;
+      after.answered = answeredBefore;
+    }
+  }
+}
+
 /** LastIndex, module Raft, line 141. */
 function LastIndex(now: State, s: Value): number {
   return R.Len(R.apply(now.log, s));
@@ -425,71 +466,6 @@ const shape_index_entry_configuration = R.recordShape(["index","entry","configur
 /** ConfigurationsAfter, module RaftMembershipHistory, line 28. */
 function ConfigurationsAfter(now: State, s: Value, command: Value, configuration: Value): Value {
   return R.union(now.configurations, R.setOf([R.record(shape_index_entry_configuration, [R.add(LastIndex(now, s), 1), R.record(shape_term_command, [R.apply(now.currentTerm, s), command]), configuration])]));
-}
-
-/** ChangeConfigurationInTrace, module TraceOperators, line 138: makes states. */
-function ChangeConfigurationInTrace_step(now: State, after: State, e: Value, s: Value, then: () => void): void {
-  let next!: Value;
-  if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(18, R.apply(now.role, s), "Leader"))) {
-    if ((LatestChangeIsCommitted(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(19, s))) {
-      MayFollow_step(now, after, s, (next ??= R.apply(R.field(e, field_configuration), 1)), () => {
-        let base!: runtime.FunctionValue, place!: number;
-        {
-          const logBefore = after.log;
-          const logAfter = (base = R.changeable(now.log), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.Append(R.valueAt(base, place), R.record(shape_term_command, [R.apply(now.currentTerm, s), R.field(Event(now), field_command)]))));
-          if (R.agree(logBefore, logAfter)) {
-            after.log = logAfter;
-            SendAndForget_step(now, after, R.EMPTY_SET, () => {
-              {
-                const currentTermBefore = after.currentTerm;
-                const votedForBefore = after.votedFor;
-                const roleBefore = after.role;
-                const commitIndexBefore = after.commitIndex;
-                const lastAppliedBefore = after.lastApplied;
-                const votesGrantedBefore = after.votesGranted;
-                const nextIndexBefore = after.nextIndex;
-                const matchIndexBefore = after.matchIndex;
-                const electionsBefore = after.elections;
-                const committedBefore = after.committed;
-                if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(roleBefore, now.role) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(nextIndexBefore, now.nextIndex) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                  after.currentTerm = now.currentTerm;
-                  after.votedFor = now.votedFor;
-                  after.role = now.role;
-                  after.commitIndex = now.commitIndex;
-                  after.lastApplied = now.lastApplied;
-                  after.votesGranted = now.votesGranted;
-                  after.nextIndex = now.nextIndex;
-                  after.matchIndex = now.matchIndex;
-                  after.elections = now.elections;
-                  after.committed = now.committed;
-                  {
-                    const configurationsBefore = after.configurations;
-                    const configurationsAfter = ConfigurationsAfter(now, s, R.field(e, field_command), R.apply(R.field(e, field_configuration), 1));
-                    if (R.agree(configurationsBefore, configurationsAfter)) {
-                      after.configurations = configurationsAfter;
-                      then();
-                      after.configurations = configurationsBefore;
-                    }
-                  }
-                  after.currentTerm = currentTermBefore;
-                  after.votedFor = votedForBefore;
-                  after.role = roleBefore;
-                  after.commitIndex = commitIndexBefore;
-                  after.lastApplied = lastAppliedBefore;
-                  after.votesGranted = votesGrantedBefore;
-                  after.nextIndex = nextIndexBefore;
-                  after.matchIndex = matchIndexBefore;
-                  after.elections = electionsBefore;
-                  after.committed = committedBefore;
-                }
-              }
-            });
-            after.log = logBefore;
-          }
-        }
-      });
-    }
-  }
 }
 
 const field_action = R.fieldName("action");
@@ -527,7 +503,7 @@ function VolatileStateEndsWithRole_step(now: State, after: State, s: Value, then
 /** StepDown, module RaftLeadership, line 45: makes states. */
 function StepDown_step(now: State, after: State, s: Value, then: () => void): void {
   let base!: runtime.FunctionValue, place!: number;
-  if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(45, R.apply(now.role, s), "Leader"))) {
+  if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(47, R.apply(now.role, s), "Leader"))) {
     {
       const roleBefore = after.role;
       const roleAfter = (base = R.changeable(now.role), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, "Follower"));
@@ -626,6 +602,29 @@ function ReadsEndWithRole_step(now: State, after: State, s: Value, then: () => v
   }
 }
 
+/** MayEndRole, module RaftComplete, line 22: makes states. */
+function MayEndRole_step(now: State, after: State, s: Value, then: () => void): void {
+  ReadsEndWithRole_step(now, after, s, () => {
+    {
+      const snapshotIndexBefore = after.snapshotIndex;
+      if (R.agree(snapshotIndexBefore, now.snapshotIndex)) {
+        after.snapshotIndex = now.snapshotIndex;
+        then();
+        after.snapshotIndex = snapshotIndexBefore;
+      }
+    }
+  });
+}
+
+/** DoStepDown, module RaftComplete, line 101: makes states. */
+function DoStepDown_step(now: State, after: State, s: Value, then: () => void): void {
+  StepDown_step(now, after, s, () => {
+    MayEndRole_step(now, after, s, () => {
+      then();
+    });
+  });
+}
+
 /** CanReceive, module Network, line 26. */
 function CanReceive(now: State, m: Value): boolean {
   return R.isIn(m, now.messages);
@@ -669,7 +668,7 @@ const shape_type_from_to_term_lastLogIndex_lastLogTerm = R.recordShape(["type","
 /** Timeout, module Raft, line 331: makes states. */
 function Timeout_step(now: State, after: State, s: Value, then: () => void): void {
   let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number, base_4!: runtime.FunctionValue, place_4!: number;
-  if ((!R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(70, R.apply(now.role, s), "Leader"))) {
+  if ((!R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(72, R.apply(now.role, s), "Leader"))) {
     {
       const currentTermBefore = after.currentTerm;
       const currentTermAfter = (base = R.changeable(now.currentTerm), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, TermOfElection(now, s)));
@@ -735,9 +734,9 @@ function Timeout_step(now: State, after: State, s: Value, then: () => void): voi
 
 /** HandleTimeoutNow, module RaftLeadership, line 38: makes states. */
 function HandleTimeoutNow_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
-  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(67, m))) {
-    if ((R.equal(R.field(m, field_type), "TimeoutNow")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(68, R.field(m, field_type), "TimeoutNow"))) {
-      if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(69, R.field(m, field_to), s))) {
+  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(69, m))) {
+    if ((R.equal(R.field(m, field_type), "TimeoutNow")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(70, R.field(m, field_type), "TimeoutNow"))) {
+      if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(71, R.field(m, field_to), s))) {
         Timeout_step(now, after, s, () => {
           then();
         });
@@ -746,20 +745,29 @@ function HandleTimeoutNow_step(now: State, after: State, s: Value, m: Value, the
   }
 }
 
+/** DoHandleTimeoutNow, module RaftComplete, line 100: makes states. */
+function DoHandleTimeoutNow_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
+  HandleTimeoutNow_step(now, after, s, m, () => {
+    MayEndRole_step(now, after, s, () => {
+      then();
+    });
+  });
+}
+
 const shape_type_from_to_term = R.recordShape(["type","from","to","term"]);
 
 const field_round = R.fieldName("round");
 
 const field_readRound = R.fieldName("readRound");
 
-/** ReadsNamed, module TraceOperators, line 144. */
+/** ReadsNamed, module TraceOperators, line 117. */
 function ReadsNamed(now: State, e: Value, s: Value): Value {
   return R.filter(R.apply(now.reads, s), (read) => (R.equal(R.field(read, field_round), R.field(e, field_readRound)) && R.equal(R.field(read, field_index), R.field(e, field_index))));
 }
 
 const field_committedBefore = R.fieldName("committedBefore");
 
-/** MostDemanding, module TraceOperators, line 146. */
+/** MostDemanding, module TraceOperators, line 119. */
 function MostDemanding(some: Value): Value {
   return R.filter(some, (read) => R.forAll(some, (other) => R.lessOrEqual(R.field(other, field_committedBefore), R.field(read, field_committedBefore))));
 }
@@ -784,7 +792,7 @@ function ForgottenVoterSets(configuration: Value): Value {
 
 const isReplaced_VoterSets = R.isReplaced(C, "VoterSets");
 
-/** VoterSets, module RaftMembership, line 98. */
+/** VoterSets, module RaftMembership, line 109. */
 function VoterSets(configuration: Value): Value {
   if (isReplaced_VoterSets) return ForgottenVoterSets(configuration);
   return (IsJoint(configuration) ? R.setOf([R.field(configuration, field_voters), R.field(configuration, field_newVoters)]) : R.setOf([R.field(configuration, field_voters)]));
@@ -797,7 +805,7 @@ function ForgottenCountsItself(_s: Value, _voters: Value): boolean {
 
 const isReplaced_CountsItself = R.isReplaced(C, "CountsItself");
 
-/** CountsItself, module RaftMembership, line 106. */
+/** CountsItself, module RaftMembership, line 117. */
 function CountsItself(s: Value, voters: Value): boolean {
   if (isReplaced_CountsItself) return ForgottenCountsItself(s, voters) as boolean;
   return R.isIn(s, voters);
@@ -812,13 +820,13 @@ function ForgottenCountsPeer(now: State, s: Value, p: Value, voters: Value): boo
 
 const isReplaced_CountsPeer = R.isReplaced(C, "CountsPeer");
 
-/** CountsPeer, module RaftMembership, line 103. */
+/** CountsPeer, module RaftMembership, line 114. */
 function CountsPeer(now: State, s: Value, p: Value, voters: Value): boolean {
   if (isReplaced_CountsPeer) return ForgottenCountsPeer(now, s, p, voters) as boolean;
   return R.isIn(p, voters);
 }
 
-/** IsMajorityOf, module RaftMembership, line 126. */
+/** IsMajorityOf, module RaftMembership, line 137. */
 function IsMajorityOf(now: State, voters: Value, s: Value, servers: Value): boolean {
 let counted!: Value;
   counted = R.filter(servers, (p_2) => (R.equal(p_2, s) ? CountsItself(s, voters) : CountsPeer(now, s, p_2, voters)));
@@ -840,7 +848,7 @@ function MayAnswer(now: State, s: Value, read: Value): boolean {
 
 const shape_committedBefore_lastApplied = R.recordShape(["committedBefore","lastApplied"]);
 
-/** LatestAnswer, module TraceOperators, line 70. */
+/** LatestAnswer, module TraceOperators, line 67. */
 function LatestAnswer(now: State, s: Value, read: Value): Value {
   return R.setOf([R.record(shape_committedBefore_lastApplied, [R.field(read, field_committedBefore), R.apply(now.lastApplied, s)])]);
 }
@@ -912,13 +920,13 @@ function Answer_step(now: State, after: State, s: Value, read: Value, then: () =
   }
 }
 
-/** AnswerReadByVoters, module TraceOperators, line 128: makes states. */
+/** AnswerReadByVoters, module RaftComplete, line 83: makes states. */
 function AnswerReadByVoters_step(now: State, after: State, s: Value, read: Value, then: () => void): void {
   let servers!: Value;
-  if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(103, R.apply(now.role, s), "Leader"))) {
-    if ((R.isIn(read, R.apply(now.reads, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(104, read, R.apply(now.reads, s)))) {
-      if ((R.forAll(VoterSets(ConfigurationOf(now, s)), (voters) => IsMajorityOf(now, voters, s, (servers ??= ConfirmersOf(now, s, read))))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(105))) {
-        if ((MayAnswer(now, s, read)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(106, s, read))) {
+  if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(100, R.apply(now.role, s), "Leader"))) {
+    if ((R.isIn(read, R.apply(now.reads, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(101, read, R.apply(now.reads, s)))) {
+      if ((R.forAll(VoterSets(ConfigurationOf(now, s)), (voters) => IsMajorityOf(now, voters, s, (servers ??= ConfirmersOf(now, s, read))))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(102))) {
+        if ((MayAnswer(now, s, read)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(103, s, read))) {
           Answer_step(now, after, s, read, () => {
             then();
           });
@@ -943,10 +951,10 @@ function IsMajority(servers: Value): boolean {
 
 /** AnswerRead, module RaftReads, line 173: makes states. */
 function AnswerRead_step(now: State, after: State, s: Value, read: Value, then: () => void): void {
-  if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(122, R.apply(now.role, s), "Leader"))) {
-    if ((R.isIn(read, R.apply(now.reads, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(123, read, R.apply(now.reads, s)))) {
-      if ((IsMajority(ConfirmersOf(now, s, read))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(124))) {
-        if ((MayAnswer(now, s, read)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(125, s, read))) {
+  if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(119, R.apply(now.role, s), "Leader"))) {
+    if ((R.isIn(read, R.apply(now.reads, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(120, read, R.apply(now.reads, s)))) {
+      if ((IsMajority(ConfirmersOf(now, s, read))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(121))) {
+        if ((MayAnswer(now, s, read)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(122, s, read))) {
           Answer_step(now, after, s, read, () => {
             then();
           });
@@ -956,16 +964,26 @@ function AnswerRead_step(now: State, after: State, s: Value, read: Value, then: 
   }
 }
 
-/** AnswerReadInTrace, module TraceOperators, line 149: makes states. */
-function AnswerReadInTrace_step(now: State, after: State, e: Value, s: Value, then: () => void): void {
-  for (const read of R.enumerated(MostDemanding(ReadsNamed(now, e, s)))) {
+/** DoAnswerRead, module RaftComplete, line 90: makes states. */
+function DoAnswerRead_step(now: State, after: State, s: Value, read: Value, then: () => void): void {
+  {
+    const following = () => {
+      {
+        const snapshotIndexBefore = after.snapshotIndex;
+        if (R.agree(snapshotIndexBefore, now.snapshotIndex)) {
+          after.snapshotIndex = now.snapshotIndex;
+          then();
+          after.snapshotIndex = snapshotIndexBefore;
+        }
+      }
+    };
     if (R.truth(MembersChange)) {
       AnswerReadByVoters_step(now, after, s, read, () => {
-        then();
+        following();
       });
     } else {
       AnswerRead_step(now, after, s, read, () => {
-        then();
+        following();
       });
     }
   }
@@ -1140,9 +1158,9 @@ function Ignore_step(now: State, after: State, then: () => void): void {
 /** HandleConfirmLeadershipResponse, module RaftReads, line 149: makes states. */
 function HandleConfirmLeadershipResponse_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
   let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
-  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(128, m))) {
-    if ((R.equal(R.field(m, field_type), "ConfirmLeadershipResponse")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(129, R.field(m, field_type), "ConfirmLeadershipResponse"))) {
-      if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(130, R.field(m, field_to), s))) {
+  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(124, m))) {
+    if ((R.equal(R.field(m, field_type), "ConfirmLeadershipResponse")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(125, R.field(m, field_type), "ConfirmLeadershipResponse"))) {
+      if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(126, R.field(m, field_to), s))) {
         if (TermIsLarger(now, s, m)) {
           AdoptTerm_step(now, after, s, m, () => {
             ReadsEndWithRole_step(now, after, s, () => {
@@ -1235,6 +1253,20 @@ function HandleConfirmLeadershipResponse_step(now: State, after: State, s: Value
   }
 }
 
+/** DoHandleConfirmLeadershipResponse, module RaftComplete, line 79: makes states. */
+function DoHandleConfirmLeadershipResponse_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
+  HandleConfirmLeadershipResponse_step(now, after, s, m, () => {
+    {
+      const snapshotIndexBefore = after.snapshotIndex;
+      if (R.agree(snapshotIndexBefore, now.snapshotIndex)) {
+        after.snapshotIndex = now.snapshotIndex;
+        then();
+        after.snapshotIndex = snapshotIndexBefore;
+      }
+    }
+  });
+}
+
 /** ForgottenMayBeOverwritten, module ForgottenRules, line 51. */
 function ForgottenMayBeOverwritten(_s: Value, _m: Value): boolean {
   return true;
@@ -1315,10 +1347,10 @@ const shape_type_from_to_term_round = R.recordShape(["type","from","to","term","
 
 /** HandleConfirmLeadershipRequest, module RaftReads, line 134: makes states. */
 function HandleConfirmLeadershipRequest_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
-  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(171, m))) {
-    if ((R.equal(R.field(m, field_type), "ConfirmLeadershipRequest")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(172, R.field(m, field_type), "ConfirmLeadershipRequest"))) {
-      if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(173, R.field(m, field_to), s))) {
-        if ((MayBeOverwritten(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(174, s, m))) {
+  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(167, m))) {
+    if ((R.equal(R.field(m, field_type), "ConfirmLeadershipRequest")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(168, R.field(m, field_type), "ConfirmLeadershipRequest"))) {
+      if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(169, R.field(m, field_to), s))) {
+        if ((MayBeOverwritten(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(170, s, m))) {
           HearLeader_step(now, after, s, m, () => {
             SendAndForget_step(now, after, R.setOf([R.record(shape_type_from_to_term_round, ["ConfirmLeadershipResponse", s, R.field(m, field_from), TermAfter(now, s, m), RoundConfirmed(now, s, m)])]), () => {
               ReadsEndWithRole_step(now, after, s, () => {
@@ -1351,10 +1383,24 @@ function HandleConfirmLeadershipRequest_step(now: State, after: State, s: Value,
   }
 }
 
+/** DoHandleConfirmLeadershipRequest, module RaftComplete, line 76: makes states. */
+function DoHandleConfirmLeadershipRequest_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
+  HandleConfirmLeadershipRequest_step(now, after, s, m, () => {
+    {
+      const snapshotIndexBefore = after.snapshotIndex;
+      if (R.agree(snapshotIndexBefore, now.snapshotIndex)) {
+        after.snapshotIndex = now.snapshotIndex;
+        then();
+        after.snapshotIndex = snapshotIndexBefore;
+      }
+    }
+  });
+}
+
 /** ConfirmLeadership, module RaftReads, line 117: makes states. */
 function ConfirmLeadership_step(now: State, after: State, s: Value, then: () => void): void {
   let base!: runtime.FunctionValue, place!: number;
-  if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(185, R.apply(now.role, s), "Leader"))) {
+  if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(181, R.apply(now.role, s), "Leader"))) {
     {
       const roundBefore = after.round;
       const roundAfter = (base = R.changeable(now.round), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.add(R.valueAt(base, place), 1)));
@@ -1415,6 +1461,20 @@ function ConfirmLeadership_step(now: State, after: State, s: Value, then: () => 
   }
 }
 
+/** DoConfirmLeadership, module RaftComplete, line 74: makes states. */
+function DoConfirmLeadership_step(now: State, after: State, s: Value, then: () => void): void {
+  ConfirmLeadership_step(now, after, s, () => {
+    {
+      const snapshotIndexBefore = after.snapshotIndex;
+      if (R.agree(snapshotIndexBefore, now.snapshotIndex)) {
+        after.snapshotIndex = now.snapshotIndex;
+        then();
+        after.snapshotIndex = snapshotIndexBefore;
+      }
+    }
+  });
+}
+
 /** ForgottenHasCommittedInTerm, module ForgottenReadRules, line 11. */
 function ForgottenHasCommittedInTerm(_s: Value): boolean {
   return true;
@@ -1460,8 +1520,8 @@ const shape_round_index_committedBefore = R.recordShape(["round","index","commit
 /** ReadRequest, module RaftReads, line 106: makes states. */
 function ReadRequest_step(now: State, after: State, s: Value, then: () => void): void {
   let base!: runtime.FunctionValue, place!: number;
-  if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(203, R.apply(now.role, s), "Leader"))) {
-    if ((HasCommittedInTerm(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(204, s))) {
+  if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(199, R.apply(now.role, s), "Leader"))) {
+    if ((HasCommittedInTerm(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(200, s))) {
       {
         const readsBefore = after.reads;
         const readsAfter = (base = R.changeable(now.reads), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.union(R.valueAt(base, place), R.setOf([R.record(shape_round_index_committedBefore, [RoundOfRead(now, s), IndexOfRead(now, s), R.Len(now.committed)])]))));
@@ -1523,6 +1583,20 @@ function ReadRequest_step(now: State, after: State, s: Value, then: () => void):
   }
 }
 
+/** DoReadRequest, module RaftComplete, line 73: makes states. */
+function DoReadRequest_step(now: State, after: State, s: Value, then: () => void): void {
+  ReadRequest_step(now, after, s, () => {
+    {
+      const snapshotIndexBefore = after.snapshotIndex;
+      if (R.agree(snapshotIndexBefore, now.snapshotIndex)) {
+        after.snapshotIndex = now.snapshotIndex;
+        then();
+        after.snapshotIndex = snapshotIndexBefore;
+      }
+    }
+  });
+}
+
 /** ForgottenSnapshotIsNews, module ForgottenSnapshotRules, line 14. */
 function ForgottenSnapshotIsNews(_s: Value, _m: Value): boolean {
   return true;
@@ -1556,7 +1630,7 @@ let index!: Value;
   return (R.lessOrEqual(R.field(m, field_lastIncludedIndex), LastIndex(now, s)) && R.equal((index = R.field(m, field_lastIncludedIndex), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term))), R.field(m, field_lastIncludedTerm)));
 }
 
-/** CommittedEntries, module TraceOperators, line 47. */
+/** CommittedEntries, module TraceOperators, line 44. */
 function CommittedEntries(now: State, m: Value): Value {
   return R.makeFunction(R.interval(1, R.field(m, field_lastIncludedIndex)), (index) => R.field(R.apply(now.committed, index), field_entry));
 }
@@ -1566,10 +1640,10 @@ const shape_type_from_to_term_success_prevLogIndex_lastLogIndex = R.recordShape(
 /** HandleInstallSnapshotRequest, module RaftSnapshots, line 108: makes states. */
 function HandleInstallSnapshotRequest_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
   let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number, base_4!: runtime.FunctionValue, place_4!: number, base_5!: runtime.FunctionValue, place_5!: number;
-  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(222, m))) {
-    if ((R.equal(R.field(m, field_type), "InstallSnapshotRequest")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(223, R.field(m, field_type), "InstallSnapshotRequest"))) {
-      if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(224, R.field(m, field_to), s))) {
-        if ((MayBeOverwritten(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(225, s, m))) {
+  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(218, m))) {
+    if ((R.equal(R.field(m, field_type), "InstallSnapshotRequest")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(219, R.field(m, field_type), "InstallSnapshotRequest"))) {
+      if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(220, R.field(m, field_to), s))) {
+        if ((MayBeOverwritten(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(221, s, m))) {
           {
             const following = () => {
               HearLeader_step(now, after, s, m, () => {
@@ -1700,26 +1774,35 @@ function HandleInstallSnapshotRequest_step(now: State, after: State, s: Value, m
   }
 }
 
-/** NoEntries, module TraceOperators, line 46. */
+/** DoHandleInstallSnapshotRequest, module RaftComplete, line 66: makes states. */
+function DoHandleInstallSnapshotRequest_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
+  HandleInstallSnapshotRequest_step(now, after, s, m, () => {
+    ReadsEndWithRole_step(now, after, s, () => {
+      then();
+    });
+  });
+}
+
+/** NoEntries, module TraceOperators, line 43. */
 function NoEntries(_s: Value): Value {
   return R.EMPTY_TUPLE;
 }
 
 const shape_type_from_to_term_lastIncludedIndex_lastIncludedTerm_included = R.recordShape(["type","from","to","term","lastIncludedIndex","lastIncludedTerm","included"]);
 
-/** PeerOf, module TraceOperators, line 74. */
+/** PeerOf, module TraceOperators, line 71. */
 function PeerOf(e: Value): Value {
   return (R.equal(R.field(e, field_received), R.EMPTY_TUPLE) ? R.field(e, field_to) : R.field(R.apply(R.field(e, field_received), 1), field_from));
 }
 
 const field_nextIndex = R.fieldName("nextIndex");
 
-/** LoggedNextIndexOf, module TraceOperators, line 77. */
+/** LoggedNextIndexOf, module TraceOperators, line 74. */
 function LoggedNextIndexOf(now: State, e: Value, s: Value, peer: Value): Value {
   return ((!R.equal(R.field(e, field_nextIndex), R.EMPTY_TUPLE) && R.isIn(peer, R.domain(R.apply(R.field(e, field_nextIndex), 1)))) ? R.apply(R.apply(R.field(e, field_nextIndex), 1), peer) : R.apply(R.apply(now.nextIndex, s), peer));
 }
 
-/** LoggedNextIndex, module TraceOperators, line 89. */
+/** LoggedNextIndex, module TraceOperators, line 86. */
 function LoggedNextIndex(now: State, s: Value, match: Value): Value {
 let next!: Value;
   return (R.isIn("nextIndex", LoggedVariables_supplied(now.trace, s)) ? ((!R.lessOrEqual(match, LastIndex(now, s)) || R.isInInterval((next ??= LoggedNextIndexOf(now, Event(now), s, PeerOf(Event(now)))), R.add(match, 1), R.add(LastIndex(now, s), 1))) ? R.setOf([(next ??= LoggedNextIndexOf(now, Event(now), s, PeerOf(Event(now))))]) : R.EMPTY_SET) : R.setOf([R.add(match, 1)]));
@@ -1741,8 +1824,8 @@ function MayCompact(now: State, s: Value, index: Value): boolean {
 /** CompactLog, module RaftSnapshots, line 68: makes states. */
 function CompactLog_step(now: State, after: State, s: Value, index: Value, then: () => void): void {
   let base!: runtime.FunctionValue, place!: number;
-  if ((R.isInInterval(index, R.add(R.apply(now.snapshotIndex, s), 1), LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(265, index, R.interval(R.add(R.apply(now.snapshotIndex, s), 1), LastIndex(now, s))))) {
-    if ((MayCompact(now, s, index)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(266, s, index))) {
+  if ((R.isInInterval(index, R.add(R.apply(now.snapshotIndex, s), 1), LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(261, index, R.interval(R.add(R.apply(now.snapshotIndex, s), 1), LastIndex(now, s))))) {
+    if ((MayCompact(now, s, index)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(262, s, index))) {
       {
         const snapshotIndexBefore = after.snapshotIndex;
         const snapshotIndexAfter = (base = R.changeable(now.snapshotIndex), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, index));
@@ -1793,6 +1876,29 @@ function CompactLog_step(now: State, after: State, s: Value, index: Value, then:
       }
     }
   }
+}
+
+/** DoCompactLog, module RaftComplete, line 63: makes states. */
+function DoCompactLog_step(now: State, after: State, s: Value, index: Value, then: () => void): void {
+  CompactLog_step(now, after, s, index, () => {
+    {
+      const roundBefore = after.round;
+      const confirmedRoundBefore = after.confirmedRound;
+      const readsBefore = after.reads;
+      const answeredBefore = after.answered;
+      if (R.agree(roundBefore, now.round) && R.agree(confirmedRoundBefore, now.confirmedRound) && R.agree(readsBefore, now.reads) && R.agree(answeredBefore, now.answered)) {
+        after.round = now.round;
+        after.confirmedRound = now.confirmedRound;
+        after.reads = now.reads;
+        after.answered = now.answered;
+        then();
+        after.round = roundBefore;
+        after.confirmedRound = confirmedRoundBefore;
+        after.reads = readsBefore;
+        after.answered = answeredBefore;
+      }
+    }
+  });
 }
 
 /** ForgottenRecoveredCurrentTerm, module ForgottenRules, line 112. */
@@ -1928,10 +2034,12 @@ function RestartFromSnapshot_step(now: State, after: State, s: Value, then: () =
   }
 }
 
-/** RestartInTrace, module TraceOperators, line 119: makes states. */
-function RestartInTrace_step(now: State, after: State, _e: Value, s: Value, then: () => void): void {
+/** DoRestart, module RaftComplete, line 62: makes states. */
+function DoRestart_step(now: State, after: State, s: Value, then: () => void): void {
   RestartFromSnapshot_step(now, after, s, () => {
-    then();
+    ReadsEndWithRole_step(now, after, s, () => {
+      then();
+    });
   });
 }
 
@@ -1951,8 +2059,8 @@ function MayApply(now: State, s: Value, index: Value): boolean {
 /** Apply, module Raft, line 519: makes states. */
 function Apply_step(now: State, after: State, s: Value, index: Value, then: () => void): void {
   let base!: runtime.FunctionValue, place!: number;
-  if ((R.isInInterval(index, R.add(R.apply(now.lastApplied, s), 1), LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(294, index, R.interval(R.add(R.apply(now.lastApplied, s), 1), LastIndex(now, s))))) {
-    if ((MayApply(now, s, index)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(295, s, index))) {
+  if ((R.isInInterval(index, R.add(R.apply(now.lastApplied, s), 1), LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(290, index, R.interval(R.add(R.apply(now.lastApplied, s), 1), LastIndex(now, s))))) {
+    if ((MayApply(now, s, index)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(291, s, index))) {
       {
         const lastAppliedBefore = after.lastApplied;
         const lastAppliedAfter = (base = R.changeable(now.lastApplied), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, index));
@@ -2002,6 +2110,15 @@ function Apply_step(now: State, after: State, s: Value, index: Value, then: () =
   }
 }
 
+/** DoApply, module RaftComplete, line 55: makes states. */
+function DoApply_step(now: State, after: State, s: Value, index: Value, then: () => void): void {
+  Apply_step(now, after, s, index, () => {
+    KeepsRole_step(now, after, () => {
+      then();
+    });
+  });
+}
+
 /** ForgottenHoldersOf, module ForgottenRules, line 83. */
 function ForgottenHoldersOf(now: State, s: Value, index: Value): Value {
   return R.union(R.setOf([s]), R.filter(Peers(s), (p) => R.greaterOrEqual(R.apply(R.apply(now.matchIndex, s), p), R.subtract(index, 1))));
@@ -2035,137 +2152,13 @@ function Min(a: Value, b: Value): Value {
 
 const shape_term_entry = R.recordShape(["term","entry"]);
 
-/** CommittedInPlace, module TraceOperators, line 58. */
+/** CommittedInPlace, module TraceOperators, line 55. */
 function CommittedInPlace(now: State, s: Value, index: Value): Value {
 let known!: number, isInPlace!: boolean, lowered!: Value;
   known = R.Len(now.committed);
   isInPlace = (R.equal(known, 0) || R.lessOrEqual(R.field(R.apply(now.committed, Min(known, index)), field_term), R.apply(now.currentTerm, s)));
   lowered = ((isInPlace && !R.truth(WholeProperties)) ? now.committed : R.makeFunction(R.interval(1, known), (i_2) => { let base_2!: runtime.FunctionValue, place_2!: number; return (R.lessOrEqual(i_2, index) ? (base_2 = R.changeable(R.apply(now.committed, i_2)), place_2 = R.placeOf(base_2, "term"), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, Min(R.valueAt(base_2, place_2), R.apply(now.currentTerm, s)))) : R.apply(now.committed, i_2)); }));
   return R.concat(lowered, R.makeFunction(R.interval(1, R.subtract(index, known)), (i_3) => R.record(shape_term_entry, [R.apply(now.currentTerm, s), R.apply(R.apply(now.log, s), R.add(known, i_3))])));
-}
-
-/** AdvanceCommitIndexInTrace, module TraceOperators, line 124: makes states. */
-function AdvanceCommitIndexInTrace_step(now: State, after: State, e: Value, s: Value, then: () => void): void {
-  let index!: Value, servers!: Value, index_2!: Value, base!: runtime.FunctionValue, place!: number, index_3!: Value, index_4!: Value, base_2!: runtime.FunctionValue, place_2!: number;
-  if (R.truth(MembersChange)) {
-    if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(313, R.apply(now.role, s), "Leader"))) {
-      if ((R.isInInterval((index ??= R.field(e, field_index)), R.add(R.apply(now.commitIndex, s), 1), LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(314, (index ??= R.field(e, field_index)), R.interval(R.add(R.apply(now.commitIndex, s), 1), LastIndex(now, s))))) {
-        if ((R.forAll(VoterSets(ConfigurationOf(now, s)), (voters) => IsMajorityOf(now, voters, s, (servers ??= HoldersOf(now, s, (index ??= R.field(e, field_index))))))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(315))) {
-          if ((EntryIsOfThisTerm(now, s, (index ??= R.field(e, field_index)))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(316))) {
-            {
-              const commitIndexBefore = after.commitIndex;
-              const commitIndexAfter = (base = R.changeable(now.commitIndex), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, (index_2 ??= (index ??= R.field(e, field_index)))));
-              if (R.agree(commitIndexBefore, commitIndexAfter)) {
-                after.commitIndex = commitIndexAfter;
-                {
-                  const committedBefore = after.committed;
-                  const committedAfter = CommittedInPlace(now, s, (index_2 ??= (index ??= R.field(e, field_index))));
-                  if (R.agree(committedBefore, committedAfter)) {
-                    after.committed = committedAfter;
-                    SendAndForget_step(now, after, R.EMPTY_SET, () => {
-                      {
-                        const currentTermBefore = after.currentTerm;
-                        const votedForBefore = after.votedFor;
-                        const logBefore = after.log;
-                        const roleBefore = after.role;
-                        const lastAppliedBefore = after.lastApplied;
-                        const votesGrantedBefore = after.votesGranted;
-                        const nextIndexBefore = after.nextIndex;
-                        const matchIndexBefore = after.matchIndex;
-                        const electionsBefore = after.elections;
-                        if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(logBefore, now.log) && R.agree(roleBefore, now.role) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(nextIndexBefore, now.nextIndex) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections)) {
-                          after.currentTerm = now.currentTerm;
-                          after.votedFor = now.votedFor;
-                          after.log = now.log;
-                          after.role = now.role;
-                          after.lastApplied = now.lastApplied;
-                          after.votesGranted = now.votesGranted;
-                          after.nextIndex = now.nextIndex;
-                          after.matchIndex = now.matchIndex;
-                          after.elections = now.elections;
-                          then();
-                          after.currentTerm = currentTermBefore;
-                          after.votedFor = votedForBefore;
-                          after.log = logBefore;
-                          after.role = roleBefore;
-                          after.lastApplied = lastAppliedBefore;
-                          after.votesGranted = votesGrantedBefore;
-                          after.nextIndex = nextIndexBefore;
-                          after.matchIndex = matchIndexBefore;
-                          after.elections = electionsBefore;
-                        }
-                      }
-                    });
-                    after.committed = committedBefore;
-                  }
-                }
-                after.commitIndex = commitIndexBefore;
-              }
-            }
-          }
-        }
-      }
-    }
-  } else {
-    if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(328, R.apply(now.role, s), "Leader"))) {
-      if ((R.isInInterval((index_3 ??= R.field(e, field_index)), R.add(R.apply(now.commitIndex, s), 1), LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(329, (index_3 ??= R.field(e, field_index)), R.interval(R.add(R.apply(now.commitIndex, s), 1), LastIndex(now, s))))) {
-        if ((IsMajority(HoldersOf(now, s, (index_3 ??= R.field(e, field_index))))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(330))) {
-          if ((EntryIsOfThisTerm(now, s, (index_3 ??= R.field(e, field_index)))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(331))) {
-            {
-              const commitIndexBefore_2 = after.commitIndex;
-              const commitIndexAfter_2 = (base_2 = R.changeable(now.commitIndex), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, (index_4 ??= (index_3 ??= R.field(e, field_index)))));
-              if (R.agree(commitIndexBefore_2, commitIndexAfter_2)) {
-                after.commitIndex = commitIndexAfter_2;
-                {
-                  const committedBefore_2 = after.committed;
-                  const committedAfter_2 = CommittedInPlace(now, s, (index_4 ??= (index_3 ??= R.field(e, field_index))));
-                  if (R.agree(committedBefore_2, committedAfter_2)) {
-                    after.committed = committedAfter_2;
-                    SendAndForget_step(now, after, R.EMPTY_SET, () => {
-                      {
-                        const currentTermBefore_2 = after.currentTerm;
-                        const votedForBefore_2 = after.votedFor;
-                        const logBefore_2 = after.log;
-                        const roleBefore_2 = after.role;
-                        const lastAppliedBefore_2 = after.lastApplied;
-                        const votesGrantedBefore_2 = after.votesGranted;
-                        const nextIndexBefore_2 = after.nextIndex;
-                        const matchIndexBefore_2 = after.matchIndex;
-                        const electionsBefore_2 = after.elections;
-                        if (R.agree(currentTermBefore_2, now.currentTerm) && R.agree(votedForBefore_2, now.votedFor) && R.agree(logBefore_2, now.log) && R.agree(roleBefore_2, now.role) && R.agree(lastAppliedBefore_2, now.lastApplied) && R.agree(votesGrantedBefore_2, now.votesGranted) && R.agree(nextIndexBefore_2, now.nextIndex) && R.agree(matchIndexBefore_2, now.matchIndex) && R.agree(electionsBefore_2, now.elections)) {
-                          after.currentTerm = now.currentTerm;
-                          after.votedFor = now.votedFor;
-                          after.log = now.log;
-                          after.role = now.role;
-                          after.lastApplied = now.lastApplied;
-                          after.votesGranted = now.votesGranted;
-                          after.nextIndex = now.nextIndex;
-                          after.matchIndex = now.matchIndex;
-                          after.elections = now.elections;
-                          then();
-                          after.currentTerm = currentTermBefore_2;
-                          after.votedFor = votedForBefore_2;
-                          after.log = logBefore_2;
-                          after.role = roleBefore_2;
-                          after.lastApplied = lastAppliedBefore_2;
-                          after.votesGranted = votesGrantedBefore_2;
-                          after.nextIndex = nextIndexBefore_2;
-                          after.matchIndex = matchIndexBefore_2;
-                          after.elections = electionsBefore_2;
-                        }
-                      }
-                    });
-                    after.committed = committedBefore_2;
-                  }
-                }
-                after.commitIndex = commitIndexBefore_2;
-              }
-            }
-          }
-        }
-      }
-    }
-  }
 }
 
 /** ForgottenResponseIsOfThisTerm, module ForgottenRules, line 69. */
@@ -2221,9 +2214,9 @@ function MatchIndexAfter(now: State, s: Value, m: Value): Value {
 /** HandleAppendEntriesResponse, module Raft, line 473: makes states. */
 function HandleAppendEntriesResponse_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
   let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
-  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(349, m))) {
-    if ((R.equal(R.field(m, field_type), "AppendEntriesResponse")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(350, R.field(m, field_type), "AppendEntriesResponse"))) {
-      if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(351, R.field(m, field_to), s))) {
+  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(335, m))) {
+    if ((R.equal(R.field(m, field_type), "AppendEntriesResponse")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(336, R.field(m, field_type), "AppendEntriesResponse"))) {
+      if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(337, R.field(m, field_to), s))) {
         if (TermIsLarger(now, s, m)) {
           AdoptTerm_step(now, after, s, m, () => {
             then();
@@ -2292,6 +2285,15 @@ function HandleAppendEntriesResponse_step(now: State, after: State, s: Value, m:
       }
     }
   }
+}
+
+/** DoHandleAppendEntriesResponse, module RaftComplete, line 49: makes states. */
+function DoHandleAppendEntriesResponse_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
+  HandleAppendEntriesResponse_step(now, after, s, m, () => {
+    MayEndRole_step(now, after, s, () => {
+      then();
+    });
+  });
 }
 
 /** ForgottenPreviousEntryExists, module ForgottenRules, line 54. */
@@ -2412,10 +2414,10 @@ function AcknowledgedIndex(now: State, s: Value, m: Value): number {
 /** HandleAppendEntriesRequest, module Raft, line 442: makes states. */
 function HandleAppendEntriesRequest_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
   let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
-  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(365, m))) {
-    if ((R.equal(R.field(m, field_type), "AppendEntriesRequest")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(366, R.field(m, field_type), "AppendEntriesRequest"))) {
-      if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(367, R.field(m, field_to), s))) {
-        if ((MayBeOverwritten(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(368, s, m))) {
+  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(350, m))) {
+    if ((R.equal(R.field(m, field_type), "AppendEntriesRequest")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(351, R.field(m, field_type), "AppendEntriesRequest"))) {
+      if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(352, R.field(m, field_to), s))) {
+        if ((MayBeOverwritten(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(353, s, m))) {
           {
             const following = () => {
               HearLeader_step(now, after, s, m, () => {
@@ -2477,78 +2479,18 @@ function HandleAppendEntriesRequest_step(now: State, after: State, s: Value, m: 
   }
 }
 
+/** DoHandleAppendEntriesRequest, module RaftComplete, line 48: makes states. */
+function DoHandleAppendEntriesRequest_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
+  HandleAppendEntriesRequest_step(now, after, s, m, () => {
+    MayEndRole_step(now, after, s, () => {
+      then();
+    });
+  });
+}
+
 const field_count = R.fieldName("count");
 
 const shape_type_from_to_term_prevLogIndex_prevLogTerm_entries_leaderCommit = R.recordShape(["type","from","to","term","prevLogIndex","prevLogTerm","entries","leaderCommit"]);
-
-/** SendAppendEntriesInTrace, module TraceOperators, line 118: makes states. */
-function SendAppendEntriesInTrace_step(now: State, after: State, e: Value, s: Value, then: () => void): void {
-  let p!: Value, prevLogIndex!: Value, count!: Value, p_2!: Value, prevLogIndex_2!: Value, count_2!: Value, index!: Value;
-  prevLogIndex = R.field(e, field_prevLogIndex);
-  if ((R.greaterOrEqual(prevLogIndex, R.apply(now.snapshotIndex, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(378, prevLogIndex, R.apply(now.snapshotIndex, s)))) {
-    if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(379, R.apply(now.role, s), "Leader"))) {
-      if ((R.isIn((p_2 ??= (p ??= R.field(e, field_to))), Peers(s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(380, (p_2 ??= (p ??= R.field(e, field_to))), Peers(s)))) {
-        if ((R.lessOrEqual(R.add((prevLogIndex_2 ??= prevLogIndex), (count_2 ??= (count ??= R.field(e, field_count)))), LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(381, R.add((prevLogIndex_2 ??= prevLogIndex), (count_2 ??= (count ??= R.field(e, field_count)))), LastIndex(now, s)))) {
-          SendAndForget_step(now, after, R.setOf([R.record(shape_type_from_to_term_prevLogIndex_prevLogTerm_entries_leaderCommit, ["AppendEntriesRequest", s, (p_2 ??= (p ??= R.field(e, field_to))), R.apply(now.currentTerm, s), (prevLogIndex_2 ??= prevLogIndex), (index = (prevLogIndex_2 ??= prevLogIndex), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term))), R.SubSeq(R.apply(now.log, s), R.add((prevLogIndex_2 ??= prevLogIndex), 1), R.add((prevLogIndex_2 ??= prevLogIndex), (count_2 ??= (count ??= R.field(e, field_count))))), R.apply(now.commitIndex, s)])]), () => {
-            for (const next of R.enumerated(LoggedNextIndex(now, s, R.apply(R.apply(now.matchIndex, s), (p_2 ??= (p ??= R.field(e, field_to))))))) {
-              let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
-              {
-                const nextIndexBefore = after.nextIndex;
-                const nextIndexAfter = (base = R.changeable(now.nextIndex), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, (base_2 = R.changeable(R.valueAt(base, place)), place_2 = R.placeOf(base_2, (p_2 ??= (p ??= R.field(e, field_to)))), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, next))));
-                if (R.agree(nextIndexBefore, nextIndexAfter)) {
-                  after.nextIndex = nextIndexAfter;
-                  {
-                    const currentTermBefore = after.currentTerm;
-                    const votedForBefore = after.votedFor;
-                    const logBefore = after.log;
-                    const roleBefore = after.role;
-                    const commitIndexBefore = after.commitIndex;
-                    const lastAppliedBefore = after.lastApplied;
-                    const votesGrantedBefore = after.votesGranted;
-                    const matchIndexBefore = after.matchIndex;
-                    const electionsBefore = after.elections;
-                    const committedBefore = after.committed;
-                    if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(logBefore, now.log) && R.agree(roleBefore, now.role) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                      after.currentTerm = now.currentTerm;
-                      after.votedFor = now.votedFor;
-                      after.log = now.log;
-                      after.role = now.role;
-                      after.commitIndex = now.commitIndex;
-                      after.lastApplied = now.lastApplied;
-                      after.votesGranted = now.votesGranted;
-                      after.matchIndex = now.matchIndex;
-                      after.elections = now.elections;
-                      after.committed = now.committed;
-                      {
-                        const snapshotIndexBefore = after.snapshotIndex;
-                        if (R.agree(snapshotIndexBefore, now.snapshotIndex)) {
-                          after.snapshotIndex = now.snapshotIndex;
-                          then();
-                          after.snapshotIndex = snapshotIndexBefore;
-                        }
-                      }
-                      after.currentTerm = currentTermBefore;
-                      after.votedFor = votedForBefore;
-                      after.log = logBefore;
-                      after.role = roleBefore;
-                      after.commitIndex = commitIndexBefore;
-                      after.lastApplied = lastAppliedBefore;
-                      after.votesGranted = votesGrantedBefore;
-                      after.matchIndex = matchIndexBefore;
-                      after.elections = electionsBefore;
-                      after.committed = committedBefore;
-                    }
-                  }
-                  after.nextIndex = nextIndexBefore;
-                }
-              }
-            }
-          });
-        }
-      }
-    }
-  }
-}
 
 /** AppendEntry, module Raft, line 400: makes states. */
 function AppendEntry_step(now: State, after: State, s: Value, command: Value, then: () => void): void {
@@ -2602,13 +2544,22 @@ function AppendEntry_step(now: State, after: State, s: Value, command: Value, th
 
 /** AppendNoOp, module Raft, line 411: makes states. */
 function AppendNoOp_step(now: State, after: State, s: Value, then: () => void): void {
-  if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(399, R.apply(now.role, s), "Leader"))) {
-    if ((!R.equal(LastTerm(now, s), R.apply(now.currentTerm, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(400, LastTerm(now, s), R.apply(now.currentTerm, s)))) {
+  if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(383, R.apply(now.role, s), "Leader"))) {
+    if ((!R.equal(LastTerm(now, s), R.apply(now.currentTerm, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(384, LastTerm(now, s), R.apply(now.currentTerm, s)))) {
       AppendEntry_step(now, after, s, NoOp, () => {
         then();
       });
     }
   }
+}
+
+/** DoAppendNoOp, module RaftComplete, line 43: makes states. */
+function DoAppendNoOp_step(now: State, after: State, s: Value, then: () => void): void {
+  AppendNoOp_step(now, after, s, () => {
+    KeepsRole_step(now, after, () => {
+      then();
+    });
+  });
 }
 
 /** ForgottenTakesCommands, module ForgottenRules, line 48. */
@@ -2622,6 +2573,17 @@ const isReplaced_TakesCommands = R.isReplaced(C, "TakesCommands");
 function TakesCommands(now: State, s: Value): boolean {
   if (isReplaced_TakesCommands) return ForgottenTakesCommands(s) as boolean;
   return R.equal(R.apply(now.role, s), "Leader");
+}
+
+/** AtMostOneChangeIsUnapplied, module RaftMembership, line 84: makes states. */
+function AtMostOneChangeIsUnapplied_step(now: State, _after: State, s: Value, then: () => void): void {
+  if (!LogsApplied(now, s)) {
+    then();
+  } else {
+    if ((R.forAll(UnappliedChanges(now, s), (i) => R.forAll(UnappliedChanges(now, s), (j) => R.equal(i, j)))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(412))) {
+      then();
+    }
+  }
 }
 
 const shape_term_leader = R.recordShape(["term","leader"]);
@@ -2696,13 +2658,15 @@ function Lead_step(now: State, after: State, s: Value, then: () => void): void {
   }
 }
 
-/** BecomeLeaderByVoters, module RaftMembership, line 136: makes states. */
+/** BecomeLeaderByVoters, module RaftMembership, line 147: makes states. */
 function BecomeLeaderByVoters_step(now: State, after: State, s: Value, then: () => void): void {
   let servers!: Value;
-  if ((R.equal(R.apply(now.role, s), "Candidate")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(436, R.apply(now.role, s), "Candidate"))) {
-    if ((R.forAll(VoterSets(ConfigurationOf(now, s)), (voters) => IsMajorityOf(now, voters, s, (servers ??= R.apply(now.votesGranted, s))))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(437))) {
-      Lead_step(now, after, s, () => {
-        then();
+  if ((R.equal(R.apply(now.role, s), "Candidate")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(410, R.apply(now.role, s), "Candidate"))) {
+    if ((R.forAll(VoterSets(ConfigurationOf(now, s)), (voters) => IsMajorityOf(now, voters, s, (servers ??= R.apply(now.votesGranted, s))))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(411))) {
+      AtMostOneChangeIsUnapplied_step(now, after, s, () => {
+        Lead_step(now, after, s, () => {
+          then();
+        });
       });
     }
   }
@@ -2710,8 +2674,8 @@ function BecomeLeaderByVoters_step(now: State, after: State, s: Value, then: () 
 
 /** BecomeLeader, module Raft, line 389: makes states. */
 function BecomeLeader_step(now: State, after: State, s: Value, then: () => void): void {
-  if ((R.equal(R.apply(now.role, s), "Candidate")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(449, R.apply(now.role, s), "Candidate"))) {
-    if ((IsMajority(R.apply(now.votesGranted, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(450))) {
+  if ((R.equal(R.apply(now.role, s), "Candidate")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(424, R.apply(now.role, s), "Candidate"))) {
+    if ((IsMajority(R.apply(now.votesGranted, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(425))) {
       Lead_step(now, after, s, () => {
         then();
       });
@@ -2719,15 +2683,19 @@ function BecomeLeader_step(now: State, after: State, s: Value, then: () => void)
   }
 }
 
-/** BecomeLeaderInTrace, module TraceOperators, line 122: makes states. */
-function BecomeLeaderInTrace_step(now: State, after: State, _e: Value, s: Value, then: () => void): void {
+/** DoBecomeLeader, module RaftComplete, line 33: makes states. */
+function DoBecomeLeader_step(now: State, after: State, s: Value, then: () => void): void {
   if (R.truth(MembersChange)) {
     BecomeLeaderByVoters_step(now, after, s, () => {
-      then();
+      MayEndRole_step(now, after, s, () => {
+        then();
+      });
     });
   } else {
     BecomeLeader_step(now, after, s, () => {
-      then();
+      MayEndRole_step(now, after, s, () => {
+        then();
+      });
     });
   }
 }
@@ -2763,9 +2731,9 @@ function VoteIsGranted(m: Value): Value {
 /** HandleRequestVoteResponse, module Raft, line 365: makes states. */
 function HandleRequestVoteResponse_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
   let base!: runtime.FunctionValue, place!: number;
-  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(453, m))) {
-    if ((R.equal(R.field(m, field_type), "RequestVoteResponse")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(454, R.field(m, field_type), "RequestVoteResponse"))) {
-      if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(455, R.field(m, field_to), s))) {
+  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(427, m))) {
+    if ((R.equal(R.field(m, field_type), "RequestVoteResponse")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(428, R.field(m, field_type), "RequestVoteResponse"))) {
+      if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(429, R.field(m, field_to), s))) {
         if (TermIsLarger(now, s, m)) {
           AdoptTerm_step(now, after, s, m, () => {
             then();
@@ -2826,6 +2794,15 @@ function HandleRequestVoteResponse_step(now: State, after: State, s: Value, m: V
       }
     }
   }
+}
+
+/** DoHandleRequestVoteResponse, module RaftComplete, line 31: makes states. */
+function DoHandleRequestVoteResponse_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
+  HandleRequestVoteResponse_step(now, after, s, m, () => {
+    MayEndRole_step(now, after, s, () => {
+      then();
+    });
+  });
 }
 
 /** ForgottenVoteIsFree, module ForgottenRules, line 31. */
@@ -2889,9 +2866,9 @@ const shape_type_from_to_term_voteGranted = R.recordShape(["type","from","to","t
 /** HandleRequestVoteRequest, module Raft, line 346: makes states. */
 function HandleRequestVoteRequest_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
   let granted!: boolean, base!: runtime.FunctionValue, place!: number;
-  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(469, m))) {
-    if ((R.equal(R.field(m, field_type), "RequestVoteRequest")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(470, R.field(m, field_type), "RequestVoteRequest"))) {
-      if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(471, R.field(m, field_to), s))) {
+  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(442, m))) {
+    if ((R.equal(R.field(m, field_type), "RequestVoteRequest")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(443, R.field(m, field_type), "RequestVoteRequest"))) {
+      if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(444, R.field(m, field_to), s))) {
         {
           const votedForBefore = after.votedFor;
           const votedForAfter = (base = R.changeable(now.votedFor), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, ((granted ??= (!TermIsStale(now, s, m) && VoteIsFree(s, m, VoteAfter(now, s, m)) && LogIsUpToDate(now, s, m))) ? R.field(m, field_from) : VoteAfter(now, s, m))));
@@ -2946,98 +2923,96 @@ function HandleRequestVoteRequest_step(now: State, after: State, s: Value, m: Va
   }
 }
 
+/** DoHandleRequestVoteRequest, module RaftComplete, line 30: makes states. */
+function DoHandleRequestVoteRequest_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
+  HandleRequestVoteRequest_step(now, after, s, m, () => {
+    MayEndRole_step(now, after, s, () => {
+      then();
+    });
+  });
+}
+
+/** DoTimeout, module RaftComplete, line 29: makes states. */
+function DoTimeout_step(now: State, after: State, s: Value, then: () => void): void {
+  Timeout_step(now, after, s, () => {
+    MayEndRole_step(now, after, s, () => {
+      then();
+    });
+  });
+}
+
 /** Take, module TraceActions, line 31: makes states. */
 function Take_step(now: State, after: State, e: Value, s: Value, then: () => void): void {
-  let p!: Value, p_2!: Value, index!: Value, command!: Value, base_3!: runtime.FunctionValue, place_3!: number;
+  let next!: Value, next_2!: Value, p!: Value, p_2!: Value, p_3!: Value, p_4!: Value, index!: Value, index_2!: Value, index_3!: Value, servers!: Value, index_4!: Value, base_4!: runtime.FunctionValue, place_4!: number, index_5!: Value, index_6!: Value, base_5!: runtime.FunctionValue, place_5!: number, p_5!: Value, prevLogIndex!: Value, count!: Value, p_6!: Value, prevLogIndex_2!: Value, count_2!: Value, p_7!: Value, prevLogIndex_3!: Value, count_3!: Value, index_7!: Value, command!: Value, command_2!: Value, base_8!: runtime.FunctionValue, place_8!: number;
   R.currentStep.action = "Take";
   if (R.equal(R.field(e, field_action), "Timeout")) {
-    Timeout_step(now, after, s, () => {
-      ReadsEndWithRole_step(now, after, s, () => {
+    DoTimeout_step(now, after, s, () => {
+      {
+        const configurationsBefore_24 = after.configurations;
+        if (R.agree(configurationsBefore_24, now.configurations)) {
+          after.configurations = now.configurations;
+          then();
+          after.configurations = configurationsBefore_24;
+        }
+      }
+    });
+  } else {
+    if (R.equal(R.field(e, field_action), "HandleRequestVoteRequest")) {
+      DoHandleRequestVoteRequest_step(now, after, s, R.apply(R.field(e, field_received), 1), () => {
         {
-          const snapshotIndexBefore_20 = after.snapshotIndex;
           const configurationsBefore_23 = after.configurations;
-          if (R.agree(snapshotIndexBefore_20, now.snapshotIndex) && R.agree(configurationsBefore_23, now.configurations)) {
-            after.snapshotIndex = now.snapshotIndex;
+          if (R.agree(configurationsBefore_23, now.configurations)) {
             after.configurations = now.configurations;
             then();
-            after.snapshotIndex = snapshotIndexBefore_20;
             after.configurations = configurationsBefore_23;
           }
         }
       });
-    });
-  } else {
-    if (R.equal(R.field(e, field_action), "HandleRequestVoteRequest")) {
-      HandleRequestVoteRequest_step(now, after, s, R.apply(R.field(e, field_received), 1), () => {
-        ReadsEndWithRole_step(now, after, s, () => {
+    } else {
+      if (R.equal(R.field(e, field_action), "HandleRequestVoteResponse")) {
+        DoHandleRequestVoteResponse_step(now, after, s, R.apply(R.field(e, field_received), 1), () => {
           {
-            const snapshotIndexBefore_19 = after.snapshotIndex;
             const configurationsBefore_22 = after.configurations;
-            if (R.agree(snapshotIndexBefore_19, now.snapshotIndex) && R.agree(configurationsBefore_22, now.configurations)) {
-              after.snapshotIndex = now.snapshotIndex;
+            if (R.agree(configurationsBefore_22, now.configurations)) {
               after.configurations = now.configurations;
               then();
-              after.snapshotIndex = snapshotIndexBefore_19;
               after.configurations = configurationsBefore_22;
             }
           }
         });
-      });
-    } else {
-      if (R.equal(R.field(e, field_action), "HandleRequestVoteResponse")) {
-        HandleRequestVoteResponse_step(now, after, s, R.apply(R.field(e, field_received), 1), () => {
-          ReadsEndWithRole_step(now, after, s, () => {
+      } else {
+        if (R.equal(R.field(e, field_action), "BecomeLeader")) {
+          DoBecomeLeader_step(now, after, s, () => {
             {
-              const snapshotIndexBefore_18 = after.snapshotIndex;
               const configurationsBefore_21 = after.configurations;
-              if (R.agree(snapshotIndexBefore_18, now.snapshotIndex) && R.agree(configurationsBefore_21, now.configurations)) {
-                after.snapshotIndex = now.snapshotIndex;
+              if (R.agree(configurationsBefore_21, now.configurations)) {
                 after.configurations = now.configurations;
                 then();
-                after.snapshotIndex = snapshotIndexBefore_18;
                 after.configurations = configurationsBefore_21;
               }
             }
           });
-        });
-      } else {
-        if (R.equal(R.field(e, field_action), "BecomeLeader")) {
-          BecomeLeaderInTrace_step(now, after, e, s, () => {
-            ReadsEndWithRole_step(now, after, s, () => {
-              {
-                const snapshotIndexBefore_17 = after.snapshotIndex;
-                const configurationsBefore_20 = after.configurations;
-                if (R.agree(snapshotIndexBefore_17, now.snapshotIndex) && R.agree(configurationsBefore_20, now.configurations)) {
-                  after.snapshotIndex = now.snapshotIndex;
-                  after.configurations = now.configurations;
-                  then();
-                  after.snapshotIndex = snapshotIndexBefore_17;
-                  after.configurations = configurationsBefore_20;
-                }
-              }
-            });
-          });
         } else {
           if (R.equal(R.field(e, field_action), "ClientRequest")) {
-            if ((TakesCommands(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(418, s))) {
+            if ((TakesCommands(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(397, s))) {
               {
-                const logBefore_3 = after.log;
-                const logAfter = (base_3 = R.changeable(now.log), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, R.Append(R.valueAt(base_3, place_3), R.record(shape_term_command, [R.apply(now.currentTerm, s), (command ??= R.field(e, field_command))]))));
-                if (R.agree(logBefore_3, logAfter)) {
-                  after.log = logAfter;
+                const logBefore_7 = after.log;
+                const logAfter_2 = (base_8 = R.changeable(now.log), place_8 = R.placeOf(base_8, s), place_8 < 0 ? base_8 : R.replaced(base_8, place_8, R.Append(R.valueAt(base_8, place_8), R.record(shape_term_command, [R.apply(now.currentTerm, s), (command_2 ??= (command ??= R.field(e, field_command)))]))));
+                if (R.agree(logBefore_7, logAfter_2)) {
+                  after.log = logAfter_2;
                   SendAndForget_step(now, after, R.EMPTY_SET, () => {
                     {
-                      const currentTermBefore_3 = after.currentTerm;
-                      const votedForBefore_3 = after.votedFor;
-                      const roleBefore_3 = after.role;
-                      const commitIndexBefore_3 = after.commitIndex;
-                      const lastAppliedBefore_3 = after.lastApplied;
-                      const votesGrantedBefore_3 = after.votesGranted;
-                      const nextIndexBefore_3 = after.nextIndex;
-                      const matchIndexBefore_3 = after.matchIndex;
-                      const electionsBefore_3 = after.elections;
-                      const committedBefore_3 = after.committed;
-                      if (R.agree(currentTermBefore_3, now.currentTerm) && R.agree(votedForBefore_3, now.votedFor) && R.agree(roleBefore_3, now.role) && R.agree(commitIndexBefore_3, now.commitIndex) && R.agree(lastAppliedBefore_3, now.lastApplied) && R.agree(votesGrantedBefore_3, now.votesGranted) && R.agree(nextIndexBefore_3, now.nextIndex) && R.agree(matchIndexBefore_3, now.matchIndex) && R.agree(electionsBefore_3, now.elections) && R.agree(committedBefore_3, now.committed)) {
+                      const currentTermBefore_7 = after.currentTerm;
+                      const votedForBefore_7 = after.votedFor;
+                      const roleBefore_7 = after.role;
+                      const commitIndexBefore_7 = after.commitIndex;
+                      const lastAppliedBefore_7 = after.lastApplied;
+                      const votesGrantedBefore_7 = after.votesGranted;
+                      const nextIndexBefore_7 = after.nextIndex;
+                      const matchIndexBefore_7 = after.matchIndex;
+                      const electionsBefore_7 = after.elections;
+                      const committedBefore_7 = after.committed;
+                      if (R.agree(currentTermBefore_7, now.currentTerm) && R.agree(votedForBefore_7, now.votedFor) && R.agree(roleBefore_7, now.role) && R.agree(commitIndexBefore_7, now.commitIndex) && R.agree(lastAppliedBefore_7, now.lastApplied) && R.agree(votesGrantedBefore_7, now.votesGranted) && R.agree(nextIndexBefore_7, now.nextIndex) && R.agree(matchIndexBefore_7, now.matchIndex) && R.agree(electionsBefore_7, now.elections) && R.agree(committedBefore_7, now.committed)) {
                         after.currentTerm = now.currentTerm;
                         after.votedFor = now.votedFor;
                         after.role = now.role;
@@ -3048,189 +3023,321 @@ function Take_step(now: State, after: State, e: Value, s: Value, then: () => voi
                         after.matchIndex = now.matchIndex;
                         after.elections = now.elections;
                         after.committed = now.committed;
-                        {
-                          const snapshotIndexBefore_16 = after.snapshotIndex;
-                          const roundBefore_9 = after.round;
-                          const confirmedRoundBefore_9 = after.confirmedRound;
-                          const readsBefore_9 = after.reads;
-                          const answeredBefore_9 = after.answered;
-                          const configurationsBefore_19 = after.configurations;
-                          if (R.agree(snapshotIndexBefore_16, now.snapshotIndex) && R.agree(roundBefore_9, now.round) && R.agree(confirmedRoundBefore_9, now.confirmedRound) && R.agree(readsBefore_9, now.reads) && R.agree(answeredBefore_9, now.answered) && R.agree(configurationsBefore_19, now.configurations)) {
-                            after.snapshotIndex = now.snapshotIndex;
-                            after.round = now.round;
-                            after.confirmedRound = now.confirmedRound;
-                            after.reads = now.reads;
-                            after.answered = now.answered;
-                            after.configurations = now.configurations;
-                            then();
-                            after.snapshotIndex = snapshotIndexBefore_16;
-                            after.round = roundBefore_9;
-                            after.confirmedRound = confirmedRoundBefore_9;
-                            after.reads = readsBefore_9;
-                            after.answered = answeredBefore_9;
-                            after.configurations = configurationsBefore_19;
+                        KeepsRole_step(now, after, () => {
+                          {
+                            const configurationsBefore_20 = after.configurations;
+                            if (R.agree(configurationsBefore_20, now.configurations)) {
+                              after.configurations = now.configurations;
+                              then();
+                              after.configurations = configurationsBefore_20;
+                            }
                           }
-                        }
-                        after.currentTerm = currentTermBefore_3;
-                        after.votedFor = votedForBefore_3;
-                        after.role = roleBefore_3;
-                        after.commitIndex = commitIndexBefore_3;
-                        after.lastApplied = lastAppliedBefore_3;
-                        after.votesGranted = votesGrantedBefore_3;
-                        after.nextIndex = nextIndexBefore_3;
-                        after.matchIndex = matchIndexBefore_3;
-                        after.elections = electionsBefore_3;
-                        after.committed = committedBefore_3;
+                        });
+                        after.currentTerm = currentTermBefore_7;
+                        after.votedFor = votedForBefore_7;
+                        after.role = roleBefore_7;
+                        after.commitIndex = commitIndexBefore_7;
+                        after.lastApplied = lastAppliedBefore_7;
+                        after.votesGranted = votesGrantedBefore_7;
+                        after.nextIndex = nextIndexBefore_7;
+                        after.matchIndex = matchIndexBefore_7;
+                        after.elections = electionsBefore_7;
+                        after.committed = committedBefore_7;
                       }
                     }
                   });
-                  after.log = logBefore_3;
+                  after.log = logBefore_7;
                 }
               }
             }
           } else {
             if (R.equal(R.field(e, field_action), "AppendNoOp")) {
-              AppendNoOp_step(now, after, s, () => {
+              DoAppendNoOp_step(now, after, s, () => {
                 {
-                  const snapshotIndexBefore_15 = after.snapshotIndex;
-                  const roundBefore_8 = after.round;
-                  const confirmedRoundBefore_8 = after.confirmedRound;
-                  const readsBefore_8 = after.reads;
-                  const answeredBefore_8 = after.answered;
-                  const configurationsBefore_18 = after.configurations;
-                  if (R.agree(snapshotIndexBefore_15, now.snapshotIndex) && R.agree(roundBefore_8, now.round) && R.agree(confirmedRoundBefore_8, now.confirmedRound) && R.agree(readsBefore_8, now.reads) && R.agree(answeredBefore_8, now.answered) && R.agree(configurationsBefore_18, now.configurations)) {
-                    after.snapshotIndex = now.snapshotIndex;
-                    after.round = now.round;
-                    after.confirmedRound = now.confirmedRound;
-                    after.reads = now.reads;
-                    after.answered = now.answered;
+                  const configurationsBefore_19 = after.configurations;
+                  if (R.agree(configurationsBefore_19, now.configurations)) {
                     after.configurations = now.configurations;
                     then();
-                    after.snapshotIndex = snapshotIndexBefore_15;
-                    after.round = roundBefore_8;
-                    after.confirmedRound = confirmedRoundBefore_8;
-                    after.reads = readsBefore_8;
-                    after.answered = answeredBefore_8;
-                    after.configurations = configurationsBefore_18;
+                    after.configurations = configurationsBefore_19;
                   }
                 }
               });
             } else {
               if (R.equal(R.field(e, field_action), "SendAppendEntries")) {
-                SendAppendEntriesInTrace_step(now, after, e, s, () => {
-                  {
-                    const roundBefore_7 = after.round;
-                    const confirmedRoundBefore_7 = after.confirmedRound;
-                    const readsBefore_7 = after.reads;
-                    const answeredBefore_7 = after.answered;
-                    const configurationsBefore_17 = after.configurations;
-                    if (R.agree(roundBefore_7, now.round) && R.agree(confirmedRoundBefore_7, now.confirmedRound) && R.agree(readsBefore_7, now.reads) && R.agree(answeredBefore_7, now.answered) && R.agree(configurationsBefore_17, now.configurations)) {
-                      after.round = now.round;
-                      after.confirmedRound = now.confirmedRound;
-                      after.reads = now.reads;
-                      after.answered = now.answered;
-                      after.configurations = now.configurations;
-                      then();
-                      after.round = roundBefore_7;
-                      after.confirmedRound = confirmedRoundBefore_7;
-                      after.reads = readsBefore_7;
-                      after.answered = answeredBefore_7;
-                      after.configurations = configurationsBefore_17;
+                prevLogIndex = R.field(e, field_prevLogIndex);
+                prevLogIndex_2 = prevLogIndex;
+                if ((R.greaterOrEqual(prevLogIndex_2, R.apply(now.snapshotIndex, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(362, prevLogIndex_2, R.apply(now.snapshotIndex, s)))) {
+                  if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(363, R.apply(now.role, s), "Leader"))) {
+                    if ((R.isIn((p_7 ??= (p_6 ??= (p_5 ??= R.field(e, field_to)))), Peers(s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(364, (p_7 ??= (p_6 ??= (p_5 ??= R.field(e, field_to)))), Peers(s)))) {
+                      if ((R.lessOrEqual(R.add((prevLogIndex_3 ??= prevLogIndex_2), (count_3 ??= (count_2 ??= (count ??= R.field(e, field_count))))), LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(365, R.add((prevLogIndex_3 ??= prevLogIndex_2), (count_3 ??= (count_2 ??= (count ??= R.field(e, field_count))))), LastIndex(now, s)))) {
+                        SendAndForget_step(now, after, R.setOf([R.record(shape_type_from_to_term_prevLogIndex_prevLogTerm_entries_leaderCommit, ["AppendEntriesRequest", s, (p_7 ??= (p_6 ??= (p_5 ??= R.field(e, field_to)))), R.apply(now.currentTerm, s), (prevLogIndex_3 ??= prevLogIndex_2), (index_7 = (prevLogIndex_3 ??= prevLogIndex_2), (R.equal(index_7, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index_7), field_term))), R.SubSeq(R.apply(now.log, s), R.add((prevLogIndex_3 ??= prevLogIndex_2), 1), R.add((prevLogIndex_3 ??= prevLogIndex_2), (count_3 ??= (count_2 ??= (count ??= R.field(e, field_count)))))), R.apply(now.commitIndex, s)])]), () => {
+                          for (const next_4 of R.enumerated(LoggedNextIndex(now, s, R.apply(R.apply(now.matchIndex, s), (p_7 ??= (p_6 ??= (p_5 ??= R.field(e, field_to)))))))) {
+                            let base_6!: runtime.FunctionValue, place_6!: number, base_7!: runtime.FunctionValue, place_7!: number;
+                            {
+                              const nextIndexBefore_6 = after.nextIndex;
+                              const nextIndexAfter_2 = (base_6 = R.changeable(now.nextIndex), place_6 = R.placeOf(base_6, s), place_6 < 0 ? base_6 : R.replaced(base_6, place_6, (base_7 = R.changeable(R.valueAt(base_6, place_6)), place_7 = R.placeOf(base_7, (p_7 ??= (p_6 ??= (p_5 ??= R.field(e, field_to))))), place_7 < 0 ? base_7 : R.replaced(base_7, place_7, next_4))));
+                              if (R.agree(nextIndexBefore_6, nextIndexAfter_2)) {
+                                after.nextIndex = nextIndexAfter_2;
+                                {
+                                  const currentTermBefore_6 = after.currentTerm;
+                                  const votedForBefore_6 = after.votedFor;
+                                  const logBefore_6 = after.log;
+                                  const roleBefore_6 = after.role;
+                                  const commitIndexBefore_6 = after.commitIndex;
+                                  const lastAppliedBefore_6 = after.lastApplied;
+                                  const votesGrantedBefore_6 = after.votesGranted;
+                                  const matchIndexBefore_6 = after.matchIndex;
+                                  const electionsBefore_6 = after.elections;
+                                  const committedBefore_6 = after.committed;
+                                  if (R.agree(currentTermBefore_6, now.currentTerm) && R.agree(votedForBefore_6, now.votedFor) && R.agree(logBefore_6, now.log) && R.agree(roleBefore_6, now.role) && R.agree(commitIndexBefore_6, now.commitIndex) && R.agree(lastAppliedBefore_6, now.lastApplied) && R.agree(votesGrantedBefore_6, now.votesGranted) && R.agree(matchIndexBefore_6, now.matchIndex) && R.agree(electionsBefore_6, now.elections) && R.agree(committedBefore_6, now.committed)) {
+                                    after.currentTerm = now.currentTerm;
+                                    after.votedFor = now.votedFor;
+                                    after.log = now.log;
+                                    after.role = now.role;
+                                    after.commitIndex = now.commitIndex;
+                                    after.lastApplied = now.lastApplied;
+                                    after.votesGranted = now.votesGranted;
+                                    after.matchIndex = now.matchIndex;
+                                    after.elections = now.elections;
+                                    after.committed = now.committed;
+                                    {
+                                      const snapshotIndexBefore_2 = after.snapshotIndex;
+                                      if (R.agree(snapshotIndexBefore_2, now.snapshotIndex)) {
+                                        after.snapshotIndex = now.snapshotIndex;
+                                        {
+                                          const roundBefore_2 = after.round;
+                                          const confirmedRoundBefore_2 = after.confirmedRound;
+                                          const readsBefore_2 = after.reads;
+                                          const answeredBefore_2 = after.answered;
+                                          if (R.agree(roundBefore_2, now.round) && R.agree(confirmedRoundBefore_2, now.confirmedRound) && R.agree(readsBefore_2, now.reads) && R.agree(answeredBefore_2, now.answered)) {
+                                            after.round = now.round;
+                                            after.confirmedRound = now.confirmedRound;
+                                            after.reads = now.reads;
+                                            after.answered = now.answered;
+                                            {
+                                              const configurationsBefore_18 = after.configurations;
+                                              if (R.agree(configurationsBefore_18, now.configurations)) {
+                                                after.configurations = now.configurations;
+                                                then();
+                                                after.configurations = configurationsBefore_18;
+                                              }
+                                            }
+                                            after.round = roundBefore_2;
+                                            after.confirmedRound = confirmedRoundBefore_2;
+                                            after.reads = readsBefore_2;
+                                            after.answered = answeredBefore_2;
+                                          }
+                                        }
+                                        after.snapshotIndex = snapshotIndexBefore_2;
+                                      }
+                                    }
+                                    after.currentTerm = currentTermBefore_6;
+                                    after.votedFor = votedForBefore_6;
+                                    after.log = logBefore_6;
+                                    after.role = roleBefore_6;
+                                    after.commitIndex = commitIndexBefore_6;
+                                    after.lastApplied = lastAppliedBefore_6;
+                                    after.votesGranted = votesGrantedBefore_6;
+                                    after.matchIndex = matchIndexBefore_6;
+                                    after.elections = electionsBefore_6;
+                                    after.committed = committedBefore_6;
+                                  }
+                                }
+                                after.nextIndex = nextIndexBefore_6;
+                              }
+                            }
+                          }
+                        });
+                      }
                     }
                   }
-                });
+                }
               } else {
                 if (R.equal(R.field(e, field_action), "HandleAppendEntriesRequest")) {
-                  HandleAppendEntriesRequest_step(now, after, s, R.apply(R.field(e, field_received), 1), () => {
-                    ReadsEndWithRole_step(now, after, s, () => {
+                  DoHandleAppendEntriesRequest_step(now, after, s, R.apply(R.field(e, field_received), 1), () => {
+                    {
+                      const configurationsBefore_17 = after.configurations;
+                      if (R.agree(configurationsBefore_17, now.configurations)) {
+                        after.configurations = now.configurations;
+                        then();
+                        after.configurations = configurationsBefore_17;
+                      }
+                    }
+                  });
+                } else {
+                  if (R.equal(R.field(e, field_action), "HandleAppendEntriesResponse")) {
+                    DoHandleAppendEntriesResponse_step(now, after, s, R.apply(R.field(e, field_received), 1), () => {
                       {
-                        const snapshotIndexBefore_14 = after.snapshotIndex;
                         const configurationsBefore_16 = after.configurations;
-                        if (R.agree(snapshotIndexBefore_14, now.snapshotIndex) && R.agree(configurationsBefore_16, now.configurations)) {
-                          after.snapshotIndex = now.snapshotIndex;
+                        if (R.agree(configurationsBefore_16, now.configurations)) {
                           after.configurations = now.configurations;
                           then();
-                          after.snapshotIndex = snapshotIndexBefore_14;
                           after.configurations = configurationsBefore_16;
                         }
                       }
                     });
-                  });
-                } else {
-                  if (R.equal(R.field(e, field_action), "HandleAppendEntriesResponse")) {
-                    HandleAppendEntriesResponse_step(now, after, s, R.apply(R.field(e, field_received), 1), () => {
-                      ReadsEndWithRole_step(now, after, s, () => {
-                        {
-                          const snapshotIndexBefore_13 = after.snapshotIndex;
-                          const configurationsBefore_15 = after.configurations;
-                          if (R.agree(snapshotIndexBefore_13, now.snapshotIndex) && R.agree(configurationsBefore_15, now.configurations)) {
-                            after.snapshotIndex = now.snapshotIndex;
-                            after.configurations = now.configurations;
-                            then();
-                            after.snapshotIndex = snapshotIndexBefore_13;
-                            after.configurations = configurationsBefore_15;
-                          }
-                        }
-                      });
-                    });
                   } else {
                     if (R.equal(R.field(e, field_action), "AdvanceCommitIndex")) {
-                      AdvanceCommitIndexInTrace_step(now, after, e, s, () => {
-                        {
-                          const snapshotIndexBefore_12 = after.snapshotIndex;
-                          const roundBefore_6 = after.round;
-                          const confirmedRoundBefore_6 = after.confirmedRound;
-                          const readsBefore_6 = after.reads;
-                          const answeredBefore_6 = after.answered;
-                          const configurationsBefore_14 = after.configurations;
-                          if (R.agree(snapshotIndexBefore_12, now.snapshotIndex) && R.agree(roundBefore_6, now.round) && R.agree(confirmedRoundBefore_6, now.confirmedRound) && R.agree(readsBefore_6, now.reads) && R.agree(answeredBefore_6, now.answered) && R.agree(configurationsBefore_14, now.configurations)) {
-                            after.snapshotIndex = now.snapshotIndex;
-                            after.round = now.round;
-                            after.confirmedRound = now.confirmedRound;
-                            after.reads = now.reads;
-                            after.answered = now.answered;
-                            after.configurations = now.configurations;
-                            then();
-                            after.snapshotIndex = snapshotIndexBefore_12;
-                            after.round = roundBefore_6;
-                            after.confirmedRound = confirmedRoundBefore_6;
-                            after.reads = readsBefore_6;
-                            after.answered = answeredBefore_6;
-                            after.configurations = configurationsBefore_14;
+                      {
+                        const following = () => {
+                          KeepsRole_step(now, after, () => {
+                            {
+                              const configurationsBefore_15 = after.configurations;
+                              if (R.agree(configurationsBefore_15, now.configurations)) {
+                                after.configurations = now.configurations;
+                                then();
+                                after.configurations = configurationsBefore_15;
+                              }
+                            }
+                          });
+                        };
+                        if (R.truth(MembersChange)) {
+                          if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(305, R.apply(now.role, s), "Leader"))) {
+                            if ((R.isInInterval((index_3 ??= (index_2 ??= R.field(e, field_index))), R.add(R.apply(now.commitIndex, s), 1), LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(306, (index_3 ??= (index_2 ??= R.field(e, field_index))), R.interval(R.add(R.apply(now.commitIndex, s), 1), LastIndex(now, s))))) {
+                              if ((R.forAll(VoterSets(ConfigurationOf(now, s)), (voters) => IsMajorityOf(now, voters, s, (servers ??= HoldersOf(now, s, (index_3 ??= (index_2 ??= R.field(e, field_index)))))))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(307))) {
+                                if ((EntryIsOfThisTerm(now, s, (index_3 ??= (index_2 ??= R.field(e, field_index))))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(308))) {
+                                  {
+                                    const commitIndexBefore_4 = after.commitIndex;
+                                    const commitIndexAfter = (base_4 = R.changeable(now.commitIndex), place_4 = R.placeOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, (index_4 ??= (index_3 ??= (index_2 ??= R.field(e, field_index))))));
+                                    if (R.agree(commitIndexBefore_4, commitIndexAfter)) {
+                                      after.commitIndex = commitIndexAfter;
+                                      {
+                                        const committedBefore_4 = after.committed;
+                                        const committedAfter = CommittedInPlace(now, s, (index_4 ??= (index_3 ??= (index_2 ??= R.field(e, field_index)))));
+                                        if (R.agree(committedBefore_4, committedAfter)) {
+                                          after.committed = committedAfter;
+                                          SendAndForget_step(now, after, R.EMPTY_SET, () => {
+                                            {
+                                              const currentTermBefore_4 = after.currentTerm;
+                                              const votedForBefore_4 = after.votedFor;
+                                              const logBefore_4 = after.log;
+                                              const roleBefore_4 = after.role;
+                                              const lastAppliedBefore_4 = after.lastApplied;
+                                              const votesGrantedBefore_4 = after.votesGranted;
+                                              const nextIndexBefore_4 = after.nextIndex;
+                                              const matchIndexBefore_4 = after.matchIndex;
+                                              const electionsBefore_4 = after.elections;
+                                              if (R.agree(currentTermBefore_4, now.currentTerm) && R.agree(votedForBefore_4, now.votedFor) && R.agree(logBefore_4, now.log) && R.agree(roleBefore_4, now.role) && R.agree(lastAppliedBefore_4, now.lastApplied) && R.agree(votesGrantedBefore_4, now.votesGranted) && R.agree(nextIndexBefore_4, now.nextIndex) && R.agree(matchIndexBefore_4, now.matchIndex) && R.agree(electionsBefore_4, now.elections)) {
+                                                after.currentTerm = now.currentTerm;
+                                                after.votedFor = now.votedFor;
+                                                after.log = now.log;
+                                                after.role = now.role;
+                                                after.lastApplied = now.lastApplied;
+                                                after.votesGranted = now.votesGranted;
+                                                after.nextIndex = now.nextIndex;
+                                                after.matchIndex = now.matchIndex;
+                                                after.elections = now.elections;
+                                                following();
+                                                after.currentTerm = currentTermBefore_4;
+                                                after.votedFor = votedForBefore_4;
+                                                after.log = logBefore_4;
+                                                after.role = roleBefore_4;
+                                                after.lastApplied = lastAppliedBefore_4;
+                                                after.votesGranted = votesGrantedBefore_4;
+                                                after.nextIndex = nextIndexBefore_4;
+                                                after.matchIndex = matchIndexBefore_4;
+                                                after.elections = electionsBefore_4;
+                                              }
+                                            }
+                                          });
+                                          after.committed = committedBefore_4;
+                                        }
+                                      }
+                                      after.commitIndex = commitIndexBefore_4;
+                                    }
+                                  }
+                                }
+                              }
+                            }
+                          }
+                        } else {
+                          if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(320, R.apply(now.role, s), "Leader"))) {
+                            if ((R.isInInterval((index_5 ??= (index_2 ??= R.field(e, field_index))), R.add(R.apply(now.commitIndex, s), 1), LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(321, (index_5 ??= (index_2 ??= R.field(e, field_index))), R.interval(R.add(R.apply(now.commitIndex, s), 1), LastIndex(now, s))))) {
+                              if ((IsMajority(HoldersOf(now, s, (index_5 ??= (index_2 ??= R.field(e, field_index)))))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(322))) {
+                                if ((EntryIsOfThisTerm(now, s, (index_5 ??= (index_2 ??= R.field(e, field_index))))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(323))) {
+                                  {
+                                    const commitIndexBefore_5 = after.commitIndex;
+                                    const commitIndexAfter_2 = (base_5 = R.changeable(now.commitIndex), place_5 = R.placeOf(base_5, s), place_5 < 0 ? base_5 : R.replaced(base_5, place_5, (index_6 ??= (index_5 ??= (index_2 ??= R.field(e, field_index))))));
+                                    if (R.agree(commitIndexBefore_5, commitIndexAfter_2)) {
+                                      after.commitIndex = commitIndexAfter_2;
+                                      {
+                                        const committedBefore_5 = after.committed;
+                                        const committedAfter_2 = CommittedInPlace(now, s, (index_6 ??= (index_5 ??= (index_2 ??= R.field(e, field_index)))));
+                                        if (R.agree(committedBefore_5, committedAfter_2)) {
+                                          after.committed = committedAfter_2;
+                                          SendAndForget_step(now, after, R.EMPTY_SET, () => {
+                                            {
+                                              const currentTermBefore_5 = after.currentTerm;
+                                              const votedForBefore_5 = after.votedFor;
+                                              const logBefore_5 = after.log;
+                                              const roleBefore_5 = after.role;
+                                              const lastAppliedBefore_5 = after.lastApplied;
+                                              const votesGrantedBefore_5 = after.votesGranted;
+                                              const nextIndexBefore_5 = after.nextIndex;
+                                              const matchIndexBefore_5 = after.matchIndex;
+                                              const electionsBefore_5 = after.elections;
+                                              if (R.agree(currentTermBefore_5, now.currentTerm) && R.agree(votedForBefore_5, now.votedFor) && R.agree(logBefore_5, now.log) && R.agree(roleBefore_5, now.role) && R.agree(lastAppliedBefore_5, now.lastApplied) && R.agree(votesGrantedBefore_5, now.votesGranted) && R.agree(nextIndexBefore_5, now.nextIndex) && R.agree(matchIndexBefore_5, now.matchIndex) && R.agree(electionsBefore_5, now.elections)) {
+                                                after.currentTerm = now.currentTerm;
+                                                after.votedFor = now.votedFor;
+                                                after.log = now.log;
+                                                after.role = now.role;
+                                                after.lastApplied = now.lastApplied;
+                                                after.votesGranted = now.votesGranted;
+                                                after.nextIndex = now.nextIndex;
+                                                after.matchIndex = now.matchIndex;
+                                                after.elections = now.elections;
+                                                following();
+                                                after.currentTerm = currentTermBefore_5;
+                                                after.votedFor = votedForBefore_5;
+                                                after.log = logBefore_5;
+                                                after.role = roleBefore_5;
+                                                after.lastApplied = lastAppliedBefore_5;
+                                                after.votesGranted = votesGrantedBefore_5;
+                                                after.nextIndex = nextIndexBefore_5;
+                                                after.matchIndex = matchIndexBefore_5;
+                                                after.elections = electionsBefore_5;
+                                              }
+                                            }
+                                          });
+                                          after.committed = committedBefore_5;
+                                        }
+                                      }
+                                      after.commitIndex = commitIndexBefore_5;
+                                    }
+                                  }
+                                }
+                              }
+                            }
                           }
                         }
-                      });
+                      }
                     } else {
                       if (R.equal(R.field(e, field_action), "Apply")) {
-                        Apply_step(now, after, s, R.field(e, field_index), () => {
+                        DoApply_step(now, after, s, R.field(e, field_index), () => {
                           {
-                            const snapshotIndexBefore_11 = after.snapshotIndex;
-                            const roundBefore_5 = after.round;
-                            const confirmedRoundBefore_5 = after.confirmedRound;
-                            const readsBefore_5 = after.reads;
-                            const answeredBefore_5 = after.answered;
-                            const configurationsBefore_13 = after.configurations;
-                            if (R.agree(snapshotIndexBefore_11, now.snapshotIndex) && R.agree(roundBefore_5, now.round) && R.agree(confirmedRoundBefore_5, now.confirmedRound) && R.agree(readsBefore_5, now.reads) && R.agree(answeredBefore_5, now.answered) && R.agree(configurationsBefore_13, now.configurations)) {
-                              after.snapshotIndex = now.snapshotIndex;
-                              after.round = now.round;
-                              after.confirmedRound = now.confirmedRound;
-                              after.reads = now.reads;
-                              after.answered = now.answered;
+                            const configurationsBefore_14 = after.configurations;
+                            if (R.agree(configurationsBefore_14, now.configurations)) {
                               after.configurations = now.configurations;
                               then();
-                              after.snapshotIndex = snapshotIndexBefore_11;
-                              after.round = roundBefore_5;
-                              after.confirmedRound = confirmedRoundBefore_5;
-                              after.reads = readsBefore_5;
-                              after.answered = answeredBefore_5;
-                              after.configurations = configurationsBefore_13;
+                              after.configurations = configurationsBefore_14;
                             }
                           }
                         });
                       } else {
                         if (R.equal(R.field(e, field_action), "Restart")) {
-                          RestartInTrace_step(now, after, e, s, () => {
-                            ReadsEndWithRole_step(now, after, s, () => {
+                          DoRestart_step(now, after, s, () => {
+                            {
+                              const configurationsBefore_13 = after.configurations;
+                              if (R.agree(configurationsBefore_13, now.configurations)) {
+                                after.configurations = now.configurations;
+                                then();
+                                after.configurations = configurationsBefore_13;
+                              }
+                            }
+                          });
+                        } else {
+                          if (R.equal(R.field(e, field_action), "CompactLog")) {
+                            DoCompactLog_step(now, after, s, R.field(e, field_index), () => {
                               {
                                 const configurationsBefore_12 = after.configurations;
                                 if (R.agree(configurationsBefore_12, now.configurations)) {
@@ -3240,57 +3347,32 @@ function Take_step(now: State, after: State, e: Value, s: Value, then: () => voi
                                 }
                               }
                             });
-                          });
-                        } else {
-                          if (R.equal(R.field(e, field_action), "CompactLog")) {
-                            CompactLog_step(now, after, s, R.field(e, field_index), () => {
-                              {
-                                const roundBefore_4 = after.round;
-                                const confirmedRoundBefore_4 = after.confirmedRound;
-                                const readsBefore_4 = after.reads;
-                                const answeredBefore_4 = after.answered;
-                                const configurationsBefore_11 = after.configurations;
-                                if (R.agree(roundBefore_4, now.round) && R.agree(confirmedRoundBefore_4, now.confirmedRound) && R.agree(readsBefore_4, now.reads) && R.agree(answeredBefore_4, now.answered) && R.agree(configurationsBefore_11, now.configurations)) {
-                                  after.round = now.round;
-                                  after.confirmedRound = now.confirmedRound;
-                                  after.reads = now.reads;
-                                  after.answered = now.answered;
-                                  after.configurations = now.configurations;
-                                  then();
-                                  after.round = roundBefore_4;
-                                  after.confirmedRound = confirmedRoundBefore_4;
-                                  after.reads = readsBefore_4;
-                                  after.answered = answeredBefore_4;
-                                  after.configurations = configurationsBefore_11;
-                                }
-                              }
-                            });
                           } else {
                             if (R.equal(R.field(e, field_action), "SendInstallSnapshot")) {
-                              if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(245, R.apply(now.role, s), "Leader"))) {
-                                if ((R.isIn((p_2 ??= R.field(e, field_to)), Peers(s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(246, (p_2 ??= R.field(e, field_to)), Peers(s)))) {
-                                  if ((R.greater(R.apply(now.snapshotIndex, s), 0)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(247, R.apply(now.snapshotIndex, s), 0))) {
-                                    SendAndForget_step(now, after, R.setOf([R.record(shape_type_from_to_term_lastIncludedIndex_lastIncludedTerm_included, ["InstallSnapshotRequest", s, (p_2 ??= R.field(e, field_to)), R.apply(now.currentTerm, s), R.apply(now.snapshotIndex, s), (index = R.apply(now.snapshotIndex, s), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term))), NoEntries(s)])]), () => {
-                                      for (const next of R.enumerated(LoggedNextIndex(now, s, R.apply(R.apply(now.matchIndex, s), (p_2 ??= R.field(e, field_to)))))) {
-                                        let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
+                              if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(241, R.apply(now.role, s), "Leader"))) {
+                                if ((R.isIn((p_4 ??= (p_3 ??= R.field(e, field_to))), Peers(s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(242, (p_4 ??= (p_3 ??= R.field(e, field_to))), Peers(s)))) {
+                                  if ((R.greater(R.apply(now.snapshotIndex, s), 0)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(243, R.apply(now.snapshotIndex, s), 0))) {
+                                    SendAndForget_step(now, after, R.setOf([R.record(shape_type_from_to_term_lastIncludedIndex_lastIncludedTerm_included, ["InstallSnapshotRequest", s, (p_4 ??= (p_3 ??= R.field(e, field_to))), R.apply(now.currentTerm, s), R.apply(now.snapshotIndex, s), (index = R.apply(now.snapshotIndex, s), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term))), NoEntries(s)])]), () => {
+                                      for (const next_3 of R.enumerated(LoggedNextIndex(now, s, R.apply(R.apply(now.matchIndex, s), (p_4 ??= (p_3 ??= R.field(e, field_to))))))) {
+                                        let base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number;
                                         {
-                                          const nextIndexBefore_2 = after.nextIndex;
-                                          const nextIndexAfter = (base = R.changeable(now.nextIndex), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, (base_2 = R.changeable(R.valueAt(base, place)), place_2 = R.placeOf(base_2, (p_2 ??= R.field(e, field_to))), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, next))));
-                                          if (R.agree(nextIndexBefore_2, nextIndexAfter)) {
+                                          const nextIndexBefore_3 = after.nextIndex;
+                                          const nextIndexAfter = (base_2 = R.changeable(now.nextIndex), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, (base_3 = R.changeable(R.valueAt(base_2, place_2)), place_3 = R.placeOf(base_3, (p_4 ??= (p_3 ??= R.field(e, field_to)))), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, next_3))));
+                                          if (R.agree(nextIndexBefore_3, nextIndexAfter)) {
                                             after.nextIndex = nextIndexAfter;
                                             {
-                                              const currentTermBefore_2 = after.currentTerm;
-                                              const votedForBefore_2 = after.votedFor;
-                                              const logBefore_2 = after.log;
-                                              const roleBefore_2 = after.role;
-                                              const commitIndexBefore_2 = after.commitIndex;
-                                              const lastAppliedBefore_2 = after.lastApplied;
-                                              const votesGrantedBefore_2 = after.votesGranted;
-                                              const matchIndexBefore_2 = after.matchIndex;
-                                              const electionsBefore_2 = after.elections;
-                                              const committedBefore_2 = after.committed;
-                                              const snapshotIndexBefore_10 = after.snapshotIndex;
-                                              if (R.agree(currentTermBefore_2, now.currentTerm) && R.agree(votedForBefore_2, now.votedFor) && R.agree(logBefore_2, now.log) && R.agree(roleBefore_2, now.role) && R.agree(commitIndexBefore_2, now.commitIndex) && R.agree(lastAppliedBefore_2, now.lastApplied) && R.agree(votesGrantedBefore_2, now.votesGranted) && R.agree(matchIndexBefore_2, now.matchIndex) && R.agree(electionsBefore_2, now.elections) && R.agree(committedBefore_2, now.committed) && R.agree(snapshotIndexBefore_10, now.snapshotIndex)) {
+                                              const currentTermBefore_3 = after.currentTerm;
+                                              const votedForBefore_3 = after.votedFor;
+                                              const logBefore_3 = after.log;
+                                              const roleBefore_3 = after.role;
+                                              const commitIndexBefore_3 = after.commitIndex;
+                                              const lastAppliedBefore_3 = after.lastApplied;
+                                              const votesGrantedBefore_3 = after.votesGranted;
+                                              const matchIndexBefore_3 = after.matchIndex;
+                                              const electionsBefore_3 = after.elections;
+                                              const committedBefore_3 = after.committed;
+                                              const snapshotIndexBefore = after.snapshotIndex;
+                                              if (R.agree(currentTermBefore_3, now.currentTerm) && R.agree(votedForBefore_3, now.votedFor) && R.agree(logBefore_3, now.log) && R.agree(roleBefore_3, now.role) && R.agree(commitIndexBefore_3, now.commitIndex) && R.agree(lastAppliedBefore_3, now.lastApplied) && R.agree(votesGrantedBefore_3, now.votesGranted) && R.agree(matchIndexBefore_3, now.matchIndex) && R.agree(electionsBefore_3, now.elections) && R.agree(committedBefore_3, now.committed) && R.agree(snapshotIndexBefore, now.snapshotIndex)) {
                                                 after.currentTerm = now.currentTerm;
                                                 after.votedFor = now.votedFor;
                                                 after.log = now.log;
@@ -3303,39 +3385,43 @@ function Take_step(now: State, after: State, e: Value, s: Value, then: () => voi
                                                 after.committed = now.committed;
                                                 after.snapshotIndex = now.snapshotIndex;
                                                 {
-                                                  const roundBefore_3 = after.round;
-                                                  const confirmedRoundBefore_3 = after.confirmedRound;
-                                                  const readsBefore_3 = after.reads;
-                                                  const answeredBefore_3 = after.answered;
-                                                  const configurationsBefore_10 = after.configurations;
-                                                  if (R.agree(roundBefore_3, now.round) && R.agree(confirmedRoundBefore_3, now.confirmedRound) && R.agree(readsBefore_3, now.reads) && R.agree(answeredBefore_3, now.answered) && R.agree(configurationsBefore_10, now.configurations)) {
+                                                  const roundBefore = after.round;
+                                                  const confirmedRoundBefore = after.confirmedRound;
+                                                  const readsBefore = after.reads;
+                                                  const answeredBefore = after.answered;
+                                                  if (R.agree(roundBefore, now.round) && R.agree(confirmedRoundBefore, now.confirmedRound) && R.agree(readsBefore, now.reads) && R.agree(answeredBefore, now.answered)) {
                                                     after.round = now.round;
                                                     after.confirmedRound = now.confirmedRound;
                                                     after.reads = now.reads;
                                                     after.answered = now.answered;
-                                                    after.configurations = now.configurations;
-                                                    then();
-                                                    after.round = roundBefore_3;
-                                                    after.confirmedRound = confirmedRoundBefore_3;
-                                                    after.reads = readsBefore_3;
-                                                    after.answered = answeredBefore_3;
-                                                    after.configurations = configurationsBefore_10;
+                                                    {
+                                                      const configurationsBefore_11 = after.configurations;
+                                                      if (R.agree(configurationsBefore_11, now.configurations)) {
+                                                        after.configurations = now.configurations;
+                                                        then();
+                                                        after.configurations = configurationsBefore_11;
+                                                      }
+                                                    }
+                                                    after.round = roundBefore;
+                                                    after.confirmedRound = confirmedRoundBefore;
+                                                    after.reads = readsBefore;
+                                                    after.answered = answeredBefore;
                                                   }
                                                 }
-                                                after.currentTerm = currentTermBefore_2;
-                                                after.votedFor = votedForBefore_2;
-                                                after.log = logBefore_2;
-                                                after.role = roleBefore_2;
-                                                after.commitIndex = commitIndexBefore_2;
-                                                after.lastApplied = lastAppliedBefore_2;
-                                                after.votesGranted = votesGrantedBefore_2;
-                                                after.matchIndex = matchIndexBefore_2;
-                                                after.elections = electionsBefore_2;
-                                                after.committed = committedBefore_2;
-                                                after.snapshotIndex = snapshotIndexBefore_10;
+                                                after.currentTerm = currentTermBefore_3;
+                                                after.votedFor = votedForBefore_3;
+                                                after.log = logBefore_3;
+                                                after.role = roleBefore_3;
+                                                after.commitIndex = commitIndexBefore_3;
+                                                after.lastApplied = lastAppliedBefore_3;
+                                                after.votesGranted = votesGrantedBefore_3;
+                                                after.matchIndex = matchIndexBefore_3;
+                                                after.elections = electionsBefore_3;
+                                                after.committed = committedBefore_3;
+                                                after.snapshotIndex = snapshotIndexBefore;
                                               }
                                             }
-                                            after.nextIndex = nextIndexBefore_2;
+                                            after.nextIndex = nextIndexBefore_3;
                                           }
                                         }
                                       }
@@ -3345,8 +3431,19 @@ function Take_step(now: State, after: State, e: Value, s: Value, then: () => voi
                               }
                             } else {
                               if (R.equal(R.field(e, field_action), "HandleInstallSnapshotRequest")) {
-                                HandleInstallSnapshotRequest_step(now, after, s, R.apply(R.field(e, field_received), 1), () => {
-                                  ReadsEndWithRole_step(now, after, s, () => {
+                                DoHandleInstallSnapshotRequest_step(now, after, s, R.apply(R.field(e, field_received), 1), () => {
+                                  {
+                                    const configurationsBefore_10 = after.configurations;
+                                    if (R.agree(configurationsBefore_10, now.configurations)) {
+                                      after.configurations = now.configurations;
+                                      then();
+                                      after.configurations = configurationsBefore_10;
+                                    }
+                                  }
+                                });
+                              } else {
+                                if (R.equal(R.field(e, field_action), "ReadRequest")) {
+                                  DoReadRequest_step(now, after, s, () => {
                                     {
                                       const configurationsBefore_9 = after.configurations;
                                       if (R.agree(configurationsBefore_9, now.configurations)) {
@@ -3356,100 +3453,74 @@ function Take_step(now: State, after: State, e: Value, s: Value, then: () => voi
                                       }
                                     }
                                   });
-                                });
-                              } else {
-                                if (R.equal(R.field(e, field_action), "ReadRequest")) {
-                                  ReadRequest_step(now, after, s, () => {
-                                    {
-                                      const snapshotIndexBefore_9 = after.snapshotIndex;
-                                      const configurationsBefore_8 = after.configurations;
-                                      if (R.agree(snapshotIndexBefore_9, now.snapshotIndex) && R.agree(configurationsBefore_8, now.configurations)) {
-                                        after.snapshotIndex = now.snapshotIndex;
-                                        after.configurations = now.configurations;
-                                        then();
-                                        after.snapshotIndex = snapshotIndexBefore_9;
-                                        after.configurations = configurationsBefore_8;
-                                      }
-                                    }
-                                  });
                                 } else {
                                   if (R.equal(R.field(e, field_action), "ConfirmLeadership")) {
-                                    ConfirmLeadership_step(now, after, s, () => {
+                                    DoConfirmLeadership_step(now, after, s, () => {
                                       {
-                                        const snapshotIndexBefore_8 = after.snapshotIndex;
-                                        const configurationsBefore_7 = after.configurations;
-                                        if (R.agree(snapshotIndexBefore_8, now.snapshotIndex) && R.agree(configurationsBefore_7, now.configurations)) {
-                                          after.snapshotIndex = now.snapshotIndex;
+                                        const configurationsBefore_8 = after.configurations;
+                                        if (R.agree(configurationsBefore_8, now.configurations)) {
                                           after.configurations = now.configurations;
                                           then();
-                                          after.snapshotIndex = snapshotIndexBefore_8;
-                                          after.configurations = configurationsBefore_7;
+                                          after.configurations = configurationsBefore_8;
                                         }
                                       }
                                     });
                                   } else {
                                     if (R.equal(R.field(e, field_action), "HandleConfirmLeadershipRequest")) {
-                                      HandleConfirmLeadershipRequest_step(now, after, s, R.apply(R.field(e, field_received), 1), () => {
+                                      DoHandleConfirmLeadershipRequest_step(now, after, s, R.apply(R.field(e, field_received), 1), () => {
                                         {
-                                          const snapshotIndexBefore_7 = after.snapshotIndex;
-                                          const configurationsBefore_6 = after.configurations;
-                                          if (R.agree(snapshotIndexBefore_7, now.snapshotIndex) && R.agree(configurationsBefore_6, now.configurations)) {
-                                            after.snapshotIndex = now.snapshotIndex;
+                                          const configurationsBefore_7 = after.configurations;
+                                          if (R.agree(configurationsBefore_7, now.configurations)) {
                                             after.configurations = now.configurations;
                                             then();
-                                            after.snapshotIndex = snapshotIndexBefore_7;
-                                            after.configurations = configurationsBefore_6;
+                                            after.configurations = configurationsBefore_7;
                                           }
                                         }
                                       });
                                     } else {
                                       if (R.equal(R.field(e, field_action), "HandleConfirmLeadershipResponse")) {
-                                        HandleConfirmLeadershipResponse_step(now, after, s, R.apply(R.field(e, field_received), 1), () => {
+                                        DoHandleConfirmLeadershipResponse_step(now, after, s, R.apply(R.field(e, field_received), 1), () => {
                                           {
-                                            const snapshotIndexBefore_6 = after.snapshotIndex;
-                                            const configurationsBefore_5 = after.configurations;
-                                            if (R.agree(snapshotIndexBefore_6, now.snapshotIndex) && R.agree(configurationsBefore_5, now.configurations)) {
-                                              after.snapshotIndex = now.snapshotIndex;
+                                            const configurationsBefore_6 = after.configurations;
+                                            if (R.agree(configurationsBefore_6, now.configurations)) {
                                               after.configurations = now.configurations;
                                               then();
-                                              after.snapshotIndex = snapshotIndexBefore_6;
-                                              after.configurations = configurationsBefore_5;
+                                              after.configurations = configurationsBefore_6;
                                             }
                                           }
                                         });
                                       } else {
                                         if (R.equal(R.field(e, field_action), "AnswerRead")) {
-                                          AnswerReadInTrace_step(now, after, e, s, () => {
-                                            {
-                                              const snapshotIndexBefore_5 = after.snapshotIndex;
-                                              const configurationsBefore_4 = after.configurations;
-                                              if (R.agree(snapshotIndexBefore_5, now.snapshotIndex) && R.agree(configurationsBefore_4, now.configurations)) {
-                                                after.snapshotIndex = now.snapshotIndex;
-                                                after.configurations = now.configurations;
-                                                then();
-                                                after.snapshotIndex = snapshotIndexBefore_5;
-                                                after.configurations = configurationsBefore_4;
+                                          for (const read of R.enumerated(MostDemanding(ReadsNamed(now, e, s)))) {
+                                            DoAnswerRead_step(now, after, s, read, () => {
+                                              {
+                                                const configurationsBefore_5 = after.configurations;
+                                                if (R.agree(configurationsBefore_5, now.configurations)) {
+                                                  after.configurations = now.configurations;
+                                                  then();
+                                                  after.configurations = configurationsBefore_5;
+                                                }
                                               }
-                                            }
-                                          });
+                                            });
+                                          }
                                         } else {
                                           if (R.equal(R.field(e, field_action), "SendTimeoutNow")) {
-                                            if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(84, R.apply(now.role, s), "Leader"))) {
-                                              if ((R.isIn((p ??= R.field(e, field_to)), Peers(s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(85, (p ??= R.field(e, field_to)), Peers(s)))) {
-                                                SendAndForget_step(now, after, R.setOf([R.record(shape_type_from_to_term, ["TimeoutNow", s, (p ??= R.field(e, field_to)), R.apply(now.currentTerm, s)])]), () => {
+                                            if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(85, R.apply(now.role, s), "Leader"))) {
+                                              if ((R.isIn((p_2 ??= (p ??= R.field(e, field_to))), Peers(s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(86, (p_2 ??= (p ??= R.field(e, field_to))), Peers(s)))) {
+                                                SendAndForget_step(now, after, R.setOf([R.record(shape_type_from_to_term, ["TimeoutNow", s, (p_2 ??= (p ??= R.field(e, field_to))), R.apply(now.currentTerm, s)])]), () => {
                                                   {
-                                                    const currentTermBefore = after.currentTerm;
-                                                    const votedForBefore = after.votedFor;
-                                                    const logBefore = after.log;
-                                                    const roleBefore = after.role;
-                                                    const commitIndexBefore = after.commitIndex;
-                                                    const lastAppliedBefore = after.lastApplied;
-                                                    const votesGrantedBefore = after.votesGranted;
-                                                    const nextIndexBefore = after.nextIndex;
-                                                    const matchIndexBefore = after.matchIndex;
-                                                    const electionsBefore = after.elections;
-                                                    const committedBefore = after.committed;
-                                                    if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(logBefore, now.log) && R.agree(roleBefore, now.role) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(nextIndexBefore, now.nextIndex) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
+                                                    const currentTermBefore_2 = after.currentTerm;
+                                                    const votedForBefore_2 = after.votedFor;
+                                                    const logBefore_2 = after.log;
+                                                    const roleBefore_2 = after.role;
+                                                    const commitIndexBefore_2 = after.commitIndex;
+                                                    const lastAppliedBefore_2 = after.lastApplied;
+                                                    const votesGrantedBefore_2 = after.votesGranted;
+                                                    const nextIndexBefore_2 = after.nextIndex;
+                                                    const matchIndexBefore_2 = after.matchIndex;
+                                                    const electionsBefore_2 = after.elections;
+                                                    const committedBefore_2 = after.committed;
+                                                    if (R.agree(currentTermBefore_2, now.currentTerm) && R.agree(votedForBefore_2, now.votedFor) && R.agree(logBefore_2, now.log) && R.agree(roleBefore_2, now.role) && R.agree(commitIndexBefore_2, now.commitIndex) && R.agree(lastAppliedBefore_2, now.lastApplied) && R.agree(votesGrantedBefore_2, now.votesGranted) && R.agree(nextIndexBefore_2, now.nextIndex) && R.agree(matchIndexBefore_2, now.matchIndex) && R.agree(electionsBefore_2, now.elections) && R.agree(committedBefore_2, now.committed)) {
                                                       after.currentTerm = now.currentTerm;
                                                       after.votedFor = now.votedFor;
                                                       after.log = now.log;
@@ -3461,40 +3532,27 @@ function Take_step(now: State, after: State, e: Value, s: Value, then: () => voi
                                                       after.matchIndex = now.matchIndex;
                                                       after.elections = now.elections;
                                                       after.committed = now.committed;
-                                                      {
-                                                        const snapshotIndexBefore_4 = after.snapshotIndex;
-                                                        const roundBefore_2 = after.round;
-                                                        const confirmedRoundBefore_2 = after.confirmedRound;
-                                                        const readsBefore_2 = after.reads;
-                                                        const answeredBefore_2 = after.answered;
-                                                        const configurationsBefore_3 = after.configurations;
-                                                        if (R.agree(snapshotIndexBefore_4, now.snapshotIndex) && R.agree(roundBefore_2, now.round) && R.agree(confirmedRoundBefore_2, now.confirmedRound) && R.agree(readsBefore_2, now.reads) && R.agree(answeredBefore_2, now.answered) && R.agree(configurationsBefore_3, now.configurations)) {
-                                                          after.snapshotIndex = now.snapshotIndex;
-                                                          after.round = now.round;
-                                                          after.confirmedRound = now.confirmedRound;
-                                                          after.reads = now.reads;
-                                                          after.answered = now.answered;
-                                                          after.configurations = now.configurations;
-                                                          then();
-                                                          after.snapshotIndex = snapshotIndexBefore_4;
-                                                          after.round = roundBefore_2;
-                                                          after.confirmedRound = confirmedRoundBefore_2;
-                                                          after.reads = readsBefore_2;
-                                                          after.answered = answeredBefore_2;
-                                                          after.configurations = configurationsBefore_3;
+                                                      KeepsRole_step(now, after, () => {
+                                                        {
+                                                          const configurationsBefore_4 = after.configurations;
+                                                          if (R.agree(configurationsBefore_4, now.configurations)) {
+                                                            after.configurations = now.configurations;
+                                                            then();
+                                                            after.configurations = configurationsBefore_4;
+                                                          }
                                                         }
-                                                      }
-                                                      after.currentTerm = currentTermBefore;
-                                                      after.votedFor = votedForBefore;
-                                                      after.log = logBefore;
-                                                      after.role = roleBefore;
-                                                      after.commitIndex = commitIndexBefore;
-                                                      after.lastApplied = lastAppliedBefore;
-                                                      after.votesGranted = votesGrantedBefore;
-                                                      after.nextIndex = nextIndexBefore;
-                                                      after.matchIndex = matchIndexBefore;
-                                                      after.elections = electionsBefore;
-                                                      after.committed = committedBefore;
+                                                      });
+                                                      after.currentTerm = currentTermBefore_2;
+                                                      after.votedFor = votedForBefore_2;
+                                                      after.log = logBefore_2;
+                                                      after.role = roleBefore_2;
+                                                      after.commitIndex = commitIndexBefore_2;
+                                                      after.lastApplied = lastAppliedBefore_2;
+                                                      after.votesGranted = votesGrantedBefore_2;
+                                                      after.nextIndex = nextIndexBefore_2;
+                                                      after.matchIndex = matchIndexBefore_2;
+                                                      after.elections = electionsBefore_2;
+                                                      after.committed = committedBefore_2;
                                                     }
                                                   }
                                                 });
@@ -3502,62 +3560,96 @@ function Take_step(now: State, after: State, e: Value, s: Value, then: () => voi
                                             }
                                           } else {
                                             if (R.equal(R.field(e, field_action), "HandleTimeoutNow")) {
-                                              HandleTimeoutNow_step(now, after, s, R.apply(R.field(e, field_received), 1), () => {
-                                                ReadsEndWithRole_step(now, after, s, () => {
+                                              DoHandleTimeoutNow_step(now, after, s, R.apply(R.field(e, field_received), 1), () => {
+                                                {
+                                                  const configurationsBefore_3 = after.configurations;
+                                                  if (R.agree(configurationsBefore_3, now.configurations)) {
+                                                    after.configurations = now.configurations;
+                                                    then();
+                                                    after.configurations = configurationsBefore_3;
+                                                  }
+                                                }
+                                              });
+                                            } else {
+                                              if (R.equal(R.field(e, field_action), "StepDown")) {
+                                                DoStepDown_step(now, after, s, () => {
                                                   {
-                                                    const snapshotIndexBefore_3 = after.snapshotIndex;
                                                     const configurationsBefore_2 = after.configurations;
-                                                    if (R.agree(snapshotIndexBefore_3, now.snapshotIndex) && R.agree(configurationsBefore_2, now.configurations)) {
-                                                      after.snapshotIndex = now.snapshotIndex;
+                                                    if (R.agree(configurationsBefore_2, now.configurations)) {
                                                       after.configurations = now.configurations;
                                                       then();
-                                                      after.snapshotIndex = snapshotIndexBefore_3;
                                                       after.configurations = configurationsBefore_2;
                                                     }
                                                   }
                                                 });
-                                              });
-                                            } else {
-                                              if (R.equal(R.field(e, field_action), "StepDown")) {
-                                                StepDown_step(now, after, s, () => {
-                                                  ReadsEndWithRole_step(now, after, s, () => {
-                                                    {
-                                                      const snapshotIndexBefore_2 = after.snapshotIndex;
-                                                      const configurationsBefore = after.configurations;
-                                                      if (R.agree(snapshotIndexBefore_2, now.snapshotIndex) && R.agree(configurationsBefore, now.configurations)) {
-                                                        after.snapshotIndex = now.snapshotIndex;
-                                                        after.configurations = now.configurations;
-                                                        then();
-                                                        after.snapshotIndex = snapshotIndexBefore_2;
-                                                        after.configurations = configurationsBefore;
-                                                      }
-                                                    }
-                                                  });
-                                                });
                                               } else {
                                                 if (R.equal(R.field(e, field_action), "ChangeConfiguration")) {
-                                                  ChangeConfigurationInTrace_step(now, after, e, s, () => {
-                                                    {
-                                                      const snapshotIndexBefore = after.snapshotIndex;
-                                                      const roundBefore = after.round;
-                                                      const confirmedRoundBefore = after.confirmedRound;
-                                                      const readsBefore = after.reads;
-                                                      const answeredBefore = after.answered;
-                                                      if (R.agree(snapshotIndexBefore, now.snapshotIndex) && R.agree(roundBefore, now.round) && R.agree(confirmedRoundBefore, now.confirmedRound) && R.agree(readsBefore, now.reads) && R.agree(answeredBefore, now.answered)) {
-                                                        after.snapshotIndex = now.snapshotIndex;
-                                                        after.round = now.round;
-                                                        after.confirmedRound = now.confirmedRound;
-                                                        after.reads = now.reads;
-                                                        after.answered = now.answered;
-                                                        then();
-                                                        after.snapshotIndex = snapshotIndexBefore;
-                                                        after.round = roundBefore;
-                                                        after.confirmedRound = confirmedRoundBefore;
-                                                        after.reads = readsBefore;
-                                                        after.answered = answeredBefore;
+                                                  if ((R.truth(MembersChange)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(18))) {
+                                                    if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(19, R.apply(now.role, s), "Leader"))) {
+                                                      if ((LatestChangeIsCommitted(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(20, s))) {
+                                                        EveryChangeIsApplied_step(now, after, s, () => {
+                                                          MayFollow_step(now, after, s, (next_2 ??= (next ??= R.apply(R.field(e, field_configuration), 1))), () => {
+                                                            let base!: runtime.FunctionValue, place!: number;
+                                                            {
+                                                              const logBefore = after.log;
+                                                              const logAfter = (base = R.changeable(now.log), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.Append(R.valueAt(base, place), R.record(shape_term_command, [R.apply(now.currentTerm, s), R.field(Event(now), field_command)]))));
+                                                              if (R.agree(logBefore, logAfter)) {
+                                                                after.log = logAfter;
+                                                                SendAndForget_step(now, after, R.EMPTY_SET, () => {
+                                                                  {
+                                                                    const currentTermBefore = after.currentTerm;
+                                                                    const votedForBefore = after.votedFor;
+                                                                    const roleBefore = after.role;
+                                                                    const commitIndexBefore = after.commitIndex;
+                                                                    const lastAppliedBefore = after.lastApplied;
+                                                                    const votesGrantedBefore = after.votesGranted;
+                                                                    const nextIndexBefore = after.nextIndex;
+                                                                    const matchIndexBefore = after.matchIndex;
+                                                                    const electionsBefore = after.elections;
+                                                                    const committedBefore = after.committed;
+                                                                    if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(roleBefore, now.role) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(nextIndexBefore, now.nextIndex) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
+                                                                      after.currentTerm = now.currentTerm;
+                                                                      after.votedFor = now.votedFor;
+                                                                      after.role = now.role;
+                                                                      after.commitIndex = now.commitIndex;
+                                                                      after.lastApplied = now.lastApplied;
+                                                                      after.votesGranted = now.votesGranted;
+                                                                      after.nextIndex = now.nextIndex;
+                                                                      after.matchIndex = now.matchIndex;
+                                                                      after.elections = now.elections;
+                                                                      after.committed = now.committed;
+                                                                      KeepsRole_step(now, after, () => {
+                                                                        {
+                                                                          const configurationsBefore = after.configurations;
+                                                                          const configurationsAfter = ConfigurationsAfter(now, s, R.field(e, field_command), R.apply(R.field(e, field_configuration), 1));
+                                                                          if (R.agree(configurationsBefore, configurationsAfter)) {
+                                                                            after.configurations = configurationsAfter;
+                                                                            then();
+                                                                            after.configurations = configurationsBefore;
+                                                                          }
+                                                                        }
+                                                                      });
+                                                                      after.currentTerm = currentTermBefore;
+                                                                      after.votedFor = votedForBefore;
+                                                                      after.role = roleBefore;
+                                                                      after.commitIndex = commitIndexBefore;
+                                                                      after.lastApplied = lastAppliedBefore;
+                                                                      after.votesGranted = votesGrantedBefore;
+                                                                      after.nextIndex = nextIndexBefore;
+                                                                      after.matchIndex = matchIndexBefore;
+                                                                      after.elections = electionsBefore;
+                                                                      after.committed = committedBefore;
+                                                                    }
+                                                                  }
+                                                                });
+                                                                after.log = logBefore;
+                                                              }
+                                                            }
+                                                          });
+                                                        });
                                                       }
                                                     }
-                                                  });
+                                                  }
                                                 } else {
                                                   R.noCase("module TraceActions, line 32, column 3");
                                                 }
@@ -3590,13 +3682,13 @@ const same_4 = R.lazy(() => R.setOf(["Timeout", "HandleTimeoutNow", "ConfirmLead
 
 const field_sent = R.fieldName("sent");
 
-/** KnownPeers, module TraceOperators, line 196. */
+/** KnownPeers, module TraceOperators, line 165. */
 function KnownPeers(now: State, s: Value): Value {
 let now_!: Value;
   return (!R.truth(MembersChange) ? Peers(s) : (now_ = ConfigurationOf(now, s), R.difference(R.union(R.union(R.field(now_, field_voters), R.field(now_, field_newVoters)), R.field(now_, field_learners)), R.setOf([s]))));
 }
 
-/** SentToKnown, module TraceOperators, line 203. */
+/** SentToKnown, module TraceOperators, line 172. */
 function SentToKnown(now: State, after: State, e: Value, s: Value): Value {
 let logged!: () => Value;
   return ((!R.truth(MembersChange) || !R.isIn(R.field(e, field_action), same_4())) ? R.primed(after.sent, "sent'") : (logged = R.lazy(() => R.map(R.field(e, field_sent), (m_2) => R.field(m_2, field_to))), R.filter(R.primed(after.sent, "sent'"), (m_3) => R.isIn(R.field(m_3, field_to), R.union(KnownPeers(now, s), logged())))));
@@ -3626,7 +3718,7 @@ const field_votesGranted = R.fieldName("votesGranted");
 
 const field_confirmedRound = R.fieldName("confirmedRound");
 
-/** Differences, module TraceRaft, line 193. */
+/** Differences, module TraceRaft, line 198. */
 function Differences(now: State, after: State, e: Value, s: Value): Value {
 let chosen!: Value[], logged!: Value, part!: Value, part_2!: Value, logged_2!: Value, change!: Value, former!: Value, expected!: Value, part_3!: Value, change_2!: Value, part_4!: Value, logged_3!: Value, change_3!: Value, former_2!: Value, expected_2!: Value, part_5!: Value, change_4!: Value, part_6!: Value, logged_4!: Value, part_7!: Value, change_5!: Value, former_3!: Value, expected_3!: Value, included!: () => Value, part_8!: Value, logged_5!: Value, change_7!: Value, former_4!: Value, expected_4!: Value, part_9!: Value, change_8!: Value, part_10!: Value, logged_6!: Value, change_9!: Value, former_5!: Value, expected_5!: Value, part_11!: Value, change_10!: Value, part_12!: Value, logged_7!: Value, change_11!: Value, former_6!: Value, expected_6!: Value, part_13!: Value, change_12!: Value, part_14!: Value, logged_8!: Value, change_13!: Value, former_7!: Value, expected_7!: Value, part_15!: Value, change_14!: Value, part_16!: Value, part_17!: Value, part_18!: Value, part_19!: Value, part_20!: Value, logged_9!: Value, change_15!: Value, former_8!: Value, expected_8!: Value, part_21!: Value, change_16!: Value, part_22!: Value, logged_10!: Value, change_17!: Value, former_9!: Value, expected_9!: Value, peers!: Value, values!: Value, peers_2!: Value, part_23!: Value, change_18!: Value, former_10!: Value, peers_3!: Value, part_24!: Value, logged_11!: Value, change_19!: Value, former_11!: Value, expected_10!: Value, peers_4!: Value, values_2!: Value, peers_5!: Value, part_25!: Value, change_20!: Value, former_12!: Value, peers_6!: Value, part_26!: Value, logged_12!: Value, change_21!: Value, former_13!: Value, expected_11!: Value, part_27!: Value, change_22!: Value, part_28!: Value, logged_13!: Value, change_23!: Value, former_14!: Value, expected_12!: Value, peers_7!: Value, values_3!: Value, peers_8!: Value, part_29!: Value, change_24!: Value, former_15!: Value, peers_9!: Value, part_30!: Value;
   return (chosen = [], (part = SentToKnown(now, after, e, s), part_2 = R.field(e, field_sent), !R.equal(part, part_2) && chosen.push(R.tuple(["sent", part, part_2]))), change = R.field(e, field_currentTerm), (R.equal(change, R.EMPTY_TUPLE) && R.equal((expected ??= R.apply(R.primed(after.currentTerm, "currentTerm'"), s)), (former ??= R.apply(now.currentTerm, s)))) ? null : (R.isIn("currentTerm", (logged_2 ??= (logged ??= LoggedVariables_supplied(now.trace, s)))) ? ((part_3 = (expected ??= R.apply(R.primed(after.currentTerm, "currentTerm'"), s)), part_4 = (change_2 = change, (R.equal(change_2, R.EMPTY_TUPLE) ? (former ??= R.apply(now.currentTerm, s)) : R.apply(change_2, 1))), !R.equal(part_3, part_4) && chosen.push(R.tuple(["currentTerm", part_3, part_4])))) : null), change_3 = R.field(e, field_votedFor), (R.equal(change_3, R.EMPTY_TUPLE) && R.equal((expected_2 ??= R.apply(R.primed(after.votedFor, "votedFor'"), s)), (former_2 ??= R.apply(now.votedFor, s)))) ? null : (R.isIn("votedFor", (logged_3 ??= (logged ??= LoggedVariables_supplied(now.trace, s)))) ? ((part_5 = (expected_2 ??= R.apply(R.primed(after.votedFor, "votedFor'"), s)), part_6 = (change_4 = change_3, (R.equal(change_4, R.EMPTY_TUPLE) ? (former_2 ??= R.apply(now.votedFor, s)) : R.apply(change_4, 1))), !R.equal(part_5, part_6) && chosen.push(R.tuple(["votedFor", part_5, part_6])))) : null), (R.equal(R.field(e, field_log), R.EMPTY_TUPLE) && R.equal(R.apply(R.primed(after.log, "log'"), s), R.apply(now.log, s))) ? null : (R.isIn("log", (logged_4 ??= (logged ??= LoggedVariables_supplied(now.trace, s)))) ? ((part_7 = R.apply(R.primed(after.log, "log'"), s), part_8 = (change_5 = R.field(e, field_log), included = R.lazy(() => { let change_6!: Value; return (change_6 = R.field(e, field_snapshotIndex), (R.equal(change_6, R.EMPTY_TUPLE) ? R.apply(now.snapshotIndex, s) : R.apply(change_6, 1))); }), (R.equal(change_5, R.EMPTY_TUPLE) ? (former_3 ??= R.apply(now.log, s)) : (((R.greater(included(), 0) && R.equal(R.apply(change_5, 1), R.add(included(), 1))) && R.greaterOrEqual(R.Len((expected_3 ??= R.apply(R.primed(after.log, "log'"), s))), included())) ? R.concat(R.SubSeq((expected_3 ??= R.apply(R.primed(after.log, "log'"), s)), 1, included()), R.apply(change_5, 2)) : (R.greater(R.apply(change_5, 1), R.add(R.Len((former_3 ??= R.apply(now.log, s))), 1)) ? R.concat(R.Append((former_3 ??= R.apply(now.log, s)), R.record(shape_term_command, [0, NoOp])), R.apply(change_5, 2)) : R.concat(R.SubSeq((former_3 ??= R.apply(now.log, s)), 1, R.subtract(R.apply(change_5, 1), 1)), R.apply(change_5, 2)))))), !R.equal(part_7, part_8) && chosen.push(R.tuple(["log", part_7, part_8])))) : null), change_7 = R.field(e, field_role), (R.equal(change_7, R.EMPTY_TUPLE) && R.equal((expected_4 ??= R.apply(R.primed(after.role, "role'"), s)), (former_4 ??= R.apply(now.role, s)))) ? null : (R.isIn("role", (logged_5 ??= (logged ??= LoggedVariables_supplied(now.trace, s)))) ? ((part_9 = (expected_4 ??= R.apply(R.primed(after.role, "role'"), s)), part_10 = (change_8 = change_7, (R.equal(change_8, R.EMPTY_TUPLE) ? (former_4 ??= R.apply(now.role, s)) : R.apply(change_8, 1))), !R.equal(part_9, part_10) && chosen.push(R.tuple(["role", part_9, part_10])))) : null), change_9 = R.field(e, field_commitIndex), (R.equal(change_9, R.EMPTY_TUPLE) && R.equal((expected_5 ??= R.apply(R.primed(after.commitIndex, "commitIndex'"), s)), (former_5 ??= R.apply(now.commitIndex, s)))) ? null : (R.isIn("commitIndex", (logged_6 ??= (logged ??= LoggedVariables_supplied(now.trace, s)))) ? ((part_11 = (expected_5 ??= R.apply(R.primed(after.commitIndex, "commitIndex'"), s)), part_12 = (change_10 = change_9, (R.equal(change_10, R.EMPTY_TUPLE) ? (former_5 ??= R.apply(now.commitIndex, s)) : R.apply(change_10, 1))), !R.equal(part_11, part_12) && chosen.push(R.tuple(["commitIndex", part_11, part_12])))) : null), change_11 = R.field(e, field_lastApplied), (R.equal(change_11, R.EMPTY_TUPLE) && R.equal((expected_6 ??= R.apply(R.primed(after.lastApplied, "lastApplied'"), s)), (former_6 ??= R.apply(now.lastApplied, s)))) ? null : (R.isIn("lastApplied", (logged_7 ??= (logged ??= LoggedVariables_supplied(now.trace, s)))) ? ((part_13 = (expected_6 ??= R.apply(R.primed(after.lastApplied, "lastApplied'"), s)), part_14 = (change_12 = change_11, (R.equal(change_12, R.EMPTY_TUPLE) ? (former_6 ??= R.apply(now.lastApplied, s)) : R.apply(change_12, 1))), !R.equal(part_13, part_14) && chosen.push(R.tuple(["lastApplied", part_13, part_14])))) : null), change_13 = R.field(e, field_snapshotIndex), (R.equal(change_13, R.EMPTY_TUPLE) && R.equal((expected_7 ??= R.apply(R.primed(after.snapshotIndex, "snapshotIndex'"), s)), (former_7 ??= R.apply(now.snapshotIndex, s)))) ? null : (R.isIn("snapshotIndex", (logged_8 ??= (logged ??= LoggedVariables_supplied(now.trace, s)))) ? ((part_15 = (expected_7 ??= R.apply(R.primed(after.snapshotIndex, "snapshotIndex'"), s)), part_16 = (change_14 = change_13, (R.equal(change_14, R.EMPTY_TUPLE) ? (former_7 ??= R.apply(now.snapshotIndex, s)) : R.apply(change_14, 1))), !R.equal(part_15, part_16) && chosen.push(R.tuple(["snapshotIndex", part_15, part_16])))) : null), (R.equal(R.field(e, field_action), "ReadRequest") && R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader")) ? ((part_17 = R.record(shape_round_index, [RoundOfRead(now, s), IndexOfRead(now, s)]), part_18 = R.record(shape_round_index, [R.field(e, field_readRound), R.field(e, field_index)]), !R.equal(part_17, part_18) && chosen.push(R.tuple(["read", part_17, part_18])))) : null, R.equal(R.field(e, field_applied), R.EMPTY_TUPLE) ? null : ((part_19 = R.makeFunction(R.interval(1, R.subtract(R.apply(R.primed(after.lastApplied, "lastApplied'"), s), R.apply(now.lastApplied, s))), (i) => R.record(shape_command, [R.field(R.apply(R.apply(now.log, s), R.add(R.apply(now.lastApplied, s), i)), field_command)])), part_20 = R.apply(R.field(e, field_applied), 1), !R.equal(part_19, part_20) && chosen.push(R.tuple(["applied", part_19, part_20])))), R.equal(R.apply(R.primed(after.role, "role'"), s), "Candidate") ? (change_15 = R.field(e, field_votesGranted), (R.equal(change_15, R.EMPTY_TUPLE) && R.equal((expected_8 ??= R.apply(R.primed(after.votesGranted, "votesGranted'"), s)), (former_8 ??= R.apply(now.votesGranted, s)))) ? null : (R.isIn("votesGranted", (logged_9 ??= (logged ??= LoggedVariables_supplied(now.trace, s)))) ? ((part_21 = (expected_8 ??= R.apply(R.primed(after.votesGranted, "votesGranted'"), s)), part_22 = (change_16 = change_15, (R.equal(change_16, R.EMPTY_TUPLE) ? (former_8 ??= R.apply(now.votesGranted, s)) : R.apply(change_16, 1))), !R.equal(part_21, part_22) && chosen.push(R.tuple(["votesGranted", part_21, part_22])))) : null)) : (R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader") ? (change_17 = R.field(e, field_nextIndex), (R.equal(change_17, R.EMPTY_TUPLE) && R.equal((expected_9 ??= R.apply(R.primed(after.nextIndex, "nextIndex'"), s)), (former_9 ??= R.apply(now.nextIndex, s)))) ? null : (R.isIn("nextIndex", (logged_10 ??= (logged ??= LoggedVariables_supplied(now.trace, s)))) ? ((part_23 = (peers_2 = (peers ??= KnownPeers(after, s)), R.makeFunction(peers_2, (p) => R.apply((values ??= (expected_9 ??= R.apply(R.primed(after.nextIndex, "nextIndex'"), s))), p))), part_24 = (peers_3 = (peers ??= KnownPeers(after, s)), R.makeFunction(peers_3, (p_2) => ((!R.equal((change_18 ??= change_17), R.EMPTY_TUPLE) && R.isIn(p_2, R.domain(R.apply((change_18 ??= change_17), 1)))) ? R.apply(R.apply((change_18 ??= change_17), 1), p_2) : R.apply((former_10 ??= (former_9 ??= R.apply(now.nextIndex, s))), p_2)))), !R.equal(part_23, part_24) && chosen.push(R.tuple(["nextIndex", part_23, part_24])))) : null), change_19 = R.field(e, field_matchIndex), (R.equal(change_19, R.EMPTY_TUPLE) && R.equal((expected_10 ??= R.apply(R.primed(after.matchIndex, "matchIndex'"), s)), (former_11 ??= R.apply(now.matchIndex, s)))) ? null : (R.isIn("matchIndex", (logged_11 ??= (logged ??= LoggedVariables_supplied(now.trace, s)))) ? ((part_25 = (peers_5 = (peers_4 ??= KnownPeers(after, s)), R.makeFunction(peers_5, (p_3) => R.apply((values_2 ??= (expected_10 ??= R.apply(R.primed(after.matchIndex, "matchIndex'"), s))), p_3))), part_26 = (peers_6 = (peers_4 ??= KnownPeers(after, s)), R.makeFunction(peers_6, (p_4) => ((!R.equal((change_20 ??= change_19), R.EMPTY_TUPLE) && R.isIn(p_4, R.domain(R.apply((change_20 ??= change_19), 1)))) ? R.apply(R.apply((change_20 ??= change_19), 1), p_4) : R.apply((former_12 ??= (former_11 ??= R.apply(now.matchIndex, s))), p_4)))), !R.equal(part_25, part_26) && chosen.push(R.tuple(["matchIndex", part_25, part_26])))) : null), change_21 = R.field(e, field_round), (R.equal(change_21, R.EMPTY_TUPLE) && R.equal((expected_11 ??= R.apply(R.primed(after.round, "round'"), s)), (former_13 ??= R.apply(now.round, s)))) ? null : (R.isIn("round", (logged_12 ??= (logged ??= LoggedVariables_supplied(now.trace, s)))) ? ((part_27 = (expected_11 ??= R.apply(R.primed(after.round, "round'"), s)), part_28 = (change_22 = change_21, (R.equal(change_22, R.EMPTY_TUPLE) ? (former_13 ??= R.apply(now.round, s)) : R.apply(change_22, 1))), !R.equal(part_27, part_28) && chosen.push(R.tuple(["round", part_27, part_28])))) : null), change_23 = R.field(e, field_confirmedRound), (R.equal(change_23, R.EMPTY_TUPLE) && R.equal((expected_12 ??= R.apply(R.primed(after.confirmedRound, "confirmedRound'"), s)), (former_14 ??= R.apply(now.confirmedRound, s)))) ? null : (R.isIn("confirmedRound", (logged_13 ??= (logged ??= LoggedVariables_supplied(now.trace, s)))) ? ((part_29 = (peers_8 = (peers_7 ??= KnownPeers(after, s)), R.makeFunction(peers_8, (p_5) => R.apply((values_3 ??= (expected_12 ??= R.apply(R.primed(after.confirmedRound, "confirmedRound'"), s))), p_5))), part_30 = (peers_9 = (peers_7 ??= KnownPeers(after, s)), R.makeFunction(peers_9, (p_6) => ((!R.equal((change_24 ??= change_23), R.EMPTY_TUPLE) && R.isIn(p_6, R.domain(R.apply((change_24 ??= change_23), 1)))) ? R.apply(R.apply((change_24 ??= change_23), 1), p_6) : R.apply((former_15 ??= (former_14 ??= R.apply(now.confirmedRound, s))), p_6)))), !R.equal(part_29, part_30) && chosen.push(R.tuple(["confirmedRound", part_29, part_30])))) : null)) : null), R.tuple(chosen));
@@ -3949,84 +4041,83 @@ function OnlyLeadersHaveReads(now: State): boolean {
   return R.forAll(Server, (s) => HasReadsAsLeader(now, s));
 }
 
-/** WouldVoteFor, module RaftMembership, line 240. */
+/** AtMostOneChangeIsUnapplied, module RaftMembership, line 84. */
+function AtMostOneChangeIsUnapplied(now: State, s: Value): boolean {
+  return (!LogsApplied(now, s) || R.forAll(UnappliedChanges(now, s), (i) => R.forAll(UnappliedChanges(now, s), (j) => R.equal(i, j))));
+}
+
+/** WouldVoteFor, module RaftMembership, line 253. */
 function WouldVoteFor(now: State, p: Value, s: Value): boolean {
 let last!: (x0: Value) => Value;
   last = (q) => { let index!: number; return R.tuple([(index = R.Len(R.apply(now.log, q)), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, q), index), field_term))), R.Len(R.apply(now.log, q))]); };
   return (R.greater(R.apply(last(s), 1), R.apply(last(p), 1)) || (R.equal(R.apply(last(s), 1), R.apply(last(p), 1)) && R.greaterOrEqual(R.apply(last(s), 2), R.apply(last(p), 2))));
 }
 
-/** CanDecide, module RaftMembership, line 213. */
+/** CanDecide, module RaftMembership, line 226. */
 function CanDecide(configuration: Value, servers: Value): boolean {
   return (R.greater(R.multiply(2, R.Cardinality(R.intersection(servers, R.field(configuration, field_voters)))), R.Cardinality(R.field(configuration, field_voters))) && (!IsJoint(configuration) || R.greater(R.multiply(2, R.Cardinality(R.intersection(servers, R.field(configuration, field_newVoters)))), R.Cardinality(R.field(configuration, field_newVoters)))));
 }
 
-/** CommittedIsDurable, module RaftMembership, line 247. */
+/** CommittedIsDurable, module RaftMembership, line 260. */
 function CommittedIsDurable(now: State): boolean {
-  return R.forAll(Server, (s) => { let entries!: Value, entries_2!: Value, entries_3!: Value, entries_5!: Value, indexes!: Value, index_2!: Value; return (!CanDecide((index_2 = (indexes = R.map(R.filter(now.configurations, (each_2) => StandsIn((entries_5 ??= (entries_3 ??= (entries ??= R.apply(now.log, s)))), each_2)), (appended_2) => R.field(appended_2, field_index)), (R.equal(indexes, R.EMPTY_SET) ? 0 : R.choose(indexes, (last) => R.forAll(indexes, (index) => R.lessOrEqual(index, last)), "module RaftMembership, line 65, column 35"))), (R.equal(index_2, 0) ? InitialConfiguration() : R.field(R.choose(now.configurations, (appended_3) => (R.equal(R.field(appended_3, field_index), index_2) && R.equal(R.field(appended_3, field_entry), R.apply((entries_2 ??= (entries ??= R.apply(now.log, s))), index_2))), "module RaftMembershipHistory, line 24, column 9"), field_configuration))), R.filter(Server, (p) => WouldVoteFor(now, p, s))) || R.forAllFrom(1, R.Len(now.committed), (index_3) => HoldsCommitted(now, s, index_3))); });
+  return R.forAll(Server, (s) => { let entries!: Value, entries_2!: Value, entries_3!: Value, entries_5!: Value, indexes!: Value, index_2!: Value; return (!(AtMostOneChangeIsUnapplied(now, s) && CanDecide((index_2 = (indexes = R.map(R.filter(now.configurations, (each_2) => StandsIn((entries_5 ??= (entries_3 ??= (entries ??= LogOfMembers(now, s)))), each_2)), (appended_2) => R.field(appended_2, field_index)), (R.equal(indexes, R.EMPTY_SET) ? 0 : R.choose(indexes, (last) => R.forAll(indexes, (index) => R.lessOrEqual(index, last)), "module RaftMembership, line 65, column 35"))), (R.equal(index_2, 0) ? InitialConfiguration() : R.field(R.choose(now.configurations, (appended_3) => (R.equal(R.field(appended_3, field_index), index_2) && R.equal(R.field(appended_3, field_entry), R.apply((entries_2 ??= (entries ??= LogOfMembers(now, s))), index_2))), "module RaftMembershipHistory, line 24, column 9"), field_configuration))), R.filter(Server, (p) => WouldVoteFor(now, p, s)))) || R.forAllFrom(1, R.Len(now.committed), (index_3) => HoldsCommitted(now, s, index_3))); });
 }
 
-/** OneChangeAtATime, module RaftMembership, line 235. */
+/** OneChangeAtATime, module RaftMembership, line 248. */
 function OneChangeAtATime(now: State): boolean {
   return R.forAll(Server, (s) => { let entries!: Value; return R.lessOrEqual(R.Cardinality(R.filter(R.map(R.filter(now.configurations, (each) => StandsIn((entries ??= R.apply(now.log, s)), each)), (appended) => R.field(appended, field_index)), (index) => R.greater(index, R.Len(now.committed)))), 1); });
 }
 
-/** MajoritiesMeetAfter, module TraceRaft, line 207. */
+/** MajoritiesMeetAfter, module TraceRaft, line 212. */
 function MajoritiesMeetAfter(now: State, after: State, s: Value): boolean {
 let one!: Value, other!: Value;
   return (!((R.equal(R.apply(now.role, s), "Leader") && R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader")) && !R.equal(ConfigurationOf(after, s), ConfigurationOf(now, s))) || R.forAll(same_2(), (servers) => !(CanDecide((one ??= ConfigurationOf(now, s)), servers) && CanDecide((other ??= ConfigurationOf(after, s)), R.difference(Server, servers)))));
 }
 
-/** WholeBroken, module TraceRaft, line 420. */
+/** WholeBroken, module TraceRaft, line 422. */
 function WholeBroken(now: State, after: State): Value {
 let chosen_2!: Value[], part_3!: boolean, part_4!: boolean, failing!: Value, chosen_3!: Value[], part_5!: boolean, part_6!: boolean, part_7!: boolean, part_8!: boolean, part_9!: boolean, part_10!: boolean, part_11!: boolean, part_12!: boolean, part_13!: boolean, part_14!: boolean, part_15!: boolean, part_16!: boolean, part_17!: boolean, part_18!: boolean, part_19!: boolean, part_20!: boolean, part_21!: boolean, part_22!: boolean, part_23!: boolean, part_24!: boolean, part_25!: boolean, part_26!: boolean, part_27!: boolean, part_28!: boolean, part_29!: boolean, part_30!: boolean, part_31!: boolean, part_32!: boolean;
   return (failing = (chosen_2 = [], (part_3 = (R.forAll(R.primed(after.messages, "messages'"), (m_2) => AnyMessageTypeOK(m_2)) && R.forAll(Server, (s_2) => ServerTypeOK(after, s_2)) && HistoryTypeOK(after) && SnapshotsTypeOK(after) && ReadsTypeOK(after)), !part_3 && chosen_2.push(R.tuple(["TypeOK", part_3]))), (part_4 = CommitIndexWithinLog(after), !part_4 && chosen_2.push(R.tuple(["CommitIndexWithinLog", part_4]))), R.tuple(chosen_2)), (!R.equal(failing, R.EMPTY_TUPLE) ? failing : (chosen_3 = [], (part_5 = ElectionSafety(after), !part_5 && chosen_3.push(R.tuple(["ElectionSafety", part_5]))), (part_6 = LogMatching(after), !part_6 && chosen_3.push(R.tuple(["LogMatching", part_6]))), (part_7 = LeaderCompleteness(after), !part_7 && chosen_3.push(R.tuple(["LeaderCompleteness", part_7]))), (part_8 = StateMachineSafety(after), !part_8 && chosen_3.push(R.tuple(["StateMachineSafety", part_8]))), (part_9 = AppliedEntriesAgree(after), !part_9 && chosen_3.push(R.tuple(["AppliedEntriesAgree", part_9]))), (part_10 = LeaderVotedForItself(after), !part_10 && chosen_3.push(R.tuple(["LeaderVotedForItself", part_10]))), (part_11 = (R.truth(MembersChange) || CommittedOnMajority(after)), !part_11 && chosen_3.push(R.tuple(["CommittedOnMajority", part_11]))), (part_12 = AppliedIsCommitted(after), !part_12 && chosen_3.push(R.tuple(["AppliedIsCommitted", part_12]))), (part_13 = MatchIndexIsTrue(after), !part_13 && chosen_3.push(R.tuple(["MatchIndexIsTrue", part_13]))), (part_14 = NextIndexAboveMatchIndex(after), !part_14 && chosen_3.push(R.tuple(["NextIndexAboveMatchIndex", part_14]))), (part_15 = LeaderAppendOnlyStep(now, after), !part_15 && chosen_3.push(R.tuple(["LeaderAppendOnly", part_15]))), (part_16 = OneVoteATermStep(now, after), !part_16 && chosen_3.push(R.tuple(["OneVoteATerm", part_16]))), (part_17 = TermGrowsStep(now, after), !part_17 && chosen_3.push(R.tuple(["TermGrows", part_17]))), (part_18 = TermsBeginWithElectionsStep(now, after), !part_18 && chosen_3.push(R.tuple(["TermsBeginWithElections", part_18]))), (part_19 = FollowersIssueNoRequestsStep(now, after), !part_19 && chosen_3.push(R.tuple(["FollowersIssueNoRequests", part_19]))), (part_20 = OnlyOwnTermIsCountedStep(now, after), !part_20 && chosen_3.push(R.tuple(["OnlyOwnTermIsCounted", part_20]))), (part_21 = CommitIndexGrowsOrReturnsStep(now, after), !part_21 && chosen_3.push(R.tuple(["CommitIndexGrows", part_21]))), (part_22 = LastAppliedGrowsOrReturnsStep(now, after), !part_22 && chosen_3.push(R.tuple(["LastAppliedGrows", part_22]))), (part_23 = MatchIndexGrowsStep(now, after), !part_23 && chosen_3.push(R.tuple(["MatchIndexGrows", part_23]))), (part_24 = SnapshotIsApplied(after), !part_24 && chosen_3.push(R.tuple(["SnapshotIsApplied", part_24]))), (part_25 = SnapshotIsCommitted(after), !part_25 && chosen_3.push(R.tuple(["SnapshotIsCommitted", part_25]))), (part_26 = CompactedEntriesAgree(after), !part_26 && chosen_3.push(R.tuple(["CompactedEntriesAgree", part_26]))), (part_27 = SnapshotIndexGrowsStep(now, after), !part_27 && chosen_3.push(R.tuple(["SnapshotIndexGrows", part_27]))), (part_28 = ReadsSeeWhatWasCommitted(after), !part_28 && chosen_3.push(R.tuple(["ReadsSeeWhatWasCommitted", part_28]))), (part_29 = OnlyLeadersHaveReads(after), !part_29 && chosen_3.push(R.tuple(["OnlyLeadersHaveReads", part_29]))), (part_30 = (!R.truth(MembersChange) || CommittedIsDurable(after)), !part_30 && chosen_3.push(R.tuple(["CommittedIsDurable", part_30]))), (part_31 = (!R.truth(MembersChange) || OneChangeAtATime(after)), !part_31 && chosen_3.push(R.tuple(["OneChangeAtATime", part_31]))), (part_32 = (!R.truth(MembersChange) || R.forAll(Server, (s_3) => MajoritiesMeetAfter(now, after, s_3))), !part_32 && chosen_3.push(R.tuple(["SuccessiveMajoritiesMeet", part_32]))), R.tuple(chosen_3))));
 }
 
-/** ServersAreAsBefore, module TraceRaft, line 266. */
+/** ServersAreAsBefore, module TraceRaft, line 271. */
 function ServersAreAsBefore(now: State, after: State): boolean {
   return ((((R.equal(R.primed(after.currentTerm, "currentTerm'"), now.currentTerm) && R.equal(R.primed(after.votedFor, "votedFor'"), now.votedFor)) && R.equal(R.primed(after.log, "log'"), now.log)) && R.equal(R.primed(after.role, "role'"), now.role)) && ((R.equal(R.primed(after.commitIndex, "commitIndex'"), now.commitIndex) && R.equal(R.primed(after.lastApplied, "lastApplied'"), now.lastApplied)) && R.equal(R.primed(after.votesGranted, "votesGranted'"), now.votesGranted)) && ((R.equal(R.primed(after.nextIndex, "nextIndex'"), now.nextIndex) && R.equal(R.primed(after.matchIndex, "matchIndex'"), now.matchIndex)) && R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), now.snapshotIndex)) && (R.equal(R.primed(after.elections, "elections'"), now.elections) && R.equal(R.primed(after.committed, "committed'"), now.committed)));
 }
 
-/** CommonPrefix, module TraceRaft, line 252. */
+/** CommonPrefix, module TraceRaft, line 257. */
 function CommonPrefix(a: () => Value, b: () => Value, low: Value, high: Value): Value {
 let middle!: number;
   return (R.equal(low, high) ? low : (middle = R.divide(R.add(R.add(low, high), 1), 2), (R.equal(R.SubSeq(a(), 1, middle), R.SubSeq(b(), 1, middle)) ? CommonPrefix(R.lazy(() => a()), R.lazy(() => b()), middle, high) : CommonPrefix(R.lazy(() => a()), R.lazy(() => b()), low, R.subtract(middle, 1)))));
 }
 
-/** FirstDifference, module TraceRaft, line 260. */
+/** FirstDifference, module TraceRaft, line 265. */
 function FirstDifference(old: Value, new_: Value): number {
   return ((R.lessOrEqual(R.Len(old), R.Len(new_)) && R.equal(R.SubSeq(new_, 1, R.Len(old)), old)) ? R.add(R.Len(old), 1) : R.add(1, CommonPrefix(R.lazy(() => old), R.lazy(() => new_), 0, Min(R.Len(old), R.Len(new_)))));
 }
 
-/** IssuesRequestAsFollower, module TraceRaft, line 292. */
+/** IssuesRequestAsFollower, module TraceRaft, line 297. */
 function IssuesRequestAsFollower(_now: State, after: State, s: Value): boolean {
   return (R.equal(R.apply(R.primed(after.role, "role'"), s), "Follower") && R.exists(R.primed(after.sent, "sent'"), (m) => R.isIn(R.field(m, field_type), AllRequestTypes())));
 }
 
-/** ConcernsSnapshotsOrReads, module TraceRaft, line 366. */
+/** ConcernsSnapshotsOrReads, module TraceRaft, line 371. */
 function ConcernsSnapshotsOrReads(now: State, after: State, s: Value): boolean {
   return ((R.greater(R.apply(now.snapshotIndex, s), 0) || R.greater(R.apply(R.primed(after.snapshotIndex, "snapshotIndex'"), s), 0)) || ((!R.equal(R.apply(R.primed(after.reads, "reads'"), s), R.EMPTY_SET) || R.greater(R.apply(R.primed(after.round, "round'"), s), 0)) || !R.equal(R.primed(after.answered, "answered'"), now.answered)) || R.exists(R.primed(after.sent, "sent'"), (m) => R.greater(R.apply(now.snapshotIndex, R.field(m, field_to)), 0)));
 }
 
-/** ElectingConfigurationOf, module TraceRaft, line 392. */
-function ElectingConfigurationOf(now: State, s: Value): Value {
-let entries!: Value, entries_2!: Value, entries_3!: Value, entries_5!: Value, indexes!: Value, index_2!: Value;
-  return (LogsApplied(now, s) ? (index_2 = (indexes = R.map(R.filter(now.configurations, (each_2) => StandsIn((entries_5 ??= (entries_3 ??= (entries ??= R.SubSeq(R.apply(now.log, s), 1, R.apply(now.commitIndex, s))))), each_2)), (appended_2) => R.field(appended_2, field_index)), (R.equal(indexes, R.EMPTY_SET) ? 0 : R.choose(indexes, (last) => R.forAll(indexes, (index) => R.lessOrEqual(index, last)), "module RaftMembership, line 65, column 35"))), (R.equal(index_2, 0) ? InitialConfiguration() : R.field(R.choose(now.configurations, (appended_3) => (R.equal(R.field(appended_3, field_index), index_2) && R.equal(R.field(appended_3, field_entry), R.apply((entries_2 ??= (entries ??= R.SubSeq(R.apply(now.log, s), 1, R.apply(now.commitIndex, s)))), index_2))), "module RaftMembershipHistory, line 24, column 9"), field_configuration))) : ConfigurationOf(now, s));
-}
-
-/** LastCommittedIsDurable, module TraceRaft, line 397. */
+/** LastCommittedIsDurable, module TraceRaft, line 396. */
 function LastCommittedIsDurable(now: State): boolean {
-  return (!!R.equal(now.committed, R.EMPTY_TUPLE) || R.forAll(Server, (s) => (HoldsCommitted(now, s, R.Len(now.committed)) || !CanDecide(ElectingConfigurationOf(now, s), R.filter(Server, (p) => WouldVoteFor(now, p, s))))));
+  return (!!R.equal(now.committed, R.EMPTY_TUPLE) || R.forAll(Server, (s) => (HoldsCommitted(now, s, R.Len(now.committed)) || !AtMostOneChangeIsUnapplied(now, s) || !CanDecide(ConfigurationOf(now, s), R.filter(Server, (p) => WouldVoteFor(now, p, s))))));
 }
 
-/** IncrementalBroken, module TraceRaft, line 421. */
+/** IncrementalBroken, module TraceRaft, line 423. */
 function IncrementalBroken(now: State, after: State, s: Value): Value {
 let chosen_2!: Value[], part_3!: boolean, part_4!: boolean, failing!: Value, chosen_3!: Value[], termChanged!: boolean, voteChanged!: boolean, roleChanged!: boolean, commitChanged!: boolean, appliedChanged!: boolean, matchChanged!: boolean, logChanged!: boolean, committedChanged!: boolean, logFrom!: number, committedFrom!: number, part_5!: boolean, part_6!: boolean, part_7!: boolean, part_8!: boolean, part_9!: boolean, part_10!: boolean, part_11!: boolean, part_12!: boolean, part_13!: boolean, part_14!: boolean, part_15!: boolean, part_16!: boolean, part_17!: boolean, part_18!: boolean, part_19!: boolean, part_20!: boolean, part_21!: boolean, part_22!: boolean, part_23!: boolean, snapshotChanged!: boolean, isToldOtherwise!: boolean, part_24!: boolean, part_25!: boolean, part_26!: boolean, part_27!: boolean, part_28!: boolean, part_29!: boolean, logChanged_2!: boolean, part_30!: boolean, part_31!: boolean, part_32!: boolean;
-  return (failing = (chosen_2 = [], (part_3 = (R.forAll(R.primed(after.sent, "sent'"), (m_2) => AnyMessageTypeOK(m_2)) && (!!ServersAreAsBefore(now, after) || (ServerTypeOKButEntries(after, s) && SnapshotTypeOKOf(after, s))) && (!(((!R.equal(R.primed(after.reads, "reads'"), now.reads) || !R.equal(R.primed(after.round, "round'"), now.round)) || !R.equal(R.primed(after.confirmedRound, "confirmedRound'"), now.confirmedRound)) || R.less(R.apply(R.primed(after.commitIndex, "commitIndex'"), s), R.apply(now.commitIndex, s))) || ReadsTypeOKOf(after, s)) && (!!R.equal(R.apply(R.primed(after.log, "log'"), s), R.apply(now.log, s)) || R.forAllFrom(FirstDifference(R.apply(now.log, s), R.apply(R.primed(after.log, "log'"), s)), R.Len(R.apply(R.primed(after.log, "log'"), s)), (index_3) => R.isIn(R.apply(R.apply(R.primed(after.log, "log'"), s), index_3), Entry()))) && (!!R.equal(R.primed(after.elections, "elections'"), now.elections) || R.forAll(R.difference(R.primed(after.elections, "elections'"), now.elections), (election_2) => (R.isIn(R.field(election_2, field_term), R.Nat) && R.isIn(R.field(election_2, field_leader), Server)))) && (!!R.equal(R.primed(after.committed, "committed'"), now.committed) || R.forAllFrom(FirstDifference(now.committed, R.primed(after.committed, "committed'")), R.Len(R.primed(after.committed, "committed'")), (index_4) => (R.isIn(R.field(R.apply(R.primed(after.committed, "committed'"), index_4), field_term), R.Nat) && R.isIn(R.field(R.apply(R.primed(after.committed, "committed'"), index_4), field_entry), Entry()))))), !part_3 && chosen_2.push(R.tuple(["TypeOK", part_3]))), (part_4 = (!(!R.equal(R.primed(after.commitIndex, "commitIndex'"), now.commitIndex) || !R.equal(R.primed(after.log, "log'"), now.log)) || CommitIndexWithinLog(after)), !part_4 && chosen_2.push(R.tuple(["CommitIndexWithinLog", part_4]))), R.tuple(chosen_2)), (!R.equal(failing, R.EMPTY_TUPLE) ? failing : (chosen_3 = [], (ServersAreAsBefore(now, after) && !IssuesRequestAsFollower(now, after, s)) ? null : (termChanged = !R.equal(R.apply(R.primed(after.currentTerm, "currentTerm'"), s), R.apply(now.currentTerm, s)), voteChanged = !R.equal(R.apply(R.primed(after.votedFor, "votedFor'"), s), R.apply(now.votedFor, s)), roleChanged = !R.equal(R.apply(R.primed(after.role, "role'"), s), R.apply(now.role, s)), commitChanged = !R.equal(R.apply(R.primed(after.commitIndex, "commitIndex'"), s), R.apply(now.commitIndex, s)), appliedChanged = !R.equal(R.apply(R.primed(after.lastApplied, "lastApplied'"), s), R.apply(now.lastApplied, s)), matchChanged = !R.equal(R.apply(R.primed(after.matchIndex, "matchIndex'"), s), R.apply(now.matchIndex, s)), logChanged = !R.equal(R.apply(R.primed(after.log, "log'"), s), R.apply(now.log, s)), (part_5 = (!!R.equal(R.primed(after.elections, "elections'"), now.elections) || R.forAll(R.difference(R.primed(after.elections, "elections'"), now.elections), (e) => R.forAll(Server, (p) => (!R.isIn(R.record(shape_term_leader, [R.field(e, field_term), p]), R.primed(after.elections, "elections'")) || R.equal(p, R.field(e, field_leader)))))), !part_5 && chosen_3.push(R.tuple(["ElectionSafety", part_5]))), (part_6 = (!logChanged || R.forAll(Peers(s), (p_2) => R.forAllFrom((logFrom ??= (logChanged ? FirstDifference(R.apply(now.log, s), R.apply(R.primed(after.log, "log'"), s)) : R.add(R.Len(R.apply(now.log, s)), 1))), CommonLength(after, s, p_2), (index_5) => EntriesMatch(after, s, p_2, index_5)))), !part_6 && chosen_3.push(R.tuple(["LogMatching", part_6]))), (part_7 = (((roleChanged || termChanged) ? LeaderIsComplete(after, s) : (!(logChanged && R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader")) || R.forAllFrom((logFrom ??= (logChanged ? FirstDifference(R.apply(now.log, s), R.apply(R.primed(after.log, "log'"), s)) : R.add(R.Len(R.apply(now.log, s)), 1))), R.Len(R.primed(after.committed, "committed'")), (index_6) => LeaderHolds(after, s, index_6)))) && (!(committedChanged ??= !R.equal(R.primed(after.committed, "committed'"), now.committed)) || R.forAll(Server, (leader) => (!R.equal(R.apply(R.primed(after.role, "role'"), leader), "Leader") || R.forAllFrom((committedFrom ??= ((committedChanged ??= !R.equal(R.primed(after.committed, "committed'"), now.committed)) ? FirstDifference(now.committed, R.primed(after.committed, "committed'")) : R.add(R.Len(now.committed), 1))), R.Len(R.primed(after.committed, "committed'")), (index_7) => LeaderHolds(after, leader, index_7)))))), !part_7 && chosen_3.push(R.tuple(["LeaderCompleteness", part_7]))), (part_8 = ((!commitChanged || R.lessOrEqual(R.apply(R.primed(after.commitIndex, "commitIndex'"), s), R.Len(R.primed(after.committed, "committed'")))) && (!(commitChanged || logChanged) || R.forAllFrom(Min((logFrom ??= (logChanged ? FirstDifference(R.apply(now.log, s), R.apply(R.primed(after.log, "log'"), s)) : R.add(R.Len(R.apply(now.log, s)), 1))), R.add(R.apply(now.commitIndex, s), 1)), R.apply(R.primed(after.commitIndex, "commitIndex'"), s), (index_8) => HoldsCommitted(after, s, index_8))) && (!(committedChanged ??= !R.equal(R.primed(after.committed, "committed'"), now.committed)) || R.forAll(Server, (p_3) => (R.lessOrEqual(R.apply(R.primed(after.commitIndex, "commitIndex'"), p_3), R.Len(R.primed(after.committed, "committed'"))) && R.forAllFrom((committedFrom ??= ((committedChanged ??= !R.equal(R.primed(after.committed, "committed'"), now.committed)) ? FirstDifference(now.committed, R.primed(after.committed, "committed'")) : R.add(R.Len(now.committed), 1))), R.apply(R.primed(after.commitIndex, "commitIndex'"), p_3), (index_9) => HoldsCommitted(after, p_3, index_9)))))), !part_8 && chosen_3.push(R.tuple(["StateMachineSafety", part_8]))), (part_9 = (!(appliedChanged || logChanged) || R.forAll(Peers(s), (p_4) => R.forAllFrom(Min((logFrom ??= (logChanged ? FirstDifference(R.apply(now.log, s), R.apply(R.primed(after.log, "log'"), s)) : R.add(R.Len(R.apply(now.log, s)), 1))), R.add(R.apply(now.lastApplied, s), 1)), Min(CommonLength(after, s, p_4), Min(R.apply(R.primed(after.lastApplied, "lastApplied'"), s), R.apply(R.primed(after.lastApplied, "lastApplied'"), p_4))), (index_10) => R.equal(R.apply(R.apply(R.primed(after.log, "log'"), s), index_10), R.apply(R.apply(R.primed(after.log, "log'"), p_4), index_10))))), !part_9 && chosen_3.push(R.tuple(["AppliedEntriesAgree", part_9]))), (part_10 = (!(roleChanged || voteChanged) || LeaderVotedForItself(after)), !part_10 && chosen_3.push(R.tuple(["LeaderVotedForItself", part_10]))), (part_11 = (!(!R.truth(MembersChange) && (logChanged || (committedChanged ??= !R.equal(R.primed(after.committed, "committed'"), now.committed)))) || R.forAllFrom(Min((logFrom ??= (logChanged ? FirstDifference(R.apply(now.log, s), R.apply(R.primed(after.log, "log'"), s)) : R.add(R.Len(R.apply(now.log, s)), 1))), (committedFrom ??= ((committedChanged ??= !R.equal(R.primed(after.committed, "committed'"), now.committed)) ? FirstDifference(now.committed, R.primed(after.committed, "committed'")) : R.add(R.Len(now.committed), 1)))), R.Len(R.primed(after.committed, "committed'")), (index_11) => EntryIsOnMajority(after, index_11))), !part_11 && chosen_3.push(R.tuple(["CommittedOnMajority", part_11]))), (part_12 = (!(commitChanged || appliedChanged) || AppliedIsCommitted(after)), !part_12 && chosen_3.push(R.tuple(["AppliedIsCommitted", part_12]))), (part_13 = ((!(((logChanged || termChanged) || roleChanged) || matchChanged) || MatchIndexIsTrueOf(after, s)) && (!(logChanged || termChanged) || R.forAll(Peers(s), (leader_2) => MatchIndexIsTrueOf(after, leader_2)))), !part_13 && chosen_3.push(R.tuple(["MatchIndexIsTrue", part_13]))), (part_14 = (!(((logChanged || roleChanged) || matchChanged) || !R.equal(R.primed(after.nextIndex, "nextIndex'"), now.nextIndex)) || NextIndexAboveMatchIndexOf(after, s)), !part_14 && chosen_3.push(R.tuple(["NextIndexAboveMatchIndex", part_14]))), (part_15 = (!logChanged || LeaderAppendOnlyStep(now, after)), !part_15 && chosen_3.push(R.tuple(["LeaderAppendOnly", part_15]))), (part_16 = (!voteChanged || OneVoteATermStep(now, after)), !part_16 && chosen_3.push(R.tuple(["OneVoteATerm", part_16]))), (part_17 = (!termChanged || TermGrowsStep(now, after)), !part_17 && chosen_3.push(R.tuple(["TermGrows", part_17]))), (part_18 = (!termChanged || TermsBeginWithElectionsStep(now, after)), !part_18 && chosen_3.push(R.tuple(["TermsBeginWithElections", part_18]))), (part_19 = (!IssuesRequestAsFollower(now, after, s) || FollowersIssueNoRequestsStep(now, after)), !part_19 && chosen_3.push(R.tuple(["FollowersIssueNoRequests", part_19]))), (part_20 = (!commitChanged || OnlyOwnTermIsCountedStep(now, after)), !part_20 && chosen_3.push(R.tuple(["OnlyOwnTermIsCounted", part_20]))), (part_21 = (!commitChanged || CommitIndexGrowsOrReturnsStep(now, after)), !part_21 && chosen_3.push(R.tuple(["CommitIndexGrows", part_21]))), (part_22 = (!appliedChanged || LastAppliedGrowsOrReturnsStep(now, after)), !part_22 && chosen_3.push(R.tuple(["LastAppliedGrows", part_22]))), (part_23 = (!matchChanged || MatchIndexGrowsStep(now, after)), !part_23 && chosen_3.push(R.tuple(["MatchIndexGrows", part_23])))), ConcernsSnapshotsOrReads(now, after, s) ? (snapshotChanged = !R.equal(R.apply(R.primed(after.snapshotIndex, "snapshotIndex'"), s), R.apply(now.snapshotIndex, s)), isToldOtherwise = (snapshotChanged || R.less(R.apply(R.primed(after.currentTerm, "currentTerm'"), s), R.apply(now.currentTerm, s)) || (!R.equal(R.apply(R.primed(after.log, "log'"), s), R.apply(now.log, s)) && R.lessOrEqual(FirstDifference(R.apply(now.log, s), R.apply(R.primed(after.log, "log'"), s)), R.apply(R.primed(after.snapshotIndex, "snapshotIndex'"), s)))), (part_24 = SnapshotIsAppliedOf(after, s), !part_24 && chosen_3.push(R.tuple(["SnapshotIsApplied", part_24]))), (part_25 = (!snapshotChanged || SnapshotIsCommittedOf(after, s)), !part_25 && chosen_3.push(R.tuple(["SnapshotIsCommitted", part_25]))), (part_26 = ((!isToldOtherwise || R.forAll(R.primed(after.messages, "messages'"), (m_3) => (!R.equal(R.field(m_3, field_to), s) || AgreesWithCompacted(after, m_3)))) && R.forAll(R.primed(after.sent, "sent'"), (m_4) => (!(R.equal(R.field(m_4, field_type), "AppendEntriesRequest") && R.isIn(m_4, R.primed(after.messages, "messages'"))) || AgreesWithCompacted(after, m_4)))), !part_26 && chosen_3.push(R.tuple(["CompactedEntriesAgree", part_26]))), (part_27 = (!snapshotChanged || SnapshotIndexGrowsStep(now, after)), !part_27 && chosen_3.push(R.tuple(["SnapshotIndexGrows", part_27]))), (part_28 = R.forAll(R.primed(after.answered, "answered'"), (read) => SeesWhatWasCommitted(read)), !part_28 && chosen_3.push(R.tuple(["ReadsSeeWhatWasCommitted", part_28]))), (part_29 = HasReadsAsLeader(after, s), !part_29 && chosen_3.push(R.tuple(["OnlyLeadersHaveReads", part_29])))) : null, R.truth(MembersChange) ? (logChanged_2 = !R.equal(R.apply(R.primed(after.log, "log'"), s), R.apply(now.log, s)), (part_30 = (!(logChanged_2 || !R.equal(R.primed(after.committed, "committed'"), now.committed)) || LastCommittedIsDurable(after)), !part_30 && chosen_3.push(R.tuple(["CommittedIsDurable", part_30]))), (part_31 = (!logChanged_2 || OneChangeAtATime(after)), !part_31 && chosen_3.push(R.tuple(["OneChangeAtATime", part_31]))), (part_32 = (!(!R.equal(R.primed(after.configurations, "configurations'"), now.configurations) || (LogsApplied(now, s) && !R.equal(R.apply(R.primed(after.lastApplied, "lastApplied'"), s), R.apply(now.lastApplied, s)))) || MajoritiesMeetAfter(now, after, s)), !part_32 && chosen_3.push(R.tuple(["SuccessiveMajoritiesMeet", part_32])))) : null, R.tuple(chosen_3))));
+  return (failing = (chosen_2 = [], (part_3 = (R.forAll(R.primed(after.sent, "sent'"), (m_2) => AnyMessageTypeOK(m_2)) && (!!ServersAreAsBefore(now, after) || (ServerTypeOKButEntries(after, s) && SnapshotTypeOKOf(after, s))) && (!(((!R.equal(R.primed(after.reads, "reads'"), now.reads) || !R.equal(R.primed(after.round, "round'"), now.round)) || !R.equal(R.primed(after.confirmedRound, "confirmedRound'"), now.confirmedRound)) || R.less(R.apply(R.primed(after.commitIndex, "commitIndex'"), s), R.apply(now.commitIndex, s))) || ReadsTypeOKOf(after, s)) && (!!R.equal(R.apply(R.primed(after.log, "log'"), s), R.apply(now.log, s)) || R.forAllFrom(FirstDifference(R.apply(now.log, s), R.apply(R.primed(after.log, "log'"), s)), R.Len(R.apply(R.primed(after.log, "log'"), s)), (index_3) => R.isIn(R.apply(R.apply(R.primed(after.log, "log'"), s), index_3), Entry()))) && (!!R.equal(R.primed(after.elections, "elections'"), now.elections) || R.forAll(R.difference(R.primed(after.elections, "elections'"), now.elections), (election_2) => (R.isIn(R.field(election_2, field_term), R.Nat) && R.isIn(R.field(election_2, field_leader), Server)))) && (!!R.equal(R.primed(after.committed, "committed'"), now.committed) || R.forAllFrom(FirstDifference(now.committed, R.primed(after.committed, "committed'")), R.Len(R.primed(after.committed, "committed'")), (index_4) => (R.isIn(R.field(R.apply(R.primed(after.committed, "committed'"), index_4), field_term), R.Nat) && R.isIn(R.field(R.apply(R.primed(after.committed, "committed'"), index_4), field_entry), Entry()))))), !part_3 && chosen_2.push(R.tuple(["TypeOK", part_3]))), (part_4 = (!(!R.equal(R.primed(after.commitIndex, "commitIndex'"), now.commitIndex) || !R.equal(R.primed(after.log, "log'"), now.log)) || CommitIndexWithinLog(after)), !part_4 && chosen_2.push(R.tuple(["CommitIndexWithinLog", part_4]))), R.tuple(chosen_2)), (!R.equal(failing, R.EMPTY_TUPLE) ? failing : (chosen_3 = [], (ServersAreAsBefore(now, after) && !IssuesRequestAsFollower(now, after, s)) ? null : (termChanged = !R.equal(R.apply(R.primed(after.currentTerm, "currentTerm'"), s), R.apply(now.currentTerm, s)), voteChanged = !R.equal(R.apply(R.primed(after.votedFor, "votedFor'"), s), R.apply(now.votedFor, s)), roleChanged = !R.equal(R.apply(R.primed(after.role, "role'"), s), R.apply(now.role, s)), commitChanged = !R.equal(R.apply(R.primed(after.commitIndex, "commitIndex'"), s), R.apply(now.commitIndex, s)), appliedChanged = !R.equal(R.apply(R.primed(after.lastApplied, "lastApplied'"), s), R.apply(now.lastApplied, s)), matchChanged = !R.equal(R.apply(R.primed(after.matchIndex, "matchIndex'"), s), R.apply(now.matchIndex, s)), logChanged = !R.equal(R.apply(R.primed(after.log, "log'"), s), R.apply(now.log, s)), (part_5 = (!!R.equal(R.primed(after.elections, "elections'"), now.elections) || R.forAll(R.difference(R.primed(after.elections, "elections'"), now.elections), (e) => R.forAll(Server, (p) => (!R.isIn(R.record(shape_term_leader, [R.field(e, field_term), p]), R.primed(after.elections, "elections'")) || R.equal(p, R.field(e, field_leader)))))), !part_5 && chosen_3.push(R.tuple(["ElectionSafety", part_5]))), (part_6 = (!logChanged || R.forAll(Peers(s), (p_2) => R.forAllFrom((logFrom ??= (logChanged ? FirstDifference(R.apply(now.log, s), R.apply(R.primed(after.log, "log'"), s)) : R.add(R.Len(R.apply(now.log, s)), 1))), CommonLength(after, s, p_2), (index_5) => EntriesMatch(after, s, p_2, index_5)))), !part_6 && chosen_3.push(R.tuple(["LogMatching", part_6]))), (part_7 = (((roleChanged || termChanged) ? LeaderIsComplete(after, s) : (!(logChanged && R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader")) || R.forAllFrom((logFrom ??= (logChanged ? FirstDifference(R.apply(now.log, s), R.apply(R.primed(after.log, "log'"), s)) : R.add(R.Len(R.apply(now.log, s)), 1))), R.Len(R.primed(after.committed, "committed'")), (index_6) => LeaderHolds(after, s, index_6)))) && (!(committedChanged ??= !R.equal(R.primed(after.committed, "committed'"), now.committed)) || R.forAll(Server, (leader) => (!R.equal(R.apply(R.primed(after.role, "role'"), leader), "Leader") || R.forAllFrom((committedFrom ??= ((committedChanged ??= !R.equal(R.primed(after.committed, "committed'"), now.committed)) ? FirstDifference(now.committed, R.primed(after.committed, "committed'")) : R.add(R.Len(now.committed), 1))), R.Len(R.primed(after.committed, "committed'")), (index_7) => LeaderHolds(after, leader, index_7)))))), !part_7 && chosen_3.push(R.tuple(["LeaderCompleteness", part_7]))), (part_8 = ((!commitChanged || R.lessOrEqual(R.apply(R.primed(after.commitIndex, "commitIndex'"), s), R.Len(R.primed(after.committed, "committed'")))) && (!(commitChanged || logChanged) || R.forAllFrom(Min((logFrom ??= (logChanged ? FirstDifference(R.apply(now.log, s), R.apply(R.primed(after.log, "log'"), s)) : R.add(R.Len(R.apply(now.log, s)), 1))), R.add(R.apply(now.commitIndex, s), 1)), R.apply(R.primed(after.commitIndex, "commitIndex'"), s), (index_8) => HoldsCommitted(after, s, index_8))) && (!(committedChanged ??= !R.equal(R.primed(after.committed, "committed'"), now.committed)) || R.forAll(Server, (p_3) => (R.lessOrEqual(R.apply(R.primed(after.commitIndex, "commitIndex'"), p_3), R.Len(R.primed(after.committed, "committed'"))) && R.forAllFrom((committedFrom ??= ((committedChanged ??= !R.equal(R.primed(after.committed, "committed'"), now.committed)) ? FirstDifference(now.committed, R.primed(after.committed, "committed'")) : R.add(R.Len(now.committed), 1))), R.apply(R.primed(after.commitIndex, "commitIndex'"), p_3), (index_9) => HoldsCommitted(after, p_3, index_9)))))), !part_8 && chosen_3.push(R.tuple(["StateMachineSafety", part_8]))), (part_9 = (!(appliedChanged || logChanged) || R.forAll(Peers(s), (p_4) => R.forAllFrom(Min((logFrom ??= (logChanged ? FirstDifference(R.apply(now.log, s), R.apply(R.primed(after.log, "log'"), s)) : R.add(R.Len(R.apply(now.log, s)), 1))), R.add(R.apply(now.lastApplied, s), 1)), Min(CommonLength(after, s, p_4), Min(R.apply(R.primed(after.lastApplied, "lastApplied'"), s), R.apply(R.primed(after.lastApplied, "lastApplied'"), p_4))), (index_10) => R.equal(R.apply(R.apply(R.primed(after.log, "log'"), s), index_10), R.apply(R.apply(R.primed(after.log, "log'"), p_4), index_10))))), !part_9 && chosen_3.push(R.tuple(["AppliedEntriesAgree", part_9]))), (part_10 = (!(roleChanged || voteChanged) || LeaderVotedForItself(after)), !part_10 && chosen_3.push(R.tuple(["LeaderVotedForItself", part_10]))), (part_11 = (!(!R.truth(MembersChange) && (logChanged || (committedChanged ??= !R.equal(R.primed(after.committed, "committed'"), now.committed)))) || R.forAllFrom(Min((logFrom ??= (logChanged ? FirstDifference(R.apply(now.log, s), R.apply(R.primed(after.log, "log'"), s)) : R.add(R.Len(R.apply(now.log, s)), 1))), (committedFrom ??= ((committedChanged ??= !R.equal(R.primed(after.committed, "committed'"), now.committed)) ? FirstDifference(now.committed, R.primed(after.committed, "committed'")) : R.add(R.Len(now.committed), 1)))), R.Len(R.primed(after.committed, "committed'")), (index_11) => EntryIsOnMajority(after, index_11))), !part_11 && chosen_3.push(R.tuple(["CommittedOnMajority", part_11]))), (part_12 = (!(commitChanged || appliedChanged) || AppliedIsCommitted(after)), !part_12 && chosen_3.push(R.tuple(["AppliedIsCommitted", part_12]))), (part_13 = ((!(((logChanged || termChanged) || roleChanged) || matchChanged) || MatchIndexIsTrueOf(after, s)) && (!(logChanged || termChanged) || R.forAll(Peers(s), (leader_2) => MatchIndexIsTrueOf(after, leader_2)))), !part_13 && chosen_3.push(R.tuple(["MatchIndexIsTrue", part_13]))), (part_14 = (!(((logChanged || roleChanged) || matchChanged) || !R.equal(R.primed(after.nextIndex, "nextIndex'"), now.nextIndex)) || NextIndexAboveMatchIndexOf(after, s)), !part_14 && chosen_3.push(R.tuple(["NextIndexAboveMatchIndex", part_14]))), (part_15 = (!logChanged || LeaderAppendOnlyStep(now, after)), !part_15 && chosen_3.push(R.tuple(["LeaderAppendOnly", part_15]))), (part_16 = (!voteChanged || OneVoteATermStep(now, after)), !part_16 && chosen_3.push(R.tuple(["OneVoteATerm", part_16]))), (part_17 = (!termChanged || TermGrowsStep(now, after)), !part_17 && chosen_3.push(R.tuple(["TermGrows", part_17]))), (part_18 = (!termChanged || TermsBeginWithElectionsStep(now, after)), !part_18 && chosen_3.push(R.tuple(["TermsBeginWithElections", part_18]))), (part_19 = (!IssuesRequestAsFollower(now, after, s) || FollowersIssueNoRequestsStep(now, after)), !part_19 && chosen_3.push(R.tuple(["FollowersIssueNoRequests", part_19]))), (part_20 = (!commitChanged || OnlyOwnTermIsCountedStep(now, after)), !part_20 && chosen_3.push(R.tuple(["OnlyOwnTermIsCounted", part_20]))), (part_21 = (!commitChanged || CommitIndexGrowsOrReturnsStep(now, after)), !part_21 && chosen_3.push(R.tuple(["CommitIndexGrows", part_21]))), (part_22 = (!appliedChanged || LastAppliedGrowsOrReturnsStep(now, after)), !part_22 && chosen_3.push(R.tuple(["LastAppliedGrows", part_22]))), (part_23 = (!matchChanged || MatchIndexGrowsStep(now, after)), !part_23 && chosen_3.push(R.tuple(["MatchIndexGrows", part_23])))), ConcernsSnapshotsOrReads(now, after, s) ? (snapshotChanged = !R.equal(R.apply(R.primed(after.snapshotIndex, "snapshotIndex'"), s), R.apply(now.snapshotIndex, s)), isToldOtherwise = (snapshotChanged || R.less(R.apply(R.primed(after.currentTerm, "currentTerm'"), s), R.apply(now.currentTerm, s)) || (!R.equal(R.apply(R.primed(after.log, "log'"), s), R.apply(now.log, s)) && R.lessOrEqual(FirstDifference(R.apply(now.log, s), R.apply(R.primed(after.log, "log'"), s)), R.apply(R.primed(after.snapshotIndex, "snapshotIndex'"), s)))), (part_24 = SnapshotIsAppliedOf(after, s), !part_24 && chosen_3.push(R.tuple(["SnapshotIsApplied", part_24]))), (part_25 = (!snapshotChanged || SnapshotIsCommittedOf(after, s)), !part_25 && chosen_3.push(R.tuple(["SnapshotIsCommitted", part_25]))), (part_26 = ((!isToldOtherwise || R.forAll(R.primed(after.messages, "messages'"), (m_3) => (!R.equal(R.field(m_3, field_to), s) || AgreesWithCompacted(after, m_3)))) && R.forAll(R.primed(after.sent, "sent'"), (m_4) => (!(R.equal(R.field(m_4, field_type), "AppendEntriesRequest") && R.isIn(m_4, R.primed(after.messages, "messages'"))) || AgreesWithCompacted(after, m_4)))), !part_26 && chosen_3.push(R.tuple(["CompactedEntriesAgree", part_26]))), (part_27 = (!snapshotChanged || SnapshotIndexGrowsStep(now, after)), !part_27 && chosen_3.push(R.tuple(["SnapshotIndexGrows", part_27]))), (part_28 = R.forAll(R.primed(after.answered, "answered'"), (read) => SeesWhatWasCommitted(read)), !part_28 && chosen_3.push(R.tuple(["ReadsSeeWhatWasCommitted", part_28]))), (part_29 = HasReadsAsLeader(after, s), !part_29 && chosen_3.push(R.tuple(["OnlyLeadersHaveReads", part_29])))) : null, R.truth(MembersChange) ? (logChanged_2 = !R.equal(R.apply(R.primed(after.log, "log'"), s), R.apply(now.log, s)), (part_30 = (!((logChanged_2 || !R.equal(R.primed(after.committed, "committed'"), now.committed)) || (LogsApplied(now, s) && !R.equal(R.apply(R.primed(after.lastApplied, "lastApplied'"), s), R.apply(now.lastApplied, s)))) || LastCommittedIsDurable(after)), !part_30 && chosen_3.push(R.tuple(["CommittedIsDurable", part_30]))), (part_31 = (!logChanged_2 || OneChangeAtATime(after)), !part_31 && chosen_3.push(R.tuple(["OneChangeAtATime", part_31]))), (part_32 = (!(!R.equal(R.primed(after.configurations, "configurations'"), now.configurations) || (LogsApplied(now, s) && !R.equal(R.apply(R.primed(after.lastApplied, "lastApplied'"), s), R.apply(now.lastApplied, s)))) || MajoritiesMeetAfter(now, after, s)), !part_32 && chosen_3.push(R.tuple(["SuccessiveMajoritiesMeet", part_32])))) : null, R.tuple(chosen_3))));
 }
 
-/** Broken, module TraceRaft, line 428. */
+/** Broken, module TraceRaft, line 430. */
 function Broken(now: State, after: State, s: Value): Value {
   return (R.truth(WholeProperties) ? WholeBroken(now, after) : IncrementalBroken(now, after, s));
 }
@@ -4039,12 +4130,12 @@ let chosen!: Value[], part!: boolean, part_2!: boolean, part_3!: boolean, part_4
 
 const same_12 = R.lazy(() => R.tuple(["Follower", "Candidate"]));
 
-/** MayTimeOutGuards, module TraceRaft, line 47. */
+/** MayTimeOutGuards, module TraceRaft, line 50. */
 function MayTimeOutGuards(now: State, s: Value): Value {
   return R.tuple([R.tuple(["role", !R.equal(R.apply(now.role, s), "Leader"), same_12(), R.apply(now.role, s)])]);
 }
 
-/** ReceiptGuards, module TraceRaft, line 35. */
+/** ReceiptGuards, module TraceRaft, line 38. */
 function ReceiptGuards(now: State, s: Value, m: Value, type: Value): Value {
   return R.tuple([R.tuple(["CanReceive", CanReceive(now, m), "", ""]), R.tuple(["type", R.equal(R.field(m, field_type), type), type, R.field(m, field_type)]), R.tuple(["to", R.equal(R.field(m, field_to), s), s, R.field(m, field_to)])]);
 }
@@ -4054,7 +4145,7 @@ function RoleGuard(now: State, s: Value, wanted: Value): Value {
   return R.tuple(["role", R.equal(R.apply(now.role, s), wanted), wanted, R.apply(now.role, s)]);
 }
 
-/** AreEnoughFor, module RaftMembership, line 132. */
+/** AreEnoughFor, module RaftMembership, line 143. */
 function AreEnoughFor(now: State, s: Value, servers: Value): boolean {
   return R.forAll(VoterSets(ConfigurationOf(now, s)), (voters) => IsMajorityOf(now, voters, s, servers));
 }
@@ -4064,30 +4155,35 @@ function MajorityGuard(now: State, rule: Value, s: Value, servers: Value): Value
   return (R.truth(MembersChange) ? R.tuple(["VoterSets", AreEnoughFor(now, s, servers), VoterSets(ConfigurationOf(now, s)), servers]) : R.tuple([rule, IsMajority(servers), Server, servers]));
 }
 
-/** MatchAfterResponse, module TraceRaft, line 49. */
+/** MatchAfterResponse, module TraceRaft, line 52. */
 function MatchAfterResponse(now: State, s: Value, m: Value): Value {
   return (R.truth(IsAcknowledgement(m)) ? MatchIndexAfter(now, s, m) : R.apply(R.apply(now.matchIndex, s), R.field(m, field_from)));
 }
 
-/** IndexGuard, module TraceRaft, line 32. */
+/** IndexGuard, module TraceRaft, line 35. */
 function IndexGuard(now: State, first: Value, index: Value, s: Value): Value {
   return R.tuple(["index", R.isInInterval(index, first, LastIndex(now, s)), R.tuple([first, LastIndex(now, s)]), index]);
 }
 
-/** MayFollow, module RaftMembership, line 156. */
+/** EveryChangeIsApplied, module RaftMembership, line 87. */
+function EveryChangeIsApplied(now: State, s: Value): boolean {
+  return (!LogsApplied(now, s) || R.equal(UnappliedChanges(now, s), R.EMPTY_SET));
+}
+
+/** MayFollow, module RaftMembership, line 168. */
 function MayFollow(now: State, s: Value, next: Value): boolean {
 let now_!: Value;
   now_ = ConfigurationOf(now, s);
   return (IsJoint(now_) ? R.equal(next, NewVotersAlone(now_)) : (IsJoint(next) ? R.equal(R.field(next, field_voters), R.field(now_, field_voters)) : (!R.equal(next, now_) && IsOneVoterApart(R.field(now_, field_voters), R.field(next, field_voters)) && (LogsApplied(now, s) || OwnTermIsCommitted(now, s)))));
 }
 
-/** Guards, module TraceRaft, line 52. */
+/** Guards, module TraceRaft, line 55. */
 function Guards(now: State, e: Value, s: Value): Value {
 let match!: Value, next!: Value, match_2!: Value, match_3!: Value, next_2!: Value, match_4!: Value, index!: Value, index_2!: Value, match_5!: Value, next_3!: Value, match_6!: Value, index_3!: Value, asked!: Value, read_2!: Value, now_!: Value, next_4!: Value, entries!: Value, entries_3!: Value, indexes!: Value, index_5!: Value;
-  return (R.equal(R.field(e, field_action), "Timeout") ? MayTimeOutGuards(now, s) : (R.equal(R.field(e, field_action), "HandleRequestVoteRequest") ? ReceiptGuards(now, s, R.apply(R.field(e, field_received), 1), "RequestVoteRequest") : (R.equal(R.field(e, field_action), "HandleRequestVoteResponse") ? ReceiptGuards(now, s, R.apply(R.field(e, field_received), 1), "RequestVoteResponse") : (R.equal(R.field(e, field_action), "BecomeLeader") ? R.tuple([RoleGuard(now, s, "Candidate"), MajorityGuard(now, "IsMajority", s, R.apply(now.votesGranted, s))]) : (R.equal(R.field(e, field_action), "ClientRequest") ? R.tuple([R.tuple(["TakesCommands", TakesCommands(now, s), "Leader", R.apply(now.role, s)])]) : (R.equal(R.field(e, field_action), "AppendNoOp") ? R.tuple([RoleGuard(now, s, "Leader"), R.tuple(["LastTerm", !R.equal(LastTerm(now, s), R.apply(now.currentTerm, s)), "", LastTerm(now, s)])]) : (R.equal(R.field(e, field_action), "SendAppendEntries") ? R.concat(R.tuple([RoleGuard(now, s, "Leader"), R.tuple(["to", R.isIn(R.field(e, field_to), Peers(s)), Peers(s), R.field(e, field_to)]), R.tuple(["prevLogIndex", R.lessOrEqual(R.add(R.field(e, field_prevLogIndex), R.field(e, field_count)), LastIndex(now, s)), LastIndex(now, s), R.add(R.field(e, field_prevLogIndex), R.field(e, field_count))]), R.tuple(["snapshotIndex", R.greaterOrEqual(R.field(e, field_prevLogIndex), R.apply(now.snapshotIndex, s)), R.apply(now.snapshotIndex, s), R.field(e, field_prevLogIndex)])]), ((R.equal(R.apply(now.role, s), "Leader") && R.isIn(R.field(e, field_to), Peers(s))) ? (R.isIn("nextIndex", LoggedVariables_supplied(now.trace, s)) ? (next = LoggedNextIndexOf(now, e, s, PeerOf(e)), R.tuple([R.tuple(["NextIndexChoices", (match_2 = (match ??= R.apply(R.apply(now.matchIndex, s), R.field(e, field_to))), (!R.lessOrEqual(match_2, LastIndex(now, s)) || R.isInInterval(next, R.add(match_2, 1), R.add(LastIndex(now, s), 1)))), R.tuple([R.add((match ??= R.apply(R.apply(now.matchIndex, s), R.field(e, field_to))), 1), R.add(LastIndex(now, s), 1)]), next])])) : R.EMPTY_TUPLE) : R.EMPTY_TUPLE)) : (R.equal(R.field(e, field_action), "HandleAppendEntriesRequest") ? R.concat(ReceiptGuards(now, s, R.apply(R.field(e, field_received), 1), "AppendEntriesRequest"), R.tuple([R.tuple(["MayBeOverwritten", (!R.equal(R.apply(now.role, s), "Leader") || !R.equal(R.field(R.apply(R.field(e, field_received), 1), field_term), R.apply(now.currentTerm, s))), R.add(R.apply(now.currentTerm, s), 1), R.field(R.apply(R.field(e, field_received), 1), field_term)])])) : (R.equal(R.field(e, field_action), "HandleAppendEntriesResponse") ? R.concat(ReceiptGuards(now, s, R.apply(R.field(e, field_received), 1), "AppendEntriesResponse"), ((R.equal(R.apply(now.role, s), "Leader") && R.equal(R.field(R.apply(R.field(e, field_received), 1), field_type), "AppendEntriesResponse")) ? (R.isIn("nextIndex", LoggedVariables_supplied(now.trace, s)) ? (next_2 = LoggedNextIndexOf(now, e, s, PeerOf(e)), R.tuple([R.tuple(["NextIndexChoices", (match_4 = (match_3 ??= MatchAfterResponse(now, s, R.apply(R.field(e, field_received), 1))), (!R.lessOrEqual(match_4, LastIndex(now, s)) || R.isInInterval(next_2, R.add(match_4, 1), R.add(LastIndex(now, s), 1)))), R.tuple([R.add((match_3 ??= MatchAfterResponse(now, s, R.apply(R.field(e, field_received), 1))), 1), R.add(LastIndex(now, s), 1)]), next_2])])) : R.EMPTY_TUPLE) : R.EMPTY_TUPLE)) : (R.equal(R.field(e, field_action), "AdvanceCommitIndex") ? R.concat(R.tuple([RoleGuard(now, s, "Leader"), IndexGuard(now, R.add(R.apply(now.commitIndex, s), 1), R.field(e, field_index), s)]), ((R.equal(R.apply(now.role, s), "Leader") && R.isInInterval(R.field(e, field_index), 1, LastIndex(now, s))) ? R.tuple([MajorityGuard(now, "IsMajority", s, R.union(R.setOf([s]), R.filter(Peers(s), (p) => R.greaterOrEqual(R.apply(R.apply(now.matchIndex, s), p), (index ??= R.field(e, field_index)))))), R.tuple(["EntryIsOfThisTerm", EntryIsOfThisTerm(now, s, R.field(e, field_index)), R.apply(now.currentTerm, s), (index_2 = R.field(e, field_index), (R.equal(index_2, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index_2), field_term)))])]) : R.EMPTY_TUPLE)) : (R.equal(R.field(e, field_action), "Apply") ? R.tuple([IndexGuard(now, R.add(R.apply(now.lastApplied, s), 1), R.field(e, field_index), s), R.tuple(["MayApply", MayApply(now, s, R.field(e, field_index)), R.apply(now.commitIndex, s), R.field(e, field_index)])]) : (R.equal(R.field(e, field_action), "CompactLog") ? R.tuple([IndexGuard(now, R.add(R.apply(now.snapshotIndex, s), 1), R.field(e, field_index), s), R.tuple(["MayCompact", MayCompact(now, s, R.field(e, field_index)), R.apply(now.lastApplied, s), R.field(e, field_index)])]) : (R.equal(R.field(e, field_action), "SendInstallSnapshot") ? R.concat(R.tuple([RoleGuard(now, s, "Leader"), R.tuple(["to", R.isIn(R.field(e, field_to), Peers(s)), Peers(s), R.field(e, field_to)]), R.tuple(["snapshotIndex", R.greater(R.apply(now.snapshotIndex, s), 0), 1, R.apply(now.snapshotIndex, s)])]), ((R.equal(R.apply(now.role, s), "Leader") && R.isIn(R.field(e, field_to), Peers(s))) ? (R.isIn("nextIndex", LoggedVariables_supplied(now.trace, s)) ? (next_3 = LoggedNextIndexOf(now, e, s, PeerOf(e)), R.tuple([R.tuple(["NextIndexChoices", (match_6 = (match_5 ??= R.apply(R.apply(now.matchIndex, s), R.field(e, field_to))), (!R.lessOrEqual(match_6, LastIndex(now, s)) || R.isInInterval(next_3, R.add(match_6, 1), R.add(LastIndex(now, s), 1)))), R.tuple([R.add((match_5 ??= R.apply(R.apply(now.matchIndex, s), R.field(e, field_to))), 1), R.add(LastIndex(now, s), 1)]), next_3])])) : R.EMPTY_TUPLE) : R.EMPTY_TUPLE)) : (R.equal(R.field(e, field_action), "HandleInstallSnapshotRequest") ? R.concat(ReceiptGuards(now, s, R.apply(R.field(e, field_received), 1), "InstallSnapshotRequest"), R.tuple([R.tuple(["MayBeOverwritten", (!R.equal(R.apply(now.role, s), "Leader") || !R.equal(R.field(R.apply(R.field(e, field_received), 1), field_term), R.apply(now.currentTerm, s))), R.add(R.apply(now.currentTerm, s), 1), R.field(R.apply(R.field(e, field_received), 1), field_term)])])) : (R.equal(R.field(e, field_action), "ReadRequest") ? R.tuple([RoleGuard(now, s, "Leader"), R.tuple(["HasCommittedInTerm", HasCommittedInTerm(now, s), R.apply(now.currentTerm, s), (index_3 = R.apply(now.commitIndex, s), (R.equal(index_3, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index_3), field_term)))])]) : (R.equal(R.field(e, field_action), "ConfirmLeadership") ? R.tuple([RoleGuard(now, s, "Leader")]) : (R.equal(R.field(e, field_action), "HandleConfirmLeadershipRequest") ? R.concat(ReceiptGuards(now, s, R.apply(R.field(e, field_received), 1), "ConfirmLeadershipRequest"), R.tuple([R.tuple(["MayBeOverwritten", (!R.equal(R.apply(now.role, s), "Leader") || !R.equal(R.field(R.apply(R.field(e, field_received), 1), field_term), R.apply(now.currentTerm, s))), R.add(R.apply(now.currentTerm, s), 1), R.field(R.apply(R.field(e, field_received), 1), field_term)])])) : (R.equal(R.field(e, field_action), "HandleConfirmLeadershipResponse") ? ReceiptGuards(now, s, R.apply(R.field(e, field_received), 1), "ConfirmLeadershipResponse") : (R.equal(R.field(e, field_action), "AnswerRead") ? (asked = R.record(shape_round_index, [R.field(e, field_readRound), R.field(e, field_index)]), R.tuple([RoleGuard(now, s, "Leader"), R.tuple(["reads", !R.equal(ReadsNamed(now, e, s), R.EMPTY_SET), R.map(R.apply(now.reads, s), (read) => R.record(shape_round_index, [R.field(read, field_round), R.field(read, field_index)])), asked]), MajorityGuard(now, "ConfirmersOf", s, R.union(R.setOf([s]), R.filter(Peers(s), (p_2) => R.greaterOrEqual(R.apply(R.apply(now.confirmedRound, s), p_2), R.field((read_2 ??= asked), field_round))))), R.tuple(["MayAnswer", MayAnswer(now, s, asked), R.field(e, field_index), R.apply(now.lastApplied, s)])])) : (R.equal(R.field(e, field_action), "ChangeConfiguration") ? (now_ = ConfigurationOf(now, s), next_4 = R.apply(R.field(e, field_configuration), 1), R.concat(R.tuple([RoleGuard(now, s, "Leader"), R.tuple(["LatestChangeIsCommitted", LatestChangeIsCommitted(now, s), (indexes = R.map(R.filter(now.configurations, (each_2) => StandsIn((entries_3 ??= (entries ??= R.apply(now.log, s))), each_2)), (appended_2) => R.field(appended_2, field_index)), (R.equal(indexes, R.EMPTY_SET) ? 0 : R.choose(indexes, (last) => R.forAll(indexes, (index_4) => R.lessOrEqual(index_4, last)), "module RaftMembership, line 65, column 35"))), R.apply(now.commitIndex, s)])]), (IsJoint(now_) ? R.tuple([R.tuple(["MayFollow", MayFollow(now, s, next_4), NewVotersAlone(now_), next_4])]) : (IsJoint(next_4) ? R.tuple([R.tuple(["MayFollow", MayFollow(now, s, next_4), R.field(now_, field_voters), R.field(next_4, field_voters)])]) : R.tuple([R.tuple(["MayFollow", !R.equal(next_4, now_), "", next_4]), R.tuple(["IsOneVoterApart", IsOneVoterApart(R.field(now_, field_voters), R.field(next_4, field_voters)), R.field(now_, field_voters), R.field(next_4, field_voters)]), R.tuple(["OwnTermIsCommitted", (LogsApplied(now, s) || OwnTermIsCommitted(now, s)), R.apply(now.currentTerm, s), (index_5 = R.apply(now.commitIndex, s), (R.equal(index_5, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index_5), field_term)))])]))))) : (R.equal(R.field(e, field_action), "SendTimeoutNow") ? R.tuple([RoleGuard(now, s, "Leader"), R.tuple(["to", R.isIn(R.field(e, field_to), Peers(s)), Peers(s), R.field(e, field_to)])]) : (R.equal(R.field(e, field_action), "HandleTimeoutNow") ? R.concat(ReceiptGuards(now, s, R.apply(R.field(e, field_received), 1), "TimeoutNow"), MayTimeOutGuards(now, s)) : (R.equal(R.field(e, field_action), "StepDown") ? R.tuple([RoleGuard(now, s, "Leader")]) : R.EMPTY_TUPLE)))))))))))))))))))))));
+  return (R.equal(R.field(e, field_action), "Timeout") ? MayTimeOutGuards(now, s) : (R.equal(R.field(e, field_action), "HandleRequestVoteRequest") ? ReceiptGuards(now, s, R.apply(R.field(e, field_received), 1), "RequestVoteRequest") : (R.equal(R.field(e, field_action), "HandleRequestVoteResponse") ? ReceiptGuards(now, s, R.apply(R.field(e, field_received), 1), "RequestVoteResponse") : (R.equal(R.field(e, field_action), "BecomeLeader") ? R.concat(R.tuple([RoleGuard(now, s, "Candidate"), MajorityGuard(now, "IsMajority", s, R.apply(now.votesGranted, s))]), (LogsApplied(now, s) ? R.tuple([R.tuple(["AtMostOneChangeIsUnapplied", AtMostOneChangeIsUnapplied(now, s), UnappliedChanges(now, s), R.apply(now.lastApplied, s)])]) : R.EMPTY_TUPLE)) : (R.equal(R.field(e, field_action), "ClientRequest") ? R.tuple([R.tuple(["TakesCommands", TakesCommands(now, s), "Leader", R.apply(now.role, s)])]) : (R.equal(R.field(e, field_action), "AppendNoOp") ? R.tuple([RoleGuard(now, s, "Leader"), R.tuple(["LastTerm", !R.equal(LastTerm(now, s), R.apply(now.currentTerm, s)), "", LastTerm(now, s)])]) : (R.equal(R.field(e, field_action), "SendAppendEntries") ? R.concat(R.tuple([RoleGuard(now, s, "Leader"), R.tuple(["to", R.isIn(R.field(e, field_to), Peers(s)), Peers(s), R.field(e, field_to)]), R.tuple(["prevLogIndex", R.lessOrEqual(R.add(R.field(e, field_prevLogIndex), R.field(e, field_count)), LastIndex(now, s)), LastIndex(now, s), R.add(R.field(e, field_prevLogIndex), R.field(e, field_count))]), R.tuple(["snapshotIndex", R.greaterOrEqual(R.field(e, field_prevLogIndex), R.apply(now.snapshotIndex, s)), R.apply(now.snapshotIndex, s), R.field(e, field_prevLogIndex)])]), ((R.equal(R.apply(now.role, s), "Leader") && R.isIn(R.field(e, field_to), Peers(s))) ? (R.isIn("nextIndex", LoggedVariables_supplied(now.trace, s)) ? (next = LoggedNextIndexOf(now, e, s, PeerOf(e)), R.tuple([R.tuple(["NextIndexChoices", (match_2 = (match ??= R.apply(R.apply(now.matchIndex, s), R.field(e, field_to))), (!R.lessOrEqual(match_2, LastIndex(now, s)) || R.isInInterval(next, R.add(match_2, 1), R.add(LastIndex(now, s), 1)))), R.tuple([R.add((match ??= R.apply(R.apply(now.matchIndex, s), R.field(e, field_to))), 1), R.add(LastIndex(now, s), 1)]), next])])) : R.EMPTY_TUPLE) : R.EMPTY_TUPLE)) : (R.equal(R.field(e, field_action), "HandleAppendEntriesRequest") ? R.concat(ReceiptGuards(now, s, R.apply(R.field(e, field_received), 1), "AppendEntriesRequest"), R.tuple([R.tuple(["MayBeOverwritten", (!R.equal(R.apply(now.role, s), "Leader") || !R.equal(R.field(R.apply(R.field(e, field_received), 1), field_term), R.apply(now.currentTerm, s))), R.add(R.apply(now.currentTerm, s), 1), R.field(R.apply(R.field(e, field_received), 1), field_term)])])) : (R.equal(R.field(e, field_action), "HandleAppendEntriesResponse") ? R.concat(ReceiptGuards(now, s, R.apply(R.field(e, field_received), 1), "AppendEntriesResponse"), ((R.equal(R.apply(now.role, s), "Leader") && R.equal(R.field(R.apply(R.field(e, field_received), 1), field_type), "AppendEntriesResponse")) ? (R.isIn("nextIndex", LoggedVariables_supplied(now.trace, s)) ? (next_2 = LoggedNextIndexOf(now, e, s, PeerOf(e)), R.tuple([R.tuple(["NextIndexChoices", (match_4 = (match_3 ??= MatchAfterResponse(now, s, R.apply(R.field(e, field_received), 1))), (!R.lessOrEqual(match_4, LastIndex(now, s)) || R.isInInterval(next_2, R.add(match_4, 1), R.add(LastIndex(now, s), 1)))), R.tuple([R.add((match_3 ??= MatchAfterResponse(now, s, R.apply(R.field(e, field_received), 1))), 1), R.add(LastIndex(now, s), 1)]), next_2])])) : R.EMPTY_TUPLE) : R.EMPTY_TUPLE)) : (R.equal(R.field(e, field_action), "AdvanceCommitIndex") ? R.concat(R.tuple([RoleGuard(now, s, "Leader"), IndexGuard(now, R.add(R.apply(now.commitIndex, s), 1), R.field(e, field_index), s)]), ((R.equal(R.apply(now.role, s), "Leader") && R.isInInterval(R.field(e, field_index), 1, LastIndex(now, s))) ? R.tuple([MajorityGuard(now, "IsMajority", s, R.union(R.setOf([s]), R.filter(Peers(s), (p) => R.greaterOrEqual(R.apply(R.apply(now.matchIndex, s), p), (index ??= R.field(e, field_index)))))), R.tuple(["EntryIsOfThisTerm", EntryIsOfThisTerm(now, s, R.field(e, field_index)), R.apply(now.currentTerm, s), (index_2 = R.field(e, field_index), (R.equal(index_2, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index_2), field_term)))])]) : R.EMPTY_TUPLE)) : (R.equal(R.field(e, field_action), "Apply") ? R.tuple([IndexGuard(now, R.add(R.apply(now.lastApplied, s), 1), R.field(e, field_index), s), R.tuple(["MayApply", MayApply(now, s, R.field(e, field_index)), R.apply(now.commitIndex, s), R.field(e, field_index)])]) : (R.equal(R.field(e, field_action), "CompactLog") ? R.tuple([IndexGuard(now, R.add(R.apply(now.snapshotIndex, s), 1), R.field(e, field_index), s), R.tuple(["MayCompact", MayCompact(now, s, R.field(e, field_index)), R.apply(now.lastApplied, s), R.field(e, field_index)])]) : (R.equal(R.field(e, field_action), "SendInstallSnapshot") ? R.concat(R.tuple([RoleGuard(now, s, "Leader"), R.tuple(["to", R.isIn(R.field(e, field_to), Peers(s)), Peers(s), R.field(e, field_to)]), R.tuple(["snapshotIndex", R.greater(R.apply(now.snapshotIndex, s), 0), 1, R.apply(now.snapshotIndex, s)])]), ((R.equal(R.apply(now.role, s), "Leader") && R.isIn(R.field(e, field_to), Peers(s))) ? (R.isIn("nextIndex", LoggedVariables_supplied(now.trace, s)) ? (next_3 = LoggedNextIndexOf(now, e, s, PeerOf(e)), R.tuple([R.tuple(["NextIndexChoices", (match_6 = (match_5 ??= R.apply(R.apply(now.matchIndex, s), R.field(e, field_to))), (!R.lessOrEqual(match_6, LastIndex(now, s)) || R.isInInterval(next_3, R.add(match_6, 1), R.add(LastIndex(now, s), 1)))), R.tuple([R.add((match_5 ??= R.apply(R.apply(now.matchIndex, s), R.field(e, field_to))), 1), R.add(LastIndex(now, s), 1)]), next_3])])) : R.EMPTY_TUPLE) : R.EMPTY_TUPLE)) : (R.equal(R.field(e, field_action), "HandleInstallSnapshotRequest") ? R.concat(ReceiptGuards(now, s, R.apply(R.field(e, field_received), 1), "InstallSnapshotRequest"), R.tuple([R.tuple(["MayBeOverwritten", (!R.equal(R.apply(now.role, s), "Leader") || !R.equal(R.field(R.apply(R.field(e, field_received), 1), field_term), R.apply(now.currentTerm, s))), R.add(R.apply(now.currentTerm, s), 1), R.field(R.apply(R.field(e, field_received), 1), field_term)])])) : (R.equal(R.field(e, field_action), "ReadRequest") ? R.tuple([RoleGuard(now, s, "Leader"), R.tuple(["HasCommittedInTerm", HasCommittedInTerm(now, s), R.apply(now.currentTerm, s), (index_3 = R.apply(now.commitIndex, s), (R.equal(index_3, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index_3), field_term)))])]) : (R.equal(R.field(e, field_action), "ConfirmLeadership") ? R.tuple([RoleGuard(now, s, "Leader")]) : (R.equal(R.field(e, field_action), "HandleConfirmLeadershipRequest") ? R.concat(ReceiptGuards(now, s, R.apply(R.field(e, field_received), 1), "ConfirmLeadershipRequest"), R.tuple([R.tuple(["MayBeOverwritten", (!R.equal(R.apply(now.role, s), "Leader") || !R.equal(R.field(R.apply(R.field(e, field_received), 1), field_term), R.apply(now.currentTerm, s))), R.add(R.apply(now.currentTerm, s), 1), R.field(R.apply(R.field(e, field_received), 1), field_term)])])) : (R.equal(R.field(e, field_action), "HandleConfirmLeadershipResponse") ? ReceiptGuards(now, s, R.apply(R.field(e, field_received), 1), "ConfirmLeadershipResponse") : (R.equal(R.field(e, field_action), "AnswerRead") ? (asked = R.record(shape_round_index, [R.field(e, field_readRound), R.field(e, field_index)]), R.tuple([RoleGuard(now, s, "Leader"), R.tuple(["reads", !R.equal(ReadsNamed(now, e, s), R.EMPTY_SET), R.map(R.apply(now.reads, s), (read) => R.record(shape_round_index, [R.field(read, field_round), R.field(read, field_index)])), asked]), MajorityGuard(now, "ConfirmersOf", s, R.union(R.setOf([s]), R.filter(Peers(s), (p_2) => R.greaterOrEqual(R.apply(R.apply(now.confirmedRound, s), p_2), R.field((read_2 ??= asked), field_round))))), R.tuple(["MayAnswer", MayAnswer(now, s, asked), R.field(e, field_index), R.apply(now.lastApplied, s)])])) : (R.equal(R.field(e, field_action), "ChangeConfiguration") ? (now_ = ConfigurationOf(now, s), next_4 = R.apply(R.field(e, field_configuration), 1), R.concat(R.concat(R.tuple([RoleGuard(now, s, "Leader"), R.tuple(["LatestChangeIsCommitted", LatestChangeIsCommitted(now, s), (indexes = R.map(R.filter(now.configurations, (each_2) => StandsIn((entries_3 ??= (entries ??= R.apply(now.log, s))), each_2)), (appended_2) => R.field(appended_2, field_index)), (R.equal(indexes, R.EMPTY_SET) ? 0 : R.choose(indexes, (last) => R.forAll(indexes, (index_4) => R.lessOrEqual(index_4, last)), "module RaftMembership, line 65, column 35"))), R.apply(now.commitIndex, s)])]), (LogsApplied(now, s) ? R.tuple([R.tuple(["EveryChangeIsApplied", EveryChangeIsApplied(now, s), UnappliedChanges(now, s), R.apply(now.lastApplied, s)])]) : R.EMPTY_TUPLE)), (IsJoint(now_) ? R.tuple([R.tuple(["MayFollow", MayFollow(now, s, next_4), NewVotersAlone(now_), next_4])]) : (IsJoint(next_4) ? R.tuple([R.tuple(["MayFollow", MayFollow(now, s, next_4), R.field(now_, field_voters), R.field(next_4, field_voters)])]) : R.tuple([R.tuple(["MayFollow", !R.equal(next_4, now_), "", next_4]), R.tuple(["IsOneVoterApart", IsOneVoterApart(R.field(now_, field_voters), R.field(next_4, field_voters)), R.field(now_, field_voters), R.field(next_4, field_voters)]), R.tuple(["OwnTermIsCommitted", (LogsApplied(now, s) || OwnTermIsCommitted(now, s)), R.apply(now.currentTerm, s), (index_5 = R.apply(now.commitIndex, s), (R.equal(index_5, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index_5), field_term)))])]))))) : (R.equal(R.field(e, field_action), "SendTimeoutNow") ? R.tuple([RoleGuard(now, s, "Leader"), R.tuple(["to", R.isIn(R.field(e, field_to), Peers(s)), Peers(s), R.field(e, field_to)])]) : (R.equal(R.field(e, field_action), "HandleTimeoutNow") ? R.concat(ReceiptGuards(now, s, R.apply(R.field(e, field_received), 1), "TimeoutNow"), MayTimeOutGuards(now, s)) : (R.equal(R.field(e, field_action), "StepDown") ? R.tuple([RoleGuard(now, s, "Leader")]) : R.EMPTY_TUPLE)))))))))))))))))))))));
 }
 
-/** Decisions, module TraceRaft, line 148. */
+/** Decisions, module TraceRaft, line 153. */
 function Decisions(now: State, e: Value, s: Value): Value {
 let m!: Value, m_2!: Value, m_3!: Value, m_4!: Value, m_5!: Value, m_6!: Value, m_7!: Value;
   return (R.equal(R.field(e, field_action), "HandleRequestVoteRequest") ? (m = R.apply(R.field(e, field_received), 1), R.tuple([R.tuple(["TermIsLarger", TermIsLarger(now, s, m)]), R.tuple(["TermIsStale", TermIsStale(now, s, m)]), R.tuple(["VoteIsFree", VoteIsFree(s, m, VoteAfter(now, s, m))]), R.tuple(["LogIsUpToDate", LogIsUpToDate(now, s, m)])])) : (R.equal(R.field(e, field_action), "HandleRequestVoteResponse") ? (m_2 = R.apply(R.field(e, field_received), 1), R.tuple([R.tuple(["TermIsLarger", TermIsLarger(now, s, m_2)]), R.tuple(["VoteIsOfThisTerm", VoteIsOfThisTerm(now, s, m_2)]), R.tuple(["VoteIsGranted", VoteIsGranted(m_2)])])) : (R.equal(R.field(e, field_action), "HandleAppendEntriesRequest") ? (m_3 = R.apply(R.field(e, field_received), 1), R.tuple([R.tuple(["TermIsLarger", TermIsLarger(now, s, m_3)]), R.tuple(["TermIsStale", TermIsStale(now, s, m_3)]), R.tuple(["PreviousEntryExists", PreviousEntryExists(now, s, m_3)]), R.tuple(["PreviousTermMatches", PreviousTermMatches(now, s, m_3)]), R.tuple(["EntriesAgree", EntriesAgree(now, s, m_3)])])) : (R.equal(R.field(e, field_action), "HandleAppendEntriesResponse") ? (m_4 = R.apply(R.field(e, field_received), 1), R.tuple([R.tuple(["TermIsLarger", TermIsLarger(now, s, m_4)]), R.tuple(["ResponseIsOfThisTerm", ResponseIsOfThisTerm(now, s, m_4)]), R.tuple(["IsAcknowledgement", IsAcknowledgement(m_4)])])) : (R.equal(R.field(e, field_action), "HandleInstallSnapshotRequest") ? (m_5 = R.apply(R.field(e, field_received), 1), R.tuple([R.tuple(["TermIsLarger", TermIsLarger(now, s, m_5)]), R.tuple(["TermIsStale", TermIsStale(now, s, m_5)]), R.tuple(["SnapshotIsNews", SnapshotIsNews(now, s, m_5)]), R.tuple(["SnapshotMatchesLog", SnapshotMatchesLog(now, s, m_5)])])) : (R.equal(R.field(e, field_action), "HandleConfirmLeadershipRequest") ? (m_6 = R.apply(R.field(e, field_received), 1), R.tuple([R.tuple(["TermIsLarger", TermIsLarger(now, s, m_6)]), R.tuple(["TermIsStale", TermIsStale(now, s, m_6)])])) : (R.equal(R.field(e, field_action), "HandleConfirmLeadershipResponse") ? (m_7 = R.apply(R.field(e, field_received), 1), R.tuple([R.tuple(["TermIsLarger", TermIsLarger(now, s, m_7)]), R.tuple(["ConfirmationIsOfThisTerm", ConfirmationIsOfThisTerm(now, s, m_7)])])) : R.EMPTY_TUPLE)))))));
@@ -4230,6 +4326,12 @@ return {
     () => !R.isIn(NoOp, Command()),
     () => R.isIn(InitialVoters, same()),
     () => R.isSubset(NoCommands(), Command()),
+    () => (R.truth(MembersChange) || R.equal(InitialVoters, Server)),
+    () => (R.IsFiniteSet(Server) && !R.equal(Server, R.EMPTY_SET)),
+    () => !R.isIn(Nil, Server),
+    () => !R.isIn(NoOp, Command()),
+    () => R.isIn(InitialVoters, same()),
+    () => R.isSubset(NoCommands(), Command()),
     () => (R.IsFiniteSet(Server) && !R.equal(Server, R.EMPTY_SET)),
     () => !R.isIn(Nil, Server),
     () => !R.isIn(NoOp, Command()),
@@ -4255,7 +4357,7 @@ return {
     Decisions: Decisions,
     RuleAnswers: RuleAnswers,
   },
-  conjuncts: [{"place":"module Network, line 20, column 16","name":"messages","kind":"variable","text":"messages = {}"},{"place":"module Raft, line 277, column 6","name":"currentTerm","kind":"variable","text":"currentTerm  = [s \\in Server |-> 0]"},{"place":"module Raft, line 278, column 6","name":"votedFor","kind":"variable","text":"votedFor     = [s \\in Server |-> Nil]"},{"place":"module Raft, line 279, column 6","name":"log","kind":"variable","text":"log          = [s \\in Server |-> <<>>]"},{"place":"module Raft, line 280, column 6","name":"role","kind":"variable","text":"role         = [s \\in Server |-> Follower]"},{"place":"module Raft, line 281, column 6","name":"commitIndex","kind":"variable","text":"commitIndex  = [s \\in Server |-> 0]"},{"place":"module Raft, line 282, column 6","name":"lastApplied","kind":"variable","text":"lastApplied  = [s \\in Server |-> 0]"},{"place":"module Raft, line 283, column 6","name":"votesGranted","kind":"variable","text":"votesGranted = [s \\in Server |-> {}]"},{"place":"module Raft, line 284, column 6","name":"nextIndex","kind":"variable","text":"nextIndex    = [s \\in Server |-> [p \\in Server |-> 1]]"},{"place":"module Raft, line 285, column 6","name":"matchIndex","kind":"variable","text":"matchIndex   = [s \\in Server |-> [p \\in Server |-> 0]]"},{"place":"module Raft, line 286, column 6","name":"elections","kind":"variable","text":"elections    = {}"},{"place":"module Raft, line 287, column 6","name":"committed","kind":"variable","text":"committed    = <<>>"},{"place":"module RaftSnapshots, line 65, column 18","name":"snapshotIndex","kind":"variable","text":"snapshotIndex = [s \\in Server |-> 0]"},{"place":"module RaftReads, line 85, column 6","name":"round","kind":"variable","text":"round          = [s \\in Server |-> 0]"},{"place":"module RaftReads, line 86, column 6","name":"confirmedRound","kind":"variable","text":"confirmedRound = [s \\in Server |-> [p \\in Server |-> 0]]"},{"place":"module RaftReads, line 87, column 6","name":"reads","kind":"variable","text":"reads          = [s \\in Server |-> {}]"},{"place":"module RaftReads, line 88, column 6","name":"answered","kind":"variable","text":"answered       = {}"},{"place":"module RaftMembershipHistory, line 12, column 16","name":"configurations","kind":"variable","text":"configurations = {}"},{"place":"module RaftMembership, line 166, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftMembership, line 167, column 6","name":"LatestChangeIsCommitted","kind":"guard","text":"LatestChangeIsCommitted(s)","operands":["s"]},{"place":"module RaftMembership, line 158, column 28","name":"","kind":"guard","text":"next = NewVotersAlone(now)","comparison":"="},{"place":"module RaftMembership, line 159, column 34","name":"","kind":"guard","text":"next.voters = now.voters","comparison":"="},{"place":"module RaftMembership, line 160, column 15","name":"","kind":"guard","text":"next # now","comparison":"/="},{"place":"module RaftMembership, line 161, column 15","name":"IsOneVoterApart","kind":"guard","text":"IsOneVoterApart(now.voters, next.voters)"},{"place":"module RaftMembership, line 162, column 15","name":"LogsApplied","kind":"guard","text":"GoesByApplied(s) \\/ OwnTermIsCommitted(s)","operands":["s"]},{"place":"module RaftMembership, line 162, column 35","name":"OwnTermIsCommitted","kind":"guard","text":"OwnTermIsCommitted(s)","operands":["s"]},{"place":"module Raft, line 401, column 6","name":"log","kind":"variable","text":"log' = [log EXCEPT ![s] = Append(@, [term |-> currentTerm[s], command |-> command])]"},{"place":"module TraceOperators, line 38, column 10","name":"sent","kind":"variable","text":"sent' = new"},{"place":"module TraceOperators, line 39, column 10","name":"messages","kind":"variable","text":"messages' = IF e.isLast \\/ e.kept # {} THEN (messages \\ forgotten) \\cup (new \\cap e.kept) ELSE messages"},{"place":"module Raft, line 403, column 16","name":"currentTerm","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"votedFor","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"role","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"commitIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"lastApplied","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"votesGranted","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"nextIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"matchIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"elections","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"committed","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module TraceOperators, line 140, column 6","name":"configurations","kind":"variable","text":"configurations' = ConfigurationsAfter(s, e.command, e.configuration[1])"},{"place":"module TraceActions, line 113, column 25","name":"snapshotIndex","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered>>"},{"place":"module TraceActions, line 113, column 25","name":"round","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered>>"},{"place":"module TraceActions, line 113, column 25","name":"confirmedRound","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered>>"},{"place":"module TraceActions, line 113, column 25","name":"reads","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered>>"},{"place":"module TraceActions, line 113, column 25","name":"answered","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered>>"},{"place":"module RaftLeadership, line 46, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftLeadership, line 47, column 6","name":"role","kind":"variable","text":"role' = [role EXCEPT ![s] = Follower]"},{"place":"module Raft, line 292, column 6","name":"votesGranted","kind":"variable","text":"votesGranted' = IF role'[s] = Candidate THEN votesGranted ELSE [votesGranted EXCEPT ![s] = {}]"},{"place":"module Raft, line 294, column 6","name":"nextIndex","kind":"variable","text":"nextIndex'    = IF role'[s] = Leader THEN nextIndex ELSE [nextIndex EXCEPT ![s] = [p \\in Server |-> 1]]"},{"place":"module Raft, line 296, column 6","name":"matchIndex","kind":"variable","text":"matchIndex'   = IF role'[s] = Leader THEN matchIndex ELSE [matchIndex EXCEPT ![s] = [p \\in Server |-> 0]]"},{"place":"module RaftLeadership, line 50, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftLeadership, line 50, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftLeadership, line 50, column 16","name":"log","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftLeadership, line 50, column 16","name":"commitIndex","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftLeadership, line 50, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftLeadership, line 50, column 16","name":"elections","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftLeadership, line 50, column 16","name":"committed","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftReads, line 94, column 11","name":"round","kind":"variable","text":"round' = [round EXCEPT ![s] = 0]"},{"place":"module RaftReads, line 95, column 11","name":"confirmedRound","kind":"variable","text":"confirmedRound' = [confirmedRound EXCEPT ![s] = [p \\in Server |-> 0]]"},{"place":"module RaftReads, line 96, column 11","name":"reads","kind":"variable","text":"reads' = [reads EXCEPT ![s] = {}]"},{"place":"module RaftReads, line 97, column 21","name":"answered","kind":"variable","text":"answered"},{"place":"module RaftReads, line 98, column 18","name":"round","kind":"variable","text":"readVars"},{"place":"module RaftReads, line 98, column 18","name":"confirmedRound","kind":"variable","text":"readVars"},{"place":"module RaftReads, line 98, column 18","name":"reads","kind":"variable","text":"readVars"},{"place":"module RaftReads, line 98, column 18","name":"answered","kind":"variable","text":"readVars"},{"place":"module TraceActions, line 110, column 25","name":"snapshotIndex","kind":"variable","text":"<<snapshotIndex, configurations>>"},{"place":"module TraceActions, line 110, column 25","name":"configurations","kind":"variable","text":"<<snapshotIndex, configurations>>"},{"place":"module RaftLeadership, line 39, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module RaftLeadership, line 40, column 6","name":"","kind":"guard","text":"m.type = TimeoutNow","comparison":"="},{"place":"module RaftLeadership, line 41, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module Raft, line 332, column 6","name":"","kind":"guard","text":"role[s] # Leader","comparison":"/="},{"place":"module Raft, line 333, column 6","name":"currentTerm","kind":"variable","text":"currentTerm'  = [currentTerm EXCEPT ![s] = TermOfElection(s)]"},{"place":"module Raft, line 334, column 6","name":"votedFor","kind":"variable","text":"votedFor'     = [votedFor EXCEPT ![s] = s]"},{"place":"module Raft, line 335, column 6","name":"role","kind":"variable","text":"role'         = [role EXCEPT ![s] = Candidate]"},{"place":"module Raft, line 336, column 6","name":"votesGranted","kind":"variable","text":"votesGranted' = [votesGranted EXCEPT ![s] = {s}]"},{"place":"module Raft, line 343, column 16","name":"log","kind":"variable","text":"<<log, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 343, column 16","name":"commitIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 343, column 16","name":"lastApplied","kind":"variable","text":"<<log, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 343, column 16","name":"nextIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 343, column 16","name":"matchIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 343, column 16","name":"elections","kind":"variable","text":"<<log, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 343, column 16","name":"committed","kind":"variable","text":"<<log, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module TraceActions, line 106, column 25","name":"snapshotIndex","kind":"variable","text":"<<snapshotIndex, configurations>>"},{"place":"module TraceActions, line 106, column 25","name":"configurations","kind":"variable","text":"<<snapshotIndex, configurations>>"},{"place":"module RaftLeadership, line 32, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftLeadership, line 33, column 6","name":"","kind":"guard","text":"p \\in Peers(s)","comparison":"\\in"},{"place":"module RaftLeadership, line 35, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"log","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"role","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"commitIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"votesGranted","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"nextIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"matchIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"elections","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"committed","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module TraceActions, line 102, column 25","name":"snapshotIndex","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 102, column 25","name":"round","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 102, column 25","name":"confirmedRound","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 102, column 25","name":"reads","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 102, column 25","name":"answered","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 102, column 25","name":"configurations","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceOperators, line 129, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module TraceOperators, line 130, column 6","name":"","kind":"guard","text":"read \\in reads[s]","comparison":"\\in"},{"place":"module TraceOperators, line 131, column 6","name":"AreEnoughFor","kind":"guard","text":"AreEnoughFor(s, ConfirmersOf(s, read))"},{"place":"module TraceOperators, line 132, column 6","name":"MayAnswer","kind":"guard","text":"MayAnswer(s, read)","operands":["s","read"]},{"place":"module RaftReads, line 167, column 6","name":"reads","kind":"variable","text":"reads'    = [reads EXCEPT ![s] = @ \\ {read}]"},{"place":"module RaftReads, line 168, column 6","name":"answered","kind":"variable","text":"answered' = AnsweredAfter(s, read)"},{"place":"module RaftReads, line 170, column 16","name":"round","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"confirmedRound","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"currentTerm","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"votedFor","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"log","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"role","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"commitIndex","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"lastApplied","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"votesGranted","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"nextIndex","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"matchIndex","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"elections","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"committed","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 174, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftReads, line 175, column 6","name":"","kind":"guard","text":"read \\in reads[s]","comparison":"\\in"},{"place":"module RaftReads, line 176, column 6","name":"IsMajority","kind":"guard","text":"IsMajority(ConfirmersOf(s, read))"},{"place":"module RaftReads, line 177, column 6","name":"MayAnswer","kind":"guard","text":"MayAnswer(s, read)","operands":["s","read"]},{"place":"module TraceActions, line 99, column 25","name":"snapshotIndex","kind":"variable","text":"<<snapshotIndex, configurations>>"},{"place":"module TraceActions, line 99, column 25","name":"configurations","kind":"variable","text":"<<snapshotIndex, configurations>>"},{"place":"module RaftReads, line 150, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module RaftReads, line 151, column 6","name":"","kind":"guard","text":"m.type = ConfirmLeadershipResponse","comparison":"="},{"place":"module RaftReads, line 152, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module Raft, line 306, column 6","name":"currentTerm","kind":"variable","text":"currentTerm' = [currentTerm EXCEPT ![s] = TermAfter(s, m)]"},{"place":"module Raft, line 307, column 6","name":"votedFor","kind":"variable","text":"votedFor'    = [votedFor EXCEPT ![s] = VoteAfter(s, m)]"},{"place":"module Raft, line 308, column 6","name":"role","kind":"variable","text":"role'        = [role EXCEPT ![s] = RoleAfter(s, m)]"},{"place":"module Raft, line 311, column 16","name":"log","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 311, column 16","name":"commitIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 311, column 16","name":"lastApplied","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 311, column 16","name":"elections","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 311, column 16","name":"committed","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftReads, line 156, column 14","name":"confirmedRound","kind":"variable","text":"confirmedRound' = [confirmedRound EXCEPT ![s][m.from] = Max(@, m.round)]"},{"place":"module RaftReads, line 158, column 24","name":"round","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"reads","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"answered","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"currentTerm","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"votedFor","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"log","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"role","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"commitIndex","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"lastApplied","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"votesGranted","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"nextIndex","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"matchIndex","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"elections","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"committed","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"currentTerm","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"votedFor","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"log","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"role","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"commitIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"lastApplied","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"votesGranted","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"nextIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"matchIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"elections","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"committed","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 159, column 31","name":"round","kind":"variable","text":"readVars"},{"place":"module RaftReads, line 159, column 31","name":"confirmedRound","kind":"variable","text":"readVars"},{"place":"module RaftReads, line 159, column 31","name":"reads","kind":"variable","text":"readVars"},{"place":"module RaftReads, line 159, column 31","name":"answered","kind":"variable","text":"readVars"},{"place":"module TraceActions, line 96, column 25","name":"snapshotIndex","kind":"variable","text":"<<snapshotIndex, configurations>>"},{"place":"module TraceActions, line 96, column 25","name":"configurations","kind":"variable","text":"<<snapshotIndex, configurations>>"},{"place":"module RaftReads, line 135, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module RaftReads, line 136, column 6","name":"","kind":"guard","text":"m.type = ConfirmLeadershipRequest","comparison":"="},{"place":"module RaftReads, line 137, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module RaftReads, line 138, column 6","name":"MayBeOverwritten","kind":"guard","text":"MayBeOverwritten(s, m)","operands":["s","m"]},{"place":"module Raft, line 316, column 6","name":"currentTerm","kind":"variable","text":"currentTerm' = [currentTerm EXCEPT ![s] = TermAfter(s, m)]"},{"place":"module Raft, line 317, column 6","name":"votedFor","kind":"variable","text":"votedFor'    = [votedFor EXCEPT ![s] = VoteAfter(s, m)]"},{"place":"module Raft, line 318, column 6","name":"role","kind":"variable","text":"role'        = [role EXCEPT ![s] = IF TermIsStale(s, m) THEN @ ELSE RoleUnderLeader(s, m)]"},{"place":"module RaftReads, line 146, column 16","name":"log","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftReads, line 146, column 16","name":"commitIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftReads, line 146, column 16","name":"lastApplied","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftReads, line 146, column 16","name":"elections","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftReads, line 146, column 16","name":"committed","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module TraceActions, line 93, column 25","name":"snapshotIndex","kind":"variable","text":"<<snapshotIndex, configurations>>"},{"place":"module TraceActions, line 93, column 25","name":"configurations","kind":"variable","text":"<<snapshotIndex, configurations>>"},{"place":"module RaftReads, line 118, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftReads, line 119, column 6","name":"round","kind":"variable","text":"round' = [round EXCEPT ![s] = @ + 1]"},{"place":"module RaftReads, line 125, column 16","name":"confirmedRound","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"reads","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"answered","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"currentTerm","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"votedFor","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"log","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"role","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"commitIndex","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"lastApplied","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"votesGranted","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"nextIndex","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"matchIndex","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"elections","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"committed","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module TraceActions, line 90, column 25","name":"snapshotIndex","kind":"variable","text":"<<snapshotIndex, configurations>>"},{"place":"module TraceActions, line 90, column 25","name":"configurations","kind":"variable","text":"<<snapshotIndex, configurations>>"},{"place":"module RaftReads, line 107, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftReads, line 108, column 6","name":"HasCommittedInTerm","kind":"guard","text":"HasCommittedInTerm(s)","operands":["s"]},{"place":"module RaftReads, line 109, column 6","name":"reads","kind":"variable","text":"reads' = [reads EXCEPT ![s] = @ \\cup {[round           |-> RoundOfRead(s), index           |-> IndexOfRead(s), committedBefore |-> Len(committed)]}]"},{"place":"module RaftReads, line 114, column 16","name":"round","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"confirmedRound","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"answered","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"currentTerm","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"votedFor","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"log","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"role","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"commitIndex","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"lastApplied","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"votesGranted","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"nextIndex","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"matchIndex","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"elections","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"committed","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module TraceActions, line 87, column 25","name":"snapshotIndex","kind":"variable","text":"<<snapshotIndex, configurations>>"},{"place":"module TraceActions, line 87, column 25","name":"configurations","kind":"variable","text":"<<snapshotIndex, configurations>>"},{"place":"module RaftSnapshots, line 109, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module RaftSnapshots, line 110, column 6","name":"","kind":"guard","text":"m.type = InstallSnapshotRequest","comparison":"="},{"place":"module RaftSnapshots, line 111, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module RaftSnapshots, line 112, column 6","name":"MayBeOverwritten","kind":"guard","text":"MayBeOverwritten(s, m)","operands":["s","m"]},{"place":"module RaftSnapshots, line 138, column 16","name":"elections","kind":"variable","text":"historyVars"},{"place":"module RaftSnapshots, line 138, column 16","name":"committed","kind":"variable","text":"historyVars"},{"place":"module RaftSnapshots, line 115, column 29","name":"log","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 115, column 29","name":"commitIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 115, column 29","name":"lastApplied","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 115, column 29","name":"snapshotIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 117, column 22","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = m.lastIncludedIndex]"},{"place":"module RaftSnapshots, line 118, column 32","name":"log","kind":"variable","text":"<<log, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 118, column 32","name":"lastApplied","kind":"variable","text":"<<log, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 118, column 32","name":"snapshotIndex","kind":"variable","text":"<<log, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 119, column 22","name":"log","kind":"variable","text":"log' = [log EXCEPT ![s] = LogOfSnapshot(m)]"},{"place":"module RaftSnapshots, line 120, column 22","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = m.lastIncludedIndex]"},{"place":"module RaftSnapshots, line 121, column 22","name":"lastApplied","kind":"variable","text":"lastApplied' = [lastApplied EXCEPT ![s] = m.lastIncludedIndex]"},{"place":"module RaftSnapshots, line 122, column 22","name":"snapshotIndex","kind":"variable","text":"snapshotIndex' = [snapshotIndex EXCEPT ![s] = m.lastIncludedIndex]"},{"place":"module RaftSnapshots, line 129, column 24","name":"log","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 129, column 24","name":"commitIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 129, column 24","name":"lastApplied","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 129, column 24","name":"snapshotIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module TraceActions, line 84, column 25","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftSnapshots, line 90, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftSnapshots, line 91, column 6","name":"","kind":"guard","text":"p \\in Peers(s)","comparison":"\\in"},{"place":"module RaftSnapshots, line 92, column 6","name":"","kind":"guard","text":"snapshotIndex[s] > 0","comparison":">"},{"place":"module RaftSnapshots, line 101, column 8","name":"nextIndex","kind":"variable","text":"nextIndex' = [nextIndex EXCEPT ![s][p] = next]"},{"place":"module RaftSnapshots, line 102, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"log","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"role","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"commitIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"votesGranted","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"matchIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"elections","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"committed","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"snapshotIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module TraceActions, line 80, column 25","name":"round","kind":"variable","text":"<<round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 80, column 25","name":"confirmedRound","kind":"variable","text":"<<round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 80, column 25","name":"reads","kind":"variable","text":"<<round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 80, column 25","name":"answered","kind":"variable","text":"<<round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 80, column 25","name":"configurations","kind":"variable","text":"<<round, confirmedRound, reads, answered, configurations>>"},{"place":"module RaftSnapshots, line 69, column 6","name":"","kind":"guard","text":"index \\in (snapshotIndex[s] + 1) .. LastIndex(s)","comparison":"\\in"},{"place":"module RaftSnapshots, line 70, column 6","name":"MayCompact","kind":"guard","text":"MayCompact(s, index)","operands":["s","index"]},{"place":"module RaftSnapshots, line 71, column 6","name":"snapshotIndex","kind":"variable","text":"snapshotIndex' = [snapshotIndex EXCEPT ![s] = index]"},{"place":"module RaftSnapshots, line 73, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"log","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"role","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"commitIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"votesGranted","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"nextIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"matchIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"elections","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"committed","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module TraceActions, line 77, column 25","name":"round","kind":"variable","text":"<<round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 77, column 25","name":"confirmedRound","kind":"variable","text":"<<round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 77, column 25","name":"reads","kind":"variable","text":"<<round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 77, column 25","name":"answered","kind":"variable","text":"<<round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 77, column 25","name":"configurations","kind":"variable","text":"<<round, confirmedRound, reads, answered, configurations>>"},{"place":"module RaftSnapshots, line 146, column 6","name":"currentTerm","kind":"variable","text":"currentTerm'   = [currentTerm EXCEPT ![s] = RecoveredCurrentTerm(s)]"},{"place":"module RaftSnapshots, line 147, column 6","name":"votedFor","kind":"variable","text":"votedFor'      = [votedFor EXCEPT ![s] = RecoveredVotedFor(s)]"},{"place":"module RaftSnapshots, line 148, column 6","name":"log","kind":"variable","text":"log'           = [log EXCEPT ![s] = LogOnStorage(s)]"},{"place":"module RaftSnapshots, line 149, column 6","name":"snapshotIndex","kind":"variable","text":"snapshotIndex' = [snapshotIndex EXCEPT ![s] = RecoveredSnapshotIndex(s)]"},{"place":"module RaftSnapshots, line 150, column 6","name":"role","kind":"variable","text":"role'          = [role EXCEPT ![s] = Follower]"},{"place":"module RaftSnapshots, line 151, column 6","name":"commitIndex","kind":"variable","text":"commitIndex'   = [commitIndex EXCEPT ![s] = RecoveredSnapshotIndex(s)]"},{"place":"module RaftSnapshots, line 152, column 6","name":"lastApplied","kind":"variable","text":"lastApplied'   = [lastApplied EXCEPT ![s] = RecoveredSnapshotIndex(s)]"},{"place":"module RaftSnapshots, line 155, column 16","name":"elections","kind":"variable","text":"historyVars"},{"place":"module RaftSnapshots, line 155, column 16","name":"committed","kind":"variable","text":"historyVars"},{"place":"module TraceActions, line 74, column 25","name":"configurations","kind":"variable","text":"configurations"},{"place":"module Raft, line 520, column 6","name":"","kind":"guard","text":"index \\in (lastApplied[s] + 1) .. LastIndex(s)","comparison":"\\in"},{"place":"module Raft, line 521, column 6","name":"MayApply","kind":"guard","text":"MayApply(s, index)","operands":["s","index"]},{"place":"module Raft, line 522, column 6","name":"lastApplied","kind":"variable","text":"lastApplied' = [lastApplied EXCEPT ![s] = index]"},{"place":"module Raft, line 524, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"log","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"role","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"commitIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"votesGranted","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"nextIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"matchIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"elections","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"committed","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module TraceActions, line 70, column 25","name":"snapshotIndex","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 70, column 25","name":"round","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 70, column 25","name":"confirmedRound","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 70, column 25","name":"reads","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 70, column 25","name":"answered","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 70, column 25","name":"configurations","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module RaftMembership, line 143, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftMembership, line 144, column 6","name":"","kind":"guard","text":"index \\in (commitIndex[s] + 1) .. LastIndex(s)","comparison":"\\in"},{"place":"module RaftMembership, line 145, column 6","name":"AreEnoughFor","kind":"guard","text":"AreEnoughFor(s, HoldersOf(s, index))"},{"place":"module RaftMembership, line 146, column 6","name":"EntryIsOfThisTerm","kind":"guard","text":"EntryIsOfThisTerm(s, index)"},{"place":"module Raft, line 504, column 6","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = index]"},{"place":"module Raft, line 505, column 6","name":"committed","kind":"variable","text":"committed'   = CommittedAfter(s, index)"},{"place":"module Raft, line 507, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"log","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"role","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"votesGranted","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"nextIndex","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"matchIndex","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"elections","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 512, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module Raft, line 513, column 6","name":"","kind":"guard","text":"index \\in (commitIndex[s] + 1) .. LastIndex(s)","comparison":"\\in"},{"place":"module Raft, line 514, column 6","name":"IsMajority","kind":"guard","text":"IsMajority(HoldersOf(s, index))"},{"place":"module Raft, line 515, column 6","name":"EntryIsOfThisTerm","kind":"guard","text":"EntryIsOfThisTerm(s, index)"},{"place":"module Raft, line 504, column 6","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = index]"},{"place":"module Raft, line 505, column 6","name":"committed","kind":"variable","text":"committed'   = CommittedAfter(s, index)"},{"place":"module Raft, line 507, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"log","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"role","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"votesGranted","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"nextIndex","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"matchIndex","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"elections","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module TraceActions, line 67, column 25","name":"snapshotIndex","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 67, column 25","name":"round","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 67, column 25","name":"confirmedRound","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 67, column 25","name":"reads","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 67, column 25","name":"answered","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 67, column 25","name":"configurations","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module Raft, line 474, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module Raft, line 475, column 6","name":"","kind":"guard","text":"m.type = AppendEntriesResponse","comparison":"="},{"place":"module Raft, line 476, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module Raft, line 482, column 18","name":"matchIndex","kind":"variable","text":"matchIndex' = [matchIndex EXCEPT ![s][m.from] = match]"},{"place":"module Raft, line 484, column 20","name":"nextIndex","kind":"variable","text":"nextIndex' = [nextIndex EXCEPT ![s][m.from] = next]"},{"place":"module Raft, line 486, column 28","name":"currentTerm","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"votedFor","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"log","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"role","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"commitIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"lastApplied","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"votesGranted","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"elections","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"committed","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module TraceActions, line 64, column 25","name":"snapshotIndex","kind":"variable","text":"<<snapshotIndex, configurations>>"},{"place":"module TraceActions, line 64, column 25","name":"configurations","kind":"variable","text":"<<snapshotIndex, configurations>>"},{"place":"module Raft, line 443, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module Raft, line 444, column 6","name":"","kind":"guard","text":"m.type = AppendEntriesRequest","comparison":"="},{"place":"module Raft, line 445, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module Raft, line 446, column 6","name":"MayBeOverwritten","kind":"guard","text":"MayBeOverwritten(s, m)","operands":["s","m"]},{"place":"module Raft, line 469, column 16","name":"lastApplied","kind":"variable","text":"<<lastApplied, historyVars>>"},{"place":"module Raft, line 469, column 16","name":"elections","kind":"variable","text":"<<lastApplied, historyVars>>"},{"place":"module Raft, line 469, column 16","name":"committed","kind":"variable","text":"<<lastApplied, historyVars>>"},{"place":"module Raft, line 451, column 18","name":"log","kind":"variable","text":"log' = [log EXCEPT ![s] = LogAfter(s, m)]"},{"place":"module Raft, line 452, column 18","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = CommitIndexAfter(s, CommitIndexWithin(s, m))]"},{"place":"module Raft, line 460, column 28","name":"log","kind":"variable","text":"<<log, commitIndex>>"},{"place":"module Raft, line 460, column 28","name":"commitIndex","kind":"variable","text":"<<log, commitIndex>>"},{"place":"module TraceActions, line 60, column 25","name":"snapshotIndex","kind":"variable","text":"<<snapshotIndex, configurations>>"},{"place":"module TraceActions, line 60, column 25","name":"configurations","kind":"variable","text":"<<snapshotIndex, configurations>>"},{"place":"module RaftSnapshots, line 78, column 6","name":"","kind":"guard","text":"prevLogIndex >= snapshotIndex[s]","comparison":"\\geq"},{"place":"module Raft, line 420, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module Raft, line 421, column 6","name":"","kind":"guard","text":"p \\in Peers(s)","comparison":"\\in"},{"place":"module Raft, line 422, column 6","name":"","kind":"guard","text":"prevLogIndex + count <= LastIndex(s)","comparison":"\\leq"},{"place":"module Raft, line 432, column 8","name":"nextIndex","kind":"variable","text":"nextIndex' = [nextIndex EXCEPT ![s][p] = next]"},{"place":"module Raft, line 433, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"log","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"role","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"commitIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"votesGranted","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"matchIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"elections","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"committed","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module RaftSnapshots, line 80, column 16","name":"snapshotIndex","kind":"variable","text":"snapshotIndex"},{"place":"module TraceActions, line 56, column 25","name":"round","kind":"variable","text":"<<round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 56, column 25","name":"confirmedRound","kind":"variable","text":"<<round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 56, column 25","name":"reads","kind":"variable","text":"<<round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 56, column 25","name":"answered","kind":"variable","text":"<<round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 56, column 25","name":"configurations","kind":"variable","text":"<<round, confirmedRound, reads, answered, configurations>>"},{"place":"module Raft, line 412, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module Raft, line 413, column 6","name":"","kind":"guard","text":"LastTerm(s) # currentTerm[s]","comparison":"/="},{"place":"module Raft, line 401, column 6","name":"log","kind":"variable","text":"log' = [log EXCEPT ![s] = Append(@, [term |-> currentTerm[s], command |-> command])]"},{"place":"module Raft, line 403, column 16","name":"currentTerm","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"votedFor","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"role","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"commitIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"lastApplied","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"votesGranted","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"nextIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"matchIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"elections","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"committed","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module TraceActions, line 53, column 25","name":"snapshotIndex","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 53, column 25","name":"round","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 53, column 25","name":"confirmedRound","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 53, column 25","name":"reads","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 53, column 25","name":"answered","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 53, column 25","name":"configurations","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module Raft, line 407, column 6","name":"TakesCommands","kind":"guard","text":"TakesCommands(s)","operands":["s"]},{"place":"module Raft, line 401, column 6","name":"log","kind":"variable","text":"log' = [log EXCEPT ![s] = Append(@, [term |-> currentTerm[s], command |-> command])]"},{"place":"module Raft, line 403, column 16","name":"currentTerm","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"votedFor","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"role","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"commitIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"lastApplied","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"votesGranted","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"nextIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"matchIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"elections","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"committed","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module TraceActions, line 50, column 25","name":"snapshotIndex","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 50, column 25","name":"round","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 50, column 25","name":"confirmedRound","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 50, column 25","name":"reads","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 50, column 25","name":"answered","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module TraceActions, line 50, column 25","name":"configurations","kind":"variable","text":"<<snapshotIndex, round, confirmedRound, reads, answered, configurations>>"},{"place":"module RaftMembership, line 137, column 6","name":"","kind":"guard","text":"role[s] = Candidate","comparison":"="},{"place":"module RaftMembership, line 138, column 6","name":"AreEnoughFor","kind":"guard","text":"AreEnoughFor(s, votesGranted[s])"},{"place":"module Raft, line 380, column 6","name":"role","kind":"variable","text":"role'         = [role EXCEPT ![s] = Leader]"},{"place":"module Raft, line 381, column 6","name":"votesGranted","kind":"variable","text":"votesGranted' = [votesGranted EXCEPT ![s] = {}]"},{"place":"module Raft, line 382, column 6","name":"nextIndex","kind":"variable","text":"nextIndex'    = [nextIndex EXCEPT ![s] = [p \\in Server |-> LastIndex(s) + 1]]"},{"place":"module Raft, line 383, column 6","name":"matchIndex","kind":"variable","text":"matchIndex'   = [matchIndex EXCEPT ![s] = [p \\in Server |-> 0]]"},{"place":"module Raft, line 384, column 6","name":"elections","kind":"variable","text":"elections'    = elections \\cup {[term |-> currentTerm[s], leader |-> s]}"},{"place":"module Raft, line 386, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, committed>>"},{"place":"module Raft, line 386, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, committed>>"},{"place":"module Raft, line 386, column 16","name":"log","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, committed>>"},{"place":"module Raft, line 386, column 16","name":"commitIndex","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, committed>>"},{"place":"module Raft, line 386, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, committed>>"},{"place":"module Raft, line 386, column 16","name":"committed","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, committed>>"},{"place":"module Raft, line 390, column 6","name":"","kind":"guard","text":"role[s] = Candidate","comparison":"="},{"place":"module Raft, line 391, column 6","name":"IsMajority","kind":"guard","text":"IsMajority(votesGranted[s])"},{"place":"module TraceActions, line 47, column 25","name":"snapshotIndex","kind":"variable","text":"<<snapshotIndex, configurations>>"},{"place":"module TraceActions, line 47, column 25","name":"configurations","kind":"variable","text":"<<snapshotIndex, configurations>>"},{"place":"module Raft, line 366, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module Raft, line 367, column 6","name":"","kind":"guard","text":"m.type = RequestVoteResponse","comparison":"="},{"place":"module Raft, line 368, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module Raft, line 372, column 14","name":"votesGranted","kind":"variable","text":"votesGranted' = [votesGranted EXCEPT ![s] = @ \\cup {m.from}]"},{"place":"module Raft, line 374, column 24","name":"currentTerm","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"votedFor","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"log","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"role","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"commitIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"lastApplied","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"nextIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"matchIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"elections","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"committed","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module TraceActions, line 43, column 25","name":"snapshotIndex","kind":"variable","text":"<<snapshotIndex, configurations>>"},{"place":"module TraceActions, line 43, column 25","name":"configurations","kind":"variable","text":"<<snapshotIndex, configurations>>"},{"place":"module Raft, line 347, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module Raft, line 348, column 6","name":"","kind":"guard","text":"m.type = RequestVoteRequest","comparison":"="},{"place":"module Raft, line 349, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module Raft, line 353, column 13","name":"votedFor","kind":"variable","text":"votedFor' = [votedFor EXCEPT ![s] = IF granted THEN m.from ELSE VoteAfter(s, m)]"},{"place":"module Raft, line 359, column 6","name":"currentTerm","kind":"variable","text":"currentTerm' = [currentTerm EXCEPT ![s] = TermAfter(s, m)]"},{"place":"module Raft, line 360, column 6","name":"role","kind":"variable","text":"role'        = [role EXCEPT ![s] = RoleAfter(s, m)]"},{"place":"module Raft, line 362, column 16","name":"log","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 362, column 16","name":"commitIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 362, column 16","name":"lastApplied","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 362, column 16","name":"elections","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 362, column 16","name":"committed","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module TraceActions, line 39, column 25","name":"snapshotIndex","kind":"variable","text":"<<snapshotIndex, configurations>>"},{"place":"module TraceActions, line 39, column 25","name":"configurations","kind":"variable","text":"<<snapshotIndex, configurations>>"},{"place":"module TraceActions, line 35, column 25","name":"snapshotIndex","kind":"variable","text":"<<snapshotIndex, configurations>>"},{"place":"module TraceActions, line 35, column 25","name":"configurations","kind":"variable","text":"<<snapshotIndex, configurations>>"}],
+  conjuncts: [{"place":"module Network, line 20, column 16","name":"messages","kind":"variable","text":"messages = {}"},{"place":"module Raft, line 277, column 6","name":"currentTerm","kind":"variable","text":"currentTerm  = [s \\in Server |-> 0]"},{"place":"module Raft, line 278, column 6","name":"votedFor","kind":"variable","text":"votedFor     = [s \\in Server |-> Nil]"},{"place":"module Raft, line 279, column 6","name":"log","kind":"variable","text":"log          = [s \\in Server |-> <<>>]"},{"place":"module Raft, line 280, column 6","name":"role","kind":"variable","text":"role         = [s \\in Server |-> Follower]"},{"place":"module Raft, line 281, column 6","name":"commitIndex","kind":"variable","text":"commitIndex  = [s \\in Server |-> 0]"},{"place":"module Raft, line 282, column 6","name":"lastApplied","kind":"variable","text":"lastApplied  = [s \\in Server |-> 0]"},{"place":"module Raft, line 283, column 6","name":"votesGranted","kind":"variable","text":"votesGranted = [s \\in Server |-> {}]"},{"place":"module Raft, line 284, column 6","name":"nextIndex","kind":"variable","text":"nextIndex    = [s \\in Server |-> [p \\in Server |-> 1]]"},{"place":"module Raft, line 285, column 6","name":"matchIndex","kind":"variable","text":"matchIndex   = [s \\in Server |-> [p \\in Server |-> 0]]"},{"place":"module Raft, line 286, column 6","name":"elections","kind":"variable","text":"elections    = {}"},{"place":"module Raft, line 287, column 6","name":"committed","kind":"variable","text":"committed    = <<>>"},{"place":"module RaftSnapshots, line 65, column 18","name":"snapshotIndex","kind":"variable","text":"snapshotIndex = [s \\in Server |-> 0]"},{"place":"module RaftReads, line 85, column 6","name":"round","kind":"variable","text":"round          = [s \\in Server |-> 0]"},{"place":"module RaftReads, line 86, column 6","name":"confirmedRound","kind":"variable","text":"confirmedRound = [s \\in Server |-> [p \\in Server |-> 0]]"},{"place":"module RaftReads, line 87, column 6","name":"reads","kind":"variable","text":"reads          = [s \\in Server |-> {}]"},{"place":"module RaftReads, line 88, column 6","name":"answered","kind":"variable","text":"answered       = {}"},{"place":"module RaftMembershipHistory, line 12, column 16","name":"configurations","kind":"variable","text":"configurations = {}"},{"place":"module RaftComplete, line 103, column 35","name":"","kind":"guard","text":"MembersChange /\\ ChangeConfiguration(s, next) /\\ KeepsRole"},{"place":"module RaftMembership, line 178, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftMembership, line 179, column 6","name":"LatestChangeIsCommitted","kind":"guard","text":"LatestChangeIsCommitted(s)","operands":["s"]},{"place":"module RaftMembership, line 87, column 48","name":"","kind":"guard","text":"UnappliedChanges(s) = {}","comparison":"="},{"place":"module RaftMembership, line 170, column 28","name":"","kind":"guard","text":"next = NewVotersAlone(now)","comparison":"="},{"place":"module RaftMembership, line 171, column 34","name":"","kind":"guard","text":"next.voters = now.voters","comparison":"="},{"place":"module RaftMembership, line 172, column 15","name":"","kind":"guard","text":"next # now","comparison":"/="},{"place":"module RaftMembership, line 173, column 15","name":"IsOneVoterApart","kind":"guard","text":"IsOneVoterApart(now.voters, next.voters)"},{"place":"module RaftMembership, line 174, column 15","name":"LogsApplied","kind":"guard","text":"GoesByApplied(s) \\/ OwnTermIsCommitted(s)","operands":["s"]},{"place":"module RaftMembership, line 174, column 35","name":"OwnTermIsCommitted","kind":"guard","text":"OwnTermIsCommitted(s)","operands":["s"]},{"place":"module Raft, line 401, column 6","name":"log","kind":"variable","text":"log' = [log EXCEPT ![s] = Append(@, [term |-> currentTerm[s], command |-> command])]"},{"place":"module TraceOperators, line 35, column 10","name":"sent","kind":"variable","text":"sent' = new"},{"place":"module TraceOperators, line 36, column 10","name":"messages","kind":"variable","text":"messages' = IF e.isLast \\/ e.kept # {} THEN (messages \\ forgotten) \\cup (new \\cap e.kept) ELSE messages"},{"place":"module Raft, line 403, column 16","name":"currentTerm","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"votedFor","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"role","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"commitIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"lastApplied","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"votesGranted","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"nextIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"matchIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"elections","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"committed","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module RaftComplete, line 21, column 29","name":"snapshotIndex","kind":"variable","text":"<<snapshotIndex, readVars>>"},{"place":"module RaftComplete, line 21, column 29","name":"round","kind":"variable","text":"<<snapshotIndex, readVars>>"},{"place":"module RaftComplete, line 21, column 29","name":"confirmedRound","kind":"variable","text":"<<snapshotIndex, readVars>>"},{"place":"module RaftComplete, line 21, column 29","name":"reads","kind":"variable","text":"<<snapshotIndex, readVars>>"},{"place":"module RaftComplete, line 21, column 29","name":"answered","kind":"variable","text":"<<snapshotIndex, readVars>>"},{"place":"module TraceActions, line 103, column 13","name":"configurations","kind":"variable","text":"configurations' = ConfigurationsAfter(s, e.command, e.configuration[1])"},{"place":"module RaftLeadership, line 46, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftLeadership, line 47, column 6","name":"role","kind":"variable","text":"role' = [role EXCEPT ![s] = Follower]"},{"place":"module Raft, line 292, column 6","name":"votesGranted","kind":"variable","text":"votesGranted' = IF role'[s] = Candidate THEN votesGranted ELSE [votesGranted EXCEPT ![s] = {}]"},{"place":"module Raft, line 294, column 6","name":"nextIndex","kind":"variable","text":"nextIndex'    = IF role'[s] = Leader THEN nextIndex ELSE [nextIndex EXCEPT ![s] = [p \\in Server |-> 1]]"},{"place":"module Raft, line 296, column 6","name":"matchIndex","kind":"variable","text":"matchIndex'   = IF role'[s] = Leader THEN matchIndex ELSE [matchIndex EXCEPT ![s] = [p \\in Server |-> 0]]"},{"place":"module RaftLeadership, line 50, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftLeadership, line 50, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftLeadership, line 50, column 16","name":"log","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftLeadership, line 50, column 16","name":"commitIndex","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftLeadership, line 50, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftLeadership, line 50, column 16","name":"elections","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftLeadership, line 50, column 16","name":"committed","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftReads, line 94, column 11","name":"round","kind":"variable","text":"round' = [round EXCEPT ![s] = 0]"},{"place":"module RaftReads, line 95, column 11","name":"confirmedRound","kind":"variable","text":"confirmedRound' = [confirmedRound EXCEPT ![s] = [p \\in Server |-> 0]]"},{"place":"module RaftReads, line 96, column 11","name":"reads","kind":"variable","text":"reads' = [reads EXCEPT ![s] = {}]"},{"place":"module RaftReads, line 97, column 21","name":"answered","kind":"variable","text":"answered"},{"place":"module RaftReads, line 98, column 18","name":"round","kind":"variable","text":"readVars"},{"place":"module RaftReads, line 98, column 18","name":"confirmedRound","kind":"variable","text":"readVars"},{"place":"module RaftReads, line 98, column 18","name":"reads","kind":"variable","text":"readVars"},{"place":"module RaftReads, line 98, column 18","name":"answered","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 22, column 52","name":"snapshotIndex","kind":"variable","text":"snapshotIndex"},{"place":"module TraceActions, line 100, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftLeadership, line 39, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module RaftLeadership, line 40, column 6","name":"","kind":"guard","text":"m.type = TimeoutNow","comparison":"="},{"place":"module RaftLeadership, line 41, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module Raft, line 332, column 6","name":"","kind":"guard","text":"role[s] # Leader","comparison":"/="},{"place":"module Raft, line 333, column 6","name":"currentTerm","kind":"variable","text":"currentTerm'  = [currentTerm EXCEPT ![s] = TermOfElection(s)]"},{"place":"module Raft, line 334, column 6","name":"votedFor","kind":"variable","text":"votedFor'     = [votedFor EXCEPT ![s] = s]"},{"place":"module Raft, line 335, column 6","name":"role","kind":"variable","text":"role'         = [role EXCEPT ![s] = Candidate]"},{"place":"module Raft, line 336, column 6","name":"votesGranted","kind":"variable","text":"votesGranted' = [votesGranted EXCEPT ![s] = {s}]"},{"place":"module Raft, line 343, column 16","name":"log","kind":"variable","text":"<<log, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 343, column 16","name":"commitIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 343, column 16","name":"lastApplied","kind":"variable","text":"<<log, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 343, column 16","name":"nextIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 343, column 16","name":"matchIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 343, column 16","name":"elections","kind":"variable","text":"<<log, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 343, column 16","name":"committed","kind":"variable","text":"<<log, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module TraceActions, line 97, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftLeadership, line 32, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftLeadership, line 33, column 6","name":"","kind":"guard","text":"p \\in Peers(s)","comparison":"\\in"},{"place":"module RaftLeadership, line 35, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"log","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"role","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"commitIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"votesGranted","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"nextIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"matchIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"elections","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"committed","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module TraceActions, line 94, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftComplete, line 92, column 16","name":"snapshotIndex","kind":"variable","text":"snapshotIndex"},{"place":"module RaftComplete, line 84, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftComplete, line 85, column 6","name":"","kind":"guard","text":"read \\in reads[s]","comparison":"\\in"},{"place":"module RaftComplete, line 86, column 6","name":"AreEnoughFor","kind":"guard","text":"AreEnoughFor(s, ConfirmersOf(s, read))"},{"place":"module RaftComplete, line 87, column 6","name":"MayAnswer","kind":"guard","text":"MayAnswer(s, read)","operands":["s","read"]},{"place":"module RaftReads, line 167, column 6","name":"reads","kind":"variable","text":"reads'    = [reads EXCEPT ![s] = @ \\ {read}]"},{"place":"module RaftReads, line 168, column 6","name":"answered","kind":"variable","text":"answered' = AnsweredAfter(s, read)"},{"place":"module RaftReads, line 170, column 16","name":"round","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"confirmedRound","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"currentTerm","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"votedFor","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"log","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"role","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"commitIndex","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"lastApplied","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"votesGranted","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"nextIndex","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"matchIndex","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"elections","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"committed","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 174, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftReads, line 175, column 6","name":"","kind":"guard","text":"read \\in reads[s]","comparison":"\\in"},{"place":"module RaftReads, line 176, column 6","name":"IsMajority","kind":"guard","text":"IsMajority(ConfirmersOf(s, read))"},{"place":"module RaftReads, line 177, column 6","name":"MayAnswer","kind":"guard","text":"MayAnswer(s, read)","operands":["s","read"]},{"place":"module TraceActions, line 91, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftReads, line 150, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module RaftReads, line 151, column 6","name":"","kind":"guard","text":"m.type = ConfirmLeadershipResponse","comparison":"="},{"place":"module RaftReads, line 152, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module Raft, line 306, column 6","name":"currentTerm","kind":"variable","text":"currentTerm' = [currentTerm EXCEPT ![s] = TermAfter(s, m)]"},{"place":"module Raft, line 307, column 6","name":"votedFor","kind":"variable","text":"votedFor'    = [votedFor EXCEPT ![s] = VoteAfter(s, m)]"},{"place":"module Raft, line 308, column 6","name":"role","kind":"variable","text":"role'        = [role EXCEPT ![s] = RoleAfter(s, m)]"},{"place":"module Raft, line 311, column 16","name":"log","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 311, column 16","name":"commitIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 311, column 16","name":"lastApplied","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 311, column 16","name":"elections","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 311, column 16","name":"committed","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftReads, line 156, column 14","name":"confirmedRound","kind":"variable","text":"confirmedRound' = [confirmedRound EXCEPT ![s][m.from] = Max(@, m.round)]"},{"place":"module RaftReads, line 158, column 24","name":"round","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"reads","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"answered","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"currentTerm","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"votedFor","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"log","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"role","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"commitIndex","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"lastApplied","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"votesGranted","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"nextIndex","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"matchIndex","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"elections","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"committed","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"currentTerm","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"votedFor","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"log","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"role","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"commitIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"lastApplied","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"votesGranted","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"nextIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"matchIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"elections","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"committed","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 159, column 31","name":"round","kind":"variable","text":"readVars"},{"place":"module RaftReads, line 159, column 31","name":"confirmedRound","kind":"variable","text":"readVars"},{"place":"module RaftReads, line 159, column 31","name":"reads","kind":"variable","text":"readVars"},{"place":"module RaftReads, line 159, column 31","name":"answered","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 80, column 54","name":"snapshotIndex","kind":"variable","text":"snapshotIndex"},{"place":"module TraceActions, line 88, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftReads, line 135, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module RaftReads, line 136, column 6","name":"","kind":"guard","text":"m.type = ConfirmLeadershipRequest","comparison":"="},{"place":"module RaftReads, line 137, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module RaftReads, line 138, column 6","name":"MayBeOverwritten","kind":"guard","text":"MayBeOverwritten(s, m)","operands":["s","m"]},{"place":"module Raft, line 316, column 6","name":"currentTerm","kind":"variable","text":"currentTerm' = [currentTerm EXCEPT ![s] = TermAfter(s, m)]"},{"place":"module Raft, line 317, column 6","name":"votedFor","kind":"variable","text":"votedFor'    = [votedFor EXCEPT ![s] = VoteAfter(s, m)]"},{"place":"module Raft, line 318, column 6","name":"role","kind":"variable","text":"role'        = [role EXCEPT ![s] = IF TermIsStale(s, m) THEN @ ELSE RoleUnderLeader(s, m)]"},{"place":"module RaftReads, line 146, column 16","name":"log","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftReads, line 146, column 16","name":"commitIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftReads, line 146, column 16","name":"lastApplied","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftReads, line 146, column 16","name":"elections","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftReads, line 146, column 16","name":"committed","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftComplete, line 77, column 53","name":"snapshotIndex","kind":"variable","text":"snapshotIndex"},{"place":"module TraceActions, line 85, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftReads, line 118, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftReads, line 119, column 6","name":"round","kind":"variable","text":"round' = [round EXCEPT ![s] = @ + 1]"},{"place":"module RaftReads, line 125, column 16","name":"confirmedRound","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"reads","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"answered","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"currentTerm","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"votedFor","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"log","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"role","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"commitIndex","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"lastApplied","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"votesGranted","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"nextIndex","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"matchIndex","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"elections","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"committed","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftComplete, line 74, column 61","name":"snapshotIndex","kind":"variable","text":"snapshotIndex"},{"place":"module TraceActions, line 82, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftReads, line 107, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftReads, line 108, column 6","name":"HasCommittedInTerm","kind":"guard","text":"HasCommittedInTerm(s)","operands":["s"]},{"place":"module RaftReads, line 109, column 6","name":"reads","kind":"variable","text":"reads' = [reads EXCEPT ![s] = @ \\cup {[round           |-> RoundOfRead(s), index           |-> IndexOfRead(s), committedBefore |-> Len(committed)]}]"},{"place":"module RaftReads, line 114, column 16","name":"round","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"confirmedRound","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"answered","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"currentTerm","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"votedFor","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"log","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"role","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"commitIndex","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"lastApplied","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"votesGranted","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"nextIndex","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"matchIndex","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"elections","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"committed","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftComplete, line 73, column 55","name":"snapshotIndex","kind":"variable","text":"snapshotIndex"},{"place":"module TraceActions, line 79, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftSnapshots, line 109, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module RaftSnapshots, line 110, column 6","name":"","kind":"guard","text":"m.type = InstallSnapshotRequest","comparison":"="},{"place":"module RaftSnapshots, line 111, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module RaftSnapshots, line 112, column 6","name":"MayBeOverwritten","kind":"guard","text":"MayBeOverwritten(s, m)","operands":["s","m"]},{"place":"module RaftSnapshots, line 138, column 16","name":"elections","kind":"variable","text":"historyVars"},{"place":"module RaftSnapshots, line 138, column 16","name":"committed","kind":"variable","text":"historyVars"},{"place":"module RaftSnapshots, line 115, column 29","name":"log","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 115, column 29","name":"commitIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 115, column 29","name":"lastApplied","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 115, column 29","name":"snapshotIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 117, column 22","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = m.lastIncludedIndex]"},{"place":"module RaftSnapshots, line 118, column 32","name":"log","kind":"variable","text":"<<log, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 118, column 32","name":"lastApplied","kind":"variable","text":"<<log, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 118, column 32","name":"snapshotIndex","kind":"variable","text":"<<log, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 119, column 22","name":"log","kind":"variable","text":"log' = [log EXCEPT ![s] = LogOfSnapshot(m)]"},{"place":"module RaftSnapshots, line 120, column 22","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = m.lastIncludedIndex]"},{"place":"module RaftSnapshots, line 121, column 22","name":"lastApplied","kind":"variable","text":"lastApplied' = [lastApplied EXCEPT ![s] = m.lastIncludedIndex]"},{"place":"module RaftSnapshots, line 122, column 22","name":"snapshotIndex","kind":"variable","text":"snapshotIndex' = [snapshotIndex EXCEPT ![s] = m.lastIncludedIndex]"},{"place":"module RaftSnapshots, line 129, column 24","name":"log","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 129, column 24","name":"commitIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 129, column 24","name":"lastApplied","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 129, column 24","name":"snapshotIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module TraceActions, line 76, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftSnapshots, line 90, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftSnapshots, line 91, column 6","name":"","kind":"guard","text":"p \\in Peers(s)","comparison":"\\in"},{"place":"module RaftSnapshots, line 92, column 6","name":"","kind":"guard","text":"snapshotIndex[s] > 0","comparison":">"},{"place":"module RaftSnapshots, line 101, column 8","name":"nextIndex","kind":"variable","text":"nextIndex' = [nextIndex EXCEPT ![s][p] = next]"},{"place":"module RaftSnapshots, line 102, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"log","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"role","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"commitIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"votesGranted","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"matchIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"elections","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"committed","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"snapshotIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftComplete, line 64, column 71","name":"round","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 64, column 71","name":"confirmedRound","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 64, column 71","name":"reads","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 64, column 71","name":"answered","kind":"variable","text":"readVars"},{"place":"module TraceActions, line 73, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftSnapshots, line 69, column 6","name":"","kind":"guard","text":"index \\in (snapshotIndex[s] + 1) .. LastIndex(s)","comparison":"\\in"},{"place":"module RaftSnapshots, line 70, column 6","name":"MayCompact","kind":"guard","text":"MayCompact(s, index)","operands":["s","index"]},{"place":"module RaftSnapshots, line 71, column 6","name":"snapshotIndex","kind":"variable","text":"snapshotIndex' = [snapshotIndex EXCEPT ![s] = index]"},{"place":"module RaftSnapshots, line 73, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"log","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"role","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"commitIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"votesGranted","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"nextIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"matchIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"elections","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"committed","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftComplete, line 63, column 66","name":"round","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 63, column 66","name":"confirmedRound","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 63, column 66","name":"reads","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 63, column 66","name":"answered","kind":"variable","text":"readVars"},{"place":"module TraceActions, line 70, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftSnapshots, line 146, column 6","name":"currentTerm","kind":"variable","text":"currentTerm'   = [currentTerm EXCEPT ![s] = RecoveredCurrentTerm(s)]"},{"place":"module RaftSnapshots, line 147, column 6","name":"votedFor","kind":"variable","text":"votedFor'      = [votedFor EXCEPT ![s] = RecoveredVotedFor(s)]"},{"place":"module RaftSnapshots, line 148, column 6","name":"log","kind":"variable","text":"log'           = [log EXCEPT ![s] = LogOnStorage(s)]"},{"place":"module RaftSnapshots, line 149, column 6","name":"snapshotIndex","kind":"variable","text":"snapshotIndex' = [snapshotIndex EXCEPT ![s] = RecoveredSnapshotIndex(s)]"},{"place":"module RaftSnapshots, line 150, column 6","name":"role","kind":"variable","text":"role'          = [role EXCEPT ![s] = Follower]"},{"place":"module RaftSnapshots, line 151, column 6","name":"commitIndex","kind":"variable","text":"commitIndex'   = [commitIndex EXCEPT ![s] = RecoveredSnapshotIndex(s)]"},{"place":"module RaftSnapshots, line 152, column 6","name":"lastApplied","kind":"variable","text":"lastApplied'   = [lastApplied EXCEPT ![s] = RecoveredSnapshotIndex(s)]"},{"place":"module RaftSnapshots, line 155, column 16","name":"elections","kind":"variable","text":"historyVars"},{"place":"module RaftSnapshots, line 155, column 16","name":"committed","kind":"variable","text":"historyVars"},{"place":"module TraceActions, line 67, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module Raft, line 520, column 6","name":"","kind":"guard","text":"index \\in (lastApplied[s] + 1) .. LastIndex(s)","comparison":"\\in"},{"place":"module Raft, line 521, column 6","name":"MayApply","kind":"guard","text":"MayApply(s, index)","operands":["s","index"]},{"place":"module Raft, line 522, column 6","name":"lastApplied","kind":"variable","text":"lastApplied' = [lastApplied EXCEPT ![s] = index]"},{"place":"module Raft, line 524, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"log","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"role","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"commitIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"votesGranted","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"nextIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"matchIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"elections","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"committed","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module TraceActions, line 64, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module TraceActions, line 61, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftMembership, line 155, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftMembership, line 156, column 6","name":"","kind":"guard","text":"index \\in (commitIndex[s] + 1) .. LastIndex(s)","comparison":"\\in"},{"place":"module RaftMembership, line 157, column 6","name":"AreEnoughFor","kind":"guard","text":"AreEnoughFor(s, HoldersOf(s, index))"},{"place":"module RaftMembership, line 158, column 6","name":"EntryIsOfThisTerm","kind":"guard","text":"EntryIsOfThisTerm(s, index)"},{"place":"module Raft, line 504, column 6","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = index]"},{"place":"module Raft, line 505, column 6","name":"committed","kind":"variable","text":"committed'   = CommittedAfter(s, index)"},{"place":"module Raft, line 507, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"log","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"role","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"votesGranted","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"nextIndex","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"matchIndex","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"elections","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 512, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module Raft, line 513, column 6","name":"","kind":"guard","text":"index \\in (commitIndex[s] + 1) .. LastIndex(s)","comparison":"\\in"},{"place":"module Raft, line 514, column 6","name":"IsMajority","kind":"guard","text":"IsMajority(HoldersOf(s, index))"},{"place":"module Raft, line 515, column 6","name":"EntryIsOfThisTerm","kind":"guard","text":"EntryIsOfThisTerm(s, index)"},{"place":"module Raft, line 504, column 6","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = index]"},{"place":"module Raft, line 505, column 6","name":"committed","kind":"variable","text":"committed'   = CommittedAfter(s, index)"},{"place":"module Raft, line 507, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"log","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"role","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"votesGranted","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"nextIndex","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"matchIndex","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"elections","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 474, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module Raft, line 475, column 6","name":"","kind":"guard","text":"m.type = AppendEntriesResponse","comparison":"="},{"place":"module Raft, line 476, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module Raft, line 482, column 18","name":"matchIndex","kind":"variable","text":"matchIndex' = [matchIndex EXCEPT ![s][m.from] = match]"},{"place":"module Raft, line 484, column 20","name":"nextIndex","kind":"variable","text":"nextIndex' = [nextIndex EXCEPT ![s][m.from] = next]"},{"place":"module Raft, line 486, column 28","name":"currentTerm","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"votedFor","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"log","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"role","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"commitIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"lastApplied","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"votesGranted","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"elections","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"committed","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module TraceActions, line 58, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module Raft, line 443, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module Raft, line 444, column 6","name":"","kind":"guard","text":"m.type = AppendEntriesRequest","comparison":"="},{"place":"module Raft, line 445, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module Raft, line 446, column 6","name":"MayBeOverwritten","kind":"guard","text":"MayBeOverwritten(s, m)","operands":["s","m"]},{"place":"module Raft, line 469, column 16","name":"lastApplied","kind":"variable","text":"<<lastApplied, historyVars>>"},{"place":"module Raft, line 469, column 16","name":"elections","kind":"variable","text":"<<lastApplied, historyVars>>"},{"place":"module Raft, line 469, column 16","name":"committed","kind":"variable","text":"<<lastApplied, historyVars>>"},{"place":"module Raft, line 451, column 18","name":"log","kind":"variable","text":"log' = [log EXCEPT ![s] = LogAfter(s, m)]"},{"place":"module Raft, line 452, column 18","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = CommitIndexAfter(s, CommitIndexWithin(s, m))]"},{"place":"module Raft, line 460, column 28","name":"log","kind":"variable","text":"<<log, commitIndex>>"},{"place":"module Raft, line 460, column 28","name":"commitIndex","kind":"variable","text":"<<log, commitIndex>>"},{"place":"module TraceActions, line 55, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftSnapshots, line 78, column 6","name":"","kind":"guard","text":"prevLogIndex >= snapshotIndex[s]","comparison":"\\geq"},{"place":"module Raft, line 420, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module Raft, line 421, column 6","name":"","kind":"guard","text":"p \\in Peers(s)","comparison":"\\in"},{"place":"module Raft, line 422, column 6","name":"","kind":"guard","text":"prevLogIndex + count <= LastIndex(s)","comparison":"\\leq"},{"place":"module Raft, line 432, column 8","name":"nextIndex","kind":"variable","text":"nextIndex' = [nextIndex EXCEPT ![s][p] = next]"},{"place":"module Raft, line 433, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"log","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"role","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"commitIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"votesGranted","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"matchIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"elections","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"committed","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module RaftSnapshots, line 80, column 16","name":"snapshotIndex","kind":"variable","text":"snapshotIndex"},{"place":"module RaftComplete, line 46, column 68","name":"round","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 46, column 68","name":"confirmedRound","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 46, column 68","name":"reads","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 46, column 68","name":"answered","kind":"variable","text":"readVars"},{"place":"module TraceActions, line 52, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module Raft, line 412, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module Raft, line 413, column 6","name":"","kind":"guard","text":"LastTerm(s) # currentTerm[s]","comparison":"/="},{"place":"module Raft, line 401, column 6","name":"log","kind":"variable","text":"log' = [log EXCEPT ![s] = Append(@, [term |-> currentTerm[s], command |-> command])]"},{"place":"module Raft, line 403, column 16","name":"currentTerm","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"votedFor","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"role","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"commitIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"lastApplied","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"votesGranted","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"nextIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"matchIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"elections","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"committed","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module TraceActions, line 49, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module Raft, line 407, column 6","name":"TakesCommands","kind":"guard","text":"TakesCommands(s)","operands":["s"]},{"place":"module Raft, line 401, column 6","name":"log","kind":"variable","text":"log' = [log EXCEPT ![s] = Append(@, [term |-> currentTerm[s], command |-> command])]"},{"place":"module Raft, line 403, column 16","name":"currentTerm","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"votedFor","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"role","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"commitIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"lastApplied","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"votesGranted","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"nextIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"matchIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"elections","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"committed","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module TraceActions, line 46, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftMembership, line 148, column 6","name":"","kind":"guard","text":"role[s] = Candidate","comparison":"="},{"place":"module RaftMembership, line 149, column 6","name":"AreEnoughFor","kind":"guard","text":"AreEnoughFor(s, votesGranted[s])"},{"place":"module RaftMembership, line 84, column 54","name":"","kind":"guard","text":"\\A i, j \\in UnappliedChanges(s) : i = j"},{"place":"module Raft, line 380, column 6","name":"role","kind":"variable","text":"role'         = [role EXCEPT ![s] = Leader]"},{"place":"module Raft, line 381, column 6","name":"votesGranted","kind":"variable","text":"votesGranted' = [votesGranted EXCEPT ![s] = {}]"},{"place":"module Raft, line 382, column 6","name":"nextIndex","kind":"variable","text":"nextIndex'    = [nextIndex EXCEPT ![s] = [p \\in Server |-> LastIndex(s) + 1]]"},{"place":"module Raft, line 383, column 6","name":"matchIndex","kind":"variable","text":"matchIndex'   = [matchIndex EXCEPT ![s] = [p \\in Server |-> 0]]"},{"place":"module Raft, line 384, column 6","name":"elections","kind":"variable","text":"elections'    = elections \\cup {[term |-> currentTerm[s], leader |-> s]}"},{"place":"module Raft, line 386, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, committed>>"},{"place":"module Raft, line 386, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, committed>>"},{"place":"module Raft, line 386, column 16","name":"log","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, committed>>"},{"place":"module Raft, line 386, column 16","name":"commitIndex","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, committed>>"},{"place":"module Raft, line 386, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, committed>>"},{"place":"module Raft, line 386, column 16","name":"committed","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, committed>>"},{"place":"module Raft, line 390, column 6","name":"","kind":"guard","text":"role[s] = Candidate","comparison":"="},{"place":"module Raft, line 391, column 6","name":"IsMajority","kind":"guard","text":"IsMajority(votesGranted[s])"},{"place":"module TraceActions, line 43, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module Raft, line 366, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module Raft, line 367, column 6","name":"","kind":"guard","text":"m.type = RequestVoteResponse","comparison":"="},{"place":"module Raft, line 368, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module Raft, line 372, column 14","name":"votesGranted","kind":"variable","text":"votesGranted' = [votesGranted EXCEPT ![s] = @ \\cup {m.from}]"},{"place":"module Raft, line 374, column 24","name":"currentTerm","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"votedFor","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"log","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"role","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"commitIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"lastApplied","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"nextIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"matchIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"elections","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"committed","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module TraceActions, line 40, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module Raft, line 347, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module Raft, line 348, column 6","name":"","kind":"guard","text":"m.type = RequestVoteRequest","comparison":"="},{"place":"module Raft, line 349, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module Raft, line 353, column 13","name":"votedFor","kind":"variable","text":"votedFor' = [votedFor EXCEPT ![s] = IF granted THEN m.from ELSE VoteAfter(s, m)]"},{"place":"module Raft, line 359, column 6","name":"currentTerm","kind":"variable","text":"currentTerm' = [currentTerm EXCEPT ![s] = TermAfter(s, m)]"},{"place":"module Raft, line 360, column 6","name":"role","kind":"variable","text":"role'        = [role EXCEPT ![s] = RoleAfter(s, m)]"},{"place":"module Raft, line 362, column 16","name":"log","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 362, column 16","name":"commitIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 362, column 16","name":"lastApplied","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 362, column 16","name":"elections","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 362, column 16","name":"committed","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module TraceActions, line 37, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module TraceActions, line 34, column 23","name":"configurations","kind":"variable","text":"configurations"}],
   actions: ["Take"],
   places: {"Take":"module TraceActions, line 31, column 1"},
 };
