@@ -13,6 +13,11 @@ export const COMMANDS: readonly ListedCommand[] = [
     load: async () => (await import("./model/model.ts")).modelCommand,
   },
   {
+    name: "prove",
+    summary: "Prove the spec safe for any number of servers, terms and entries.",
+    load: async () => (await import("./prove.ts")).proveCommand,
+  },
+  {
     name: "fuzz",
     summary: "Run the implementation under random faults.",
     load: async () => (await import("./fuzz/fuzz.ts")).fuzzCommand,

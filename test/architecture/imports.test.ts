@@ -21,6 +21,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   "src/cluster": ["src/core", "src/state-machine", "src/node", "src/sim", "src/history"],
   "trace-check": ["src/trace", "src/engine", "src/setup"],
   "src/model-check": ["src/setup", "src/compiler", "src/engine"],
+  "src/prover": ["src/setup", "src/compiler", "src/engine"],
   "src/replay": ["src/core", "src/trace", "src/engine"],
   "src/explorer": [
     "src/core",

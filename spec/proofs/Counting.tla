@@ -1,0 +1,35 @@
+------------------------------ MODULE Counting ------------------------------
+(***************************************************************************)
+(* All that the proofs assume about Cardinality.  Each axiom is true of    *)
+(* the subsets of any finite set.  z3 does not prove them; TLC checks them *)
+(* for small sets.                                                         *)
+(***************************************************************************)
+LOCAL INSTANCE Naturals
+LOCAL INSTANCE FiniteSets
+
+CONSTANT Server
+
+\* Two sets that together have more elements than there are servers share one.
+LargeSetsMeet ==
+  \A A, B \in SUBSET Server :
+    Cardinality(A) + Cardinality(B) > Cardinality(Server) => \E s \in A : s \in B
+
+\* The same within any set U.
+LargePartsMeet ==
+  \A A, B, U \in SUBSET Server :
+    Cardinality(A \cap U) + Cardinality(B \cap U) > Cardinality(U) => \E s \in A : s \in B
+
+\* The larger of two sets has an element that the other lacks.
+LargerSetHasMore ==
+  \A A, B \in SUBSET Server : Cardinality(A) > Cardinality(B) => \E s \in A : s \notin B
+
+\* A majority of U meets a majority of W, if U and W differ in at most one server: together the
+\* majorities have more elements than the larger of the two sets, which contains both.
+NearMajoritiesMeet ==
+  \A A, B, U, W \in SUBSET Server :
+    (/\ 2 * Cardinality(A \cap U) > Cardinality(U)
+     /\ 2 * Cardinality(B \cap W) > Cardinality(W)
+     /\ U = W \/ Cardinality((U \ W) \cup (W \ U)) <= 1) => \E s \in A : s \in B
+
+Axioms == <<LargeSetsMeet, LargePartsMeet, LargerSetHasMore, NearMajoritiesMeet>>
+=============================================================================

@@ -1,0 +1,220 @@
+/** `lockstep prove`: the proofs of spec/proofs, or one's own. */
+import { appendFileSync, readFileSync } from "node:fs";
+import { availableParallelism } from "node:os";
+import { join } from "node:path";
+import { ParseError } from "../compiler/sany.ts";
+import { RefusedError } from "../engine/errors.ts";
+import { locateModelChecker } from "../model-check/check-model.ts";
+import { DEFAULT_ATTEMPTS, type Outcome } from "../prover/discharge.ts";
+import {
+  claimOf,
+  type ProofResult,
+  proofFile,
+  proofNames,
+  prove,
+  readProof,
+  rulesOf,
+} from "../prover/prove.ts";
+import { locateZ3 } from "../prover/solver.ts";
+import { digest } from "../prover/terms.ts";
+import { statsOf } from "../setup/folders.ts";
+import { badInput, type Command, type CommandIo, EXIT, type ExitCode } from "./command.ts";
+import { jsonText, mark, styled } from "./io.ts";
+import { integerOption, parseWords, refuseEmpty } from "./options.ts";
+import { writeOut } from "./out-folder.ts";
+import { counted, duration, markedTable, progressTeller, withCommas } from "./progress.ts";
+import { quoted } from "./quoted.ts";
+
+const HELP = `Proves that the spec is safe for any number of servers, terms and entries. It needs Java and z3.
+NAME is a proof of spec/proofs, such as Raft, or a .tla file. Without a name, all proofs run.
+
+Usage: lockstep prove [NAME...] [OPTIONS]
+
+Options:
+  --forget RULE   remove a rule, and stop at the first obligation that is not proved
+  --z3 PROGRAM    a native z3 in place of the package z3-solver (or set LOCKSTEP_Z3)
+  --seed S        the seed of z3's search (0)
+  --workers N     how many z3 run at once (one a core, at most 4)
+  --json          one JSON document on standard output
+
+While you write a proof:
+  --only REGEX    only the obligations whose LEMMA:ACTION matches
+  --attempts N    tries for each goal; the limit of steps doubles after every third (${DEFAULT_ATTEMPTS})
+  --cache FILE    record proved obligations there, and skip those that it has
+  --dump FOLDER   write the obligations there as SMT-LIB
+  --verbose       print the steps of each obligation, and the goal at which z3 gave up
+
+Examples:
+  lockstep prove Raft
+  lockstep prove Raft --forget VoteIsFree
+
+Exit codes: 0 every obligation is proved; 1 one is not; 2 bad usage, or a module that the prover
+cannot translate; 3 there is no Java, TLC or z3.
+`;
+
+const TEXT = { type: "string" } as const;
+const OPTIONS = {
+  forget: TEXT,
+  z3: TEXT,
+  seed: TEXT,
+  workers: TEXT,
+  only: TEXT,
+  attempts: TEXT,
+  cache: TEXT,
+  dump: TEXT,
+  verbose: { type: "boolean" },
+} as const;
+
+type Flags = ReturnType<typeof parseWords<typeof OPTIONS>>["values"];
+
+export interface NamedProof extends ProofResult {
+  readonly name: string;
+  readonly seconds: number;
+}
+
+/** Each z3 takes some hundred megabytes. */
+export const PROOF_WORKERS = Math.min(4, availableParallelism());
+
+export const proveCommand: Command = {
+  name: "prove",
+  help: HELP,
+  run: (args, io) =>
+    run(args, io).catch((error: unknown) => {
+      const isOfModule = error instanceof RefusedError || error instanceof ParseError;
+      throw isOfModule ? badInput(error.message) : error;
+    }),
+};
+
+async function run(args: readonly string[], io: CommandIo): Promise<ExitCode> {
+  const { values: flags, positionals } = parseWords(args, OPTIONS);
+  const names = positionals.length > 0 ? positionals : proofNames();
+  const files = new Map(names.map((name) => [name, fileOf(name)]));
+  const options = optionsOf(flags, io);
+  const sany = await locateModelChecker(io.env);
+  const proofs: NamedProof[] = [];
+  const rules = new Set<string>();
+  for (const [name, file] of files) {
+    const begin = performance.now();
+    const tree = await readProof(file, sany);
+    if (flags.forget !== undefined && !rulesOf(tree).includes(flags.forget)) {
+      if (positionals.length > 0) throw unknownRule(flags.forget, name, rulesOf(tree));
+      for (const rule of rulesOf(tree)) rules.add(rule);
+      continue;
+    }
+    io.stderr(`${name}: proving\n`);
+    const result = await prove(tree, {
+      ...options,
+      onOutcome: observer(name, tree.rootModule, flags, io),
+    });
+    proofs.push({ name, ...result, seconds: (performance.now() - begin) / 1000 });
+    if (flags.forget !== undefined && result.notProved.length > 0) break;
+  }
+  if (proofs.length === 0) throw unknownRule(flags.forget ?? "", "the spec", [...rules]);
+  if (proofs.every(({ obligations }) => obligations === 0)) {
+    throw badInput(
+      `--only ${flags.only} matches no obligation. Give LEMMA:ACTION, or a part of it.`,
+    );
+  }
+  const holds = proofs.every(({ notProved }) => notProved.length === 0);
+  const isComplete = flags.only === undefined && proofs.every(({ cached }) => cached === 0);
+  const document = {
+    holds,
+    isComplete,
+    forgotten: flags.forget ?? null,
+    seed: options.seed,
+    proofs,
+  };
+  io.stdout(flags.json ? jsonText(document) : report(proofs, isComplete, flags, io));
+  return holds ? EXIT.holds : EXIT.violated;
+}
+
+function fileOf(name: string): string {
+  if (proofNames().includes(name)) return proofFile(name);
+  if (name.endsWith(".tla") && statsOf(name)?.isFile()) return name;
+  throw badInput(
+    `There is no proof ${quoted(name)}. Name a .tla file, or one of: ${proofNames().join(", ")}.`,
+  );
+}
+
+function unknownRule(rule: string, where: string, rules: readonly string[]): Error {
+  return badInput(
+    `--forget ${rule}: ${where} has no such rule. It has: ${rules.join(", ") || "none"}.`,
+  );
+}
+
+function optionsOf(flags: Flags, io: CommandIo) {
+  for (const name of ["z3", "cache", "dump"] as const) refuseEmpty(`--${name}`, flags[name]);
+  const read = <T>(name: "only" | "cache", parse: (text: string) => T) => {
+    const text = flags[name];
+    try {
+      return text === undefined ? undefined : parse(text);
+    } catch (error) {
+      throw badInput(`--${name} ${text}: ${error instanceof Error ? error.message : error}.`);
+    }
+  };
+  return {
+    forgotten: flags.forget,
+    seed: integerOption("--seed", flags.seed, 0, 9_999_999) ?? 0,
+    workers: integerOption("--workers", flags.workers, 1, 64) ?? PROOF_WORKERS,
+    attempts: integerOption("--attempts", flags.attempts, 1, 36),
+    only: read("only", (text) => new RegExp(text)),
+    cache: read(
+      "cache",
+      (file) => new Set(readFileSync(file, { encoding: "utf8", flag: "a+" }).split("\n")),
+    ),
+    z3: locateZ3(flags.z3 ?? io.env.LOCKSTEP_Z3),
+  };
+}
+
+/** Reports progress, and writes the files that the flags ask for. */
+function observer(name: string, module: string, flags: Flags, io: CommandIo) {
+  const tell = progressTeller(io, 5);
+  let count = 0;
+  return (outcome: Outcome, script: string) => {
+    const { lemma, action, provedBy, steps, goal } = outcome;
+    count += 1;
+    if (!flags.verbose)
+      tell(() => `${name}: ${counted(count, "obligation")}, the last: ${claimOf(outcome)}`);
+    else if (steps > 0)
+      io.stderr(`${steps} ${lemma}:${action}${goal ? ` NOT PROVED ${goal}` : ""}\n`);
+    if (flags.cache && provedBy === "z3") appendFileSync(flags.cache, `${digest(script)}\n`);
+    if (flags.dump && script !== "") {
+      const file = join(flags.dump, `${module}-${lemma}-${action}-${count}.smt2`);
+      writeOut(file, `(set-logic ALL)\n${script}\n(check-sat)\n`, "give --dump another folder");
+    }
+  };
+}
+
+function report(
+  proofs: readonly NamedProof[],
+  isComplete: boolean,
+  flags: Flags,
+  io: CommandIo,
+): string {
+  const rows = proofs.map(({ name, obligations, notProved, cached, seconds }) => [
+    mark(io, notProved.length === 0),
+    flags.forget === undefined ? name : `${name} without ${flags.forget}`,
+    flags.forget !== undefined && notProved.length > 0
+      ? "stopped at an obligation that is not proved"
+      : `${withCommas(obligations - notProved.length)} of ${counted(obligations, "obligation")} proved` +
+        (cached > 0 ? `, ${withCommas(cached)} in earlier runs` : ""),
+    duration(seconds),
+  ]);
+  const repeated = (["forget", "seed", "attempts", "z3"] as const)
+    .map((name) => (flags[name] === undefined ? "" : ` --${name} ${quoted(flags[name])}`))
+    .join("");
+  const failures = proofs.flatMap(({ name, notProved }) =>
+    notProved.flatMap((outcome) => [
+      `${styled(io, "red", "NOT PROVED")}  ${claimOf(outcome)}`,
+      `  To repeat: lockstep prove ${quoted(name)}${repeated} --only ${outcome.lemma}:${outcome.action}`,
+    ]),
+  );
+  const passed = isComplete
+    ? "PROVED for any number of servers, terms and entries."
+    : "PASSED, but some obligations were left out: a proof is a run without --only and --cache.";
+  const end =
+    failures.length > 0
+      ? "z3 found no proof. The spec may still be safe: lockstep model searches for a violation."
+      : styled(io, isComplete ? "green" : "yellow", passed);
+  return [markedTable(rows, [2]), "", ...failures, end, ""].join("\n");
+}

@@ -1,0 +1,88 @@
+/** The constants of a spec. Each is translated only as far as the spec's ASSUMEs justify it. */
+import type { Id } from "../compiler/tree.ts";
+import { need } from "./definedness.ts";
+import { anyValue, type Shape, shapeOf, shapeOfSubsets } from "./shapes.ts";
+import { isOfProof, operand, operands, type Phrase, refuse, type Syntax } from "./syntax.ts";
+import { and, call } from "./terms.ts";
+import { COMMAND, NIL, NO_OP, SERVER, setOfSort, type Value } from "./values.ts";
+
+const OF_SERVERS = ["IsFiniteSet(Server)", "Nil \\notin Server"];
+const OF_COMMANDS = ["NoOp \\notin Command"];
+
+/** The constants that have a sort of their own, and what that takes for granted. */
+const SORTED = new Map<string, { value: Value; requires: readonly string[] }>([
+  ["Server", { value: SERVER, requires: OF_SERVERS }],
+  ["Nil", { value: NIL, requires: OF_SERVERS }],
+  ["Command", { value: COMMAND, requires: [] }],
+  ["NoOp", { value: NO_OP, requires: OF_COMMANDS }],
+]);
+
+/** The set X of `ASSUME X \subseteq Command`. z3 knows only the shape of its elements. */
+const RECORD_COMMANDS = setOfSort("Cmd", (x) => and(COMMAND.has(x), call("isRecord", "Bool", [x])));
+
+/** What the ASSUMEs of a spec say. */
+export class Constants {
+  /** By the id of the constant, or of the definition of the commands that are records. */
+  readonly values = new Map<Id, Value>();
+  /** The assumptions that the sorts do not already express. */
+  readonly assumptions: Phrase[] = [];
+  #commandShape: Shape | undefined;
+
+  constructor(syntax: Syntax) {
+    const { tree } = syntax;
+    const assumed = new Set<string>();
+    for (const e of tree.assumptions) {
+      if (isOfProof(e)) refuse("A proof must not ASSUME anything: move it to the spec", e.place);
+      for (const conjunct of syntax.flattened("\\land", { e, names: new Map() })) {
+        const top = syntax.resolved(conjunct);
+        const text = textOf(syntax, top);
+        if ([...OF_SERVERS, ...OF_COMMANDS].includes(text)) assumed.add(text);
+        else this.#read(syntax, top);
+      }
+    }
+    for (const { id, name, kind, place } of tree.rootDeclarations.flatMap(
+      (id) => tree.declarations.get(id) ?? [],
+    )) {
+      const sorted = SORTED.get(name);
+      if (sorted === undefined || kind !== "constant") continue;
+      const missing = sorted.requires.find((text) => !assumed.has(text));
+      if (missing !== undefined) refuse(`The prover needs ASSUME ${missing} for ${name}`, place);
+      this.values.set(id, sorted.value);
+    }
+  }
+
+  #read(syntax: Syntax, assumption: Phrase): void {
+    this.assumptions.push(assumption);
+    const operator = syntax.operator(assumption);
+    if (operator !== "\\in" && operator !== "\\subseteq") return;
+    const [left, right] = [operand(assumption, 0), operand(assumption, 1)];
+    const constant = syntax.declared(left);
+    const definition = syntax.named(left);
+    if (constant?.arity === 0 && !SORTED.has(constant.name) && !this.values.has(constant.id)) {
+      const shape = (operator === "\\in" ? shapeOf : shapeOfSubsets)(syntax, right);
+      this.values.set(constant.id, anyValue(shape, `c-${constant.name}`));
+    } else if (
+      definition?.parameters.length === 0 &&
+      textOf(syntax, assumption) === "? \\subseteq Command" &&
+      this.#commandShape === undefined
+    ) {
+      this.#commandShape = shapeOf(syntax, left);
+      this.values.set(definition.id, RECORD_COMMANDS);
+    }
+  }
+
+  /** A command as a record, which it must then be. Any other value stays as it is. */
+  asRecord(value: Value): Value {
+    if (value.kind !== "term" || value.sort !== "Cmd") return value;
+    if (this.#commandShape?.kind !== "record") return value;
+    need(RECORD_COMMANDS.has(value));
+    return anyValue(this.#commandShape, "Cmd", [value]);
+  }
+}
+
+/** An operator with its operands, where `?` is an operand that is not a constant. */
+function textOf(syntax: Syntax, phrase: Phrase): string {
+  const names = operands(phrase).map((each) => syntax.declared(each)?.name ?? "?");
+  const operator = syntax.operator(phrase);
+  return names.length === 2 ? names.join(` ${operator} `) : `${operator}(${names.join(", ")})`;
+}

@@ -1,0 +1,88 @@
+/** Has z3 prove obligations, several at a time. */
+import type { Obligation } from "./obligations.ts";
+import { scriptOf } from "./script.ts";
+import { Solver, type Z3Command } from "./solver.ts";
+import { digest } from "./terms.ts";
+
+export interface DischargeOptions {
+  readonly z3: Z3Command;
+  readonly workers: number;
+  readonly seed?: number | undefined;
+  /** How often z3 may try each goal. */
+  readonly attempts?: number | undefined;
+  /** Ends at the first obligation that is not proved. */
+  readonly stopsEarly?: boolean;
+  /** The digests of scripts that are taken as proved. */
+  readonly cache?: ReadonlySet<string> | undefined;
+  readonly onOutcome?: ((outcome: Outcome, script: string) => void) | undefined;
+}
+
+export interface Outcome extends Pick<Obligation, "lemma" | "action" | "arms"> {
+  /** Null: not proved. "text": each goal is among the hypotheses, word for word. */
+  readonly provedBy: "text" | "z3" | "cache" | null;
+  readonly steps: number;
+  /** The goal at which z3 gave up, in SMT-LIB. */
+  readonly goal?: string;
+}
+
+export const DEFAULT_ATTEMPTS = 15;
+
+/** The outcomes, in the order of the obligations. The number of workers does not change them. */
+export async function discharge(
+  obligations: IterableIterator<Obligation>,
+  options: DischargeOptions,
+): Promise<Outcome[]> {
+  const outcomes: Outcome[] = [];
+  const solvers = Array.from({ length: options.workers }, () => new Solver(options.z3));
+  let taken = 0;
+  let end = Number.POSITIVE_INFINITY;
+  const work = async (solver: Solver) => {
+    for (const obligation of obligations) {
+      const place = taken++;
+      if (place >= end) return;
+      const { lemma, action, arms, given, goals } = obligation;
+      const script = goals.length > 0 ? scriptOf(given, goals) : "";
+      const outcome = {
+        lemma,
+        action,
+        arms,
+        ...(await attempt(obligation, script, solver, options)),
+      };
+      outcomes[place] = outcome;
+      options.onOutcome?.(outcome, script);
+      if (outcome.provedBy === null && options.stopsEarly) end = Math.min(end, place + 1);
+    }
+  };
+  try {
+    await Promise.all(solvers.map(work));
+  } finally {
+    await Promise.all(solvers.map((solver) => solver.close()));
+  }
+  return outcomes.slice(0, end);
+}
+
+/** Tries all goals at once, which is mostly enough, and then each goal alone. */
+async function attempt(
+  { given, goals }: Obligation,
+  script: string,
+  solver: Solver,
+  { seed = 0, attempts = DEFAULT_ATTEMPTS, cache }: DischargeOptions,
+): Promise<Pick<Outcome, "provedBy" | "steps" | "goal">> {
+  let steps = 0;
+  if (goals.length === 0) return { provedBy: "text", steps };
+  if (cache?.has(digest(script))) return { provedBy: "cache", steps };
+  const refutes = async (text: string, times: number) => {
+    for (let number = 0; number < times; number++) {
+      const answer = await solver.refute(text, { seed, number });
+      steps += answer.steps;
+      if (answer.isRefuted) return true;
+    }
+    return false;
+  };
+  if (goals.length > 1 && (await refutes(script, 1))) return { provedBy: "z3", steps };
+  for (const goal of goals) {
+    if (await refutes(scriptOf(given, [goal]), attempts)) continue;
+    return { provedBy: null, steps, goal: goal.text };
+  }
+  return { provedBy: "z3", steps };
+}

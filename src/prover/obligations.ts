@@ -1,0 +1,174 @@
+/** The obligations of a proof. If all of them hold, each claim holds in every behavior of the spec. */
+import { type Branch, branchesOf } from "./branches.ts";
+import { collecting } from "./definedness.ts";
+import { INDUCTION, type Outline } from "./outline.ts";
+import { refuse } from "./syntax.ts";
+import {
+  and,
+  argument,
+  canonical,
+  clauses,
+  conjuncts,
+  forall,
+  implies,
+  le,
+  not,
+  or,
+  type Term,
+} from "./terms.ts";
+import type { Translator } from "./translator.ts";
+import { NAT } from "./values.ts";
+
+/** In place of a lemma or an action: every expression of the other one has a value. */
+export const DEFINED = "defined";
+/** In place of an action: the lemma follows from others. */
+export const FOLLOWS = "follows";
+
+export interface Obligation {
+  readonly lemma: string;
+  readonly action: string;
+  /** The arms of the action's IFs that it is about. */
+  readonly arms: readonly string[];
+  readonly given: readonly Term[];
+  /** Without those that are given word for word. */
+  readonly goals: readonly Term[];
+}
+
+/** Makes the obligations one by one. `only` selects them by "LEMMA:ACTION". */
+export function* obligationsOf(
+  translator: Translator,
+  outline: Outline,
+  only = /(?:)/,
+): Generator<Obligation> {
+  const { axioms, types, lemmas, consequences, steps, hints } = outline;
+  const now = translator.state;
+  const invariant = [...types, ...lemmas];
+  const known = new Map<string, readonly Term[]>();
+  const assumed: Term[] = [];
+  // Only what is known by now can be used, so no consequence rests on itself.
+  const using = (names: readonly string[] = []) => [
+    ...assumed,
+    ...[...new Set([...types, ...names])].flatMap((name) => known.get(name) ?? []),
+  ];
+  function* oblige(
+    lemma: string,
+    action: string,
+    given: readonly Term[],
+    goal: Term,
+    arms: readonly string[] = [],
+  ) {
+    if (only.test(`${lemma}:${action}`))
+      yield { lemma, action, arms, given, goals: open(given, goal) };
+  }
+
+  for (const assumption of translator.constants.assumptions) {
+    const { f, defined } = withNeeds(() => translator.truth(assumption, {}));
+    yield* oblige("ASSUME", DEFINED, using(), defined);
+    assumed.push(...clauses(f));
+  }
+  for (const name of [...axioms, ...invariant, ...consequences]) {
+    const { f, defined } = withNeeds(() =>
+      translator.formula(name, axioms.includes(name) ? {} : { now }),
+    );
+    // A consequence is judged in a state where its hints hold. A part of the invariant is not.
+    const given = using(consequences.includes(name) ? hints.get(name) : []);
+    yield* oblige(name, DEFINED, given, defined);
+    if (hints.get(name)?.includes(INDUCTION)) {
+      const { smaller, claim } = induction(translator, name);
+      yield* oblige(name, FOLLOWS, [...given, ...smaller], claim);
+    } else if (consequences.includes(name)) yield* oblige(name, FOLLOWS, given, f);
+    known.set(name, clauses(f));
+  }
+  for (const { guard, next, needs } of branchesOf(translator, "ProofInit")) {
+    yield* oblige(DEFINED, "Init", assumed, and(...needs));
+    for (const name of invariant) {
+      yield* oblige(name, "Init", [...assumed, guard], translator.formula(name, { now: next }));
+    }
+  }
+  for (const [action, branches] of grouped(
+    branchesOf(translator, "ProofNext"),
+    (each) => each.action,
+  )) {
+    yield* oblige(DEFINED, action, using(), and(...branches.flatMap(({ needs }) => needs)));
+    for (const name of [...invariant, ...steps]) {
+      if (!only.test(`${name}:${action}`)) continue;
+      const cases = branches.map((branch) => {
+        const { next } = branch;
+        if (!steps.includes(name))
+          return { ...branch, goal: translator.formula(name, { now: next }) };
+        const { f, defined } = withNeeds(() => translator.formula(name, { now, next }));
+        return { ...branch, goal: and(defined, f) };
+      });
+      const given = using([name, ...(hints.get(name) ?? [])]);
+      // Branches that differ only in what the lemma does not read share an obligation.
+      for (const alike of grouped(cases, ({ goal }) => keyOf(goal)).values()) {
+        yield* oblige(name, action, [...given, anyGuard(alike)], alike[0].goal, commonArms(alike));
+      }
+    }
+  }
+}
+
+function withNeeds(translate: () => Term): { f: Term; defined: Term } {
+  const needs: Term[] = [];
+  const f = collecting(needs, translate);
+  return { f, defined: and(...needs) };
+}
+
+const keys = new WeakMap<Term, string>();
+
+function keyOf(f: Term): string {
+  const key = keys.get(f) ?? canonical(f);
+  keys.set(f, key);
+  return key;
+}
+
+function open(given: readonly Term[], goal: Term): Term[] {
+  const goals = new Map(clauses(goal).map((each) => [keyOf(each), each]));
+  for (const each of given) goals.delete(keyOf(each));
+  return [...goals.values()];
+}
+
+function induction(translator: Translator, name: string) {
+  const instance = () => {
+    const f = translator.formula(name, { now: translator.state });
+    const [k] = f.vars ?? [];
+    const body = f.args[0];
+    if (k?.sort === "Int" && body?.op === "=>" && argument(body, 0).text === NAT.has(k).text) {
+      return { k, body };
+    }
+    const { place } = translator.syntax.definition(name);
+    return refuse(`For an induction, ${name} must begin with \\A k \\in Nat`, place);
+  };
+  const [one, other] = [instance(), instance()];
+  const smaller = clauses(forall([other.k], implies(not(le(one.k, other.k)), other.body)));
+  return { smaller, claim: one.body };
+}
+
+type Some<T> = [T, ...T[]];
+
+function grouped<T>(all: readonly T[], key: (each: T) => string): Map<string, Some<T>> {
+  const groups = new Map<string, Some<T>>();
+  for (const each of all) {
+    const group = groups.get(key(each));
+    if (group === undefined) groups.set(key(each), [each]);
+    else group.push(each);
+  }
+  return groups;
+}
+
+/** The disjunction of the guards, with what they share in front. */
+function anyGuard(branches: Some<Branch>): Term {
+  const guards = branches.map(({ guard }) => conjuncts(guard));
+  const shared = conjuncts(branches[0].guard).filter((f) =>
+    guards.every((each) => each.includes(f)),
+  );
+  return and(
+    ...shared,
+    or(...guards.map((each) => and(...each.filter((f) => !shared.includes(f))))),
+  );
+}
+
+function commonArms([{ arms }, ...others]: Some<Branch>): readonly string[] {
+  const end = arms.findIndex((arm, k) => others.some((other) => other.arms[k] !== arm));
+  return end < 0 ? arms : arms.slice(0, end);
+}

@@ -1,0 +1,77 @@
+/** What a proof module claims, in which order, and what each claim may use. */
+import { bodyOf, isOfProof, operands, type Phrase, refuse, type Syntax } from "./syntax.ts";
+
+/** The hint for `\A k \in Nat : P(k)` that gives P of all smaller numbers. */
+export const INDUCTION = "Induction";
+
+export interface Outline {
+  /** Not proved: they are facts about finite sets. */
+  readonly axioms: readonly string[];
+  /** With the lemmas, the inductive invariant. Every obligation may use the types. */
+  readonly types: readonly string[];
+  readonly lemmas: readonly string[];
+  /** Each follows from the invariant and the consequences before it. */
+  readonly consequences: readonly string[];
+  /** True of every step. */
+  readonly steps: readonly string[];
+  readonly hints: ReadonlyMap<string, readonly string[]>;
+}
+
+/** Reads the lists of a proof module. @throws RefusedError for a hint that cannot be used */
+export function outlineOf(syntax: Syntax): Outline {
+  const list = (name: string) =>
+    syntax.flattened("$Tuple", bodyOf(syntax.definition(name))).map((each) => nameOf(syntax, each));
+  const optional = (name: string) => (syntax.byName.has(name) ? list(name) : []);
+  const [axioms, types, lemmas] = [optional("Axioms"), list("Types"), list("Lemmas")];
+  const [consequences, steps] = [list("Consequences"), list("Steps")];
+  const facts = [...axioms, ...types, ...lemmas, ...consequences];
+  const hints = new Map<string, readonly string[]>();
+  for (const name of [...facts, ...steps]) {
+    if (hints.has(name)) refuse(`${name} is listed twice`, syntax.definition(name).place);
+    const usable = consequences.includes(name)
+      ? [INDUCTION, ...facts.slice(0, facts.indexOf(name))]
+      : facts;
+    const lists = [`${name}By`, `${name}AlsoBy`];
+    for (const by of lists) {
+      const wrong = optional(by).find((hint) => !usable.includes(hint));
+      if (wrong === undefined) continue;
+      refuse(
+        `${by} names ${wrong}, which is not proved before ${name}`,
+        syntax.definition(by).place,
+      );
+    }
+    hints.set(name, lists.flatMap(optional));
+  }
+  refuseStrayNames(syntax);
+  for (const root of ["ProofInit", "ProofNext"])
+    requireSpec(syntax, bodyOf(syntax.definition(root)));
+  return { axioms, types, lemmas, consequences, steps, hints };
+}
+
+function nameOf(syntax: Syntax, item: Phrase): string {
+  if (item.e.kind === "string") return item.e.value;
+  const definition = syntax.named(item);
+  if (definition?.parameters.length === 0) return definition.name;
+  return refuse("A list of a proof must hold only names without arguments", item.e.place);
+}
+
+/** A misspelled XBy or NoteX would be ignored in silence. */
+function refuseStrayNames(syntax: Syntax): void {
+  for (const definition of syntax.byName.values()) {
+    const { name, parameters, place } = definition;
+    const hinted = parameters.length === 0 ? /^(.+?)(?:Also)?By$/.exec(name) : null;
+    const subject = (hinted ?? /^(?:Also)?Note([A-Z].*?)(?:Instead)?$/.exec(name))?.[1];
+    if (subject === undefined || !isOfProof(definition) || syntax.byName.has(subject)) continue;
+    refuse(`${name} is about ${subject}, which is not defined`, place);
+  }
+}
+
+/** A proof must not add a guard of its own to the spec. */
+function requireSpec(syntax: Syntax, phrase: Phrase): void {
+  const definition = syntax.named(phrase);
+  if (syntax.operator(phrase) === "\\land") {
+    for (const each of operands(phrase)) requireSpec(syntax, each);
+  } else if (definition?.parameters.length !== 0 || isOfProof(definition)) {
+    refuse("ProofInit and ProofNext must only name definitions of the spec", phrase.e.place);
+  }
+}

@@ -1,0 +1,91 @@
+/** The text that z3 gets. It depends only on the formulas, not on what was translated before. */
+import { and, argument, canonical, forall, not, type Term } from "./terms.ts";
+
+/** SMT-LIB that is unsatisfiable only if the goals follow from what is given. */
+export function scriptOf(given: readonly Term[], goals: readonly Term[]): string {
+  const asserted = [...given, not(and(...goals))];
+  const symbols = new Map<string, Term>();
+  const sorts = new Set<string>();
+  // The facts of a symbol join the list, and the loop reaches them too.
+  for (const f of asserted) {
+    const assertion = assertionOf(f);
+    for (const sort of assertion.sorts) sorts.add(sort);
+    for (const [declaration, symbol] of assertion.symbols) {
+      if (symbols.has(declaration)) continue;
+      symbols.set(declaration, symbol);
+      asserted.push(...(symbol.facts?.() ?? []));
+    }
+  }
+  const strings = [...symbols.values()].filter(({ literal }) => literal !== undefined);
+  const free = [...new Set(asserted.flatMap((f) => f.free))];
+  const numbers = new Map(free.map(({ op }, k) => [op, k]));
+  return [
+    ...[...sorts].map((sort) => `(declare-sort ${sort} 0)`),
+    ...symbols.keys(),
+    ...free.map(({ op, sort }) => `(declare-const ${op} ${sort})`),
+    ...(strings.length > 1 ? [`(assert (distinct ${strings.map(({ op }) => op).join(" ")}))`] : []),
+    ...asserted.map((f) => assertionOf(f).text),
+  ]
+    .join("\n")
+    .replace(/\?\d+/g, (name) => `?${numbers.get(name)}`);
+}
+
+interface Assertion {
+  readonly text: string;
+  /** By their declarations. */
+  readonly symbols: ReadonlyMap<string, Term>;
+  readonly sorts: ReadonlySet<string>;
+}
+
+const assertions = new WeakMap<Term, Assertion>();
+
+function assertionOf(f: Term): Assertion {
+  const known = assertions.get(f);
+  if (known !== undefined) return known;
+  const symbols = new Map<string, Term>();
+  const sorts = new Set<string>();
+  for (const term of subterms(f)) {
+    const { op, sort, args, facts } = term;
+    if (sort !== "Bool" && sort !== "Int") sorts.add(sort);
+    if (facts === undefined) continue;
+    symbols.set(`(declare-fun ${op} (${args.map((each) => each.sort).join(" ")}) ${sort})`, term);
+  }
+  const assertion = { text: `(assert ${canonical(withTriggers(f))})`, symbols, sorts };
+  assertions.set(f, assertion);
+  return assertion;
+}
+
+function subterms(term: Term, found = new Set<Term>()): Set<Term> {
+  if (found.has(term)) return found;
+  for (const each of term.args) subterms(each, found);
+  return found.add(term);
+}
+
+/** Without arithmetic, which z3 cannot match. */
+function isPlain(term: Term): boolean {
+  return term.op.startsWith("?") || (term.facts !== undefined && term.args.every(isPlain));
+}
+
+/** Triggers are the smallest plain terms, or pairs of them, that have all variables of the clause. */
+function withTriggers(f: Term): Term {
+  const { vars } = f;
+  if (vars === undefined || f.text.includes(":pattern")) return f;
+  const body = argument(f, 0);
+  const count = (term: Term) => vars.filter((each) => term.free.includes(each)).length;
+  const found = [...subterms(body)].filter(
+    (term) =>
+      term.args.length > 0 &&
+      isPlain(term) &&
+      count(term) > 0 &&
+      term.args.every((each) => each.args.length === 0 || count(each) < count(term)) &&
+      term.free.every((each) => body.free.includes(each)),
+  );
+  const terms = [...new Map(found.map((term) => [term.text, term])).values()];
+  const whole = terms.filter((term) => count(term) === vars.length);
+  const partial = terms.filter((term) => count(term) < vars.length);
+  const hasFlat = whole.some((term) => term.args.every((each) => each.args.length === 0));
+  const pairs = (hasFlat ? [] : partial)
+    .flatMap((second, k) => partial.slice(0, k).map((first) => [first, second]))
+    .filter((pair) => vars.every((each) => pair.some((term) => term.free.includes(each))));
+  return forall(vars, body, [...whole.map((term) => [term]), ...pairs]);
+}

@@ -1,0 +1,200 @@
+/**
+ * How a variable is made of uninterpreted symbols. A proof gives each variable a set, and the shape
+ * is read from it. That set is not trusted: every assignment is checked against the shape.
+ */
+import { need, quietly } from "./definedness.ts";
+import { binders, operand, operands, type Phrase, placed, type Syntax } from "./syntax.ts";
+import {
+  call,
+  digest,
+  forall,
+  int,
+  le,
+  not,
+  type Sort,
+  type Term,
+  TRUE,
+  uncovered,
+  variable,
+} from "./terms.ts";
+import * as V from "./values.ts";
+import { as, type Field, type SetValue, type Value } from "./values.ts";
+
+export type Shape =
+  | { readonly kind: "term"; readonly sort: Sort }
+  | { readonly kind: "servers" }
+  | { readonly kind: "sequence" | "set"; readonly of: Shape }
+  | { readonly kind: "function"; readonly domain: "Server" | "Nat"; readonly of: Shape }
+  | { readonly kind: "record"; readonly fields: readonly FieldShape[] };
+
+interface FieldShape {
+  readonly name: string;
+  readonly isOptional: boolean;
+  readonly of: Shape;
+}
+
+const DOMAINS = { Server: V.SERVER, Nat: V.NAT };
+const SORTS = new Map([
+  ["Nat", "Int"],
+  ["..", "Int"],
+  ["BOOLEAN", "Bool"],
+  ["STRING", "Str"],
+  ["Server", "Node"],
+  ["Command", "Cmd"],
+]);
+
+/** A shape that every element of the set has. */
+export function shapeOf(syntax: Syntax, set: Phrase): Shape {
+  const top = syntax.resolved(set);
+  const inner = (position: number) => shapeOf(syntax, operand(top, position));
+  return placed(top.e.place, (): Shape => {
+    const sort = SORTS.get(nameOf(syntax, top));
+    if (sort !== undefined) return { kind: "term", sort };
+    switch (syntax.operator(top)) {
+      case "Seq":
+        return { kind: "sequence", of: inner(0) };
+      case "SUBSET":
+        return shapeOfSubsets(syntax, operand(top, 0));
+      case "\\":
+        return inner(0);
+      case "\\union":
+        return merged(inner(0), inner(1));
+      case "$SubsetOf":
+        return binders(top)
+          .map(({ domain }) => shapeOf(syntax, domain))
+          .reduce(merged);
+      case "$SetEnumerate": {
+        const shapes = operands(top).map((each) => shapeOfElement(syntax, each));
+        return shapes.length > 0 ? shapes.reduce(merged) : uncovered("{} as a shape");
+      }
+      case "$SetOfFcns": {
+        const domain = nameOf(syntax, operand(top, 0));
+        if (domain === "Server" || domain === "Nat")
+          return { kind: "function", domain, of: inner(1) };
+        return uncovered("functions whose domain is neither Server nor Nat");
+      }
+      case "$SetOfRcds": {
+        const fields = operands(top).map((pair) => {
+          const { e } = operand(pair, 0);
+          const name = e.kind === "string" ? e.value : uncovered("a field without a name");
+          return { name, isOptional: false, of: shapeOf(syntax, operand(pair, 1)) };
+        });
+        return { kind: "record", fields };
+      }
+      default:
+        return uncovered("this set as a shape");
+    }
+  });
+}
+
+/** A shape that every subset of the set has. */
+export function shapeOfSubsets(syntax: Syntax, set: Phrase): Shape {
+  if (nameOf(syntax, set) === "Server") return { kind: "servers" };
+  return { kind: "set", of: shapeOf(syntax, set) };
+}
+
+function nameOf(syntax: Syntax, phrase: Phrase): string {
+  return syntax.declared(phrase)?.name ?? syntax.operator(syntax.resolved(phrase)) ?? "";
+}
+
+function shapeOfElement(syntax: Syntax, element: Phrase): Shape {
+  const { kind } = syntax.resolved(element).e;
+  const name = nameOf(syntax, element);
+  if (kind === "string") return { kind: "term", sort: "Str" };
+  if (kind === "number") return { kind: "term", sort: "Int" };
+  if (name === "Nil") return { kind: "term", sort: "Node" };
+  return name === "NoOp" ? { kind: "term", sort: "Cmd" } : uncovered("this element in a shape");
+}
+
+/** A shape for the values of both. A field that only one of them has is optional. */
+function merged(a: Shape, b: Shape): Shape {
+  if (JSON.stringify(a) === JSON.stringify(b)) return a;
+  if (a.kind !== "record" || b.kind !== "record") return uncovered("a union of different shapes");
+  const fields = new Map<string, FieldShape>();
+  for (const field of [...a.fields, ...b.fields]) {
+    const other = fields.get(field.name);
+    const isOptional = [a, b].some(
+      (each) => each.fields.find(({ name }) => name === field.name)?.isOptional ?? true,
+    );
+    fields.set(field.name, { ...field, isOptional, of: merged(field.of, other?.of ?? field.of) });
+  }
+  return { kind: "record", fields: [...fields.values()] };
+}
+
+/** The sort of the elements of a set. */
+export function sortOf(element: Shape): Sort {
+  return element.kind === "term" ? element.sort : `Record-${digest(JSON.stringify(element))}`;
+}
+
+/** Any value of a shape, as a function of `args`. The name of each symbol is the path to its part. */
+export function anyValue(shape: Shape, name: string, args: readonly Term[] = []): Value {
+  if (shape.kind === "term") return call(name, shape.sort, args);
+  if (shape.kind === "servers") return V.servers(call(name, "Servers", args));
+  if (shape.kind === "set") return anySet(shape.of, name, args);
+  if (shape.kind === "record") {
+    const fields = shape.fields.map((field): [string, Field] => [
+      field.name,
+      {
+        present: field.isOptional ? call(`${name}.has-${field.name}`, "Bool", args) : TRUE,
+        value: anyValue(field.of, `${name}.${field.name}`, args),
+      },
+    ]);
+    return { kind: "record", fields: new Map(fields) };
+  }
+  const at = (x: Term) => anyValue(shape.of, `${name}.at`, [...args, x]);
+  if (shape.kind === "function") return { kind: "function", domain: DOMAINS[shape.domain], at };
+  const isNotNegative = () => {
+    const vars = args.map(({ sort }) => variable(sort));
+    const length = call(`${name}.length`, "Int", vars);
+    return [forall(vars, le(int(0), length), [[length]])];
+  };
+  return V.sequence(call(`${name}.length`, "Int", args, isNotNegative), at);
+}
+
+function anySet(element: Shape, name: string, args: readonly Term[]): SetValue {
+  const sort = sortOf(element);
+  const terms = V.setOfSort(sort, (x) => call(`${name}.in`, "Bool", [...args, x]));
+  if (element.kind === "term") return terms;
+  const records = V.image(terms, (x) => {
+    const handle = as("term", x);
+    return { ...as("record", anyValue(element, sort, [handle])), handle };
+  });
+  const has = (x: Value) =>
+    x.kind === "record" && x.handle?.sort === sort ? terms.has(x.handle) : records.has(x);
+  return V.set(has, records.parts);
+}
+
+/** The value, which must have the shape. What it lacks, such as an element of `<<>>`, is anything. */
+export function fitted(value: Value, shape: Shape, name: string): Value {
+  if (value.kind === "nothing") return anyValue(shape, `no-${name}`);
+  if (shape.kind === "term") return V.ofSort(shape.sort, value);
+  if (shape.kind === "servers") {
+    need(not(as("set", value).has(V.NIL)));
+    return value;
+  }
+  if (shape.kind === "record") return fittedRecord(as("record", value), shape.fields, name);
+  if (shape.kind === "set") {
+    const s = as("set", value);
+    const element = (x: Value) => fitted(x, shape.of, name);
+    V.needForEach(s, element);
+    return V.set(s.has, V.image(s, (x) => quietly(() => element(x))).parts);
+  }
+  const f = as(shape.kind, value);
+  const at = (x: Value) => fitted(f.at(as("term", x)), shape.of, name);
+  if (shape.kind === "function") V.sameDomain(as("function", f), { domain: DOMAINS[shape.domain] });
+  V.needForEach(f.kind === "function" ? f.domain : V.interval(int(1), f.length), at);
+  return { ...f, at: (x) => quietly(() => at(x)) };
+}
+
+function fittedRecord(value: V.RecordValue, shapes: readonly FieldShape[], path: string): Value {
+  const fields = new Map<string, Field>();
+  for (const { name, isOptional, of } of shapes) {
+    const field = V.fieldOf(value, name);
+    if (!isOptional) need(field.present);
+    fields.set(name, { ...field, value: fitted(field.value, of, `${path}.${name}`) });
+  }
+  for (const name of value.fields.keys()) {
+    if (!fields.has(name)) uncovered(`the field ${name}, which Shapes does not give to ${path}`);
+  }
+  return { ...value, fields };
+}

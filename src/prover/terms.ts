@@ -1,0 +1,210 @@
+/** Terms of many-sorted first-order logic. Each carries its text in SMT-LIB. */
+import { createHash } from "node:crypto";
+
+/**
+ * Bool, Int and Str are what they say. Node is `Server \cup {Nil}`, Servers is `SUBSET Server`, and
+ * Cmd is `Command \cup {NoOp}`. Any other sort stands for all records of one shape.
+ */
+export type Sort = string;
+
+export interface Term {
+  readonly kind: "term";
+  readonly op: string;
+  readonly sort: Sort;
+  readonly args: readonly Term[];
+  readonly text: string;
+  readonly free: readonly Term[];
+  readonly literal?: number | string;
+  /** The variables that a `forall` binds. */
+  readonly vars?: readonly Term[];
+  /** Only an uninterpreted symbol has this: what is known of it wherever it occurs. */
+  readonly facts?: () => readonly Term[];
+  /** What a symbol made by `define` stands for. */
+  readonly meaning?: { readonly bound: readonly Term[]; readonly body: Term };
+}
+
+/** The translation does not cover something. The caller that knows the place adds it. */
+export class Uncovered extends Error {}
+
+/** Throws `Uncovered`. */
+export function uncovered(what: string): never {
+  throw new Uncovered(what);
+}
+
+/** An operator of SMT-LIB, applied. */
+export function apply(op: string, sort: Sort, ...args: readonly Term[]): Term {
+  const text = args.length > 0 ? `(${op} ${args.map((each) => each.text).join(" ")})` : op;
+  const free: Term[] = [];
+  for (const arg of args) for (const each of arg.free) if (!free.includes(each)) free.push(each);
+  return { kind: "term", op, sort, args, text, free };
+}
+
+/** An uninterpreted symbol, applied. */
+export function call(
+  name: string,
+  sort: Sort,
+  args: readonly Term[] = [],
+  facts: () => readonly Term[] = () => [],
+): Term {
+  return { ...apply(name, sort, ...args), facts };
+}
+
+let variables = 0;
+
+/** A variable that no other term has, so that no binder can capture it. */
+export function variable(sort: Sort): Term {
+  const name = `?${++variables}`;
+  const free: Term[] = [];
+  const term: Term = { kind: "term", op: name, sort, args: [], text: name, free };
+  free.push(term);
+  return term;
+}
+
+/** The argument at a position that the operator is known to have. */
+export function argument(term: Term, position: number): Term {
+  const found = term.args[position];
+  if (found === undefined) throw new RangeError(`${term.op} has no argument ${position}`);
+  return found;
+}
+
+export const TRUE = apply("true", "Bool");
+export const FALSE = apply("false", "Bool");
+
+/** A whole number. */
+export function int(literal: number): Term {
+  if (!Number.isSafeInteger(literal)) uncovered("a number of this size");
+  return { ...apply(literal < 0 ? `(- ${-literal})` : `${literal}`, "Int"), literal };
+}
+
+/** A string. Different strings get different names. */
+export function string(literal: string): Term {
+  const name = literal.replace(/[^A-Za-z0-9]/g, (each) => `_${each.charCodeAt(0)}_`);
+  return { ...call(`text-${name}`, "Str"), literal };
+}
+
+function junction(op: string, unit: Term, zero: Term) {
+  return (...all: readonly Term[]): Term => {
+    const flat = all.flatMap((each) => (each.op === op ? each.args : each === unit ? [] : [each]));
+    if (flat.includes(zero)) return zero;
+    const args = flat.filter((each, k) => flat.findIndex(({ text }) => text === each.text) === k);
+    return args.length > 1 ? apply(op, "Bool", ...args) : (args[0] ?? unit);
+  };
+}
+
+export const and = junction("and", TRUE, FALSE);
+export const or = junction("or", FALSE, TRUE);
+
+/** Negation. */
+export function not(f: Term): Term {
+  if (f === TRUE || f === FALSE) return f === TRUE ? FALSE : TRUE;
+  return f.op === "not" ? argument(f, 0) : apply("not", "Bool", f);
+}
+
+/** Implication. */
+export function implies(a: Term, b: Term): Term {
+  if (a === TRUE) return b;
+  return a === FALSE || b === TRUE ? TRUE : apply("=>", "Bool", a, b);
+}
+
+/** `a + b`. */
+export function plus(a: Term, b: Term): Term {
+  return b.literal === 0 ? a : apply("+", "Int", a, b);
+}
+
+/** `a - b`. */
+export function minus(a: Term, b: Term): Term {
+  if (typeof a.literal === "number" && typeof b.literal === "number") {
+    return int(a.literal - b.literal);
+  }
+  if (a.op === "+" && argument(a, 1).text === b.text) return argument(a, 0);
+  return b.literal === 0 ? a : apply("-", "Int", a, b);
+}
+
+/** `a <= b`. */
+export function le(a: Term, b: Term): Term {
+  return apply("<=", "Bool", a, b);
+}
+
+/** Equality. TLA+ does not say whether a number equals a string, so the sorts must agree. */
+export function eq(a: Term, b: Term): Term {
+  if (a.sort !== b.sort) uncovered(`a comparison of ${a.sort} with ${b.sort}`);
+  if (a.text === b.text) return TRUE;
+  return a.literal !== undefined && b.literal !== undefined ? FALSE : apply("=", "Bool", a, b);
+}
+
+/** If, then, else. */
+export function ite(condition: Term, a: Term, b: Term): Term {
+  if (a.sort !== b.sort) uncovered(`a choice between ${a.sort} and ${b.sort}`);
+  if (condition === TRUE || a.text === b.text) return a;
+  return condition === FALSE ? b : apply("ite", a.sort, condition, a, b);
+}
+
+/** For all. Triggers tell z3 which instances to try, and change no meaning. */
+export function forall(
+  all: readonly Term[],
+  body: Term,
+  triggers: readonly (readonly Term[])[] = [],
+): Term {
+  // No sort is empty, so a variable that does not occur can be left out.
+  const vars = all.filter((each) => body.free.includes(each));
+  if (vars.length === 0) return body;
+  const patterns = triggers.map((terms) => `:pattern (${terms.map((t) => t.text).join(" ")})`);
+  const inner = patterns.length > 0 ? `(! ${body.text} ${patterns.join(" ")})` : body.text;
+  const text = `(forall (${vars.map(({ op, sort }) => `(${op} ${sort})`).join(" ")}) ${inner})`;
+  const free = body.free.filter((each) => !vars.includes(each));
+  return { kind: "term", op: "forall", sort: "Bool", vars, args: [body], text, free };
+}
+
+/** The text with its variables numbered from 0, except the free ones. */
+export function canonical({ text, free }: Pick<Term, "text" | "free">): string {
+  const kept = new Set(free.map(({ op }) => op));
+  const names = new Map<string, string>();
+  return text.replace(/\?\d+/g, (name) => {
+    if (kept.has(name)) return name;
+    const renamed = names.get(name) ?? `$${names.size}`;
+    names.set(name, renamed);
+    return renamed;
+  });
+}
+
+/** A name for a text. */
+export function digest(text: string): string {
+  return createHash("sha256").update(text).digest("hex").slice(0, 24);
+}
+
+/**
+ * A symbol that depends on the variables of `body` other than `bound`. Equal bodies get the same
+ * symbol, so each sort has one use: a truth value, a set of servers, the greatest of some numbers.
+ */
+export function define(
+  sort: Sort,
+  bound: readonly Term[],
+  body: Term,
+  fact: (symbol: Term, vars: readonly Term[]) => Term,
+): Term {
+  const free = body.free.filter((each) => !bound.includes(each));
+  const vars = [...free, ...bound];
+  const name = `def-${digest(`${sort} ${free.length} ${canonical(forall(vars, body))}`)}`;
+  const symbol: Term = {
+    ...call(name, sort, free, () => [fact(symbol, vars)]),
+    meaning: { bound, body },
+  };
+  return symbol;
+}
+
+/** The conjuncts of a formula. */
+export function conjuncts(f: Term): readonly Term[] {
+  return f.op === "and" ? f.args : [f];
+}
+
+/** Formulas whose conjunction is `f`, each of the form: for all ..., guards => one claim. */
+export function clauses(f: Term, vars: readonly Term[] = [], guard = TRUE): readonly Term[] {
+  if (f === TRUE) return [];
+  if (f.op === "and") return f.args.flatMap((each) => clauses(each, vars, guard));
+  if (f.op === "=>") return clauses(argument(f, 1), vars, and(guard, argument(f, 0)));
+  if (f.vars?.every((each) => !vars.includes(each) && !guard.free.includes(each))) {
+    return clauses(argument(f, 0), [...vars, ...f.vars], guard);
+  }
+  if (conjuncts(guard).some(({ text }) => text === f.text)) return [];
+  return [forall(vars, implies(guard, f))];
+}

@@ -1,0 +1,255 @@
+/** From expressions of TLA+ to values made of terms. What is not listed here is refused. */
+import { Constants } from "./constants.ts";
+import { need, quietly, under } from "./definedness.ts";
+import { atLeastZero, except, fieldName, STRICT, setOfRecords } from "./operators.ts";
+import { anyValue, type Shape, shapeOf } from "./shapes.ts";
+import {
+  bind,
+  binders,
+  bodyOf,
+  isOfProof,
+  type Name,
+  operand,
+  operands,
+  type Phrase,
+  placed,
+  refuse,
+  type Syntax,
+} from "./syntax.ts";
+import {
+  and,
+  define,
+  eq,
+  FALSE,
+  forall,
+  implies,
+  int,
+  not,
+  or,
+  string,
+  type Term,
+  TRUE,
+  uncovered,
+} from "./terms.ts";
+import * as V from "./values.ts";
+import { as, type Value } from "./values.ts";
+
+/** The values of variables, by name. */
+export type State = ReadonlyMap<string, Value>;
+
+export interface States {
+  readonly now?: State | undefined;
+  readonly next?: State | undefined;
+  readonly isPrimed?: boolean;
+}
+
+/** Translates the expressions of one proof module. */
+export class Translator {
+  readonly syntax: Syntax;
+  readonly constants: Constants;
+  readonly shapes = new Map<string, Shape>();
+  /** Any state at all. */
+  readonly state = new Map<string, Value>();
+  /** The variables that the proof adds to the spec. */
+  readonly ghosts = new Set<string>();
+
+  constructor(syntax: Syntax) {
+    this.syntax = syntax;
+    this.constants = new Constants(syntax);
+    for (const conjunct of syntax.flattened("\\land", bodyOf(syntax.definition("Shapes")))) {
+      const top = syntax.resolved(conjunct);
+      const variable = syntax.operator(top) === "\\in" && syntax.declared(operand(top, 0));
+      if (!variable) refuse("Each conjunct of Shapes must be: variable \\in set", top.e.place);
+      this.shapes.set(variable.name, shapeOf(syntax, operand(top, 1)));
+    }
+    for (const id of syntax.tree.rootDeclarations) {
+      const declared = syntax.tree.declarations.get(id);
+      if (declared?.kind !== "variable") continue;
+      const { name, place } = declared;
+      const shape = this.shapes.get(name) ?? refuse(`Shapes must give a set to ${name}`, place);
+      this.state.set(name, anyValue(shape, `v-${name}`));
+      if (isOfProof(declared)) this.ghosts.add(name);
+    }
+  }
+
+  /** The formula that a name is defined as. */
+  formula(name: string, states: States): Term {
+    return this.truth(bodyOf(this.syntax.definition(name)), states);
+  }
+
+  /** The value of an expression that must be TRUE or FALSE. */
+  truth(phrase: Phrase, states: States): Term {
+    return placed(phrase.e.place, () => V.ofSort("Bool", this.#value(phrase, states)));
+  }
+
+  /** The value of an expression. */
+  value(phrase: Phrase, states: States): Value {
+    return placed(phrase.e.place, () => this.#value(phrase, states));
+  }
+
+  #value(phrase: Phrase, states: States): Value {
+    const { e, names } = phrase;
+    if (e.kind === "number") return int(e.value);
+    if (e.kind === "string") return string(e.value);
+    if (e.kind === "unsupported") return uncovered(e.what);
+    if (e.kind === "at") {
+      const old = names.get(atIn(states));
+      return old !== undefined && "kind" in old ? old : uncovered("@ in a LET or under a prime");
+    }
+    if (e.kind === "apply" && e.operator.kind !== "builtin") {
+      const known = names.get(e.operator.id) ?? this.constants.values.get(e.operator.id);
+      if (known !== undefined && "kind" in known) return known;
+    }
+    if (e.kind === "instantiated") {
+      // What the ASSUMEs say of a constant need not hold of what replaces it.
+      const replaced = e.substitutions.find(
+        ({ declaration, argument }) =>
+          this.constants.values.has(declaration) &&
+          this.syntax.declared({ e: argument, names })?.id !== declaration,
+      );
+      if (replaced !== undefined) uncovered("an INSTANCE that replaces a constant of the spec");
+    }
+    const inner = this.syntax.unfold(phrase);
+    if (inner !== undefined) return this.value(inner, states);
+    const declared = this.syntax.declared(phrase);
+    if (declared === undefined) return this.#applied(phrase, states);
+    const { kind, name } = declared;
+    if (kind === "constant") return uncovered(`${name} without ASSUME ${name} \\in ...`);
+    return states.now?.get(name) ?? uncovered(`${name} where it has no value yet`);
+  }
+
+  #applied(phrase: Phrase, states: States): Value {
+    const operator = this.syntax.operator(phrase) ?? uncovered("an operator as a value");
+    const value = (each: Phrase) => this.value(each, states);
+    const primed = (each: Phrase) => this.value(each, { now: states.next, isPrimed: true });
+    const given = (guard: Term, each: Phrase) =>
+      guard === FALSE ? TRUE : under(guard, () => this.truth(each, states));
+    const all = operands(phrase);
+    const pairs = () =>
+      all.map((pair) => [fieldName(value(operand(pair, 0))), value(operand(pair, 1))] as const);
+    const strict = STRICT[operator];
+    if (strict !== undefined) return strict(...this.#withRecords(operator, all.map(value)));
+    switch (operator) {
+      case "'":
+        return primed(operand(phrase, 0));
+      case "UNCHANGED": {
+        const parts = this.syntax.flattened("$Tuple", operand(phrase, 0));
+        return and(...parts.map((each) => V.equal(primed(each), value(each))));
+      }
+      case "\\land":
+        return all.reduce((f, each) => and(f, given(f, each)), TRUE);
+      case "\\lor":
+        return all.reduce((f, each) => or(f, given(not(f), each)), FALSE);
+      case "=>": {
+        const premise = this.truth(operand(phrase, 0), states);
+        return implies(premise, given(premise, operand(phrase, 1)));
+      }
+      case "$IfThenElse":
+        return this.#conditional(phrase, states);
+      case "$Case": {
+        // CASE may take any arm whose guard holds, so exactly one must hold.
+        let taken = FALSE;
+        const arms = all.map((arm) => {
+          const guard = operand(arm, 0);
+          const isOther = guard.e.kind === "string" && guard.e.value === "$Other";
+          const holds = isOther ? not(taken) : this.truth(guard, states);
+          need(not(and(taken, holds)));
+          taken = or(taken, holds);
+          return implies(holds, given(holds, operand(arm, 1)));
+        });
+        need(taken);
+        return and(...arms);
+      }
+      case "$RcdConstructor":
+        return V.record(pairs());
+      case "$SetOfRcds":
+        return setOfRecords(pairs());
+      case "$Except":
+        return all
+          .slice(1)
+          .reduce(
+            (f, pair) =>
+              except(f, operands(operand(pair, 0)).map(value), (old) =>
+                this.value(bind(operand(pair, 1), atIn(states), old), states),
+              ),
+            this.constants.asRecord(value(operand(phrase, 0))),
+          );
+      case "$BoundedForall":
+      case "$BoundedExists": {
+        const quantifier = operator === "$BoundedForall" ? V.every : V.some;
+        const nest = ([first, ...rest]: ReturnType<typeof binders>, body: Phrase): Term =>
+          first === undefined
+            ? this.truth(body, states)
+            : quantifier(as("set", value(first.domain)), (x) =>
+                nest(rest, bind(body, first.id, x)),
+              );
+        return nest(binders(phrase), operand(phrase, 0));
+      }
+      case "$BoundedChoose":
+      case "$SubsetOf":
+      case "$SetOfAll":
+      case "$FcnConstructor":
+        return this.#comprehension(operator, phrase, states);
+      default:
+        return uncovered(operator.replace("$", ""));
+    }
+  }
+
+  /** A command is a record where a field is taken from it, or it is compared with one. */
+  #withRecords(operator: string, values: Value[]): Value[] {
+    const isCompared =
+      ["=", "/="].includes(operator) && values.some(({ kind }) => kind === "record");
+    if (operator !== "$RcdSelect" && !isCompared) return values;
+    return values.map((each) => this.constants.asRecord(each));
+  }
+
+  #conditional(phrase: Phrase, states: States): Value {
+    const condition = withoutQuantifier(this.truth(operand(phrase, 0), states));
+    if (condition === TRUE || condition === FALSE) {
+      return this.value(operand(phrase, condition === TRUE ? 1 : 2), states);
+    }
+    const a = under(condition, () => this.value(operand(phrase, 1), states));
+    const b = under(not(condition), () => this.value(operand(phrase, 2), states));
+    if (a.kind !== "record" && b.kind !== "record") return V.choice(condition, a, b);
+    return V.choice(
+      condition,
+      under(condition, () => this.constants.asRecord(a)),
+      under(not(condition), () => this.constants.asRecord(b)),
+    );
+  }
+
+  #comprehension(operator: string, phrase: Phrase, states: States): Value {
+    const [binder, second] = binders(phrase);
+    if (binder === undefined || second !== undefined) return uncovered("two bound variables here");
+    const s = as("set", this.value(binder.domain, states));
+    const body = (x: Value) => this.value(bind(operand(phrase, 0), binder.id, x), states);
+    if (operator === "$BoundedChoose") {
+      // CHOOSE is covered where the greatest element, and no other, has the property.
+      const chosen = V.greatest(s);
+      need(
+        and(
+          s.has(chosen),
+          V.every(s, (x) => V.equal(body(x), V.equal(x, chosen))),
+        ),
+      );
+      return chosen;
+    }
+    V.needForEach(s, body);
+    const at = (x: Value) => quietly(() => body(x));
+    if (operator === "$SubsetOf") return V.filter(s, (x) => V.ofSort("Bool", at(x)));
+    if (operator === "$SetOfAll") return V.image(s, at);
+    if (s.ends?.low.literal === 1) return V.sequence(atLeastZero(s.ends.high), at);
+    return { kind: "function", domain: s, at };
+  }
+}
+
+/** A condition is copied into each part of a value. One with a quantifier gets a name first. */
+function withoutQuantifier(condition: Term): Term {
+  if (!condition.text.includes("(forall")) return condition;
+  return define("Bool", [], condition, (name, vars) => forall(vars, eq(name, condition), [[name]]));
+}
+
+/** The value of `@` belongs to the state in which its EXCEPT stands. */
+function atIn({ isPrimed }: States): Name {
+  return isPrimed ? "@'" : "@";
+}

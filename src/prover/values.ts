@@ -1,0 +1,306 @@
+/** Values of TLA+, made of terms. A number, truth value, string, server or command is one term. */
+import { need, under } from "./definedness.ts";
+import {
+  and,
+  call,
+  define,
+  eq,
+  FALSE,
+  forall,
+  implies,
+  int,
+  ite,
+  le,
+  not,
+  or,
+  type Sort,
+  type Term,
+  TRUE,
+  uncovered,
+  variable,
+} from "./terms.ts";
+
+export type Value = Term | RecordValue | Sequence | FunctionValue | SetValue | typeof NOTHING;
+
+/** An element of `<<>>`, or a field that a record lacks. */
+export const NOTHING = { kind: "nothing" } as const;
+
+export interface Field {
+  readonly present: Term;
+  readonly value: Value;
+}
+
+export interface RecordValue {
+  readonly kind: "record";
+  readonly fields: ReadonlyMap<string, Field>;
+  /** The whole record as one term, where it was taken from a set. */
+  readonly handle?: Term;
+}
+
+export interface Sequence {
+  readonly kind: "sequence";
+  readonly length: Term;
+  readonly at: (index: Term) => Value;
+}
+
+export interface FunctionValue {
+  readonly kind: "function";
+  readonly domain: SetValue;
+  readonly at: (key: Term) => Value;
+}
+
+/** The set `{value : vars, guard}`. */
+export interface Part {
+  readonly vars: readonly Term[];
+  readonly guard: Term;
+  readonly value: Value;
+}
+
+export interface SetValue {
+  readonly kind: "set";
+  readonly has: (value: Value) => Term;
+  /** The set is the union of these. Each call gives new variables. */
+  readonly parts: () => readonly Part[];
+  /** Its servers, as one term. */
+  readonly term?: () => Term;
+  /** It has nothing but servers, so `term` is all of it. */
+  readonly isServers?: boolean;
+  /** It is `low .. high`. */
+  readonly ends?: { readonly low: Term; readonly high: Term };
+  /** It is part of an interval. */
+  readonly isBounded?: boolean;
+}
+
+/** The value, which must be of this kind. */
+export function as<K extends Value["kind"]>(kind: K, value: Value): Extract<Value, { kind: K }> {
+  if (value.kind === kind) return value as Extract<Value, { kind: K }>;
+  return uncovered(`${describe(value)} in place of a ${kind === "term" ? "simple value" : kind}`);
+}
+
+/** The value, which must be a term of this sort. */
+export function ofSort(sort: Sort, value: Value): Term {
+  if (value.kind === "term" && value.sort === sort) return value;
+  return uncovered(`${describe(value)} in place of ${sort}`);
+}
+
+function describe(value: Value): string {
+  return value.kind === "term" ? value.sort : `a ${value.kind}`;
+}
+
+/** A record with these fields. */
+export function record(pairs: readonly (readonly [string, Value])[]): RecordValue {
+  const fields = new Map(pairs.map(([name, value]) => [name, { present: TRUE, value }]));
+  return { kind: "record", fields };
+}
+
+/** A field that the record may lack. */
+export function fieldOf({ fields }: RecordValue, name: string): Field {
+  return fields.get(name) ?? { present: FALSE, value: NOTHING };
+}
+
+/** A sequence. The length must not be negative. */
+export function sequence(length: Term, at: Sequence["at"]): Sequence {
+  return { kind: "sequence", length, at };
+}
+
+/** A set. Both arguments must describe the same one. */
+export function set(has: SetValue["has"], parts: SetValue["parts"]): SetValue {
+  return { kind: "set", has, parts };
+}
+
+/** The terms of a sort that pass a test. */
+export function setOfSort(sort: Sort, has: (term: Term) => Term): SetValue {
+  return set(
+    (value) => has(ofSort(sort, value)),
+    () => [variable(sort)].map((value) => ({ vars: [value], guard: has(value), value })),
+  );
+}
+
+/** `low .. high`. */
+export function interval(low: Term, high: Term): SetValue {
+  const numbers = setOfSort("Int", (x) => and(le(low, x), le(x, high)));
+  return { ...numbers, ends: { low, high }, isBounded: true };
+}
+
+/** `{a, b, c}`. */
+export function enumerated(values: readonly Value[]): SetValue {
+  return set(
+    (x) => or(...values.map((value) => equal(x, value))),
+    () => values.map((value) => ({ vars: [], guard: TRUE, value })),
+  );
+}
+
+/** `a \cup b`. */
+export function union(a: SetValue, b: SetValue): SetValue {
+  return set(
+    (x) => or(a.has(x), b.has(x)),
+    () => [...a.parts(), ...b.parts()],
+  );
+}
+
+/** `{x \in s : test(x)}`. */
+export function filter(s: SetValue, test: (x: Value) => Term): SetValue {
+  const kept = (guard: Term, x: Value, vars: readonly Term[]) =>
+    and(
+      guard,
+      under(guard, () => test(x), vars),
+    );
+  const subset = set(
+    (x) => kept(s.has(x), x, []),
+    () => s.parts().map((part) => ({ ...part, guard: kept(part.guard, part.value, part.vars) })),
+  );
+  return { ...subset, isBounded: s.isBounded === true };
+}
+
+/** `{f(x) : x \in s}`. */
+export function image(s: SetValue, f: (x: Value) => Value): SetValue {
+  return set(
+    (x) => some(s, (y) => equal(x, f(y))),
+    () => s.parts().map((part) => ({ ...part, value: f(part.value) })),
+  );
+}
+
+/** `\A x \in s : test(x)`. */
+export function every(s: SetValue, test: (x: Value) => Term): Term {
+  const ofPart = ({ vars, guard, value }: Part) =>
+    forall(
+      vars,
+      implies(
+        guard,
+        under(guard, () => test(value), vars),
+      ),
+    );
+  return and(...s.parts().map(ofPart));
+}
+
+/** `\E x \in s : test(x)`. */
+export function some(s: SetValue, test: (x: Value) => Term): Term {
+  return not(every(s, (x) => not(test(x))));
+}
+
+/** Collects the conditions under which `f` has a value for each element. */
+export function needForEach(s: SetValue, f: (x: Value) => Value): void {
+  for (const { vars, guard, value } of s.parts()) under(guard, () => f(value), vars);
+}
+
+export const NIL = call("Nil", "Node");
+export const NO_OP = call("NoOp", "Cmd");
+export const NAT = setOfSort("Int", (x) => le(int(0), x));
+export const COMMAND = setOfSort("Cmd", (x) => not(eq(x, NO_OP)));
+export const SERVER = setOfSort("Node", (x) => not(eq(x, NIL)));
+
+function member(x: Term, of: Term): Term {
+  return call("member", "Bool", [x, of], () => {
+    const any = variable("Servers");
+    return [forall([any], not(member(NIL, any)))];
+  });
+}
+
+/** The set that a term of the sort Servers stands for. */
+export function servers(term: Term): SetValue {
+  return { ...setOfSort("Node", (x) => member(x, term)), term: () => term, isServers: true };
+}
+
+/** `s \cap Server` as one term. */
+export function termOf(s: SetValue): Term {
+  if (s.term !== undefined) return s.term();
+  const x = variable("Node");
+  const body = and(SERVER.has(x), s.has(x));
+  return define("Servers", [x], body, (symbol, vars) =>
+    forall(vars, eq(member(x, symbol), body), [[member(x, symbol)]]),
+  );
+}
+
+function operation(name: string, rule: (inFirst: Term, inSecond: Term) => Term) {
+  const [x, a, b] = [variable("Node"), variable("Servers"), variable("Servers")];
+  const isIn = member(x, call(name, "Servers", [a, b]));
+  const fact = forall([x, a, b], eq(isIn, rule(member(x, a), member(x, b))), [[isIn]]);
+  return (first: SetValue, second: SetValue): SetValue =>
+    servers(call(name, "Servers", [termOf(first), termOf(second)], () => [fact]));
+}
+
+export const serversInBoth = operation("both", and);
+export const serversInEither = operation("either", or);
+export const serversWithout = operation("without", (a, b) => and(a, not(b)));
+
+/** `Cardinality(s)` of servers. z3 knows nothing of it but the axioms that a proof names. */
+export function cardinality(s: SetValue): Term {
+  need(not(s.has(NIL)));
+  return call("size", "Int", [termOf(s)]);
+}
+
+/** The greatest element of a part of an interval, if that is not empty. */
+export function greatest(s: SetValue): Term {
+  if (s.isBounded !== true) uncovered("CHOOSE from anything but a part of an interval");
+  const x = variable("Int");
+  return define("Int", [x], s.has(x), (symbol, vars) =>
+    forall(vars, implies(s.has(x), and(s.has(symbol), le(x, symbol)))),
+  );
+}
+
+/** The domain of two functions, which must be the same by its name. */
+export function sameDomain(a: { domain: SetValue }, b: { domain: SetValue }): SetValue {
+  return a.domain === b.domain ? a.domain : uncovered("a pair of functions with different domains");
+}
+
+function fieldPairs(a: RecordValue, b: RecordValue) {
+  const names = new Set([...a.fields.keys(), ...b.fields.keys()]);
+  return [...names].map((name) => [name, fieldOf(a, name), fieldOf(b, name)] as const);
+}
+
+/** `a = b`. */
+export function equal(a: Value, b: Value): Term {
+  // Where one side lacks an element or a field, the caller compares the lengths or the fields.
+  if (a === b || a.kind === "nothing" || b.kind === "nothing") return TRUE;
+  if (a.kind === "term") return eq(a, as("term", b));
+  if (a.kind === "set") return equalSets(a, as("set", b));
+  if (a.kind === "record") {
+    const differences = fieldPairs(a, as("record", b)).map(([, x, y]) =>
+      not(and(eq(x.present, y.present), implies(x.present, equal(x.value, y.value)))),
+    );
+    // As "no field differs", the fields stay in one clause, and each of them triggers it.
+    return not(or(...differences));
+  }
+  const agree = (x: Value) => equal(a.at(as("term", x)), as(a.kind, b).at(as("term", x)));
+  if (a.kind === "function") return every(sameDomain(a, as("function", b)), agree);
+  return and(eq(a.length, as("sequence", b).length), every(interval(int(1), a.length), agree));
+}
+
+function equalSets(a: SetValue, b: SetValue): Term {
+  if (!a.isServers && !b.isServers) return and(every(a, b.has), every(b, a.has));
+  const lackNil = [a, b].map((s) => (s.isServers ? TRUE : not(s.has(NIL))));
+  return and(eq(termOf(a), termOf(b)), ...lackNil);
+}
+
+/** `IF c THEN a ELSE b`. */
+export function choice(c: Term, a: Value, b: Value): Value {
+  if (a.kind === "nothing") return b;
+  if (b.kind === "nothing" || c === TRUE || a === b) return a;
+  if (c === FALSE) return b;
+  if (a.kind === "term") return ite(c, a, as("term", b));
+  if (a.kind === "set") return choiceOfSets(c, a, as("set", b));
+  if (a.kind === "record") {
+    const fields = fieldPairs(a, as("record", b)).map(([name, x, y]): [string, Field] => [
+      name,
+      { present: ite(c, x.present, y.present), value: choice(c, x.value, y.value) },
+    ]);
+    return { kind: "record", fields: new Map(fields) };
+  }
+  const at = (x: Term) => choice(c, a.at(x), as(a.kind, b).at(x));
+  if (a.kind === "sequence") return sequence(ite(c, a.length, as("sequence", b).length), at);
+  return { kind: "function", domain: sameDomain(a, as("function", b)), at };
+}
+
+function choiceOfSets(c: Term, a: SetValue, b: SetValue): SetValue {
+  const term = () => ite(c, termOf(a), termOf(b));
+  if ((a.isServers || b.isServers) && [a, b].every((s) => s.isServers || s.has(NIL) === FALSE)) {
+    return servers(term());
+  }
+  return {
+    ...union(
+      filter(a, () => c),
+      filter(b, () => not(c)),
+    ),
+    term,
+  };
+}
