@@ -129,11 +129,15 @@ export class NodeServer implements RunningServer {
   }
 
   /**
-   * The state of its state machine after one of the entries, for a backup. This server need not
-   * lead.
+   * A copy of what this server has applied, which may lack acknowledged writes. With `latest` it has
+   * every write that was acknowledged before the call; then it rejects unless this server leads.
    */
-  backup(): Promise<Backup> {
-    return this.#parts.host.backup();
+  async backup(options: { readonly latest?: boolean } = {}): Promise<Backup> {
+    const { host } = this.#parts;
+    if (options.latest === true && (await host.confirmLatest()).status !== "executed") {
+      throw new Error(`server ${this.status().id} cannot confirm that it leads: ask the leader`);
+    }
+    return await host.backup();
   }
 
   /** Where it listens, for servers and clients; null where messages do not go over TCP. */

@@ -46,6 +46,12 @@ export interface ServerStatus {
    * vote and must be replaced.
    */
   readonly lostData?: readonly ServerId[];
+  /** The id of the history that its data belong to; absent until the cluster has agreed on one. */
+  readonly history?: string;
+  /** Running servers that it refuses, because they have another history. */
+  readonly otherHistory?: readonly ServerId[];
+  /** Why it cannot serve, even with a leader; absent if it can. */
+  readonly notReady?: string;
 }
 
 /** What happens to a server, for the program that embeds it. */
@@ -74,10 +80,12 @@ export interface RunningServer {
   status(): ServerStatus;
   /** The state of its state machine at some moment after the call, for a backup. */
   backup?(): Promise<Backup>;
+  /** A read without a query: once it is executed, this server has applied every acknowledged write. */
+  confirmLatest?(): Promise<Outcome>;
   /** The members, as this server knows them. */
   members?(): ClusterMembers;
   /** Makes the leader append one step of a change of the members. */
-  stepMembers?(step: MembersStep): MembersStepAnswer;
+  stepMembers?(step: MembersStep): MembersStepAnswer | Promise<MembersStepAnswer>;
   /** Has a leader hand over to another voter; null for any. */
   handOver?(to: ServerId | null): Promise<HandoverAnswer>;
 }

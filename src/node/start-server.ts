@@ -14,6 +14,8 @@ import { Host } from "./host/host.ts";
 import type { HostOptions } from "./host/host-options.ts";
 import { restoreTo } from "./host/machine-calls.ts";
 import { PackedEntries } from "./host/packed-entries.ts";
+import { replaceAdvice } from "./members/advice.ts";
+import { askOverTcp } from "./members/ask-server.ts";
 import { silentLog } from "./monitoring/log.ts";
 import { NodeServer } from "./node-server.ts";
 import {
@@ -27,7 +29,7 @@ import {
   type TlsOptions,
 } from "./settings/options.ts";
 import { checkOptions } from "./settings/server-settings.ts";
-import { onlyGiven } from "./settings/settings.ts";
+import { onlyGiven, SettingError } from "./settings/settings.ts";
 import { assertAddressesFree, assertPathsUsable } from "./settings/startup-checks.ts";
 import { openDisk } from "./storage/disk-storage.ts";
 import { FolderLock } from "./storage/folder-lock.ts";
@@ -36,6 +38,7 @@ import {
   claimFolder,
   isClaimed,
   missingIdentityError,
+  openHistory,
   ownerOf,
 } from "./storage/identity.ts";
 import { nodeFiles } from "./storage/node-files.ts";
@@ -71,6 +74,11 @@ export async function startServer(given: NodeServerOptions): Promise<NodeServer>
     const given = Object.keys(options.servers);
     const own = { clusterId, id, servers: joins ? [] : given };
     const isOld = await isClaimed(files, folder, own, ownFilesIn(folder, options));
+    if (!isOld && !joins && options.founding === false) {
+      throw new SettingError(
+        `${folder} is empty, and this server must not found a cluster. Check that its disk is mounted. If its data are lost, ${replaceAdvice(id)}. For the first start of a new cluster give --founding, or the option founding.`,
+      );
+    }
     const founders = isOld ? (await ownerOf(files, folder)).servers : own.servers;
     // In the order that was given: a trace has it.
     const isSame = sameServers(founders, given);
@@ -98,7 +106,10 @@ async function startFromFolder(
   const { id, clusterId, folder, traceFile = null, log = silentLog } = options;
   if (traceFile !== null) await nodeFiles.makeFolder(dirname(traceFile));
   const { first, later = [] } = options.traceMembers ?? {};
-  const traced = { servers: [...(first ?? servers), ...later], voters: first };
+  const traced = {
+    servers: [...(first ?? servers), ...later],
+    voters: first ?? (servers.length > 0 ? servers : undefined),
+  };
   const trace =
     traceFile === null ? null : openTrace({ path: traceFile, id, clusterId, ...traced });
   const opened = await openLogFor(options, trace?.onTrace ?? (() => {}));
@@ -119,12 +130,16 @@ async function startFromFolder(
       await restoreTo(options.machine, text, snapshot.lastIncludedIndex);
     }
     const core = createCore(options, servers, opened, traceLog);
-    const traceable = traceLog === null ? null : traced.servers;
+    const traceable = trace && { servers: traced.servers, hasChanges: trace.hasChanges };
+    const history = await openHistory(options.files ?? nodeFiles, folder);
+    const overTcp = options.openTransport === undefined && {
+      history,
+      askServer: askOverTcp(options),
+    };
     const host = createHost(
       options,
       core,
-      { storage, snapshots },
-      { log: traceLog, traceable },
+      { storage, snapshots, trace: traceLog, traceable, ...overTcp },
       (error) => server.fail(error),
     );
     const restoredFrom = await backupBefore(options.files ?? nodeFiles, folder);
@@ -162,17 +177,19 @@ async function startFromFolder(
 function createHost(
   options: NodeServerOptions,
   core: Server,
-  stored: Pick<HostOptions, "storage" | "snapshots">,
-  { log: trace, traceable }: { log: TraceLog | null; traceable: readonly ServerId[] | null },
+  stored: Pick<
+    HostOptions,
+    "storage" | "snapshots" | "trace" | "traceable" | "history" | "askServer"
+  >,
   onFailure: (error: Error) => void,
 ): Host {
   const { clusterId, machine, log = silentLog, id, listen, servers } = options;
   const addresses = { ...(listen === undefined ? {} : { [id]: listen }), ...servers };
   const timing = { ...DEFAULT_TIMING, ...onlyGiven(options.timing) };
-  const limits = limitsOf(options, trace !== null);
-  const ofMembers = { addresses, listen: listen ?? null, traceable };
+  const limits = limitsOf(options, stored.trace !== null);
+  const ofMembers = { addresses, listen: listen ?? null };
   const { onEvent = () => {} } = options;
-  const parts = { core, ...stored, machine, trace, log, onFailure, onEvent };
+  const parts = { core, ...stored, machine, log, onFailure, onEvent };
   return new Host({ clusterId, timing, limits, ...ofMembers, ...parts });
 }
 
@@ -260,6 +277,7 @@ async function openTransport(
     ...common,
     founders,
     restoredFrom,
+    admission: host.admission,
     isOutsider: (server) => host.isOutsider(server),
     wouldVote: (server, logEnd) => host.wouldVote(server, logEnd),
     onVoteAnswer: (server, wouldVote) => host.noteVoteAnswer(server, wouldVote),

@@ -40,10 +40,22 @@ export function parseClientArguments(args: readonly string[], env: Environment) 
     timeout: { type: "string" },
     absent: { type: "boolean", default: false },
     learner: { type: "boolean", default: false },
+    "copy-of": { type: "string" },
   });
   const { servers, clusterId, tls } = clusterSettings(values, env);
+  const action = actionOf(positionals, values.absent, values.learner);
+  const copyOf = values["copy-of"];
+  if (copyOf !== undefined && action.type !== "backup")
+    throw badInput("--copy-of goes with backup only.");
+  if (copyOf !== undefined && !Object.hasOwn(checkServers(servers), copyOf)) {
+    throw badInput(`--copy-of ${copyOf}: give its address with --server ${copyOf}=HOST:PORT.`);
+  }
+  const isLong = action.type === "change" || action.type === "backup";
   return {
-    action: actionOf(positionals, values.absent, values.learner),
+    action,
+    copyOf,
+    /** Without --timeout, a change and a backup go on as long as they make progress. */
+    hasDeadline: values.timeout !== undefined || !isLong,
     servers: checkServers(servers),
     clusterId: typeof clusterId === "string" ? clusterId : null,
     /** The paths of PEM files. */

@@ -1,10 +1,13 @@
 /** The file of `lockstep client backup`: a line of JSON that says what it is, then the store's state. */
+
 import { createHash, type Hash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { type FileHandle, open, rename, rm } from "node:fs/promises";
+import { dirname } from "node:path";
 import type { ClusterBackup } from "../../node/client/index.ts";
 import type { Pieces } from "../../node/codec/index.ts";
-import { isObject } from "../../node/settings/settings.ts";
+import { isObject, isPositiveInteger } from "../../node/settings/settings.ts";
+import { nodeFiles } from "../../node/storage/node-files.ts";
 import type { SnapshotInfo } from "../../node/storage/snapshots.ts";
 import { cannotBeRead } from "../../setup/system-error.ts";
 import { badInput } from "../command.ts";
@@ -20,6 +23,8 @@ export interface BackupFile {
   readonly pieces: Pieces;
   /** The SHA-256 of the state. */
   readonly digest: string;
+  /** The server whose copy it is; null for a backup from a leader. */
+  readonly copyOf: string | null;
 }
 
 /** Writes it so that a file of that name is whole. */
@@ -44,11 +49,12 @@ export async function writeBackup(path: string, backup: ClusterBackup): Promise<
   }
   await file.close();
   await rename(draft, path);
+  await nodeFiles.syncFolder(dirname(path));
 }
 
-function headOf({ clusterId, index, term }: ClusterBackup, hash: Hash): Buffer {
+function headOf({ clusterId, index, term, copyOf }: ClusterBackup, hash: Hash): Buffer {
   const sha256 = hash.digest("hex");
-  const head = { format: FORMAT, version: VERSION, clusterId, index, term, sha256 };
+  const head = { format: FORMAT, version: VERSION, clusterId, index, term, copyOf, sha256 };
   return Buffer.from(`${JSON.stringify(head)}\n`);
 }
 
@@ -74,7 +80,7 @@ export async function readBackup(path: string): Promise<BackupFile> {
 
 async function lookThrough(path: string): Promise<BackupFile> {
   const line = await firstLine(path);
-  const { format, version, index, term, sha256 } = parsed(line);
+  const { format, version, index, term, copyOf, sha256 } = parsed(line);
   if (format !== FORMAT) throw badInput(`${path} is not a backup of lockstep.`);
   if (version !== VERSION) {
     throw badInput(`${path} is a backup of version ${version}: this reads version ${VERSION}.`);
@@ -84,8 +90,16 @@ async function lookThrough(path: string): Promise<BackupFile> {
   for await (const bytes of createReadStream(path, { start })) hash.update(bytes);
   const digest = hash.digest("hex");
   if (digest !== sha256) throw badInput(`${path} is damaged: its checksum is wrong.`);
+  if (!(isPositiveInteger(index) && isPositiveInteger(term)) && index !== 0) {
+    throw badInput(`${path} is damaged: its first line has no valid index and term.`);
+  }
   const snapshot = { lastIncludedIndex: Number(index), lastIncludedTerm: Number(term) };
-  return { snapshot, digest, pieces: createReadStream(path, { start, encoding: "utf8" }) };
+  return {
+    snapshot,
+    digest,
+    copyOf: typeof copyOf === "string" ? copyOf : null,
+    pieces: createReadStream(path, { start, encoding: "utf8" }),
+  };
 }
 
 async function firstLine(path: string): Promise<Buffer> {

@@ -1,7 +1,7 @@
 /** `lockstep client`: reads and changes the key-value store of a cluster. */
 
 import { dirname } from "node:path";
-import { ClientError, type ClusterBackup, StoreClient } from "../../node/client/index.ts";
+import { ClientError, StoreClient } from "../../node/client/index.ts";
 import { NoProgress } from "../../node/members/carry-out.ts";
 import { MembersError } from "../../node/members/types.ts";
 import type { ServerStatus } from "../../node/running-server.ts";
@@ -32,7 +32,9 @@ Actions:
   delete KEY               remove it
   cas KEY EXPECTED VALUE   set it if its value is EXPECTED; KEY --absent VALUE: if it has none
   status                   the role, term and log of each server that you name
-  backup FILE              write the whole store into a new file, for lockstep restore
+  backup FILE              write the whole store into a new file, for lockstep restore. It has every
+                           write that was acknowledged before. Without a leader add --copy-of ID:
+                           a copy of what that server has applied, which may lack such writes
   members                  the members, and how far each is
   add ID=HOST:PORT         add a new server, which runs with lockstep serve --join; it catches up
                            as a learner and becomes a voter, unless you add --learner
@@ -51,7 +53,8 @@ Options:
   --cluster NAME           the name of the cluster; servers of others are refused
   --tls-authority FILE, --tls-certificate FILE, --tls-key FILE
                            mutual TLS, PEM; required for addresses that are not loopback
-  --timeout SECONDS        how long to try (10), and to wait for a new server to answer (30)
+  --timeout SECONDS        when to give up (10). Without it, a backup continues while it makes
+                           progress, and a change of the members until it made none for 30 seconds
   --json                   one JSON document on standard output
 
 Examples:
@@ -65,12 +68,19 @@ not answer (the message says whether the command may have been executed), or a c
 makes no progress.
 `;
 
+/** The time limit of a single request comes first, because its error names the servers. */
+const GRACE_MILLISECONDS = 200;
+
 export const clientCommand: Command = {
   name: "client",
   help: HELP,
   run: async (args, io) => {
     const parsed = parseClientArguments(args, io.env);
     const client = connect(parsed);
+    const { hasDeadline, timeoutMilliseconds } = parsed;
+    const deadline = hasDeadline
+      ? setTimeout(() => client.close(), timeoutMilliseconds + GRACE_MILLISECONDS)
+      : undefined;
     try {
       return await act(client, parsed, io);
     } catch (error) {
@@ -78,11 +88,18 @@ export const clientCommand: Command = {
         throw new CommandError(EXIT.environment, `${error.message}.`);
       if (error instanceof MembersError) throw badInput(`${error.message}.`);
       if (!(error instanceof ClientError)) throw error;
+      const doubt =
+        error.code === "closed" && error.mayHaveBeenExecuted ? ": it may have been executed" : "";
+      const message = error.message.replace(
+        "the client was closed",
+        `no result within ${timeoutMilliseconds} ms${doubt}`,
+      );
       throw new CommandError(
         error.code === "refused" ? EXIT.badInput : EXIT.environment,
-        `${error.message}.${error.mayHaveBeenExecuted ? "" : endOf(parsed.action)}`,
+        `${message}.${error.mayHaveBeenExecuted ? "" : endOf(parsed.action)}`,
       );
     } finally {
+      clearTimeout(deadline);
       client.close();
     }
   },
@@ -90,7 +107,9 @@ export const clientCommand: Command = {
 
 function endOf({ type }: ClientArguments["action"]): string {
   if (type === "change") return " Run the same command again to continue.";
-  const isRead = ["get", "status", "backup", "members"].includes(type);
+  if (type === "backup")
+    return " No backup was written. Without a leader, --copy-of ID copies what one server has applied.";
+  const isRead = ["get", "status", "members"].includes(type);
   return isRead ? " Nothing was read." : " It was not executed.";
 }
 
@@ -100,6 +119,7 @@ function connect({ servers, clusterId, tls, timeoutMilliseconds }: ClientArgumen
       servers,
       tls: tls === null ? null : readTls(tls),
       timeoutMilliseconds,
+      attemptMilliseconds: Math.min(2000, timeoutMilliseconds),
       name: "lockstep client",
       ...(clusterId === null ? {} : { clusterId }),
     });
@@ -111,7 +131,15 @@ function connect({ servers, clusterId, tls, timeoutMilliseconds }: ClientArgumen
 
 async function act(
   client: StoreClient,
-  { action, servers, json, patienceMilliseconds }: ClientArguments,
+  {
+    action,
+    servers,
+    json,
+    patienceMilliseconds,
+    timeoutMilliseconds,
+    hasDeadline,
+    copyOf,
+  }: ClientArguments,
   io: CommandIo,
 ): Promise<ExitCode> {
   const tell = (document: object, text: string): void =>
@@ -151,9 +179,20 @@ async function act(
     }
     case "backup": {
       outFolder(dirname(action.file), "the folder");
-      const { index } = await backUp(client, Object.keys(servers), action.file);
-      const { file } = action;
-      tell({ file, index }, `done: ${file} has the state after entry ${index}`);
+      const backup = await client.backup(copyOf);
+      const [{ file }, { index }] = [action, backup];
+      if (index === 0) {
+        throw new CommandError(
+          EXIT.environment,
+          `${copyOf} has applied nothing since its start, so no copy was written. Its log may have data: see lockstep recover --help.`,
+        );
+      }
+      await writeBackup(file, backup);
+      const warning =
+        copyOf === undefined
+          ? ""
+          : `. It is a copy of what ${copyOf} has applied, and may lack acknowledged writes`;
+      tell({ file, index, copyOf }, `done: ${file} has the state after entry ${index}${warning}`);
       return EXIT.holds;
     }
     case "members":
@@ -161,7 +200,11 @@ async function act(
       return EXIT.holds;
     case "change": {
       const onProgress = ({ text }: { readonly text: string }) => io.stderr(`${text}\n`);
-      const options = { onProgress, patienceMilliseconds };
+      const options = {
+        onProgress,
+        patienceMilliseconds,
+        ...(hasDeadline && { timeoutMilliseconds }),
+      };
       io.stdout(membersText(await client.changeMembers(action.change, options), json));
       return EXIT.holds;
     }
@@ -172,22 +215,6 @@ async function act(
     }
     case "status":
       return await printStatus(client, Object.keys(servers), json, io);
-  }
-}
-
-/** Of the first server that gives one. */
-async function backUp(
-  client: StoreClient,
-  [server = "", ...others]: readonly string[],
-  file: string,
-): Promise<ClusterBackup> {
-  try {
-    const backup = await client.backup(server);
-    await writeBackup(file, backup);
-    return backup;
-  } catch (error) {
-    if (!(error instanceof ClientError) || others.length === 0) throw error;
-    return await backUp(client, others, file);
   }
 }
 
@@ -220,7 +247,7 @@ const STANDINGS: Readonly<Record<NonNullable<ServerStatus["standing"]>, string>>
 function rowOf(told: Told): readonly string[] {
   if ("error" in told) return [told.id, "does not answer", "", "", "", told.error];
   const { id, role, currentTerm, commitIndex, lastIndex, untracedPeers = [] } = told;
-  const { standing, lostData = [] } = told;
+  const { standing, lostData = [], otherHistory = [], notReady } = told;
   const untraced =
     untracedPeers.length === 0
       ? ""
@@ -234,6 +261,8 @@ function rowOf(told: Told): readonly string[] {
     [
       ...(standing === undefined ? [] : [STANDINGS[standing]]),
       ...lostData.map((lost) => `${lost} has lost data and must be replaced`),
+      ...otherHistory.map((other) => `${other} has another history`),
+      ...(notReady === undefined || standing === "removed" ? [] : [`not ready: ${notReady}`]),
       ...(untraced === "" ? [] : [untraced]),
     ].join("; "),
   ];

@@ -1,3 +1,4 @@
+import { replaceAdvice } from "../../node/members/advice.ts";
 import type { ClusterMembers, Member } from "../../node/members/types.ts";
 import { jsonText } from "../io.ts";
 import { table } from "../progress.ts";
@@ -10,12 +11,14 @@ export function membersText(members: ClusterMembers, json: boolean): string {
 }
 
 function rowOf(member: Member, { leader }: ClusterMembers): readonly string[] {
-  const { id, address, role, lastIndex, isUp, change, hasLostData } = member;
+  const { id, address, role, lastIndex, isUp, change, hasLostData, hasOtherHistory } = member;
   const notes = [
     ...(id === leader ? ["leads"] : []),
     ...(change === undefined ? [] : [change]),
-    ...(isUp === false ? ["does not answer"] : []),
-    ...(hasLostData === true ? [`has lost data: lockstep client replace ${id} NEW=HOST:PORT`] : []),
+    ...(isUp === false
+      ? [hasOtherHistory === true ? "has another history" : "does not answer"]
+      : []),
+    ...(hasLostData === true ? [`has lost data: ${replaceAdvice(id)}`] : []),
   ];
   return [id, address ?? "", role, `log up to ${lastIndex ?? "?"}`, notes.join(", ")];
 }

@@ -9,21 +9,23 @@ import { badInput, type Command, EXIT } from "../command.ts";
 import { jsonText } from "../io.ts";
 import { parseFlags } from "../options.ts";
 
-const HELP = `Brings a cluster back when more than half of its voters are lost for good. The data of one folder
-becomes the start of a cluster of the members that you name. If a majority can come back, start it
-instead: then nothing is lost. For a single lost server use lockstep client replace.
+const HELP = `Brings a cluster back when more than half of its voters are lost for good. Stop the servers that
+are left, and run this command on the folder of each, with the same members. They continue with the
+best of their logs. If a majority can come back, start it instead: then nothing is lost. For a single
+lost server use lockstep client replace.
 
 Usage: lockstep recover --folder DIR --members ID,... --yes
 
 Options:
-  --folder DIR      the folder of a server that is left, and stopped: of several take the one whose
-                    log goes furthest (run this without --yes for each)
+  --folder DIR      the folder of a server that is left, and stopped
   --members ID,...  who votes from now on: this server, and others that are left
   --yes             do it; without this option, only print what would be lost
   --json            one JSON document on standard output
 
-Then start the members as before. Those that are gone must never be started again. Add new servers
-with lockstep client add.
+Then start all members as before. They refuse the servers that are gone. Add new servers with
+lockstep client add.
+
+It is enough to recover the best folder: compare the last terms first, and then the last entries.
 
 Examples:
   lockstep recover --folder s1 --members s1
@@ -40,14 +42,16 @@ export const recoverCommand: Command = {
     const { folder, members, yes, json } = parse(args);
     try {
       const recovery = await (yes ? recoverFolder : planRecovery)(nodeFiles, folder, members);
-      const { id, before, lastIndex } = recovery;
-      const document = { id, before, members, lastIndex, isDone: yes };
+      const { id, before, lastIndex, lastTerm } = recovery;
+      const document = { id, before, members, lastIndex, lastTerm, isDone: yes };
       if (!yes) {
         io.stderr(`${textOf(recovery)}\n`);
         throw badInput("nothing was changed: give --yes to do it.");
       }
       io.stdout(
-        json ? jsonText(document) : `${textOf(recovery)}\ndone: start ${members.join(", ")}\n`,
+        json
+          ? jsonText(document)
+          : `${textOf(recovery)}\ndone: ${members.length > 1 ? "when all folders are recovered, " : ""}start ${members.join(", ")}\n`,
       );
       return EXIT.holds;
     } catch (error) {
@@ -58,12 +62,18 @@ export const recoverCommand: Command = {
   },
 };
 
-function textOf({ id, before, members, lastIndex }: Recovery): string {
+function textOf({ id, before, members, lastIndex, lastTerm }: Recovery): string {
   const gone = before.filter((voter) => !members.includes(voter));
+  const others = members.filter((member) => member !== id);
   return [
-    `${id} has entries up to ${lastIndex}. The voters were ${before.join(", ")}.`,
-    `Writes after entry ${lastIndex} are lost, even if they were acknowledged.`,
-    `Writes up to it take effect, even if they were not acknowledged.`,
+    `${id} has entries up to ${lastIndex}; the last term is ${lastTerm}. The voters were ${before.join(", ")}.`,
+    ...(others.length === 0
+      ? [`Writes that ${id} lacks are lost, even if they were acknowledged.`]
+      : [
+          `Run this command for ${others.join(", ")} too. The best log wins: the larger last term, then the larger index.`,
+          "Writes that this best log lacks are lost, even if they were acknowledged.",
+        ]),
+    "Writes that it has take effect, even if they were not acknowledged.",
     ...(gone.length === 0 ? [] : [`${gone.join(", ")} must never be started again.`]),
   ].join("\n");
 }

@@ -33,10 +33,13 @@ export interface ServeSettings {
   readonly servers?: Readonly<Record<string, string>>;
   readonly folder: string;
   readonly join?: boolean;
+  readonly founding?: boolean;
   readonly listen?: string;
   readonly http?: Readonly<Record<string, string>>;
   readonly health?: string;
   readonly trace?: string;
+  /** Names with commas between them. */
+  readonly traceLater?: string;
   /** The paths of PEM files. */
   readonly tls?: TlsOptions;
   readonly heartbeatMs?: number;
@@ -56,10 +59,12 @@ const SETTINGS: SettingsOf<ServeSettings> = {
   servers: ADDRESSES,
   folder: TEXT,
   join: BOOLEAN,
+  founding: BOOLEAN,
   listen: ADDRESS,
   http: ADDRESSES,
   health: ADDRESS,
   trace: TEXT,
+  traceLater: TEXT,
   tls: group({ authority: PEM_FILE, certificate: PEM_FILE, key: PEM_FILE }),
   ...TIMING_SETTINGS,
   segmentBytes: SEGMENT_BYTES,
@@ -109,10 +114,13 @@ export function parseServeArguments(args: readonly string[], env: Environment) {
     id: { type: "string" },
     folder: { type: "string" },
     join: { type: "boolean" },
+    founding: { type: "boolean" },
+    "no-founding": { type: "boolean" },
     listen: { type: "string" },
     http: { type: "string", multiple: true },
     health: { type: "string" },
     trace: { type: "string" },
+    "trace-later": { type: "string" },
     "heartbeat-ms": { type: "string" },
     "election-timeout-ms": { type: "string" },
     "segment-bytes": { type: "string" },
@@ -122,10 +130,12 @@ export function parseServeArguments(args: readonly string[], env: Environment) {
     id: values.id,
     folder: values.folder,
     join: values.join,
+    founding: values.founding ?? (values["no-founding"] === true ? false : undefined),
     listen: values.listen,
     http: addressesOf("--http", values.http),
     health: values.health,
     trace: values.trace,
+    traceLater: values["trace-later"],
     heartbeatMs: integerOf("--heartbeat-ms", values["heartbeat-ms"]),
     electionTimeoutMs: integerOf("--election-timeout-ms", values["election-timeout-ms"]),
     segmentBytes: integerOf("--segment-bytes", values["segment-bytes"]),

@@ -45,7 +45,12 @@ export const restoreCommand: Command = {
     if (settings.servers === undefined) {
       throw badInput("a restored server founds a cluster: name its servers, and leave --join out.");
     }
-    const { snapshot, pieces, digest } = await readBackup(file);
+    if (settings.trace !== undefined) {
+      throw badInput(
+        "a restored server cannot write a trace: leave the trace out, here and in serve.",
+      );
+    }
+    const { snapshot, pieces, digest, copyOf } = await readBackup(file);
     const servers = Object.keys(settings.servers);
     if (!servers.includes(id)) throw badInput(`server ${id} is not one of ${servers.join(", ")}.`);
     const own = { clusterId, id, servers, restoredFrom: digest };
@@ -54,6 +59,11 @@ export const restoreCommand: Command = {
     } catch (error) {
       const isInput = error instanceof SettingError || error instanceof FolderInUse;
       throw isInput ? badInput(error.message) : error;
+    }
+    if (copyOf !== null) {
+      io.stderr(
+        `${file} is a copy of what ${copyOf} had applied: it may lack acknowledged writes\n`,
+      );
     }
     const { lastIncludedIndex: index } = snapshot;
     io.stdout(

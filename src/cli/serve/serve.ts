@@ -40,12 +40,17 @@ Options. Each is also a setting in the file, with the name in brackets. Flags ov
   --join                    join an existing cluster: wait until lockstep client add or replace
                             names this server. Needs --listen, but no --server. Has no effect after
                             the first start [join]
+  --no-founding             refuse to found a cluster with an empty folder. Use it in production: a
+                            server that has lost its folder then does not start [founding: false]
+  --founding                allow it all the same, for the first start of a new cluster
   --listen HOST:PORT        where to listen, if not at the own address [listen]
   --http NAME=HOST:PORT     where a server's HTTP API is: /kv/KEY, /status, /metrics; once for each
                             server, so that this one can redirect to the leader [http: an object]
   --health HOST:PORT        where /live, /ready and /leading answer without a certificate,
                             for load balancers; they are part of the HTTP API too [health]
   --trace FILE              trace every step into FILE, for lockstep check [trace]
+  --trace-later NAME,...    servers that may join while the cluster traces. Give all servers the same
+                            names here, and the first servers with --server [traceLater]
   --tls-authority FILE, --tls-certificate FILE, --tls-key FILE
                             mutual TLS, PEM; required for addresses that are not loopback
                             [tls: authority, certificate, key]; new files are read within a
@@ -125,19 +130,23 @@ function exitCodeOf(error: Error): ExitCode {
 }
 
 function optionsOf(settings: ServeSettings, log: Log): NodeServerOptions {
-  const { id, clusterId, servers = {}, folder, join = false } = settings;
+  const { id, clusterId, servers = {}, folder, join = false, founding = true } = settings;
   const { listen, http, health, trace, tls } = settings;
   const { heartbeatMs, electionTimeoutMs, segmentBytes } = settings;
+  const later = settings.traceLater?.split(",");
+  const first = Object.keys(servers).filter((name) => !later?.includes(name));
   return {
     id,
     clusterId,
     servers,
     joins: join,
+    founding,
     folder,
     machine: new KeyValueMachine(),
     http: http ?? null,
     health: health ?? null,
     traceFile: trace ?? null,
+    ...(later === undefined ? {} : { traceMembers: { first, later } }),
     tls: tls === undefined ? null : readTls(tls),
     log,
     timing: {

@@ -50,6 +50,8 @@ export interface ClusterBackup {
   readonly clusterId: string;
   readonly index: Index;
   readonly term: number;
+  /** Present in a copy of what this one server had applied, which may lack acknowledged writes. */
+  readonly copyOf?: string;
   /** The state machine's text, in parts that the server gives when they are asked for. */
   readonly texts: AsyncIterable<string>;
 }

@@ -1,5 +1,11 @@
 import { type AnswerTo, answerTo, type Data, textOf } from "../bytes.ts";
-import { isFinal, type RequestKind, WITH_ADDRESSES } from "../codec/index.ts";
+import {
+  isFinal,
+  LATEST,
+  NO_BACKUP_BEGUN,
+  type RequestKind,
+  WITH_ADDRESSES,
+} from "../codec/index.ts";
 import { type ChangeOptions, carryOut } from "../members/carry-out.ts";
 import type { ClusterMembers, MemberChange } from "../members/types.ts";
 import type { ServerStatus } from "../running-server.ts";
@@ -33,6 +39,8 @@ interface Progress {
   /** It was sent, and its outcome is unknown, or not known yet. */
   mayHaveRun: boolean;
   isAborted: boolean;
+  /** The server that was asked last. */
+  server?: string;
 }
 
 /** How long to wait before asking again while there is no leader: at first, and at the most. */
@@ -154,9 +162,27 @@ export class ClusterClient {
   }
 
   /**
-   * The state of one server's state machine, and the last entry in it. Rejects with a ClientError.
+   * A backup from the leader, with every write that was acknowledged before the call. With a `server`
+   * it is a copy of what that one has applied: it needs no leader, and may lack acknowledged writes.
+   * Rejects with a ClientError.
    */
-  async backup(server: string): Promise<ClusterBackup> {
+  async backup(server?: string): Promise<ClusterBackup> {
+    if (server !== undefined) return { ...(await this.#copyOf(server)), copyOf: server };
+    const progress: Progress = { mayHaveRun: false, isAborted: false };
+    const confirmed = await this.#sendAgain("backup", LATEST, true, progress).catch((error) => {
+      if (error instanceof ClientError && error.reason === NO_BACKUP_BEGUN) return { index: 0 };
+      throw error;
+    });
+    // An earlier release gives no index. There any read confirms the same.
+    const { index } =
+      confirmed.index > 0 ? confirmed : await this.#sendAgain("read", "", true, progress);
+    const { server: leader = "" } = progress;
+    const backup = await this.#copyOf(leader);
+    if (backup.index >= index) return backup;
+    throw new ClientError("timeout", `${this.#nameOf(leader)} has restarted: try again`, false);
+  }
+
+  async #copyOf(server: string): Promise<ClusterBackup> {
     const ask = async (text: string): Promise<string> => {
       const answer = await this.#ask(server, "backup", text, this.#timeout);
       if (answer.status === "executed") return answer.answer;
@@ -211,6 +237,7 @@ export class ClusterClient {
       if (left < Math.min(LEAST_ATTEMPT, this.#timeout / 4))
         throw timeout(this.#timeout, faults, mayHaveRun);
       const server = this.#servers.preferred;
+      progress.server = server;
       progress.mayHaveRun = kind !== "read";
       const answer = await this.#ask(server, kind, text, Math.min(left, this.#attempt));
       progress.mayHaveRun = mayHaveRun;
@@ -240,7 +267,7 @@ export class ClusterClient {
           if (answer.status === "lost") this.#avoid(server);
           else this.#servers.preferOther(server);
           if (isFinal(answer.reason)) throw new ClientError("refused", answer.reason, true);
-          if (kind === "read") break;
+          if (kind === "read" || kind === "backup") break;
           mayHaveRun = true;
           progress.mayHaveRun = true;
           if (!mayRepeat) throw failure("unknown", fault, true);

@@ -129,8 +129,8 @@ export class StoreClient {
     return this.#cluster.changeMembers(change, options);
   }
 
-  /** The store's state and sessions, as one server has them. */
-  backup(server: string): Promise<ClusterBackup> {
+  /** The store's state and sessions, as `ClusterClient.backup` gives them. */
+  backup(server?: string): Promise<ClusterBackup> {
     return this.#cluster.backup(server);
   }
 

@@ -29,6 +29,12 @@ export interface Request {
 /** Asks for the addresses of all members beside the status: `{"addresses":{"s1":"HOST:PORT"}}`. */
 export const WITH_ADDRESSES = "addresses";
 
+/** Asks a leader before a backup for an index that includes every acknowledged write. */
+export const LATEST = "latest";
+
+/** The refusal of a part without a beginning; also of LATEST, by a release that does not know it. */
+export const NO_BACKUP_BEGUN = "no backup has begun";
+
 /** The longest frame that clients take: an answer of the longest, and what is around it. */
 export const MAX_RESPONSE_BYTES = 16 * 1024 * 1024;
 
@@ -42,6 +48,7 @@ const FINAL = [
   ...Object.values(ANSWERS_TOO_LONG),
   "the command is longer than",
   "the state machine's",
+  NO_BACKUP_BEGUN,
 ];
 
 /** Whether it is of no use to ask again, here or elsewhere, where a server gives that reason. */

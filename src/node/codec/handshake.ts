@@ -48,6 +48,12 @@ export function serversDigest(servers: readonly string[]): string {
   return createHash("sha256").update(JSON.stringify(servers)).digest("hex");
 }
 
+/** What a cluster began with, in a fixed order: its first servers, and the digest of its backup. */
+export function foundersOf(servers: readonly string[], restoredFrom: string | null): string[] {
+  const names = [...new Set(servers)].sort();
+  return restoredFrom === null ? names : [...names, `restored from ${restoredFrom}`];
+}
+
 const ANNOUNCED = "reached at ";
 
 /**
@@ -60,7 +66,7 @@ export function announce(address: string): string {
 }
 
 /** Where a server is reached that says so; null where it says which servers there are. */
-export function announcedIn({ servers }: Hello): string | null {
+export function announcedIn({ servers }: Pick<Hello, "servers">): string | null {
   return servers.startsWith(ANNOUNCED) ? servers.slice(ANNOUNCED.length) : null;
 }
 

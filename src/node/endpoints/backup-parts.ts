@@ -1,5 +1,5 @@
-import { evenParts, type ResponseOutcome } from "../codec/index.ts";
-import type { RunningServer } from "../running-server.ts";
+import { evenParts, LATEST, NO_BACKUP_BEGUN } from "../codec/index.ts";
+import type { Outcome, RunningServer } from "../running-server.ts";
 
 /** The characters of a part: with three bytes each, and more to come, it fits into a frame. */
 const PART_CHARACTERS = 512 * 1024;
@@ -16,10 +16,13 @@ export class BackupParts {
     this.#server = server;
   }
 
-  async answer(asked: string): Promise<ResponseOutcome> {
+  async answer(asked: string): Promise<Outcome> {
     try {
       if (asked === "") return await this.#begin();
-      if (this.#parts === null) return { status: "refused", reason: "no backup has begun" };
+      if (asked === LATEST && this.#server.confirmLatest !== undefined) {
+        return await this.#server.confirmLatest();
+      }
+      if (this.#parts === null) return { status: "refused", reason: NO_BACKUP_BEGUN };
       const { value = "" } = await this.#parts.next();
       return { status: "executed", index: 0, answer: value };
     } catch (error) {
@@ -27,7 +30,7 @@ export class BackupParts {
     }
   }
 
-  async #begin(): Promise<ResponseOutcome> {
+  async #begin(): Promise<Outcome> {
     if (this.#server.backup === undefined) {
       return { status: "refused", reason: "this server gives no backups" };
     }

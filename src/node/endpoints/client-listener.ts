@@ -218,16 +218,13 @@ class ClientConnection {
         return;
       }
       case "members":
-        this.#respond(number, this.#withAddress(membersOutcome(server, text)));
+        this.#respondLater(number, membersOutcome(server, text));
         return;
       case "backup":
         this.#respondLater(number, this.#backup.answer(text));
         return;
       case "handover":
-        this.#respondLater(
-          number,
-          handoverOutcome(server, text).then((outcome) => this.#withAddress(outcome)),
-        );
+        this.#respondLater(number, handoverOutcome(server, text));
         return;
       case "propose":
       case "read":
@@ -240,11 +237,11 @@ class ClientConnection {
     }
   }
 
-  #respondLater(number: number, answer: Promise<ResponseOutcome>): void {
+  #respondLater(number: number, answer: Promise<Outcome>): void {
     this.#underWay++;
     answer.then((outcome) => {
       this.#underWay--;
-      this.#respond(number, outcome);
+      this.#respond(number, this.#withAddress(outcome));
       this.#goOn();
     });
   }

@@ -8,16 +8,17 @@ export function healthReply(path: string, server: RunningServer): Reply | null {
   // Whoever answers is alive.
   if (path === "/live") return { status: 200, body: { isLive: true } };
   if (path !== "/ready" && path !== "/leading") return null;
-  const { role, knownLeader, hearsMajority = true } = server.status();
-  const isReady = knownLeader !== null && hearsMajority;
+  const { role, knownLeader, hearsMajority = true, notReady, otherHistory } = server.status();
+  const isReady = knownLeader !== null && hearsMajority && notReady === undefined;
   const isLeading = isReady && role === "Leader";
   const isSo = path === "/ready" ? isReady : isLeading;
-  return { status: isSo ? 200 : 503, body: path === "/ready" ? { isReady } : { isLeading } };
+  const verdict = path === "/ready" ? { isReady } : { isLeading };
+  return { status: isSo ? 200 : 503, body: { ...verdict, notReady, otherHistory } };
 }
 
 /**
  * `/live`, `/ready` and `/leading` at an address of their own, for load balancers: over HTTP and without a
- * certificate, also beyond loopback, since they tell nothing else.
+ * certificate, also beyond loopback, since they show no data.
  */
 export class HealthApi {
   readonly address: string;

@@ -348,7 +348,10 @@ function targetFor(key: string, query: string): string {
 
 /** The key by which a command that is sent again is known; undefined for none. */
 function idempotencyKeyOf({ headers }: IncomingMessage): string | undefined {
-  const { "idempotency-key": key } = headers;
+  const { "idempotency-key": given } = headers;
+  // The IETF draft has the key in quotes, as a string of RFC 8941.
+  const [, quoted] = /^"((?:[^"\\]|\\["\\])+)"$/.exec(String(given)) ?? [];
+  const key = quoted?.replaceAll(/\\(.)/g, "$1") ?? given;
   if (key === undefined || (typeof key === "string" && isKey(key))) return key;
   throw new HttpError(400, `Idempotency-Key: ${KEY_FORM} is expected`);
 }

@@ -3,7 +3,7 @@ import type { Outcome, RunningServer } from "../running-server.ts";
 import { isObject } from "../settings/settings.ts";
 
 /** Who the members are, for an empty text; else what becomes of a step to others. Only a leader says it. */
-export function membersOutcome(server: RunningServer, text: string): Outcome {
+export async function membersOutcome(server: RunningServer, text: string): Promise<Outcome> {
   const members = server.members?.();
   if (members === undefined || server.stepMembers === undefined) {
     return { status: "refused", reason: "this server does not change members" };
@@ -12,7 +12,7 @@ export function membersOutcome(server: RunningServer, text: string): Outcome {
   if (text === "") return executed(members);
   const step = stepIn(text);
   return executed(
-    step === null ? { refusal: "this is not a step of a change" } : server.stepMembers(step),
+    step === null ? { refusal: "this is not a step of a change" } : await server.stepMembers(step),
   );
 }
 

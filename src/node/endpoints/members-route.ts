@@ -1,6 +1,6 @@
 import { setTimeout as wait } from "node:timers/promises";
 import { SERVER_NAME } from "../../trace/format.ts";
-import { carryOut, leaderAccess } from "../members/carry-out.ts";
+import { carryOut, leaderAccess, NotLeading } from "../members/carry-out.ts";
 import { type MemberChange, MembersError } from "../members/types.ts";
 import type { RunningServer } from "../running-server.ts";
 import { isObject } from "../settings/settings.ts";
@@ -9,6 +9,9 @@ import { errorReply, HttpError, type Reply } from "./http-messages.ts";
 
 /** A client over HTTP is answered after so long, also where a change is still under way. */
 const MOST_MILLISECONDS = 5000;
+
+/** A change that the leader refuses for so long is answered with 409, before 202 is due. */
+const REFUSED_MILLISECONDS = 3000;
 
 const FORMS =
   '{"type":"add","id":"s4","address":"HOST:PORT"}, {"type":"remove","id":"s4"}, ' +
@@ -29,9 +32,12 @@ export async function changeReply(server: RunningServer, body: string): Promise<
   const change = changeIn(body);
   const { stepMembers, members } = server;
   if (stepMembers === undefined || members === undefined) return membersReply(server);
-  const done = carryOut(change, leaderAccess(server as Parameters<typeof leaderAccess>[0])).then(
+  const leader = leaderAccess(server as Parameters<typeof leaderAccess>[0]);
+  const done = carryOut(change, leader, {}, REFUSED_MILLISECONDS).then(
     () => membersReply(server),
     (error: unknown) => {
+      // The change may succeed: the same request is redirected to the new leader.
+      if (error instanceof NotLeading) return membersReply(server, 202);
       if (!(error instanceof MembersError)) throw error;
       return errorReply(409, error.message, false);
     },

@@ -1,13 +1,11 @@
 import { type Server, type ServerId, transferLeadership } from "../../core/index.ts";
 import type { HandoverAnswer } from "../running-server.ts";
 import type { Transport } from "../transport/transport.ts";
-import type { HeardPeers } from "./heard-peers.ts";
 import type { Members } from "./members.ts";
 
 interface HandoverOptions {
   readonly core: Server;
   readonly members: Members;
-  readonly heard: HeardPeers;
   readonly electionTimeoutMs: number;
 }
 
@@ -92,7 +90,7 @@ export class Handover {
   }
 
   #refusalOf(successor: ServerId): string | null {
-    const { core, members, heard } = this.#options;
+    const { core, members } = this.#options;
     const { voters, newVoters } = core.configuration;
     if (
       successor === core.id ||
@@ -101,9 +99,8 @@ export class Handover {
       return `${successor} is not a voter of this cluster`;
     }
     if (members.lost.includes(successor)) return `${successor} has lost data`;
-    const peer = this.#transport?.peer?.(successor);
-    if (!(peer?.isConnected ?? heard.hears(successor))) return `${successor} does not answer`;
-    if (peer?.followsChanges === false) {
+    if (!members.gate.answers(successor)) return `${successor} does not answer`;
+    if (members.gate.isTooOld(successor)) {
       return `${successor} runs a release of lockstep that cannot take over: upgrade it first`;
     }
     return null;

@@ -19,7 +19,7 @@ export class HeardPeers {
 
   /** Whether it was heard lately. */
   hears(peer: ServerId, milliseconds = this.#milliseconds): boolean {
-    return (this.#heardAt.get(peer) ?? 0) > performance.now() - milliseconds;
+    return (this.#heardAt.get(peer) ?? Number.NEGATIVE_INFINITY) > performance.now() - milliseconds;
   }
 
   /** Whether it has heard, with itself, more than half of the voters; of each set where there are two. */

@@ -1,4 +1,7 @@
 import type { Server, ServerId } from "../../core/index.ts";
+import type { StoredHistory } from "../history/keeper.ts";
+import type { AskServer } from "../members/ask-server.ts";
+import type { Traceable } from "../members/gate.ts";
 import type { Log } from "../monitoring/log.ts";
 import type { ServerEvent } from "../running-server.ts";
 import type { HostLimits, Timing } from "../settings/options.ts";
@@ -22,8 +25,10 @@ export interface HostOptions {
   readonly addresses: Readonly<Record<ServerId, string>>;
   /** Where this server listens; null where that is where it is reached. */
   readonly listen: string | null;
-  /** Whom the trace can tell of; null for everybody. */
-  readonly traceable: readonly ServerId[] | null;
+  readonly traceable: Traceable | null;
+  /** Both are absent with a transport of the user's, which carries only Raft's messages. */
+  readonly history?: StoredHistory;
+  readonly askServer?: AskServer;
   /** The server cannot go on: its disk, or its state machine, failed. Called once. */
   onFailure(error: Error): void;
   /** Tells the program that embeds the server. */

@@ -6,10 +6,12 @@ import {
   type Server,
   type ServerId,
 } from "../../core/index.ts";
+import { refusalAtAddresses, refusalOf } from "../members/gate.ts";
 import type { ClusterMembers, MembersStep, MembersStepAnswer } from "../members/types.ts";
 import { type QuietLog, quietLog } from "../monitoring/log.ts";
 import type { HostCounters } from "../monitoring/metrics.ts";
-import type { HandoverAnswer, RunningServer, ServerStatus } from "../running-server.ts";
+import type { HandoverAnswer, Outcome, RunningServer, ServerStatus } from "../running-server.ts";
+import type { Admission } from "../transport/admission.ts";
 import type { LogEnd, Transport } from "../transport/transport.ts";
 import type { Backup } from "./backup.ts";
 import { assertKeepsCommitted } from "./committed-entries.ts";
@@ -18,7 +20,7 @@ import { TurnBudget } from "./machine-calls.ts";
 import { Outbox } from "./outbox.ts";
 import { createParts, type HostParts } from "./parts.ts";
 import type { Done } from "./proposals.ts";
-import { lagsOf, statusOf } from "./server-status.ts";
+import { lagsOf, statusOf, whyNotReady } from "./server-status.ts";
 import { rivalOf } from "./two-leaders.ts";
 
 /**
@@ -78,6 +80,8 @@ export class Host implements RunningServer {
     this.#state = "running";
     this.#parts.electionTimer.reset();
     this.#heartbeatTimer = setInterval(() => {
+      const why = whyNotReady(this.#options, this.#parts);
+      if (why !== null) this.#log("warn", `this server is not ready: ${why}`, "");
       if (this.#core.role !== "Leader") return;
       this.#step(() => {
         this.#parts.members.demoteLost();
@@ -115,6 +119,15 @@ export class Host implements RunningServer {
     this.#parts.requests.read(query, done);
   }
 
+  confirmLatest(): Promise<Outcome> {
+    return new Promise((resolve) => this.#parts.requests.confirmLatest(resolve));
+  }
+
+  /** By this the transport refuses servers of other histories. */
+  get admission(): Admission | undefined {
+    return this.#parts.history;
+  }
+
   /** Whether the cluster does without a server, for all that this one knows. */
   isOutsider(server: ServerId): boolean {
     return this.#parts.members.isOutsider(server);
@@ -133,13 +146,21 @@ export class Host implements RunningServer {
     return this.#parts.members.view();
   }
 
-  stepMembers(step: MembersStep): MembersStepAnswer {
+  async stepMembers(step: MembersStep): Promise<MembersStepAnswer> {
+    const { members, history } = this.#parts;
+    const { askServer } = this.#options;
+    if (history?.takesCommands === false) return { refusal: "the cluster is starting" };
+    const refused =
+      refusalOf(members.gate, step) ??
+      (askServer &&
+        (await refusalAtAddresses(members.gate, step, askServer, history?.status().history)));
+    if (refused) return refused;
     if (this.#state !== "running") return { refusal: "the server is stopping" };
-    let refusal: string | null = "the server has failed";
+    let answer: MembersStepAnswer = { refusal: "the server has failed" };
     this.#step(() => {
-      refusal = this.#parts.members.change(step);
+      answer = members.change(step);
     });
-    return { refusal };
+    return answer;
   }
 
   async handOver(to: ServerId | null): Promise<HandoverAnswer> {
@@ -192,6 +213,7 @@ export class Host implements RunningServer {
     this.#halt("the server was stopped");
     await this.#parts.persistence.idle();
     await this.#parts.compaction.close();
+    await this.#parts.history?.close();
   }
 
   /** Hands over, to one server after the other: all may be stopping at the same time. */
@@ -238,6 +260,7 @@ export class Host implements RunningServer {
       if (core.role !== role || core.currentTerm !== currentTerm) this.#roleChanged();
       this.#parts.reads.takeOutput();
       this.#parts.members.follow();
+      this.#parts.history?.follow();
       this.#parts.handover.follow();
       this.#parts.leadership.follow();
     });
@@ -286,9 +309,11 @@ export class Host implements RunningServer {
   #turn(): void {
     if (this.#state !== "running" && this.#state !== "stopping") return;
     this.#guarded(() => {
-      if (!this.#parts.persistence.isUnderWay) {
+      const { history } = this.#parts;
+      if (!this.#parts.persistence.isUnderWay && history?.isSaving !== true) {
         this.#compact();
-        this.#parts.intake.takeQueued();
+        const isHeld = this.#core.role === "Leader" && history?.takesCommands === false;
+        if (!isHeld) this.#parts.intake.takeQueued();
         this.#parts.reads.request();
         this.#parts.persistence.flush(this.#isAnswerUntraced);
       }

@@ -21,7 +21,7 @@ type Method = "apply" | "snapshot" | "restore";
 export class MachineTurns {
   readonly #options: MachineTurnsOptions;
   readonly #log: QuietLog;
-  #isBusy = false;
+  #call: { readonly method: Method; readonly index: Index; readonly begin: number } | null = null;
 
   constructor(options: MachineTurnsOptions) {
     this.#options = options;
@@ -30,7 +30,14 @@ export class MachineTurns {
 
   /** Whether an async call is under way: nothing may be asked of the state machine. */
   get isBusy(): boolean {
-    return this.#isBusy;
+    return this.#call !== null;
+  }
+
+  /** Describes the async call that has taken longer than `milliseconds`; null if there is none. */
+  overdue(milliseconds: number): string | null {
+    const call = this.#call;
+    if (call === null || performance.now() - call.begin <= milliseconds) return null;
+    return `the state machine's ${call.method} has not returned at index ${call.index}`;
   }
 
   /** Calls it, and goes on with what it gives: in this call, unless that comes later. */
@@ -63,10 +70,10 @@ export class MachineTurns {
     given: Promise<Value>,
     goOn: (value: Value) => void,
   ): void {
-    this.#isBusy = true;
+    this.#call = { method, index, begin };
     given
       .then((value) => {
-        this.#isBusy = false;
+        this.#call = null;
         const later = performance.now() - begin;
         if (later > this.#options.slowMilliseconds) {
           this.#tellSlow(method, index, later, "later commands and reads waited");

@@ -1,19 +1,20 @@
 import {
   type Configuration,
   changeMembers,
+  electionTimeout,
   type Index,
   isJoint,
-  isSameSet,
   type Message,
   membersOf,
   type Server,
   type ServerId,
+  stepDown,
 } from "../../core/index.ts";
-import { SERVER_NAME } from "../../trace/format.ts";
-import type { ClusterMembers, Member, MembersStep } from "../members/types.ts";
-import type { Log } from "../monitoring/log.ts";
+import { replaceAdvice } from "../members/advice.ts";
+import { type Gate, refusalOf, type Traceable } from "../members/gate.ts";
+import type { ClusterMembers, Member, MembersStep, MembersStepAnswer } from "../members/types.ts";
+import type { Log, LogFields } from "../monitoring/log.ts";
 import type { ServerStatus } from "../running-server.ts";
-import { isAddress } from "../transport/address.ts";
 import type { Transport } from "../transport/transport.ts";
 import type { HeardPeers } from "./heard-peers.ts";
 
@@ -24,23 +25,32 @@ export interface MembersOptions {
   /** Where this server listens; null where that is where it is reached. */
   readonly listen: string | null;
   readonly heard: HeardPeers;
-  /** Whom the trace can tell of; null for everybody. */
-  readonly traceable: readonly ServerId[] | null;
+  readonly electionTimeoutMs: number;
+  readonly traceable: Traceable | null;
   readonly log: Log;
 }
 
 /** Who is in the cluster (§6): follows the configuration of the core, and changes it where it leads. */
 export class Members {
+  readonly gate: Gate;
   readonly #options: MembersOptions;
   #transport: Transport | null = null;
   #followed: Configuration | null = null;
   #isCommitted = true;
-  /** Members that lack what they had acknowledged to this leader: how much they had. */
-  readonly #lost = new Map<ServerId, Index>();
+  /** Members that lack what they had acknowledged to this leader. */
+  readonly #lost = new Set<ServerId>();
   #wasToldRemoved = false;
 
   constructor(options: MembersOptions) {
     this.#options = options;
+    const { core, traceable, heard, electionTimeoutMs } = options;
+    this.gate = {
+      ...{ core, traceable, addressOf: (id) => this.addressOf(id) },
+      answers: (id) =>
+        id === core.id ||
+        (this.#isUp(id) && heard.hears(id, electionTimeoutMs) && !this.#lost.has(id)),
+      isTooOld: (id) => this.#transport?.peer?.(id)?.followsChanges === false,
+    };
   }
 
   /** The transport follows the members from now on. */
@@ -59,6 +69,7 @@ export class Members {
     this.#followed = configuration;
     this.#isCommitted = isCommitted;
     if (!isNew) return;
+    for (const id of this.#lost) if (!core.peers.includes(id)) this.#lost.delete(id);
     const addresses = membersOf(configuration).map((id) => [id, this.#addressesOf(id)]);
     this.#transport?.follow?.({
       addresses: Object.fromEntries(addresses.filter(([, known = []]) => known.length > 0)),
@@ -116,8 +127,8 @@ export class Members {
   }
 
   get #standing(): "learner" | "joining" | "removed" | null {
-    const { id, configuration } = this.#options.core;
-    if (this.#wasToldRemoved) return "removed";
+    const { id, configuration, knownLeader } = this.#options.core;
+    if (this.#wasToldRemoved && knownLeader === null) return "removed";
     if (configuration.learners.includes(id)) return "learner";
     if (configuration.voters.length === 0) return "joining";
     return membersOf(configuration).includes(id) ? null : "removed";
@@ -146,12 +157,22 @@ export class Members {
     };
   }
 
-  /** Appends a configuration where this server leads. @returns why not; null where it did */
-  change(step: MembersStep): string | null {
+  /** Appends a configuration, if this server leads and the gate lets it pass. */
+  change(step: MembersStep): MembersStepAnswer {
     const { core } = this.#options;
-    const refusal = this.#refusalOf(step);
-    if (refusal !== null) return refusal;
+    if (core.role !== "Leader") return { refusal: `server ${core.id} does not lead` };
+    const refused = refusalOf(this.gate, step);
+    if (refused !== null) return refused;
     const { voters, learners, addresses } = step;
+    const returning = [...voters, ...learners].find(
+      (id) => !core.peers.includes(id) && (core.matchIndex.get(id) ?? 0) > 0,
+    );
+    if (returning !== undefined) {
+      // Its folder may be empty now. Only a new term also voids acknowledgements that arrive late.
+      stepDown(core);
+      electionTimeout(core);
+      return { refusal: `the leader begins a new term, to forget what ${returning} had before` };
+    }
     const { voters: before, left = [] } = core.configuration;
     const leaving = before.filter((voter) => !voters.includes(voter));
     const index = changeMembers(core, {
@@ -160,7 +181,7 @@ export class Members {
       addresses,
       left: [...new Set([...left, ...leaving])],
     });
-    return index === null ? "another change is under way" : null;
+    return { refusal: index === null ? "another change is under way" : null };
   }
 
   /**
@@ -168,19 +189,27 @@ export class Members {
    * than what it has acknowledged, unless its disk was emptied, or an old copy took its place.
    */
   note(message: Message): void {
-    const { core, log } = this.#options;
-    if (message.type !== "AppendEntriesResponse" || message.success) return;
+    const { core } = this.#options;
+    if (message.type !== "AppendEntriesResponse") return;
     if (core.role !== "Leader" || message.term !== core.currentTerm) return;
-    const { from, lastLogIndex } = message;
+    const { from } = message;
     const acknowledged = core.matchIndex.get(from) ?? 0;
-    if (lastLogIndex >= acknowledged || this.#lost.has(from)) return;
-    this.#lost.set(from, acknowledged);
-    log("error", `${from} has lost entries that it had acknowledged: it must not vote any more`, {
-      peer: from,
-      acknowledged,
-      lastIndex: lastLogIndex,
-      remedy: `stop it, start a new server with an empty folder, and run: lockstep client replace ${from} NEW=HOST:PORT`,
-    });
+    if (message.success) {
+      // It was started with its own folder again.
+      if (this.#lost.size > 0 && message.matchIndex >= acknowledged) this.#lost.delete(from);
+      return;
+    }
+    const { lastLogIndex } = message;
+    if (lastLogIndex < acknowledged) this.noteLost(from, { acknowledged, lastIndex: lastLogIndex });
+  }
+
+  /** A peer has lost data. A leader reports it, and takes its vote away. */
+  noteLost(peer: ServerId, fields: LogFields = {}): void {
+    const { core, log } = this.#options;
+    if (core.role !== "Leader" || !core.peers.includes(peer) || this.#lost.has(peer)) return;
+    this.#lost.add(peer);
+    const what = `${peer} has lost entries that it had acknowledged: it must not vote any more`;
+    log("error", what, { peer, ...fields, remedy: replaceAdvice(peer) });
   }
 
   /** This server leads anew, or no more: what it knew of others was of that time. */
@@ -240,6 +269,7 @@ export class Members {
       lastIndex: isLeader ? lastIndex : null,
       isUp: isLeader ? this.#isUp(id) : null,
       ...(this.#lost.has(id) ? { hasLostData: true } : {}),
+      ...(this.#transport?.peer?.(id)?.hasOtherHistory === true ? { hasOtherHistory: true } : {}),
     };
   }
 
@@ -248,49 +278,5 @@ export class Members {
     const { core, heard } = this.#options;
     if (server === core.id) return true;
     return this.#transport?.peer?.(server)?.isConnected ?? heard.hears(server);
-  }
-
-  #refusalOf({ after, voters, learners, addresses }: MembersStep): string | null {
-    const { core, traceable } = this.#options;
-    const { configuration } = core;
-    if (after !== this.#index) return "the members have changed meanwhile";
-    const members = [...voters, ...learners];
-    if (voters.length === 0) return "a cluster needs a voter";
-    if (new Set(members).size !== members.length) return "a server is a member once";
-    for (const id of members) {
-      if (!SERVER_NAME.test(id)) return `${id} is not a name that a server can have`;
-      if (!isAddress(addresses[id])) return `${id} has no address: HOST:PORT is expected`;
-      if (traceable !== null && !traceable.includes(id)) {
-        return `this server traces its steps, and its trace cannot tell of ${id}: name all that may join in traceMembers when a cluster is traced from its first start on`;
-      }
-    }
-    const known = [...configuration.voters, ...configuration.learners];
-    const again = voters.find(
-      (id) => !configuration.voters.includes(id) && configuration.left?.includes(id) === true,
-    );
-    if (again !== undefined) return `${again} was a voter before: a name is not used again`;
-    const isMove = isSameSet(voters, configuration.voters) && isSameSet(members, known);
-    return isMove ? null : this.#unreadyOf(voters);
-  }
-
-  /** A release that knows of no changes would take no part: there have to be enough without it. */
-  #unreadyOf(next: readonly ServerId[]): string | null {
-    const { core } = this.#options;
-    const transport = this.#transport;
-    if (transport?.peer === undefined) return null;
-    const follows = (id: ServerId): boolean => {
-      const peer = transport.peer?.(id) ?? null;
-      return id === core.id || (peer?.isConnected === true && peer.followsChanges === true);
-    };
-    for (const voters of [core.configuration.voters, next]) {
-      const old = voters.find((id) => transport.peer?.(id)?.followsChanges === false);
-      if (old !== undefined) {
-        return `${old} runs a release of lockstep that knows of no changes of the members: upgrade it first`;
-      }
-      const ready = voters.filter(follows);
-      if (2 * ready.length > voters.length) continue;
-      return `of the voters ${voters.join(", ")} only ${ready.join(", ") || "nobody"} answers: more than half have to run`;
-    }
-    return null;
   }
 }

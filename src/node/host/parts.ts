@@ -1,4 +1,5 @@
 import { electionTimeout, leaderTimeout } from "../../core/index.ts";
+import { HistoryKeeper } from "../history/keeper.ts";
 import { HostCounters } from "../monitoring/metrics.ts";
 import { tracedSize } from "../trace/entry-text.ts";
 import { PeerTraces } from "../trace/peer-traces.ts";
@@ -48,8 +49,16 @@ export function createParts(options: HostOptions, host: HostCalls) {
   // As long as a follower waits for its leader at the most.
   const heard = new HeardPeers(core, 2 * electionTimeoutMs);
   const { addresses: given, listen, traceable } = options;
-  const members = new Members({ core, given, listen, heard, traceable, log });
-  const handover = new Handover({ core, members, heard, electionTimeoutMs });
+  const members = new Members({ core, given, listen, heard, electionTimeoutMs, traceable, log });
+  const history =
+    options.history &&
+    new HistoryKeeper({
+      ...{ ...options.history, core, log, onFailure },
+      lostData: () => members.lost,
+      onEmptied: (peer) => members.noteLost(peer),
+      onProgress: () => host.schedule(),
+    });
+  const handover = new Handover({ core, members, electionTimeoutMs });
   const leadership = new LeadershipWatch(core, options.onEvent);
   const turns = new MachineTurns({
     slowMilliseconds: timing.heartbeatMs,
@@ -72,9 +81,10 @@ export function createParts(options: HostOptions, host: HostCalls) {
   });
   const electionTimer = new ElectionTimer(timing, () => {
     if (core.role === "Leader") host.step(() => leaderTimeout(core));
-    else if (!members.isLeftOut) {
+    else {
       host.guarded(() => {
-        preVote.begin();
+        if (members.isLeftOut || history?.mayLead === false) core.knownLeader = null;
+        else preVote.begin();
         leadership.follow();
       });
     }
@@ -91,7 +101,7 @@ export function createParts(options: HostOptions, host: HostCalls) {
   const batchPace = new BatchPace(() => host.schedule());
   return {
     ...{ counters, proposals, reads, heard, members, handover, leadership, turns, compaction },
-    ...{ persistence, preVote, electionTimer, requests },
+    ...{ persistence, preVote, electionTimer, requests, history },
     batchPace,
     intake: new LogIntake({ core, machine, proposals, batchPace, handover, counters }),
     peerTraces: new PeerTraces(trace !== null, log),

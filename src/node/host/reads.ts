@@ -10,7 +10,8 @@ import { answerOf, type TurnBudget } from "./machine-calls.ts";
 import type { Done } from "./proposals.ts";
 
 interface Query {
-  readonly query: string;
+  /** Null only waits until the state is the latest one. */
+  readonly query: string | null;
   readonly done: Done;
 }
 
@@ -44,7 +45,7 @@ export class Reads {
   }
 
   /** @returns false where there are too many already; then `done` is not kept */
-  add(query: string, done: Done): boolean {
+  add(query: string | null, done: Done): boolean {
     if (this.#count >= this.#most) return false;
     this.#queue.push({ query, done });
     this.#count++;
@@ -95,12 +96,13 @@ export class Reads {
       for (const { query, done } of ready) {
         if (budget.isSpent) break;
         taken++;
-        const answer = answerOf(machine, query, executed);
+        const answer = query === null ? "" : answerOf(machine, query, executed);
+        const asked = query?.length ?? 0;
         if (typeof answer === "string") {
-          budget.spend(query.length + answer.length);
+          budget.spend(asked + answer.length);
           done({ status: "executed", index: executed, answer });
         } else {
-          budget.spend(query.length);
+          budget.spend(asked);
           done({ status: "refused", reason: answer.message });
         }
       }

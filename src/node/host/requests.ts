@@ -53,8 +53,16 @@ export class Requests {
   }
 
   read(query: string, done: Done): void {
+    this.#read(query, this.#refusalOf(query), done);
+  }
+
+  /** A read that asks the state machine nothing. */
+  confirmLatest(done: Done): void {
+    this.#read(null, this.#refusalOf(""), done);
+  }
+
+  #read(query: string | null, refusal: string | null, done: Done): void {
     const { core, reads, onTaken } = this.#options;
-    const refusal = this.#refusalOf(query);
     if (refusal !== null) {
       this.#end(done, { status: "refused", reason: refusal });
     } else if (core.role !== "Leader") {

@@ -4,10 +4,10 @@ import type { HostOptions } from "./host-options.ts";
 import type { HostParts } from "./parts.ts";
 
 /** What a server says of itself. */
-export function statusOf(
-  { core, clusterId, trace }: HostOptions,
-  { execution, heard, leadership, members, peerTraces }: HostParts,
-): ServerStatus {
+export function statusOf(options: HostOptions, parts: HostParts): ServerStatus {
+  const { core, clusterId, trace } = options;
+  const { execution, heard, history, leadership, members, peerTraces } = parts;
+  const notReady = whyNotReady(options, parts);
   const { id, role, knownLeader } = core;
   const isLeader = role === "Leader";
   return {
@@ -25,7 +25,24 @@ export function statusOf(
     ...(leadership.hasLostMajority ? { hearsMajority: false } : {}),
     ...(trace === null ? {} : { untracedPeers: peerTraces.untraced }),
     ...members.status(),
+    ...history?.status(),
+    ...(notReady === null ? {} : { notReady }),
   };
+}
+
+/** A call of the state machine that takes this many election timeouts counts as hung. */
+const HUNG_TIMEOUTS = 4;
+
+/** Why a server cannot serve, whether there is a leader or not; null if nothing is in its way. */
+export function whyNotReady(
+  { timing }: HostOptions,
+  { history, members, turns }: HostParts,
+): string | null {
+  if (history?.hasLostData === true) return "it has lost data and must be replaced";
+  const awaited = history?.awaited ?? [];
+  if (awaited.length > 0) return `the recovery waits for ${awaited.join(", ")}`;
+  if (members.status().standing === "removed") return "it is not a member of the cluster";
+  return turns.overdue(HUNG_TIMEOUTS * timing.electionTimeoutMs);
 }
 
 /** Of a leader, by follower: how many entries it is not known to have. */

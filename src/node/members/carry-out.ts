@@ -17,21 +17,13 @@ export interface LeaderAccess {
   step(step: MembersStep): Promise<MembersStepAnswer>;
 }
 
-/** Asks a server in this process, as long as it leads. */
+/** Asks a server in this process. */
 export function leaderAccess(
   server: Required<Pick<RunningServer, "members" | "stepMembers">>,
 ): LeaderAccess {
   return {
-    async members() {
-      const now = server.members();
-      if (now.leader === now.id) return now;
-      throw new MembersError(
-        `server ${now.id} does not lead: ask ${now.leader ?? "again when there is a leader"}`,
-      );
-    },
-    async step(step) {
-      return server.stepMembers(step);
-    },
+    members: async () => server.members(),
+    step: async (step) => server.stepMembers(step),
   };
 }
 
@@ -41,10 +33,18 @@ export interface ChangeOptions {
   readonly onProgress?: (progress: MembersProgress) => void;
   /** The change is given up after this time without progress; by default half a minute. */
   readonly patienceMilliseconds?: number;
+  /** The change is given up after this time, even if it makes progress; by default never. */
+  readonly timeoutMilliseconds?: number;
 }
 
 /** The change is possible, but a server that it waits for does not answer or catch up. */
 export class NoProgress extends MembersError {}
+
+/** The server that was asked does not lead, or no longer. The leader can continue the change. */
+export class NotLeading extends MembersError {}
+
+/** A leader that has stepped down may learn in this time that the change is done, or lead again. */
+const ELECTION_MILLISECONDS = 2000;
 
 const PATIENCE_MILLISECONDS = 30_000;
 
@@ -61,6 +61,7 @@ const TELL_MILLISECONDS = 1000;
  * Brings about a change of the members, step by step. Whatever breaks it off, the same change can be
  * asked for again, and goes on where it stands.
  *
+ * @param refusedMilliseconds how long the leader may refuse the first step
  * @returns the members after it
  * @throws MembersError for a change that cannot be, or one that does not come on
  */
@@ -68,6 +69,7 @@ export async function carryOut(
   change: MemberChange,
   leader: LeaderAccess,
   options: ChangeOptions = {},
+  refusedMilliseconds = Number.POSITIVE_INFINITY,
 ): Promise<ClusterMembers> {
   const { patienceMilliseconds = PATIENCE_MILLISECONDS, onProgress } = options;
   let told = { kind: "", text: "", at: 0 };
@@ -75,12 +77,24 @@ export async function carryOut(
   let refusal: string | null = null;
   let movedAt = performance.now();
   let caughtUpTo: Index = Number.POSITIVE_INFINITY;
-  for (let hasBegun = false; ; ) {
+  const begunAt = performance.now();
+  const deadline = begunAt + (options.timeoutMilliseconds ?? Number.POSITIVE_INFINITY);
+  let ledAt = Number.NEGATIVE_INFINITY;
+  let hasChanged = false;
+  for (let hasBegun = false; ; await wait(LOOK_MILLISECONDS)) {
     const members = await leader.members();
+    const now = performance.now();
+    if (members.leader !== members.id) {
+      if (hasBegun && nextStep(members, change, caughtUpTo, true).type === "done") return members;
+      if (now < Math.min(deadline, ledAt + ELECTION_MILLISECONDS)) continue;
+      throw new NotLeading(
+        `server ${members.id} does not lead: ask ${members.leader ?? "again when there is a leader"}`,
+      );
+    }
+    ledAt = now;
     const next = nextStep(members, change, caughtUpTo, hasBegun);
     caughtUpTo = members.lastIndex;
     if (next.type === "done") return members;
-    const now = performance.now();
     const text = refusal ?? next.text;
     const kind = text.replaceAll(/ \d+/g, "");
     if (kind !== told.kind || (next.type === "wait" && next.reached !== reached)) movedAt = now;
@@ -89,10 +103,20 @@ export async function carryOut(
       onProgress?.({ text, members });
     }
     reached = next.type === "wait" ? next.reached : 0;
+    if (now + LOOK_MILLISECONDS > deadline && now > begunAt + LOOK_MILLISECONDS) {
+      throw new NoProgress(
+        `the change is not done in time: ${text}. Ask for the same change again to continue it`,
+      );
+    }
     refusal = null;
     if (next.type === "step") {
-      ({ refusal } = await leader.step(next.step));
-      if (refusal === null) hasBegun = true;
+      const answer = await leader.step(next.step);
+      ({ refusal } = answer);
+      // Even if it is refused: it may have been sent twice, and taken the first time.
+      hasBegun = true;
+      hasChanged ||= refusal === null;
+      const isOver = !hasChanged && now - begunAt > refusedMilliseconds;
+      if (refusal !== null && (answer.isFinal === true || isOver)) throw new MembersError(refusal);
     }
     const isAlive = next.type === "wait" && next.isAlive;
     if (now - movedAt > patienceMilliseconds * (isAlive ? TIMES_FOR_SNAPSHOTS : 1)) {
@@ -100,6 +124,5 @@ export async function carryOut(
         `the change makes no progress: ${refusal ?? text}. Ask for the same change again to continue it`,
       );
     }
-    await wait(LOOK_MILLISECONDS);
   }
 }

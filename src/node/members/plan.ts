@@ -1,4 +1,5 @@
 import type { Index, ServerId } from "../../core/index.ts";
+import { otherHistoryText } from "./advice.ts";
 import {
   type ClusterMembers,
   type Member,
@@ -97,9 +98,10 @@ function nextOfAdding(
 }
 
 function catchingUp(
-  { id, address, isUp, lastIndex }: Member,
+  { id, address, isUp, lastIndex, hasOtherHistory }: Member,
   { lastIndex: last }: ClusterMembers,
 ): string {
+  if (hasOtherHistory === true) return otherHistoryText(id);
   if (isUp === false) {
     return `${id} does not answer at ${address}: start it there, with --join`;
   }

@@ -18,6 +18,8 @@ export interface Member {
   readonly isUp: boolean | null;
   /** It lacks entries that it had acknowledged, because its disk was emptied or is an old copy. */
   readonly hasLostData?: true;
+  /** The server at its address has another history, and gets no data. */
+  readonly hasOtherHistory?: true;
 }
 
 /** The members of a cluster, as one server knows them. */
@@ -68,6 +70,8 @@ export interface MembersStep {
 /** What a leader says to a step: null where it has taken it, else why not. */
 export interface MembersStepAnswer {
   readonly refusal: string | null;
+  /** Waiting does not help. */
+  readonly isFinal?: true;
 }
 
 /** How far a change is. */

@@ -111,6 +111,11 @@ function raftMetrics(host: Host): readonly Metric[] {
             status.lostData?.length ?? 0,
           ),
         ]),
+    gauge(
+      "other_history_servers",
+      "Running servers that are refused, because they have another history.",
+      status.otherHistory?.length ?? 0,
+    ),
     gauge("last_index", "The last index of the log.", status.lastIndex),
     gauge("commit_index", "The last index that is known to be committed.", status.commitIndex),
     gauge("last_applied", "The last index that the state machine has.", status.lastApplied),

@@ -19,6 +19,11 @@ export interface NodeServerOptions {
    * members, or be empty. Only the first start uses this option.
    */
   readonly joins?: boolean;
+  /**
+   * Whether the server may found a cluster if its folder is empty; by default true. Set it to false
+   * after the first start: then a server that has lost its folder refuses to start.
+   */
+  readonly founding?: boolean;
   /** This server's own folder. The first start makes it. */
   readonly folder: string;
   /** The replicated state machine, in its state before the first command. */

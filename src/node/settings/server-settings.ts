@@ -114,6 +114,7 @@ export const SERVER_SETTINGS: SettingsOf<NodeServerOptions> = {
   clusterId: required(TEXT),
   servers: required(ADDRESSES),
   joins: BOOLEAN,
+  founding: BOOLEAN,
   folder: required(TEXT),
   machine: MACHINE,
   listen: ADDRESS,
@@ -164,12 +165,12 @@ function checkServers({ id, servers, http, joins, listen }: NodeServerOptions): 
       `"${name}" is not a name for a server: use 1 to 64 letters, digits and . _ : @ / -, beginning with a letter or digit.`,
     );
   }
-  for (const name of Object.keys(http ?? {})) {
-    if (names.includes(name) || name === id) continue;
-    throw new SettingError(
-      `http names server ${name}, which is not in the cluster: ${names.join(", ")}.`,
-    );
-  }
+  // Other names may be members that joined later. Without its own name it is a typing error.
+  const stranger = Object.keys(http ?? {}).find((name) => !names.includes(name));
+  if (stranger === undefined || http?.[id] !== undefined) return;
+  throw new SettingError(
+    `http names server ${stranger}, which is not in the cluster: ${names.join(", ")}.`,
+  );
 }
 
 /** Without one the server would lead, and fail at the first command. */

@@ -1,9 +1,11 @@
+import { SERVER_NAME } from "../../trace/format.ts";
 import type { Pieces } from "../codec/index.ts";
+import { NO_HISTORY } from "../history/history.ts";
 import { SettingError } from "../settings/settings.ts";
 import { openDisk } from "./disk-storage.ts";
 import type { Files } from "./files.ts";
 import { FolderLock } from "./folder-lock.ts";
-import { claimFolder, type Identity } from "./identity.ts";
+import { claimFolder, type Identity, isHalfRestored, RESTORING } from "./identity.ts";
 import { baseOf, type SnapshotInfo } from "./snapshots.ts";
 
 export interface FoundingOptions {
@@ -21,12 +23,17 @@ export interface FoundingOptions {
 /** Makes the folder of a server whose cluster begins with a backup. Throws a SettingError. */
 export async function foundFolder(options: FoundingOptions): Promise<void> {
   const { files, folder, own, snapshot, pieces, segmentBytes } = options;
+  assertUsable(own, snapshot);
   await files.makeFolder(folder);
-  if ((await files.list(folder)).length > 0) {
+  const names = (await files.list(folder)).filter((name) => name !== "lost+found");
+  if (names.length > 0 && !isHalfRestored(names)) {
     throw new SettingError(`${folder} is not empty: a backup is restored into a new folder.`);
   }
   const lock = await FolderLock.acquire(folder);
   try {
+    if (names.length > 0) await removeLeftovers(files, folder, names);
+    else await (await files.open(`${folder}/${RESTORING}`, "new")).close();
+    await files.syncFolder(folder);
     const { storage, snapshots } = await openDisk({
       ...{ files, folder, segmentBytes, onTrace: () => {} },
     });
@@ -44,8 +51,27 @@ export async function foundFolder(options: FoundingOptions): Promise<void> {
       await storage.close();
     }
     // Last, since a folder that is claimed has to have its log.
-    await claimFolder(files, folder, own);
+    await claimFolder(files, folder, { ...own, history: { ...NO_HISTORY, isRestored: true } });
+    await files.remove(`${folder}/${RESTORING}`);
   } finally {
     await lock.release();
+  }
+}
+
+/** Refuses what a server could not start from. */
+function assertUsable({ servers }: Identity, snapshot: SnapshotInfo): void {
+  const wrong = servers.find((name) => !SERVER_NAME.test(name));
+  if (wrong !== undefined) throw new SettingError(`"${wrong}" is not a name for a server.`);
+  if (snapshot.lastIncludedIndex === 0) {
+    throw new SettingError(
+      "the backup is empty: its server had applied nothing yet. Use another backup, or run lockstep recover on a server's folder.",
+    );
+  }
+}
+
+async function removeLeftovers(files: Files, folder: string, names: readonly string[]) {
+  for (const inner of names.filter((name) => name === "wal" || name === "snapshots")) {
+    const path = `${folder}/${inner}`;
+    for (const name of await files.list(path)) await files.remove(`${path}/${name}`);
   }
 }

@@ -1,5 +1,8 @@
 import type { ServerId } from "../../core/index.ts";
 import { sameServers } from "../../trace/same-servers.ts";
+import { foundersOf, serversDigest } from "../codec/index.ts";
+import { type History, isHistory, NO_HISTORY } from "../history/history.ts";
+import type { StoredHistory } from "../history/keeper.ts";
 import { SettingError } from "../settings/settings.ts";
 import { codeOf, type Files } from "./files.ts";
 import { saysMembers } from "./says-members.ts";
@@ -15,6 +18,8 @@ export interface Identity {
   readonly servers: readonly ServerId[];
   /** The digest of the backup that its cluster began with; absent where it began with nothing. */
   readonly restoredFrom?: string;
+  /** Absent in a new folder, and in one of an earlier release. Earlier releases ignore it. */
+  readonly history?: History;
 }
 
 const NAME = "server.json";
@@ -92,11 +97,38 @@ export async function backupBefore(files: Files, folder: string): Promise<string
   return typeof restoredFrom === "string" ? restoredFrom : null;
 }
 
+/** The history of a claimed folder, and the way to change it. Throws a SettingError. */
+export async function openHistory(files: Files, folder: string): Promise<StoredHistory> {
+  const path = `${folder}/${NAME}`;
+  const found = await readIdentity(files, path);
+  const { history = NO_HISTORY } = found ?? {};
+  if (!isHistory(history)) {
+    throw new SettingError(`${path} is damaged: its history is malformed. ${REPLACE}`);
+  }
+  const { servers } = await ownerOf(files, folder);
+  const founders = foundersOf(servers, await backupBefore(files, folder));
+  return {
+    history: servers.length === 0 ? history : { ...history, origin: serversDigest(founders) },
+    save: (next) => writeIdentity(files, folder, { ...found, history: next }),
+  };
+}
+
 /** Writes down whose folder it is, once its log is begun. */
 export async function claimFolder(files: Files, folder: string, own: Identity): Promise<void> {
   const version = own.servers.length === 0 ? VERSION_OF_JOINED : VERSION;
-  const text = `${JSON.stringify({ format: FORMAT, version, ...own })}\n`;
-  await writeDurably(files, folder, NAME, Buffer.from(text));
+  await writeIdentity(files, folder, { format: FORMAT, version, ...own });
+}
+
+function writeIdentity(files: Files, folder: string, identity: object): Promise<void> {
+  return writeDurably(files, folder, NAME, Buffer.from(`${JSON.stringify(identity)}\n`));
+}
+
+/** A file that is in a folder while `restore` writes it. */
+export const RESTORING = "restoring";
+
+/** Whether a folder with these names was left by a `restore` that did not end. */
+export function isHalfRestored(names: readonly string[]): boolean {
+  return names.includes(RESTORING) && !names.includes(NAME);
 }
 
 /** Says that a log has something in it and nobody's name on it. */
@@ -117,6 +149,9 @@ async function assertUnclaimed(
   ownFiles: readonly string[],
 ): Promise<void> {
   const names = await files.list(folder);
+  if (isHalfRestored(names)) {
+    throw new SettingError(`${folder} has only a part of a backup: run lockstep restore again.`);
+  }
   const foreign = names.filter((name) => !UNCLAIMED.test(name) && !ownFiles.includes(name)).sort();
   if (foreign.length === 0) return;
   const told = foreign.slice(0, MOST_NAMES).map((name) => JSON.stringify(name));

@@ -74,6 +74,11 @@ export class TraceFile {
     return new TraceFile(path, descriptor, seq, end);
   }
 
+  /** Whether the header names the first voters, as version 2 does. */
+  get hasVoters(): boolean {
+    return readHeader(this.#descriptor)?.voters !== undefined;
+  }
+
   /** The `seq` of the last event; 0 before the first. */
   get lastSeq(): number {
     return this.#lastSeq;
@@ -236,9 +241,13 @@ function isTornHeader(descriptor: number, size: number, line: Buffer): boolean {
   return bytes.subarray(differs).every((byte) => byte === 0);
 }
 
-function checkHeader(path: string, descriptor: number, wanted: HeaderFields): void {
+function readHeader(descriptor: number): Readonly<Record<string, unknown>> | null {
   const bytes = readAt(descriptor, 0, CHUNK_BYTES);
-  const found = parse(bytes.toString("utf8", 0, Math.max(0, bytes.indexOf(NEWLINE))));
+  return parse(bytes.toString("utf8", 0, Math.max(0, bytes.indexOf(NEWLINE))));
+}
+
+function checkHeader(path: string, descriptor: number, wanted: HeaderFields): void {
+  const found = readHeader(descriptor);
   if (found?.format !== "lockstep-raft-trace") {
     throw new TraceNotResumable(
       path,

@@ -161,7 +161,7 @@ export interface TraceOptions {
   readonly id: ServerId;
   /** All that may ever be members. */
   readonly servers: readonly ServerId[];
-  /** Those of them that the cluster begins with, where others may join; else undefined. */
+  /** Those of them that the cluster begins with; undefined if this server does not know them. */
   readonly voters: readonly ServerId[] | undefined;
   /** Joins the files of all servers: they name it as their execution. */
   readonly clusterId: string;
@@ -169,6 +169,8 @@ export interface TraceOptions {
 
 /** A trace that was opened, before the log is read that it may lack events of. */
 export interface OpenedTrace {
+  /** Whether its header allows changes of the members. */
+  readonly hasChanges: boolean;
   /** Takes the events that the log's records carry, in order, and keeps those that are missing. */
   onTrace(lines: TraceLines): void;
   /** Appends what is missing. @throws TraceNotResumable where log and trace do not go together */
@@ -188,6 +190,7 @@ export function openTrace(options: TraceOptions): OpenedTrace {
   });
   const missing: TraceLines[] = [];
   return {
+    hasChanges: file.hasVoters,
     onTrace(lines) {
       const { firstSeq, lastSeq } = lines;
       if (lastSeq <= file.lastSeq) return;

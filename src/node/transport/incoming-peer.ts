@@ -2,6 +2,7 @@ import type { Socket } from "node:net";
 import { performance } from "node:perf_hooks";
 import type { Message, ServerId } from "../../core/index.ts";
 import {
+  announcedIn,
   ByteReader,
   DecodeError,
   FOLLOWS_CHANGES,
@@ -9,6 +10,8 @@ import {
   isSnapshot,
   readMessage,
 } from "../codec/index.ts";
+import type { Introduction } from "../history/history.ts";
+import { type Admission, readIntroduction } from "./admission.ts";
 import { type ArrivedFragment, IncomingFragments } from "./fragments.ts";
 import { FrameSender } from "./frame-sender.ts";
 import type { Accepted } from "./listener.ts";
@@ -21,6 +24,9 @@ export interface IncomingPeerOptions {
   readonly limits: TransportLimits;
   /** Absent: messages have the texts of snapshots as their data. */
   readonly receiveSnapshot: ReceiveSnapshot | undefined;
+  readonly admission: Admission | undefined;
+  /** The peer has the same history. Called once, before its first message. */
+  onAdmitted(): void;
   onMessage(message: Message): void;
   /** Whether this server would vote for the peer. */
   wouldVote(logEnd: LogEnd): boolean;
@@ -45,6 +51,8 @@ export class IncomingPeer {
   #taking: Promise<void> = Promise.resolve();
   #heardAt = performance.now();
   #isEnded = false;
+  #standing: "unknown" | "admitted" | "refused" = "unknown";
+  #introduction: Introduction | null = null;
 
   constructor(options: IncomingPeerOptions) {
     this.#options = options;
@@ -60,7 +68,40 @@ export class IncomingPeer {
       this.#takeFrames();
     });
     this.#socket.on("close", () => this.end(null));
+    if (this.#options.admission === undefined) this.#judge();
     this.#takeFrames();
+  }
+
+  /** This server's history has changed: the peer may no longer belong to it. */
+  judgeAgain(): void {
+    if (!this.#judge()) this.end(null);
+  }
+
+  /** A refused peer is told so, and ends the connection itself. */
+  #judge(): boolean {
+    if (this.#standing === "refused") return false;
+    const { admission, accepted, onAdmitted } = this.#options;
+    const { hello } = accepted;
+    const isAdmitted =
+      admission?.admits(hello.from, this.#introduction, announcedIn(hello) === null) ?? true;
+    const isFirst = this.#standing === "unknown";
+    this.#standing = isAdmitted ? "admitted" : "refused";
+    if (isAdmitted && isFirst) onAdmitted();
+    return isAdmitted;
+  }
+
+  #takePing(reader: ByteReader): void {
+    const { admission, accepted } = this.#options;
+    this.#introduction = readIntroduction(reader, accepted.hello.from);
+    const isAdmitted = this.#judge();
+    const writer = this.#beginAnswer();
+    writer.byte(FRAME.pong);
+    writer.byte(FOLLOWS_CHANGES);
+    if (admission !== undefined && this.#introduction !== null) {
+      writer.text(JSON.stringify(admission.introduction()));
+      writer.boolean(isAdmitted);
+    }
+    this.#sender.end();
   }
 
   /** Called about once a second: ends a connection without a sign of life. */
@@ -111,6 +152,7 @@ export class IncomingPeer {
   #messageOf(body: Buffer): Message | null {
     const reader = new ByteReader(body);
     const kind = reader.byte();
+    if (kind !== FRAME.ping && this.#standing !== "admitted" && !this.#judge()) return null;
     switch (kind) {
       case FRAME.message:
         return this.#decode(reader);
@@ -123,7 +165,7 @@ export class IncomingPeer {
         return null;
       }
       case FRAME.ping:
-        this.#answer(FRAME.pong, FOLLOWS_CHANGES);
+        this.#takePing(reader);
         return null;
       default:
         throw new DecodeError(`a frame of kind ${kind} is not allowed between servers`);
@@ -159,7 +201,7 @@ export class IncomingPeer {
     if (this.#isEnded) return;
     try {
       const message = await snapshot.take(bytes, isLast);
-      if (this.#isEnded) return;
+      if (this.#isEnded || this.#standing !== "admitted") return;
       this.#answer(FRAME.fragmentTaken);
       if (message !== null) this.#options.onMessage(message);
     } catch (error) {
@@ -172,9 +214,13 @@ export class IncomingPeer {
     return readMessage(reader, this.#options.accepted.hello.from, this.#options.id);
   }
 
-  #answer(...bytes: readonly number[]): void {
+  #beginAnswer() {
     if (this.#sender.isFull) throw new DecodeError("it does not read its responses");
-    const writer = this.#sender.begin();
+    return this.#sender.begin();
+  }
+
+  #answer(...bytes: readonly number[]): void {
+    const writer = this.#beginAnswer();
     for (const byte of bytes) writer.byte(byte);
     this.#sender.end();
   }

@@ -1,6 +1,8 @@
 import type { Socket } from "node:net";
 import type { InstallSnapshotRequest, Message, ServerId } from "../../core/index.ts";
 import {
+  announcedIn,
+  ByteReader,
   FOLLOWS_CHANGES,
   FRAME,
   FrameReader,
@@ -18,6 +20,7 @@ import { type QuietLog, shorten } from "../monitoring/log.ts";
 import { Pace } from "../pace.ts";
 import type { TlsOptions } from "../settings/options.ts";
 import type { Address } from "./address.ts";
+import { type Admission, readIntroduction } from "./admission.ts";
 import { OutgoingFragments, SnapshotPacing } from "./fragments.ts";
 import { FrameSender } from "./frame-sender.ts";
 import { ReadAhead } from "./read-ahead.ts";
@@ -35,6 +38,7 @@ export interface PeerLinkOptions {
   readonly tls: TlsOptions | null;
   readonly limits: TransportLimits;
   readonly log: QuietLog;
+  readonly admission: Admission | undefined;
   /** The peer has said whether it would vote for this server. */
   onVoteAnswer(wouldVote: boolean): void;
 }
@@ -49,6 +53,9 @@ interface Connection {
   readonly pacing: SnapshotPacing;
   readonly reader: FrameReader;
   readonly timer: NodeJS.Timeout;
+  /** The peer has answered the hello. */
+  isWelcome: boolean;
+  /** The peer also has the same history, so messages may go. */
   isOpen: boolean;
   /** When the peer last gave a sign of life. */
   heardAt: number;
@@ -66,6 +73,8 @@ export class PeerLink implements PeerState {
   followsChanges: boolean | null = null;
   /** Whether the peer has refused this server, since the cluster does without it. */
   isShutOut = false;
+  /** Whether the last server that answered had another history. */
+  hasOtherHistory = false;
   readonly #options: PeerLinkOptions;
   #connection: Connection | null = null;
   #failures = 0;
@@ -172,7 +181,7 @@ export class PeerLink implements PeerState {
       this.#end(connection, "it gives no sign of life");
       return;
     }
-    this.#ping(connection);
+    if (!connection.sender.isFull) this.introduce();
   }
 
   /** Asks whether the peer would vote for this server, if it knows the question. */
@@ -186,9 +195,14 @@ export class PeerLink implements PeerState {
     connection.sender.end();
   }
 
-  #ping({ sender }: Connection): void {
-    if (sender.isFull) return;
-    sender.begin().byte(FRAME.ping);
+  /** Sends a ping with this server's history. It is never dropped: later messages rely on it. */
+  introduce(): void {
+    if (this.#connection?.isWelcome !== true) return;
+    const { sender } = this.#connection;
+    const { admission } = this.#options;
+    const writer = sender.begin();
+    writer.byte(FRAME.ping);
+    if (admission !== undefined) writer.text(JSON.stringify(admission.introduction()));
     sender.end();
   }
 
@@ -213,6 +227,7 @@ export class PeerLink implements PeerState {
         () => this.#end(connection, "the handshake took too long"),
         limits.handshakeMilliseconds,
       ),
+      isWelcome: false,
       isOpen: false,
       heardAt: 0,
     };
@@ -222,7 +237,7 @@ export class PeerLink implements PeerState {
     socket.on("error", (error) => this.#end(connection, connectionFault(error)));
     socket.on("close", () => {
       // A certificate that does not hold is told in the log of who refuses it alone.
-      const isInDoubt = tls !== null && !connection.isOpen;
+      const isInDoubt = tls !== null && !connection.isWelcome;
       const hint = isInDoubt ? ": does it accept this server's certificate?" : "";
       this.#end(connection, `the other side ended it${hint}`);
     });
@@ -247,16 +262,16 @@ export class PeerLink implements PeerState {
       for (;;) {
         const body = this.#connection === connection ? connection.reader.next() : null;
         if (body === null) return;
-        if (connection.isOpen) this.#hear(connection, body);
-        else this.#open(connection, body);
+        if (connection.isWelcome) this.#hear(connection, body);
+        else this.#takeHelloAnswer(connection, body);
       }
     } catch (error) {
       this.#end(connection, error instanceof Error ? error.message : String(error));
     }
   }
 
-  #open(connection: Connection, body: Buffer): void {
-    const { peer, clusterId, log } = this.#options;
+  #takeHelloAnswer(connection: Connection, body: Buffer): void {
+    const { peer, clusterId, admission, limits } = this.#options;
     const answer = readHelloAnswer(body);
     this.isShutOut = answer.status === "refused" && answer.reason.endsWith(NOT_A_MEMBER);
     if (answer.status === "refused") {
@@ -272,17 +287,42 @@ export class PeerLink implements PeerState {
       );
       return;
     }
+    connection.isWelcome = true;
+    connection.reader.maxFrameBytes = Math.max(MAX_HANDSHAKE_BYTES, limits.maxFrameBytes);
+    this.introduce();
+    if (admission === undefined) this.#open(connection);
+  }
+
+  #open(connection: Connection): void {
+    const { peer, log } = this.#options;
     clearTimeout(connection.timer);
     connection.isOpen = true;
     connection.heardAt = performance.now();
     this.#failures = 0;
     log("info", `connected to ${peer}`, peer);
-    this.#ping(connection);
+  }
+
+  #takePong(connection: Connection, body: Buffer): void {
+    const { admission, peer, servers } = this.#options;
+    this.followsChanges = body[1] === FOLLOWS_CHANGES;
+    if (admission === undefined) return;
+    const reader = new ByteReader(body.subarray(2));
+    const introduction = readIntroduction(reader, peer);
+    const isAdmitted = introduction === null || reader.boolean();
+    const admits = admission.admits(
+      peer,
+      introduction,
+      announcedIn({ servers: servers() }) === null,
+    );
+    if (admits && !isAdmitted) admission.noteRefusal(peer);
+    this.hasOtherHistory = !admits || !isAdmitted;
+    if (this.hasOtherHistory) this.#end(connection, "the two servers do not have the same history");
+    else if (!connection.isOpen) this.#open(connection);
   }
 
   #hear(connection: Connection, body: Buffer): void {
     connection.heardAt = performance.now();
-    if (body[0] === FRAME.pong) this.followsChanges = body[1] === FOLLOWS_CHANGES;
+    if (body[0] === FRAME.pong) this.#takePong(connection, body);
     if (body[0] === FRAME.voteAnswer) this.#options.onVoteAnswer(body[1] === 1);
     if (body[0] !== FRAME.fragmentTaken) return;
     connection.fragments.taken();

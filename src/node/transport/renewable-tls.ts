@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import type { ServerId } from "../../core/index.ts";
 import type { TlsOptions } from "../settings/options.ts";
-import { checkOwnCertificate, serverTlsOf } from "./tls.ts";
+import { certificatesIn, checkOwnCertificate, serverTlsOf } from "./tls.ts";
 
 /** What a server of `node:tls` or `node:https` takes a new certificate by. */
 interface TlsServer {
@@ -34,11 +34,11 @@ export class RenewableTls implements TlsOptions {
     return this.#current.key;
   }
 
-  /** When the first of the certificate and its authority expires, in milliseconds since 1970. */
+  /** The earliest expiry in the certificate chain and the authorities, in milliseconds since 1970. */
   get expiresAt(): number {
-    const dates = [this.authority, this.certificate].map((pem) =>
-      Date.parse(new X509Certificate(pem).validTo),
-    );
+    const dates = [this.authority, this.certificate]
+      .flatMap(certificatesIn)
+      .map((pem) => Date.parse(new X509Certificate(pem).validTo));
     return Math.min(...dates);
   }
 

@@ -3,6 +3,7 @@ import type { InstallSnapshotRequest, Message, ServerId } from "../../core/index
 import {
   announce,
   announcedIn,
+  foundersOf,
   type Hello,
   NO_CLIENTS_YET,
   NOT_A_MEMBER,
@@ -13,6 +14,7 @@ import { type Log, type QuietLog, quietLog, shorten } from "../monitoring/log.ts
 import type { TlsOptions } from "../settings/options.ts";
 import { SettingError } from "../settings/settings.ts";
 import { type Address, addressText, assertTlsBeyondLoopback, parseAddress } from "./address.ts";
+import type { Admission } from "./admission.ts";
 import { IncomingPeer } from "./incoming-peer.ts";
 import { type Accepted, Listener, type Refusal } from "./listener.ts";
 import { PeerLink } from "./peer-link.ts";
@@ -55,6 +57,8 @@ export interface TcpTransportOptions {
   through?(address: string): string;
   /** The digest of the backup that the cluster began with: all its servers have to have the same. */
   readonly restoredFrom?: string | null;
+  /** Refuses servers of other histories. Absent: all are admitted. */
+  readonly admission?: Admission | undefined;
   readonly log: Log;
   readonly limits?: Partial<TransportLimits>;
   /** Takes the texts of snapshots. Absent: messages have them as their data. */
@@ -147,8 +151,7 @@ export function addressOf({
   const byAddress = new Map<string, ServerId>();
   for (const [peer, text] of Object.entries(servers)) {
     const dialled = parseAddress(text);
-    assertTlsBeyondLoopback(dialled, tls !== null);
-    if (tls !== null) assertCertifiable(peer);
+    assertMayDial(peer, dialled, tls !== null);
     if (peer !== id && dialled.port === 0) {
       throw new SettingError(`server ${peer} has port 0, at which it cannot be reached.`);
     }
@@ -164,6 +167,12 @@ export function addressOf({
     secureContextOf(tls);
   }
   return address;
+}
+
+/** The rule for every address of a server, at a start and in a change. Throws a SettingError. */
+export function assertMayDial(id: ServerId, address: Address, hasTls: boolean): void {
+  assertTlsBeyondLoopback(address, hasTls);
+  if (hasTls) assertCertifiable(id);
 }
 
 function assertCertifiable(id: ServerId): void {
@@ -185,6 +194,8 @@ class Parts {
   readonly #founders: readonly ServerId[];
   readonly #foundersDigest: string;
   readonly #incoming = new Map<ServerId, IncomingPeer>();
+  /** Connections that are not admitted. They must not displace a member of the same name. */
+  readonly #unadmitted = new Set<IncomingPeer>();
   /** What went to servers that are connected no more. */
   readonly #before = { sent: 0, dropped: 0 };
   #members: Members;
@@ -200,8 +211,8 @@ class Parts {
     // Whoever joined later is known to nobody by the servers that the cluster began with.
     const announced = founders.length === 0 ? "" : null;
     this.#members = { addresses: Object.fromEntries(addresses), announced };
-    const names = [...new Set(founders)].sort();
-    this.#founders = restoredFrom === null ? names : [...names, `restored from ${restoredFrom}`];
+    if (options.admission !== undefined) options.admission.onChange = () => this.#introduce();
+    this.#founders = foundersOf(founders, restoredFrom);
     this.#foundersDigest = serversDigest(this.#founders);
     this.listener = new Listener({
       id,
@@ -216,6 +227,11 @@ class Parts {
         else this.takeClient?.(accepted);
       },
     });
+  }
+
+  #introduce(): void {
+    for (const peer of this.#incoming.values()) peer.judgeAgain();
+    for (const link of this.links.values()) link.introduce();
   }
 
   /** Connects to the members, and to nobody else but those that are connected to this server. */
@@ -244,7 +260,7 @@ class Parts {
   }
 
   #link(peer: ServerId, texts: readonly string[]): void {
-    const { id, clusterId, tls, through = (address) => address } = this.#options;
+    const { id, clusterId, tls, admission, through = (address) => address } = this.#options;
     const addresses = [...new Set(texts.map(through))].map(parseAddress);
     const before = this.links.get(peer);
     if (before !== undefined && isSame(before.addresses, addresses)) return;
@@ -257,7 +273,7 @@ class Parts {
     this.links.set(
       peer,
       new PeerLink({
-        ...{ id, clusterId, peer, addresses, servers, tls, limits, log },
+        ...{ id, clusterId, peer, addresses, servers, tls, limits, log, admission },
         onVoteAnswer: (wouldVote) => this.#options.onVoteAnswer?.(peer, wouldVote),
       }),
     );
@@ -275,7 +291,7 @@ class Parts {
   sweep(now: number): void {
     this.#endOutsiders();
     for (const link of this.links.values()) link.sweep(now);
-    for (const peer of this.#incoming.values()) peer.sweep(now);
+    for (const peer of [...this.#incoming.values(), ...this.#unadmitted]) peer.sweep(now);
   }
 
   counters(): TransportCounters {
@@ -290,7 +306,9 @@ class Parts {
 
   async close(): Promise<void> {
     for (const link of this.links.values()) link.close();
-    await Promise.all([...this.#incoming.values()].map((peer) => peer.close()));
+    await Promise.all(
+      [...this.#incoming.values(), ...this.#unadmitted].map((peer) => peer.close()),
+    );
     await this.listener.close();
   }
 
@@ -310,6 +328,7 @@ class Parts {
       return { kind: "unknown server", reason };
     }
     if (servers === this.#foundersDigest || this.#founders.length === 0) return null;
+    this.#options.admission?.noteRefusal(from);
     // Two ideas of what a majority is could elect two leaders for one term.
     const own = shorten(this.#founders.join(", "));
     const reason = `server ${from} was given other servers than this one, which was given ${own}`;
@@ -334,8 +353,9 @@ class Parts {
 
   #acceptPeer(accepted: Accepted): void {
     const { from } = accepted.hello;
-    this.#incoming.get(from)?.end("it has dialled anew");
-    const peer = new IncomingPeer({
+    const peer: IncomingPeer = new IncomingPeer({
+      admission: this.#options.admission,
+      onAdmitted: () => this.#admit(peer, accepted.hello),
       accepted,
       id: this.#options.id,
       limits: this.#limits,
@@ -346,6 +366,7 @@ class Parts {
       },
       wouldVote: (logEnd) => this.#options.wouldVote?.(from, logEnd) ?? true,
       onEnd: (reason) => {
+        this.#unadmitted.delete(peer);
         if (this.#incoming.get(from) === peer) {
           this.#incoming.delete(from);
           if (!Object.hasOwn(this.#members.addresses, from)) this.#unlink(from);
@@ -354,15 +375,24 @@ class Parts {
         this.#log("warn", `the connection of ${from} was ended: ${reason}`, from);
       },
     });
+    this.#unadmitted.add(peer);
+    peer.start();
+    // Two servers that refuse each other would wake each other without end.
+    const link = this.links.get(from);
+    if (link?.hasOtherHistory === false) link.wake();
+  }
+
+  #admit(peer: IncomingPeer, hello: Hello): void {
+    const { from } = hello;
+    this.#unadmitted.delete(peer);
+    this.#incoming.get(from)?.end("it has dialled anew");
     this.#incoming.set(from, peer);
-    const announced = announcedIn(accepted.hello);
+    const announced = announcedIn(hello);
     // It may have moved, and this server may have to answer it to learn that.
     if (announced !== null && announced !== "" && this.links.get(from)?.isConnected !== true) {
       const known = this.#members.addresses[from] ?? [];
       this.#link(from, [...new Set([announced, ...known])]);
     }
-    peer.start();
-    this.links.get(from)?.wake();
   }
 }
 

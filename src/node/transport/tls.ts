@@ -60,7 +60,8 @@ export function certificateFault(
   return socket.getPeerX509Certificate() === undefined ? "no certificate was shown" : null;
 }
 
-function certificatesIn(pem: string): readonly string[] {
+/** The certificates of a PEM text. Throws where there is none. */
+export function certificatesIn(pem: string): readonly string[] {
   const found = pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g);
   if (found === null) throw new Error("the authority has no certificate");
   return found;

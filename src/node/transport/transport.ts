@@ -45,6 +45,8 @@ export interface PeerState {
   readonly followsChanges: boolean | null;
   /** Whether it refuses this server, since the cluster does without it. */
   readonly isShutOut: boolean;
+  /** Whether it has another history than this server. May be absent. */
+  readonly hasOtherHistory?: boolean;
   /** Whether a snapshot is on its way to it. May be absent. */
   readonly getsSnapshot?: boolean;
 }

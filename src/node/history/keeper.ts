@@ -1,0 +1,267 @@
+import { randomBytes } from "node:crypto";
+import type { Server, ServerId } from "../../core/index.ts";
+import { replaceAdvice } from "../members/advice.ts";
+import { type Log, type QuietLog, quietLog } from "../monitoring/log.ts";
+import type { ServerStatus } from "../running-server.ts";
+import type { Admission } from "../transport/admission.ts";
+import { type Conflict, conflictOf, isAhead, merged } from "./compare.ts";
+import { compareLogs, type History, type Introduction, RECOVERY_TERMS } from "./history.ts";
+
+/** The history in a server's folder. */
+export interface StoredHistory {
+  readonly history: History;
+  save(history: History): Promise<void>;
+}
+
+interface KeeperOptions extends StoredHistory {
+  readonly core: Server;
+  readonly log: Log;
+  /** The members that this leader knows to have lost data. */
+  lostData(): readonly ServerId[];
+  /** A peer reports that its folder was emptied. */
+  onEmptied(peer: ServerId): void;
+  /** What had to wait for the history may continue. */
+  onProgress(): void;
+  onFailure(error: unknown): void;
+}
+
+/** A refused server dials again within a second. After this silence it is gone. */
+const GONE_MILLISECONDS = 3000;
+
+/** Keeps the history of one server: agrees on it with the peers, and refuses those of another one. */
+export class HistoryKeeper implements Admission {
+  onChange: () => void = () => {};
+  readonly #options: KeeperOptions;
+  readonly #log: QuietLog;
+  #history: History;
+  /** Peers are told only what is durable. */
+  #durable: History;
+  #saving: Promise<void> | null = null;
+  /** The last introduction of each admitted peer; null for one that runs an earlier release. */
+  readonly #peers = new Map<ServerId, Introduction | null>();
+  readonly #refusedAt = new Map<ServerId, number>();
+  #followed: Server["configuration"] | null = null;
+  #isEmptied = false;
+  #isClosed = false;
+
+  constructor(options: KeeperOptions) {
+    this.#options = options;
+    this.#log = quietLog(options.log);
+    this.#history = options.history;
+    this.#durable = options.history;
+  }
+
+  /** Meanwhile no entry is stored or sent: the history of an entry is durable before the entry. */
+  get isSaving(): boolean {
+    return this.#saving !== null;
+  }
+
+  /** Commands wait for a settled history, except during an upgrade, which may take days. */
+  get takesCommands(): boolean {
+    if (this.#history.isSettled) return true;
+    return this.#options.core.peers.some((peer) => this.#peers.get(peer) === null);
+  }
+
+  /** Whether this server's folder was emptied, or its leader has found entries missing. */
+  get hasLostData(): boolean {
+    const { id, knownLeader } = this.#options.core;
+    return this.#isEmptied || this.#peers.get(knownLeader ?? "")?.lostData.includes(id) === true;
+  }
+
+  /** The survivors that a recovery still waits for: any of them may have the best log. */
+  get awaited(): readonly ServerId[] {
+    const { id, recovery } = this.#history;
+    if (recovery === null || id !== null) return [];
+    return recovery.members.filter((member) => {
+      const peer = this.#peers.get(member);
+      if (member === this.#options.core.id || peer === null) return false;
+      return peer === undefined || isAhead(this.#history, peer);
+    });
+  }
+
+  /** After a recovery only a server with the best recovered log may lead. */
+  get mayLead(): boolean {
+    const { recovery } = this.#history;
+    if (recovery === null) return !this.#isEmptied;
+    const { lastTerm, lastIndex } = recovery;
+    const best = { lastTerm: lastTerm + RECOVERY_TERMS, lastIndex: lastIndex + 1 };
+    return this.awaited.length === 0 && compareLogs(this.#options.core.log, best) >= 0;
+  }
+
+  status(): Pick<ServerStatus, "history" | "otherHistory"> {
+    const { id, isSettled } = this.#history;
+    this.#forgetGone();
+    return {
+      ...(isSettled && id !== null ? { history: id } : {}),
+      ...(this.#refusedAt.size === 0 ? {} : { otherHistory: [...this.#refusedAt.keys()].sort() }),
+    };
+  }
+
+  introduction(): Introduction {
+    return this.#introduce(this.#durable);
+  }
+
+  admits(server: ServerId, peer: Introduction | null, hasSameFounders: boolean): boolean {
+    if (peer?.isEmptied === true) {
+      if (this.#history.voters.includes(server)) this.#options.onEmptied(server);
+      return false;
+    }
+    const conflict =
+      peer === null ? this.#conflictOfEarlier(server, hasSameFounders) : this.#conflictOf(peer);
+    if (this.#isEmptied) return false;
+    if (conflict !== null) {
+      this.#report(server, conflict, peer);
+      return false;
+    }
+    this.#peers.set(server, peer);
+    if (peer !== null) this.#change(merged(this.#history, peer));
+    this.#advance();
+    this.#options.onProgress();
+    return true;
+  }
+
+  noteRefusal(server: ServerId): void {
+    this.#report(server, "otherHistory", null);
+  }
+
+  /** The core has taken steps. */
+  follow(): void {
+    if (this.#history.isSettled && this.#followed === this.#options.core.configuration) return;
+    this.#advance();
+  }
+
+  /** Ends when nothing is written any more. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.#saving;
+  }
+
+  #conflictOf(peer: Introduction): Conflict | null {
+    const { core, log } = this.#options;
+    const own = this.#history;
+    if (own.isSettled || !peer.voters.includes(core.id) || !isAhead(peer, own)) {
+      return conflictOf(this.#introduce(own), peer);
+    }
+    // An operator has begun these on purpose.
+    if (own.isRestored || own.recovery !== null) return "otherHistory";
+    if (!this.#isEmptied) {
+      const what = `this server has lost its data: ${peer.server} knows it with another folder`;
+      log("error", what, { remedy: replaceAdvice(core.id) });
+    }
+    this.#isEmptied = true;
+    return "otherHistory";
+  }
+
+  /** An earlier release cannot name its history. */
+  #conflictOfEarlier(server: ServerId, hasSameFounders: boolean): Conflict | null {
+    const { recovery, isRestored } = this.#history;
+    const belongs = recovery?.members.includes(server) ?? (hasSameFounders || !isRestored);
+    return belongs ? null : "otherHistory";
+  }
+
+  #advance(): void {
+    const { core } = this.#options;
+    this.#followed = core.configuration;
+    if (this.#history.isSettled) this.#noteVoters();
+    else if (core.role === "Leader" && this.mayLead) this.#propose();
+  }
+
+  /** One round of Paxos. The election was its first phase: each vote came after an introduction. */
+  #propose(): void {
+    const { id: self, currentTerm: term, voterSets, servers } = this.#options.core;
+    if (this.#history.term < term) {
+      const id = this.#history.id ?? randomBytes(8).toString("hex");
+      this.#change({ ...this.#history, id, term });
+    }
+    const hasAccepted = (voter: ServerId): boolean => {
+      const known = voter === self ? this.#introduce(this.#history) : this.#peers.get(voter);
+      return known?.id === this.#history.id && known.term === term && known.currentTerm <= term;
+    };
+    const isMajority = (voters: readonly ServerId[]): boolean =>
+      2 * voters.filter(hasAccepted).length > voters.length;
+    if (!(voterSets ?? [servers]).every(isMajority)) return;
+    this.#change({ ...this.#history, isSettled: true });
+  }
+
+  #noteVoters(): void {
+    const { id: self, configuration } = this.#options.core;
+    const { id, voters } = this.#history;
+    const more = [...new Set([...configuration.voters, ...configuration.newVoters])].filter(
+      (voter) => {
+        const known = voter === self ? this.#history : this.#peers.get(voter);
+        return !voters.includes(voter) && known?.isSettled === true && known.id === id;
+      },
+    );
+    if (more.length > 0) this.#change({ ...this.#history, voters: [...voters, ...more] });
+  }
+
+  #change(history: History): void {
+    if (history === this.#history || this.#isClosed) return;
+    if (history.isSettled && !this.#history.isSettled) {
+      this.#options.log("info", "history", { history: history.id });
+    }
+    this.#history = history;
+    if (history.isSettled) this.#noteVoters();
+    this.#saving ??= this.#save().catch(this.#options.onFailure);
+  }
+
+  async #save(): Promise<void> {
+    // Changes of the same step are written together. Peers that no longer belong are dropped now.
+    await null;
+    this.onChange();
+    while (this.#durable !== this.#history) {
+      const history = this.#history;
+      await this.#options.save(history);
+      this.#durable = history;
+      this.onChange();
+    }
+    this.#saving = null;
+    this.#options.onProgress();
+  }
+
+  #introduce(history: History): Introduction {
+    const { core, lostData } = this.#options;
+    const { lastIndex, lastTerm } = core.log;
+    return {
+      ...history,
+      ...{ server: core.id, currentTerm: core.currentTerm, logEnd: { lastIndex, lastTerm } },
+      isMigrating: !history.isSettled && !history.isRestored && hasCommands(core),
+      isEmptied: this.#isEmptied,
+      lostData: lostData(),
+    };
+  }
+
+  #report(server: ServerId, conflict: Conflict, peer: Introduction | null): void {
+    this.#forgetGone();
+    this.#refusedAt.set(server, performance.now());
+    const own = this.#history;
+    if (conflict === "betterLog" && peer !== null) {
+      const [better, { recovery }] = isAhead(own, peer)
+        ? [server, own]
+        : [this.#options.core.id, peer];
+      const remedy = `stop ${better}, run lockstep recover --folder DIR --members ${recovery?.members.join(",")} --yes on its folder too, and start it again`;
+      const what = `${better} has a better log than the folder that was recovered`;
+      this.#log("error", what, server, { peer: server, remedy }, conflict);
+      return;
+    }
+    const remedy =
+      "find out which side has your data, and stop the other one. A new server needs an empty folder and --join";
+    const what = `${server} has another history: the two servers exchange no data and no votes`;
+    const fields = { peer: server, history: own.id, peerHistory: peer?.id ?? null, remedy };
+    this.#log("error", what, server, fields, conflict);
+  }
+
+  #forgetGone(): void {
+    for (const [server, at] of this.#refusedAt) {
+      if (performance.now() - at > GONE_MILLISECONDS) this.#refusedAt.delete(server);
+    }
+  }
+}
+
+function hasCommands({ log }: Server): boolean {
+  if (log.snapshotIndex > 0) return true;
+  for (let index = 1; index <= log.lastIndex; index++) {
+    if (log.entryAt(index).command !== null) return true;
+  }
+  return false;
+}

@@ -1,0 +1,31 @@
+import type { ServerId } from "../../core/index.ts";
+import { ClusterClient } from "../client/cluster-client.ts";
+import type { ServerStatus } from "../running-server.ts";
+import type { NodeServerOptions } from "../settings/options.ts";
+import { parseAddress } from "../transport/address.ts";
+import { assertMayDial } from "../transport/tcp.ts";
+
+/**
+ * Asks for the status of a server at an address; null if that server does not answer there.
+ * Rejects with a SettingError for an address that must not be dialled.
+ */
+export type AskServer = (id: ServerId, address: string) => Promise<ServerStatus | null>;
+
+/** Connecting and asking together take less than a client waits for one answer of the leader. */
+const ASK_MILLISECONDS = 800;
+
+/** Asks as a client does, so that the connections between the servers stay as they are. */
+export function askOverTcp(options: NodeServerOptions): AskServer {
+  const { clusterId, tls = null, through = (address) => address } = options;
+  return async (id, address) => {
+    assertMayDial(id, parseAddress(address), tls !== null);
+    const client = new ClusterClient({
+      ...{ clusterId, name: options.id, attemptMilliseconds: ASK_MILLISECONDS },
+      servers: { [id]: through(address) },
+      tls: tls && { authority: tls.authority, certificate: tls.certificate, key: tls.key },
+    });
+    const status = await client.status(id).catch(() => null);
+    client.close();
+    return status;
+  };
+}

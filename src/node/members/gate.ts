@@ -1,0 +1,118 @@
+/** The one gate that every change of the members passes before a leader appends it. */
+import { isSameSet, membersOf, type Server, type ServerId } from "../../core/index.ts";
+import { SERVER_NAME } from "../../trace/format.ts";
+import { SettingError } from "../settings/settings.ts";
+import { isAddress } from "../transport/address.ts";
+import { otherHistoryText } from "./advice.ts";
+import type { AskServer } from "./ask-server.ts";
+import type { MembersStep, MembersStepAnswer } from "./types.ts";
+
+/** Which changes a server's trace can show. */
+export interface Traceable {
+  readonly servers: readonly ServerId[];
+  /** False for a trace of version 1. */
+  readonly hasChanges: boolean;
+}
+
+/** What the leader knows. */
+export interface Gate {
+  readonly core: Server;
+  /** Null without a trace. */
+  readonly traceable: Traceable | null;
+  addressOf(server: ServerId): string | null;
+  /** Whether it has answered within an election timeout, and has its data. */
+  answers(server: ServerId): boolean;
+  /** Whether its release does not know changes of members. */
+  isTooOld(server: ServerId): boolean;
+}
+
+/** Why the step cannot be appended now; null if it can. */
+export function refusalOf(gate: Gate, step: MembersStep): MembersStepAnswer | null {
+  if (step.after !== (gate.core.log.configurations.at(-1)?.index ?? 0)) {
+    return { refusal: "the members have changed meanwhile" };
+  }
+  const fault = faultOf(gate, step) ?? traceFaultOf(gate, step);
+  if (fault !== null) return { refusal: fault, isFinal: true };
+  const refusal = obstacleOf(gate, step);
+  return refusal === null ? null : { refusal };
+}
+
+/**
+ * Asks each server that joins, gets a vote or moves, at the address in the step. A new learner may be
+ * started later, since nobody depends on it.
+ *
+ * @param history the leader's
+ * @returns why the step is refused; null if it is not
+ */
+export async function refusalAtAddresses(
+  gate: Gate,
+  { voters, learners, addresses }: MembersStep,
+  ask: AskServer,
+  history: string | undefined,
+): Promise<MembersStepAnswer | null> {
+  const { configuration } = gate.core;
+  for (const id of [...voters, ...learners]) {
+    const address = addresses[id] ?? "";
+    const isNew = !membersOf(configuration).includes(id);
+    const getsVote = voters.includes(id) && !configuration.voters.includes(id);
+    if (!isNew && !getsVote && address === gate.addressOf(id)) continue;
+    try {
+      const status = await ask(id, address);
+      if (status === null) {
+        if (isNew && !getsVote) continue;
+        return {
+          refusal: `${id} does not answer at ${address}: start it there, or correct the address`,
+        };
+      }
+      const hasFounded = isNew && status.standing === undefined;
+      const isOther = status.history === undefined ? hasFounded : status.history !== history;
+      if (isOther) return { refusal: otherHistoryText(id), isFinal: true };
+    } catch (error) {
+      if (!(error instanceof SettingError)) throw error;
+      return { refusal: error.message.replace(/\.$/, ""), isFinal: true };
+    }
+  }
+  return null;
+}
+
+function faultOf({ core }: Gate, { voters, learners, addresses }: MembersStep): string | null {
+  const members = [...voters, ...learners];
+  if (voters.length === 0) return "a cluster needs a voter";
+  if (new Set(members).size !== members.length) return "a server is a member once";
+  for (const id of members) {
+    if (!SERVER_NAME.test(id)) return `${id} is not a name that a server can have`;
+    if (!isAddress(addresses[id])) return `${id} has no address: HOST:PORT is expected`;
+  }
+  const { voters: before, left = [] } = core.configuration;
+  const again = voters.find((id) => !before.includes(id) && left.includes(id));
+  return again === undefined ? null : `${again} was a voter before: a name is not used again`;
+}
+
+function traceFaultOf({ core, traceable }: Gate, { voters, learners }: MembersStep): string | null {
+  if (traceable === null) return null;
+  const advice = "Start the servers again without a trace, and ask again";
+  const unknown = [...voters, ...learners].find((id) => !traceable.servers.includes(id));
+  if (unknown !== undefined) {
+    return `the trace cannot show ${unknown}: --trace-later or traceMembers did not name it at the first start. ${advice}`;
+  }
+  const now = core.configuration;
+  const isMove = isSameSet(voters, now.voters) && isSameSet(learners, now.learners);
+  if (traceable.hasChanges || isMove) return null;
+  return `the trace has version 1, which cannot show a change of the members. ${advice}`;
+}
+
+function obstacleOf({ core, answers, isTooOld }: Gate, step: MembersStep): string | null {
+  const before = core.configuration.voters;
+  const old = [...before, ...step.voters].find(isTooOld);
+  if (old !== undefined) {
+    return `${old} runs a release of lockstep that knows of no changes of the members: upgrade it first`;
+  }
+  const silent = step.voters.find((id) => !before.includes(id) && !answers(id));
+  if (silent !== undefined) return `${silent} does not answer, so it gets no vote`;
+  for (const voters of [before, step.voters]) {
+    const ready = voters.filter(answers);
+    if (2 * ready.length > voters.length) continue;
+    return `of the voters ${voters.join(", ")} only ${ready.join(", ") || "nobody"} answers: more than half have to run`;
+  }
+  return null;
+}
