@@ -29,6 +29,11 @@ groups:
         expr: lockstep_members_without_data > 0
         annotations:
           summary: "A member has lost acknowledged entries: see the log of {{ $labels.instance }}, and replace it."
+      - alert: LockstepOtherHistory
+        expr: lockstep_other_history_servers > 0
+        for: 10s
+        annotations:
+          summary: "{{ $labels.instance }} refuses a server with other data: see its log."
       - alert: LockstepSlowDisk
         expr: histogram_quantile(0.99, rate(lockstep_persist_seconds_bucket[5m])) > 0.1
         for: 5m

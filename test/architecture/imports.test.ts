@@ -18,6 +18,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   "src/history": ["src/state-machine"],
   "src/sim": ["src/core", "src/state-machine", "src/trace", "src/history"],
   "src/node": ["src/core", "src/state-machine", "src/trace"],
+  "src/whole-servers": ["src/state-machine", "src/node", "src/sim", "src/history"],
   "src/cluster": ["src/core", "src/state-machine", "src/node", "src/sim", "src/history"],
   "trace-check": ["src/trace", "src/engine", "src/setup"],
   "src/model-check": ["src/setup", "src/compiler", "src/engine"],

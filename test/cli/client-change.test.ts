@@ -21,7 +21,7 @@ test("a new server that does not answer is named once, and given up after --time
   const args = ["add", "s2=127.0.0.1:7002", "--server", "s1=127.0.0.1:7001", "--timeout", "3"];
   await expect(clientCommand.run(args, io)).rejects.toMatchObject({
     exitCode: 3,
-    message: expect.stringMatching(/no progress: s2 does not answer.* again to continue/),
+    message: expect.stringMatching(/not done in time: s2 does not answer.* again to continue/),
   });
   expect(now).toBe(6000);
   expect(io.stderr.mock.calls).toEqual([[expect.stringContaining("s2 does not answer")]]);

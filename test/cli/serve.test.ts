@@ -116,7 +116,7 @@ describe("lockstep serve", () => {
       .trim()
       .split("\n")
       .map((line) => JSON.parse(line));
-    expect(lines.map(({ message }) => message)).toEqual(["started", "role", "stopped"]);
+    expect(lines.map(({ message }) => message)).toEqual(["started", "role", "history", "stopped"]);
     expect(lines[0]).toMatchObject({ level: "info", server: "s1", pid: expect.any(Number) });
   });
 

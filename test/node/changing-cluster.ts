@@ -35,7 +35,8 @@ export class ChangingCluster {
     this.#addresses = addresses;
     this.#founders = Object.keys(addresses).slice(0, founders);
     this.#isTraced = isTraced;
-    this.client = new StoreClient({ servers: this.#foundersAt(), attemptMilliseconds: 1000 });
+    const servers = founders === 0 ? addresses : this.#foundersAt();
+    this.client = new StoreClient({ servers, attemptMilliseconds: 1000 });
   }
 
   /** @param all how many servers there will ever be: the first `founders` begin the cluster */

@@ -7,9 +7,9 @@ import { mkdirSync } from "node:fs";
 import { expect, test } from "vitest";
 import { type NodeServer, NoLeader } from "../../src/node/node-server.ts";
 import { Random } from "../../src/sim/random.ts";
+import { MemoryFiles } from "../../src/whole-servers/memory-files.ts";
 import { isLong } from "../nightly.ts";
 import { LocalCluster, propose } from "./cluster.ts";
-import { MemoryFiles } from "./memory-files.ts";
 
 /** A few of them are more than a log keeps before a snapshot takes their place. */
 const COMMANDS = ["a", "b", "c", "d", "e", "f"].map((letter) => letter.repeat(300));

@@ -8,7 +8,7 @@ import { KeyValueMachine, type NodeServer } from "../../src/index.ts";
 import { startServer } from "../../src/node/start-server.ts";
 import { Random } from "../../src/sim/random.ts";
 import { encodeCommand, encodeQuery } from "../../src/state-machine/index.ts";
-import { MemoryFiles } from "./memory-files.ts";
+import { MemoryFiles } from "../../src/whole-servers/memory-files.ts";
 
 const KEYS = 24;
 const textOf = (key: number, round: number): string => `${round} `.padEnd(10_000 + key, "ä");

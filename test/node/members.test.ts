@@ -1,7 +1,7 @@
-import { readdirSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { type Member, MembersError } from "../../src/index.ts";
+import { type ClusterMembers, type Member, MembersError } from "../../src/index.ts";
 import { lockstepAgain } from "../cli/program.ts";
 import { ChangingCluster } from "./changing-cluster.ts";
 import { expectValid, until } from "./cluster.ts";
@@ -38,7 +38,7 @@ test("servers join, take the place of a dead one, move and leave, and every step
   const four = await client.changeMembers({ type: "add", id: "s4", address }, { onProgress });
   expect(rolesOf(four.members)).toEqual({ s1: "voter", s2: "voter", s3: "voter", s4: "voter" });
   expect(texts[0]).toBe("s4 joins as a learner");
-  expect(texts.at(-1)).toBe("s4 becomes a voter");
+  expect(texts.findLast((text) => text.startsWith("s4"))).toBe("s4 becomes a voter");
   expect(cluster.logged).toContainEqual(
     expect.objectContaining({ server: "s4", message: "snapshot installed" }),
   );
@@ -73,39 +73,30 @@ test("servers join, take the place of a dead one, move and leave, and every step
   await expectValid(join(cluster.folder, "traces"));
 });
 
-test("a follower that lost its disk is reported, and has no vote any more", async () => {
-  cluster = await ChangingCluster.start(3, 4);
-  const { client } = cluster;
-  await client.put("a", "1");
+test("a follower on an old copy of its folder is reported, is not ready, and has no vote", async () => {
+  cluster = await ChangingCluster.start(3, 3);
+  await cluster.client.put("a", "1");
   const leader = await cluster.leader();
-  const wiped = ["s1", "s2", "s3"].find((id) => id !== leader.status().id) ?? "";
-  await until(() =>
-    leader.members().members.every(({ lastIndex }) => (lastIndex ?? 0) > 1) ? true : null,
-  );
-  await cluster.stop(wiped);
-  rmSync(cluster.folderOf(wiped), { recursive: true });
-  // It hears its leader before it stands for election.
-  await cluster.start(wiped, { timing: { heartbeatMs: 40, electionTimeoutMs: 4000 } });
-  await until(() => (leader.status().lostData?.includes(wiped) === true ? true : null));
-  await until(() => (rolesOf(leader.members().members)[wiped] === "learner" ? true : null));
-  const told = cluster.logged.find(({ message }) =>
-    message.startsWith(`${wiped} has lost entries`),
-  );
-  expect(told?.fields.remedy).toContain(`lockstep client replace ${wiped}`);
+  const id = ["s1", "s2", "s3"].find((one) => one !== leader.status().id) ?? "";
+  const [folder, copy] = [cluster.folderOf(id), cluster.folderOf("copy")];
+  const stopWithAll = async () => {
+    const hasAll = ({ members, lastIndex }: ClusterMembers) =>
+      members.every((one) => one.lastIndex === lastIndex);
+    await until(() => hasAll(leader.members()) || null);
+    await cluster.stop(id);
+  };
+  await stopWithAll();
+  cpSync(folder, copy, { recursive: true });
+  await cluster.start(id);
+  await cluster.client.put("a", "2");
+  await stopWithAll();
+  const old = await cluster.start(id, { folder: copy });
+  await until(() => rolesOf(leader.members().members)[id] === "learner" || null);
+  expect(await until(() => old.status().notReady ?? null)).toContain("lost data");
+  const told = cluster.logged.find(({ message }) => message.startsWith(`${id} has lost entries`));
+  expect(told?.fields.remedy).toContain(`lockstep client replace ${id}`);
   const metric = leader.metrics().find(({ name }) => name === "lockstep_members_without_data");
   expect(metric?.samples[0]?.value).toBe(1);
-
-  await cluster.start("s4");
-  const address = cluster.addressOf("s4");
-  const { members } = await client.changeMembers({
-    type: "replace",
-    old: wiped,
-    id: "s4",
-    address,
-  });
-  expect(rolesOf(members)).not.toHaveProperty(wiped);
-  expect(Object.values(rolesOf(members))).toEqual(["voter", "voter", "voter"]);
-  expect(await client.get("a")).toBe("1");
 });
 
 test("a server moves, and clients that knew only those that left follow", async () => {

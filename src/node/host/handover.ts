@@ -83,8 +83,10 @@ export class Handover {
   }
 
   #readiest(): ServerId | null {
-    const { core } = this.#options;
-    const has = (voter: ServerId): number => core.matchIndex.get(voter) ?? 0;
+    const { core, members } = this.#options;
+    // The connection to a frozen server stays open for seconds.
+    const has = (voter: ServerId): number =>
+      members.gate.answers(voter) ? (core.matchIndex.get(voter) ?? 0) : -1;
     const ready = core.configuration.voters.filter((voter) => this.#refusalOf(voter) === null);
     return ready.sort((one, other) => has(other) - has(one))[0] ?? null;
   }
@@ -99,7 +101,7 @@ export class Handover {
       return `${successor} is not a voter of this cluster`;
     }
     if (members.lost.includes(successor)) return `${successor} has lost data`;
-    if (!members.gate.answers(successor)) return `${successor} does not answer`;
+    if (!members.isUp(successor)) return `${successor} does not answer`;
     if (members.gate.isTooOld(successor)) {
       return `${successor} runs a release of lockstep that cannot take over: upgrade it first`;
     }

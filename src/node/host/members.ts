@@ -48,7 +48,7 @@ export class Members {
       ...{ core, traceable, addressOf: (id) => this.addressOf(id) },
       answers: (id) =>
         id === core.id ||
-        (this.#isUp(id) && heard.hears(id, electionTimeoutMs) && !this.#lost.has(id)),
+        (this.isUp(id) && heard.hears(id, electionTimeoutMs) && !this.#lost.has(id)),
       isTooOld: (id) => this.#transport?.peer?.(id)?.followsChanges === false,
     };
   }
@@ -267,14 +267,14 @@ export class Members {
       role: isLearner ? "learner" : "voter",
       ...(isOfBoth || isLearner ? {} : { change: newVoters.includes(id) ? "joins" : "leaves" }),
       lastIndex: isLeader ? lastIndex : null,
-      isUp: isLeader ? this.#isUp(id) : null,
+      isUp: isLeader ? this.isUp(id) : null,
       ...(this.#lost.has(id) ? { hasLostData: true } : {}),
       ...(this.#transport?.peer?.(id)?.hasOtherHistory === true ? { hasOtherHistory: true } : {}),
     };
   }
 
   /** While a snapshot is on its way to a server, its connection alone tells that it is there. */
-  #isUp(server: ServerId): boolean {
+  isUp(server: ServerId): boolean {
     const { core, heard } = this.#options;
     if (server === core.id) return true;
     return this.#transport?.peer?.(server)?.isConnected ?? heard.hears(server);

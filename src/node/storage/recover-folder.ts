@@ -59,6 +59,7 @@ export async function recoverFolder(
   files: Files,
   folder: string,
   members: readonly ServerId[],
+  segmentBytes = DEFAULT_SEGMENT_BYTES,
 ): Promise<Recovery> {
   return await whileLocked(files, folder, async () => {
     const found = await look(files, folder, members);
@@ -78,7 +79,7 @@ export async function recoverFolder(
     const { history, save } = await openHistory(files, folder);
     await save(historyAfter(history, found));
     const { storage } = await openDisk({
-      ...{ files, folder, segmentBytes: DEFAULT_SEGMENT_BYTES, onTrace: () => {} },
+      ...{ files, folder, segmentBytes, onTrace: () => {} },
     });
     try {
       await storage.persist({

@@ -10,7 +10,7 @@ import {
 import { saysMembers } from "../../../src/node/storage/says-members.ts";
 import { encodeSegmentHeader, segmentName } from "../../../src/node/storage/wal/segment.ts";
 import { writeDurably } from "../../../src/node/storage/whole-files.ts";
-import { MemoryFiles } from "../memory-files.ts";
+import { MemoryFiles } from "../../../src/whole-servers/memory-files.ts";
 
 const OWN = { clusterId: "c", id: "s1", servers: ["s1", "s2"] };
 const GROWN = { ...OWN, servers: ["s1", "s2", "s3"] };

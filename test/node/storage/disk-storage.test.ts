@@ -1,8 +1,8 @@
 import { expect, test, vi } from "vitest";
 import { openStorage } from "../../../src/node/storage/disk-storage.ts";
 import { codeOf, systemError } from "../../../src/node/storage/files.ts";
+import { MemoryFiles } from "../../../src/whole-servers/memory-files.ts";
 import { snapshotUpTo } from "../../core/one-server.ts";
-import { MemoryFiles } from "../memory-files.ts";
 import { appended, VOTE } from "./wal/forged.ts";
 
 const BASE = { index: 2, term: 1 };

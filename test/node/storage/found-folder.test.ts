@@ -7,7 +7,7 @@ import { openDisk } from "../../../src/node/storage/disk-storage.ts";
 import { foundFolder } from "../../../src/node/storage/found-folder.ts";
 import { isClaimed } from "../../../src/node/storage/identity.ts";
 import { nodeFiles } from "../../../src/node/storage/node-files.ts";
-import { MemoryFiles } from "../memory-files.ts";
+import { MemoryFiles } from "../../../src/whole-servers/memory-files.ts";
 
 const OWN = { clusterId: "c", id: "s1", servers: ["s1", "s2", "s3"], restoredFrom: "digest" };
 const SNAPSHOT = { lastIncludedIndex: 7, lastIncludedTerm: 2 };
@@ -53,4 +53,22 @@ test("the folder is made, and is not locked afterwards", async () => {
   const founding = { files: nodeFiles, folder: join(folder, "new"), own: OWN, snapshot: SNAPSHOT };
   await foundFolder({ ...founding, pieces: ["state"], segmentBytes: SEGMENT_BYTES });
   expect(readdirSync(founding.folder).sort()).toEqual(["server.json", "snapshots", "wal"]);
+});
+
+test("a restore that broke off is never served, and can be run again", async () => {
+  const founding = {
+    files: nodeFiles,
+    folder,
+    own: OWN,
+    snapshot: SNAPSHOT,
+    segmentBytes: SEGMENT_BYTES,
+  };
+  function* broken(): Generator<string> {
+    yield "sta";
+    throw new Error("the file is gone");
+  }
+  await expect(foundFolder({ ...founding, pieces: broken() })).rejects.toThrow("is gone");
+  await expect(isClaimed(nodeFiles, folder, OWN)).rejects.toThrow("run lockstep restore again");
+  await foundFolder({ ...founding, pieces: ["state"] });
+  expect(await isClaimed(nodeFiles, folder, OWN)).toBe(true);
 });

@@ -5,7 +5,7 @@ import { claimFolder, isClaimed } from "../../../src/node/storage/identity.ts";
 import { SnapshotStore } from "../../../src/node/storage/snapshot-store.ts";
 import { recoverLog } from "../../../src/node/storage/wal/recover.ts";
 import { Random } from "../../../src/sim/random.ts";
-import { MemoryFiles } from "../memory-files.ts";
+import { MemoryFiles } from "../../../src/whole-servers/memory-files.ts";
 import { FOLDER, writeLog } from "./wal/history.ts";
 
 /** The files again, each changed. */

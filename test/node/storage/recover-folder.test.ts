@@ -7,7 +7,7 @@ import { openDisk } from "../../../src/node/storage/disk-storage.ts";
 import { claimFolder } from "../../../src/node/storage/identity.ts";
 import { planRecovery, recoverFolder } from "../../../src/node/storage/recover-folder.ts";
 import { SnapshotStore } from "../../../src/node/storage/snapshot-store.ts";
-import { MemoryFiles } from "../memory-files.ts";
+import { MemoryFiles } from "../../../src/whole-servers/memory-files.ts";
 
 const LATER = {
   voters: ["s2", "s3", "s4"],
@@ -62,20 +62,20 @@ test.each([
   expect(files.contents()).toEqual(contents);
 });
 
-test("the new members follow all entries, in a term that the other member would not take", async () => {
+test("the new members follow all entries, a fixed number of terms after the last one", async () => {
   await store(5, ["a"]);
   await recoverFolder(files, folder, ["s3", "s2"]);
   expect([files.opened, readdirSync(folder)]).toEqual([0, []]);
   const { storage, state } = await open();
   await storage.close();
   expect(state).toMatchObject({
-    currentTerm: 9,
+    currentTerm: 1_000_001,
     votedFor: "s3",
-    entries: [{ command: "a" }, { term: 9 }],
+    entries: [{ command: "a" }, { term: 1_000_001 }],
   });
   expect(configurationIn(state.entries[1]?.command ?? null)).toEqual({
     ...LATER,
-    voters: ["s3", "s2"],
+    voters: ["s2", "s3"],
     addresses: { s2: "two:1", s3: "three:1" },
     left: ["s1", "s4"],
   });

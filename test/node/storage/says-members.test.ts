@@ -3,7 +3,7 @@ import { saysMembers } from "../../../src/node/storage/says-members.ts";
 import { SnapshotStore } from "../../../src/node/storage/snapshot-store.ts";
 import { encodeSegmentHeader, segmentName } from "../../../src/node/storage/wal/segment.ts";
 import { writeDurably } from "../../../src/node/storage/whole-files.ts";
-import { MemoryFiles } from "../memory-files.ts";
+import { MemoryFiles } from "../../../src/whole-servers/memory-files.ts";
 
 const INFO = { lastIncludedIndex: 7, lastIncludedTerm: 2 };
 const CONFIGURATION = { voters: ["s1", "s4"], newVoters: [], learners: [], left: ["s2"] };

@@ -9,7 +9,7 @@ import {
   readSnapshotFile,
   SnapshotWriter,
 } from "../../../src/node/storage/snapshot-file.ts";
-import { MemoryFiles } from "../memory-files.ts";
+import { MemoryFiles } from "../../../src/whole-servers/memory-files.ts";
 
 const INFO = { lastIncludedIndex: 7, lastIncludedTerm: 2 };
 const KIB = 1024;

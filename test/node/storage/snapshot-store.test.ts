@@ -4,7 +4,7 @@ import { SnapshotStore } from "../../../src/node/storage/snapshot-store.ts";
 import type { SnapshotInfo } from "../../../src/node/storage/snapshots.ts";
 import { type LogBase, LogDamage } from "../../../src/node/storage/storage.ts";
 import { Random } from "../../../src/sim/random.ts";
-import { MemoryFiles } from "../memory-files.ts";
+import { MemoryFiles } from "../../../src/whole-servers/memory-files.ts";
 
 const SNAPSHOT = { lastIncludedIndex: 7, lastIncludedTerm: 2, data: "state ☃ ".repeat(20) };
 const INFO = { lastIncludedIndex: 7, lastIncludedTerm: 2 };

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { bufferOf, readWhole, writeDurably } from "../../../src/node/storage/whole-files.ts";
-import { MemoryFiles } from "../memory-files.ts";
+import { MemoryFiles } from "../../../src/whole-servers/memory-files.ts";
 
 const CONTENT = Buffer.from("content");
 

@@ -3,7 +3,7 @@ import { expect, test, vi } from "vitest";
 import { recoverLog } from "../../../../src/node/storage/wal/recover.ts";
 import { segmentName } from "../../../../src/node/storage/wal/segment.ts";
 import { openLog } from "../../../../src/node/storage/wal/write-ahead-log.ts";
-import { MemoryFiles } from "../../memory-files.ts";
+import { MemoryFiles } from "../../../../src/whole-servers/memory-files.ts";
 import { appended, checkpoint, record, segment, VOTE } from "./forged.ts";
 
 const SEGMENT_BYTES = 256;

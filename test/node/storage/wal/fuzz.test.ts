@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { LogDamage } from "../../../../src/node/storage/storage.ts";
 import { recoverLog } from "../../../../src/node/storage/wal/recover.ts";
 import { Random } from "../../../../src/sim/random.ts";
-import { MemoryFiles } from "../../memory-files.ts";
+import { MemoryFiles } from "../../../../src/whole-servers/memory-files.ts";
 import { EMPTY, FOLDER, open, randomBatch, stateAfter, writeLog } from "./history.ts";
 import { type Contents, mutate, recordsOf, type Written } from "./mutate.ts";
 

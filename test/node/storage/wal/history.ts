@@ -4,7 +4,7 @@ import type { Batch } from "../../../../src/node/storage/storage.ts";
 import type { DurableState } from "../../../../src/node/storage/wal/replay.ts";
 import { openLog, type WriteAheadLog } from "../../../../src/node/storage/wal/write-ahead-log.ts";
 import type { Random } from "../../../../src/sim/random.ts";
-import type { MemoryFiles } from "../../memory-files.ts";
+import type { MemoryFiles } from "../../../../src/whole-servers/memory-files.ts";
 
 export const FOLDER = "wal";
 export const SEGMENT_BYTES = 4096;

@@ -6,7 +6,7 @@ import { readRecord } from "../../../../src/node/storage/wal/record.ts";
 import { recoverLog } from "../../../../src/node/storage/wal/recover.ts";
 import { segmentName } from "../../../../src/node/storage/wal/segment.ts";
 import { EventText } from "../../../../src/node/trace/event-text.ts";
-import { MemoryFiles } from "../../memory-files.ts";
+import { MemoryFiles } from "../../../../src/whole-servers/memory-files.ts";
 import { appended, batch, checkpoint, record, SALT, segment } from "./forged.ts";
 
 const FIRST = record(1, checkpoint());

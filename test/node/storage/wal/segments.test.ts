@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { segmentOfName } from "../../../../src/node/storage/wal/segment.ts";
-import { MemoryFiles } from "../../memory-files.ts";
+import { MemoryFiles } from "../../../../src/whole-servers/memory-files.ts";
 import { FOLDER, open, SEGMENT_BYTES } from "./history.ts";
 
 /** The numbers of the segments that are there. */

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
 import { SpareSegment } from "../../../../src/node/storage/wal/spare-segment.ts";
-import { MemoryFiles } from "../../memory-files.ts";
+import { MemoryFiles } from "../../../../src/whole-servers/memory-files.ts";
 
 const SEGMENT_BYTES = 8 * 1024 * 1024;
 /** In each turn of the event loop at most one part of the file is written, of 32. */

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { LogDamage } from "../../../../src/node/storage/storage.ts";
 import { Random } from "../../../../src/sim/random.ts";
+import { MemoryFiles } from "../../../../src/whole-servers/memory-files.ts";
 import { isLong } from "../../../nightly.ts";
-import { MemoryFiles } from "../../memory-files.ts";
 import {
   EMPTY,
   FOLDER,

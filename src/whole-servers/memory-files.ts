@@ -1,6 +1,6 @@
 /** A file system in memory whose power can fail: what was not made durable may be lost, or torn. */
-import { type Files, type OpenFile, systemError } from "../../src/node/storage/files.ts";
-import type { Random } from "../../src/sim/random.ts";
+import { type Files, type OpenFile, systemError } from "../node/storage/files.ts";
+import type { Random } from "../sim/random.ts";
 
 const SECTOR_BYTES = 512;
 

@@ -1,0 +1,130 @@
+/** `lockstep fuzz --whole-servers`: real servers and their operator, in a simulated world. */
+import { cp, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import {
+  checkPaths,
+  createCompiledEngine,
+  readWords,
+  textReport,
+} from "../../../trace-check/index.ts";
+import { packageFolder } from "../../setup/environment.ts";
+import type { RunResult } from "../../whole-servers/run.ts";
+import { Simulator } from "../../whole-servers/simulator.ts";
+import type { Violation } from "../../whole-servers/world.ts";
+import { type CommandIo, type ExitCode, exitCodeOfVerdict, runVerdict } from "../command.ts";
+import { jsonText, verdictWord } from "../io.ts";
+import { outFolder } from "../out-folder.ts";
+import { counted, table } from "../progress.ts";
+import { DEFAULT_SIZES, FAILURE_FOLDER, type FuzzOptions } from "./options.ts";
+
+type Options = Pick<FuzzOptions, "seed" | "runs" | "sizes" | "out" | "isJson">;
+
+interface Failure extends Violation {
+  readonly seed: number;
+  readonly story: readonly string[];
+  /** The file with the logs of all servers. */
+  readonly log: string;
+  readonly replay: string;
+}
+
+/** The document of `--json`, without its verdict. */
+interface Summary {
+  runs: number;
+  answered: number;
+  tracedRuns: number;
+  checkedEvents: number;
+  readonly tasks: Record<string, number>;
+  /** Runs whose history was too large to check. */
+  readonly undecided: string[];
+  failure: Failure | null;
+}
+
+const PROGRESS_RUNS = 50;
+const MOST_STORY_LINES = 60;
+
+/** Runs seed after seed, up to the first failure. */
+export async function fuzzWholeServers(options: Options, io: CommandIo): Promise<ExitCode> {
+  if (options.out !== null) outFolder(options.out);
+  const counts = { runs: 0, answered: 0, tracedRuns: 0, checkedEvents: 0 };
+  const summary: Summary = { ...counts, tasks: {}, undecided: [], failure: null };
+  const simulator = new Simulator();
+  const scratch = await mkdtemp(join(tmpdir(), "lockstep-whole-"));
+  try {
+    while (summary.runs < options.runs && summary.failure === null) {
+      await runNext(simulator, options, join(scratch, "traces"), summary);
+      if (summary.runs % PROGRESS_RUNS === 0)
+        io.stderr(`${summary.runs} of ${counted(options.runs, "run")}\n`);
+    }
+  } finally {
+    await simulator.close();
+    await rm(scratch, { recursive: true, force: true });
+  }
+  const verdict = runVerdict(summary.failure === null, summary.undecided);
+  io.stdout(
+    options.isJson
+      ? jsonText({ verdict, ...summary })
+      : `${verdictWord(io, verdict)}  ${textOf(summary)}\n`,
+  );
+  return exitCodeOfVerdict(verdict);
+}
+
+async function runNext(simulator: Simulator, options: Options, traces: string, summary: Summary) {
+  const { sizes, out } = options;
+  const seed = options.seed + summary.runs++;
+  await rm(traces, { recursive: true, force: true });
+  const result = await simulator.run({ seed, sizes, traces });
+  summary.answered += result.answered;
+  for (const task of result.tasks) summary.tasks[task] = (summary.tasks[task] ?? 0) + 1;
+  if (result.isUndecided) summary.undecided.push(`seed ${seed}`);
+  const violation =
+    result.violation ?? (result.isTraced ? await checkTraces(traces, summary) : null);
+  if (violation === null && out === null) return;
+  const kept = join(out ?? FAILURE_FOLDER, `whole-servers-seed-${seed}`);
+  const log = await keep(result, traces, kept);
+  if (violation === null) return;
+  const servers = sizes === DEFAULT_SIZES ? "" : ` --servers ${sizes.join(",")}`;
+  const replay = `npx lockstep fuzz --whole-servers --seed ${seed} --runs 1${servers}`;
+  const what = violation.what.replaceAll(traces, join(kept, "traces"));
+  summary.failure = { ...violation, what, seed, story: result.story, log, replay };
+}
+
+async function checkTraces(traces: string, summary: Summary): Promise<Violation | null> {
+  const words = await readWords(packageFolder());
+  const result = await checkPaths([traces], { engine: createCompiledEngine(), words });
+  summary.tracedRuns++;
+  summary.checkedEvents += result.events;
+  if (result.valid === 1 && result.invalid === 0 && result.malformed.length === 0) return null;
+  return { property: "TraceIsOfTheSpec", what: `\n${textReport(result)}` };
+}
+
+/** @returns the file of the log */
+async function keep({ log, isTraced }: RunResult, traces: string, folder: string): Promise<string> {
+  outFolder(folder);
+  const file = join(folder, "servers.log");
+  await writeFile(file, `${log.join("\n")}\n`);
+  if (isTraced) await cp(traces, join(folder, "traces"), { recursive: true });
+  return file;
+}
+
+function textOf(summary: Summary): string {
+  const { runs, answered, tracedRuns, checkedEvents, tasks, undecided, failure } = summary;
+  if (failure !== null) {
+    const { property, what, seed, story, log, replay } = failure;
+    return [
+      `${property} is violated with seed ${seed}: ${what}\n`,
+      ...story.slice(0, MOST_STORY_LINES),
+      ...(story.length > MOST_STORY_LINES ? ["…"] : []),
+      `\nThe whole story, with the logs of the servers: ${log}\nTo repeat it: ${replay}`,
+    ].join("\n");
+  }
+  const rows = Object.entries(tasks)
+    .sort()
+    .map(([task, count]) => [`  ${task}`, `${count}`]);
+  return [
+    `nothing went wrong in ${counted(runs, "run")} of whole servers`,
+    ...undecided.map((run) => `The history of ${run} is too large to check for linearizability.`),
+    `Clients got ${counted(answered, "answer")}. The spec allows all ${counted(checkedEvents, "step")} of the ${counted(tracedRuns, "traced run")}.`,
+    `The operator's tasks:\n${table(rows)}`,
+  ].join("\n");
+}

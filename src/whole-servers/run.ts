@@ -1,0 +1,80 @@
+/** One run: a cluster is founded under faults, and its operator does a few tasks. */
+import { Operator } from "./operator.ts";
+import { enter } from "./platform.ts";
+import { DISASTERS } from "./tasks/disasters.ts";
+import { MISTAKES } from "./tasks/mistakes.ts";
+import { ROUTINE } from "./tasks/routine.ts";
+import type { Task } from "./tasks/task.ts";
+import { beginWithEarlierRelease } from "./tasks/upgrade.ts";
+import { messageOf, type Violation, World } from "./world.ts";
+
+/** What to run. */
+export interface RunRequest {
+  readonly seed: number;
+  /** Sizes of the first cluster to choose from. */
+  readonly sizes: readonly number[];
+  /** A new folder, for the case that the servers trace. */
+  readonly traces: string;
+}
+
+/** What happened in a run. */
+export interface RunResult {
+  readonly violation: Violation | null;
+  readonly isUndecided: boolean;
+  readonly isTraced: boolean;
+  readonly tasks: readonly string[];
+  /** The clients' requests that were answered. */
+  readonly answered: number;
+  readonly story: readonly string[];
+  readonly log: readonly string[];
+}
+
+const TASKS = [...ROUTINE, ...MISTAKES, ...DISASTERS];
+const TASKS_IN_A_RUN = 3;
+const MOST_MILLISECONDS = 600_000;
+
+/** Takes over the thread: see `platform.ts`. */
+export async function run({ seed, sizes, traces }: RunRequest): Promise<RunResult> {
+  const world = new World(seed);
+  const { random, clock, network, story, log } = world;
+  enter(network);
+  network.delay = random.pick([2, 2, 20]);
+  const isTraced = random.happens(250);
+  const operator = new Operator(world, random.pick(sizes), isTraced ? traces : null);
+  const tasks: string[] = [];
+  const crash = (error: unknown): void => {
+    world.note(error instanceof Error ? `${error.stack}` : "");
+    world.fail("ServersKeepRunning", `${clock.current.name} throws: ${messageOf(error)}`);
+  };
+  process.on("uncaughtException", crash);
+  let isDone = false;
+  operate(operator, isTraced, tasks).then(() => {
+    isDone = true;
+  }, crash);
+  clock.after(MOST_MILLISECONDS, () => world.fail("ServesAgain", "the last command never ends"));
+  await clock.run(() => isDone || world.violation !== null);
+  process.off("uncaughtException", crash);
+  const { answered, isUndecided } = operator.clients;
+  return { violation: world.violation, isUndecided, isTraced, tasks, answered, story, log };
+}
+
+async function operate(operator: Operator, isTraced: boolean, names: string[]): Promise<void> {
+  const { world, clients } = operator;
+  const upgrade = world.random.happens(120) ? beginWithEarlierRelease(operator) : null;
+  const isPossible = ({ members = 1, endsTraces }: Task): boolean =>
+    operator.members.length >= members && !(isTraced && endsTraces);
+  world.tell(`the first servers start: ${operator.members.map(({ id }) => id).join(", ")}`);
+  await Promise.all(operator.members.map((computer) => computer.start()));
+  clients.start();
+  await operator.underFaults(async () => {});
+  await operator.expectService();
+  for (let done = 0; done < TASKS_IN_A_RUN; done++) {
+    const task = (done === 0 && upgrade) || world.random.pick(TASKS.filter(isPossible));
+    names.push(task.name);
+    world.tell(`TASK: ${task.name}`);
+    await task.run(operator);
+    await operator.expectService();
+  }
+  await clients.stop();
+  await operator.expectService();
+}

@@ -1,0 +1,7 @@
+/** The thread in which runs take place, one after the other. */
+import { parentPort } from "node:worker_threads";
+import { type RunRequest, run } from "./run.ts";
+
+parentPort?.on("message", async (request: RunRequest) => {
+  parentPort?.postMessage(await run(request));
+});
