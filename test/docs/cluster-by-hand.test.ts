@@ -83,7 +83,7 @@ test("the cluster of the manual: a value survives the leader that took it", asyn
   expect(commands).toHaveLength(3);
   for (const command of commands) serve(command);
   await runSession(0);
-  const [join = "", add = ""] = withOwnPorts(blocks("sh", 1)[0] ?? "").split("\n");
+  const [join = "", add = ""] = withOwnPorts(blocks("sh", 2)[0] ?? "").split("\n");
   serve(join);
   const added = await lockstep(add.split(" ").slice(2), { cwd: folder, env: environment() });
   expect(added).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/^s4 .* voter /m) });
