@@ -1,18 +1,29 @@
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Date;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Writes what a Raft server does, for {@code lockstep check}: one line for each call of a handler.
@@ -33,7 +44,9 @@ import java.util.TreeMap;
  * nextIndex, matchIndex, snapshotIndex. A message has from, to and the fields of the paper's Figure 2;
  * if it has no type, that is the name of its class. A log is a list of entries with term and
  * command. If the servers do not begin with an empty log, call {@link
- * #initial} before the first call. Copy this file; it needs nothing but Java 11.
+ * #initial} before the first call. A value that cannot be written whole throws an
+ * IllegalArgumentException; transient fields of messages and entries are left out.
+ * Copy this file; it needs nothing but Java 11.
  */
 public final class RaftTrace implements AutoCloseable {
   private static final List<String> STATE =
@@ -45,7 +58,8 @@ public final class RaftTrace implements AutoCloseable {
   private static final Map<String, String> OTHERS =
       Map.of("currentTerm", "term", "votedFor", "vote", "role", "state");
 
-  private final RandomAccessFile file;
+  private final FileOutputStream file;
+  private final List<?> servers;
   private final Map<String, List<String>> logs = new HashMap<>();
   private final Map<String, Integer> firstIndexes = new HashMap<>();
   private final Set<String> restarted = new HashSet<>();
@@ -57,14 +71,26 @@ public final class RaftTrace implements AutoCloseable {
    *     its own, and a process that comes back after a crash continues it. Give each run another one.
    */
   public RaftTrace(String path, List<?> servers, String execution) throws IOException {
-    file = new RandomAccessFile(path, "rw");
-    Map<String, Object> header = new LinkedHashMap<>();
+    this(path, servers, execution, Map.of());
+  }
+
+  /** The same with more fields in the header, such as voters. */
+  public RaftTrace(String path, List<?> servers, String execution, Map<String, ?> more)
+      throws IOException {
+    this.servers = servers;
+    String lines = wholeLines(path);
+    file = new FileOutputStream(path, true);
+    Map<String, Object> header = new LinkedHashMap<>(more);
     header.put("format", "lockstep-raft-handlers");
     header.put("version", 1);
     header.put("servers", servers);
     if (execution != null) header.put("execution", execution);
-    if (wholeLines().contains(json(header) + "\n") && execution != null) {
-      for (Object server : servers) restarted.add(String.valueOf(server));
+    int start = lines.indexOf(json(header) + "\n");
+    if (start >= 0 && execution != null) {
+      for (Object server : servers) {
+        String name = String.valueOf(server);
+        if (lines.indexOf("\"server\":" + text(name) + ",", start) >= 0) restarted.add(name);
+      }
     } else write(header);
   }
 
@@ -75,7 +101,7 @@ public final class RaftTrace implements AutoCloseable {
     Map<String, Object> line = new LinkedHashMap<>();
     line.put("server", name);
     line.put("initial", true);
-    line.put("state", stateOf(name, fieldsOf(state)));
+    line.put("state", stateOf(name, fieldsOf(state, false)));
     write(line);
   }
 
@@ -103,7 +129,7 @@ public final class RaftTrace implements AutoCloseable {
     for (Object each : sent) messages.add(message(each));
     if (!messages.isEmpty()) line.put("sent", messages);
     if (applied != null) line.put("applied", applied);
-    line.put("state", stateOf(name, fieldsOf(state)));
+    line.put("state", stateOf(name, fieldsOf(state, false)));
     write(line);
   }
 
@@ -119,12 +145,14 @@ public final class RaftTrace implements AutoCloseable {
 
   private Map<String, Object> stateOf(String server, Map<String, Object> fields) {
     Map<String, Object> plain = new HashMap<>();
-    fields.forEach((name, value) -> plain.put(plainName(name), value));
+    fields.forEach((name, value) -> plain.put(plainName(name), unwrapped(value)));
     Map<String, Object> found = new LinkedHashMap<>();
     for (String name : STATE) {
       Object value = plain.getOrDefault(plainName(name), plain.get(OTHERS.get(name)));
       if (value != null || plain.containsKey(plainName(name))) found.put(name, value);
     }
+    found.computeIfPresent("nextIndex", (name, indexes) -> byServer(indexes));
+    found.computeIfPresent("matchIndex", (name, indexes) -> byServer(indexes));
     if (!found.containsKey("log")) return found;
     Object snapshotIndex = found.getOrDefault("snapshotIndex", 0);
     int first = ((Number) snapshotIndex).intValue() + 1;
@@ -143,8 +171,16 @@ public final class RaftTrace implements AutoCloseable {
     return found;
   }
 
+  /** Names the items of a list that has one item for each server. */
+  private Object byServer(Object value) {
+    if (!(value instanceof List) || ((List<?>) value).size() != servers.size()) return value;
+    Map<Object, Object> named = new HashMap<>();
+    for (int i = 0; i < servers.size(); i++) named.put(servers.get(i), ((List<?>) value).get(i));
+    return named;
+  }
+
   private static Object message(Object message) {
-    Map<String, Object> fields = fieldsOf(message);
+    Map<String, Object> fields = fieldsOf(message, true);
     if (message instanceof Map || fields.containsKey("type")) return fields;
     fields.put("type", message.getClass().getSimpleName());
     return fields;
@@ -163,45 +199,85 @@ public final class RaftTrace implements AutoCloseable {
     }
   }
 
-  private static String json(Object value) {
-    if (value == null || value instanceof Boolean || value instanceof Number) {
-      return String.valueOf(value);
+  /** The content of a container of Java's library. An array or a buffer becomes a list. */
+  private static Object unwrapped(Object value) {
+    if (value instanceof Optional) return unwrapped(((Optional<?>) value).orElse(null));
+    if (value instanceof OptionalInt) return unwrapped(((OptionalInt) value).stream().boxed().findAny());
+    if (value instanceof OptionalLong) return unwrapped(((OptionalLong) value).stream().boxed().findAny());
+    if (value instanceof AtomicReference) return unwrapped(((AtomicReference<?>) value).get());
+    if (value instanceof AtomicBoolean) return ((AtomicBoolean) value).get();
+    if (value instanceof Date) return ((Date) value).getTime();
+    List<Object> items = new ArrayList<>();
+    if (value instanceof ByteBuffer) {
+      // From 0, because a state machine that reads the command moves the position.
+      for (int i = 0; i < ((ByteBuffer) value).limit(); i++) items.add(((ByteBuffer) value).get(i));
+    } else if (value != null && value.getClass().isArray()) {
+      for (int i = 0; i < Array.getLength(value); i++) items.add(Array.get(value, i));
+    } else return value;
+    return items;
+  }
+
+  private static boolean isText(Object value) {
+    return value instanceof CharSequence || value instanceof Character || value instanceof UUID
+        || value instanceof Path || value instanceof URI || value.getClass().getName().startsWith("java.time.");
+  }
+
+  private static String json(Object wrapped) {
+    Object value = unwrapped(wrapped);
+    if (value == null || value instanceof Boolean) return String.valueOf(value);
+    if (value instanceof Number) {
+      return Double.isFinite(((Number) value).doubleValue()) ? value.toString() : text(value.toString());
     }
     if (value instanceof Json) return ((Json) value).text;
     if (value instanceof Enum) return text(((Enum<?>) value).name());
-    if (value instanceof CharSequence || value instanceof Character) return text(value.toString());
+    if (isText(value)) return text(value.toString());
     List<String> parts = new ArrayList<>();
     if (value instanceof Iterable) {
       for (Object each : (Iterable<?>) value) parts.add(json(each));
+      if (value instanceof Set) parts.sort(null);
       return "[" + String.join(",", parts) + "]";
     }
-    if (value.getClass().isArray()) {
-      for (int i = 0; i < Array.getLength(value); i++) parts.add(json(Array.get(value, i)));
-      return "[" + String.join(",", parts) + "]";
-    }
-    fieldsOf(value).forEach((name, each) -> parts.add(text(name) + ":" + json(each)));
+    Map<String, Object> fields = fieldsOf(value, true);
+    boolean isOfRaft = fields.keySet().stream().anyMatch(name -> plainName(name).matches("term|voters"));
+    // Put("k") and Delete("k") are different commands.
+    if (!isOfRaft && !(value instanceof Map)) fields.put("class", value.getClass().getSimpleName());
+    fields.forEach((name, each) -> parts.add(text(name) + ":" + json(each)));
     return "{" + String.join(",", parts) + "}";
   }
 
-  /** The fields of an object, private ones too, or the entries of a map. */
-  private static Map<String, Object> fieldsOf(Object value) {
+  /**
+   * The fields of an object, private ones too, or the entries of a map.
+   *
+   * @param isWhole false for a server, which may extend a class such as Thread that hides its fields
+   */
+  private static Map<String, Object> fieldsOf(Object value, boolean isWhole) {
     Map<String, Object> fields = new TreeMap<>();
     if (value instanceof Map) {
       ((Map<?, ?>) value).forEach((name, each) -> fields.put(String.valueOf(name), each));
+      if (fields.size() < ((Map<?, ?>) value).size()) throw notWhole(value, null);
       return fields;
+    }
+    if (isWhole && (value.getClass().isSynthetic() || value.getClass().getName().startsWith("java."))) {
+      throw notWhole(value, null);
     }
     for (Class<?> type = value.getClass(); type != Object.class; type = type.getSuperclass()) {
       for (Field field : type.getDeclaredFields()) {
         if (Modifier.isStatic(field.getModifiers()) || field.isSynthetic()) continue;
         try {
           field.setAccessible(true);
+          if (isWhole && Modifier.isTransient(field.getModifiers())) continue;
           fields.putIfAbsent(field.getName(), field.get(value));
         } catch (IllegalAccessException | RuntimeException hidden) {
-          // A field that may not be read is left out, and is not checked.
+          if (isWhole) throw notWhole(value, hidden);
         }
       }
     }
     return fields;
+  }
+
+  private static IllegalArgumentException notWhole(Object value, Exception cause) {
+    String advice = " cannot be logged whole. Give the logger text, bytes or a map.";
+    return new IllegalArgumentException("A " + value.getClass().getName() + advice, cause);
   }
 
   private static String plainName(String name) {
@@ -212,20 +288,21 @@ public final class RaftTrace implements AutoCloseable {
     StringBuilder json = new StringBuilder("\"");
     for (char letter : value.toCharArray()) {
       if (letter == '"' || letter == '\\') json.append('\\').append(letter);
-      else if (letter < ' ') json.append(String.format("\\u%04x", (int) letter));
+      else if (letter < ' ' || Character.isSurrogate(letter)) json.append(String.format("\\u%04x", (int) letter));
       else json.append(letter);
     }
     return json.append('"').toString();
   }
 
   /** What is in the file, without a last line that a killed process did not finish: that is removed. */
-  private String wholeLines() throws IOException {
-    byte[] content = new byte[Math.toIntExact(file.length())];
-    file.readFully(content);
-    int end = content.length;
-    while (end > 0 && content[end - 1] != '\n') end--;
-    file.setLength(end);
-    file.seek(end);
-    return new String(content, 0, end, StandardCharsets.UTF_8);
+  private static String wholeLines(String path) throws IOException {
+    try (RandomAccessFile file = new RandomAccessFile(path, "rw")) {
+      byte[] content = new byte[Math.toIntExact(file.length())];
+      file.readFully(content);
+      int end = content.length;
+      while (end > 0 && content[end - 1] != '\n') end--;
+      if (end < content.length) file.setLength(end);
+      return new String(content, 0, end, StandardCharsets.UTF_8);
+    }
   }
 }

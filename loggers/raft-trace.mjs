@@ -16,6 +16,9 @@
 //
 // If the servers do not begin with an empty log, call trace.initial("n1", this) before the first call.
 //
+// A value that cannot be written whole throws a TypeError. An instance of a class equals a plain object
+// with the same fields, so give each kind of command a field that names it.
+//
 // Copy this file; it needs nothing but Node.js.
 import { closeSync, existsSync, openSync, readFileSync, truncateSync, writeSync } from "node:fs";
 
@@ -33,6 +36,7 @@ const OTHERS = new Map([
 
 export class RaftTrace {
   #file;
+  #servers;
   /** @type {Map<string, { first: number, entries: string[] }>} */
   #logs = new Map();
   /** @type {Set<string>} */
@@ -40,53 +44,51 @@ export class RaftTrace {
 
   /**
    * Opens a file. In one that is there a new run begins, or the same execution continues.
-   *
-   * @param {string} path
-   * @param {{ servers: readonly unknown[], execution?: string | undefined }} options `execution` names the run. It
-   *   joins the files of all servers, where each writes its own, and a process that comes back after a
-   *   crash continues it. Give each run another one.
+   * `execution` names the run. It joins the files of all servers, where each writes its own, and a
+   * process that comes back after a crash continues it. Give each run another one. Other options,
+   * such as `voters`, go into the header.
    */
-  constructor(path, { servers, execution }) {
-    const header = { format: "lockstep-raft-handlers", version: 1, servers, execution };
-    const goesOn = wholeLines(path).includes(`${jsonOf(header)}\n`) && execution !== undefined;
+  constructor(
+    /** @type {string} */ path,
+    /** @type {{ servers: readonly unknown[], execution?: string | undefined, [more: string]: unknown }} */ options,
+  ) {
+    const { servers, execution, ...more } = options;
+    const header = { format: "lockstep-raft-handlers", version: 1, servers, execution, ...more };
+    const lines = wholeLines(path);
+    const start = execution === undefined ? -1 : lines.indexOf(`${jsonOf(header)}\n`);
     this.#file = openSync(path, "a");
-    if (goesOn) this.#restarted = new Set(servers.map(String));
-    else this.#write(header);
+    this.#servers = servers.map(String);
+    if (start < 0) this.#write(header);
+    for (const server of start < 0 ? [] : this.#servers) {
+      const names = [server, jsonOf(server)];
+      if (names.some((name) => lines.includes(`{"server":${name},`, start))) this.restarted(server);
+    }
   }
 
-  /**
-   * Logs a server's first state. After a restart of the process it logs nothing.
-   *
-   * @param {string | number} server
-   * @param {object} state
-   */
-  initial(server, state) {
+  /** Logs a server's first state. After a restart of the process it logs nothing. */
+  initial(/** @type {string | number} */ server, /** @type {object} */ state) {
     if (this.#restarted.has(String(server))) return;
     this.#write({ server, initial: true, state: this.#stateOf(String(server), state) });
   }
 
   /**
-   * Logs one call of a handler: what came in, the state afterwards, and what it sends.
-   *
-   * @param {string | number} server
-   * @param {object} state
-   * @param {{ received?: object | null, sent?: readonly object[], applied?: readonly unknown[] }}
-   *   [events] `applied` are the entries, or their commands, that the call gave to the state machine,
-   *   in order
+   * Logs one call of a handler: what came in, the state afterwards, and what it sends. `applied` are
+   * the entries, or their commands, that the call gave to the state machine, in order.
    */
-  call(server, state, { received, sent = [], applied } = {}) {
+  call(
+    /** @type {string | number} */ server,
+    /** @type {object} */ state,
+    /** @type {{ received?: object | null | undefined, sent?: readonly object[], applied?: readonly unknown[] }} */ events = {},
+  ) {
+    const { received, sent = [], applied } = events;
     const restarted = this.#restarted.delete(String(server)) || undefined;
     const messages = { received: received ?? undefined, sent: sent.length > 0 ? sent : undefined };
     const its = this.#stateOf(String(server), state);
     this.#write({ server, restarted, ...messages, applied, state: its });
   }
 
-  /**
-   * Says that a server restarts from its storage within the same process, as in a test.
-   *
-   * @param {string | number} server
-   */
-  restarted(server) {
+  /** Says that a server restarts from its storage within the same process, as in a test. */
+  restarted(/** @type {string | number} */ server) {
     this.#restarted.add(String(server));
   }
 
@@ -95,65 +97,113 @@ export class RaftTrace {
     closeSync(this.#file);
   }
 
-  /**
-   * @param {string} server
-   * @param {object} state
-   */
-  #stateOf(server, state) {
-    /** @type {Record<string, any>} */
-    const found = {};
-    for (const [key, value] of Object.entries(state)) {
+  #stateOf(/** @type {string} */ server, /** @type {object} */ state) {
+    const found = new Map();
+    const keys = [...Object.keys(state), ...gettersOf(state)];
+    for (const key of keys) {
       const name = STATE.get(plainName(key));
-      if (name !== undefined) found[name] = value;
+      if (name !== undefined) found.set(name, Reflect.get(state, key));
     }
-    for (const [key, value] of Object.entries(state)) {
+    for (const key of keys) {
       const name = OTHERS.get(plainName(key));
-      if (name !== undefined && typeof value !== "object") found[name] ??= value;
+      if (name === undefined || found.has(name)) continue;
+      const value = Reflect.get(state, key);
+      if (value !== Object(value)) found.set(name, value);
     }
-    if (found.log !== undefined) {
-      const first = Number(found.snapshotIndex ?? 0) + 1;
-      const entries = found.log.map(jsonOf);
+    if (found.size === 0)
+      throw new TypeError("The state shows no field of Raft. Add getters for private fields.");
+    if (found.has("votedFor")) found.set("votedFor", found.get("votedFor") ?? null);
+    for (const name of ["nextIndex", "matchIndex"]) {
+      const indexes = found.get(name);
+      if (!Array.isArray(indexes) || ![0, this.#servers.length].includes(indexes.length)) continue;
+      found.set(name, new Map(Array.from(indexes, (index, at) => [this.#servers[at], index])));
+    }
+    if (found.get("log") !== undefined) {
+      const first = Number(found.get("snapshotIndex") ?? 0) + 1;
+      const log = [...found.get("log")];
+      const entries = log.map(jsonOf);
       const before = this.#logs.get(server);
       const known = before?.first === first ? before.entries : [];
       let same = 0;
       while (same < entries.length && entries[same] === known[same]) same++;
       this.#logs.set(server, { first, entries });
-      found.log = [first + same, found.log.slice(same)];
+      found.set("log", [first + same, log.slice(same)]);
     }
     return found;
   }
 
-  /** @param {object} line */
-  #write(line) {
+  #write(/** @type {object} */ line) {
     writeSync(this.#file, `${jsonOf(line)}\n`);
   }
 }
 
-/** @param {string} name */
-function plainName(name) {
+function plainName(/** @type {string} */ name) {
   return name.replace(/[^A-Za-z]/g, "").toLowerCase();
 }
 
-/**
- * JSON that has maps, sets and large integers as well.
- *
- * @param {unknown} value
- * @returns {string}
- */
-function jsonOf(value) {
-  return JSON.stringify(value, (_key, each) => {
-    if (each instanceof Map) return Object.fromEntries(each);
-    if (each instanceof Set) return [...each];
-    return typeof each === "bigint" ? Number(each) : each;
-  });
+/** The prototypes of a value's class and of its base classes, without that of Object. */
+function prototypesOf(/** @type {object} */ value) {
+  const all = [];
+  for (let each = Object.getPrototypeOf(value); each; each = Object.getPrototypeOf(each))
+    all.push(each);
+  return all.slice(0, -1);
 }
 
-/**
- * What is in a file, without a last line that a killed process did not finish: that is removed.
- *
- * @param {string} path
- */
-function wholeLines(path) {
+function gettersOf(/** @type {object} */ value) {
+  return prototypesOf(value)
+    .flatMap((prototype) => Object.entries(Object.getOwnPropertyDescriptors(prototype)))
+    .flatMap(([name, { get }]) => (get === undefined ? [] : [name]));
+}
+
+function jsonOf(/** @type {unknown} */ value) {
+  return JSON.stringify(value, (_key, each) => whole(each));
+}
+
+/** A value of which JSON loses nothing. */
+function whole(/** @type {unknown} */ value) {
+  if (typeof value === "bigint")
+    return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
+  if (typeof value === "number" && !Number.isFinite(value)) return String(value);
+  if (typeof value === "function" || typeof value === "symbol") throw notWhole(typeof value);
+  if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
+  if (value instanceof Set) return [...value];
+  if (value instanceof RegExp) return String(value);
+  if (value instanceof ArrayBuffer) return Buffer.from(value).toJSON();
+  if (ArrayBuffer.isView(value))
+    return Buffer.from(value.buffer, value.byteOffset, value.byteLength).toJSON();
+  if (value instanceof Map) {
+    const fields = Object.fromEntries(value);
+    const hasNames = [...value.keys()].every((key) => key !== Object(key));
+    return hasNames && Object.keys(fields).length === value.size ? fields : [...value];
+  }
+  return prototypesOf(value).length === 0 ? value : fieldsOf(value);
+}
+
+/** The fields of an instance of a class. Each private field needs a getter of its name. */
+function fieldsOf(/** @type {object} */ value) {
+  const { name } = value.constructor;
+  const source = prototypesOf(value)
+    .map((each) => String(each.constructor))
+    .join();
+  const hidden = source.match(/(?<=this\.#)\w+\b(?!\()/g) ?? [];
+  const getters = gettersOf(value);
+  if (source.includes("[native code]") || hidden.some((key) => !getters.includes(key)))
+    throw notWhole(name);
+  const own = Object.keys(value);
+  const keys = own.length === 0 ? getters : [...own, ...hidden];
+  return keys.length === 0
+    ? name
+    : Object.fromEntries(keys.map((key) => [key, Reflect.get(value, key)]));
+}
+
+function notWhole(/** @type {string} */ kind) {
+  return new TypeError(
+    `A ${kind} cannot be logged whole. Give the logger text, bytes or an object with toJSON.`,
+  );
+}
+
+/** What is in a file, without a last line that a killed process did not finish: that is removed. */
+function wholeLines(/** @type {string} */ path) {
   const content = existsSync(path) ? readFileSync(path) : Buffer.alloc(0);
   const end = content.lastIndexOf("\n") + 1;
   if (end < content.length) truncateSync(path, end);

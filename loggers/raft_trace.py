@@ -16,12 +16,21 @@ Figure 2. A log is a list of entries with term and command.
 
 If the servers do not begin with an empty log, call trace.initial("n1", self) before the first call.
 
+A value that cannot be written whole raises a TypeError.
+
 Copy this file; it needs nothing but Python 3.8.
 """
 
+import collections.abc
+import datetime
 import enum
 import json
+import math
+import numbers
+import pathlib
 import threading
+import types
+import uuid
 
 STATE = (
     "currentTerm votedFor role log commitIndex lastApplied "
@@ -29,30 +38,38 @@ STATE = (
 ).split()
 # What many programs call them.
 OTHERS = {"currentTerm": "term", "votedFor": "vote", "role": "state"}
+# Values whose text is all of them.
+AS_TEXT = (numbers.Number, uuid.UUID, datetime.date, datetime.time, datetime.timedelta, pathlib.PurePath)
 
 
 class RaftTrace:
-    def __init__(self, path, servers, execution=None):
+    def __init__(self, path, servers, execution=None, **more):
         """Opens a file. In one that is there a new run begins, or the same execution continues.
 
         execution: names the run. It joins the files of all servers, where each writes its own, and a
         process that comes back after a crash continues it. Give each run another one.
+        more: other fields of the header, such as voters.
         """
         self._lock = threading.Lock()
         self._logs = {}
-        header = {"format": "lockstep-raft-handlers", "version": 1, "servers": list(servers)}
+        self._servers = _plain(list(servers))
+        header = {"format": "lockstep-raft-handlers", "version": 1, "servers": self._servers, **_plain(more)}
         header.update({"execution": execution} if execution else {})
         self._file = open(path, "a+b", buffering=0)
-        goes_on = _json_line(header) in _whole_lines(self._file) and "execution" in header
-        self._restarted = set(map(str, servers)) if goes_on else set()
-        if not goes_on:
+        _, known, calls = _whole_lines(self._file).partition(_json_line(header))
+        self._restarted = set()
+        if known and execution:
+            for server in self._servers:
+                if any(_json_line({"server": name})[:-2] + b"," in calls for name in (server, str(server))):
+                    self._restarted.add(str(server))
+        else:
             self._write(header)
 
     def initial(self, server, state):
         """Logs a server's first state. After a restart of the process it logs nothing."""
         with self._lock:
             if str(server) not in self._restarted:
-                self._write({"server": server, "initial": True, "state": self._state(str(server), state)})
+                self._write({"server": _plain(server), "initial": True, "state": self._state(str(server), state)})
 
     def call(self, server, state, received=None, sent=(), applied=None):
         """Logs one call of a handler: what came in, the state afterwards, and what it sends.
@@ -60,7 +77,7 @@ class RaftTrace:
         applied: the entries, or their commands, that the call gave to the state machine, in order.
         """
         with self._lock:
-            line = {"server": server}
+            line = {"server": _plain(server)}
             if str(server) in self._restarted:
                 self._restarted.discard(str(server))
                 line["restarted"] = True
@@ -79,11 +96,14 @@ class RaftTrace:
             self._restarted.add(str(server))
 
     def _state(self, server, state):
-        fields = _fields(state)
+        fields = _state_fields(state)
         for name, other in OTHERS.items():
             if isinstance(fields.get(other), (int, str, enum.Enum)):
                 fields.setdefault(_key(name), fields[other])
         found = {name: _plain(fields[_key(name)]) for name in STATE if _key(name) in fields}
+        for name in ("nextIndex", "matchIndex"):
+            if isinstance(found.get(name), list) and len(found[name]) in (0, len(self._servers)):
+                found[name] = dict(zip(map(str, self._servers), found[name]))
         if "log" in found:
             first = found.get("snapshotIndex", 0) + 1
             log = found["log"]
@@ -109,33 +129,57 @@ def _key(name):
     return name.replace("_", "").lower()
 
 
-def _fields(value):
-    """The fields of a dict or an object, by their names without case and underscores."""
-    if isinstance(value, dict):
-        fields = value
-    elif hasattr(value, "_asdict"):
-        fields = value._asdict()
-    else:
-        fields = vars(value)
-    return {_key(str(name)): each for name, each in fields.items()}
+_WANTED = {*map(_key, STATE), *OTHERS.values()}
+
+
+def _state_fields(state):
+    """The state in a dict or an object, properties too, by names without case and underscores."""
+    if isinstance(state, collections.abc.Mapping):
+        return {_key(str(name)): each for name, each in state.items()}
+    names = [name for name in dir(state) if _key(name) in _WANTED and hasattr(state, name)]
+    return {_key(name): getattr(state, name) for name in names if not callable(getattr(state, name))}
 
 
 def _plain(value):
-    """The value as JSON has it."""
-    if value is None or isinstance(value, (bool, int, float, str)) and not isinstance(value, enum.Enum):
-        return value
+    """The whole value as JSON has it."""
     if isinstance(value, enum.Enum):
-        return value.name
-    if isinstance(value, bytes):
+        return value.name or value.value
+    if value is None or isinstance(value, (int, str)) or isinstance(value, float) and math.isfinite(value):
+        return value
+    if isinstance(value, AS_TEXT):
+        return str(value)
+    if isinstance(value, (bytes, bytearray, memoryview)):
         return value.hex()
-    if isinstance(value, dict):
-        return {str(name): _plain(each) for name, each in value.items()}
-    if isinstance(value, (set, frozenset)):
+    if isinstance(value, collections.abc.Mapping):
+        plain = {str(_plain(name)): _plain(each) for name, each in value.items()}
+        if len(plain) < len(value):
+            raise TypeError(f"Two keys of {value!r} have the same text. Use keys of one type.")
+        return plain
+    if isinstance(value, collections.abc.Set):
         return sorted(map(_plain, value), key=str)
-    if isinstance(value, (list, tuple)) and not hasattr(value, "_asdict"):
+    if isinstance(value, (collections.abc.Sequence, collections.abc.ValuesView)) and not hasattr(value, "_asdict"):
         return [_plain(each) for each in value]
-    fields = value._asdict() if hasattr(value, "_asdict") else vars(value)
-    return {name: _plain(each) for name, each in fields.items() if not name.startswith("_")}
+    fields = _attributes(value)
+    if not {"term", "voters"} & set(map(_key, fields)):
+        # Put("k") and Delete("k") are different commands.
+        return {"class": type(value).__name__, **_plain(fields)}
+    # A private field of an entry or a message is local, unless a property shows it or it is the only content.
+    shown = {name: each for name, each in fields.items() if name[0] != "_" or hasattr(value, name.lstrip("_"))}
+    return _plain(shown if set(map(_key, shown)) - {"term", "index"} else fields)
+
+
+def _attributes(value):
+    if hasattr(value, "_asdict"):
+        return value._asdict()
+    kinds = type(value).__mro__[:-1]
+    # A class that is written in C keeps its content where Python cannot see it.
+    is_hidden = any(isinstance(vars(kind).get("__new__"), types.BuiltinFunctionType) for kind in kinds)
+    has_fields = hasattr(value, "__dict__") or hasattr(value, "__slots__")
+    if not has_fields or is_hidden and not isinstance(value, types.SimpleNamespace):
+        raise TypeError(f"A {type(value).__name__} cannot be logged whole. Give the logger text, bytes or a dict.")
+    slots = [name for kind in kinds for name, each in vars(kind).items() if isinstance(each, types.MemberDescriptorType)]
+    filled = {name: getattr(value, name) for name in slots if not name.endswith("__") and hasattr(value, name)}
+    return {**filled, **getattr(value, "__dict__", {})}
 
 
 def _message(message):
@@ -149,5 +193,6 @@ def _whole_lines(file):
     file.seek(0)
     lines = file.read()
     end = lines.rfind(b"\n") + 1
-    file.truncate(end)
+    if end < len(lines):
+        file.truncate(end)
     return lines[:end]

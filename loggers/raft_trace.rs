@@ -16,7 +16,7 @@
 
 use std::collections::{HashMap, HashSet};
 use std::fs::{File, OpenOptions};
-use std::io::{self, Read, Seek, SeekFrom, Write};
+use std::io::{self, Read, Write};
 
 /// A log entry; without a command it is a leader's empty one.
 #[derive(Clone, Debug, PartialEq)]
@@ -80,15 +80,16 @@ impl RaftTrace {
     /// `execution` names the run. It joins the files of all servers, where each writes its own, and a
     /// process that comes back after a crash continues it. Give each run another one.
     pub fn open(path: &str, servers: &[&str], execution: Option<&str>) -> io::Result<RaftTrace> {
-        let mut file = OpenOptions::new().read(true).write(true).create(true).truncate(false).open(path)?;
+        let mut file = OpenOptions::new().read(true).append(true).create(true).open(path)?;
         let names = list(servers.iter().map(|server| text(server)));
         let run = execution.map_or(String::new(), |name| format!(",\"execution\":{}", text(name)));
         let header = format!("{{\"format\":\"lockstep-raft-handlers\",\"version\":1,\"servers\":{names}{run}}}\n");
-        let lines = whole_lines(&mut file)?;
-        let goes_on = execution.is_some() && lines.windows(header.len()).any(|part| part == header.as_bytes());
+        let lines = whole_lines(&mut file, path)?;
+        let lines = String::from_utf8_lossy(&lines);
         let mut trace = RaftTrace { file, logs: HashMap::new(), restarted: HashSet::new() };
-        if goes_on {
-            trace.restarted = servers.iter().map(|server| server.to_string()).collect();
+        if let Some((_, calls)) = execution.and(lines.split_once(&header)) {
+            let has_calls = |server: &String| calls.contains(&format!("{{\"server\":{},", text(server)));
+            trace.restarted = servers.iter().map(|server| server.to_string()).filter(has_calls).collect();
         } else {
             trace.file.write_all(header.as_bytes())?;
         }
@@ -214,11 +215,14 @@ fn text(value: &str) -> String {
 }
 
 /// What is in a file, without a last line that a killed process did not finish: that is removed.
-fn whole_lines(file: &mut File) -> io::Result<Vec<u8>> {
+fn whole_lines(file: &mut File, path: &str) -> io::Result<Vec<u8>> {
     let mut lines = Vec::new();
     file.read_to_end(&mut lines)?;
-    lines.truncate(lines.iter().rposition(|&byte| byte == b'\n').map_or(0, |newline| newline + 1));
-    file.set_len(lines.len() as u64)?;
-    file.seek(SeekFrom::End(0))?;
+    let end = lines.iter().rposition(|&byte| byte == b'\n').map_or(0, |newline| newline + 1);
+    if end < lines.len() {
+        // On Windows a file that is open for appending cannot be cut.
+        OpenOptions::new().write(true).open(path)?.set_len(end as u64)?;
+        lines.truncate(end);
+    }
     Ok(lines)
 }

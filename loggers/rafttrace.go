@@ -11,57 +11,64 @@
 //	}
 //
 // Call it at the end of each handler, under the lock that guards the server's state, and before the
-// messages leave. Messages and entries may be any structs with exported fields, named as in the
+// messages leave. Messages and entries may be structs or maps, with fields named as in the
 // paper's Figure 2. If the servers do not begin with an empty log, call Initial before the first Call.
-// Copy this file; it needs nothing but Go's library.
+// A value that cannot be written whole is an error; the tag `json:"-"` leaves a field out.
+// Copy this file; it needs nothing but Go 1.15.
 package rafttrace
 
 import (
 	"bytes"
+	"encoding"
 	"encoding/json"
 	"fmt"
-	"io"
+	"io/ioutil"
+	"math"
 	"os"
 	"reflect"
+	"strings"
 	"sync"
+	"unicode/utf8"
+	"unsafe"
 )
 
 // State is a server's state after a call. Fields that are left at nil are not checked.
 type State struct {
-	CurrentTerm any `json:"currentTerm"`
-	VotedFor    any `json:"votedFor"` // nil, "" or -1 for nobody
-	Role        any `json:"role"`     // "Follower", "Candidate" or "Leader"
-	CommitIndex any `json:"commitIndex,omitempty"`
-	LastApplied any `json:"lastApplied,omitempty"`
+	CurrentTerm interface{} `json:"currentTerm"`
+	VotedFor    interface{} `json:"votedFor"` // nil, "" or -1 for nobody
+	Role        interface{} `json:"role"`     // "Follower", "Candidate" or "Leader", or a type whose String gives that
+	CommitIndex interface{} `json:"commitIndex,omitempty"`
+	LastApplied interface{} `json:"lastApplied,omitempty"`
 	// Log is a slice of structs with Term and Command: the first entry has index 1, or the one
 	// behind SnapshotIndex. If your indexes begin at 0, leave them so: the check sees it.
-	Log           any `json:"-"`
-	SnapshotIndex int `json:"snapshotIndex,omitempty"`
-	SnapshotTerm  int `json:"snapshotTerm,omitempty"`
-	VotesGranted  any `json:"votesGranted,omitempty"` // a slice of servers, or a map to bool
-	NextIndex     any `json:"nextIndex,omitempty"`    // a map from the peers, of a leader
-	MatchIndex    any `json:"matchIndex,omitempty"`
+	Log           interface{} `json:"-"`
+	SnapshotIndex int         `json:"snapshotIndex,omitempty"`
+	SnapshotTerm  int         `json:"snapshotTerm,omitempty"`
+	VotesGranted  interface{} `json:"votesGranted,omitempty"` // a slice of servers, or a map to bool
+	NextIndex     interface{} `json:"nextIndex,omitempty"`    // of a leader: a map by peer, or a slice in the order of the servers
+	MatchIndex    interface{} `json:"matchIndex,omitempty"`
 }
 
 // Message is one that a handler received or sends, or what it applied.
 type Message struct {
 	end, peer string
-	content   any
+	content   interface{}
 }
 
 // From is a message that came from a peer.
-func From(peer, content any) Message { return Message{"from", fmt.Sprint(peer), content} }
+func From(peer, content interface{}) Message { return Message{"from", fmt.Sprint(peer), content} }
 
 // To is a message for a peer.
-func To(peer, content any) Message { return Message{"to", fmt.Sprint(peer), content} }
+func To(peer, content interface{}) Message { return Message{"to", fmt.Sprint(peer), content} }
 
 // Applied is what the call gave to the state machine: a slice of entries or of their commands.
-func Applied(entries any) Message { return Message{end: "applied", content: entries} }
+func Applied(entries interface{}) Message { return Message{end: "applied", content: entries} }
 
 // Trace is the file that calls are logged to.
 type Trace struct {
 	mutex     sync.Mutex
 	file      *os.File
+	servers   []string
 	logs      map[string]loggedLog
 	restarted map[string]bool
 }
@@ -71,18 +78,26 @@ type loggedLog struct {
 	entries []json.RawMessage
 }
 
+// Header has more fields for the first line, such as "voters".
+type Header map[string]interface{}
+
 // Open opens a file. In one that is there a new run begins, or the same execution continues.
 // The execution names the run; it may be empty. It joins the files of all servers, where each
 // writes its own, and a process that comes back after a crash continues it. Give each run another one.
-func Open(path string, servers []string, execution string) (*Trace, error) {
-	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o644)
+func Open(path string, servers []string, execution string, more ...Header) (*Trace, error) {
+	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o644)
 	if err != nil {
 		return nil, err
 	}
-	trace := &Trace{file: file, logs: map[string]loggedLog{}, restarted: map[string]bool{}}
-	header := map[string]any{"format": "lockstep-raft-handlers", "version": 1, "servers": servers}
+	trace := &Trace{file: file, servers: servers, logs: map[string]loggedLog{}, restarted: map[string]bool{}}
+	header := map[string]interface{}{"format": "lockstep-raft-handlers", "version": 1, "servers": servers}
 	if execution != "" {
 		header["execution"] = execution
+	}
+	for _, fields := range more {
+		for name, value := range fields {
+			header[name] = value
+		}
 	}
 	line, err := json.Marshal(header)
 	if err != nil {
@@ -92,17 +107,19 @@ func Open(path string, servers []string, execution string) (*Trace, error) {
 	if err != nil {
 		return nil, err
 	}
-	if execution == "" || !bytes.Contains(lines, append(line, '\n')) {
+	start := bytes.Index(lines, append(line, '\n'))
+	if execution == "" || start < 0 {
 		return trace, trace.write(header)
 	}
 	for _, server := range servers {
-		trace.restarted[server] = true
+		name, _ := json.Marshal(server)
+		trace.restarted[server] = bytes.Contains(lines[start:], []byte(`"server":`+string(name)+","))
 	}
 	return trace, nil
 }
 
 // Initial logs a server's first state. After a restart of the process it logs nothing.
-func (t *Trace) Initial(server any, state State) error {
+func (t *Trace) Initial(server interface{}, state State) error {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
 	name := fmt.Sprint(server)
@@ -111,38 +128,40 @@ func (t *Trace) Initial(server any, state State) error {
 	}
 	fields, err := t.stateOf(name, state)
 	if err != nil {
-		return err
+		return t.refuse(name, err)
 	}
-	return t.write(map[string]any{"server": name, "initial": true, "state": fields})
+	return t.write(map[string]interface{}{"server": name, "initial": true, "state": fields})
 }
 
 // Call logs one call of a handler: the state afterwards, the message that came in, if there was one,
 // and those that it sends.
-func (t *Trace) Call(server any, state State, messages ...Message) error {
+func (t *Trace) Call(server interface{}, state State, messages ...Message) error {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
 	name := fmt.Sprint(server)
 	fields, err := t.stateOf(name, state)
 	if err != nil {
-		return err
+		return t.refuse(name, err)
 	}
-	line := map[string]any{"server": name, "state": fields}
+	line := map[string]interface{}{"server": name, "state": fields}
 	if t.restarted[name] {
 		delete(t.restarted, name)
 		line["restarted"] = true
 	}
-	var sent []any
+	var sent []interface{}
 	for _, message := range messages {
 		if message.end == "applied" {
-			line["applied"] = message.content
-			if reflect.ValueOf(message.content).Len() == 0 {
-				line["applied"] = []any{}
+			if line["applied"], err = plain(reflect.ValueOf(message.content), 0); err != nil {
+				return t.refuse(name, err)
+			}
+			if line["applied"] == nil {
+				line["applied"] = []interface{}{}
 			}
 			continue
 		}
 		content, err := fieldsOf(message.content)
 		if err != nil {
-			return err
+			return t.refuse(name, err)
 		}
 		content[message.end] = message.peer
 		if message.end == "from" {
@@ -158,7 +177,7 @@ func (t *Trace) Call(server any, state State, messages ...Message) error {
 }
 
 // Restarted says that a server restarts from its storage within the same process, as in a test.
-func (t *Trace) Restarted(server any) {
+func (t *Trace) Restarted(server interface{}) {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
 	t.restarted[fmt.Sprint(server)] = true
@@ -167,7 +186,33 @@ func (t *Trace) Restarted(server any) {
 // Close ends the file.
 func (t *Trace) Close() error { return t.file.Close() }
 
-func (t *Trace) stateOf(server string, state State) (map[string]any, error) {
+// refuse writes a line that the check rejects, so that an ignored error cannot end in a pass.
+func (t *Trace) refuse(server string, err error) error {
+	_ = t.write(map[string]interface{}{"server": server, "state": err.Error()})
+	return err
+}
+
+// byServer names the items of a slice that has one item for each server.
+func (t *Trace) byServer(value interface{}) interface{} {
+	items := reflect.ValueOf(value)
+	if items.Kind() != reflect.Slice && items.Kind() != reflect.Array || items.Len() != 0 && items.Len() != len(t.servers) {
+		return value
+	}
+	named := map[string]interface{}{}
+	for i := 0; i < items.Len(); i++ {
+		named[t.servers[i]] = items.Index(i).Interface()
+	}
+	return named
+}
+
+func (t *Trace) stateOf(server string, state State) (map[string]interface{}, error) {
+	if role, isNamed := state.Role.(fmt.Stringer); isNamed {
+		state.Role = role.String()
+	}
+	if votes, isByServer := state.VotesGranted.([]bool); isByServer {
+		state.VotesGranted = t.byServer(votes)
+	}
+	state.NextIndex, state.MatchIndex = t.byServer(state.NextIndex), t.byServer(state.MatchIndex)
 	fields, err := fieldsOf(state)
 	if err != nil || state.Log == nil {
 		return fields, err
@@ -175,7 +220,11 @@ func (t *Trace) stateOf(server string, state State) (map[string]any, error) {
 	slice := reflect.ValueOf(state.Log)
 	log := loggedLog{first: state.SnapshotIndex + 1, entries: make([]json.RawMessage, slice.Len())}
 	for i := range log.entries {
-		if log.entries[i], err = json.Marshal(slice.Index(i).Interface()); err != nil {
+		entry, err := plain(slice.Index(i), 0)
+		if err != nil {
+			return nil, err
+		}
+		if log.entries[i], err = json.Marshal(entry); err != nil {
 			return nil, err
 		}
 	}
@@ -185,11 +234,11 @@ func (t *Trace) stateOf(server string, state State) (map[string]any, error) {
 		same++
 	}
 	t.logs[server] = log
-	fields["log"] = []any{log.first + same, log.entries[same:]}
+	fields["log"] = []interface{}{log.first + same, log.entries[same:]}
 	return fields, nil
 }
 
-func (t *Trace) write(line any) error {
+func (t *Trace) write(line interface{}) error {
 	text, err := json.Marshal(line)
 	if err == nil {
 		_, err = t.file.Write(append(text, '\n'))
@@ -197,28 +246,114 @@ func (t *Trace) write(line any) error {
 	return err
 }
 
-func fieldsOf(value any) (map[string]any, error) {
-	text, err := json.Marshal(value)
+func fieldsOf(value interface{}) (map[string]interface{}, error) {
+	whole, err := plain(reflect.ValueOf(value), 0)
 	if err != nil {
 		return nil, err
 	}
-	fields := map[string]any{}
+	if fields, isObject := whole.(map[string]interface{}); isObject {
+		delete(fields, "$type")
+		return fields, nil
+	}
+	if whole == nil {
+		return nil, fmt.Errorf("a message is nil: leave it out")
+	}
+	text, err := json.Marshal(whole)
+	if err != nil {
+		return nil, err
+	}
+	fields := map[string]interface{}{}
 	decoder := json.NewDecoder(bytes.NewReader(text))
 	decoder.UseNumber()
 	return fields, decoder.Decode(&fields)
 }
 
+// plain gives a value of which encoding/json loses nothing.
+func plain(value reflect.Value, depth int) (whole interface{}, err error) {
+	kind := value.Kind()
+	mayBeNil := kind == reflect.Ptr || kind == reflect.Interface || kind == reflect.Slice || kind == reflect.Map
+	if kind == reflect.Invalid || mayBeNil && value.IsNil() {
+		return nil, nil
+	}
+	if depth > 100 || kind == reflect.Chan || kind == reflect.Func || kind == reflect.UnsafePointer {
+		return nil, fmt.Errorf("a %s cannot be logged whole: give the logger text or bytes, or tag the field `json:\"-\"`", value.Type())
+	}
+	copied := reflect.New(value.Type())
+	copied.Elem().Set(value)
+	switch own := copied.Interface().(type) {
+	case json.Marshaler, encoding.TextMarshaler, *[]byte:
+		return own, nil
+	}
+	switch kind {
+	case reflect.Ptr, reflect.Interface:
+		return plain(value.Elem(), depth+1)
+	case reflect.String:
+		if !utf8.ValidString(value.String()) {
+			return []byte(value.String()), nil
+		}
+	case reflect.Float32, reflect.Float64:
+		if math.IsInf(value.Float(), 0) || math.IsNaN(value.Float()) {
+			return fmt.Sprint(value.Float()), nil
+		}
+	case reflect.Slice, reflect.Array:
+		items := make([]interface{}, value.Len())
+		for i := 0; i < len(items) && err == nil; i++ {
+			items[i], err = plain(value.Index(i), depth+1)
+		}
+		return items, err
+	case reflect.Map:
+		fields := map[string]interface{}{}
+		for each := value.MapRange(); err == nil && each.Next(); {
+			fields[fmt.Sprint(each.Key())], err = plain(each.Value(), depth+1)
+		}
+		if err == nil && len(fields) < value.Len() {
+			err = fmt.Errorf("two keys of a %s have the same text: use keys of one type", value.Type())
+		}
+		return fields, err
+	case reflect.Struct:
+		// Put{"k"} and Delete{"k"} are different commands.
+		fields := map[string]interface{}{"$type": value.Type().Name()}
+		return fields, addFields(fields, copied.Elem(), depth)
+	}
+	return value.Interface(), nil
+}
+
+// addFields adds the fields of a struct, unexported ones too, under the names of their json tags.
+func addFields(fields map[string]interface{}, value reflect.Value, depth int) (err error) {
+	isProtobuf := value.Addr().MethodByName("ProtoReflect").IsValid()
+	for i := 0; i < value.NumField() && err == nil; i++ {
+		field := value.Type().Field(i)
+		each := reflect.NewAt(field.Type, unsafe.Pointer(value.Field(i).UnsafeAddr())).Elem()
+		tag := field.Tag.Get("json")
+		name := strings.Split(tag, ",")[0]
+		if name == "" {
+			name = field.Name
+		}
+		if strings.EqualFold(name, "term") || strings.EqualFold(name, "voters") {
+			delete(fields, "$type")
+		}
+		isEmpty := each.IsZero() || (each.Kind() == reflect.Slice || each.Kind() == reflect.Map) && each.Len() == 0
+		switch {
+		case tag == "-", isEmpty && strings.Contains(tag, ",omit"), isProtobuf && field.PkgPath != "":
+		case field.Anonymous && tag == "" && reflect.Indirect(each).Kind() == reflect.Struct:
+			err = addFields(fields, reflect.Indirect(each), depth+1)
+		default:
+			fields[name], err = plain(each, depth+1)
+		}
+	}
+	return err
+}
+
 // wholeLines gives what is in a file, without a last line that a killed process did not finish: that
 // is removed.
 func wholeLines(file *os.File) ([]byte, error) {
-	lines, err := io.ReadAll(file)
+	lines, err := ioutil.ReadAll(file)
 	if err != nil {
 		return nil, err
 	}
 	end := bytes.LastIndexByte(lines, '\n') + 1
-	if err := file.Truncate(int64(end)); err != nil {
-		return nil, err
+	if end < len(lines) {
+		err = os.Truncate(file.Name(), int64(end))
 	}
-	_, err = file.Seek(int64(end), io.SeekStart)
 	return lines[:end], err
 }

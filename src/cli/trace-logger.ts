@@ -13,7 +13,14 @@ const FILES: Readonly<Record<string, string>> = {
   rust: "raft_trace.rs",
   java: "RaftTrace.java",
   javascript: "raft-trace.mjs",
+  typescript: "raft-trace.ts",
 };
+
+/** The logger for TypeScript is that for JavaScript, with its types moved out of the comments. */
+function loggerText(file: string): string {
+  if (!file.endsWith(".ts")) return readFileSync(join(packageFolder(), "loggers", file), "utf8");
+  return loggerText("raft-trace.mjs").replace(/\/\*\* @type \{(.+?)\} \*\/\s+(#?\w+)/g, "$2: $1");
+}
 
 const HELP = `Prints a logger to copy into your Raft: one file, which needs nothing else. Call it at the end of
 each handler; lockstep check then judges what it wrote. docs/your-own-raft.md shows how.
@@ -28,6 +35,7 @@ Examples:
   lockstep trace-logger rust > src/raft_trace.rs
   lockstep trace-logger java > RaftTrace.java
   lockstep trace-logger javascript > raft-trace.mjs
+  lockstep trace-logger typescript > raft-trace.ts
 
 Exit codes: 0 printed; 2 there is no logger for that language.
 `;
@@ -47,7 +55,7 @@ export const traceLoggerCommand: Command = {
           "For another one, write the lines yourself: docs/your-own-raft.md has the format.",
       );
     }
-    const text = readFileSync(join(packageFolder(), "loggers", file), "utf8");
+    const text = loggerText(file);
     io.stdout(values.json ? jsonText({ language, file, text }) : text);
     return EXIT.holds;
   },

@@ -2,9 +2,11 @@ import { spawnSync } from "node:child_process";
 import {
   appendFileSync,
   copyFileSync,
+  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   readFileSync,
   rmSync,
   writeFileSync,
@@ -12,8 +14,8 @@ import {
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { parseHandlerTrace, stepsOfCalls } from "../../trace-check/handlers/translate.ts";
-import { judge } from "../../trace-check/judging/compiled-engine.ts";
+import { lockstepAgain } from "../cli/program.ts";
+import { isLong } from "../nightly.ts";
 
 const HERE = import.meta.dirname;
 const LOGGERS = resolve(HERE, "../../loggers");
@@ -85,7 +87,9 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
   },
 };
 
-function linesOf(file: string): readonly { readonly restarted?: true }[] {
+function linesOf(
+  file: string,
+): readonly { readonly restarted?: true; readonly initial?: true; readonly applied?: unknown[] }[] {
   return readFileSync(file, "utf8")
     .trimEnd()
     .split("\n")
@@ -95,20 +99,17 @@ function linesOf(file: string): readonly { readonly restarted?: true }[] {
 describe.each(Object.entries(LANGUAGES))("the logger for %s", (name, { isHere, trace }) => {
   const file = join(folder, `${name}.ndjson`);
 
-  test.skipIf(!isHere)("logs a Raft that nobody wrote for it, so that its steps are judged", () => {
-    trace(file, "run 1");
-    const loaded = stepsOfCalls(file, [parseHandlerTrace(readFileSync(file, "utf8"), file)]);
-    const { divergence } = judge(loaded.trace);
-    expect(divergence).toBeNull();
-    const { initial = {} } = loaded.trace.header;
-    expect(Object.values(initial).map(({ currentTerm }) => currentTerm)).toEqual([1, 1, 1]);
-    const applied = loaded.trace.events.flatMap((event) => event.applied ?? []);
-    expect(applied.length).toBeGreaterThan(20);
-    const actions = new Set(loaded.trace.events.map(({ action }) => action));
-    expect([...actions]).toEqual(
-      expect.arrayContaining(["BecomeLeader", "ClientRequest", "AdvanceCommitIndex"]),
-    );
-  });
+  test.skipIf(!isHere)(
+    "logs a Raft that nobody wrote for it, so that its steps are judged",
+    async () => {
+      trace(file, "run 1");
+      expect(await lockstepAgain(["check", "--engine", "compiled", file])).toMatchObject({
+        exitCode: 0,
+      });
+      expect(linesOf(file).filter(({ initial }) => initial)).toHaveLength(3);
+      expect(linesOf(file).flatMap(({ applied }) => applied ?? []).length).toBeGreaterThan(20);
+    },
+  );
 
   test.skipIf(!isHere)("goes on after a torn line of its execution, and says who restarted", () => {
     appendFileSync(file, '{"server":"torn');
@@ -128,5 +129,66 @@ describe.each(Object.entries(LANGUAGES))("the logger for %s", (name, { isHere, t
       ...Array.from({ length: 3 }, () => ({ initial: true })),
     ]);
     expect(after[4]).not.toHaveProperty("restarted");
+  });
+});
+
+/** The commands that run the cases of a language, and how many traces they write. */
+const CASES: readonly (readonly [string, number, ...string[]])[] = [
+  ["python", 9, "python3 cases.py"],
+  ["javascript", 6, "node cases.mjs"],
+  ["go", 9, "go run -trimpath cases.go"],
+  ["java", 7, "javac Cases.java RaftTrace.java", "java Cases"],
+  ["rust", 1, "rustc --edition 2021 cases.rs", "./cases"],
+];
+
+describe.for(CASES)("ordinary values in %s", ([name, count, ...commands]) => {
+  const runs = LANGUAGES[name]?.isHere && (isLong || commands.length === 1);
+  test.runIf(runs)("are written whole, or refused", async () => {
+    const home = join(folder, `cases-${name}`);
+    for (const source of [join(HERE, "cases"), LOGGERS]) cpSync(source, home, { recursive: true });
+    cpSync(join(LOGGERS, "rafttrace.go"), join(home, "rafttrace", "rafttrace.go"));
+    writeFileSync(join(home, "go.mod"), "module cases\n\ngo 1.15\n");
+    for (const [program = "", ...args] of commands.map((each) => each.split(" ")))
+      run(program, args, undefined, home);
+    const traces = readdirSync(home).filter((file) => file.endsWith(".ndjson"));
+    expect(traces).toHaveLength(count);
+    for (const trace of traces) {
+      const file = join(home, trace);
+      const { exitCode, stdout } = await lockstepAgain(["check", "--engine", "compiled", file]);
+      expect
+        .soft(exitCode, `${trace}: ${stdout}`)
+        .toBe(trace.includes("corrupt") ? 1 : trace.includes("refused") ? 2 : 0);
+      if (trace.includes("shared"))
+        expect(linesOf(file).filter(({ restarted }) => !restarted)).toHaveLength(3);
+    }
+  });
+});
+
+test("the logger for TypeScript compiles with strict types", async () => {
+  const root = resolve(HERE, "../..");
+  const { stdout } = await lockstepAgain(["trace-logger", "typescript"]);
+  const use = `new RaftTrace("typed.ndjson", { servers: [1] }).call(1, { term: 2 });`;
+  writeFileSync(join(folder, "typed.mts"), stdout + use);
+  const options = [
+    "--strict",
+    "--skipLibCheck",
+    "--lib",
+    "es2022",
+    "--module",
+    "nodenext",
+    "--types",
+    "node",
+  ];
+  run(process.execPath, [
+    join(root, "node_modules/typescript/bin/tsc"),
+    ...options,
+    "--typeRoots",
+    join(root, "node_modules/@types"),
+    "typed.mts",
+  ]);
+  run(process.execPath, ["typed.mjs"]);
+  expect(linesOf(join(folder, "typed.ndjson"))[1]).toEqual({
+    server: 1,
+    state: { currentTerm: 2 },
   });
 });

@@ -1,0 +1,56 @@
+// Ordinary JavaScript values, given to the logger.
+import { throws } from "node:assert";
+import { RaftTrace } from "./raft-trace.mjs";
+
+const state = (role, ...log) => ({ currentTerm: 1, votedFor: "a", role, log, commitIndex: 0 });
+function replicate(name, sent, stored) {
+  const trace = new RaftTrace(`js-${name}.ndjson`, { servers: ["a", "b"] });
+  const [there, back] = [
+    { from: "a", to: "b", term: 1 },
+    { from: "b", to: "a", term: 1 },
+  ];
+  const ask = { ...there, type: "RequestVote", lastLogIndex: 0, lastLogTerm: 0 };
+  const yes = { ...back, type: "RequestVoteReply", voteGranted: true };
+  const append = {
+    ...there,
+    type: "AppendEntries",
+    prevLogIndex: 0,
+    prevLogTerm: 0,
+    leaderCommit: 0,
+    entries: [sent],
+  };
+  trace.call("a", state("Candidate"), { sent: [ask] });
+  trace.call("b", state("Follower"), { received: ask, sent: [yes] });
+  trace.call("a", state("Leader"), { received: yes });
+  trace.call("a", state("Leader", sent), { sent: [append] });
+  trace.call("b", state("Follower", stored), {
+    received: append,
+    sent: [{ ...back, type: "AppendEntriesReply", success: true }],
+  });
+}
+const entry = (command) => ({ term: 1, command });
+replicate("corrupt-string", entry("x"), entry("y"));
+replicate("corrupt-bigint", entry(2n ** 60n), entry(2n ** 60n + 1n));
+replicate("same-bytes", entry(Buffer.from("x")), structuredClone(entry(Buffer.from("x"))));
+class Server {
+  #term = 1;
+  get currentTerm() {
+    return this.#term;
+  }
+  get votedFor() {
+    return "a";
+  }
+  get role() {
+    return "Leader";
+  }
+  get log() {
+    return [];
+  }
+}
+new RaftTrace("js-getters.ndjson", { servers: ["a"] }).call("a", new Server());
+replicate("corrupt-nan", entry(Number.NaN), entry(Number.POSITIVE_INFINITY));
+replicate("corrupt-map", entry(new Map([[{ a: 1 }, 1]])), entry(new Map([[{ a: 2 }, 1]])));
+const trace = new RaftTrace("refused.txt", { servers: ["a"] });
+for (const hidden of [new Server(), new WeakMap(), new Error("x"), () => 1]) {
+  throws(() => trace.call("a", state("Leader", entry(hidden))), /cannot be logged whole/);
+}

@@ -1,0 +1,37 @@
+"""Ordinary Python values, given to the logger."""
+import collections, dataclasses, datetime, uuid
+from raft_trace import RaftTrace
+
+@dataclasses.dataclass(slots=True)
+class Entry:
+    term: int
+    command: object
+
+def run(name, log):
+    trace = RaftTrace(f"py-{name}.ndjson", ["a"])
+    trace.call("a", dict(current_term=1, voted_for="a", role="Leader", log=[], commit_index=0))
+    trace.call("a", dict(current_term=1, voted_for="a", role="Leader", log=log, commit_index=0))
+    return trace
+
+run("plain", [dict(term=1, command=b"x")])
+run("slots", [Entry(1, "x")])
+run("deque", collections.deque([dict(term=1, command="x")]))
+for name, command in dict(bytearray=bytearray(b"x"), uuid=uuid.UUID(int=1), date=datetime.date(2020, 1, 1), inf=float("inf")).items():
+    run(name, [dict(term=1, command=command)])
+
+class Put:
+    def __init__(self, key):
+        self._key = key
+
+class Delete(Put):
+    pass
+
+for name, sent, stored in [("class", Put("k"), Delete("k")), ("private", Put("k"), Put("l"))]:
+    run(f"corrupt-{name}", [Entry(1, sent)]).call("a", dict(role="Leader", log=[Entry(1, stored)]))
+
+for hidden in [object(), lambda: 1, ValueError("x"), {1: 1, "1": 2}]:
+    try:
+        RaftTrace("refused.txt", ["a"]).call("a", dict(log=[Entry(1, hidden)]))
+    except TypeError:
+        continue
+    raise AssertionError(f"{hidden} was logged")
