@@ -55,7 +55,7 @@ export function simulate(
     longestLog = Math.max(longestLog, from - 1 + entries.length);
     take(event);
   };
-  const run = new SeededRun({ dials: { ...DIALS, servers, thinkTime }, seed, trace });
+  const run = SeededRun.ofCore({ dials: { ...DIALS, servers, thinkTime }, seed, trace });
   while (events < eventsEach) {
     if (!run.step()) throw new Error(`seed ${seed} ended early: nothing was measured`);
   }

@@ -1,18 +1,19 @@
 import type { Dials } from "./dials.ts";
+import type { DrivenWorld } from "./driven-world.ts";
 import type { EventQueue } from "./event-queue.ts";
 import type { FaultCounts } from "./faults.ts";
 import type { Happening } from "./happening.ts";
 import type { Move } from "./moves.ts";
 import type { Random } from "./random.ts";
-import type { World } from "./world.ts";
 
 export interface CrashesOptions {
   readonly dials: Dials;
   readonly random: Random;
-  readonly world: World;
+  readonly world: DrivenWorld;
   readonly faults: FaultCounts;
   readonly queue: EventQueue<Happening>;
-  readonly record: ((move: Move) => void) | null;
+  /** Makes a move. @returns whether it applied */
+  make(move: Move): boolean;
   onCrash(place: number): void;
   onRestart(place: number): void;
 }
@@ -49,11 +50,10 @@ export class Crashes {
   }
 
   restart(place: number): void {
-    const { world, record, faults, onRestart } = this.#options;
+    const { world, make, faults, onRestart } = this.#options;
     const isDown = world.hosts[place]?.server === null;
     if (!isDown || this.#staysDown[place] === true) return;
-    record?.({ type: "restart", server: place });
-    if (!world.restart(place)) return;
+    if (!make({ type: "restart", server: place })) return;
     faults.restart++;
     onRestart(place);
   }
@@ -74,11 +74,10 @@ export class Crashes {
   }
 
   #kill(place: number, survive: number): void {
-    const { dials, random, world, queue, record, onCrash } = this.#options;
+    const { dials, random, world, queue, make, onCrash } = this.#options;
     const pending = world.hosts[place]?.pending.length ?? 0;
     this.#isDoomed[place] = false;
-    record?.({ type: "crash", server: place, survive });
-    if (!world.crash(place, survive)) return;
+    if (!make({ type: "crash", server: place, survive })) return;
     this.#count(pending, survive);
     onCrash(place);
     if (this.#isHealed) return;

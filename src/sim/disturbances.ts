@@ -1,5 +1,6 @@
 import type { Crashes } from "./crashes.ts";
 import type { Dials } from "./dials.ts";
+import type { DrivenWorld } from "./driven-world.ts";
 import type { EventQueue } from "./event-queue.ts";
 import type { FaultCounts } from "./faults.ts";
 import type { Happening } from "./happening.ts";
@@ -7,7 +8,6 @@ import type { Move } from "./moves.ts";
 import type { Random } from "./random.ts";
 import type { Timers } from "./timers.ts";
 import type { Transport } from "./transport.ts";
-import type { World } from "./world.ts";
 
 /** What goes wrong, or is asked for, every now and then. */
 export type Disturbance = "crash" | "partition" | "clockJump" | "change" | "handover";
@@ -15,13 +15,14 @@ export type Disturbance = "crash" | "partition" | "clockJump" | "change" | "hand
 export interface DisturbancesOptions {
   readonly dials: Dials;
   readonly random: Random;
-  readonly world: World;
+  readonly world: DrivenWorld;
   readonly faults: FaultCounts;
   readonly queue: EventQueue<Happening>;
   readonly transport: Transport;
   readonly timers: Timers;
   readonly crashes: Crashes;
-  readonly record: ((move: Move) => void) | null;
+  /** Makes a move. @returns whether it applied */
+  make(move: Move): boolean;
   /** Whether a server's next step waits for a group, or for a crash. */
   holds(place: number): boolean;
   /** A server has taken a step. */
@@ -104,7 +105,7 @@ export class Disturbances {
 
   /** Some leader is asked for any other members: one voter comes or goes, or all of them. */
   #changeMembers(): void {
-    const { random, world, faults, record, holds, follow } = this.#options;
+    const { random, world, faults, make, holds, follow } = this.#options;
     const leaders = this.#leaders;
     if (leaders.length === 0) return;
     const { place, server } = random.pick(leaders);
@@ -118,22 +119,20 @@ export class Disturbances {
     if (voters.length === 0) voters.push(one);
     const learners = places.filter((each) => !voters.includes(each) && random.happens(300));
     const held = holds(place);
-    record?.({ type: "change", server: place, voters, learners, held });
-    if (!world.change(place, voters, learners, held)) return;
+    if (!make({ type: "change", server: place, voters, learners, held })) return;
     faults.memberChange++;
     follow(place, held);
   }
 
   /** Some leader is asked to hand over to any other server. */
   #handOver(): void {
-    const { dials, random, world, faults, record, holds, follow } = this.#options;
+    const { dials, random, faults, make, holds, follow } = this.#options;
     const leaders = this.#leaders;
     if (leaders.length === 0) return;
     const { place } = random.pick(leaders);
     const to = random.below(dials.servers);
     const held = holds(place);
-    record?.({ type: "handover", server: place, to, held });
-    if (!world.handOver(place, to, held)) return;
+    if (!make({ type: "handover", server: place, to, held })) return;
     faults.handover++;
     follow(place, held);
   }

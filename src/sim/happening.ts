@@ -1,10 +1,10 @@
-import type { Message } from "../core/index.ts";
+import type { Envelope } from "./network.ts";
 
 /** What is to happen at some tick of a seeded run. */
 export type Happening =
   | {
       readonly type: "deliver";
-      readonly message: Message;
+      readonly message: Envelope;
       /** Counts up over all messages sent. */
       readonly order: number;
     }

@@ -1,4 +1,3 @@
-import type { Message } from "../core/index.ts";
 import { MESSAGES } from "../protocol/index.ts";
 
 /**
@@ -18,7 +17,7 @@ export type Move =
       readonly type: "deliver";
       readonly from: number;
       readonly to: number;
-      readonly message: Message["type"];
+      readonly message: string;
       /** How many of its type were sent later on this link. */
       readonly age: number;
       readonly held: boolean;
@@ -106,8 +105,11 @@ function held(isHeld: boolean): string {
   return isHeld ? " held" : "";
 }
 
-/** The move that a line stands for; null where it stands for none. */
-export function parseMove(line: string): Move | null {
+/** The move that a line stands for; null where it stands for none. An adapter has its own types of messages. */
+export function parseMove(
+  line: string,
+  options: { readonly hasOwnTypes?: boolean } = {},
+): Move | null {
   const text = line.trim();
   const isHeld = text.endsWith(" held");
   const words = (isHeld ? text.slice(0, -" held".length) : text).split(/\s+/);
@@ -120,7 +122,8 @@ export function parseMove(line: string): Move | null {
       return server === null || words.length !== 2 ? null : { type, server, held: isHeld };
     case "deliver": {
       const to = second === "to" ? parseName("s", third) : null;
-      const message = MESSAGES.find((name) => name === fourth);
+      const message =
+        options.hasOwnTypes && fourth !== "" ? fourth : MESSAGES.find((name) => name === fourth);
       const age = fifth === "" ? 0 : parseName("~", fifth, 0);
       if (server === null || to === null || message === undefined || age === null) return null;
       return { type, from: server, to, message, age, held: isHeld };

@@ -1,12 +1,18 @@
-import type { Message } from "../core/index.ts";
 import { placeOf } from "./cluster.ts";
+
+/** What the network reads of a message. */
+export interface Envelope {
+  readonly type: string;
+  readonly from: string;
+  readonly to: string;
+}
 
 /**
  * Every message that was ever sent, as in `spec/Network.tla`, so that a schedule can name
  * any of them. Kept only where a schedule is recorded or replayed: a seeded run knows the
  * messages that are under way, and needs no others.
  */
-export class SentMessages {
+export class SentMessages<Message extends Envelope> {
   readonly #servers: number;
   readonly #byLinkAndType = new Map<string, Message[]>();
 
@@ -22,7 +28,7 @@ export class SentMessages {
   }
 
   /** The message of this type on this link that `age` others were sent after; null for none. */
-  find(from: number, to: number, type: Message["type"], age: number): Message | null {
+  find(from: number, to: number, type: string, age: number): Message | null {
     const sent = this.#byLinkAndType.get(this.#keyOf(from, to, type)) ?? [];
     return sent[sent.length - 1 - age] ?? null;
   }
@@ -34,7 +40,7 @@ export class SentMessages {
     return sent.length - 1 - sent.lastIndexOf(message);
   }
 
-  #keyOf(from: number, to: number, type: Message["type"]): string {
+  #keyOf(from: number, to: number, type: string): string {
     return `${from * this.#servers + to} ${type}`;
   }
 }

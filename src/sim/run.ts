@@ -35,7 +35,7 @@ const MOST_TICKS_A_STEP = 10_000;
  * come to its end within a bounded virtual time, then the oracles on the whole of it.
  */
 export function runExecution(options: RunOptions): RunResult {
-  const run = new SeededRun(options);
+  const run = SeededRun.ofCore(options);
   const { world } = run;
   const deadline = options.dials.steps * MOST_TICKS_A_STEP;
   while (world.steps < options.dials.steps && run.now < deadline && run.step()) {

@@ -6,7 +6,7 @@ import type { Schedule } from "./schedule.ts";
 
 const FORMAT = "lockstep-schedule";
 const VERSION = 1;
-const FIELDS = ["format", "version", "forgotten", "dials", "moves"];
+const FIELDS = ["format", "version", "forgotten", "adapter", "dials", "moves"];
 
 /** A schedule's text is not one: what is wrong with it. */
 export class ScheduleFormatError extends Error {
@@ -18,11 +18,12 @@ export class ScheduleFormatError extends Error {
 
 /** A schedule as a JSON text that a person can read and change, a line a move. */
 export function formatSchedule(schedule: Schedule): string {
-  const { dials, forgotten, moves } = schedule;
+  const { dials, forgotten, adapter, moves } = schedule;
   const document = {
     format: FORMAT,
     version: VERSION,
     forgotten,
+    adapter,
     dials,
     moves: moves.map(formatMove),
   };
@@ -50,9 +51,19 @@ export function parseSchedule(text: string): Schedule {
   }
   const dials = parseDials(document.dials);
   const forgotten = parseForgotten(document.forgotten);
-  const moves = parseMoves(document.moves);
+  const moves = parseMoves(document.moves, document.adapter !== undefined);
   checkServers(moves, dials.servers);
-  return { dials, forgotten, moves };
+  return { dials, forgotten, moves, ...parseAdapter(document.adapter) };
+}
+
+function parseAdapter(value: unknown): Pick<Schedule, "adapter"> {
+  if (value === undefined) return {};
+  if (isObject(value) && Number.isSafeInteger(value.seed) && typeof value.heals === "boolean") {
+    return { adapter: { seed: Number(value.seed), heals: value.heals } };
+  }
+  throw new ScheduleFormatError(
+    '"adapter": an object such as {"seed":1,"heals":false} is expected',
+  );
 }
 
 function parseObject(text: string): Readonly<Record<string, unknown>> {
@@ -126,12 +137,12 @@ function checkServers(moves: readonly Move[], servers: number): void {
   });
 }
 
-function parseMoves(value: unknown): readonly Move[] {
-  if (!Array.isArray(value) || value.length === 0) {
+function parseMoves(value: unknown, isOfAdapter: boolean): readonly Move[] {
+  if (!Array.isArray(value) || (value.length === 0 && !isOfAdapter)) {
     throw new ScheduleFormatError('"moves": a list of one move or more is expected');
   }
   return value.map((line: unknown, place) => {
-    const move = typeof line === "string" ? parseMove(line) : null;
+    const move = typeof line === "string" ? parseMove(line, { hasOwnTypes: isOfAdapter }) : null;
     if (move !== null) return move;
     throw new ScheduleFormatError(
       `"moves", number ${place + 1}: ${JSON.stringify(line)} is not a move ` +

@@ -14,6 +14,8 @@ export interface Schedule {
   /** The rule that the servers forget; null for none. */
   readonly forgotten: string | null;
   readonly moves: readonly Move[];
+  /** For another Raft: the seed of the run, and whether progress is judged after the moves. */
+  readonly adapter?: { readonly seed: number; readonly heals: boolean };
 }
 
 /** What a schedule leads to. */

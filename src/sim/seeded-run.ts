@@ -1,4 +1,4 @@
-import type { Message, Rules } from "../core/index.ts";
+import type { Rules } from "../core/index.ts";
 import type { TraceEvent } from "../trace/format.ts";
 import { type CalmCounts, noCalm } from "./calm-counts.ts";
 import { ClientBehaviour } from "./client-behaviour.ts";
@@ -6,11 +6,13 @@ import { placeOf } from "./cluster.ts";
 import { Crashes } from "./crashes.ts";
 import type { Dials } from "./dials.ts";
 import { Disturbances } from "./disturbances.ts";
+import type { DrivenWorld } from "./driven-world.ts";
 import { endless } from "./endless.ts";
 import { EventQueue } from "./event-queue.ts";
 import { type FaultCounts, noFaults } from "./faults.ts";
 import type { Happening } from "./happening.ts";
 import type { Move } from "./moves.ts";
+import type { Envelope } from "./network.ts";
 import { Random } from "./random.ts";
 import { roundTripOf, Timers } from "./timers.ts";
 import { Transport } from "./transport.ts";
@@ -44,8 +46,8 @@ const ANSWERS_AFTER_HEALING = 2;
  * First comes a safety phase with all the faults that the dials ask for; then `heal` ends
  * them, and the run goes on for as long as whoever drives it calls `step`.
  */
-export class SeededRun {
-  readonly world: World;
+export class SeededRun<Cluster extends DrivenWorld = World> {
+  readonly world: Cluster;
   readonly faults: FaultCounts = noFaults();
   /** Counted since the run began, or since `beginCalm`. */
   calm: CalmCounts = noCalm();
@@ -64,7 +66,14 @@ export class SeededRun {
   #happenings = 0;
   #isHealed = false;
 
-  constructor(options: RunOptions) {
+  /** A run of our own core. */
+  static ofCore(options: RunOptions): SeededRun {
+    const { dials, trace, rules, record } = options;
+    const world = { dials, trace, keepsMessages: record !== undefined };
+    return new SeededRun(options, new World(rules === undefined ? world : { ...world, rules }));
+  }
+
+  constructor(options: RunOptions, world: Cluster) {
     const { dials } = options;
     const { faults } = this;
     const random = new Random(options.seed);
@@ -73,12 +82,7 @@ export class SeededRun {
     this.#random = random;
     this.#record = options.record ?? null;
     this.#isStopped = options.isStopped ?? (() => false);
-    this.world = new World({
-      dials,
-      trace: options.trace,
-      keepsMessages: this.#record !== null,
-      ...(options.rules === undefined ? {} : { rules: options.rules }),
-    });
+    this.world = world;
     const transport = new Transport(dials, random, faults, queue);
     this.#transport = transport;
     this.#timers = new Timers(dials, random, faults, queue);
@@ -89,7 +93,7 @@ export class SeededRun {
       world: this.world,
       faults,
       queue,
-      record: this.#record,
+      make: (move) => this.#make(move),
       onCrash: (place) => {
         this.#timers.stop(place);
         this.#clients.takeGathered(place);
@@ -107,7 +111,7 @@ export class SeededRun {
       transport,
       timers: this.#timers,
       crashes: this.#crashes,
-      record: this.#record,
+      make: (move) => this.#make(move),
       holds: (place) => this.#holds(place),
       follow: (place, held) => this.#follow(place, held),
     });
@@ -231,9 +235,14 @@ export class SeededRun {
     }
   }
 
+  #make(move: Move): boolean {
+    this.#record?.(move);
+    return this.world.apply(move);
+  }
+
   // What comes to servers
 
-  #arrive(message: Message, order: number): void {
+  #arrive(message: Envelope, order: number): void {
     if (!this.#transport.getsThrough(message, order)) return;
     if (this.#transport.isLate(order)) this.calm.late++;
     const from = placeOf(message.from);
@@ -274,8 +283,7 @@ export class SeededRun {
   }
 
   #answer(client: number): void {
-    this.#record?.({ type: "answer", client });
-    if (this.world.apply({ type: "answer", client })) this.#clients.goOn(client);
+    if (this.#make({ type: "answer", client })) this.#clients.goOn(client);
   }
 
   // What follows of it
@@ -297,6 +305,11 @@ export class SeededRun {
       return;
     }
     if (held) this.#planPersist(place);
+    this.takeOutput(place);
+  }
+
+  /** Sends and plans what a server's steps ask for. An adapter's answer comes later, and needs this call. */
+  takeOutput(place: number): void {
     this.#takeEffects();
     this.#followTimer(place);
     this.#planExecution(place);
@@ -311,8 +324,7 @@ export class SeededRun {
     if (compactEvery === 0 || host === undefined || server === null) return;
     if (host.executed - server.snapshotIndex < compactEvery) return;
     const held = this.#holds(place);
-    this.#record?.({ type: "compact", server: place, held });
-    if (!this.world.compact(place, held)) return;
+    if (!this.#make({ type: "compact", server: place, held })) return;
     if (held) this.#planPersist(place);
   }
 
@@ -340,13 +352,9 @@ export class SeededRun {
   #persist(place: number): void {
     this.#isPersistPlanned[place] = false;
     const pending = this.world.hosts[place]?.pending.length ?? 0;
-    this.#record?.({ type: "persist", server: place });
-    if (!this.world.persist(place)) return;
+    if (!this.#make({ type: "persist", server: place })) return;
     if (pending > 1) this.faults.groupCommit++;
-    this.#takeEffects();
-    this.#followTimer(place);
-    this.#planExecution(place);
-    this.#compact(place);
+    this.takeOutput(place);
   }
 
   /** The state machine gets a turn, where it does not execute all at once. */
@@ -364,8 +372,7 @@ export class SeededRun {
     if (host === undefined || !host.isBehind) return;
     const behind = host.applied - host.executed;
     const entries = this.#isHealed ? behind + 1 : this.#random.between(1, behind + 1);
-    this.#record?.({ type: "execute", server: place, entries });
-    if (!this.world.execute(place, entries)) return;
+    if (!this.#make({ type: "execute", server: place, entries })) return;
     this.#takeEffects();
     this.#planExecution(place);
     this.#compact(place);

@@ -141,6 +141,8 @@ function serversOf(move: Move): readonly number[] {
   switch (move.type) {
     case "deliver":
       return [move.from, move.to];
+    case "handover":
+      return [move.server, move.to];
     case "answer":
       return [];
     default:
@@ -152,6 +154,8 @@ function withServers(move: Move, rename: (place: number) => number): Move {
   switch (move.type) {
     case "deliver":
       return { ...move, from: rename(move.from), to: rename(move.to) };
+    case "handover":
+      return { ...move, server: rename(move.server), to: rename(move.to) };
     case "answer":
       return move;
     default:

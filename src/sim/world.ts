@@ -26,6 +26,7 @@ import { noActions, type TraceEvent } from "../trace/format.ts";
 import { Clients } from "./clients.ts";
 import { placeOf, serverNames } from "./cluster.ts";
 import type { Dials } from "./dials.ts";
+import type { DrivenWorld, Reception } from "./driven-world.ts";
 import { Execution } from "./execution.ts";
 import { Host, type WaitingReader } from "./host.ts";
 import type { Move } from "./moves.ts";
@@ -45,25 +46,18 @@ export interface WorldOptions {
   readonly keepsMessages?: boolean;
 }
 
-/** What became of a client's request to a server. */
-export type Reception =
-  | { readonly type: "taken" }
-  /** The server does not lead; it names the leader it knows of, or null. */
-  | { readonly type: "redirected"; readonly leader: number | null }
-  | { readonly type: "unheard" };
-
 /**
  * A simulated cluster with its clients, without time and without chance: it changes by moves
  * alone, and the same moves give the same world. Every step of a server is persisted, then
  * checked by the invariants, then traced; only then are its messages sent and its clients
  * answered.
  */
-export class World {
+export class World implements DrivenWorld {
   readonly hosts: readonly Host[];
   readonly clients: Clients;
   readonly invariants: Invariants;
   readonly execution: Execution;
-  readonly messages: SentMessages | null;
+  readonly messages: SentMessages<Message> | null;
   /** Messages sent and clients answered since whoever drives the world last took them. */
   sent: Message[] = [];
   answered: number[] = [];

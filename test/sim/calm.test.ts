@@ -21,7 +21,7 @@ function fallenOnceCalm(
   change: (world: World) => void = () => {},
 ): string | null {
   const mixed: Rules = { ...raftRules };
-  const run = new SeededRun({ dials: calmDials, seed: 1, rules: mixed });
+  const run = SeededRun.ofCore({ dials: calmDials, seed: 1, rules: mixed });
   while (run.world.steps < calmDials.steps) run.step();
   run.heal();
   while (!run.areClientsServed()) run.step();

@@ -2,7 +2,7 @@
  * The messages of a walk. A term has its own links: in some terms only a part of the servers hears
  * of what goes on, so that logs part, and what is out of date arrives late.
  */
-import type { ServerId } from "../../../core/index.ts";
+import type { Message as Sent, ServerId } from "../../../core/index.ts";
 import { placeOf } from "../../../sim/cluster.ts";
 import { SentMessages } from "../../../sim/network.ts";
 import type { Random } from "../../../sim/random.ts";
@@ -11,7 +11,6 @@ import type { Dials } from "./dials.ts";
 import type { Start } from "./start.ts";
 
 type MailDials = Pick<Dials, "connectedTerms" | "delayed" | "delayedType">;
-type Sent = Parameters<SentMessages["add"]>[0];
 
 export class Mail {
   /** To be received soon. */
@@ -23,7 +22,7 @@ export class Mail {
   readonly #start: Start;
   readonly #dials: MailDials;
   readonly #random: Random;
-  readonly #all: SentMessages;
+  readonly #all: SentMessages<Sent>;
   /** For each term who hears of it. */
   readonly #connected = new Map<number, ReadonlySet<ServerId>>();
 
