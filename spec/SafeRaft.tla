@@ -22,12 +22,13 @@ CONSTANTS
   Start     \* what the servers have before their first step; see IsStart
 
 Follower  == "Follower"
-Candidate == "Candidate"  \* voted for itself, and has neither led nor changed its log since
+Candidate == "Candidate"  \* began a campaign, and has neither led nor changed its log since
 Leader    == "Leader"
 
 VARIABLES
   currentTerm, votedFor, role, lastApplied,
   log,           \* entries [term, command, configuration]
+  campaigned,    \* the last term in which the server was a candidate, or 0
   promised,      \* how much of its log the server has acknowledged, and must keep
   \* The most that a server may know.  A program may know less.
   agreed,        \* how much of its log is the same as the log of the leader of its term
@@ -38,7 +39,7 @@ VARIABLES
   elections,     \* every [term, leader]
   committed      \* by index: the entry, and the lowest term that committed it
 
-ballot  == <<currentTerm, votedFor>>
+ballot  == <<currentTerm, votedFor, campaigned>>
 marks   == <<commitIndex, lastApplied>>
 counts  == <<votesGranted, matchIndex>>
 history == <<elections, committed>>
@@ -103,10 +104,16 @@ IsStart(d, start) ==
 EmptyStart == [currentTerm |-> Each(0), votedFor |-> Each(Nil), log |-> Each(<<>>),
                commitIndex |-> Each(0), committed |-> <<>>, firstTerm |-> 1]
 
+Configuration == [index : Nat, voters : SUBSET Server, newVoters : SUBSET Server]
+Entry    == [term : Nat, command : Command, configuration : Configuration]
+Dialects == [voters : SUBSET Server, goesByApplied : BOOLEAN, electionQuorum : Nat, commitQuorum : Nat]
+Starts   == [currentTerm : [Server -> Nat], votedFor : [Server -> Server \cup {Nil}], log : [Server -> Seq(Entry)],
+             commitIndex : [Server -> Nat], committed : Seq(Entry), firstTerm : Nat]
+
 ASSUME ServersAreFinite == IsFiniteSet(Server)
 ASSUME NilIsNoServer    == Nil \notin Server
-ASSUME DialectIsValid   == IsDialect(Dialect)
-ASSUME StartIsValid     == IsStart(Dialect, Start)
+ASSUME DialectIsValid   == Dialect \in Dialects /\ IsDialect(Dialect)
+ASSUME StartIsValid     == Start \in Starts /\ IsStart(Dialect, Start)
 
 \* Each entry carries the latest configuration up to its index.
 ConfigurationAt(s, i) == IF i = 0 THEN FirstConfiguration(DialectOf(s)) ELSE log[s][i].configuration
@@ -125,6 +132,7 @@ VoteIsRecorded(s, m)   == currentTerm[s] = m.term /\ votedFor[s] = m.from
 LogIsUpToDate(s, m)    == \/ m.lastLogTerm > LastTerm(s)
                           \/ m.lastLogTerm = LastTerm(s) /\ m.lastLogIndex >= LastIndex(s)
 VoteIsOfThisTerm(s, m) == m.term = currentTerm[s]
+CampaignsOnce(s)       == campaigned[s] < currentTerm[s]
 IsCandidate(s)         == role[s] = Candidate
 
 \* An entry of this term shows that the term has a leader already, unless it was there at the start.
@@ -248,14 +256,20 @@ RaiseTerm(s, t) ==
   /\ agreed'       = [agreed EXCEPT ![s] = 0]
   /\ votesGranted' = [votesGranted EXCEPT ![s] = {}]
   /\ matchIndex'   = [matchIndex EXCEPT ![s] = Each(0)]
-  /\ Send({}) /\ UNCHANGED <<log, promised, marks, history>>
+  /\ Send({}) /\ UNCHANGED <<campaigned, log, promised, marks, history>>
 
 RecordVote(s, p) ==
   /\ VoteIsFree(s)
   /\ votedFor'     = [votedFor EXCEPT ![s] = p]
-  /\ role'         = [role EXCEPT ![s] = IF p = s THEN Candidate ELSE Follower]
-  /\ votesGranted' = [votesGranted EXCEPT ![s] = IF p = s THEN {s} ELSE {}]
-  /\ Send({}) /\ UNCHANGED <<currentTerm, log, promised, agreed, marks, matchIndex, history>>
+  /\ votesGranted' = [votesGranted EXCEPT ![s] = IF p = s THEN @ \cup {s} ELSE @]
+  /\ Send({}) /\ UNCHANGED <<currentTerm, campaigned, role, log, promised, agreed, marks, matchIndex, history>>
+
+\* A candidate need not vote for itself.  One that is not a voter often does not.
+Campaign(s) ==
+  /\ CampaignsOnce(s)
+  /\ role'       = [role EXCEPT ![s] = Candidate]
+  /\ campaigned' = [campaigned EXCEPT ![s] = currentTerm[s]]
+  /\ Send({}) /\ UNCHANGED <<currentTerm, votedFor, log, promised, agreed, marks, counts, history>>
 
 StepDown(s) ==
   /\ role' = [role EXCEPT ![s] = Follower]
@@ -302,10 +316,12 @@ Propose(s, command) ==
   /\ TakesCommands(s)
   /\ Extend(s, [term |-> currentTerm[s], command |-> command, configuration |-> Latest(s)])
 
+Successor(s, voters, newVoters) == [index |-> LastIndex(s) + 1, voters |-> voters, newVoters |-> newVoters]
+
 ChangeConfiguration(s, command, voters, newVoters) ==
-  LET next == [index |-> LastIndex(s) + 1, voters |-> voters, newVoters |-> newVoters]
-  IN  /\ TakesCommands(s) /\ UsesMajorities(s) /\ LatestChangeIsCommitted(s) /\ MayFollow(s, next)
-      /\ Extend(s, [term |-> currentTerm[s], command |-> command, configuration |-> next])
+  /\ TakesCommands(s) /\ UsesMajorities(s) /\ LatestChangeIsCommitted(s)
+  /\ MayFollow(s, Successor(s, voters, newVoters))
+  /\ Extend(s, [term |-> currentTerm[s], command |-> command, configuration |-> Successor(s, voters, newVoters)])
 
 CountAck(s, m) ==
   /\ Receives(s, m, "Ack") /\ ResponseIsOfThisTerm(s, m)
@@ -371,7 +387,7 @@ InitWith(start) ==
   /\ currentTerm = start.currentTerm /\ votedFor = start.votedFor /\ role = Each(Follower)
   /\ log = start.log /\ promised = [s \in Server |-> Len(start.log[s])] /\ agreed = Each(0)
   /\ commitIndex = start.commitIndex /\ lastApplied = Each(0)
-  /\ votesGranted = Each({}) /\ matchIndex = Each(Each(0))
+  /\ campaigned = Each(0) /\ votesGranted = Each({}) /\ matchIndex = Each(Each(0))
   /\ elections = {}
   /\ committed = [i \in 1 .. Len(start.committed) |-> [term |-> 0, entry |-> start.committed[i]]]
 
@@ -381,7 +397,7 @@ Terms == Nat
 
 Next ==
   \E s \in Server :
-    \/ StepDown(s) \/ Lead(s)
+    \/ Campaign(s) \/ Lead(s) \/ StepDown(s)
     \/ \E t \in Terms : RaiseTerm(s, t)
     \/ \E i \in 0 .. LastIndex(s) : Drop(s, i) \/ Commit(s, i) \/ Apply(s, i)
     \/ \E command \in Command :

@@ -1,0 +1,286 @@
+--------------------------- MODULE SafeLogLemmas ---------------------------
+(***************************************************************************)
+(* The first part of the proof of SafeRaft: votes, logs and promises.      *)
+(* Nothing here depends on what a quorum is.  SafeRaftProof lists the      *)
+(* lemmas in their order, and what the proof of each may use.              *)
+(***************************************************************************)
+EXTENDS SafeRaft
+
+Indexes == Nat
+
+\* Ghosts: no action reads them.  NoteX changes them together with the action X.
+VARIABLES
+  voteOf,    \* [s][t]: whom s voted for in t, or Nil
+  leaderOf,  \* [t]: who won t, or Nil
+  electors,  \* [t]: by whose votes
+  termLog,   \* [t]: the log of that leader when it last led; until then Start.committed
+  acked,     \* [s][t]: the highest index that s acknowledged in t
+  lostIn     \* [t][i]: the first later term whose leader has no entry of t at i, or 0
+
+Past == Len(Start.committed)
+Logs == {log[s] : s \in Server} \cup {termLog[t] : t \in Terms}
+Sent(type) == {m \in messages : m.type = type}
+Elected(t) == leaderOf[t] # Nil
+Has(entries, t, i) == i \in 1 .. Len(entries) /\ entries[i].term = t
+LostBy(t, i, u) == lostIn[t][i] \in 1 .. u
+
+\* An entry of term t at index i cannot be from before the start.
+IsNew(t, i) == t >= Start.firstTerm /\ i > Past
+Proposed(t, i) == i > Past /\ Has(termLog[t], t, i)
+Acknowledged(s, t, i) == i <= acked[s][t] /\ Proposed(t, i)
+CommittedBy(i, t) == i = 0 \/ (i \in 1 .. Len(committed) /\ committed[i].term <= t)
+
+NoteInit ==
+  /\ voteOf   = [s \in Server |-> [t \in Terms |-> IF t = Start.currentTerm[s] THEN Start.votedFor[s] ELSE Nil]]
+  /\ leaderOf = [t \in Terms |-> Nil]
+  /\ electors = [t \in Terms |-> {}]
+  /\ termLog  = [t \in Terms |-> Start.committed]
+  /\ acked    = [s \in Server |-> [t \in Terms |-> 0]]
+  /\ lostIn   = [t \in Terms |-> [i \in Indexes |-> 0]]
+
+CopyLog(s) == termLog' = [termLog EXCEPT ![currentTerm[s]] = log'[s]]
+
+NoteRecordVote(s, p)     == voteOf' = [voteOf EXCEPT ![s][currentTerm[s]] = p]
+NoteAcknowledge(s, p, i) == acked' = [acked EXCEPT ![s][currentTerm[s]] = Max(@, i)]
+NotePropose(s, command)  == CopyLog(s)
+NoteChangeConfiguration(s, command, voters, newVoters) == CopyLog(s)
+
+NoteLead(s) ==
+  LET u == currentTerm[s]
+  IN  /\ leaderOf' = [leaderOf EXCEPT ![u] = s]
+      /\ electors' = [electors EXCEPT ![u] = votesGranted[s]]
+      /\ lostIn'   = [t \in Terms |-> [i \in Indexes |->
+                        IF t < u /\ ~Has(log[s], t, i) /\ ~LostBy(t, i, u) THEN u ELSE lostIn[t][i]]]
+      /\ CopyLog(s)
+
+-----------------------------------------------------------------------------
+(* Types *)
+
+IsEntry(e, i) == e.term \in Nat /\ e.configuration.index \in 0 .. i
+
+\* Each kind of message has its fields.
+MessageFields ==
+  /\ \A m \in Sent("Ask") : {"lastLogIndex", "lastLogTerm"} \subseteq DOMAIN m
+  /\ \A m \in Sent("Entries") : {"prevLogIndex", "prevLogTerm", "entries", "leaderCommit"} \subseteq DOMAIN m
+  /\ \A m \in Sent("Ack") : "matchIndex" \in DOMAIN m
+  /\ \A m \in Sent("Commit") : {"commit", "commitTerm", "entries"} \subseteq DOMAIN m
+
+\* The fields of messages are in range.
+MessageTypes ==
+  /\ \A m \in messages : m.from \in Server /\ m.to \in Server /\ m.term \in Nat
+  /\ \A m \in Sent("Entries") : m.prevLogIndex \in Nat
+  /\ \A m \in Sent("Commit") : m.commit \in 1 .. Len(committed) /\ Len(m.entries) <= m.commit
+
+\* The numbers of a server are in range.
+ServerTypes ==
+  \A s \in Server :
+    /\ currentTerm[s] \in Nat /\ commitIndex[s] \in 0 .. Len(log[s]) /\ agreed[s] \in 0 .. Len(log[s])
+    /\ campaigned[s] <= currentTerm[s] /\ (role[s] # Follower => campaigned[s] = currentTerm[s])
+
+\* Logs hold entries.
+LogTypes == \A x \in Logs : \A i \in 1 .. Len(x) : IsEntry(x[i], i)
+
+\* The history names terms and servers.
+HistoryTypes ==
+  /\ \A e \in elections : e.term \in Nat /\ e.leader \in Server
+  /\ \A i \in 1 .. Len(committed) : committed[i].term \in Nat
+  /\ Past <= Len(committed)
+
+\* Only a term with a leader adds entries.
+GhostTypes ==
+  \A t \in Terms :
+    /\ \A i \in Indexes : lostIn[t][i] \in Terms
+    /\ IF Elected(t) THEN t >= Start.firstTerm /\ Len(termLog[t]) >= Past ELSE Len(termLog[t]) = Past
+
+-----------------------------------------------------------------------------
+(* Votes *)
+
+\* A server has one vote in each term up to its own.
+VotesAreRecorded ==
+  \A s \in Server :
+    /\ voteOf[s][currentTerm[s]] = votedFor[s]
+    /\ \A t \in Terms : voteOf[s][t] # Nil => t <= currentTerm[s]
+
+\* A request describes the log of its sender for as long as that server is a candidate.
+VoteRequestsAreTrue ==
+  \A m \in Sent("Ask") :
+    /\ m.term <= campaigned[m.from]
+    /\ role[m.from] = Candidate /\ currentTerm[m.from] = m.term =>
+         m.lastLogIndex = LastIndex(m.from) /\ m.lastLogTerm = LastTerm(m.from)
+
+\* A vote that is sent or counted was given.
+VotesAreTrue ==
+  /\ \A m \in Sent("Vote") : voteOf[m.from][m.term] = m.to /\ m.term <= campaigned[m.to]
+  /\ \A s \in Server : \A v \in votesGranted[s] : voteOf[v][currentTerm[s]] = s /\ (v = s \/ campaigned[s] = currentTerm[s])
+
+\* A leader campaigned, and its electors voted for it.
+ElectorsVoted ==
+  \A t \in Terms : Elected(t) =>
+    /\ t <= campaigned[leaderOf[t]]
+    /\ \A v \in electors[t] : voteOf[v][t] = leaderOf[t] /\ t <= currentTerm[v]
+
+\* leaderOf names every leader, and no candidate.
+LeadersAreRecorded ==
+  /\ \A e \in elections : leaderOf[e.term] = e.leader
+  /\ \A s \in Server : /\ role[s] = Leader => leaderOf[currentTerm[s]] = s
+                       /\ role[s] = Candidate => leaderOf[currentTerm[s]] # s
+
+-----------------------------------------------------------------------------
+(* Logs *)
+
+\* A leader's log is the log of its term.
+LeaderHasTermLog ==
+  \A s \in Server : role[s] = Leader => log[s] = termLog[currentTerm[s]] /\ Past <= commitIndex[s]
+
+\* No log has a new entry from a later term than its owner's.
+NoEntryIsAhead ==
+  /\ \A s \in Server : \A i \in 1 .. Len(log[s]) : IsNew(log[s][i].term, i) => log[s][i].term <= currentTerm[s]
+  /\ \A t \in Terms : \A i \in 1 .. Len(termLog[t]) : IsNew(termLog[t][i].term, i) => termLog[t][i].term <= t
+
+\* A request holds a slice of the log of its term.
+RequestsAreSlices ==
+  \A m \in Sent("Entries") :
+    /\ Elected(m.term)
+    /\ LastIndexOf(m) <= Len(termLog[m.term])
+    /\ m.prevLogTerm = TermAt(termLog[m.term], m.prevLogIndex)
+    /\ \A k \in 1 .. Len(m.entries) : m.entries[k] = termLog[m.term][m.prevLogIndex + k]
+
+\* An entry is from before the start, or the leader of its term proposed it.
+EntriesWereProposed ==
+  \A x \in Logs : \A i \in 1 .. Len(x) :
+    IF IsNew(x[i].term, i) THEN Proposed(x[i].term, i) ELSE x[i].term <= Start.firstTerm
+
+\* Terms do not fall after a new entry.
+TermsRise ==
+  \A x \in Logs : \A i, j \in 1 .. Len(x) : j <= i /\ IsNew(x[j].term, j) => x[j].term <= x[i].term
+
+\* Log matching, also for the logs of former leaders.
+AllLogsMatch == \A x, y \in Logs : LogsMatch(x, y)
+
+AgreesUpTo(s, t, i) == i <= Len(termLog[t]) /\ \A j \in 1 .. i : log[s][j] = termLog[t][j]
+
+\* What a server takes to be its leader's log is its leader's log.
+AgreedIsTrue ==
+  \A s \in Server : agreed[s] > 0 => Elected(currentTerm[s]) /\ AgreesUpTo(s, currentTerm[s], agreed[s])
+
+\* A follower that may take an entry has a prefix of its leader's log, and takes the next entry of that log.
+TakerHasPrefix ==
+  \A m \in Sent("Entries") :
+    LET s == m.to  n == LastIndex(s)
+    IN  Matches(s, m, n) /\ n < LastIndexOf(m) =>
+          /\ Elected(m.term) /\ n < Len(termLog[m.term]) /\ AgreesUpTo(s, m.term, n)
+          /\ m.entries[n + 1 - m.prevLogIndex] = termLog[m.term][n + 1]
+
+\* No log has the entry that a leader will propose next.
+NextEntryIsFresh ==
+  \A s \in Server : role[s] = Leader =>
+    /\ IsNew(currentTerm[s], LastIndex(s) + 1)
+    /\ \A x \in Logs : \A i \in 1 .. Len(x) : x[i].term = currentTerm[s] => i <= LastIndex(s)
+
+-----------------------------------------------------------------------------
+(* Promises: the first leader that lacks an entry was elected by servers that never acknowledged it *)
+
+\* An acknowledgement that is sent or counted was given.
+AcknowledgementsAreTrue ==
+  /\ \A s \in Server, t \in Terms : acked[s][t] \in Nat /\ (acked[s][t] > 0 => t <= currentTerm[s])
+  /\ \A m \in Sent("Ack") : m.matchIndex <= acked[m.from][m.term]
+  /\ \A s, p \in Server : matchIndex[s][p] <= acked[p][currentTerm[s]]
+
+\* Nobody acknowledges an entry before it is proposed.
+AcknowledgedExists ==
+  \A s \in Server, t \in Terms :
+    IF Elected(t) THEN acked[s][t] <= Len(termLog[t]) ELSE CommittedBy(acked[s][t], t)
+
+\* lostIn misses no leader that lacks an entry.
+LossIsRecorded ==
+  \A t, u \in Terms, i \in Indexes : t < u /\ Elected(u) => Has(termLog[u], t, i) \/ LostBy(t, i, u)
+
+\* lostIn names a later leader that lacks the entry.
+LossIsTrue ==
+  \A t \in Terms, i \in Indexes : lostIn[t][i] # 0 =>
+    t < lostIn[t][i] /\ Elected(lostIn[t][i]) /\ ~Has(termLog[lostIn[t][i]], t, i)
+
+\* A server keeps what it acknowledged, until some leader lacks it.
+AcknowledgedIsKept ==
+  \A s \in Server, t \in Terms, i \in Indexes :
+    Acknowledged(s, t, i) => (Has(log[s], t, i) /\ i <= promised[s]) \/ LostBy(t, i, currentTerm[s])
+
+\* A log that is as up-to-date as another has the other's entries, unless some leader lacked them.
+UpToDateHasAll ==
+  \A s, v \in Server, t \in Terms, i \in Indexes :
+    /\ Proposed(t, i) /\ Has(log[v], t, i)
+    /\ LastTerm(s) > LastTerm(v) \/ (LastTerm(s) = LastTerm(v) /\ LastIndex(s) >= LastIndex(v))
+    => Has(log[s], t, i) \/ LostBy(t, i, currentTerm[s])
+
+Inherits(s, v) ==
+  \A t \in Terms, i \in Indexes :
+    role[s] = Candidate /\ t < currentTerm[s] /\ Acknowledged(v, t, i) => Has(log[s], t, i) \/ LostBy(t, i, currentTerm[s])
+
+\* So a candidate has what its voters acknowledged, with the same exception.
+CandidateHasWhatVotersHad ==
+  /\ \A m \in Sent("Vote") : currentTerm[m.to] = m.term => Inherits(m.to, m.from)
+  /\ \A s \in Server : \A v \in votesGranted[s] : Inherits(s, v)
+
+\* The first leader that lacks an entry has no such exception.
+LostWasNotAcknowledged ==
+  \A t \in Terms, i \in Indexes : lostIn[t][i] # 0 => \A v \in electors[lostIn[t][i]] : ~Acknowledged(v, t, i)
+
+-----------------------------------------------------------------------------
+(* Committed entries *)
+
+\* Term 0 stands for the commits before the start.  Leaders made the others, in the order of the log.
+CommitsAreInOrder ==
+  \A i \in 1 .. Len(committed) :
+    /\ IF i <= Past THEN committed[i].term = 0 ELSE Elected(committed[i].term)
+    /\ \A j \in 1 .. i : committed[j].term <= committed[i].term
+
+\* The log of term 0 never changes.
+PastStays == \A i \in 1 .. Past : termLog[0][i].term = Start.committed[i].term
+
+\* Leader completeness, also for former leaders.
+LaterLeadersHaveCommitted ==
+  \A i \in 1 .. Len(committed), u \in Terms :
+    committed[i].term <= u /\ (Elected(u) \/ u = 0) => i <= Len(termLog[u]) /\ termLog[u][i] = committed[i].entry
+
+\* Every commit index was reached by a leader, in the same term or an earlier one.
+CommitIndexesAreTrue ==
+  /\ \A s \in Server : CommittedBy(commitIndex[s], currentTerm[s])
+  /\ \A m \in Sent("Entries") : CommittedBy(m.leaderCommit, m.term)
+  /\ \A m \in Sent("Commit") : CommittedBy(m.commit, m.term)
+
+\* A snapshot holds committed entries.
+SnapshotsAreTrue ==
+  \A m \in Sent("Commit") :
+    /\ m.commitTerm = committed[m.commit].entry.term
+    /\ \A i \in 1 .. Len(m.entries) : m.entries[i] = committed[i].entry
+
+\* The committed entries up to i are a prefix of the log of the term that committed i.
+CommittedIsPrefix ==
+  \A i \in 1 .. Len(committed) :
+    i <= Len(termLog[committed[i].term]) /\ \A j \in 1 .. i : committed[j].entry = termLog[committed[i].term][j]
+
+\* So is a snapshot.
+SnapshotIsPrefix ==
+  \A m \in Sent("Commit") :
+    LET t == committed[m.commit].term
+    IN  /\ t <= m.term /\ m.commit <= Len(termLog[t]) /\ m.commitTerm = termLog[t][m.commit].term
+        /\ \A i \in 1 .. Len(m.entries) : m.entries[i] = termLog[t][i]
+
+\* A log with a committed entry has all committed entries before it.
+CommittedMatches ==
+  \A x \in Logs : \A i \in 1 .. Min(Len(x), Len(committed)) :
+    x[i].term = committed[i].entry.term => \A j \in 1 .. i : x[j] = committed[j].entry
+
+\* A new entry is committed in its own term or later.
+CommittedIsNotAhead ==
+  \A i \in 1 .. Len(committed) : IsNew(committed[i].entry.term, i) => committed[i].entry.term <= committed[i].term
+
+\* What a server knows to be committed is in its leader's log.
+CommittedIsAgreed == \A s \in Server : Elected(currentTerm[s]) => AgreesUpTo(s, currentTerm[s], commitIndex[s])
+
+\* An entry that no leader has lost does not conflict with a committed one.
+KeptFitsCommitted ==
+  \A t \in Terms, i \in Indexes, k \in 1 .. Len(committed) :
+    Proposed(t, i) /\ ~LostBy(t, i, committed[k].term) =>
+      IF k < i THEN termLog[t][k].term = committed[k].entry.term ELSE committed[i].entry.term = t
+=============================================================================

@@ -1,0 +1,162 @@
+--------------------------- MODULE SafeRaftProof ---------------------------
+(***************************************************************************)
+(* SafeRaft has the properties of the paper's Figure 3: for any number of  *)
+(* servers, terms and entries, in every dialect and from every start.      *)
+(* SafeLogLemmas and SafeQuorumLemmas state the lemmas.                    *)
+(***************************************************************************)
+EXTENDS SafeQuorumLemmas, ForgottenSafeRules
+
+INSTANCE Counting
+
+ProofInit == Init
+ProofNext == Next
+
+Decisions == [term : Nat, length : Nat, basis : Nat]
+Messages ==
+  [type : STRING, from : Server, to : Server, term : Nat] \cup
+  [type : STRING, from : Server, to : Server, term : Nat, lastLogIndex : Nat, lastLogTerm : Nat,
+   prevLogIndex : Nat, prevLogTerm : Nat, entries : Seq(Entry), leaderCommit : Nat, matchIndex : Nat,
+   commit : Nat, commitTerm : Nat]
+
+Shapes ==
+  /\ messages     \in SUBSET Messages
+  /\ currentTerm  \in [Server -> Nat]
+  /\ votedFor     \in [Server -> Server \cup {Nil}]
+  /\ campaigned   \in [Server -> Nat]
+  /\ role         \in [Server -> STRING]
+  /\ log          \in [Server -> Seq(Entry)]
+  /\ promised     \in [Server -> Nat]
+  /\ agreed       \in [Server -> Nat]
+  /\ commitIndex  \in [Server -> Nat]
+  /\ lastApplied  \in [Server -> Nat]
+  /\ votesGranted \in [Server -> SUBSET Server]
+  /\ matchIndex   \in [Server -> [Server -> Nat]]
+  /\ elections    \in SUBSET [term : Nat, leader : Server]
+  /\ committed    \in Seq([term : Nat, entry : Entry])
+  /\ voteOf       \in [Server -> [Terms -> Server \cup {Nil}]]
+  /\ leaderOf     \in [Terms -> Server \cup {Nil}]
+  /\ electors     \in [Terms -> SUBSET Server]
+  /\ termLog      \in [Terms -> Seq(Entry)]
+  /\ acked        \in [Server -> [Terms -> Nat]]
+  /\ lostIn       \in [Terms -> [Indexes -> Nat]]
+  /\ changeAt     \in [Terms -> [Indexes -> [now : Configuration, before : Configuration, term : Nat, base : Nat]]]
+  /\ winOf        \in [Terms -> Decisions]
+  /\ commitOf     \in [Indexes -> [decision : Decisions, index : Nat, holders : SUBSET Server]]
+
+Types == <<MessageFields, MessageTypes, ServerTypes, LogTypes, HistoryTypes, GhostTypes, DecisionTypes>>
+
+Lemmas ==
+  <<VotesAreRecorded, VoteRequestsAreTrue, VotesAreTrue, ElectorsVoted, LeadersAreRecorded,
+    LeaderHasTermLog, NoEntryIsAhead, RequestsAreSlices, EntriesWereProposed, TermsRise, AllLogsMatch,
+    AgreedIsTrue, AcknowledgementsAreTrue, AcknowledgedExists, LossIsRecorded, LossIsTrue,
+    AcknowledgedIsKept, CandidateHasWhatVotersHad, LostWasNotAcknowledged, CommitsAreInOrder, PastStays,
+    LaterLeadersHaveCommitted, CommitIndexesAreTrue, SnapshotsAreTrue, StateMachineSafety,
+    EmptyLogHasNoChange, ChangesAreTrue, ChangesStartFromCommitted, ChangesFollowRules, ChangesWereProposed,
+    WinsWereDecisions, ElectorsDecided, CommitsWereDecisions, CommitsWereAcknowledged, HoldersDecided>>
+
+Consequences ==
+  <<TakerHasPrefix, NextEntryIsFresh, UpToDateHasAll, CommittedIsPrefix, SnapshotIsPrefix, CommittedMatches,
+    CommittedIsNotAhead, CommittedIsAgreed, KeptFitsCommitted, LastChangeIsTrue, CommittedChangeIsKnown, OneChangeInATerm,
+    LogsHoldTheirBase, LatestIsDecision, PreviousIsDecision, WinnerDecides, CounterDecides, WinsHoldCommitted,
+    LoserHolds, LoserSees, LoserIsNear, CountedIsNotLost, LaterLeadersHaveCounted, CountedFitsCommitted,
+    CommitsAreNotLost, LackerHasNoHolder, LackerHolds, LackerSees, LackerIsNear, WinnerLacksNothingFirst,
+    WinnerHasPast, WinnerLacksNothing, WinnerHasNoOwnEntry, RivalHolds, RivalSees, RivalIsNear, WinnerIsFirst,
+    WinnerHasCommitted, HoldersKeepCommitted, ElectionSafety, LogMatching, LeaderCompleteness>>
+
+Steps == <<LeaderAppendOnlyStep, CommittedStaysStep>>
+
+-----------------------------------------------------------------------------
+(* XBy lists what the proof of X may use, besides X itself and the types. *)
+
+Votes    == <<VotesAreRecorded, VoteRequestsAreTrue, VotesAreTrue>>
+Leaders  == <<WinnerIsFirst, LeadersAreRecorded, LeaderHasTermLog>>
+Copies   == <<TakerHasPrefix, SnapshotIsPrefix>>
+Promises == <<Leaders, WinnerHasNoOwnEntry, AcknowledgedExists>>
+Known    == <<CommitIndexesAreTrue, CommitsAreInOrder, StateMachineSafety>>
+Seeing   == <<ChangesAreTrue, CommittedMatches, ChangesStartFromCommitted>>
+Nearness == <<ChangesStartFromCommitted, ChangesFollowRules, OneChangeInATerm>>
+Meeting  == <<NearMajoritiesMeet, LargePartsMeet>>
+
+MessageTypesBy              == <<CommitIndexesAreTrue>>
+LogTypesBy                  == <<Copies>>
+GhostTypesBy                == <<Leaders>>
+DecisionTypesBy             == <<CommitIndexesAreTrue, LeadersAreRecorded, NoEntryIsAhead, EntriesWereProposed>>
+VoteRequestsAreTrueBy       == <<Votes>>
+VotesAreTrueBy              == <<Votes>>
+ElectorsVotedBy             == <<Votes>>
+LeadersAreRecordedBy        == <<WinnerIsFirst, ElectorsVoted, VotesAreRecorded>>
+LeaderHasTermLogBy          == <<Leaders>>
+NoEntryIsAheadBy            == <<Copies>>
+RequestsAreSlicesBy         == <<Leaders>>
+EntriesWereProposedBy       == <<Leaders, Copies>>
+TermsRiseBy                 == <<Copies, NoEntryIsAhead>>
+AllLogsMatchBy              == <<Copies, NextEntryIsFresh>>
+AgreedIsTrueBy              == <<Leaders, TakerHasPrefix, RequestsAreSlices, AllLogsMatch, SnapshotsAreTrue, Known, LaterLeadersHaveCommitted>>
+AcknowledgedExistsBy        == <<Leaders, Known, AgreedIsTrue, CommittedIsAgreed, WinnerHasCommitted>>
+LossIsRecordedBy            == <<Leaders>>
+LossIsTrueBy                == <<Leaders>>
+AcknowledgedIsKeptBy        == <<Promises, AgreedIsTrue, CommittedIsAgreed, AcknowledgementsAreTrue, LossIsRecorded,
+                                 RequestsAreSlices, AllLogsMatch, KeptFitsCommitted, SnapshotsAreTrue, CommitIndexesAreTrue>>
+CandidateHasWhatVotersHadBy == <<Promises, Votes, UpToDateHasAll, AcknowledgedIsKept>>
+LostWasNotAcknowledgedBy    == <<Promises, LossIsTrue, ElectorsVoted, CandidateHasWhatVotersHad>>
+CommitsAreInOrderBy         == <<LeadersAreRecorded>>
+PastStaysBy                 == <<LeadersAreRecorded>>
+LaterLeadersHaveCommittedBy == <<Leaders, WinnerHasCommitted, LaterLeadersHaveCounted, CountedFitsCommitted>>
+CommitIndexesAreTrueBy      == <<CommitsAreInOrder>>
+SnapshotsAreTrueBy          == <<StateMachineSafety>>
+StateMachineSafetyBy        == <<Known, AgreedIsTrue, LaterLeadersHaveCommitted, SnapshotsAreTrue, CommittedMatches,
+                                 CountedFitsCommitted, WinnerHasCommitted>>
+ChangesAreTrueBy            == <<Copies, NextEntryIsFresh, EmptyLogHasNoChange, NoEntryIsAhead, EntriesWereProposed>>
+ChangesStartFromCommittedBy == <<CommitIndexesAreTrue, CommittedChangeIsKnown, LastChangeIsTrue>>
+ChangesFollowRulesBy        == <<StateMachineSafety>>
+ChangesWereProposedBy       == <<Leaders>>
+WinsWereDecisionsBy         == <<Leaders, NextEntryIsFresh, WinnerDecides, WinnerHasCommitted>>
+ElectorsDecidedBy           == <<NextEntryIsFresh, WinsWereDecisions, WinnerDecides>>
+CommitsWereDecisionsBy      == <<Leaders, NextEntryIsFresh, CounterDecides, CommitsAreInOrder>>
+CommitsWereAcknowledgedBy   == <<Leaders, AcknowledgementsAreTrue>>
+HoldersDecidedBy            == <<NextEntryIsFresh, CommitsWereDecisions, CounterDecides>>
+
+TakerHasPrefixBy            == <<RequestsAreSlices, AllLogsMatch>>
+NextEntryIsFreshBy          == <<LeadersAreRecorded, LeaderHasTermLog, EntriesWereProposed>>
+UpToDateHasAllBy            == <<TermsRise, EntriesWereProposed, AllLogsMatch, LossIsRecorded, NoEntryIsAhead>>
+CommittedIsPrefixBy         == <<CommitsAreInOrder, LaterLeadersHaveCommitted>>
+SnapshotIsPrefixBy          == <<CommittedIsPrefix, SnapshotsAreTrue, CommitIndexesAreTrue>>
+CommittedMatchesBy          == <<CommittedIsPrefix, AllLogsMatch>>
+CommittedIsNotAheadBy       == <<CommittedIsPrefix, NoEntryIsAhead>>
+CommittedIsAgreedBy         == <<Known, LaterLeadersHaveCommitted>>
+KeptFitsCommittedBy         == <<CommitsAreInOrder, LaterLeadersHaveCommitted, LossIsRecorded, AllLogsMatch>>
+LastChangeIsTrueBy          == <<ChangesAreTrue, ChangesStartFromCommitted>>
+CommittedChangeIsKnownBy    == <<ChangesAreTrue, ChangesStartFromCommitted, StateMachineSafety>>
+OneChangeInATermBy          == <<ChangesAreTrue, ChangesStartFromCommitted, ChangesWereProposed>>
+LogsHoldTheirBaseBy         == <<ChangesStartFromCommitted, ChangesWereProposed, LaterLeadersHaveCommitted, AllLogsMatch>>
+PreviousIsDecisionBy        == <<LastChangeIsTrue, ChangesAreTrue, LogsHoldTheirBase, ChangesStartFromCommitted, ChangesWereProposed, NoEntryIsAhead>>
+LatestIsDecisionBy          == <<PreviousIsDecisionBy, Known, CommittedChangeIsKnown>>
+WinnerDecidesBy             == <<LatestIsDecision, PreviousIsDecision>>
+CounterDecidesBy            == <<LatestIsDecision, PreviousIsDecision, LastChangeIsTrue>>
+WinsHoldCommittedBy         == <<LaterLeadersHaveCommitted, WinsWereDecisions, CommittedIsNotAhead>>
+LoserHoldsBy                == <<CounterDecides, WinsWereDecisions, LossIsTrue, WinsHoldCommitted, KeptFitsCommitted, LeaderHasTermLog, CommittedMatches>>
+LoserSeesBy                 == <<LoserHolds, Seeing, CounterDecides, WinsWereDecisions, LossIsTrue>>
+LoserIsNearBy               == <<LoserSees, Nearness, CounterDecides, WinsWereDecisions, LossIsTrue>>
+CountedIsNotLostBy          == <<LoserIsNear, Meeting, CounterDecides, ElectorsDecided, LossIsTrue, LostWasNotAcknowledged,
+                                 LeaderHasTermLog, AcknowledgementsAreTrue>>
+LaterLeadersHaveCountedBy   == <<CountedIsNotLost, LossIsRecorded, LeaderHasTermLog, AllLogsMatch>>
+CountedFitsCommittedBy      == <<LaterLeadersHaveCounted, LaterLeadersHaveCommitted, CommitsAreInOrder, LeadersAreRecorded>>
+CommitsAreNotLostBy         == <<CommitsWereAcknowledged, LossIsTrue, LaterLeadersHaveCommitted>>
+LackerHasNoHolderBy         == <<CommitsAreNotLost, CommitsWereAcknowledged, CandidateHasWhatVotersHad, CommittedIsPrefix, AllLogsMatch>>
+LackerHoldsBy               == <<WinnerDecides, CommitsWereDecisions, CommitsWereAcknowledged, CommittedMatches, CommittedIsPrefix>>
+LackerSeesBy                == <<LackerHolds, Seeing, WinnerDecides, CommitsWereDecisions>>
+LackerIsNearBy              == <<LackerSees, Nearness, WinnerDecides, CommitsWereDecisions>>
+WinnerLacksNothingFirstBy   == <<LackerIsNear, Meeting, WinnerDecides, HoldersDecided, LackerHasNoHolder>>
+WinnerHasPastBy             == <<PastStays, CommitsAreInOrder, LaterLeadersHaveCommitted, AllLogsMatch>>
+WinnerLacksNothingBy        == <<"Induction", WinnerLacksNothingFirst, WinnerHasPast, CommitsWereDecisions>>
+WinnerHasNoOwnEntryBy       == <<TermsRise>>
+RivalHoldsBy                == <<WinnerDecides, WinsWereDecisions, WinnerLacksNothing, WinnerHasNoOwnEntry, LaterLeadersHaveCommitted>>
+RivalSeesBy                 == <<RivalHolds, Seeing, WinnerDecides, WinsWereDecisions>>
+RivalIsNearBy               == <<RivalSees, Nearness, WinnerDecides, WinsWereDecisions>>
+WinnerIsFirstBy             == <<RivalIsNear, Meeting, WinnerDecides, ElectorsDecided, VotesAreTrue, ElectorsVoted, LeadersAreRecorded>>
+WinnerHasCommittedBy        == <<WinnerIsFirst, WinnerLacksNothing, CommitsAreInOrder, CommittedMatches>>
+HoldersKeepCommittedBy      == <<CommitsAreNotLost, CommitsWereAcknowledged, AcknowledgedIsKept, CommittedIsPrefix, AllLogsMatch>>
+ElectionSafetyBy            == <<LeadersAreRecorded>>
+LogMatchingBy               == <<AllLogsMatch>>
+LeaderCompletenessBy        == <<LeadersAreRecorded, LeaderHasTermLog, LaterLeadersHaveCommitted>>
+=============================================================================
