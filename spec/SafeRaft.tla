@@ -134,6 +134,7 @@ LogIsUpToDate(s, m)    == \/ m.lastLogTerm > LastTerm(s)
 VoteIsOfThisTerm(s, m) == m.term = currentTerm[s]
 CampaignsOnce(s)       == campaigned[s] < currentTerm[s]
 IsCandidate(s)         == role[s] = Candidate
+ClaimsOwnLog(s, i, t)  == i <= LastIndex(s) /\ t <= LastTerm(s)
 
 \* An entry of this term shows that the term has a leader already, unless it was there at the start.
 TermOfElection(s) == LastTerm(s) < currentTerm[s] \/ LastIndex(s) <= Len(StartOf(s).committed)
@@ -210,11 +211,14 @@ MayCommit(s, i) == \/ LatestCounts(s) /\ Commits(s, Latest(s), i)
 
 Tell(m) == Send({m}) /\ UNCHANGED <<ballot, role, log, agreed, marks, counts, history>>
 
-AskForVote(s, p) ==
-  /\ IsCandidate(s)
+\* A candidate that understates its log harms only itself.
+AskForVoteWith(s, p, i, t) ==
+  /\ IsCandidate(s) /\ ClaimsOwnLog(s, i, t)
   /\ Tell([type |-> "Ask", from |-> s, to |-> p, term |-> currentTerm[s],
-           lastLogIndex |-> LastIndex(s), lastLogTerm |-> LastTerm(s)])
+           lastLogIndex |-> i, lastLogTerm |-> t])
   /\ UNCHANGED promised
+
+AskForVote(s, p) == AskForVoteWith(s, p, LastIndex(s), LastTerm(s))
 
 GrantVote(s, m) ==
   /\ Receives(s, m, "Ask") /\ VoteIsRecorded(s, m) /\ LogIsUpToDate(s, m)
@@ -404,7 +408,8 @@ Next ==
          \/ Propose(s, command)
          \/ \E voters, newVoters \in SUBSET Server : ChangeConfiguration(s, command, voters, newVoters)
     \/ \E p \in Server :
-         \/ RecordVote(s, p) \/ AskForVote(s, p)
+         \/ RecordVote(s, p)
+         \/ \E i \in 0 .. LastIndex(s), t \in Terms : AskForVoteWith(s, p, i, t)
          \/ \E prev, last, commit \in 0 .. LastIndex(s) : SendEntries(s, p, prev, last, commit)
          \/ \E i \in 0 .. LastIndex(s) : Acknowledge(s, p, i) \/ \E done \in BOOLEAN : SendSnapshot(s, p, i, done)
     \/ \E m \in messages :

@@ -10,6 +10,7 @@ ForgottenLogIsUpToDate(s, m)        == TRUE
 ForgottenVoteIsOfThisTerm(s, m)     == m.term <= currentTerm[s]
 ForgottenCampaignsOnce(s)           == role[s] = Follower
 ForgottenIsCandidate(s)             == campaigned[s] = currentTerm[s]
+ForgottenClaimsOwnLog(s, i, t)      == TRUE
 ForgottenTermOfElection(s)          == TRUE
 ForgottenContinuesStart(s)          == currentTerm[s] >= Start.firstTerm /\ LastIndex(s) >= Len(Start.committed)
 

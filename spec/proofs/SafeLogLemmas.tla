@@ -101,12 +101,12 @@ VotesAreRecorded ==
     /\ voteOf[s][currentTerm[s]] = votedFor[s]
     /\ \A t \in Terms : voteOf[s][t] # Nil => t <= currentTerm[s]
 
-\* A request describes the log of its sender for as long as that server is a candidate.
+\* A request does not overstate the log of its sender, for as long as that server is a candidate.
 VoteRequestsAreTrue ==
   \A m \in Sent("Ask") :
     /\ m.term <= campaigned[m.from]
     /\ role[m.from] = Candidate /\ currentTerm[m.from] = m.term =>
-         m.lastLogIndex = LastIndex(m.from) /\ m.lastLogTerm = LastTerm(m.from)
+         m.lastLogIndex <= LastIndex(m.from) /\ m.lastLogTerm <= LastTerm(m.from)
 
 \* A vote that is sent or counted was given.
 VotesAreTrue ==
