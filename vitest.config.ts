@@ -5,6 +5,7 @@ import { built } from "./test/built.ts";
 
 /** The files that take longest, which begin first: one that begins last is waited for alone. */
 const LONGEST = [
+  "prover/proofs",
   ...["cluster/processes", "model-check/own-models", "explorer/page", "explorer/page-lessons"],
   ...["loggers/loggers", "mutants/mutants", "trace-check/reports/html", "cli/package", "cli/serve"],
   ...["model-check/compiled", "model-check/run-tlc", "cli/lockstep", "peers/etcd-raft"],

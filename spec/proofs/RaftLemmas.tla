@@ -130,6 +130,9 @@ GhostTypes ==
 -----------------------------------------------------------------------------
 (* A term has one leader *)
 
+\* The sender of a message has reached its term.
+NoMessageIsAhead == \A m \in messages : m.term <= currentTerm[m.from]
+
 \* voteOf has each server's present vote.  Voter and candidate have reached the term of a vote.
 VotesAreRecorded ==
   \A s \in Server :
@@ -293,56 +296,70 @@ RaftInvariant ==
     LeaderVotedForItself, LeaderHasTermLog, NoEntryIsAhead, RequestsAreSlices, LogsFollowLeaders,
     TermLogsFollowLeaders, AcknowledgementsAreTrue, AcknowledgedIsHeld, LossIsRecorded,
     AcknowledgedIsKept, CandidateHasWhatVotersHad, LostWasNotAcknowledged, CommitsWereAcknowledged,
-    CommittedWasCounted, CommitIndexesAreTrue, StateMachineSafety>>
+    CommittedWasCounted, CommitIndexesAreTrue, StateMachineSafety, NoMessageIsAhead>>
 
 MajorityLemmas == <<ElectorsAreMajority, HoldersAreMajority>>
 
 RaftConsequences ==
   <<WinnerIsFirst, CommitsAreNotLost, CountedIsNotLost, LaterLeadersHaveCommits,
-    LaterLeadersHaveCommitted, HoldersHoldCommitted, ElectionSafety, LogMatching, LeaderCompleteness,
-    AppliedEntriesAgree, CommittedOnMajority, AppliedIsCommitted, CommitIndexWithinLog,
-    MatchIndexIsTrue, NextIndexAboveMatchIndex>>
+    LaterLeadersHaveCommitted, HoldersHoldCommitted, ElectionSafety, LogMatching,
+    LeaderCompleteness, AppliedEntriesAgree, CommittedOnMajority, AppliedIsCommitted,
+    CommitIndexWithinLog, MatchIndexIsTrue, NextIndexAboveMatchIndex>>
 
 RaftSteps ==
   <<ElectionSafetyStep, LeaderAppendOnlyStep, OneVoteATermStep, TermGrowsStep,
-    FollowersIssueNoRequestsStep, OnlyOwnTermIsCountedStep, MatchIndexGrowsStep>>
+    FollowersIssueNoRequestsStep, OnlyOwnTermIsCountedStep, MatchIndexGrowsStep,
+    TermsBeginWithElectionsStep>>
 
+Slices  == <<RequestsAreSlices>>
 Leaders == <<WinnerIsFirst, LeadersAreRecorded, LeaderHasTermLog>>
-Logs    == <<Leaders, RequestsAreSlices, LogsFollowLeaders, TermLogsFollowLeaders>>
+Logs    == <<Leaders, Slices, LogsFollowLeaders, TermLogsFollowLeaders>>
 Commits == <<CommitIndexesAreTrue, StateMachineSafety, LaterLeadersHaveCommitted>>
 
-MessageTypesBy              == <<NoEntryIsAhead>>
-ServerTypesBy               == <<Leaders, RequestsAreSlices, Commits>>
-GhostTypesBy                == <<Leaders, RequestsAreSlices>>
-VotesAreRecordedBy          == <<VoteRequestsAreTrue>>
-VotesAreTrueBy              == <<VotesAreRecorded>>
-ElectorsVotedBy             == <<VotesAreRecorded, VotesAreTrue>>
-LeadersAreRecordedBy        == <<WinnerIsFirst, ElectorsVoted>>
-WinnerIsFirstBy             == <<LargeSetsMeet, VotesAreTrue, ElectorsVoted, ElectorsAreMajority, LeadersAreRecorded>>
-LeaderHasTermLogBy          == <<Leaders>>
-NoEntryIsAheadBy            == <<RequestsAreSlices>>
-RequestsAreSlicesBy         == <<Leaders>>
-LogsFollowLeadersBy         == <<Logs>>
-TermLogsFollowLeadersBy     == <<Logs>>
-AcknowledgementsAreTrueBy   == <<Leaders>>
-AcknowledgedIsHeldBy        == <<Logs, AcknowledgementsAreTrue>>
-LossIsRecordedBy            == <<Leaders>>
-AcknowledgedIsKeptBy        == <<Logs, AcknowledgementsAreTrue, LossIsRecorded>>
-CandidateHasWhatVotersHadBy == <<Logs, NoEntryIsAhead, VotesAreRecorded, VoteRequestsAreTrue, LossIsRecorded, AcknowledgedIsKept>>
-LostWasNotAcknowledgedBy    == <<Leaders, VotesAreTrue, ElectorsVoted, CandidateHasWhatVotersHad>>
-CommitsWereAcknowledgedBy   == <<Leaders, AcknowledgementsAreTrue>>
-CommittedWasCountedBy       == <<Leaders, TermLogsFollowLeaders, LaterLeadersHaveCommitted, CountedIsNotLost, LossIsRecorded>>
-StateMachineSafetyBy        == <<Logs, Commits, CommittedWasCounted, CountedIsNotLost, LossIsRecorded>>
-CommitsAreNotLostBy         == <<LargeSetsMeet, MajorityLemmas, LostWasNotAcknowledged, CommitsWereAcknowledged>>
-CountedIsNotLostBy          == <<LargeSetsMeet, ElectorsAreMajority, LostWasNotAcknowledged, LeaderHasTermLog, AcknowledgementsAreTrue>>
-LaterLeadersHaveCommitsBy   == <<CommitsAreNotLost, LossIsRecorded, CommitsWereAcknowledged>>
-LaterLeadersHaveCommittedBy == <<LaterLeadersHaveCommits, CommittedWasCounted, TermLogsFollowLeaders>>
-HoldersHoldCommittedBy      == <<CommitsAreNotLost, CommitsWereAcknowledged, CommittedWasCounted, AcknowledgedIsKept, LogsFollowLeaders>>
-ElectionSafetyBy            == <<LeadersAreRecorded>>
-LogMatchingBy               == <<LogsFollowLeaders>>
-LeaderCompletenessBy        == <<Leaders, LaterLeadersHaveCommitted>>
-AppliedEntriesAgreeBy       == <<StateMachineSafety>>
-CommittedOnMajorityBy       == <<LargerSetHasMore, HoldersHoldCommitted, HoldersAreMajority, CommittedWasCounted>>
-MatchIndexIsTrueBy          == <<LeaderHasTermLog, AcknowledgementsAreTrue, AcknowledgedIsHeld>>
-ElectionSafetyStepBy        == <<Leaders>>
+MessageTypesBy == <<NoEntryIsAhead>>
+ServerTypesBy == <<Leaders, Slices, Commits>>
+GhostTypesBy == <<Leaders, Slices>>
+VotesAreRecordedBy == <<VoteRequestsAreTrue>>
+VotesAreTrueBy == <<VotesAreRecorded>>
+ElectorsVotedBy == <<VotesAreRecorded, VotesAreTrue>>
+LeadersAreRecordedBy == <<WinnerIsFirst, ElectorsVoted>>
+WinnerIsFirstBy ==
+  <<LargeSetsMeet, VotesAreTrue, ElectorsVoted, ElectorsAreMajority, LeadersAreRecorded>>
+LeaderHasTermLogBy == <<Leaders>>
+NoEntryIsAheadBy == <<Slices>>
+RequestsAreSlicesBy == <<Leaders>>
+LogsFollowLeadersBy == <<Logs>>
+TermLogsFollowLeadersBy == <<Logs>>
+AcknowledgementsAreTrueBy == <<Leaders>>
+AcknowledgedIsHeldBy == <<Logs, AcknowledgementsAreTrue>>
+LossIsRecordedBy == <<Leaders>>
+AcknowledgedIsKeptBy == <<Logs, AcknowledgementsAreTrue, LossIsRecorded>>
+CandidateHasWhatVotersHadBy ==
+  <<Logs, NoEntryIsAhead, VotesAreRecorded, VoteRequestsAreTrue, LossIsRecorded,
+    AcknowledgedIsKept>>
+LostWasNotAcknowledgedBy == <<Leaders, VotesAreTrue, ElectorsVoted, CandidateHasWhatVotersHad>>
+CommitsWereAcknowledgedBy == <<Leaders, AcknowledgementsAreTrue>>
+CommittedWasCountedBy ==
+  <<Leaders, TermLogsFollowLeaders, LaterLeadersHaveCommitted, CountedIsNotLost, LossIsRecorded>>
+StateMachineSafetyBy == <<Logs, Commits, CommittedWasCounted, CountedIsNotLost, LossIsRecorded>>
+CommitsAreNotLostBy ==
+  <<LargeSetsMeet, MajorityLemmas, LostWasNotAcknowledged, CommitsWereAcknowledged>>
+CountedIsNotLostBy ==
+  <<LargeSetsMeet, ElectorsAreMajority, LostWasNotAcknowledged, LeaderHasTermLog,
+    AcknowledgementsAreTrue>>
+LaterLeadersHaveCommitsBy == <<CommitsAreNotLost, LossIsRecorded, CommitsWereAcknowledged>>
+LaterLeadersHaveCommittedBy ==
+  <<LaterLeadersHaveCommits, CommittedWasCounted, TermLogsFollowLeaders>>
+HoldersHoldCommittedBy ==
+  <<CommitsAreNotLost, CommitsWereAcknowledged, CommittedWasCounted, AcknowledgedIsKept,
+    LogsFollowLeaders>>
+ElectionSafetyBy == <<LeadersAreRecorded>>
+LogMatchingBy == <<LogsFollowLeaders>>
+LeaderCompletenessBy == <<Leaders, LaterLeadersHaveCommitted>>
+AppliedEntriesAgreeBy == <<StateMachineSafety>>
+CommittedOnMajorityBy ==
+  <<LargerSetHasMore, HoldersHoldCommitted, HoldersAreMajority, CommittedWasCounted>>
+MatchIndexIsTrueBy == <<LeaderHasTermLog, AcknowledgementsAreTrue, AcknowledgedIsHeld>>
+TermsBeginWithElectionsStepBy == <<NoMessageIsAhead>>
+ElectionSafetyStepBy == <<Leaders>>
 =============================================================================

@@ -2,6 +2,7 @@
 
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
+import { locateZ3 } from "../prover/solver.ts";
 import { sha256Of } from "../setup/download.ts";
 import { cacheFolder, type Environment, findProgram } from "../setup/environment.ts";
 import { EnvironmentError } from "../setup/environment-error.ts";
@@ -20,13 +21,14 @@ Usage: lockstep doctor [--json]
 
 Needed: Node (20.19, 22.12 or newer), Java (11 or newer), TLC (downloaded when it is first needed).
 Optional: javac (part of a JDK), with which TLC reads traces faster; Go, for the comparison with
-etcd's raft in lockstep bench core; git, to work on lockstep itself.
+etcd's raft in lockstep bench core; z3, for lockstep prove; git, to work on lockstep itself.
 lockstep check --engine compiled needs only Node.
 
 Environment variables of all commands:
   TLA2TOOLS_JAR              another jar of TLC
   LOCKSTEP_MAVEN_REPOSITORY  a mirror of Maven Central, from which TLC is downloaded
   LOCKSTEP_CACHE             another folder for downloads
+  LOCKSTEP_Z3                a native z3, in place of the package z3-solver
   JAVA_HOME                  the Java to use
   NO_COLOR, FORCE_COLOR      output without colours, or with them
 
@@ -67,6 +69,7 @@ async function examine(env: Environment): Promise<readonly Finding[]> {
     here("Node", `${process.versions.node}, ${process.execPath}`),
     ...(await examineJava(env)),
     await examineTlc(env),
+    await examineZ3(env),
     here("cache", cacheFolder(env)),
     await optional("Go", "go", ["version"], env, "lockstep bench core leaves etcd's raft out"),
     await optional("git", "git", ["--version"], env, "needed only for work on lockstep itself"),
@@ -103,6 +106,17 @@ async function examineTlc(env: Environment): Promise<Finding> {
   } catch (error) {
     if (!(error instanceof EnvironmentError)) throw error;
     return { name: "TLC", state: "missing", text: "not found", remedy: error.message };
+  }
+}
+
+async function examineZ3({ LOCKSTEP_Z3: native }: Environment): Promise<Finding> {
+  try {
+    locateZ3(native);
+    if (!native) return here("z3", "the package z3-solver");
+    return here("z3", `${(await run(native, ["--version"])).stdout.trim()}, ${native}`);
+  } catch (error) {
+    const remedy = error instanceof EnvironmentError ? error.message : "Correct LOCKSTEP_Z3.";
+    return absent("z3", "lockstep prove cannot run", remedy);
   }
 }
 

@@ -67,7 +67,7 @@ const OPTIONS = {
 
 type Flags = ReturnType<typeof parseWords<typeof OPTIONS>>["values"];
 
-export interface NamedProof extends ProofResult {
+interface NamedProof extends ProofResult {
   readonly name: string;
   readonly seconds: number;
 }
@@ -78,12 +78,14 @@ export const PROOF_WORKERS = Math.min(4, availableParallelism());
 export const proveCommand: Command = {
   name: "prove",
   help: HELP,
-  run: (args, io) =>
-    run(args, io).catch((error: unknown) => {
-      const isOfModule = error instanceof RefusedError || error instanceof ParseError;
-      throw isOfModule ? badInput(error.message) : error;
-    }),
+  run: (args, io) => run(args, io).catch(throwAsBadInput),
 };
+
+/** A module that cannot be parsed or translated is bad input. Other errors stay as they are. */
+export function throwAsBadInput(error: unknown): never {
+  const isOfModule = error instanceof RefusedError || error instanceof ParseError;
+  throw isOfModule ? badInput(error.message) : error;
+}
 
 async function run(args: readonly string[], io: CommandIo): Promise<ExitCode> {
   const { values: flags, positionals } = parseWords(args, OPTIONS);

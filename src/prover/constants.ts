@@ -2,7 +2,15 @@
 import type { Id } from "../compiler/tree.ts";
 import { need } from "./definedness.ts";
 import { anyValue, type Shape, shapeOf, shapeOfSubsets } from "./shapes.ts";
-import { isOfProof, operand, operands, type Phrase, refuse, type Syntax } from "./syntax.ts";
+import {
+  bodyOf,
+  isOfProof,
+  operand,
+  operands,
+  type Phrase,
+  refuse,
+  type Syntax,
+} from "./syntax.ts";
 import { and, call } from "./terms.ts";
 import { COMMAND, NIL, NO_OP, SERVER, setOfSort, type Value } from "./values.ts";
 
@@ -22,7 +30,7 @@ const RECORD_COMMANDS = setOfSort("Cmd", (x) => and(COMMAND.has(x), call("isReco
 
 /** What the ASSUMEs of a spec say. */
 export class Constants {
-  /** By the id of the constant, or of the definition of the commands that are records. */
+  /** By the id of the constant, of a switch, or of the set of the commands that are records. */
   readonly values = new Map<Id, Value>();
   /** The assumptions that the sorts do not already express. */
   readonly assumptions: Phrase[] = [];
@@ -48,6 +56,22 @@ export class Constants {
       const missing = sorted.requires.find((text) => !assumed.has(text));
       if (missing !== undefined) refuse(`The prover needs ASSUME ${missing} for ${name}`, place);
       this.values.set(id, sorted.value);
+    }
+    if (syntax.byName.has("Switches")) this.#openSwitches(syntax);
+  }
+
+  /** A switch is defined as TRUE or FALSE. z3 is not told which, so the proof holds for both. */
+  #openSwitches(syntax: Syntax): void {
+    for (const { e } of syntax.flattened("$Tuple", bodyOf(syntax.definition("Switches")))) {
+      const named = e.kind === "string" ? syntax.byName.get(e.value) : undefined;
+      const value = named && syntax.operator({ e: named.body, names: new Map() });
+      if (named === undefined || (value !== "TRUE" && value !== "FALSE")) {
+        refuse(
+          "A switch must be the name, in quotes, of a definition that is TRUE or FALSE",
+          e.place,
+        );
+      }
+      this.values.set(named.id, call(`c-${named.name}`, "Bool"));
     }
   }
 

@@ -4,34 +4,40 @@
  */
 import { and, forall, implies, type Term } from "./terms.ts";
 
-let conditions: Term[] | null = null;
+/** The conditions of the innermost guard first, then those around it. Empty: none are collected. */
+let scopes: readonly Term[][] = [];
 
-/** Adds a condition to the expression that is being translated. */
+/** Adds a condition to the expression that is being translated, unless it is already required. */
 export function need(condition: Term): void {
-  conditions?.push(condition);
+  const isRequired = scopes.some((list) => list.some(({ text }) => text === condition.text));
+  if (!isRequired) scopes[0]?.push(condition);
 }
 
-/** Runs a translation, and adds its conditions to `list`. */
-export function collecting<T>(list: Term[] | null, run: () => T): T {
-  const outer = conditions;
-  conditions = list;
+function within<T>(inner: readonly Term[][], run: () => T): T {
+  const outer = scopes;
+  scopes = inner;
   try {
     return run();
   } finally {
-    conditions = outer;
+    scopes = outer;
   }
+}
+
+/** Runs a translation, and adds its conditions to `list`. */
+export function collecting<T>(list: Term[], run: () => T): T {
+  return within([list], run);
 }
 
 /** Runs a translation whose conditions were already collected, for all arguments at once. */
 export function quietly<T>(run: () => T): T {
-  return collecting(null, run);
+  return within([], run);
 }
 
 /** Runs a translation whose value matters only where the guard holds. */
 export function under<T>(guard: Term, run: () => T, vars: readonly Term[] = []): T {
-  if (conditions === null) return run();
+  if (scopes.length === 0) return run();
   const inner: Term[] = [];
-  const result = collecting(inner, run);
+  const result = within([inner, ...scopes], run);
   need(forall(vars, implies(guard, and(...inner))));
   return result;
 }

@@ -70,9 +70,8 @@ export function* obligationsOf(
     const { f, defined } = withNeeds(() =>
       translator.formula(name, axioms.includes(name) ? {} : { now }),
     );
-    // A consequence is judged in a state where its hints hold. A part of the invariant is not.
-    const given = using(consequences.includes(name) ? hints.get(name) : []);
-    yield* oblige(name, DEFINED, given, defined);
+    yield* oblige(name, DEFINED, using(), defined);
+    const given = using(hints.get(name));
     if (hints.get(name)?.includes(INDUCTION)) {
       const { smaller, claim } = induction(translator, name);
       yield* oblige(name, FOLLOWS, [...given, ...smaller], claim);

@@ -24,6 +24,10 @@ export function outlineOf(syntax: Syntax): Outline {
   const optional = (name: string) => (syntax.byName.has(name) ? list(name) : []);
   const [axioms, types, lemmas] = [optional("Axioms"), list("Types"), list("Lemmas")];
   const [consequences, steps] = [list("Consequences"), list("Steps")];
+  for (const name of axioms) {
+    const { place } = syntax.resolved(bodyOf(syntax.definition(name))).e;
+    if (place.module !== "Counting") refuse("Only the module Counting may have axioms", place);
+  }
   const facts = [...axioms, ...types, ...lemmas, ...consequences];
   const hints = new Map<string, readonly string[]>();
   for (const name of [...facts, ...steps]) {

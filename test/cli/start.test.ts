@@ -1,6 +1,7 @@
 /** The loop of `lockstep start`; `npm run test:long` runs the command itself, as `npm start` does. */
 import { expect, test } from "vitest";
 import { runLoop } from "../../src/cli/start/loop.ts";
+import { summaryText } from "../../src/cli/start/summary.ts";
 import { createCompiledEngine } from "../../trace-check/index.ts";
 import { TLC_MILLISECONDS, tlcForTests } from "../trace-check/tlc.ts";
 
@@ -19,4 +20,29 @@ test("each engine checks its share of the executions to their end", {
     { engine: "tlc", traces: 2, invalid: 0, isComplete: true },
     { engine: "compiled", traces: 5, invalid: 0, isComplete: true, events: campaign.events },
   ]);
+});
+
+test.each([
+  [[], "holds", /✓ the proof +Raft.tla is safe for any number of servers: 9 obligations proved/],
+  [
+    ["TypeOK"],
+    "violated",
+    /✗ the proof[\s\S]*not proved: Timeout keeps TypeOK\n.*--only TypeOK:Timeout/,
+  ],
+])("with the lemmas %j not proved, the verdict is: %s", async (lemmas, verdict, text) => {
+  const notProved = lemmas.map((lemma) => ({
+    lemma,
+    action: "Timeout",
+    arms: [],
+    provedBy: null,
+    steps: 1,
+  }));
+  const counts = { obligations: 9, provedByZ3: 1, cached: 0, steps: 1, seconds: 1 };
+  const prover = async () => ({ ...counts, theorems: [], axioms: [], notProved });
+  const sizes = [3, 5];
+  const quiet = { modelEngine: null, judges: [], onStage: () => {} };
+  const result = await runLoop({ ...quiet, runs: 20, seed: 1, sizes, prover });
+  expect(result.verdict).toBe(verdict);
+  const io = { stdout: () => {}, stderr: () => {}, env: {}, color: false };
+  expect(summaryText({ result, sizes, leftOut: [], seconds: 1 }, io)).toMatch(text);
 });

@@ -31,6 +31,8 @@ const ELSEWHERE: readonly (readonly [command: RegExp, test: string])[] = [
     /^export LOCKSTEP_SERVERS|^npx lockstep (serve|client add)/,
     "test/docs/cluster-by-hand.test.ts",
   ],
+  [/^npx lockstep prove Raft$/, "test/prover/proofs.test.ts"],
+  [/^npx lockstep prove Raft --forget/, "test/prover/forgotten-rules.test.ts"],
   [/^npx lockstep recover/, "test/node/advice.test.ts"],
   [/^npx lockstep restore /, "test/cli/serve-restore.test.ts"],
   [/^LOCKSTEP_MEASURE=.* test\/mutants/, "test/mutants/mutants.test.ts"],

@@ -1,11 +1,12 @@
 /**
- * The whole loop once: an engine exhausts the smoke model of the spec, the implementation runs under
- * simulated faults, and every step that it took is held against the spec by each engine.
+ * The whole loop once: an engine exhausts the smoke model of the spec, z3 proves the spec, the
+ * implementation runs under simulated faults, and each engine checks its steps against the spec.
  */
 import type { Divergence, Engine } from "../../../trace-check/index.ts";
 import { type Model, readManifest } from "../../model-check/manifest.ts";
 import type { TlcProgress } from "../../model-check/tlc-report.ts";
 import type { ModelVerdict } from "../../model-check/verdict.ts";
+import type { ProofResult } from "../../prover/prove.ts";
 import { type CampaignResult, type ExecutionTrace, runCampaign } from "../../sim/campaign.ts";
 import { FAULT_KINDS, type FaultKind } from "../../sim/faults.ts";
 import { ACTIONS, type TraceAction } from "../../trace/format.ts";
@@ -18,9 +19,15 @@ export interface LoopOptions {
   readonly sizes: readonly number[];
   /** Null: nothing here can run the model, and it is left out. */
   readonly modelEngine: ModelEngine | null;
+  /** Proves Raft.tla. Absent: Java or z3 is missing, and the proof is left out. */
+  readonly prover?: (() => Promise<TimedProof>) | undefined;
   /** What judges the traces; none: only the simulator's invariants and oracles look on. */
   readonly judges: readonly Judge[];
   readonly onStage: (line: string) => void;
+}
+
+export interface TimedProof extends ProofResult {
+  readonly seconds: number;
 }
 
 /** An engine, and how many executions there are to each that it checks: 1 for all of them. */
@@ -49,6 +56,7 @@ export interface EngineResult {
 export interface LoopResult {
   /** Null: it was left out. */
   readonly model: ModelVerdict | null;
+  readonly proof: TimedProof | null;
   readonly campaign: CampaignResult<Divergence>;
   readonly fuzzSeconds: number;
   readonly engines: readonly EngineResult[];
@@ -65,6 +73,7 @@ export const SMOKE_MODEL = "Smoke";
 /** Runs the stages one after the other; what fails in one does not keep the others from running. */
 export async function runLoop(options: LoopOptions): Promise<LoopResult> {
   const model = await checkSmokeModel(options);
+  const proof = (await options.prover?.()) ?? null;
   const fuzzed = await fuzz(options);
   const { faults, actions } = fuzzed.campaign;
   const faultsNotSeen = FAULT_KINDS.filter((kind) => faults[kind] === 0);
@@ -74,9 +83,13 @@ export async function runLoop(options: LoopOptions): Promise<LoopResult> {
     ({ isComplete, invalid }) => isComplete && invalid === 0,
   );
   const isFaultless =
-    (model?.ok ?? true) && fuzzed.campaign.failure === null && isComplete && everyEventJudged;
+    (model?.ok ?? true) &&
+    (proof === null || proof.notProved.length === 0) &&
+    fuzzed.campaign.failure === null &&
+    isComplete &&
+    everyEventJudged;
   const verdict = runVerdict(isFaultless, fuzzed.campaign.undecided);
-  return { model, ...fuzzed, faultsNotSeen, actionsNotTaken, verdict };
+  return { model, proof, ...fuzzed, faultsNotSeen, actionsNotTaken, verdict };
 }
 
 async function checkSmokeModel(options: LoopOptions): Promise<ModelVerdict | null> {

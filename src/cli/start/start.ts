@@ -10,12 +10,23 @@ import { checkModel, type ModelChecker } from "../../model-check/check-model.ts"
 import { exploreModel } from "../../model-check/compiled/explore-model.ts";
 import { ModelCompiler } from "../../model-check/compiled/spec-of-model.ts";
 import { readManifest } from "../../model-check/manifest.ts";
+import { proofFile, prove, readProof } from "../../prover/prove.ts";
+import { locateZ3 } from "../../prover/solver.ts";
 import { EnvironmentError } from "../../setup/environment-error.ts";
 import { type Command, type CommandIo, exitCodeOfVerdict } from "../command.ts";
 import { version } from "../dispatch.ts";
 import { jsonText } from "../io.ts";
 import { integerOption, parseFlags } from "../options.ts";
-import { type Judge, type LoopResult, type ModelEngine, runLoop, SMOKE_MODEL } from "./loop.ts";
+import { counted, progressTeller } from "../progress.ts";
+import { PROOF_WORKERS, throwAsBadInput } from "../prove.ts";
+import {
+  type Judge,
+  type LoopOptions,
+  type LoopResult,
+  type ModelEngine,
+  runLoop,
+  SMOKE_MODEL,
+} from "./loop.ts";
 import { summaryText } from "./summary.ts";
 
 /** Enough to meet every kind of fault, and to be over in well under a minute. */
@@ -24,10 +35,10 @@ const SIZES = [3, 5];
 /** TLC gets every fourth run: for the same steps it needs much longer than the compiled spec. */
 const TLC_ONE_IN = 4;
 
-const HELP = `Checks everything once: TLC explores the smoke model of the spec; the implementation runs in
-simulated clusters of 3 and 5 servers under every kind of fault; and each of its steps is compared
-with the spec. TLC gives a second opinion on every fourth run. Ends with a table. In a clone,
-npm start does this.
+const HELP = `Checks everything once: TLC explores the smoke model of the spec; z3 proves Raft.tla; the
+implementation runs in simulated clusters of 3 and 5 servers under every kind of fault; and each of
+its steps is compared with the spec. TLC gives a second opinion on every fourth run. Ends with a
+table. In a clone, npm start does this.
 
 Usage: lockstep start [OPTIONS]
 
@@ -41,8 +52,8 @@ Examples:
   npm start -- --seed 42
   lockstep start --runs 1000 --json
 
-Without Java, the spec compiled to JavaScript does all of this. Then the second opinion of TLC is
-missing, and the table says so.
+Without Java, the spec compiled to JavaScript replaces TLC. The proof needs Java and z3. The table
+says what was left out.
 
 Exit codes: 0 everything that was checked holds; 1 something does not; 2 bad usage; 3 nothing wrong
 was found, but a history is too large to check for linearizability.
@@ -70,7 +81,7 @@ export const startCommand: Command = {
   },
 };
 
-interface Tools {
+interface Tools extends Pick<LoopOptions, "prover"> {
   readonly modelEngine: ModelEngine | null;
   readonly judges: readonly Judge[];
   readonly leftOut: readonly string[];
@@ -82,7 +93,11 @@ async function findTools(io: CommandIo, tell: (line: string) => void): Promise<T
   try {
     const installation = await locateTlcInstallation(io.env, tell);
     const tlc: Judge = { engine: createTlcEngine(installation), oneIn: TLC_ONE_IN };
-    return { modelEngine: tlcOn(installation), judges: [tlc, compiled], leftOut: [] };
+    return {
+      modelEngine: tlcOn(installation),
+      judges: [tlc, compiled],
+      ...findProver(installation, io),
+    };
   } catch (error) {
     if (!(error instanceof EnvironmentError)) throw error;
     const modelEngine = await compiledEngine(error);
@@ -94,9 +109,32 @@ async function findTools(io: CommandIo, tell: (line: string) => void): Promise<T
         isLeftOut
           ? "the spec's smoke model, whose text was changed, and a second opinion on the steps: TLC does both"
           : "a second opinion on the smoke model and on the steps: TLC, an engine that others made, gives it",
+        "the proof: Java parses its modules",
         `why, and what to do: ${error.message}`,
       ],
     };
+  }
+}
+
+function findProver(sany: ModelChecker, io: CommandIo): Pick<Tools, "prover" | "leftOut"> {
+  try {
+    const z3 = locateZ3(io.env.LOCKSTEP_Z3);
+    const prover = async () => {
+      io.stderr("prove: z3 proves Raft.tla for any number of servers, terms and entries\n");
+      const [begin, tell] = [performance.now(), progressTeller(io, 5)];
+      let count = 0;
+      const onOutcome = () => {
+        count += 1;
+        tell(() => `prove: ${counted(count, "obligation")}`);
+      };
+      const tree = await readProof(proofFile("Raft"), sany);
+      const result = await prove(tree, { z3, workers: PROOF_WORKERS, stopsEarly: true, onOutcome });
+      return { ...result, seconds: (performance.now() - begin) / 1000 };
+    };
+    return { prover: () => prover().catch(throwAsBadInput), leftOut: [] };
+  } catch (error) {
+    if (!(error instanceof EnvironmentError)) throw error;
+    return { leftOut: [`the proof. ${error.message}`] };
   }
 }
 
@@ -132,7 +170,7 @@ function documentOf(
   seed: number,
   seconds: number,
 ): string {
-  const { model, campaign, fuzzSeconds, engines, verdict } = result;
+  const { model, proof, campaign, fuzzSeconds, engines, verdict } = result;
   const { runs, events, commands, faults, actions, failure, undecided } = campaign;
   const document = {
     version: version(),
@@ -141,6 +179,7 @@ function documentOf(
     leftOut,
     seconds,
     model,
+    proof,
     fuzz: {
       seed,
       runs,

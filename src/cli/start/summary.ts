@@ -1,4 +1,5 @@
 /** The table with which `npm start` ends. */
+import { claimOf } from "../../prover/prove.ts";
 import { FAULT_KINDS, type FaultKind } from "../../sim/faults.ts";
 import { ACTIONS } from "../../trace/format.ts";
 import type { CommandIo } from "../command.ts";
@@ -42,7 +43,7 @@ function verdictText({ result, leftOut }: Summary, io: CommandIo): string {
 }
 
 function stageTable({ result, sizes }: Summary, io: CommandIo): string {
-  const { model, campaign, fuzzSeconds, engines } = result;
+  const { model, proof, campaign, fuzzSeconds, engines } = result;
   const rows: string[][] = [];
   if (model !== null) {
     const states = withCommas(model.distinctStates ?? 0);
@@ -51,6 +52,14 @@ function stageTable({ result, sizes }: Summary, io: CommandIo): string {
         ? `all ${states} states of the model ${model.name} keep every property`
         : `a state of the model ${model.name} violates a property`;
     rows.push([mark(io, model.ok), "the spec", what, duration(model.seconds)]);
+  }
+  if (proof !== null) {
+    const { obligations, notProved, seconds } = proof;
+    const what =
+      notProved.length === 0
+        ? `Raft.tla is safe for any number of servers: ${counted(obligations, "obligation")} proved`
+        : "an obligation of Raft.tla is not proved";
+    rows.push([mark(io, notProved.length === 0), "the proof", what, duration(seconds)]);
   }
   const { runs, events, commands, failure } = campaign;
   rows.push([
@@ -93,6 +102,10 @@ function problemLines({ result, sizes }: Summary, io: CommandIo): string[] {
   const lines: string[] = [];
   const add = (text: string) => lines.push(`${mark(io, false)} ${text}`);
   for (const problem of result.model?.problems ?? []) add(`${result.model?.name}: ${problem}`);
+  for (const outcome of result.proof?.notProved ?? []) {
+    add(`not proved: ${claimOf(outcome)}`);
+    lines.push(`  To repeat: lockstep prove Raft --only ${outcome.lemma}:${outcome.action}`);
+  }
   const { failure } = result.campaign;
   if (failure !== null) {
     add(

@@ -13,20 +13,29 @@ const END = "<!-- end of claims -->";
 /** The claims as a table. Code and tests are named without links: the package has neither. */
 export function claimsTable(rows: readonly Row[]): string {
   return [
-    "| claim | § | in the specification | in the code | shown by |",
-    "|---|---|---|---|---|",
+    "| claim | § | in the specification | theorem or model | in the code | shown by |",
+    "|---|---|---|---|---|---|",
     ...rows.map(({ claim, spec, code, tests }) => {
       const operators = spec.map(({ operator, module }) => `[\`${operator}\`](${module}.tla)`);
       const cells = [
         claim.claim,
         claim.section,
         operators.length === 0 ? (claim.outside ?? "") : operators.join(", "),
+        evidenceOf(claim),
         code.map(placeOf).join(", "),
         [...new Set(tests.map(({ file }) => relative("test", file)))].join(", "),
       ];
       return `| ${cells.join(" | ")} |`;
     }),
   ].join("\n");
+}
+
+function evidenceOf({ proof, theorems = [], model, onlyTested }: Row["claim"]): string {
+  if (proof !== undefined) {
+    return `[${proof}](proofs/${proof}Proof.tla): ${theorems.map((name) => `\`${name}\``).join(", ")}`;
+  }
+  if (model !== undefined) return `model \`${model}\``;
+  return onlyTested === undefined ? "none" : `none: ${onlyTested}`;
 }
 
 /** A function, with its file below src/. */

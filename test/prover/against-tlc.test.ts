@@ -1,0 +1,137 @@
+/** The translation is trusted, so TLC must agree with it: on all successors, and on every lemma. */
+import { expect, test } from "vitest";
+import { discharge } from "../../src/prover/discharge.ts";
+import { Syntax } from "../../src/prover/syntax.ts";
+import { FALSE } from "../../src/prover/terms.ts";
+import { Translator } from "../../src/prover/translator.ts";
+import { isLong, nightly } from "../nightly.ts";
+import { type Data, type Fields, NUMBERS, SERVERS, SUBSETS, show } from "./interpretation.ts";
+import { type Sample, Sampler } from "./samples.ts";
+import { outputOfTlc, treeOf, Z3 } from "./tools.ts";
+
+const Command = new Set(["c1"]);
+const NOBODY = new Set<Data>();
+const Configurations = new Set(
+  SUBSETS.slice(1).flatMap((voters) =>
+    SUBSETS.map((newVoters) => ({ voters, newVoters, learners: NOBODY })),
+  ),
+);
+const CHANGING = {
+  Configurations,
+  Command: new Set([...Command, ...Configurations]),
+  InitialVoters: new Set(["a", "b"]),
+  MembersChange: true,
+  GoesByApplied: false,
+};
+
+test("TLC agrees with the translation on every branch of Raft", async () => {
+  await compare("Raft", [{ Command }]);
+});
+
+nightly(
+  "TLC agrees with the translation on every branch of RaftComplete",
+  { timeout: 1_800_000 },
+  async () => {
+    const fixed = { ...CHANGING, MembersChange: false, InitialVoters: new Set(SERVERS) };
+    await compare("RaftComplete", [CHANGING, { ...CHANGING, GoesByApplied: true }, fixed]);
+  },
+);
+
+async function compare(name: string, choices: readonly Fields[]): Promise<void> {
+  const translator = new Translator(new Syntax(await treeOf(name)));
+  const samplers = choices.map((constants, k) => new Sampler(translator, constants, k + 1));
+  for (const [k, sampler] of samplers.entries()) {
+    for (let walk = 0; walk < (isLong ? 20 : 6); walk++) sampler.walk(100, walk < 6);
+    const { samples } = sampler;
+    const ours = new Set(
+      samples.flatMap(({ successors, verdicts }, id) =>
+        [...successors, ...Object.entries(verdicts)].map((each) => show([id, each])),
+      ),
+    );
+    const theirs = await askTlc(translator, choices[k] ?? {}, samples);
+    expect([...ours].find((each) => !theirs.has(each))).toBeUndefined();
+    expect([...theirs].find((each) => !ours.has(each))).toBeUndefined();
+    const refuted = (isReachable: boolean) =>
+      samples
+        .filter((sample) => sample.isReachable === isReachable)
+        .flatMap(({ verdicts }) => Object.keys(verdicts).filter((claim) => !verdicts[claim]));
+    expect(refuted(true)).toEqual([]);
+    expect(new Set(refuted(false)).size).toBeGreaterThan(5);
+  }
+  // A branch that no sample takes must be one that no state at all can take.
+  const untaken = (samplers[0]?.branches ?? [])
+    .filter((_, k) => !samplers.some(({ branches }) => branches[k]?.isTaken))
+    .map(({ action, arms, guard }) => ({
+      lemma: "FALSE",
+      action,
+      arms,
+      given: [guard],
+      goals: [FALSE],
+    }));
+  const outcomes = await discharge(untaken.values(), { ...Z3, attempts: 1 });
+  expect(outcomes.filter(({ provedBy }) => provedBy === null)).toEqual([]);
+}
+
+async function askTlc(
+  { syntax, state, ghosts }: Translator,
+  given: Fields,
+  samples: readonly Sample[],
+) {
+  const constants = Object.entries({
+    ...given,
+    Server: new Set(SERVERS),
+    Terms: new Set(NUMBERS),
+    Indexes: new Set(NUMBERS),
+  });
+  const next = [...state.keys()]
+    .filter((name) => !ghosts.has(name))
+    .map((name) => `${name} |-> ${name}'`);
+  const cases = samples.map((sample, id) => {
+    const claims = Object.keys(sample.verdicts).map((name) => `Say(<<"${name}", ${name}>>)`);
+    const values = Object.entries(sample.state).map(
+      ([name, data]) => `${name} = ${ghosts.has(name) && claims.length === 0 ? 0 : show(data)}`,
+    );
+    return `  \\/ /\\ ${[`sampleId = ${id}`, ...values, ...claims].join("\n     /\\ ")}`;
+  });
+  const parametersOf = (name: string) => (syntax.byName.get(name)?.parameters.length ? "(s)" : "");
+  const output = await outputOfTlc(
+    `EXTENDS ${syntax.tree.rootModule}, TLC
+CONSTANT c1
+VARIABLE sampleId
+FromZero(values) == [k \\in 0 .. Len(values) - 1 |-> values[k + 1]]
+Say(what) == PrintT(ToString(<<sampleId, what>>))
+${constants.map(([name, data]) => `Given${name}${parametersOf(name)} == ${show(data)}`).join("\n")}
+Samples ==\n${cases.join("\n")}
+SaySuccessors == ProofNext /\\ Say([${next}]) /\\ FALSE`,
+    [
+      'INIT Samples NEXT SaySuccessors CONSTANTS c1 = c1 NoOp = NoOp Nil = "Nil"',
+      ...constants.map(([name]) => `${name} <- Given${name}`),
+      ...[...syntax.byName.keys()].flatMap(
+        (name) => /^(.*(?<!By))Instead$/.exec(name)?.reverse().join(" <- ") ?? [],
+      ),
+    ].join("\n"),
+  );
+  return new Set(
+    [...new Set(output.match(/^"<<.*/gm))].map((line) => show(parse(JSON.parse(line)))),
+  );
+}
+
+const JSON_OF: Readonly<Record<string, string>> = {
+  "{": '{"$set":[',
+  "}": "]}",
+  "[": "{",
+  "]": "}",
+  "<<": "[",
+  ">>": "]",
+  TRUE: "true",
+  FALSE: "false",
+  c1: '"c1"',
+  NoOp: '"NoOp"',
+};
+
+function parse(text: string): Data {
+  const json = text.replace(/"\w*"|(\w+) \|->|\w+|<<|>>|[{}[\]]/g, (token, field) =>
+    field === undefined ? (JSON_OF[token] ?? token) : `"${field}":`,
+  );
+  return JSON.parse(json, (_, value) => (value.$set === undefined ? value : new Set(value.$set)));
+}
