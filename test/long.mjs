@@ -23,24 +23,6 @@ const ALL = {
   LOCKSTEP_WAL_FUZZ: "100000",
 };
 
-const WHERE = [
-  "cli",
-  "cluster",
-  "compiler",
-  "docs",
-  "engine",
-  "explorer",
-  "model-check",
-  "mutants",
-  "node",
-  "peers",
-  "replay",
-  "sim",
-  "spec",
-  "trace",
-  "trace-check",
-];
-
 Object.assign(process.env, ALL);
-process.argv.push(...WHERE.map((folder) => `test/${folder}/`));
+process.argv.push("test/");
 await import("./run.mjs");

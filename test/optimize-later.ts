@@ -4,4 +4,5 @@
  */
 import { setFlagsFromString } from "node:v8";
 
-setFlagsFromString("--interrupt-budget=1000000");
+// Later versions of V8 do not have this flag.
+if (process.versions.node.startsWith("20.")) setFlagsFromString("--interrupt-budget=1000000");

@@ -1,9 +1,11 @@
 // `npm test`: prepares the clone, then lint, types and tests, and a summary. With arguments, only
 // the tests that they name to vitest: `npm test -- test/core`.
 // @ts-check
-import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
+
+import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { prepare, ROOT, run, say } from "../src/setup/prepare.mjs";
+import { readResults, skippedText } from "./results.mjs";
 
 /** Where vitest leaves its counts; .ci/run reads them as well. */
 const RESULTS = join(ROOT, ".lockstep", "test-results.json");
@@ -29,6 +31,7 @@ async function main(filters) {
   }
   stages.push(tests(filters));
   summarise(stages);
+  process.stdout.write(skippedText(readResults(RESULTS)));
   return stages.every(({ passed }) => passed) ? 0 : 1;
 }
 
@@ -67,19 +70,8 @@ function stage(name, command) {
 function tests(filters) {
   const reporters = ["--reporter=default", "--reporter=json", `--outputFile.json=${RESULTS}`];
   const done = stage("tests", ["vitest/vitest.mjs", "run", ...reporters, ...filters]);
-  const counts = countsOf(RESULTS);
-  const note = `${counts.passed} passed, ${counts.failed} failed`;
-  return { ...done, note, passed: done.passed && counts.passed > 0 && counts.failed === 0 };
-}
-
-/**
- * @param {string} file
- * @returns {{ passed: number, failed: number }}
- */
-function countsOf(file) {
-  if (!existsSync(file)) return { passed: 0, failed: 0 };
-  const { numPassedTests, numFailedTests } = JSON.parse(readFileSync(file, "utf8"));
-  return { passed: numPassedTests, failed: numFailedTests };
+  const { counts, hasPassed } = readResults(RESULTS);
+  return { ...done, note: counts, passed: done.passed && hasPassed };
 }
 
 /** @param {readonly Stage[]} stages */

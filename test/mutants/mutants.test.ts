@@ -57,35 +57,37 @@ async function observeAll(
   };
 }
 
-test.runIf(MEASURE !== "")("measures what is to be measured", { timeout: 3_600_000 }, async () => {
-  const known = readResults();
-  const isWanted = (name: string) => MEASURE === "1" || MEASURE.split(",").includes(name);
-  const measureUnplanted = async () => {
-    if (!isWanted(UNPLANTED.name)) return known.unplanted;
-    return await observeAll(UNPLANTED, UNPLANTED_EVENTS, UNPLANTED_EVENTS);
-  };
-  const measureDefect = async (defect: Defect) => {
-    const before = known.defects.find(({ name }) => name === defect.name);
-    if (before !== undefined && !isWanted(defect.name)) return before;
-    return await observeAll(defect, JUDGED_EVENTS, SEEN_EVENTS);
-  };
-  const [unplanted, defects] = await Promise.all([
-    measureUnplanted(),
-    inTurns(DEFECTS, AT_ONCE, measureDefect),
-  ]);
-  const tested = await inClone(async (clone) => {
-    const tested: TestResult[] = [];
-    for (const defect of TESTED_DEFECTS) {
-      const before = known.tested.find(({ name }) => name === defect.name);
-      if (before !== undefined && !isWanted(defect.name)) tested.push(before);
-      else tested.push(await runTests(clone, defect));
-    }
-    return tested;
+// A tool, which is no test unless it is asked for.
+if (MEASURE !== "")
+  test("measures what is to be measured", { timeout: 3_600_000 }, async () => {
+    const known = readResults();
+    const isWanted = (name: string) => MEASURE === "1" || MEASURE.split(",").includes(name);
+    const measureUnplanted = async () => {
+      if (!isWanted(UNPLANTED.name)) return known.unplanted;
+      return await observeAll(UNPLANTED, UNPLANTED_EVENTS, UNPLANTED_EVENTS);
+    };
+    const measureDefect = async (defect: Defect) => {
+      const before = known.defects.find(({ name }) => name === defect.name);
+      if (before !== undefined && !isWanted(defect.name)) return before;
+      return await observeAll(defect, JUDGED_EVENTS, SEEN_EVENTS);
+    };
+    const [unplanted, defects] = await Promise.all([
+      measureUnplanted(),
+      inTurns(DEFECTS, AT_ONCE, measureDefect),
+    ]);
+    const tested = await inClone(async (clone) => {
+      const tested: TestResult[] = [];
+      for (const defect of TESTED_DEFECTS) {
+        const before = known.tested.find(({ name }) => name === defect.name);
+        if (before !== undefined && !isWanted(defect.name)) tested.push(before);
+        else tested.push(await runTests(clone, defect));
+      }
+      return tested;
+    });
+    const results: Results = { unplanted, defects, tested };
+    writeResults(results);
+    writeReport(reportOf(CHAPTERS, TESTED_CHAPTERS, results));
   });
-  const results: Results = { unplanted, defects, tested };
-  writeResults(results);
-  writeReport(reportOf(CHAPTERS, TESTED_CHAPTERS, results));
-});
 
 describe("the defects", () => {
   test("are thirty or more in safety, each with a source and a name of its own", () => {

@@ -9,6 +9,7 @@ let folder: string;
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), "lockstep-ci-"));
   cpSync(join(ROOT, ".ci"), join(folder, ".ci"), { recursive: true });
+  cpSync(join(ROOT, "test", "results.mjs"), join(folder, "test", "results.mjs"));
 });
 
 afterEach(() => {
@@ -16,19 +17,32 @@ afterEach(() => {
 });
 
 /** Runs .ci/run where `npm test` ends with this exit code and leaves these counts. */
-async function ciRun(exitCode: number, counts: { passed: number; failed: number } | null) {
+async function ciRun(
+  exitCode: number,
+  counts: { passed: number; failed: number } | null,
+  skipped: readonly string[] = [],
+) {
   // Stands in for npm, which takes half a second.
   mkdirSync(join(folder, "bin"));
   const npm = `#!/bin/sh\n[ "$*" = test ] && exit ${exitCode}\nexit 99\n`;
   writeFileSync(join(folder, "bin", "npm"), npm, { mode: 0o755 });
   if (counts !== null) {
-    const results = { numPassedTests: counts.passed, numFailedTests: counts.failed };
+    const assertionResults = skipped.map((fullName) => ({ fullName, status: "skipped" }));
+    const results = {
+      testResults: [{ name: "a.test.ts", assertionResults }],
+      numPassedTests: counts.passed,
+      numFailedTests: counts.failed,
+    };
     mkdirSync(join(folder, ".lockstep"));
     writeFileSync(join(folder, ".lockstep", "test-results.json"), JSON.stringify(results));
   }
   const result = await runProgram("bash", [join(folder, ".ci", "run")], {
     cwd: folder,
-    env: { ...process.env, PATH: `${join(folder, "bin")}${delimiter}${process.env.PATH}` },
+    env: {
+      ...process.env,
+      CHROMIUM: "none to install",
+      PATH: `${join(folder, "bin")}${delimiter}${process.env.PATH}`,
+    },
   });
   return { exitCode: result.exitCode, last: result.stdout.trimEnd().split("\n").at(-1) };
 }
@@ -37,8 +51,16 @@ describe(".ci/run ends with the true counts, alone on a line", () => {
   test("and succeeds where all tests passed", async () => {
     expect(await ciRun(0, { passed: 12, failed: 0 })).toEqual({
       exitCode: 0,
-      last: "12 passed, 0 failed",
+      last: "12 passed, 0 failed, 0 skipped",
     });
+  });
+
+  test.each([
+    ["a long search (nightly)", 0],
+    ["the page in Chromium", 1],
+  ])("and counts a skipped test: %s", async (name, exitCode) => {
+    const last = "12 passed, 0 failed, 1 skipped";
+    expect(await ciRun(0, { passed: 12, failed: 0 }, [name])).toEqual({ exitCode, last });
   });
 
   test.each([
@@ -55,7 +77,7 @@ describe(".ci/run ends with the true counts, alone on a line", () => {
     ["npm test left no counts, and says that all is well", 0, null, "0 passed, 0 failed"],
   ] as const)("and fails where %s", async (_, code, counts, last) => {
     const result = await ciRun(code, counts);
-    expect(result.last).toBe(last);
+    expect(result.last).toBe(`${last}, 0 skipped`);
     expect(result.exitCode).not.toBe(0);
   });
 });
