@@ -43,7 +43,9 @@ describe.skipIf(Number(major) < 3)("with the certificates of docs/running-a-clus
   });
 
   test("a server serves its clients over TCP and HTTPS, and nobody else", async () => {
-    const [serve = "", client = ""] = commands("lockstep ");
+    const [serve = "", client = ""] = commands("npx lockstep ")
+      .filter((line) => line.includes("--tls"))
+      .map((line) => line.slice("npx ".length));
     const address = await startServing(serve);
     const env = { ...process.env, LOCKSTEP_SERVERS: `s1=${address.tcp}` };
     const [, , , ...tls] = client.split(" ").slice(1);
@@ -73,7 +75,7 @@ describe.skipIf(Number(major) < 3)("with the certificates of docs/running-a-clus
 
   /** Starts the server of the document, a cluster of its own, on ports that are free. */
   async function startServing(command: string): Promise<{ tcp: string; http: string }> {
-    const tls = command.split(" ").slice(2, -1);
+    const tls = command.slice(command.indexOf("--tls")).split(" ");
     const own = ["--id", "s1", "--cluster", "demo", "--folder", "s1", "--server", "s1=127.0.0.1:0"];
     const args = [MAIN, "serve", ...own, "--http", "s1=127.0.0.1:0", "--json", ...tls];
     let told = "";

@@ -23,6 +23,6 @@ test("a new server that does not answer is named once, and given up after --time
     exitCode: 3,
     message: expect.stringMatching(/not done in time: s2 does not answer.* again to continue/),
   });
-  expect(now).toBe(6000);
+  expect(now).toBe(4000);
   expect(io.stderr.mock.calls).toEqual([[expect.stringContaining("s2 does not answer")]]);
 });

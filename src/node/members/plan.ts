@@ -125,7 +125,7 @@ function nextOfMoving(now: ClusterMembers, id: ServerId, address: string): NextS
   if (member === undefined) throw noMember(now, id);
   if (member.address === address) return { type: "done" };
   const step = stepAfter(now, { addresses: { [id]: address } });
-  return { type: "step", text: `${id} is reached at ${address}`, step };
+  return { type: "step", text: `${id} is to move to ${address}`, step };
 }
 
 /** The members as they are, but for what is given. */
