@@ -1,3 +1,4 @@
+import { confirmedRoundOf } from "./progress.ts";
 import { ActionNotEnabled, areEnough, completeStep, type Server } from "./server.ts";
 import { adoptTerm, hearLeader, underLeader } from "./term.ts";
 import type { ConfirmLeadershipRequest, ConfirmLeadershipResponse, Read } from "./types.ts";
@@ -104,7 +105,7 @@ export function handleConfirmLeadershipResponse(
   if (rules.termIsLarger(server, message)) {
     adoptTerm(server, message);
   } else if (server.role === "Leader" && rules.confirmationIsOfThisTerm(server, message)) {
-    const confirmed = server.confirmedRound.get(message.from) ?? 0;
+    const confirmed = confirmedRoundOf(server, message.from);
     server.confirmedRound.set(message.from, Math.max(confirmed, message.round));
   }
   completeStep(server, "HandleConfirmLeadershipResponse", { received: message });

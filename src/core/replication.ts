@@ -1,5 +1,6 @@
 import { configurationIn, isSameConfiguration } from "./configuration.ts";
 import type { Command, Index } from "./entries.ts";
+import { matchIndexOf, nextIndexOf, requestsInFlightTo } from "./progress.ts";
 import { ActionNotEnabled, completeStep, type Server, writeLog } from "./server.ts";
 import { adoptTerm, hearLeader, underLeader } from "./term.ts";
 import type {
@@ -82,9 +83,9 @@ export function sendAppendEntries(
     leaderCommit: server.commitIndex,
   });
   if (count > 0) {
-    server.requestsInFlight.set(peer, (server.requestsInFlight.get(peer) ?? 0) + 1);
-    const match = server.matchIndex.get(peer) ?? 0;
-    const wanted = Math.max(server.nextIndex.get(peer) ?? 1, prevLogIndex + count + 1);
+    server.requestsInFlight.set(peer, requestsInFlightTo(server, peer) + 1);
+    const match = matchIndexOf(server, peer);
+    const wanted = Math.max(nextIndexOf(server, peer), prevLogIndex + count + 1);
     server.nextIndex.set(peer, server.rules.nextIndexChoices(match, server.log.lastIndex, wanted));
   }
   completeStep(server, "SendAppendEntries", {});
@@ -175,8 +176,8 @@ export function handleAppendEntriesResponse(server: Server, message: AppendEntri
 function learnProgress(server: Server, message: AppendEntriesResponse): void {
   const { rules } = server;
   const peer = message.from;
-  const match = server.matchIndex.get(peer) ?? 0;
-  const next = server.nextIndex.get(peer) ?? 1;
+  const match = matchIndexOf(server, peer);
+  const next = nextIndexOf(server, peer);
   const acknowledged = acknowledgedBy(server, message);
   const matchAfter = acknowledged === null ? match : rules.matchIndexAfter(match, acknowledged);
   const isLate = isLateAnswer(server, message, next);
@@ -192,7 +193,7 @@ function noteAnswer(server: Server, message: AppendEntriesResponse): void {
   const peer = message.from;
   if (message.success) {
     server.probing.delete(peer);
-    server.requestsInFlight.set(peer, Math.max(0, (server.requestsInFlight.get(peer) ?? 0) - 1));
+    server.requestsInFlight.set(peer, Math.max(0, requestsInFlightTo(server, peer) - 1));
   } else {
     server.probing.add(peer);
     server.requestsInFlight.set(peer, 0);
@@ -211,7 +212,7 @@ function isLateAnswer(server: Server, message: AppendEntriesResponse, next: Inde
   const { prevLogIndex, lastLogIndex } = message;
   return (
     prevLogIndex >= next ||
-    lastLogIndex < (server.matchIndex.get(message.from) ?? 0) ||
+    lastLogIndex < matchIndexOf(server, message.from) ||
     (isProbed && prevLogIndex + server.maxEntriesPerRequest < next - 1)
   );
 }

@@ -5,6 +5,7 @@
 
 import { isJoint } from "./configuration.ts";
 import type { Index } from "./entries.ts";
+import { confirmedRoundOf, matchIndexOf } from "./progress.ts";
 import type {
   MembershipRules,
   ReadRules,
@@ -68,11 +69,7 @@ export const readRules: ReadRules = {
   /** How many servers confirmed the read's round or a later one, the leader included. */
   confirmersOf: (server, read, voters) => {
     if (voters !== undefined) {
-      return countedOf(
-        server,
-        voters,
-        (peer) => (server.confirmedRound.get(peer) ?? 0) >= read.round,
-      );
+      return countedOf(server, voters, (peer) => confirmedRoundOf(server, peer) >= read.round);
     }
     let confirmers = 1;
     for (const round of server.confirmedRound.values()) {
@@ -200,7 +197,7 @@ export const raftRules: Rules = {
   /** How many servers hold the entry at index, for all the leader knows. */
   holdersOf: (server, index, voters) => {
     if (voters !== undefined) {
-      return countedOf(server, voters, (peer) => (server.matchIndex.get(peer) ?? 0) >= index);
+      return countedOf(server, voters, (peer) => matchIndexOf(server, peer) >= index);
     }
     let holders = 1;
     for (const match of server.matchIndex.values()) {

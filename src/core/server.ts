@@ -1,5 +1,6 @@
 import { type Configuration, membersOf } from "./configuration.ts";
 import type { Command, Entry, Index, Term } from "./entries.ts";
+import type { ProgressHints } from "./progress.ts";
 import {
   type Action,
   type AppendEntriesRequest,
@@ -85,7 +86,7 @@ export interface Output {
  * A Raft server. It uses no clock, no randomness and no I/O, so the same calls give the same states
  * and outputs. Only actions change it, in place.
  */
-export interface Server extends Variables {
+export interface Server extends Variables, ProgressHints {
   readonly id: ServerId;
   /** The first voters, until the log has other ones. */
   readonly servers: readonly ServerId[];
@@ -115,14 +116,8 @@ export interface Server extends Variables {
   // Hints: no part of the protocol and of no spec variable
   /** The leader to which a follower redirects clients; null if unknown. */
   knownLeader: ServerId | null;
-  /** The number of requests with entries that each peer has not answered yet. */
-  requestsInFlight: Map<ServerId, number>;
   /** The server that is to take over from this leader, or null. Until then no command is accepted. */
   successor: ServerId | null;
-  /** The peers that the leader has heard since its election timeout began. */
-  heard: Set<ServerId>;
-  /** Peers whose logs may differ from the leader's. They get one request at a time. */
-  probing: Set<ServerId>;
   /**
    * Whether the host is sending the peer a snapshot. Then it gets heartbeats alone, because it could
    * not append entries yet.

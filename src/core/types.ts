@@ -1,7 +1,9 @@
 /** The words of Raft: the same in `spec/Raft.tla`, here, and in a trace. */
+
 import type { Configuration, ServerId } from "./configuration.ts";
 import type { Entry, Index, Term } from "./entries.ts";
 import type { Log } from "./log.ts";
+import type { Progress } from "./progress.ts";
 
 export type { ServerId } from "./configuration.ts";
 
@@ -167,8 +169,8 @@ export interface PersistentState {
   readonly log: readonly Entry[];
 }
 
-/** The variables of a server, under the names of the spec and in its order. */
-export interface Variables {
+/** The variables of a server, under the names of the spec. */
+export interface Variables extends Progress {
   // Persistent (Figure 2)
   currentTerm: Term;
   votedFor: ServerId | null;
@@ -182,16 +184,11 @@ export interface Variables {
   // Volatile, of a candidate
   votesGranted: Set<ServerId>;
 
-  // Volatile, of a leader; by peer
-  nextIndex: Map<ServerId, Index>;
-  matchIndex: Map<ServerId, Index>;
-
   // Persistent (§7); the log knows it as well, and is written with it
   snapshotIndex: Index;
 
   // Volatile, of a leader (§8)
   round: Round;
-  confirmedRound: Map<ServerId, Round>;
   reads: Read[];
 }
 

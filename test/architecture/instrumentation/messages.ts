@@ -68,7 +68,11 @@ function typeIn(literal: ObjectLiteralExpression): string | null {
 /** Which action `receive` gives each type to: the first call of its clause. */
 function routesOf(source: Source): ReadonlyMap<string, string> {
   const receive = source.functions.get("receive");
-  const clauses = receive?.getDescendantsOfKind(SyntaxKind.CaseClause) ?? [];
+  const passesOn = receive !== undefined && callsOf(receive, "receiveExtension").length > 0;
+  const routers = passesOn ? [receive, source.functions.get("receiveExtension")] : [receive];
+  const clauses = routers.flatMap(
+    (router) => router?.getDescendantsOfKind(SyntaxKind.CaseClause) ?? [],
+  );
   return new Map(
     clauses.flatMap((clause) => {
       const type = clause.getExpression().getText().replaceAll('"', "");

@@ -174,8 +174,8 @@ export const memberDefects: readonly Defect[] = [
     planted: [
       {
         file: "src/core/step.ts",
-        find: "  if (!mayBeNeeded(server)) {\n",
-        by: '  if (!mayBeNeeded(server) && server.id === "") {\n',
+        find: "  if (!mayCampaign(server)) {\n",
+        by: '  if (!mayCampaign(server) && server.id === "") {\n',
       },
     ],
     seenBy: "invariants",
@@ -188,9 +188,9 @@ export const memberDefects: readonly Defect[] = [
     sources: [gitHub("canonical/raft", 234)],
     planted: [
       {
-        file: "src/core/step.ts",
-        find: "  } else if (isRemoved(server)) {\n",
-        by: '  } else if (isRemoved(server) && server.id === "") {\n',
+        file: "src/core/step-members.ts",
+        find: "  if (isRemoved(server)) {\n",
+        by: '  if (isRemoved(server) && server.id === "") {\n',
       },
     ],
     seenBy: "oracles",

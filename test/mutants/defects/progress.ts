@@ -43,8 +43,8 @@ export const progressDefects: readonly Defect[] = [
     planted: [
       {
         file: "src/core/step.ts",
-        find: '  if (server.role === "Leader") return;\n  if (!mayBeNeeded(server)) {',
-        by: '  if (server.role !== "Follower") return;\n  if (!mayBeNeeded(server)) {',
+        find: '  if (server.role === "Leader") return;\n  if (!mayCampaign(server)) {',
+        by: '  if (server.role !== "Follower") return;\n  if (!mayCampaign(server)) {',
       },
     ],
     seenBy: "oracles",

@@ -1,0 +1,55 @@
+/** How a host begins a change of the members (§6). `step-members.ts` continues it. */
+import { type Configuration, commandOf, isJoint, isSameConfiguration } from "./configuration.ts";
+import type { Index } from "./entries.ts";
+import { changeConfiguration, mayFollow } from "./membership.ts";
+import { clientRequest } from "./replication.ts";
+import { sendPending } from "./sending.ts";
+import type { Server } from "./server.ts";
+import { commitAndApply } from "./step.ts";
+import type { ServerId } from "./types.ts";
+
+/** The members that a cluster should have. */
+export interface Members {
+  readonly voters: readonly ServerId[];
+  /** Servers that get entries but have no vote; by default none. */
+  readonly learners?: readonly ServerId[];
+  /** Addresses, which the host keeps in the configuration. */
+  readonly addresses?: Readonly<Record<ServerId, string>>;
+  readonly left?: readonly ServerId[];
+}
+
+/**
+ * The leader begins a change of the members. If more than one voter comes or goes, there is a joint
+ * phase, which the leader ends by itself. A new server should be a learner until it has caught up,
+ * so that the cluster does not wait for it.
+ *
+ * @claim MembersChange
+ * @returns the index of the first configuration of the change; null where this server does not
+ *   lead, an earlier change is under way, or the members are these already
+ */
+export function changeMembers(server: Server, members: Members): Index | null {
+  const { voters, learners = [], addresses, left } = members;
+  if (voters.length === 0) throw new RangeError("a cluster has a voter");
+  if (voters.some((voter) => learners.includes(voter))) {
+    throw new RangeError("a server is a voter or a learner, not both");
+  }
+  const { configuration: now, rules } = server;
+  if (server.role !== "Leader" || isJoint(now) || !rules.latestChangeIsCommitted(server)) {
+    return null;
+  }
+  const ofHost = { ...(addresses && { addresses }), ...(left && { left }) };
+  const alone: Configuration = { voters, newVoters: [], learners, ...ofHost };
+  if (isSameConfiguration(now, alone)) {
+    const [said, next] = [now, alone].map((one) => JSON.stringify([one.addresses, one.left]));
+    if (said === next) return null;
+    // To Raft nothing changes: it is a command like any other.
+    clientRequest(server, commandOf(alone));
+  } else {
+    const joint: Configuration = { ...alone, voters: now.voters, newVoters: voters };
+    changeConfiguration(server, mayFollow(server, alone) ? alone : joint);
+  }
+  const index = server.log.lastIndex;
+  for (const peer of server.peers) sendPending(server, peer);
+  commitAndApply(server);
+  return index;
+}

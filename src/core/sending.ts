@@ -1,0 +1,39 @@
+/** What a leader sends a peer next (§5.3). The spec allows any choice; this one keeps a pipeline full. */
+import { nextIndexOf, requestsInFlightTo } from "./progress.ts";
+import { sendAppendEntries } from "./replication.ts";
+import type { Server } from "./server.ts";
+import { sendInstallSnapshot } from "./snapshot.ts";
+import type { ServerId } from "./types.ts";
+
+/**
+ * Sends the peer all entries it lacks, in batches, as far as the pipeline has room; the
+ * snapshot where it lacks what is compacted.
+ */
+export function sendPending(server: Server, peer: ServerId): boolean {
+  if (server.role !== "Leader" || server.getsSnapshot(peer)) return false;
+  let sent = false;
+  while (hasRoom(server, peer)) {
+    const prevLogIndex = nextIndexOf(server, peer) - 1;
+    if (prevLogIndex < server.snapshotIndex) {
+      sendInstallSnapshot(server, peer);
+      return true;
+    }
+    const count = Math.min(server.log.lastIndex - prevLogIndex, server.maxEntriesPerRequest);
+    if (count <= 0) break;
+    const within = server.log.countWithin(prevLogIndex + 1, count, server.maxCharactersPerRequest);
+    sendAppendEntries(server, peer, prevLogIndex, within);
+    sent = true;
+  }
+  return sent;
+}
+
+function hasRoom(server: Server, peer: ServerId): boolean {
+  const most = server.probing.has(peer) ? 1 : server.maxRequestsInFlight;
+  return requestsInFlightTo(server, peer) < most;
+}
+
+/** Sends a request without entries, which also carries the commit index. */
+export function sendHeartbeat(server: Server, peer: ServerId): void {
+  const prevLogIndex = nextIndexOf(server, peer) - 1;
+  sendAppendEntries(server, peer, Math.max(prevLogIndex, server.snapshotIndex), 0);
+}

@@ -1,0 +1,61 @@
+/** When a leader gives up or transfers its leadership, by the actions of `leadership.ts`. */
+import { sendTimeoutNow, stepDown } from "./leadership.ts";
+import { matchIndexOf } from "./progress.ts";
+import { countedOf } from "./rules.ts";
+import { sendPending } from "./sending.ts";
+import { areEnough, type Server, type VoterSet } from "./server.ts";
+import type { ServerId } from "./types.ts";
+
+/**
+ * The election timeout of a leader elapsed. It steps down if it has heard no majority meanwhile
+ * (Ongaro's dissertation, 6.2). If its successor did not take over, it leads on.
+ */
+export function leaderTimeout(server: Server): void {
+  if (server.role !== "Leader") return;
+  server.successor = null;
+  const hearsMajority = areEnough(server, heardIn, null);
+  server.heard.clear();
+  if (!hearsMajority) stepDown(server);
+}
+
+/** A message of `sender` has arrived. */
+export function noteHeard(server: Server, sender: ServerId): void {
+  if (server.role === "Leader" && server.peers.includes(sender)) server.heard.add(sender);
+}
+
+/** How many of these voters, or of all, the leader has heard, with itself. */
+function heardIn(server: Server, _what: null, voters?: VoterSet): number {
+  const { heard } = server;
+  return voters === undefined
+    ? heard.size + 1
+    : countedOf(server, voters, (peer) => heard.has(peer));
+}
+
+/**
+ * Asks the leader to transfer its leadership. It accepts no commands until another server leads, or
+ * until its election timeout elapses, which begins anew.
+ *
+ * @returns false if it does not lead, or if the successor is not another voter
+ */
+export function transferLeadership(server: Server, successor: ServerId): boolean {
+  const { voters, newVoters } = server.configuration;
+  const isVoter = (newVoters.length === 0 ? voters : newVoters).includes(successor);
+  if (server.role !== "Leader" || successor === server.id || !isVoter) return false;
+  server.successor = successor;
+  server.output.electionTimerReset = true;
+  sendPending(server, successor);
+  handOver(server);
+  return true;
+}
+
+/**
+ * Asks the successor to begin an election, once it has the whole log. What can be committed is by then:
+ * whoever waits for it learns that it is.
+ */
+export function handOver(server: Server): void {
+  const { successor, role, log, commitIndex, currentTerm } = server;
+  if (successor === null || role !== "Leader") return;
+  if (matchIndexOf(server, successor) < log.lastIndex) return;
+  if (commitIndex < log.lastIndex && log.lastTerm === currentTerm) return;
+  sendTimeoutNow(server, successor);
+}

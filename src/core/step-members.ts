@@ -1,0 +1,62 @@
+/** What changing members add to the steps of a server (§6). With fixed members none of it has an effect. */
+import { type Configuration, isJoint, newVotersAlone } from "./configuration.ts";
+import { sendTimeoutNow, stepDown } from "./leadership.ts";
+import { changeConfiguration, isRemoved } from "./membership.ts";
+import { matchIndexOf } from "./progress.ts";
+import { sendHeartbeat, sendPending } from "./sending.ts";
+import type { Server } from "./server.ts";
+import type { ServerId } from "./types.ts";
+
+/**
+ * Whether the server votes by its configuration, or by one before it that may still decide: the
+ * latest may never be committed.
+ */
+export function mayCampaign(server: Server): boolean {
+  const { configurations } = server.log;
+  const isVoter = ({ voters, newVoters }: Configuration): boolean =>
+    voters.includes(server.id) || newVoters.includes(server.id);
+  for (let place = configurations.length - 1; place >= 0; place--) {
+    const placed = configurations[place];
+    if (placed === undefined || isVoter(placed.configuration)) return true;
+    if (placed.index <= server.commitIndex) return false;
+  }
+  return isVoter(server.firstConfiguration);
+}
+
+/**
+ * A server that was removed may not know it, and ask for votes in ever larger terms. Nobody listens
+ * who knows a leader, and has heard it within the election timeout: that ends `knownLeader`. To
+ * the spec the request is lost.
+ */
+export function isDisturbance(server: Server, candidate: ServerId): boolean {
+  return server.knownLeader !== null && !server.peers.includes(candidate);
+}
+
+/**
+ * A leader ends the joint phase once that is committed. It hands over once its own removal is.
+ *
+ * @returns whether it has appended an entry
+ */
+export function continueChange(server: Server): boolean {
+  if (server.voterSets === null) return false;
+  if (server.role !== "Leader" || !server.rules.latestChangeIsCommitted(server)) return false;
+  if (isJoint(server.configuration)) {
+    changeConfiguration(server, newVotersAlone(server.configuration));
+    for (const peer of server.peers) sendPending(server, peer);
+    return true;
+  }
+  if (isRemoved(server)) {
+    // The others learn from this last heartbeat what is committed.
+    for (const peer of server.peers) sendHeartbeat(server, peer);
+    const successor = readiestVoter(server);
+    if (successor !== undefined) sendTimeoutNow(server, successor);
+    stepDown(server);
+  }
+  return false;
+}
+
+/** The voter that has the most of the log, as far as the leader knows. */
+function readiestVoter(server: Server): ServerId | undefined {
+  const voters = [...server.configuration.voters];
+  return voters.sort((one, other) => matchIndexOf(server, other) - matchIndexOf(server, one))[0];
+}
