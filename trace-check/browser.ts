@@ -6,12 +6,16 @@
 export { type Explanation, explain } from "./explaining/explain.ts";
 export { MEANINGS, type Words } from "./explaining/meanings.ts";
 export { wrapped } from "./explaining/text.ts";
+export { HandlerJudge, type LineFailure } from "./handler-judge.ts";
+export type { Call } from "./handlers/call.ts";
 export type { Divergence, Value } from "./judging/engine.ts";
 export { Events } from "./judging/events.ts";
 export { Names, NIL } from "./judging/names.ts";
 export { plainRows, plainValue } from "./judging/plain-values.ts";
 export { verdictOf } from "./judging/verdict.ts";
 export { TraceWalk } from "./judging/walk.ts";
+export { parseJson } from "./reading/json.ts";
 export { isOfExecution, merge, senderOf } from "./reading/merge.ts";
 export type { MalformedTrace, TraceToCheck } from "./reading/traces.ts";
 export { type ReportSection, reportSections } from "./reporting/sections.ts";
+export type { Difference } from "./safety/notes.ts";

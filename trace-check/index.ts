@@ -7,15 +7,15 @@
  * reads the traces, has the engine judge them, and explains the first divergence of each.
  */
 
-// Reading: traces of files and folders, and the files of one execution as one trace.
-export { firstValueOf } from "./as-saved/lines.ts";
-export { type CheckOptions, type CheckResult, checkPaths, type Judged } from "./check.ts";
-// Judging: the two engines, both as one, and one that looks on while an execution goes on.
+export { type CheckOptions, checkPaths, type Judged } from "./check.ts";
+export { minimiseCalls } from "./explaining/calls/minimise.ts";
 export { diagnose } from "./explaining/diagnose.ts";
-// Explaining: why a trace diverges, and the fewest events that still do.
 export type { Explanation } from "./explaining/explain.ts";
 export { minimise } from "./explaining/minimise.ts";
 export { readWords } from "./explaining/words.ts";
+export { HandlerJudge, type LineFailure } from "./handler-judge.ts";
+export type { Call } from "./handlers/call.ts";
+export { type Basis, emptyBasis, joinBases } from "./judging/basis.ts";
 export { checkFile } from "./judging/check-files.ts";
 export { createCompiledEngine, createFileEngine } from "./judging/compiled-engine.ts";
 export { coverageGaps } from "./judging/coverage.ts";
@@ -30,19 +30,28 @@ export {
 } from "./judging/engine.ts";
 export { countReceipts } from "./judging/receipts.ts";
 export { Watch } from "./judging/watch.ts";
-export { lintFile } from "./reading/lint.ts";
+export { type CheckTracesOptions, checkTraces, type TraceLines } from "./library.ts";
+export { lintFile } from "./lint.ts";
+export { parseJson } from "./reading/json.ts";
 export { listTraces } from "./reading/list.ts";
 export { isOfExecution, merge } from "./reading/merge.ts";
+export { firstValueOf } from "./reading/sections.ts";
 export type { MalformedTrace, TraceToCheck } from "./reading/traces.ts";
 export { githubReport } from "./reporting/github.ts";
-// Reports for people.
 export { htmlReport, type PicturedDivergence } from "./reporting/html.ts";
-// Reports for other programs.
-export { itfText } from "./reporting/itf.ts";
+export { itfOfCalls, itfText } from "./reporting/itf.ts";
 export { junitReport } from "./reporting/junit.ts";
+export {
+  basisLines,
+  type CheckResult,
+  differenceText,
+  joinDifferences,
+  notesOf,
+} from "./reporting/result.ts";
 export { sarifReport } from "./reporting/sarif.ts";
 export { SHIVIZ_EVENT, SHIVIZ_EXECUTION, shivizLines } from "./reporting/shiviz.ts";
-export { jsonReport, PLAIN, type Style, textReport } from "./reporting/text.ts";
+export { type CheckReport, jsonReport, PLAIN, type Style, textReport } from "./reporting/text.ts";
 export { timelineOf } from "./reporting/timeline.ts";
+export type { Difference } from "./safety/notes.ts";
 export { createTlcEngine } from "./tlc/engine.ts";
 export { locateTlcInstallation, type TlcInstallation } from "./tlc/installation.ts";

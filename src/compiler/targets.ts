@@ -29,6 +29,8 @@ interface EngineModule {
   readonly kept: readonly string[];
   /** What the spec explains: then it reports what its formulas come to. */
   readonly explains?: Explains;
+  /** What whoever runs it supplies, if not the events of a trace. */
+  readonly foreign?: readonly string[];
 }
 
 const ENGINE_MODULES: readonly EngineModule[] = [
@@ -47,6 +49,38 @@ const ENGINE_MODULES: readonly EngineModule[] = [
     explains: { step: "Take", properties: ["WholeTypes", "WholeOthers"] },
   },
 ];
+
+/** SafeRaft, which judges traces by handler. */
+const SAFE_STEPS: EngineModule = {
+  name: "safe-steps",
+  steps: [
+    ...[
+      "StepsInit",
+      "RaiseTerm",
+      "RecordVote",
+      "Campaign",
+      "AskForVote",
+      "GrantVote",
+      "CountVote",
+      "Lead",
+    ],
+    ...["AskForVoteWith", "ClaimLeader"],
+    ...["StepDown", "Propose", "ChangeConfiguration", "SendEntries", "Agree", "Release", "Drop"],
+    ...["Take", "Acknowledge", "CountAck", "Commit", "LearnCommit", "Apply", "ApplyMore"],
+    ...[
+      "SendSnapshot",
+      "MatchCommit",
+      "InstallSnapshot",
+      "LoadSnapshot",
+      "ClaimCommit",
+      "ClaimMatch",
+      "ClaimVote",
+    ],
+  ],
+  values: ["IsDialect", "IsStart", "LatestCommits", "MayElect", "MayCommit", "LogIsUpToDate"],
+  kept: [],
+  foreign: ["DialectOf", "StartOf"],
+};
 
 /** What whoever runs the spec supplies. */
 const FOREIGN = ["EventAt", "LoggedVariables"];
@@ -117,12 +151,20 @@ async function compileIn(
     ["src/protocol/generated.ts", vocabularyText(vocabulary)],
     ["spec/trace.schema.json", traceSchema(schema, vocabulary)],
   ] as const;
-  return texts.map(([file, text]) => ({ module: `spec/traces/${MODULE}.tla`, file, text }));
+  const ofSafeSteps = parseConfiguration(await readFile(join(folder, "SafeSteps.cfg"), "utf8"));
+  return [
+    ...texts.map(([file, text]) => ({ module: `spec/traces/${MODULE}.tla`, file, text })),
+    {
+      module: "spec/traces/SafeSteps.tla",
+      file: `src/engine/generated/${SAFE_STEPS.name}.ts`,
+      text: engineText(await read("SafeSteps"), SAFE_STEPS, ofSafeSteps, folder),
+    },
+  ];
 }
 
 function engineText(
   spec: SpecTree,
-  { steps, values, explains }: EngineModule,
+  { steps, values, explains, foreign = FOREIGN }: EngineModule,
   configuration: Configuration,
   specFolder: string,
 ): string {
@@ -135,7 +177,7 @@ function engineText(
     configuration,
     steps,
     values: [...values, ...(explaining?.values ?? [])],
-    foreign: [...FOREIGN, ...(explaining?.foreign ?? [])],
+    foreign: [...foreign, ...(explaining?.foreign ?? [])],
     alternatives: ALTERNATIVES,
     isTyped: true,
     textAt: conjunctTexts(specFolder),

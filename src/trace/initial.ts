@@ -46,6 +46,12 @@ export function checkInitial(value: unknown, header: TraceHeader): number {
   return form.keys;
 }
 
+/** Checks that states whose form is right go together. Throws a FormFault. */
+export function checkInitialStates(states: Readonly<Record<string, InitialState>>): void {
+  for (const state of Object.values(states)) checkTogether(state);
+  checkCommitted(states);
+}
+
 /** Up to which index a server knows its log to be committed. */
 export function initiallyCommitted({ commitIndex = 0, snapshotIndex = 0 }: InitialState): number {
   return Math.max(commitIndex, snapshotIndex);

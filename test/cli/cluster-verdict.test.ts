@@ -1,4 +1,5 @@
 /** What `lockstep cluster` says of a run, and how it exits. */
+
 import { describe, expect, test } from "vitest";
 import { parseClusterArguments } from "../../src/cli/cluster/arguments.ts";
 import {
@@ -12,6 +13,7 @@ import type { CommandIo } from "../../src/cli/command.ts";
 import { noChaos } from "../../src/cluster/chaos/injector.ts";
 import { History, type HistoryJudgement } from "../../src/cluster/workload/history.ts";
 import { ACTIONS } from "../../src/trace/format.ts";
+import { emptyBasis } from "../../trace-check/index.ts";
 
 const io: CommandIo = { stdout: () => {}, stderr: () => {}, env: {}, color: false };
 
@@ -46,6 +48,8 @@ function runWith(history: HistoryJudgement): JudgedRun {
       rules: null,
       eventsPerSecond: 1,
       divergences: [],
+      differences: [],
+      basis: emptyBasis(),
       malformed: [],
       notes: [],
     },

@@ -47,6 +47,10 @@ const NAMES: Readonly<Record<string, string | readonly [field: string, file: str
   "HTTP bodies that are arriving, together": "DEFAULT_ARRIVING_BYTES",
   "line of a trace": "MAX_LINE_BYTES",
   "integer in a trace": "MAX_INTEGER",
+  "nesting in a line of a trace": "MAX_JSON_DEPTH",
+  "servers in a trace by handler": "MAX_TRACED_SERVERS",
+  "entries that one call appends without logging them": "MAX_UNSHOWN_ENTRIES",
+  "entries in an initial snapshot, by handler": "MAX_INITIAL_INDEX",
 };
 
 /** Fields that a server which traces has lower come later in their file. */
@@ -75,9 +79,14 @@ function quantity(text: string): number {
 }
 
 /** All source as one text: a constant has one name, wherever it is. */
-const SOURCE = readdirSync(join(ROOT, "src"), { recursive: true, encoding: "utf8" })
+const SOURCE = ["src", "trace-check"]
+  .flatMap((folder) =>
+    readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" }).map((file) =>
+      join(folder, file),
+    ),
+  )
   .filter((file) => file.endsWith(".ts") && !file.includes("generated"))
-  .map((file) => readDocument(join("src", file)))
+  .map((file) => readDocument(file))
   .join("\n");
 
 /** The value of a constant or a field: a number, or a product, a power or a difference of some. */

@@ -201,10 +201,11 @@ describe("lockstep check, of what is no trace", () => {
     expect(error).toMatchObject({ exitCode: 2, message: expect.stringContaining(said) });
   });
 
-  test("needs Java for TLC, and says so", async () => {
+  test("uses the compiled engine without Java, unless TLC is named", async () => {
     const file = await write("java.ndjson", valid);
     const env = { ...process.env, PATH: "/nonexistent", JAVA_HOME: "" };
-    await expect(check([file], env)).rejects.toThrow("No Java was found");
+    expect((await check([file], env)).stdout).toMatch(/PASSED: .* by compiled/);
+    await expect(check(["--engine", "tlc", file], env)).rejects.toThrow("No Java was found");
     expect((await check([join(folder, "nowhere")], env)).exitCode).toBe(2);
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { RAFT_ACTIONS, SNAPSHOT_ACTIONS } from "../../src/trace/format.ts";
-import { type CheckResult, coverageGaps } from "../../trace-check/index.ts";
+import { type CheckResult, coverageGaps, emptyBasis } from "../../trace-check/index.ts";
 import { actionCounts, noCoverage, ruleCounts } from "../../trace-check/judging/coverage.ts";
 
 function result(
@@ -17,6 +17,8 @@ function result(
     rules,
     eventsPerSecond: 0,
     divergences: [],
+    differences: [],
+    basis: emptyBasis(),
     malformed: [],
     notes: [],
   };

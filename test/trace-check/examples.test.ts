@@ -1,6 +1,6 @@
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-import { readTraces } from "../../trace-check/reading/files.ts";
+import { readTraces } from "../../trace-check/files.ts";
 import { TLC_MILLISECONDS, tlcForTests } from "./tlc.ts";
 
 const tlc = tlcForTests();

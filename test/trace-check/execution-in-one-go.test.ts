@@ -14,8 +14,9 @@ import {
   readWords,
   type TraceToCheck,
 } from "../../trace-check/index.ts";
-import { inCausalOrder } from "../../trace-check/judging/causal-order.ts";
-import { checkExecution } from "../../trace-check/judging/check-files.ts";
+import { checkExecution, eventsOf } from "../../trace-check/judging/check-files.ts";
+import { mergeStreams } from "../../trace-check/reading/causal-order.ts";
+import { StepOrder } from "../../trace-check/reading/merge.ts";
 import { mutate } from "../engine/mutations.ts";
 import { isLong } from "../nightly.ts";
 import { record } from "./record.ts";
@@ -68,7 +69,11 @@ test.each([1, 7, 1000])(
     const merged = merge("e1", files);
     const events: TraceEvent[] = [];
     const open = await Promise.all(files.map((file) => opened(file, size)));
-    for await (const some of inCausalOrder(open)) events.push(...(some ?? []));
+    await mergeStreams(
+      open.map(eventsOf),
+      new StepOrder(base.header.servers),
+      (event) => events.push(event) > 0,
+    );
     if (merged.kind === "malformed") throw new Error(merged.malformed.message);
     expect(events).toEqual(merged.loaded.trace.events);
   },
@@ -87,12 +92,13 @@ test("no file is read ahead by more than a piece: what is held does not grow wit
     ),
   );
   let most = 0;
-  for await (const some of inCausalOrder(open)) {
-    for (const { server, seq } of some ?? []) taken.set(server, seq);
+  await mergeStreams(open.map(eventsOf), new StepOrder(base.header.servers), ({ server, seq }) => {
+    taken.set(server, seq);
     for (const [place, { header }] of files.entries()) {
       most = Math.max(most, (read[place] ?? 0) - (taken.get(header.server ?? "") ?? 0));
     }
-  }
+    return true;
+  });
   // A piece that is being taken, and one that stands ready in the reader.
   expect(most).toBeLessThanOrEqual(3 * size);
   expect(Math.max(...taken.values())).toBeGreaterThan(10 * size);

@@ -1,5 +1,4 @@
 import { expect, test } from "vitest";
-import { parseHandlerTrace, stepsOfCalls } from "../../trace-check/handlers/translate.ts";
 import type { TraceToCheck } from "../../trace-check/index.ts";
 import { judge } from "../../trace-check/judging/compiled-engine.ts";
 import { isLong } from "../nightly.ts";
@@ -25,20 +24,46 @@ function without(trace: TraceToCheck, place: number): TraceToCheck {
 /** An election of servers that begin with a log; by a candidate that has it, or has less. */
 function withInitialState(hasAll: boolean): TraceToCheck {
   const log = [{ term: 1, command: "members" }];
-  const calls = [
-    { format: "lockstep-raft-handlers", version: 1, servers: ["n1", "n2"] },
-    { server: "n1", initial: true, state: { currentTerm: 1, log: hasAll ? log : [] } },
-    { server: "n2", initial: true, state: { currentTerm: 1, log, commitIndex: hasAll ? 1 : 0 } },
-    { server: "n1", state: { currentTerm: 2, role: "Candidate", votedFor: "n1" } },
-    {
-      server: "n2",
-      received: { type: "RequestVoteRequest", from: "n1", term: 2 },
-      sent: [{ type: "RequestVoteResponse", to: "n1", term: 2, voteGranted: true }],
-      state: { currentTerm: 2, votedFor: "n1" },
+  const initial = {
+    n1: { currentTerm: 1, log: [1, hasAll ? log : []] },
+    n2: { currentTerm: 1, log: [1, log], commitIndex: hasAll ? 1 : 0 },
+  } as const;
+  const end = { lastLogIndex: hasAll ? log.length : 0, lastLogTerm: hasAll ? 1 : 0 };
+  return {
+    name: `with all ${hasAll}`,
+    header: {
+      ...record({ seed: 1, events: 1 }).header,
+      servers: ["n1", "n2"],
+      variables: ["currentTerm"],
+      initial,
     },
-  ];
-  const text = calls.map((call) => JSON.stringify(call)).join("\n");
-  return stepsOfCalls(`with all ${hasAll}`, [parseHandlerTrace(text, "calls")]).trace;
+    events: [
+      {
+        server: "n1",
+        seq: 1,
+        action: "Timeout",
+        changed: { currentTerm: 2 },
+        sent: [{ id: "n1:1:1", type: "RequestVoteRequest", from: "n1", to: "n2", term: 2, ...end }],
+      },
+      {
+        server: "n2",
+        seq: 1,
+        action: "HandleRequestVoteRequest",
+        received: "n1:1:1",
+        changed: { currentTerm: 2 },
+        sent: [
+          {
+            id: "n2:1:1",
+            type: "RequestVoteResponse",
+            from: "n2",
+            to: "n1",
+            term: 2,
+            voteGranted: true,
+          },
+        ],
+      },
+    ],
+  } as const;
 }
 
 test("traces read by Java and traces as literals of TLA+ get the same verdicts", {

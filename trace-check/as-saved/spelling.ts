@@ -12,7 +12,7 @@ export interface Spelled {
 /** Finds the fields of one kind of object, however they are spelled. */
 export class Spelling {
   readonly #what: string;
-  readonly #known: readonly string[];
+  readonly #closest: (name: string) => string | null;
   readonly #names: ReadonlyMap<string, string>;
   readonly #others: ReadonlyMap<string, string>;
 
@@ -27,7 +27,7 @@ export class Spelling {
     others: Readonly<Record<string, string>> = {},
   ) {
     this.#what = what;
-    this.#known = known;
+    this.#closest = remembered((name) => closestName(name, known));
     this.#names = new Map([
       ...known.map((name): [string, string] => [plain(name), name]),
       ...known.map((name): [string, string] => [name, name]),
@@ -38,6 +38,7 @@ export class Spelling {
   /** Throws a FormFault where a field is there twice or may be a known one that is misspelt. */
   read(value: unknown): Spelled {
     const object = asObject(value, this.#what);
+    if (this.#isExact(object)) return { fields: object, unknown: [] };
     const fields: Record<string, unknown> = {};
     const unknown: string[] = [];
     for (const key in object) {
@@ -47,6 +48,11 @@ export class Spelling {
       else throw new FormFault(key, `${name} is there twice`, "Write it once");
     }
     return unknown.length === 0 ? { fields, unknown } : this.#withOthers(object, fields, unknown);
+  }
+
+  #isExact(object: object): boolean {
+    for (const key in object) if (this.#names.get(key) !== key) return false;
+    return true;
   }
 
   #withOthers(
@@ -60,7 +66,7 @@ export class Spelling {
       return name === undefined;
     });
     for (const key of ignored) {
-      const meant = closestName(key, this.#known);
+      const meant = this.#closest(key);
       if (meant === null || fields[meant] !== undefined) continue;
       throw new FormFault(key, `${this.#what} has no such field`, `Did you mean ${meant}?`);
     }
@@ -69,6 +75,16 @@ export class Spelling {
 }
 
 /** A name without case and punctuation. */
-export function plain(name: string): string {
-  return name.toLowerCase().replace(/[^a-z0-9]/g, "");
+export const plain = remembered((name) => name.toLowerCase().replace(/[^a-z0-9]/g, ""));
+
+/** Every line has the same few names, so what follows from a name is computed once. */
+function remembered<Value>(compute: (name: string) => Value): (name: string) => Value {
+  const known = new Map<string, Value>();
+  return (name) => {
+    const before = known.get(name);
+    if (before !== undefined) return before;
+    const value = compute(name);
+    if (known.size < 1000 && name.length < 100) known.set(name, value);
+    return value;
+  };
 }

@@ -14,11 +14,11 @@ import { FormFault, TraceFormatError } from "../../src/trace/error.ts";
 import { checkEvent } from "../../src/trace/event.ts";
 import { ACTIONS, VARIABLES } from "../../src/trace/format.ts";
 import { checkHeader } from "../../src/trace/header.ts";
-import { emptyFile, noEvents } from "../../src/trace/parser.ts";
+import { noEvents } from "../../src/trace/parser.ts";
 import { asObject, told } from "../../src/trace/shape.ts";
 import { traceForm } from "../../src/trace/trace-form.ts";
+import type { SavedLine, Section } from "../reading/sections.ts";
 import { atLine, type SavedTrace } from "../reading/traces.ts";
-import type { SavedLines } from "./lines.ts";
 import { plain, Spelling } from "./spelling.ts";
 import { commandText, fieldsOfMessage, messageType, numberOf, roleNamed } from "./values.ts";
 
@@ -28,10 +28,10 @@ type Fields = Record<string, unknown>;
 const NOBODY: ReadonlySet<unknown> = new Set(["", -1, 0]);
 
 /** Reads a trace of steps. @throws TraceFormatError for what has no meaning, or more than one */
-export function stepsAsSaved({ lines, notices, ...named }: SavedLines): SavedTrace {
-  const { file } = named;
-  const [first, ...rest] = lines;
-  if (first === undefined) throw new TraceFormatError(file, 1, emptyFile());
+export async function stepsAsSaved(section: Section): Promise<SavedTrace> {
+  const { file, name, header: first, notices } = section;
+  const rest: SavedLine[] = [];
+  for await (const lines of section.read()) rest.push(...lines);
   const reader = new StepReader();
   const header = atLine(file, first.line, () =>
     checkHeader(reader.header(first.value), { keys: 0 }),
@@ -47,7 +47,8 @@ export function stepsAsSaved({ lines, notices, ...named }: SavedLines): SavedTra
     throw new TraceFormatError(file, first.line, noEvents());
   }
   return {
-    ...named,
+    file,
+    name,
     header,
     events,
     lines: spelled.map(({ line }) => line),

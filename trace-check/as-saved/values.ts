@@ -4,6 +4,7 @@ import { formsOf, type MessageName, MODULE, ROLES, type Role } from "../../src/p
 import { FormFault } from "../../src/trace/error.ts";
 import { MAX_INTEGER, SERVER_NAME } from "../../src/trace/format.ts";
 import { told } from "../../src/trace/shape.ts";
+import { canonicalJson, largeInteger } from "../reading/json.ts";
 import { plain } from "./spelling.ts";
 
 /** The messages that a trace by handler can have. */
@@ -43,12 +44,11 @@ const TYPE_NAMES: Readonly<Record<string, MessageType>> = {
 
 /** The type of a message, by its name or else by its fields; null where Raft has none such. */
 export function messageType(message: Readonly<Record<string, unknown>>): MessageType | null {
-  const names = namesIn(message);
-  const type = message[names.get("type") ?? ""];
-  const named = typeof type === "string" ? TYPE_NAMES[plain(type)] : undefined;
-  if (isPreVote(message, names)) return null;
-  if (named !== undefined) return named;
-  for (const [field, its] of TOLD_BY) if (names.has(field)) return its;
+  if (isPreVote(message)) return null;
+  const type = message.type ?? fieldNamed(message, "type");
+  const name = typeof type === "string" ? plain(type) : "";
+  if (Object.hasOwn(TYPE_NAMES, name)) return TYPE_NAMES[name] as MessageType;
+  for (const [field, its] of TOLD_BY) if (fieldNamed(message, field) !== undefined) return its;
   if (typeof type === "string") return null;
   throw new FormFault(
     "type",
@@ -67,19 +67,16 @@ const TOLD_BY: readonly (readonly [string, MessageType])[] = [
   ["lastlogterm", "RequestVoteRequest"],
 ];
 
-type Names = ReadonlyMap<string, string>;
-
-function namesIn(message: Readonly<Record<string, unknown>>): Names {
-  return new Map(Object.keys(message).map((key) => [plain(key), key]));
+function fieldNamed(message: Readonly<Record<string, unknown>>, name: string): unknown {
+  for (const key in message)
+    if (key.length >= name.length && plain(key) === name) return message[key];
+  return undefined;
 }
 
 /** A message that only asks or says who could win has the fields of a vote, and changes nothing. */
-export function isPreVote(
-  message: Readonly<Record<string, unknown>>,
-  names: Names = namesIn(message),
-): boolean {
-  if (message[names.get("prevote") ?? ""] === true) return true;
-  const type = message[names.get("type") ?? ""];
+export function isPreVote(message: Readonly<Record<string, unknown>>): boolean {
+  if (fieldNamed(message, "prevote") === true) return true;
+  const type = message.type ?? fieldNamed(message, "type");
   return typeof type === "string" && /pre(request)?vote/.test(plain(type));
 }
 
@@ -98,16 +95,12 @@ export function roleNamed(value: unknown): Role {
 
 /** A command as a string: the same for the same value, whatever order its fields were written in. */
 export function commandText(value: unknown): string | null {
-  if (value === null || typeof value === "string") return value;
-  return JSON.stringify(value, (_key, part: unknown) =>
-    typeof part === "object" && part !== null && !Array.isArray(part)
-      ? Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1)))
-      : part,
-  );
+  if (value === null || typeof value === "string") return largeInteger(value) ?? value;
+  return canonicalJson(value);
 }
 
 export function serverName(value: unknown): string {
-  const name = typeof value === "number" ? String(value) : value;
+  const name = typeof value === "number" ? String(value) : (largeInteger(value) ?? value);
   if (typeof name === "string" && SERVER_NAME.test(name)) return name;
   throw new FormFault(
     "",
@@ -117,7 +110,7 @@ export function serverName(value: unknown): string {
 }
 
 export function member(value: unknown, servers: ReadonlySet<string>): string {
-  const name = typeof value === "number" ? String(value) : value;
+  const name = typeof value === "number" ? String(value) : (largeInteger(value) ?? value);
   if (typeof name === "string" && servers.has(name)) return name;
   throw new FormFault(
     "",
@@ -148,20 +141,6 @@ export function integer(value: unknown, least: number): number {
 export function boolean(value: unknown): boolean {
   if (typeof value === "boolean") return value;
   throw new FormFault("", `${told(value)} is neither true nor false`, "Write true or false");
-}
-
-/** A field by itself, as a reader gives it; null where it is absent or null. */
-export function optional<Name extends string, Result>(
-  fields: Readonly<Record<string, unknown>>,
-  name: Name,
-  read: (value: unknown) => Result,
-): Record<Name, Result> | null {
-  const value = fields[name];
-  if (value === undefined || value === null) return null;
-  // A literal with a computed key takes longer to make.
-  const field = {} as Record<Name, Result>;
-  field[name] = within(name, () => read(value));
-  return field;
 }
 
 /** What a reader gives; its fault is told from the field that holds the value. */

@@ -1,32 +1,22 @@
-/** The members after a change, by the rules of etcd's raft. */
+/** The voters after a change, by the rules of etcd's raft. */
 import type { TraceConfiguration } from "../../src/trace/format.ts";
-import { sameServers } from "../../src/trace/same-servers.ts";
 import type { EtcdChange } from "./event.ts";
 
-/** One change of a voter takes effect at once; several begin with a joint configuration. */
+/**
+ * Several voters change by a joint configuration. For one voter, the trace does not say whether the
+ * change is joint. It is read as a simple one: a joint quorum is also a quorum of each of its sets.
+ */
 export function configurationAfter(
-  { voters, learners }: TraceConfiguration,
+  voters: readonly string[],
   changes: readonly EtcdChange[],
 ): TraceConfiguration {
   const next = new Set(voters);
-  const learning = new Set(learners);
   for (const { server, action } of changes) {
-    next.delete(server);
-    learning.delete(server);
     if (action === "AddNewServer") next.add(server);
-    if (action === "AddLearner") learning.add(server);
+    else next.delete(server);
   }
-  const rest = { learners: [...learning] };
-  return changes.length === 1
-    ? { ...rest, voters: [...next], newVoters: [] }
-    : { ...rest, voters, newVoters: [...next] };
-}
-
-/** Whether two configurations have the same members, in whatever order. */
-export function isSame(one: TraceConfiguration, other: TraceConfiguration): boolean {
-  return (
-    sameServers(one.voters, other.voters) &&
-    sameServers(one.newVoters, other.newVoters) &&
-    sameServers(one.learners, other.learners)
-  );
+  const changed = [...voters, ...next].filter((name) => voters.includes(name) !== next.has(name));
+  return changed.length <= 1
+    ? { voters: [...next], newVoters: [], learners: [] }
+    : { voters, newVoters: [...next], learners: [] };
 }

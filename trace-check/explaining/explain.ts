@@ -137,7 +137,6 @@ export function explain(loaded: LoadedTrace, divergence: Divergence, words: Word
     because: reasonsFor(grounds),
     instead: expectedBehavior(divergence, diagnosis.state),
     hints: [
-      ...(loaded.hints ?? []),
       ...loggingHints(divergence, diagnosis.state, trace),
       ...mergedStepsHint(divergence.kind === "mismatch" ? stepsInOne(scene, event) : []),
     ],
@@ -201,12 +200,14 @@ function ofLogger(
   };
 }
 
-function eventsBefore(loaded: LoadedTrace, place: number): readonly EventBefore[] {
+/** The events that led to the one at a place. */
+export function eventsBefore(loaded: LoadedTrace, place: number): readonly EventBefore[] {
   const { events, header } = loaded.trace;
   return causesOf(events, place, MOST_EVENTS_BEFORE, header.variables).flatMap((before) => {
     const event = events[before];
     if (event === undefined) return [];
-    const text = summarizeEvent(event, receivedBy(events, before));
+    const text =
+      loaded.trace.summaries?.[before] ?? summarizeEvent(event, receivedBy(events, before));
     const { file, line } = loaded.placeOf(before);
     return [{ file, line, text }];
   });

@@ -4,7 +4,6 @@
  * left is a trace again.
  */
 import { type TraceEvent, VARIABLES } from "../../src/trace/format.ts";
-import { asLogged } from "../handlers/differences.ts";
 import { judge } from "../judging/compiled-engine.ts";
 import type { Divergence } from "../judging/engine.ts";
 import type { TraceToCheck } from "../reading/traces.ts";
@@ -83,4 +82,12 @@ function inOneFile(trace: TraceToCheck): TraceToCheck {
     header: { ...header, variables },
     events: asLogged(trace.events, variables),
   };
+}
+
+/** Events that say no more of their servers than the trace logs. */
+function asLogged(events: Events, variables: readonly string[]): Events {
+  return events.map(({ changed = {}, ...rest }) => {
+    const logged = Object.entries(changed).filter(([name]) => variables.includes(name));
+    return logged.length === 0 ? rest : { ...rest, changed: Object.fromEntries(logged) };
+  });
 }

@@ -2,115 +2,175 @@
  * A trace by handler: a header, and then one line for each call of a handler of a Raft, with what
  * came in, what was sent, and the server's state afterwards. `docs/your-own-raft.md` documents it.
  */
+import type { Role } from "../../src/protocol/index.ts";
 import { FormFault } from "../../src/trace/error.ts";
-import type { TraceChanges, TraceConfiguration, TraceHeader } from "../../src/trace/format.ts";
+import type { TraceConfiguration } from "../../src/trace/format.ts";
 import { callsWithoutHeader } from "../../src/trace/header.ts";
 import { asArray, asObject, told } from "../../src/trace/shape.ts";
-import { type MessageType, member, serverName, within } from "../as-saved/values.ts";
+import {
+  boolean,
+  integer,
+  type MessageType,
+  member,
+  serverName,
+  within,
+} from "../as-saved/values.ts";
 
 export const HANDLER_FORMAT = "lockstep-raft-handlers";
 export const HANDLER_VERSION = 1;
 
-/** An entry as it was logged; without a command where only its term is known. */
-export interface LoggedEntry {
-  readonly term: number;
-  /** Null in a leader's empty entry. */
-  readonly command?: string | null;
-  /** Who takes part from here on, in an entry that changes the members. */
-  readonly configuration?: TraceConfiguration;
+/** The most servers of one execution. */
+export const MAX_TRACED_SERVERS = 1000;
+
+/** The most entries that a call may append without showing them. Each is a step. */
+export const MAX_UNSHOWN_ENTRIES = 100_000;
+
+/** Fields that a line may leave out. */
+type Logged<Fields> = { [Name in keyof Fields]?: Fields[Name] | undefined };
+
+/** An entry as it was logged. Values are canonical JSON. */
+export type LoggedEntry = Logged<{
+  term: number;
+  command: string;
+  /** Its other fields, by their names without case and punctuation. */
+  fields: ReadonlyMap<string, string>;
+  /** The members from here on, in an entry that changes them. */
+  configuration: TraceConfiguration;
+}>;
+
+/** What a call gave to the state machine: a command, or an entry. */
+export interface AppliedValue {
+  readonly json: string;
+  /** The same value read as an entry, if it is an object. */
+  readonly entry: LoggedEntry | undefined;
 }
 
 /** The terms and indexes that a message may have beside its own term. */
 export const MESSAGE_INTEGERS = [
-  "lastLogIndex",
-  "lastLogTerm",
-  "prevLogIndex",
-  "prevLogTerm",
-  "leaderCommit",
-  "matchIndex",
-  "lastIncludedIndex",
-  "lastIncludedTerm",
+  ...(["lastLogIndex", "lastLogTerm", "prevLogIndex", "prevLogTerm", "leaderCommit"] as const),
+  ...(["matchIndex", "lastIncludedIndex", "lastIncludedTerm", "commit", "commitTerm"] as const),
 ] as const;
 
+export type MessageInteger = (typeof MESSAGE_INTEGERS)[number];
+
 /** A message, as far as it was logged. */
-export interface LoggedMessage
-  extends Readonly<Partial<Record<(typeof MESSAGE_INTEGERS)[number], number>>> {
-  readonly type: MessageType;
+export interface LoggedMessage extends Logged<Record<MessageInteger, number>> {
+  /** Any reply to entries, a heartbeat or a snapshot is an AppendEntriesResponse. */
+  readonly type: MessageType | "PreVote";
   readonly from: string;
   readonly to: string;
   readonly term: number;
-  readonly voteGranted?: boolean;
-  readonly success?: boolean;
-  readonly entries?: readonly LoggedEntry[];
-  /** The logger's own name of the message, if it has one. */
-  readonly id?: string;
+  voteGranted?: boolean | undefined;
+  success?: boolean | undefined;
+  /** False in a part of a snapshot that is not the last. */
+  done?: boolean | undefined;
+  entries?: readonly LoggedEntry[] | undefined;
+  /** The logger's own name of the message. */
+  id?: string | undefined;
 }
 
-/** The log after a call: the entries from an index on; what is before that index did not change. */
+/** The log after a call: the entries from an index on. Nothing before that index changed. */
 export interface LoggedLog {
   readonly from: number;
   readonly entries: readonly LoggedEntry[];
 }
 
 /** A server's state after a call, as far as it was logged. */
-export interface LoggedState extends Omit<TraceChanges, "log"> {
-  readonly log?: LoggedLog;
-  readonly lastLogIndex?: number;
-  readonly lastLogTerm?: number;
-  /** The term of the last entry that the snapshot includes: of an initial state. */
-  readonly snapshotTerm?: number;
-}
+export type LoggedState = Logged<{
+  currentTerm: number;
+  votedFor: string | null;
+  role: Role;
+  log: LoggedLog;
+  lastLogIndex: number;
+  lastLogTerm: number;
+  commitIndex: number;
+  lastApplied: number;
+  snapshotIndex: number;
+  snapshotTerm: number;
+  votesGranted: readonly string[];
+  nextIndex: ReadonlyMap<string, number>;
+  matchIndex: ReadonlyMap<string, number>;
+}>;
 
-/** One call of a handler. */
+/** One call of a handler, and where it is written. */
 export interface Call {
+  readonly file: string;
+  readonly line: number;
   readonly server: string;
   /** Whether this is the first call after a restart. */
   readonly isRestart: boolean;
-  /** Whether this is no call, but what the server had before its first. */
+  /** Whether this line is the server's state before its first call. */
   readonly isInitial: boolean;
   readonly received: LoggedMessage | null;
   readonly sent: readonly LoggedMessage[];
   readonly state: LoggedState;
-  /** What the call gave to the state machine, as far as it was logged. */
-  readonly applied?: readonly LoggedEntry[];
+  readonly applied?: readonly AppliedValue[] | undefined;
 }
 
-/** A call in which nothing came in, went out or was logged. */
-export function emptyCall(server: string): Call {
-  return { server, isRestart: false, isInitial: false, received: null, sent: [], state: {} };
-}
-
-export interface HandlerHeader extends Pick<TraceHeader, "voters" | "goesByApplied"> {
+export interface HandlerHeader {
   readonly servers: readonly string[];
-  /** The server whose file this is; null where one file has the calls of all. */
+  /** Who votes until an entry changes the members. */
+  readonly voters: readonly string[];
+  /** Whether a change of the members takes effect when it is applied, and not when it is appended. */
+  readonly goesByApplied: boolean;
+  /** How many servers commit an entry; null for a majority. */
+  readonly commitQuorum: number | null;
+  /** The server whose file this is; null if the lines name it. */
   readonly server: string | null;
-  /** What joins the files of one execution; null where this file is alone. */
+  /** What joins the files of one execution; null if this file is alone. */
   readonly execution: string | null;
+  /** The command that records the trace again. */
+  readonly replay: string | null;
+  /** What the decoder of another format cannot pass on. */
+  readonly notCompared?: readonly string[];
+}
+
+/** Whether a first line is that of a trace by handler, also of one that lacks its header. */
+export function isHandlerHeader(value: unknown): boolean {
+  const { format, state, action } = Object(value);
+  if (format === undefined) return state !== undefined && action === undefined;
+  return format === HANDLER_FORMAT;
 }
 
 /** Reads the first line. Throws a FormFault. */
 export function readHandlerHeader(value: unknown): HandlerHeader {
   const header = asObject(value, "the header");
   if (header.format === undefined) throw callsWithoutHeader();
-  if (Number(header.version) !== HANDLER_VERSION) {
+  if (header.version !== HANDLER_VERSION && header.version !== String(HANDLER_VERSION)) {
     throw new FormFault(
       "version",
       `version ${told(header.version)} is not known, this reads version ${HANDLER_VERSION}`,
       `Write "version":${HANDLER_VERSION}`,
     );
   }
-  const servers = asArray(header.servers, "the servers").map((name, place) =>
-    within(`servers[${place}]`, () => serverName(name)),
-  );
-  if (servers.length === 0) throw new FormFault("servers", "the list is empty", "List all servers");
-  if (new Set(servers).size < servers.length) {
-    throw new FormFault("servers", "a server is listed twice", "List each once");
-  }
-  const known = new Set(servers);
+  const field = <Value>(name: string, read: (value: unknown) => Value): Value | null =>
+    (header[name] ?? null) === null ? null : within(name, () => read(header[name]));
+  const servers = within("servers", () => serverList(header.servers, serverName));
+  const known = (name: unknown) => member(name, new Set(servers));
+  const voters = field("voters", (list) => serverList(list, known)) ?? servers;
   return {
     servers,
-    server:
-      header.server === undefined ? null : within("server", () => member(header.server, known)),
-    execution: header.execution === undefined ? null : String(header.execution),
+    voters,
+    goesByApplied: field("goesByApplied", boolean) ?? false,
+    commitQuorum: field("commitQuorum", (size) => quorumOf(integer(size, 1), voters.length)),
+    server: field("server", known),
+    execution: field("execution", String),
+    replay: field("replay", String),
   };
+}
+
+function serverList(value: unknown, read: (name: unknown) => string): readonly string[] {
+  const servers = asArray(value, "the servers").map((name, place) =>
+    within(`[${place}]`, () => read(name)),
+  );
+  if (servers.length === 0) throw new FormFault("", "the list is empty", "List all servers");
+  if (new Set(servers).size < servers.length) {
+    throw new FormFault("", "a server is listed twice", "List each once");
+  }
+  return servers;
+}
+
+function quorumOf(size: number, voters: number): number {
+  if (size <= voters) return size;
+  throw new FormFault("", `there are only ${voters} voters`, `Write at most ${voters}`);
 }

@@ -1,113 +1,110 @@
 /**
  * How a program counts the entries of its log. Raft gives the first one index 1. Many programs give
- * it index 0 and write -1 for what is before it; others have an entry at index 0 that no leader wrote.
+ * it index 0 and write -1 for what is before it. Others begin with a placeholder: an entry of term 0.
  */
-import type { Call, LoggedLog, LoggedMessage, LoggedState } from "./call.ts";
+import type { Call, LoggedMessage, LoggedState } from "./call.ts";
 
 /** Places in the log, and how far it is committed and applied: a program may count each its own way. */
 const POSITIONS = [
-  ...(["lastLogIndex", "prevLogIndex", "matchIndex"] as const),
-  ...(["lastIncludedIndex", "snapshotIndex"] as const),
-] as const;
-const REACHED = ["commitIndex", "lastApplied", "leaderCommit"] as const;
+  "lastLogIndex",
+  "prevLogIndex",
+  "matchIndex",
+  "lastIncludedIndex",
+  "snapshotIndex",
+];
+const REACHED = ["commitIndex", "lastApplied", "leaderCommit", "commit"];
 
-type Index = (typeof POSITIONS)[number] | (typeof REACHED)[number];
-
-/** What to add to each index of an execution, so that its first entry has index 1. */
-interface Shift {
-  readonly positions: number;
-  readonly reached: number;
-  readonly log: number;
-  /** Whether each log begins with an entry that no leader wrote. */
-  readonly hasPlaceholder: boolean;
-}
-
-/** What the lines of one file show of how its program counts. */
+/** Learns the counting from the first lines of an execution, while the logs are still empty. */
 export class Counting {
-  /** The indexes that are -1 somewhere. */
-  readonly #none = new Set<Index>();
+  #needsConverting = false;
+  #hasNone = false;
+  #hasNoneReached = false;
   #hasPositionsFromOne = false;
   #hasLogFromZero = false;
-  /** Whether the first log begins with an entry of term 0; null where there is no log. */
+  /** Whether the first log begins with a placeholder; null before the first log. */
   #hasPlaceholder: boolean | null = null;
+  #isPlaceholderAtOne = false;
+  /** Once entries are committed, no line changes the counting. */
+  #isFixed = false;
+  readonly #converted = new WeakMap<Call, Call>();
 
-  sawNone(index: string): void {
-    this.#none.add(index as Index);
+  /** An index of this name is -1. */
+  sawNone(name: string): void {
+    this.#needsConverting = true;
+    if (this.#isFixed) return;
+    this.#hasNone = true;
+    this.#hasNoneReached ||= REACHED.includes(name);
   }
 
-  sawMessage({ lastLogIndex, lastLogTerm, prevLogIndex, prevLogTerm }: LoggedMessage): void {
-    this.#hasPositionsFromOne ||=
-      (lastLogIndex === 0 && lastLogTerm === 0) || (prevLogIndex === 0 && prevLogTerm === 0);
-  }
-
-  sawLog({ from, entries }: LoggedLog): void {
-    this.#hasLogFromZero ||= from === 0;
-    this.#hasPlaceholder ??= from <= 1 && entries[0]?.term === 0;
-  }
-
-  /** Whether the first entry has index 0, as far as this file shows it. */
-  get isFromZero(): boolean {
-    return Counting.#shiftOf([this]).positions === 1;
-  }
-
-  /** Reads the calls of an execution as if its first entry had index 1. */
-  static fromOne(files: readonly Counting[]): (call: Call) => Call {
-    const shift = Counting.#shiftOf(files);
-    const isFromOne = files.every((file) => file.#none.size === 0 && !file.#hasLogFromZero);
-    return isFromOne && !shift.hasPlaceholder ? (call) => call : (call) => shiftedCall(call, shift);
-  }
-
-  static #shiftOf(files: readonly Counting[]): Shift {
-    const hasNone = (indexes: readonly Index[]) =>
-      files.some((file) => indexes.some((index) => file.#none.has(index)));
-    const isFromOne = files.some((file) => file.#hasPositionsFromOne);
-    const logs = files.filter((file) => file.#hasPlaceholder !== null);
-    const hasPlaceholder = logs.length > 0 && logs.every((file) => file.#hasPlaceholder);
-    const isLogFromZero = files.some((file) => file.#hasLogFromZero);
-    return {
-      positions: !isFromOne && hasNone([...POSITIONS, ...REACHED]) ? 1 : 0,
-      reached: hasNone(REACHED) ? 1 : 0,
-      log: (isLogFromZero ? 1 : 0) - (hasPlaceholder ? 1 : 0),
-      hasPlaceholder,
-    };
-  }
-}
-
-function shiftedCall(call: Call, shift: Shift): Call {
-  const { log, nextIndex, matchIndex, ...state } = shifted(call.state, shift);
-  const byPeer = (indexes: Readonly<Record<string, number>>) =>
-    Object.fromEntries(
-      Object.entries(indexes).map(([peer, index]) => [peer, Math.max(0, index + shift.positions)]),
-    );
-  return {
-    ...call,
-    received: call.received === null ? null : shifted(call.received, shift),
-    sent: call.sent.map((message) => shifted(message, shift)),
-    state: {
-      ...state,
-      ...(log && { log: shiftedLog(log, state.snapshotIndex ?? 0, shift) }),
-      ...(nextIndex && { nextIndex: byPeer(nextIndex) }),
-      ...(matchIndex && { matchIndex: byPeer(matchIndex) }),
-    },
-  };
-}
-
-function shifted<Fields extends LoggedMessage | LoggedState>(fields: Fields, shift: Shift): Fields {
-  const own: Record<string, unknown> = { ...fields };
-  const add = (names: readonly Index[], more: number): void => {
-    for (const name of names) {
-      const index = own[name];
-      if (typeof index === "number") own[name] = Math.max(0, index + more);
+  saw({ state, received, sent }: Call): void {
+    const { log, commitIndex } = state;
+    this.#needsConverting ||= log?.from === 0;
+    if (this.#isFixed) return;
+    if (log !== undefined) {
+      const isPlaceholder = log.from <= 1 && log.entries[0]?.term === 0;
+      this.#hasLogFromZero ||= log.from === 0;
+      if (this.#hasPlaceholder === null && isPlaceholder) {
+        this.#isPlaceholderAtOne ||= log.entries.length === 1 && commitIndex === 1;
+      }
+      this.#hasPlaceholder ??= isPlaceholder;
     }
-  };
-  add(POSITIONS, shift.positions);
-  add(REACHED, shift.reached);
-  return own as unknown as Fields;
-}
+    for (const each of [state, received ?? {}, ...sent] as Partial<LoggedMessage>[]) {
+      if ((each.lastLogTerm ?? each.prevLogTerm) !== 0) continue;
+      const index = each.lastLogIndex ?? each.prevLogIndex;
+      this.#hasPositionsFromOne ||= index === 0;
+      this.#isPlaceholderAtOne ||=
+        index === 1 && !this.#hasPositionsFromOne && this.#hasPlaceholder === true;
+    }
+  }
 
-/** Without an entry that stands at index 0, or at that of the snapshot. */
-function shiftedLog({ from, entries }: LoggedLog, snapshotIndex: number, shift: Shift): LoggedLog {
-  const first = from + shift.log;
-  const placeholders = shift.hasPlaceholder ? Math.max(0, snapshotIndex + 1 - first) : 0;
-  return { from: first + placeholders, entries: entries.slice(placeholders) };
+  /** What is added to a position, so that the first entry has index 1. */
+  get shift(): number {
+    if (this.#isPlaceholderAtOne) return -1;
+    return this.#hasNone && !this.#hasPositionsFromOne ? 1 : 0;
+  }
+
+  /** A call as if the first entry had index 1. */
+  fromOne(call: Call): Call {
+    this.#isFixed ||= !call.isInitial && (call.state.commitIndex ?? 0) > 1;
+    if (!this.#needsConverting && this.#hasPlaceholder !== true) return call;
+    const converted = this.#converted.get(call) ?? {
+      ...call,
+      received: call.received === null ? null : this.#message(call.received),
+      sent: call.sent.map((message) => this.#message(message)),
+      state: this.#state(call.state),
+    };
+    this.#converted.set(call, converted);
+    return converted;
+  }
+
+  #message(message: LoggedMessage): LoggedMessage {
+    const hasPlaceholder = this.#isPlaceholderAtOne && message.entries?.[0]?.term === 0;
+    return { ...this.#shifted(message), entries: message.entries?.slice(hasPlaceholder ? 1 : 0) };
+  }
+
+  #state(logged: LoggedState): LoggedState {
+    const state = this.#shifted(logged);
+    for (const name of ["nextIndex", "matchIndex"] as const) {
+      const indexes = state[name];
+      state[name] =
+        indexes && new Map([...indexes].map(([peer, index]) => [peer, index + this.shift]));
+    }
+    if (state.log === undefined) return state;
+    const first = state.log.from + Number(this.#hasLogFromZero) - Number(this.#hasPlaceholder);
+    // After a snapshot, the placeholder stands at the index of the snapshot.
+    const start = this.#hasPlaceholder ? (state.snapshotIndex ?? 0) + 1 : 1;
+    const skipped = Math.max(0, start - first);
+    return { ...state, log: { from: first + skipped, entries: state.log.entries.slice(skipped) } };
+  }
+
+  #shifted<Fields extends object>(fields: Fields): Fields {
+    const own = { ...fields } as Record<string, unknown>;
+    const reached = this.#isPlaceholderAtOne ? -1 : Number(this.#hasNoneReached);
+    for (const name of [...POSITIONS, ...REACHED]) {
+      const index = own[name];
+      if (typeof index !== "number") continue;
+      own[name] = Math.max(0, index + (REACHED.includes(name) ? reached : this.shift));
+    }
+    return own as Fields;
+  }
 }

@@ -1,12 +1,10 @@
 /** Reads the lines of a trace by handler, however a program spells what is in them. */
-
 import { withArticle } from "../../src/trace/counted.ts";
 import { MAX_INTEGER } from "../../src/trace/format.ts";
 import { asArray, asObject, told } from "../../src/trace/shape.ts";
 import { plain, Spelling } from "../as-saved/spelling.ts";
 import {
   boolean,
-  commandText,
   fieldsOfMessage,
   integer,
   isPreCandidate,
@@ -15,143 +13,206 @@ import {
   type MessageType,
   member,
   messageType,
-  optional,
   roleNamed,
+  serverName,
   within,
 } from "../as-saved/values.ts";
-import {
-  type Call,
-  type HandlerHeader,
-  type LoggedEntry,
-  type LoggedLog,
-  type LoggedMessage,
-  type LoggedState,
-  MESSAGE_INTEGERS,
-} from "./call.ts";
-import { Counting } from "./counting.ts";
+import { canonicalJson } from "../reading/json.ts";
+import type { Call, HandlerHeader, LoggedLog, LoggedMessage, LoggedState } from "./call.ts";
+import type { Counting } from "./counting.ts";
+import { readApplied, readEntries } from "./read-entry.ts";
 
-const CALL = new Spelling("a call", [
-  "server",
-  "initial",
-  "restarted",
-  "received",
-  "sent",
-  "state",
-  "applied",
-]);
+type Fields = Readonly<Record<string, unknown>>;
+
+const CALL = new Spelling(
+  "a call",
+  "server initial restarted received sent state applied".split(" "),
+  { note: "note" },
+);
+
+const STATE = new Spelling(
+  "the state",
+  [
+    ...["currentTerm", "lastLogIndex", "lastLogTerm", "commitIndex", "lastApplied"],
+    ...["snapshotIndex", "snapshotTerm", "votedFor", "role", "log", "votesGranted"],
+    ...["nextIndex", "matchIndex"],
+  ],
+  { term: "currentTerm", vote: "votedFor", state: "role", entries: "log", votes: "votesGranted" },
+);
+
+const ALIASES = {
+  ...{ candidateId: "from", leaderId: "from", candidate: "from", leader: "from" },
+  ...{ sender: "from", source: "from", src: "from" },
+  ...{ receiver: "to", destination: "to", dest: "to", dst: "to", target: "to" },
+};
+
+/** A committed index with its term. Any message may carry them. */
+const COMMIT = { commit: "commit", commitTerm: "commitTerm" };
+
+const OWN_ALIASES = {
+  RequestVoteRequest: COMMIT,
+  RequestVoteResponse: { ...COMMIT, granted: "voteGranted" },
+  AppendEntriesRequest: { commitIndex: "leaderCommit" },
+  AppendEntriesResponse: COMMIT,
+  InstallSnapshotRequest: { done: "done" },
+};
+
+const MESSAGES = Object.fromEntries(
+  MESSAGE_TYPES.map((type) => [
+    type,
+    new Spelling(withArticle(type), fieldsOfMessage(type), { ...ALIASES, ...OWN_ALIASES[type] }),
+  ]),
+) as Readonly<Record<MessageType, Spelling>>;
+
+const PRE_VOTE = new Spelling("a pre-vote", [], { from: "from", to: "to", ...ALIASES, ...COMMIT });
+
+/** A report names so many ignored fields. */
+const MAX_IGNORED = 50;
 
 /** Reads the lines of one file. */
 export class CallReader {
+  readonly #file: string;
   readonly #header: HandlerHeader;
   readonly #servers: ReadonlySet<string>;
-  /** Fields that mean nothing here, each once. */
-  readonly ignored = new Set<string>();
-  readonly counting = new Counting();
+  readonly #counting: Counting;
+  readonly #ignored = new Set<string>();
 
-  constructor(header: HandlerHeader) {
+  /** @param counting shared by the files of an execution */
+  constructor(file: string, header: HandlerHeader, counting: Counting) {
+    this.#file = file;
     this.#header = header;
     this.#servers = new Set(header.servers);
+    this.#counting = counting;
+  }
+
+  /** What the lines so far have that the check does not read. */
+  get notices(): readonly string[] {
+    if (this.#ignored.size === 0) return [];
+    const names = [...this.#ignored].join(", ");
+    return [`${this.#file}: ignored, because the check does not know them: ${names}`];
   }
 
   /** Throws a FormFault. */
-  read(value: unknown): Call {
+  read(value: unknown, line: number): Call {
     const fields = this.#fieldsOf(value, CALL, "");
-    const server = within("server", () =>
-      member(fields.server ?? this.#header.server, this.#servers),
-    );
-    const { received = null, sent, state, restarted, initial } = fields;
-    return {
+    const server = within("server", () => this.#server(fields.server ?? this.#header.server));
+    const sent: LoggedMessage[] = [];
+    asArray(fields.sent ?? [], "the messages sent").forEach((each, place) => {
+      const message = within(`sent[${place}]`, () => this.#message(each, server, "from"));
+      if (message !== null) sent.push(message);
+    });
+    const call: Call = {
+      file: this.#file,
+      line,
       server,
-      isRestart: restarted === true,
-      isInitial: initial === true,
-      received:
-        received === null
-          ? null
-          : within("received", () => this.#message(received, { to: server })),
-      sent: asArray(sent ?? [], "the messages sent").flatMap(
-        (message, place) =>
-          within(`sent[${place}]`, () => this.#message(message, { from: server })) ?? [],
+      isRestart: given(fields.restarted, "restarted", boolean) === true,
+      isInitial: given(fields.initial, "initial", boolean) === true,
+      received: given(fields.received, "received", (it) => this.#message(it, server, "to")) ?? null,
+      sent,
+      state: within("state", () => this.#state(fields.state ?? {})),
+      applied: given(fields.applied, "applied", (all) =>
+        asArray(all, "what was applied").map(readApplied),
       ),
-      state: within("state", () => this.#state(state ?? {})),
-      ...optional(fields, "applied", (all) => asArray(all, "what was applied").map(appliedEntry)),
     };
+    this.#counting.saw(call);
+    return call;
   }
 
-  #fieldsOf(value: unknown, spelling: Spelling, where: string): Readonly<Record<string, unknown>> {
+  #fieldsOf(value: unknown, spelling: Spelling, where: string): Fields {
     const { fields, unknown } = spelling.read(value);
-    for (const field of unknown) this.ignored.add(`${where}${field}`);
+    for (const field of unknown) this.#ignore(where === "" ? field : `${where}.${field}`);
     return fields;
   }
 
-  /** Null for a message that is none of Raft's: it changes nothing that the spec knows. */
-  #message(
-    value: unknown,
-    ends: { readonly from?: string; readonly to?: string },
-  ): LoggedMessage | null {
-    const given = asObject(value, "a message");
-    const type = messageType(given);
-    if (type === null) {
-      this.ignored.add(isPreVote(given) ? "pre-votes" : `messages of the type ${told(given.type)}`);
-      return null;
-    }
-    const fields = this.#fieldsOf(value, MESSAGES[type], `${type}.`);
-    const message: LoggedMessage = {
-      type,
-      from: within("from", () => member(fields.from ?? ends.from, this.#servers)),
-      to: within("to", () => member(fields.to ?? ends.to, this.#servers)),
-      term: within("term", () => integer(fields.term, 0)),
-      ...(fields.id === undefined ? {} : { id: String(fields.id) }),
-      ...this.#integers(fields, integersOf(fields.success)),
-      ...optional(fields, "voteGranted", boolean),
-      ...optional(fields, "success", boolean),
-      ...(fields.entries === undefined
-        ? {}
-        : { entries: within("entries", () => entries(fields.entries)) }),
-    };
-    this.counting.sawMessage(message);
-    return message;
+  #ignore(what: string): void {
+    this.#ignored.add(this.#ignored.size < MAX_IGNORED || this.#ignored.has(what) ? what : "…");
   }
 
-  /** The terms and indexes that are there. Before the first entry both may be -1. */
-  #integers<Name extends string>(
-    fields: Readonly<Record<string, unknown>>,
-    names: readonly Name[],
-  ): Partial<Record<Name, number>> {
-    const found: Partial<Record<Name, number>> = {};
-    for (const name of names) {
-      const value = fields[name];
-      if (value === undefined || value === null) continue;
-      if (value !== -1 || name === "currentTerm") {
-        found[name] = within(name, () => integer(value, 0));
-      } else if (name.endsWith("Term")) found[name] = 0;
-      else {
-        found[name] = -1;
-        this.counting.sawNone(name);
-      }
+  /** A server that the header does not list may have joined later. */
+  #server(value: unknown): string {
+    const isListed = value === undefined || value === null || this.#servers.has(value as string);
+    return isListed ? member(value, this.#servers) : serverName(value);
+  }
+
+  /** Null for a message that claims nothing. @param end which end of the message the server is */
+  #message(value: unknown, server: string, end: "from" | "to"): LoggedMessage | null {
+    const object = asObject(value, "a message");
+    const known = isTermAlone(object) ? "AppendEntriesResponse" : messageType(object);
+    if (known === null && !isPreVote(object)) {
+      this.#ignore(`messages of the type ${told(object.type)}`);
+      return null;
     }
-    return found;
+    const type = known ?? "PreVote";
+    const fields =
+      known === null ? PRE_VOTE.read(value).fields : this.#fieldsOf(value, MESSAGES[known], known);
+    if (known === null) {
+      this.#ignore("pre-votes");
+      if (fields.commitTerm === undefined) return null;
+    }
+    const success = given(fields.success, "success", boolean);
+    const commitTerm = this.#integer(fields.commitTerm, "commitTerm") || undefined;
+    // A structure in Go has also the fields of the other outcome, with a 0.
+    const hasPosition = success !== true;
+    return {
+      type,
+      from: within("from", () => this.#server(fields.from ?? (end === "from" ? server : null))),
+      to: within("to", () => this.#server(fields.to ?? (end === "to" ? server : null))),
+      term: known === null ? 0 : within("term", () => integer(fields.term, 0)),
+      id: given(fields.id, "id", (id) => (typeof id === "string" ? id : canonicalJson(id))),
+      voteGranted: given(fields.voteGranted, "voteGranted", boolean),
+      success,
+      done: given(fields.done, "done", boolean),
+      lastLogIndex: hasPosition ? this.#integer(fields.lastLogIndex, "lastLogIndex") : undefined,
+      lastLogTerm: this.#integer(fields.lastLogTerm, "lastLogTerm"),
+      prevLogIndex: hasPosition ? this.#integer(fields.prevLogIndex, "prevLogIndex") : undefined,
+      prevLogTerm: this.#integer(fields.prevLogTerm, "prevLogTerm"),
+      leaderCommit: this.#integer(fields.leaderCommit, "leaderCommit"),
+      matchIndex: success === false ? undefined : this.#integer(fields.matchIndex, "matchIndex"),
+      lastIncludedIndex: this.#integer(fields.lastIncludedIndex, "lastIncludedIndex"),
+      lastIncludedTerm: this.#integer(fields.lastIncludedTerm, "lastIncludedTerm"),
+      commit: commitTerm === undefined ? undefined : this.#integer(fields.commit, "commit"),
+      commitTerm,
+      entries:
+        fields.entries === undefined
+          ? undefined
+          : within("entries", () => readEntries(fields.entries)),
+    };
+  }
+
+  /** A term or an index. Before the first entry both may be -1. */
+  #integer(value: unknown, name: string): number | undefined {
+    if (value === undefined || value === null) return undefined;
+    if (typeof value === "number" && (value & MAX_INTEGER) === value) return value;
+    if (value !== -1 || name === "currentTerm") return within(name, () => integer(value, 0));
+    if (name.endsWith("Term")) return 0;
+    this.#counting.sawNone(name);
+    return -1;
   }
 
   #state(value: unknown): LoggedState {
-    const fields = this.#fieldsOf(value, STATE, "state.");
-    const { votedFor, role, log: its } = fields;
-    const log = its === undefined ? undefined : within("log", () => wholeOrChange(its, fields));
-    if (log !== undefined) this.counting.sawLog(log);
+    const fields = this.#fieldsOf(value, STATE, "state");
+    const { votedFor, log } = fields;
+    const snapshotIndex = this.#integer(fields.snapshotIndex, "snapshotIndex");
     return {
-      ...this.#integers(fields, STATE_INTEGERS),
-      ...(votedFor === undefined
-        ? {}
-        : { votedFor: within("votedFor", () => this.#vote(votedFor)) }),
-      ...(isPreCandidate(role) ? null : optional(fields, "role", roleNamed)),
-      ...(log === undefined ? {} : { log }),
-      ...optional(fields, "votesGranted", (votes) => this.#votes(votes)),
-      ...optional(fields, "nextIndex", (indexes) => this.#byPeer(indexes)),
-      ...optional(fields, "matchIndex", (indexes) => this.#byPeer(indexes)),
+      currentTerm: this.#integer(fields.currentTerm, "currentTerm"),
+      votedFor: votedFor === undefined ? undefined : within("votedFor", () => this.#vote(votedFor)),
+      role: given(fields.role, "role", roleOf),
+      log: log === undefined ? undefined : within("log", () => readLog(log, snapshotIndex ?? 0)),
+      lastLogIndex: this.#integer(fields.lastLogIndex, "lastLogIndex"),
+      lastLogTerm: this.#integer(fields.lastLogTerm, "lastLogTerm"),
+      commitIndex: this.#integer(fields.commitIndex, "commitIndex"),
+      lastApplied: this.#integer(fields.lastApplied, "lastApplied"),
+      snapshotIndex,
+      snapshotTerm: this.#integer(fields.snapshotTerm, "snapshotTerm"),
+      votesGranted: given(fields.votesGranted, "votesGranted", (votes) => this.#votes(votes)),
+      nextIndex: given(fields.nextIndex, "nextIndex", (indexes) => this.#byPeer(indexes)),
+      matchIndex: given(fields.matchIndex, "matchIndex", (indexes) => this.#byPeer(indexes)),
     };
   }
 
   #vote(value: unknown): string | null {
-    return value === null || value === "" || value === -1 ? null : member(value, this.#servers);
+    if (value === null || value === "" || value === -1) return null;
+    return value === 0 && !this.#servers.has("0") ? null : member(value, this.#servers);
   }
 
   #votes(value: unknown): readonly string[] {
@@ -160,106 +221,45 @@ export class CallReader {
       : Object.entries(asObject(value, "votesGranted")).flatMap(([name, isGranted]) =>
           isGranted === true ? [name] : [],
         );
-    return [...new Set(votes.map((name) => member(name, this.#servers)))];
+    return votes.map((name) => this.#server(name));
   }
 
-  #indexOf(value: unknown): number {
-    if (value !== -1) return integer(value, 0);
-    this.counting.sawNone("matchIndex");
-    return -1;
-  }
-
-  #byPeer(value: unknown): Readonly<Record<string, number>> {
-    return Object.fromEntries(
-      Object.entries(asObject(value, "the indexes by peer")).map(([peer, index]) => [
-        member(peer, this.#servers),
-        within(peer, () => this.#indexOf(index)),
-      ]),
-    );
+  #byPeer(value: unknown): ReadonlyMap<string, number> {
+    const object = asObject(value, "the indexes by peer");
+    const indexes = new Map<string, number>();
+    for (const peer in object)
+      indexes.set(this.#server(peer), this.#integer(object[peer], peer) ?? 0);
+    return indexes;
   }
 }
 
-const STATE_INTEGERS = [
-  "currentTerm",
-  "lastLogIndex",
-  "lastLogTerm",
-  "commitIndex",
-  "lastApplied",
-  "snapshotIndex",
-  "snapshotTerm",
-] as const;
-const STATE = new Spelling(
-  "the state",
-  [...STATE_INTEGERS, ...["votedFor", "role", "log", "votesGranted", "nextIndex", "matchIndex"]],
-  { term: "currentTerm", vote: "votedFor", state: "role", entries: "log", votes: "votesGranted" },
-);
-
-/** A response has those of its outcome; structures in Go have the others too, with a 0. */
-function integersOf(success: unknown): readonly (typeof MESSAGE_INTEGERS)[number][] {
-  if (success === true) return INTEGERS_OF_SUCCESS;
-  return success === false ? INTEGERS_OF_REFUSAL : MESSAGE_INTEGERS;
+/** Reads a field, unless it is absent or null. */
+function given<Value>(
+  value: unknown,
+  name: string,
+  read: (value: unknown) => Value,
+): Value | undefined {
+  return value === undefined || value === null ? undefined : within(name, () => read(value));
 }
 
-const INTEGERS_OF_SUCCESS = MESSAGE_INTEGERS.filter((name) => !/^(prev|last)LogIndex$/.test(name));
-const INTEGERS_OF_REFUSAL = MESSAGE_INTEGERS.filter((name) => name !== "matchIndex");
+/** A learner, and a server that only asks whether it could win, follow. */
+function roleOf(value: unknown): LoggedState["role"] {
+  if (value === "Follower" || value === "Leader") return value;
+  const name = typeof value === "string" ? value : canonicalJson(value);
+  return isPreCandidate(name) || plain(name).endsWith("learner") ? "Follower" : roleNamed(name);
+}
 
-const ALIASES = {
-  ...{ candidateId: "from", leaderId: "from", candidate: "from", leader: "from" },
-  ...{ sender: "from", source: "from", src: "from" },
-  ...{ receiver: "to", destination: "to", dest: "to", dst: "to", target: "to" },
-  ...{ granted: "voteGranted", commitIndex: "leaderCommit" },
-};
-
-const MESSAGES = Object.fromEntries(
-  MESSAGE_TYPES.map((type) => [
-    type,
-    new Spelling(withArticle(type), fieldsOfMessage(type), ALIASES),
-  ]),
-) as Readonly<Record<MessageType, Spelling>>;
+/** The reply to a snapshot in Figure 13 of the paper has no field that shows its type. */
+function isTermAlone(message: Fields): boolean {
+  if (message.type !== undefined) return false;
+  return Object.keys(message).every((key) => /^(term|from|to|id)$/.test(plain(key)));
+}
 
 /** The whole log, or `[from, entries]`: it was cut before that index, and the entries follow. */
-function wholeOrChange(value: unknown, state: Readonly<Record<string, unknown>>): LoggedLog {
+function readLog(value: unknown, snapshotIndex: number): LoggedLog {
   const list = asArray(value ?? [], "the log");
   if (list.length === 2 && typeof list[0] === "number") {
-    return { from: integer(list[0], 0), entries: within("[1]", () => entries(list[1])) };
+    return { from: integer(list[0], 0), entries: within("[1]", () => readEntries(list[1])) };
   }
-  const { snapshotIndex = 0 } = state;
-  return { from: snapshotIndex === -1 ? 0 : integer(snapshotIndex, 0) + 1, entries: entries(list) };
-}
-
-/** Whether an entry is written as it is read. */
-function isPlainEntry(value: unknown): value is LoggedEntry {
-  if (typeof value !== "object" || value === null) return false;
-  const { term, command } = value as Readonly<Record<string, unknown>>;
-  const isCommand = typeof command === "string" || command === null;
-  return isCommand && Number.isInteger(term) && Number(term) >= 0 && Number(term) <= MAX_INTEGER;
-}
-
-const ENTRY = new Spelling("an entry", ["term", "command"], {
-  data: "command",
-  value: "command",
-  op: "command",
-  cmd: "command",
-});
-
-/** An entry of the log, or its command alone. */
-function appliedEntry(value: unknown): LoggedEntry {
-  const names = new Set(Object.keys(Object(value)).map(plain));
-  const { command } =
-    names.has("command") || names.has("term") ? ENTRY.read(value).fields : { command: undefined };
-  return { term: 0, command: commandText(command === undefined ? value : command) };
-}
-
-function entries(value: unknown): readonly LoggedEntry[] {
-  // An empty slice of Go may be null.
-  const list = asArray(value ?? [], "the entries");
-  // Logs are written again with every call: most of a trace is this.
-  if (list.every(isPlainEntry)) return list;
-  return list.map((entry, place) =>
-    within(`[${place}]`, () => {
-      const { term, command } = ENTRY.read(entry).fields;
-      const its = { term: within("term", () => integer(term, 0)) };
-      return command === undefined ? its : { ...its, command: commandText(command) };
-    }),
-  );
+  return { from: snapshotIndex + 1, entries: readEntries(list) };
 }

@@ -3,6 +3,7 @@
  * messages that are still to be received. Where there is more to say than that a trace is valid,
  * or that a file is malformed, the answer is to read it as a whole.
  */
+
 import { readFile, stat } from "node:fs/promises";
 import { EvaluationError, RefusedError } from "../../src/engine/errors.ts";
 import type { State } from "../../src/engine/spec.ts";
@@ -10,8 +11,9 @@ import { TraceFormatError } from "../../src/trace/error.ts";
 import type { TraceEvent, TraceHeader } from "../../src/trace/format.ts";
 import { type OpenTrace, openTrace } from "../../src/trace/reader.ts";
 import { sameServers } from "../../src/trace/same-servers.ts";
-import { isOfExecution, nameOfExecution } from "../reading/merge.ts";
-import { inCausalOrder } from "./causal-order.ts";
+import { mergeStreams } from "../reading/causal-order.ts";
+import { isOfExecution, nameOfExecution, StepOrder } from "../reading/merge.ts";
+import { addEvent, type Basis, emptyBasis } from "./basis.ts";
 import { addAnswers, noAnswers, noCoverage } from "./coverage.ts";
 import type { FileCheck } from "./engine.ts";
 import { EventStream } from "./event-stream.ts";
@@ -55,6 +57,11 @@ async function* inOnePiece(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
   yield bytes;
 }
 
+/** The events of a file, in batches. */
+export async function* eventsOf({ batches }: OpenTrace): AsyncGenerator<readonly TraceEvent[]> {
+  for await (const { events } of batches) yield events;
+}
+
 async function close({ batches }: OpenTrace): Promise<void> {
   await batches[Symbol.asyncIterator]().return?.();
 }
@@ -89,10 +96,9 @@ export async function checkExecution(
     );
     const trace = { name: nameOfExecution(header.execution ?? ""), header, loggedBy };
     const walk = new StreamedWalk(trace, await countReceipts(files), rules);
-    for await (const events of inCausalOrder(traces)) {
-      if (events === null || !walk.take(events)) return WHOLE;
-    }
-    return walk.result();
+    const order = new StepOrder(header.servers);
+    const isValid = await mergeStreams(traces.map(eventsOf), order, (event) => walk.take([event]));
+    return isValid ? walk.result() : WHOLE;
   } catch (error) {
     return wholeAfter(error);
   } finally {
@@ -120,12 +126,14 @@ class StreamedWalk {
   readonly #walk: TraceWalk;
   readonly #coverage = noCoverage();
   readonly #answers: ReturnType<typeof noAnswers> | null;
+  readonly #basis: Basis;
   #now: State;
   #place = 0;
 
   constructor(trace: TraceToWalk, receipts: ReceiptCounts, rules: readonly string[] | null) {
     const names = new Names(trace.header.servers);
     this.#trace = trace;
+    this.#basis = emptyBasis(trace.header);
     this.#stream = new EventStream(names, receipts);
     this.#walk = new TraceWalk(trace, names, this.#stream);
     this.#answers = rules === null ? null : noAnswers(rules);
@@ -142,6 +150,7 @@ class StreamedWalk {
         addAnswers(this.#answers, this.#walk.ruleAnswers(this.#now, step.after, this.#place));
       }
       this.#coverage[event.action]++;
+      addEvent(this.#basis, event);
       this.#now = step.after;
       this.#place++;
     }
@@ -152,7 +161,7 @@ class StreamedWalk {
   result(): FileCheck {
     if (this.#place === 0) return WHOLE;
     const { header } = this.#trace;
-    const counted = { coverage: this.#coverage, rules: this.#answers };
+    const counted = { coverage: this.#coverage, rules: this.#answers, basis: this.#basis };
     return { kind: "valid", header, events: this.#place, ...counted };
   }
 }

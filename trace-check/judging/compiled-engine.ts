@@ -12,7 +12,7 @@ import { Watch } from "./watch.ts";
 export function createCompiledEngine(options: SpecOptions = {}): Engine {
   return {
     name: "compiled",
-    isCompiledSpec: Object.keys(options).length === 0,
+
     async check(traces) {
       return traces.map((trace) => judge(trace, options));
     },

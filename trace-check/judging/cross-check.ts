@@ -10,6 +10,7 @@ import { type Engine, EngineError, type Verdict } from "./engine.ts";
 export function crossCheck(first: Engine, second: Engine): Engine {
   return {
     name: "both",
+    ...(first.confirm && { confirm: first.confirm }),
     async check(traces) {
       const verdicts = await first.check(traces);
       const others = await second.check(traces);

@@ -1,7 +1,8 @@
+import type { Value as SpecValue } from "../../src/engine/values.ts";
 import { EnvironmentError } from "../../src/setup/environment-error.ts";
 import type { TraceAction, TraceHeader } from "../../src/trace/format.ts";
-
 import type { MalformedTrace, TraceToCheck } from "../reading/traces.ts";
+import type { Basis } from "./basis.ts";
 
 /**
  * How an event diverges from the spec.
@@ -60,11 +61,27 @@ export interface Verdict {
   readonly divergence: Divergence | null;
 }
 
+/** The steps that the calls of an execution were mapped to: see spec/traces/TraceSafeRaft.tla. */
+export interface SafeRun {
+  readonly name: string;
+  readonly servers: number;
+  readonly header: SpecValue;
+  /** The values of each step, in the order of STEP_FIELDS. */
+  readonly steps: readonly (readonly SpecValue[])[];
+  /** How many of them the compiled spec allowed: all, or all but the last. */
+  readonly allowed: number;
+}
+
+export const STEP_FIELDS = ["action", "server", "arguments", "uses", "isLast", "isKept"];
+
 /** Something that holds traces against the spec. */
 export interface Engine {
   readonly name: string;
-  /** Whether it is the compiled spec, and need not look again at what that has settled already. */
-  readonly isCompiledSpec?: boolean;
+  /**
+   * Takes again the steps of SafeRaft that the compiled spec took; absent in the compiled engine.
+   * Says of each run whether this engine allows exactly the same ones.
+   */
+  confirm?(runs: readonly SafeRun[]): Promise<readonly boolean[]>;
   /**
    * One verdict a trace, in the order of the traces.
    * Throws an EngineError where it cannot give a verdict; never passes a trace by silence.
@@ -90,6 +107,7 @@ export type FileCheck =
       readonly kind: "valid";
       readonly header: TraceHeader;
       readonly events: number;
+      readonly basis: Basis;
       readonly coverage: Readonly<Record<TraceAction, number>>;
       /** What the rules answered, where that was asked for. */
       readonly rules: Readonly<Record<string, RuleCount>> | null;

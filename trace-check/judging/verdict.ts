@@ -1,6 +1,5 @@
 import type { TraceEvent } from "../../src/trace/format.ts";
 import type { TraceToCheck } from "../reading/traces.ts";
-import type { PreparedTrace } from "../tlc/prepare.ts";
 import {
   type Divergence,
   type DivergenceKind,
@@ -34,7 +33,7 @@ const KINDS: Readonly<Record<string, DivergenceKind>> = {
 export function verdictOf(
   printed: PrintedVerdict,
   trace: TraceToCheck,
-  prepared: Pick<PreparedTrace, "names">,
+  prepared: { readonly names: Names },
 ): Verdict {
   const { position } = printed;
   const event = trace.events[position - 1];

@@ -1,9 +1,11 @@
 /** The traces that paths lead to. */
+
 import { readdir, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { codeOf, reasonOf } from "../../src/setup/system-error.ts";
 import { counted } from "../../src/trace/counted.ts";
-import { firstValueOf } from "../as-saved/lines.ts";
+import type { Source } from "./lines.ts";
+import { firstValueOf } from "./sections.ts";
 import { type Malformed, malformedFile } from "./traces.ts";
 
 /** Files of a folder that could be traces by their names, and are none. */
@@ -14,15 +16,19 @@ export interface Unread {
 }
 
 /** A file to read, a path that leads to none, or what of a folder is not read. */
-export type Listed = Unread | { readonly kind: "file"; readonly file: string } | Malformed;
+export type Listed = Unread | ({ readonly kind: "file" } & Source) | Malformed;
 
 /**
  * The files that paths lead to, each once: themselves, or below a folder every `*.ndjson`, and what
  * begins as a trace under another name that traces are saved by.
  */
-export async function* listTraces(paths: readonly string[]): AsyncGenerator<Listed> {
+export async function* listTraces(paths: readonly (string | Source)[]): AsyncGenerator<Listed> {
   const seen = new Set<string>();
   for (const path of paths) {
+    if (typeof path !== "string") {
+      yield { kind: "file", ...path };
+      continue;
+    }
     const { files, faults, unread } = await filesBelow(path);
     yield* faults;
     for (const file of files) {

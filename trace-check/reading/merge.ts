@@ -3,6 +3,7 @@ import type { TraceEvent, TraceHeader } from "../../src/trace/format.ts";
 import { withAllInitial } from "../../src/trace/initial.ts";
 import type { Trace } from "../../src/trace/reader.ts";
 import { sameServers } from "../../src/trace/same-servers.ts";
+import { CausalOrder } from "./causal-order.ts";
 import { type LoadedTrace, lineIn, type Malformed } from "./traces.ts";
 
 /** What became of the files of one execution. */
@@ -152,21 +153,41 @@ export function senderOf(id: string): string {
   return id.split(":").slice(0, -2).join(":");
 }
 
-function orderByCause(files: readonly Trace[]): readonly Step[] {
-  const unsent = new Set(files.flatMap((file) => file.events.flatMap(idsSent)));
-  const heads = files.map((trace) => ({ trace, place: 0 }));
-  const isOpen = ({ trace, place }: Step) => place < trace.events.length;
-  const eventOf = ({ trace, place }: Step) => trace.events[place] as TraceEvent;
-  const isReady = (head: Step) => isOpen(head) && !unsent.has(eventOf(head).received ?? "");
-  const steps: Step[] = [];
-  for (;;) {
-    const head = heads.find(isReady) ?? heads.find(isOpen);
-    if (head === undefined) return steps;
-    for (const id of idsSent(eventOf(head))) unsent.delete(id);
-    steps.push({ trace: head.trace, place: head.place++ });
+/** The order of steps. An id, `server:seq:k`, names the event that sends the message. */
+export class StepOrder extends CausalOrder<TraceEvent> {
+  readonly #taken: Map<string, number>;
+
+  constructor(servers: readonly string[]) {
+    const taken = new Map<string, number>();
+    super({
+      rankOf: ({ server }) => servers.indexOf(server),
+      waitOf: ({ received }) => {
+        if (received === undefined) return null;
+        const beforeK = received.lastIndexOf(":");
+        const beforeSeq = received.lastIndexOf(":", beforeK - 1);
+        const server = received.slice(0, Math.max(0, beforeSeq));
+        const isLater = Number(received.slice(beforeSeq + 1, beforeK)) > (taken.get(server) ?? 0);
+        return isLater ? { server, patience: 0 } : null;
+      },
+    });
+    this.#taken = taken;
+  }
+
+  override take(mayContinue: (server: string | null) => boolean): TraceEvent | undefined {
+    const event = super.take(mayContinue);
+    if (event !== undefined) this.#taken.set(event.server, event.seq);
+    return event;
   }
 }
 
-function idsSent(event: TraceEvent): readonly string[] {
-  return (event.sent ?? []).map((message) => message.id);
+function orderByCause(files: readonly Trace[]): readonly Step[] {
+  const order = new StepOrder(files[0]?.header.servers ?? []);
+  const heads = new Map(files.map((trace) => [trace.header.server, { trace, place: 0 }]));
+  for (const { events } of files) for (const event of events) order.add(event);
+  const steps: Step[] = [];
+  for (;;) {
+    const head = heads.get(order.take(() => false)?.server ?? "");
+    if (head === undefined) return steps;
+    steps.push({ trace: head.trace, place: head.place++ });
+  }
 }

@@ -28,6 +28,8 @@ export interface TraceToCheck {
   readonly header: TraceHeader;
   /** The events of all servers, in one order: a receipt after its send. Not empty. */
   readonly events: readonly TraceEvent[];
+  /** Where the events stand for calls of handlers: what each did, in a sentence. */
+  readonly summaries?: readonly string[];
   /** The variables that each server logs, where they differ; by default the header's. */
   readonly loggedBy?: ReadonlyMap<string, readonly TraceVariable[]>;
 }
@@ -56,14 +58,8 @@ export interface LoadedTrace {
   readonly trace: TraceToCheck;
   /** Where the event at a position of the trace, from 0, is written. */
   placeOf(event: number): Place;
-  /** Whether the trace was found to diverge while it was read: a verdict must say so as well. */
-  readonly diverges?: boolean;
-  /** Whether the compiled spec found it valid while it was read. */
-  readonly isSettled?: boolean;
   /** What the logger did wrong, where that alone makes the last event diverge. */
   readonly mistake?: LoggingMistake | null;
-  /** What else may be wrong with the logger, where the last event diverges. */
-  readonly hints?: readonly string[];
 }
 
 /** Something that is no trace, or not all of one: where, what is wrong, and what to do. */
@@ -75,6 +71,8 @@ export interface MalformedTrace {
   readonly field: string;
   /** What, where, and what to do. */
   readonly message: string;
+  /** True if the fault is in Lockstep, and not in the trace. */
+  readonly isInternal?: true;
 }
 
 /** Something malformed, among what comes of reading. */
@@ -88,9 +86,15 @@ export function malformedFile(file: string, message: string): Malformed {
   return { kind: "malformed", malformed: { file, line: 0, field: "", message } };
 }
 
-/** What a TraceFormatError says; any other error is thrown again. */
-export function malformedBy(error: unknown): Malformed {
-  if (!(error instanceof TraceFormatError)) throw error;
+/** What a TraceFormatError says. Any other error is a fault of Lockstep in the trace of this name. */
+export function malformedBy(error: unknown, name: string): Malformed {
+  if (!(error instanceof TraceFormatError)) {
+    const message = `${name}: it has no verdict, because of a fault of Lockstep (${error}). Please report it with the trace.`;
+    return {
+      kind: "malformed",
+      malformed: { file: name, line: 0, field: "", message, isInternal: true },
+    };
+  }
   const { file, line, field, message } = error;
   return { kind: "malformed", malformed: { file, line, field, message } };
 }

@@ -3,9 +3,9 @@
  * of a step's errors, and cuts each: the most telling come first, and the last counts the others.
  */
 import { counted } from "../../src/trace/counted.ts";
-import type { CheckResult } from "../check.ts";
 import type { Explanation } from "../explaining/explain.ts";
 import { pathInRepository } from "./repository.ts";
+import type { CheckResult } from "./result.ts";
 import { explanationText, summary } from "./text.ts";
 
 const MOST_ANNOTATIONS = 10;

@@ -4,12 +4,12 @@
  */
 import { counted, withCommas } from "../../src/trace/counted.ts";
 import { escapeXml as text } from "../../src/trace/xml.ts";
-import type { CheckResult } from "../check.ts";
 import type { Explanation } from "../explaining/explain.ts";
 import type { NearAction, Reason } from "../explaining/reasons.ts";
 import { actionCounts, coverageGaps, ruleCounts } from "../judging/coverage.ts";
 import type { Value } from "../judging/engine.ts";
 import { STYLE } from "./html-style.ts";
+import { basisLines, type CheckResult, notesOf } from "./result.ts";
 import { nearActionText, nearestText, notAllText } from "./sections.ts";
 import { factsOf, HEADLINES } from "./text.ts";
 import type { Timeline } from "./timeline.ts";
@@ -34,6 +34,9 @@ export function htmlReport(result: CheckResult, pictured: readonly PicturedDiver
     "<body><main>",
     `<h1><span class="${isFine ? "good" : "bad"}" aria-hidden="true">${isFine ? "✓" : "✗"}</span> ${text(headline)}</h1>`,
     summaryHtml(result),
+    ...[...basisLines(result), ...notesOf(result).map((note) => `note: ${note}`)].map(
+      (line) => `<p class="soft" style="overflow-wrap:anywhere">${text(line)}</p>`,
+    ),
     contentsHtml(pictured),
     ...result.malformed.map(
       ({ message }, place) =>

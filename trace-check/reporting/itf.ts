@@ -17,6 +17,9 @@ import { Events } from "../judging/events.ts";
 import { Names, NIL } from "../judging/names.ts";
 import { TraceWalk } from "../judging/walk.ts";
 import type { TraceToCheck } from "../reading/traces.ts";
+import { entryJson } from "../safety/commands.ts";
+import type { CallJudge } from "../safety/judge.ts";
+import { ServerView } from "../safety/state.ts";
 
 /** Variables of the checker, and none of Raft. */
 const OF_THE_CHECKER: ReadonlySet<string> = new Set(["trace", "position", "sent"]);
@@ -29,19 +32,13 @@ export function* itfText(trace: TraceToCheck, verdict: Verdict): Generator<strin
   const names = new Names(trace.header.servers);
   const walk = new TraceWalk(trace, names, new Events(trace.events, names));
   const variables = walk.spec.variables.filter((name) => !OF_THE_CHECKER.has(name));
-  const meta = {
-    format: "ITF",
-    "format-description": "https://apalache-mc.org/docs/adr/015adr-trace.html",
-    source: trace.name,
-    description: described(verdict),
-  };
   const text = (state: State, index: number, event: string) =>
     JSON.stringify({
       "#meta": { index, event },
       ...Object.fromEntries(variables.map((name) => [name, itfValue(state[name], names)])),
     });
   let now = walk.initial();
-  yield `{"#meta":${JSON.stringify(meta)},"vars":${JSON.stringify(variables)},"states":[\n`;
+  yield beginning(trace, verdict, variables);
   yield text(now, 0, "Init");
   const length = verdict.divergence?.event ?? verdict.eventsChecked;
   for (const [place, event] of trace.events.slice(0, length).entries()) {
@@ -49,6 +46,58 @@ export function* itfText(trace: TraceToCheck, verdict: Verdict): Generator<strin
     if ("kind" in step) break;
     now = step.after;
     yield `,\n${text(now, place + 1, describeEvent(event))}`;
+  }
+  yield "\n]}\n";
+}
+
+function beginning({ name }: TraceToCheck, verdict: Verdict, variables: readonly string[]): string {
+  const meta = {
+    format: "ITF",
+    "format-description": "https://apalache-mc.org/docs/adr/015adr-trace.html",
+    source: name,
+    description: described(verdict),
+  };
+  return `{"#meta":${JSON.stringify(meta)},"vars":${JSON.stringify(variables)},"states":[\n`;
+}
+
+/** The same of a trace by handler: the servers' variables in SafeRaft after each call. */
+export function* itfOfCalls(
+  trace: TraceToCheck,
+  verdict: Verdict,
+  { cluster, history }: CallJudge,
+): Generator<string> {
+  const integer = (value = 0) => ({ "#bigint": String(value) });
+  const entryAt = (s: ServerView, index: number) => {
+    const { term, ...content } = cluster.commands.logged(s.entryAt(index));
+    return {
+      term: integer(term),
+      command: content.fields === undefined ? (content.command ?? "") : entryJson(content),
+    };
+  };
+  const variables = Object.entries<(s: ServerView) => unknown>({
+    currentTerm: (s) => integer(s.term),
+    votedFor: (s) => cluster.nameOf(s.vote) ?? NIL,
+    role: (s) => s.role,
+    log: (s) => Array.from({ length: s.lastIndex }, (_, place) => entryAt(s, place + 1)),
+    commitIndex: (s) => integer(s.commitIndex),
+    lastApplied: (s) => integer(s.lastApplied),
+    agreed: (s) => integer(s.agreed),
+    promised: (s) => integer(s.promised),
+  });
+  yield beginning(
+    trace,
+    verdict,
+    variables.map(([name]) => name),
+  );
+  for (const [index, { after: state }] of history.entries()) {
+    const known = cluster.servers
+      .map(({ id }) => new ServerView({ state }, id))
+      .filter((s) => s.role !== undefined);
+    const values = variables.map(([name, read]) => [
+      name,
+      { "#map": known.map((s) => [cluster.nameOf(s.id), read(s)]) },
+    ]);
+    yield `${index === 0 ? "" : ",\n"}${JSON.stringify({ "#meta": { index, event: trace.summaries?.[index] }, ...Object.fromEntries(values) })}`;
   }
   yield "\n]}\n";
 }

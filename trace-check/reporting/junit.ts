@@ -1,7 +1,7 @@
 import { counted } from "../../src/trace/counted.ts";
 import { escapeXml } from "../../src/trace/xml.ts";
-import type { CheckResult } from "../check.ts";
 import type { Explanation } from "../explaining/explain.ts";
+import { basisLines, type CheckResult, notesOf } from "./result.ts";
 import { explanationText } from "./text.ts";
 
 /**
@@ -20,6 +20,7 @@ export function junitReport(result: CheckResult): string {
     "<testsuites>",
     `  <testsuite name="lockstep check" tests="${cases.length}" failures="${failures}">`,
     ...cases,
+    `    <system-out>${[...basisLines(result), ...notesOf(result)].map((line) => escapeXml(line)).join("\n")}</system-out>`,
     "  </testsuite>",
     "</testsuites>",
     "",

@@ -1,7 +1,7 @@
 import type { Log, Message, ReportingDescriptor, Result } from "sarif";
-import type { CheckResult } from "../check.ts";
 import type { Explanation } from "../explaining/explain.ts";
 import { pathInRepository } from "./repository.ts";
+import { basisLines, type CheckResult, notesOf } from "./result.ts";
 import { paragraphsOf, reportSections } from "./sections.ts";
 import { HEADLINES } from "./text.ts";
 
@@ -30,6 +30,15 @@ export function sarifReport(result: CheckResult, version: string): string {
     runs: [
       {
         tool: { driver: { name: "lockstep check", version, rules: [...RULES] } },
+        invocations: [
+          {
+            executionSuccessful: !result.malformed.some(({ isInternal }) => isInternal),
+            toolExecutionNotifications: [...basisLines(result), ...notesOf(result)].map((text) => ({
+              level: "note",
+              message: messageOf(text),
+            })),
+          },
+        ],
         columnKind: "utf16CodeUnits",
         results: [
           ...result.divergences.map(divergenceResult),

@@ -1,9 +1,9 @@
 import { counted, withCommas } from "../../src/trace/counted.ts";
-import type { CheckResult } from "../check.ts";
 import type { EventBefore, ExplainedFinding, Explanation } from "../explaining/explain.ts";
 import { cut, firstDifference, wrapped } from "../explaining/text.ts";
 import { actionCounts, coverageGaps, ruleCounts, unseenRules } from "../judging/coverage.ts";
 import type { Value } from "../judging/engine.ts";
+import { basisLines, type CheckResult, notesOf, printable } from "./result.ts";
 import { paragraphsOf, reportSections } from "./sections.ts";
 
 /** How to mark words in text: colours for a terminal, or nothing. */
@@ -25,9 +25,22 @@ export function textReport(result: CheckResult, style: Style = PLAIN): string {
   return [
     ...result.malformed.map((fault) => `${style.bad("malformed")}  ${fault.message}\n`),
     ...result.divergences.map((divergence) => explanationText(divergence, style)),
-    ...result.notes.map((note) => `note  ${note}\n`),
+    ...notesOf(result).map((note) => `note  ${note}\n`),
     summary(result, style),
   ].join("\n");
+}
+
+/** The report of `lockstep check --json`. spec/report.schema.json describes its fields. */
+export interface CheckReport extends Omit<CheckResult, "rules"> {
+  readonly report: typeof REPORT_VERSION;
+  /** Whether there were traces, and all of them were read and are valid. */
+  readonly passed: boolean;
+  readonly rules?: NonNullable<CheckResult["rules"]>;
+  readonly coverageGaps: readonly string[];
+}
+
+function hasPassed({ traces, invalid, malformed }: CheckResult): boolean {
+  return traces > 0 && invalid === 0 && malformed.length === 0;
 }
 
 /** The result as the one document of `--json`. */
@@ -35,6 +48,7 @@ export function jsonReport(result: CheckResult): string {
   return `${JSON.stringify(
     {
       report: REPORT_VERSION,
+      passed: hasPassed(result),
       engine: result.engine,
       traces: result.traces,
       events: result.events,
@@ -46,7 +60,9 @@ export function jsonReport(result: CheckResult): string {
       eventsPerSecond: result.eventsPerSecond,
       divergences: result.divergences,
       malformed: result.malformed,
-      notes: result.notes,
+      notes: notesOf(result),
+      differences: result.differences,
+      basis: result.basis,
     },
     null,
     2,
@@ -68,8 +84,10 @@ export function explanationText(divergence: Explanation, style: Style = PLAIN): 
   const what = `${divergence.server} #${divergence.seq} ${divergence.action}`;
   return [
     `${style.bad("FAILED")}  ${style.strong(where)}  ${what}: ${HEADLINES[divergence.kind]}`,
-    ...labelled("what", [style.strong(divergence.did)]),
-    ...reportSections(divergence).flatMap((told) => labelled(told.label, paragraphsOf(told))),
+    ...labelled("what", [style.strong(printable(divergence.did))]),
+    ...reportSections(divergence).flatMap((told) =>
+      labelled(told.label, paragraphsOf(told).map(printable)),
+    ),
     ...labelled("event", [divergence.event], Number.POSITIVE_INFINITY),
     ...labelled("received", received, Number.POSITIVE_INFINITY),
     ...labelled("before it", facts.before),
@@ -78,7 +96,7 @@ export function explanationText(divergence: Explanation, style: Style = PLAIN): 
     ...labelled("the spec", facts.spec),
     ...labelled(
       "led here",
-      divergence.before.map((event) => `${placeText(event, divergence)}: ${event.text}`),
+      divergence.before.map((event) => `${placeText(event, divergence)}: ${printable(event.text)}`),
     ),
     ...labelled("minimal", facts.minimal),
     ...labelled("replay", facts.replay),
@@ -96,7 +114,7 @@ export function factsOf(divergence: Explanation) {
     rules: rules.length === 0 ? [] : [rules.join(", ")],
     spec: specText(divergence),
     minimal: minimal === null ? [] : [`${minimal.file} (${counted(minimal.events, "event")})`],
-    replay: replay === null ? [] : [replay],
+    replay: replay === null ? [] : [printable(replay)],
   };
 }
 
@@ -128,7 +146,7 @@ function placeText(event: EventBefore, divergence: Explanation): string {
 }
 
 function findingText(kind: Explanation["kind"], finding: ExplainedFinding): readonly string[] {
-  if (kind !== "mismatch") return [];
+  if (kind !== "mismatch" || finding.expected === finding.actual) return [];
   const [expected, actual] = sidesText(finding);
   return labelled(
     "differs",
@@ -159,12 +177,10 @@ function valueText(value: Value): string {
 export function summary(result: CheckResult, style: Style = PLAIN): string {
   const rows = actionCounts(result.coverage);
   const uncovered = rows.filter(([, count]) => count === 0).map(([action]) => action);
-  const verdict =
-    result.invalid > 0 || result.malformed.length > 0 || result.traces === 0
-      ? style.bad("FAILED")
-      : style.good("PASSED");
+  const verdict = hasPassed(result) ? style.good("PASSED") : style.bad("FAILED");
   return [
     ...(result.traces === 0 ? [] : [...rows.map(actionText), ...ruleText(result), ""]),
+    ...basisLines(result),
     `${verdict}: ${counted(result.traces, "trace")}, ${withCommas(result.valid)} valid, ` +
       `${withCommas(result.invalid)} invalid, ${withCommas(result.malformed.length)} malformed` +
       (result.traces === 0 ? "" : `; ${eventsText(result)}`),

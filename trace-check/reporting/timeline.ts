@@ -51,7 +51,7 @@ export function timelineOf(trace: TraceToCheck, divergence: number): Timeline {
     if (!places.has(place)) continue;
     const column = servers.indexOf(event.server);
     const isTermKnown = trace.header.variables.includes("currentTerm");
-    const text = summarizeEvent(event, receivedBy(trace.events, place));
+    const text = trace.summaries?.[place] ?? summarizeEvent(event, receivedBy(trace.events, place));
     dots.push({
       row: dots.length,
       column,

@@ -1,11 +1,11 @@
 import { withScratchFolder } from "../../src/setup/scratch.ts";
-import { type Engine, EngineError, type Verdict } from "../judging/engine.ts";
+import { type Engine, EngineError, type SafeRun, type Verdict } from "../judging/engine.ts";
 import { verdictOf } from "../judging/verdict.ts";
 import type { TraceToCheck } from "../reading/traces.ts";
 import { type Batch, batches } from "./batch.ts";
 import type { TlcInstallation } from "./installation.ts";
 import { TlcOutput } from "./output.ts";
-import { type PreparedTrace, prepare } from "./prepare.ts";
+import { type PreparedTrace, prepare, prepareRun } from "./prepare.ts";
 import { runInFolder } from "./run.ts";
 import { type Feed, fillWorkspace, type Run } from "./workspace.ts";
 
@@ -37,6 +37,24 @@ export function createTlcEngine(
   const limits = { ...ofFeed, events: options.eventsPerRun ?? ofFeed.events };
   return {
     name: "tlc",
+    async confirm(runs) {
+      const taken = runs.map(() => 0);
+      const withSteps = runs.filter(({ steps }) => steps.length > 0);
+      await inParallel(batches(withSteps.map(prepareRun), limits), PARALLEL_RUNS, async (batch) => {
+        const output = await runTlc({
+          ...installation,
+          ...options,
+          ...batch,
+          feed,
+          isSafeRaft: true,
+        });
+        for (const { trace, position } of output.verdicts) {
+          const place = runs.indexOf(withSteps[batch.places[trace - 1] as number] as SafeRun);
+          taken[place] = Math.max(taken[place] ?? 0, position);
+        }
+      });
+      return runs.map(({ allowed }, place) => taken[place] === allowed);
+    },
     async check(traces) {
       const prepared = traces.map(prepare);
       const verdicts = new Map<number, Verdict>();

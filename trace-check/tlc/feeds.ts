@@ -17,7 +17,10 @@ export interface Module {
  * The prepared traces as modules: one named TraceData, and those that it extends. It is the
  * way where Java can run but not be compiled; TraceData.java is the faster one.
  */
-export function literalModules(traces: readonly PreparedTrace[]): readonly Module[] {
+export function literalModules(
+  traces: readonly PreparedTrace[],
+  fields: readonly string[] = EVENT_FIELDS,
+): readonly Module[] {
   const parts: Module[] = [];
   let definitions: string[] = [];
   let bytes = 0;
@@ -37,7 +40,7 @@ export function literalModules(traces: readonly PreparedTrace[]): readonly Modul
     });
   });
   endModule();
-  return [eventsModule(), ...parts, dataModule(traces, parts)];
+  return [eventsModule(fields), ...parts, dataModule(traces, parts)];
 }
 
 function pieces(trace: PreparedTrace): readonly string[] {
@@ -52,9 +55,9 @@ function pieces(trace: PreparedTrace): readonly string[] {
 }
 
 /** The record of an event, of its values in order. */
-function eventsModule(): Module {
-  const parameters = EVENT_FIELDS.map((_, place) => `v${place}`);
-  const fields = EVENT_FIELDS.map((field, place) => `${field} |-> v${place}`);
+function eventsModule(names: readonly string[]): Module {
+  const parameters = names.map((_, place) => `v${place}`);
+  const fields = names.map((field, place) => `${field} |-> v${place}`);
   const definition = `E(${parameters.join(", ")}) ==\n  [${fields.join(",\n   ")}]`;
   return { name: "TraceEvents", text: moduleText("TraceEvents", ["Sequences"], [definition]) };
 }
@@ -121,8 +124,11 @@ function isList(value: PreparedValue): value is readonly PreparedValue[] {
 }
 
 /** The file that TraceData.java reads, many lines at a time. */
-export function* preparedLines(traces: readonly PreparedTrace[]): Generator<string> {
-  const lines = [JSON.stringify(EVENT_FIELDS)];
+export function* preparedLines(
+  traces: readonly PreparedTrace[],
+  fields: readonly string[] = EVENT_FIELDS,
+): Generator<string> {
+  const lines = [JSON.stringify(fields)];
   for (const trace of traces) {
     lines.push(JSON.stringify({ logged: loggedOf(trace), initial: inTuple(trace.initial) }));
     for (const event of trace.events) {

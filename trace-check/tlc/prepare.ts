@@ -1,7 +1,7 @@
 /** Traces as TLC gets them: the records of the compiled spec, written out. */
 import type { State } from "../../src/engine/spec.ts";
 import { FunctionValue, SetValue, type Value } from "../../src/engine/values.ts";
-import { EngineError } from "../judging/engine.ts";
+import { EngineError, type SafeRun } from "../judging/engine.ts";
 import { Events } from "../judging/events.ts";
 import { initialVariables } from "../judging/initial-state.ts";
 import { loggedNames } from "../judging/logged-names.ts";
@@ -61,6 +61,20 @@ export function prepare(trace: TraceToCheck): PreparedTrace {
     events,
     bytes: events.reduce((sum, event) => sum + JSON.stringify(event).length, 0),
     names,
+  };
+}
+
+/** A run of SafeRaft in the same form: its steps are the events. */
+export function prepareRun({ name, servers, header, steps }: SafeRun): PreparedTrace {
+  return {
+    name,
+    clusterSize: servers,
+    membersChange: false,
+    logged: [[]],
+    initial: prepared(header),
+    events: steps.map((step) => step.map(prepared)),
+    bytes: 50 * steps.length,
+    names: new Names([]),
   };
 }
 

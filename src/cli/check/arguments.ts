@@ -43,6 +43,7 @@ export function parseCheckArguments(args: readonly string[]) {
     workers: { type: "string" },
     format: { type: "string" },
     report: { type: "string", multiple: true },
+    strict: { type: "boolean", default: false },
     lint: { type: "boolean", default: false },
     minimise: { type: "boolean", default: false },
     out: { type: "string" },
@@ -80,7 +81,9 @@ export function parseCheckArguments(args: readonly string[]) {
   if (values.resume !== undefined) refuseWithResume(format, fileReports);
   return {
     paths: positionals,
-    engine: oneOf("--engine", values.engine ?? (from === null ? "tlc" : "compiled"), ENGINES),
+    /** Null where none is named. */
+    engine: values.engine === undefined ? null : oneOf("--engine", values.engine, ENGINES),
+    strict: values.strict,
     /** Whose own format the traces have; null for Lockstep's. */
     from,
     /** How many threads check files at once. */
@@ -112,7 +115,7 @@ function refuseWithLint(format: Format, values: Readonly<Record<string, unknown>
   if (format !== "text" && format !== "json") {
     throw badInput("--lint reports as --format text or json.");
   }
-  const others = ["minimise", "open", "resume", "report", "require-coverage", "coverage"];
+  const others = ["minimise", "open", "resume", "report", "require-coverage", "coverage", "strict"];
   const [other] = given(values, others);
   if (other === undefined) return;
   throw badInput(`--lint checks no step, and --${other} needs it: leave one out.`);

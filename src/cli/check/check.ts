@@ -2,11 +2,13 @@
 
 import { pathToFileURL } from "node:url";
 import {
+  basisLines,
   type CheckOptions,
   type CheckResult,
   checkPaths,
   coverageGaps,
   lintFile,
+  notesOf,
   readWords,
 } from "../../../trace-check/index.ts";
 import { packageFolder } from "../../setup/environment.ts";
@@ -24,7 +26,7 @@ import { jsonText } from "../io.ts";
 import { cannotWrite } from "../out-folder.ts";
 import { counted, progressTeller, withCommas } from "../progress.ts";
 import { type CheckArguments, type FileReport, parseCheckArguments } from "./arguments.ts";
-import { engineNamed, styleOf } from "./engine.ts";
+import { defaultEngine, engineNamed, styleOf } from "./engine.ts";
 import { judgeHistoryFile, namesHistory } from "./history.ts";
 import { minimalWriter } from "./minimal.ts";
 import { explorerReport, openAddress, placeToOpen } from "./open.ts";
@@ -34,8 +36,8 @@ import { checkResumably, filesOf, type ResumedResult, specDigest } from "./resum
 
 const SECONDS_BETWEEN_PROGRESS = 1;
 
-const HELP = `Compares recorded executions with the specification: every event must be a step of spec/Raft.tla,
-and every step must keep every property.
+const HELP = `Compares recorded executions with the specification. A trace by handler, or of etcd's raft, must be
+allowed by spec/SafeRaft.tla. In a trace of steps, every event must be a step of spec/Raft.tla.
 
 Usage: lockstep check PATH... [OPTIONS]
        lockstep check --history FILE [--json]
@@ -46,10 +48,11 @@ formats.
 
 Options:
   --engine tlc|compiled|both
-                        TLC, the TLA+ model checker (the default, needs Java); the spec compiled to
+                        TLC, the TLA+ model checker (the default if there is Java); the spec compiled to
                         JavaScript (needs no Java); or both, which must agree
   --from etcd-raft      read the traces that etcd-io/raft writes when it is built with_tla;
                         the compiled engine is the default for them
+  --strict              fail also where a trace by handler differs safely from the paper
   --workers N           number of threads of the compiled engine (the number of cores)
   --format FORMAT       the report on standard output: text (the default), json (its schema is
                         spec/report.schema.json), junit, github (annotations for GitHub Actions),
@@ -84,7 +87,7 @@ Examples:
 
 Exit codes: 0 every event is a step of the spec; 1 a trace diverges, or the required coverage is
 missing; 2 a trace is malformed, a path is missing or a folder has no trace; 3 there is no Java or
-no TLC (--engine compiled needs neither).
+no TLC (--engine compiled needs neither), or Lockstep itself failed on a trace.
 `;
 
 export const checkCommand: Command = {
@@ -114,9 +117,11 @@ export const checkCommand: Command = {
     }
     const { result, pictured } = await judge(options, reports, io, onUnwritten);
     for (const report of reports) report.finish?.(result, pictured);
-    // Only text and JSON have a place for notes, which say what was not checked.
-    if (options.format !== "text" && options.format !== "json") {
-      for (const note of result.notes) io.stderr(`note  ${note}\n`);
+    // These formats have no place for what was not checked.
+    if (["github", "shiviz", "itf"].includes(options.format)) {
+      for (const note of notesOf(result)) io.stderr(`note  ${note}\n`);
+      if (options.format !== "github")
+        for (const line of basisLines(result)) io.stderr(`${line}\n`);
     }
     if (options.format === "text" && result.eventsPerSecond > 0) {
       io.stderr(`${withCommas(result.eventsPerSecond)} events a second\n`);
@@ -136,8 +141,11 @@ async function judge(
   io: CommandIo,
   onUnwritten: OnUnwritten,
 ): Promise<ResumedResult> {
+  const { countRules, strict, from } = options;
+  const engine = options.engine ?? (from === null ? await defaultEngine(io) : "compiled");
   const check: CheckOptions = {
-    engine: engineNamed(options.engine, options.workers, io),
+    strict,
+    engine: engineNamed(engine, options.workers, io),
     words: await readWords(packageFolder()),
     countRules: options.countRules,
     ...(options.from === null ? {} : { from: options.from }),
@@ -160,8 +168,13 @@ async function judge(
     });
     return { result, pictured: [] };
   }
-  const { countRules, engine } = options;
-  const judgedBy = { version: version(), spec: specDigest(), engine, countRules };
+
+  const judgedBy = {
+    version: version(),
+    spec: specDigest() + (strict ? " strict" : ""),
+    engine,
+    countRules,
+  };
   return await checkResumably(options.paths, {
     journal: options.journal,
     judgedBy,
@@ -210,5 +223,6 @@ function exitCodeOf(
   const gaps = requireCoverage && result.traces > 0 ? coverageGaps(result) : [];
   for (const gap of gaps) io.stderr(`coverage: ${gap}\n`);
   if (result.invalid > 0 || gaps.length > 0) return EXIT.violated;
+  if (result.malformed.some(({ isInternal }) => isInternal)) return EXIT.environment;
   return result.malformed.length > 0 || result.traces === 0 ? EXIT.badInput : EXIT.holds;
 }

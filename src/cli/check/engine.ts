@@ -1,4 +1,5 @@
 /** The engine that judges traces, by its name, and how its reports are coloured. */
+
 import {
   createCompiledEngine,
   createFileEngine,
@@ -10,9 +11,18 @@ import {
   type Style,
 } from "../../../trace-check/index.ts";
 import { EnvironmentError } from "../../setup/environment-error.ts";
+import { locateJava } from "../../setup/java.ts";
 import type { CommandIo } from "../command.ts";
 import { styled } from "../io.ts";
 import type { EngineName } from "../options.ts";
+
+/** TLC, or the compiled spec where there is no Java that runs it. */
+export async function defaultEngine(io: CommandIo): Promise<EngineName> {
+  return await locateJava(io.env).then(
+    () => "tlc",
+    () => "compiled",
+  );
+}
 
 /** `workers`: how many threads check files at once, where the engine can. */
 export function engineNamed(name: EngineName, workers: number, io: CommandIo): Engine {
@@ -35,6 +45,10 @@ function tlcEngine(io: CommandIo): Engine {
   };
   return {
     name: "tlc",
+    confirm: async (runs) => {
+      located ??= locate();
+      return (await (await located).confirm?.(runs)) ?? [];
+    },
     check: async (traces) => {
       located ??= locate();
       return await (await located).check(traces);

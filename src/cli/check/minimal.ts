@@ -1,7 +1,14 @@
 /** The fewest events that still diverge, written to files. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Explanation, type Judged, minimise } from "../../../trace-check/index.ts";
+import {
+  type Divergence,
+  type Explanation,
+  type Judged,
+  minimise,
+  minimiseCalls,
+  type TraceToCheck,
+} from "../../../trace-check/index.ts";
 import { makeFolder } from "../../setup/folders.ts";
 import { traceText } from "../../trace/writer.ts";
 import type { CommandIo } from "../command.ts";
@@ -17,23 +24,32 @@ export function minimalWriter(
   io: CommandIo,
 ): (judged: Judged) => Promise<Explanation["minimal"]> {
   const written = new Set<string>();
-  return async ({ loaded, verdict }) => {
+  return async ({ loaded, verdict, calls }) => {
     if (verdict.divergence === null) return null;
-    const trace = minimise(loaded.trace, verdict.divergence);
-    const { replay: _, ...header } = trace.header;
-    const of = `${trace.events.length} of ${loaded.trace.events.length} events of ${loaded.trace.name}`;
-    const note = header.note === undefined ? of : `${of}: ${header.note}`;
+    const { text, events } = calls?.failure
+      ? minimiseCalls(calls, calls.failure)
+      : minimiseSteps(loaded.trace, verdict.divergence);
     const file = join(folder, freeName(loaded.trace.name, written));
     try {
       makeFolder(folder);
-      writeFileSync(file, traceText({ ...header, note }, trace.events));
+      writeFileSync(file, text);
     } catch (error) {
       const { message } = cannotWrite(file, error, "name another folder with --out");
       io.stderr(`lockstep check: ${message}\n`);
       return null;
     }
-    return { file, events: trace.events.length };
+    return { file, events };
   };
+}
+
+function minimiseSteps(whole: TraceToCheck, divergence: Divergence) {
+  const {
+    header: { replay: _, ...header },
+    events,
+  } = minimise(whole, divergence);
+  const of = `${events.length} of ${whole.events.length} events of ${whole.name}`;
+  const note = header.note === undefined ? of : `${of}: ${header.note}`;
+  return { text: traceText({ ...header, note }, events), events: events.length };
 }
 
 function freeName(trace: string, taken: Set<string>): string {

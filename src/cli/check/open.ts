@@ -54,10 +54,11 @@ export function explorerReport(): ExplorerReport {
   let diverging = 0;
   let trace: TraceToCheck | null = null;
   return {
-    take: ({ loaded, verdict }) => {
+    take: ({ loaded, verdict, calls }) => {
       if (verdict.divergence === null) return;
       diverging++;
-      trace ??= loaded.trace;
+      // The explorer shows steps of Raft.tla. The report has the picture of calls.
+      if (calls === undefined) trace ??= loaded.trace;
     },
     write: async () => {
       if (diverging !== 1 || trace === null) return null;

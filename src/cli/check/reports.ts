@@ -6,6 +6,7 @@ import {
   type CheckResult,
   githubReport,
   htmlReport,
+  itfOfCalls,
   itfText,
   type Judged,
   jsonReport,
@@ -145,7 +146,13 @@ function itfTo(write: Write): Report {
     },
     finish: () => {
       if (only === null) return;
-      for (const piece of itfText(only.loaded.trace, only.verdict)) write(piece);
+      const {
+        loaded: { trace },
+        verdict,
+        calls,
+      } = only;
+      for (const piece of calls ? itfOfCalls(trace, verdict, calls) : itfText(trace, verdict))
+        write(piece);
     },
   };
 }

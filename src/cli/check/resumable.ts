@@ -5,7 +5,10 @@ import {
   type CheckOptions,
   type CheckResult,
   checkPaths,
+  emptyBasis,
   firstValueOf,
+  joinBases,
+  joinDifferences,
   listTraces,
   type MalformedTrace,
   type PicturedDivergence,
@@ -211,6 +214,8 @@ function added(
       [...malformed, ...results.flatMap((result) => result.malformed)],
       ({ file }) => place.get(file),
     ),
+    differences: joinDifferences(results.flatMap(({ differences }) => differences)),
+    basis: results.map(({ basis }) => basis).reduce(joinBases, emptyBasis()),
     notes: [...notes, ...results.flatMap((result) => result.notes)],
   };
 }

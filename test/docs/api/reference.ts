@@ -15,6 +15,7 @@ const ENTRIES = [
   { name: "lockstep-raft", file: "src/index.ts" },
   { name: "lockstep-raft/core", file: "src/core/index.ts" },
   { name: "lockstep-raft/state-machine", file: "src/state-machine/index.ts" },
+  { name: "lockstep-raft/check", file: "src/check.ts" },
   { name: "lockstep-raft/trace", file: "src/trace/index.ts" },
 ];
 

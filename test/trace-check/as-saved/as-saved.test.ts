@@ -64,7 +64,7 @@ describe("a right Raft whose logger writes", () => {
 });
 
 const STEPS = traceText(valid.header, valid.events);
-const CALLS = byHandler(valid).text;
+const CALLS = byHandler(valid, true).text;
 
 function eachLine(text: string, change: (line: string) => string): string {
   return text
@@ -91,7 +91,11 @@ describe.each([
 ])("a trace %s", (form, text) => {
   test.each(SAVED)("is read %s", async (how, save_) => {
     const report = await reportOf(save(`${form} ${how}`.replaceAll(/\W/g, "-"), save_(text)));
-    expect(report).toMatchObject({ valid: 1, malformed: [], events: valid.events.length });
+    expect(report).toMatchObject({
+      valid: 1,
+      malformed: [],
+      events: text.trimEnd().split("\n").length - 1,
+    });
   });
 
   test("is judged up to a last line that is cut off", async () => {
@@ -177,7 +181,7 @@ describe("a trace by handler", () => {
     ).divergences;
     const least = await reportOf(minimal.file);
     expect(least.divergences).toMatchObject([{ kind, action }]);
-    expect(readFileSync(minimal.file, "utf8")).toContain('"lockstep-raft-trace"');
+    expect(readFileSync(minimal.file, "utf8")).toContain('"lockstep-raft-handlers"');
   });
 });
 

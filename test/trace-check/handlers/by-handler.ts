@@ -77,8 +77,11 @@ export interface ByHandler {
   readonly lineOf: readonly number[];
 }
 
-/** The same execution as a program writes it that logs a line at the end of each handler. */
-export function byHandler(trace: TraceToCheck): ByHandler {
+/**
+ * The same execution as a program writes it that logs a line at the end of each handler.
+ * Unless `isInOrder`, a line may come after the receipt of its messages.
+ */
+export function byHandler(trace: TraceToCheck, isInOrder = false): ByHandler {
   const { servers } = trace.header;
   const variables = new Map(servers.map((server) => [server, new ServerVariables()]));
   const messages = new Map<string, TraceMessage>();
@@ -92,6 +95,7 @@ export function byHandler(trace: TraceToCheck): ByHandler {
   };
   for (const event of trace.events) {
     const { server, action, received, sent = [] } = event;
+    if (isInOrder) for (const other of servers) if (other !== server) close(other);
     if (BEGINNINGS.test(action) || !open.has(server)) {
       close(server);
       open.set(server, { server, sent: [], state: {} });

@@ -1,9 +1,8 @@
 /** Programs that do not give the first entry of the log index 1. */
 import { expect, test } from "vitest";
+import { checkTraces } from "../../../src/check.ts";
 import { raftRules } from "../../../src/core/index.ts";
 import { forgetRule } from "../../../src/sim/forgotten-rules.ts";
-import { parseHandlerTrace, stepsOfCalls } from "../../../trace-check/handlers/translate.ts";
-import { judge } from "../../../trace-check/judging/compiled-engine.ts";
 import { record } from "../record.ts";
 import { byHandler } from "./by-handler.ts";
 
@@ -39,10 +38,10 @@ function withPlaceholder(text: string): string {
 }
 
 /** The place of the first divergence, and what it is. */
-function verdictOf(text: string): unknown {
-  const loaded = stepsOfCalls("calls", [parseHandlerTrace(text, "calls")]);
-  const { divergence } = judge(loaded.trace);
-  return divergence;
+async function verdictOf(text: string): Promise<unknown> {
+  const { divergences, malformed, differences } = await checkTraces({ lines: [text] });
+  expect(malformed).toEqual([]);
+  return divergences[0]?.because ?? differences[0] ?? null;
 }
 
 test.each([
@@ -52,22 +51,24 @@ test.each([
   ["with a log that is cut too far", "LogBeforeConflict", 0],
 ])(
   "an execution %s gets the same verdict however its entries are counted",
-  (_, rule, compactions) => {
+  async (_, rule, compactions) => {
     const rules = forgetRule(rule) ?? raftRules;
     let diverging = 0;
     for (const seed of [1, 2]) {
       const { text } = byHandler(record({ seed, events: 150, timeouts: 40, compactions, rules }));
-      const verdict = verdictOf(text);
+      const verdict = await verdictOf(text);
       if (verdict !== null) diverging++;
-      expect(verdictOf(fromZero(text, [...POSITIONS, ...REACHED, "matchIndex"]))).toEqual(verdict);
-      expect(verdictOf(fromZero(text, [...POSITIONS, "matchIndex"]))).toEqual(verdict);
-      expect(verdictOf(withPlaceholder(text))).toEqual(verdict);
+      expect(await verdictOf(fromZero(text, [...POSITIONS, ...REACHED, "matchIndex"]))).toEqual(
+        verdict,
+      );
+      expect(await verdictOf(fromZero(text, [...POSITIONS, "matchIndex"]))).toEqual(verdict);
+      expect(await verdictOf(withPlaceholder(text))).toEqual(verdict);
     }
     expect(diverging > 0).toBe(rule !== "");
   },
 );
 
-test("a log that is written as a change may begin with index 0 too", () => {
+test("a log that is written as a change may begin with index 0 too", async () => {
   const states = [
     { currentTerm: 1, votedFor: "n1", role: "Candidate", log: [0, []], commitIndex: -1 },
     { currentTerm: 1, role: "Leader", log: [0, [{ term: 1, command: "a" }]], commitIndex: 0 },
@@ -75,17 +76,17 @@ test("a log that is written as a change may begin with index 0 too", () => {
   const header = { format: "lockstep-raft-handlers", version: 1, servers: ["n1"] };
   const lines = [header, ...states.map((state) => ({ server: "n1", state }))];
   const text = lines.map((line) => JSON.stringify(line)).join("\n");
-  expect(verdictOf(text)).toBeNull();
-  expect(parseHandlerTrace(text, "a").notices).toContain(
+  expect(await verdictOf(text)).toBeNull();
+  expect((await checkTraces({ name: "a", lines })).notes).toContain(
     "a: its indexes count from 0: they are one more in this report",
   );
 });
 
-test("an empty list may be null, as Go writes an empty slice", () => {
+test("an empty list may be null, as Go writes an empty slice", async () => {
   const { text } = byHandler(record({ seed: 1, events: 300 }));
   expect(text).toContain('"entries":[]');
   const nulls = text
     .replaceAll('"entries":[]', '"entries":null')
     .replaceAll('"log":[]', '"log":null');
-  expect(verdictOf(nulls)).toBeNull();
+  expect(await verdictOf(nulls)).toBeNull();
 });

@@ -2,81 +2,29 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { explain } from "../../../trace-check/explaining/explain.ts";
-import { parseHandlerTrace, stepsOfCalls } from "../../../trace-check/handlers/translate.ts";
 import type { Explanation } from "../../../trace-check/index.ts";
-import { readWords } from "../../../trace-check/index.ts";
-import { judge } from "../../../trace-check/judging/compiled-engine.ts";
-
-const words = await readWords(join(import.meta.dirname, "../../.."));
+import { acknowledge, append, ask, election, LOG, leading, reportOn, vote } from "./lines.ts";
 
 /** Null where the calls are right. */
-function explained(calls: readonly object[], servers = ["n1", "n2", "n3"]): Explanation | null {
-  const header = { format: "lockstep-raft-handlers", version: 1, servers };
-  const text = [header, ...calls].map((line) => `${JSON.stringify(line)}\n`).join("");
-  const loaded = stepsOfCalls("calls", [parseHandlerTrace(text, "calls")]);
-  const { divergence } = judge(loaded.trace);
-  // The compiled engine does not look again at a trace that is settled.
-  if (loaded.isSettled) expect(divergence).toBeNull();
-  return divergence === null ? null : explain(loaded, divergence, words);
+async function explained(
+  calls: readonly object[],
+  servers = ["n1", "n2", "n3"],
+): Promise<Explanation | null> {
+  const { divergences, malformed } = await reportOn(calls, { servers });
+  expect(malformed).toEqual([]);
+  return divergences[0] ?? null;
 }
 
-const LOG = [1, 2, 3].map((number) => ({ term: 1, command: `set x ${number}` }));
-const ask = (to: string) => ({
-  type: "RequestVoteRequest",
-  ...{ from: "n1", to, term: 1, lastLogIndex: 0, lastLogTerm: 0 },
-});
-const vote = (from: string) => ({
-  type: "RequestVoteResponse",
-  ...{ from, to: "n1", term: 1, voteGranted: true },
-});
-const append = (
-  to: string,
-  prevLogIndex: number,
-  entries: readonly object[],
-  leaderCommit = 0,
-) => ({
-  type: "AppendEntriesRequest",
-  ...{ from: "n1", to, term: 1, prevLogIndex, prevLogTerm: prevLogIndex === 0 ? 0 : 1 },
-  ...{ entries, leaderCommit },
-});
-const acknowledge = (from: string, matchIndex: number) => ({
-  type: "AppendEntriesResponse",
-  ...{ from, to: "n1", term: 1, success: true, matchIndex },
-});
+/** The kinds of notes on calls that pass. */
+async function noted(calls: readonly object[]): Promise<readonly string[]> {
+  const { passed, differences } = await reportOn(calls);
+  expect(passed).toBe(true);
+  return differences.map(({ kind }) => kind);
+}
 
-const election = (servers: readonly string[]) => [
-  {
-    server: "n1",
-    sent: servers.map(ask),
-    state: { currentTerm: 1, votedFor: "n1", role: "Candidate", log: [] },
-  },
-  {
-    server: "n2",
-    received: ask("n2"),
-    sent: [vote("n2")],
-    state: { currentTerm: 1, votedFor: "n1", log: [] },
-  },
-];
-const leading = [
-  ...election(["n2", "n3"]),
-  {
-    server: "n1",
-    received: vote("n2"),
-    sent: [append("n2", 0, LOG)],
-    state: { role: "Leader", log: LOG },
-  },
-  {
-    server: "n2",
-    received: append("n2", 0, LOG),
-    sent: [acknowledge("n2", 3)],
-    state: { log: LOG },
-  },
-];
-
-test("a commit index beyond the match is explained by what the request covers", () => {
+test("a commit index beyond the match is explained by what the request covers", async () => {
   const request = append("n3", 0, LOG.slice(0, 1), 3);
-  const found = explained([
+  const found = await explained([
     ...leading,
     { server: "n1", received: acknowledge("n2", 3), sent: [request], state: { commitIndex: 3 } },
     {
@@ -87,15 +35,14 @@ test("a commit index beyond the match is explained by what the request covers", 
     },
   ]);
   expect(found?.because[0]).toMatchObject({
-    name: "commitIndex",
-    facts: expect.stringMatching(
-      /gives 1, the trace says 3\. The leader's commit index is 3, the request covers the log up to index 1/,
-    ),
+    name: "CommitIndexWithin",
+    facts:
+      "n3 raised commitIndex to 3. Requests have shown its log to be the leader's only up to index 1.",
   });
 });
 
-test("a prevLogIndex that is one too low is named, and not the entries", () => {
-  const found = explained([
+test("a prevLogIndex that is one too low is named, and not the entries", async () => {
+  const found = await explained([
     ...leading,
     { server: "n1", sent: [append("n3", 0, LOG.slice(1))], state: { role: "Leader", log: LOG } },
   ]);
@@ -114,8 +61,8 @@ describe("an entry that is kept though it conflicts with the leader's is named",
   test.each([
     ["with the whole log", [...LOG, ...entries]],
     ["as one of which another entry is logged", [2, entries.slice(1)]],
-  ])("%s", (_, log) => {
-    const found = explained([
+  ])("%s", async (_, log) => {
+    const found = await explained([
       ...election(["n2", "n3"]),
       { server: "n1", received: vote("n2"), state: { role: "Leader", log: LOG } },
       { server: "n2", sent: [asked], state: { currentTerm: 2, role: "Candidate", log: [] } },
@@ -132,20 +79,18 @@ describe("an entry that is kept though it conflicts with the leader's is named",
   });
 });
 
-test("a heartbeat whose prevLogIndex and prevLogTerm are of two entries is told so", () => {
+test("a heartbeat whose prevLogIndex and prevLogTerm are of two entries is told so", async () => {
   const heartbeat = { ...append("n3", 0, []), prevLogTerm: 1 };
-  const found = explained([...leading, { server: "n1", sent: [heartbeat], state: { log: LOG } }]);
-  expect(found?.because[0]?.facts).toBe(
-    "The message has the prevLogIndex 0, and the prevLogTerm of entry 1.",
-  );
-  expect(found?.instead).toBe(
-    "It should send both of the same entry: prevLogIndex 1 with prevLogTerm 1, or 0 with 0.",
-  );
+  const found = await explained([
+    ...leading,
+    { server: "n1", sent: [heartbeat], state: { log: LOG } },
+  ]);
+  expect(found?.because[0]?.facts).toMatch("prevLogTerm is 1. n1 has 0 at index 0.");
 });
 
-test("a vote that is counted twice is named, and not the majority alone", () => {
+test("a vote that is counted twice is named, and not the majority alone", async () => {
   const servers = ["n1", "n2", "n3", "n4", "n5"];
-  const found = explained(
+  const found = await explained(
     [
       ...election(servers.slice(1)),
       { server: "n1", received: vote("n2"), state: { role: "Candidate" } },
@@ -157,7 +102,7 @@ test("a vote that is counted twice is named, and not the majority alone", () => 
   expect(found?.instead).toBe("It should count n2's vote once.");
 });
 
-test("a matchIndex that goes back is named, whatever acknowledgement came late", () => {
+test("a matchIndex that goes back is named, whatever acknowledgement came late", async () => {
   // Many Rafts acknowledge without an index: the leader remembers what it had sent.
   const { matchIndex: _, ...late } = acknowledge("n2", 0);
   const leads = (match: number, next: number) => ({
@@ -165,7 +110,7 @@ test("a matchIndex that goes back is named, whatever acknowledgement came late",
     ...{ matchIndex: { n2: match }, nextIndex: { n2: next } },
   });
   const heartbeat = append("n2", 0, []);
-  const found = explained([
+  const found = await noted([
     ...leading.slice(0, 2),
     { server: "n1", received: vote("n2"), sent: [heartbeat], state: { role: "Leader", log: [] } },
     { server: "n2", received: heartbeat, sent: [late], state: { log: [] } },
@@ -174,13 +119,7 @@ test("a matchIndex that goes back is named, whatever acknowledgement came late",
     { server: "n1", received: late, state: leads(3, 4) },
     { server: "n1", received: late, state: leads(0, 1) },
   ]);
-  expect(found?.because).toMatchObject([
-    {
-      name: "MatchIndexAfter",
-      facts: "n1's matchIndex for n2 went back from 3 to 0. This costs time, not safety.",
-    },
-  ]);
-  expect(found?.instead).toBe("It should keep the larger matchIndex, here 3 for n2.");
+  expect(found).toEqual(["MatchIndexAfter"]);
 });
 
 describe("a server that does not answer a candidate", () => {
@@ -192,18 +131,12 @@ describe("a server that does not answer a candidate", () => {
     { server: "n2", received: later, state: { currentTerm: 2, votedFor } },
   ];
 
-  test("keeps the vote of an earlier term", () => {
-    const found = explained(votingFor("n1"));
-    expect(found?.did).toBe("n2 refused n3 its vote in term 2.");
-    expect(found?.because.map(({ name }) => name)).toEqual(["VoteInLargerTerm"]);
+  test("keeps the vote of an earlier term", async () => {
+    expect(await noted(votingFor("n1"))).toEqual(["VoteInLargerTerm"]);
   });
 
-  test("votes for nobody, which costs time and not safety", () => {
-    const found = explained(votingFor(null));
-    expect(found?.because.map(({ facts }) => facts)).toEqual([
-      "n2 had not voted in term 2, and n3's log is up to date. A vote that is not given costs time, not safety.",
-    ]);
-    expect(found?.looksLike).toEqual([]);
+  test("may vote for nobody", async () => {
+    expect(await noted(votingFor(null))).toEqual([]);
   });
 });
 
@@ -217,10 +150,10 @@ test.each([
     ],
     null,
   ],
-  ["another one", ["set x 1", "set x 3"], /has "set x 2" where "set x 3" was applied/],
-  ["one less", ["set x 1"], /has "set x 2" where null was applied/],
-])("a server applies %s", (_, applied, message) => {
-  const found = explained([
+  ["another one", ["set x 1", "set x 3"], /"set x 2"}. It applied "set x 3"/],
+  ["one less", ["set x 1"], /"set x 2"}. It applied nothing/],
+])("a server applies %s", async (_, applied, message) => {
+  const found = await explained([
     ...leading,
     { server: "n1", received: acknowledge("n2", 3), state: { role: "Leader", commitIndex: 3 } },
     { server: "n1", state: { lastApplied: 2 }, applied },
@@ -234,7 +167,6 @@ test.each([
 });
 
 const [asks, votes] = election(["n2", "n3"]) as [object, object];
-const RUN = 'give each run another "execution"';
 
 describe("a logger is told", () => {
   test.each([
@@ -256,41 +188,15 @@ describe("a logger is told", () => {
       "n1 sent no such message. The nearest one, on line 2, has lastLogIndex 0. The one that n2 received has lastLogIndex 4.",
       "before the handler changes it",
     ],
-    [
-      "that a second run follows on the first",
-      [
-        ...leading,
-        { server: "n2", restarted: true, state: { currentTerm: 1, votedFor: "n2", log: [] } },
-        { server: "n1", restarted: true, state: { currentTerm: 0, log: [] } },
-      ],
-      "Another run begins here: all servers come back with less than they had.",
-      RUN,
-    ],
-    [
-      "that a timer's handler is missing, in which a candidate gave up",
-      [
-        ...leading,
-        { server: "n3", state: { currentTerm: 1, votedFor: "n3", role: "Candidate" } },
-        { server: "n3", received: ask("n3"), state: { currentTerm: 1, role: "Follower" } },
-      ],
-      "n3 had become a follower before this call, and no call says so.",
-      "such as a timer's",
-    ],
-    [
-      "that a stopped server still runs",
-      [...leading, { server: "n1", restarted: true, state: { role: "Leader", log: LOG } }],
-      "n1 did this before it restarted: the stopped server still runs.",
-      "A stopped server should handle no message",
-    ],
-  ])("%s", (_, calls, what, remedy) => {
-    const found = explained(calls as object[]);
+  ])("%s", async (_, calls, what, remedy) => {
+    const found = await explained(calls as object[]);
     expect(found?.because).toMatchObject([{ name: "the logging", facts: what }]);
     expect(found?.instead).toContain(remedy);
   });
 
-  test("which call is missing, and not which ones wait for what follows on it", () => {
+  test("which call is missing, and not which ones wait for what follows on it", async () => {
     const lost = append("n3", 0, LOG);
-    const found = explained([
+    const found = await explained([
       ...leading,
       { server: "n3", received: lost, sent: [acknowledge("n3", 3)], state: { log: LOG } },
       { server: "n1", received: acknowledge("n3", 3), state: { role: "Leader", commitIndex: 3 } },
@@ -314,19 +220,11 @@ describe("a logger is told", () => {
     ],
     [
       "a stopped server that still runs",
-      [
-        ...leading,
-        { server: "n2", state: { currentTerm: 2, role: "Candidate" } },
-        {
-          server: "n2",
-          restarted: true,
-          state: { currentTerm: 2, votesGranted: ["n2"], role: "Candidate" },
-        },
-      ],
-      /^Or does the stopped n2 still run\?/,
+      [...leading, { server: "n1", restarted: true, state: { role: "Leader", log: LOG } }],
+      /^Does the stopped n1 still run\?/,
     ],
-  ])("that there may be %s", (_, calls, hint) => {
-    const found = explained(calls as object[]);
+  ])("that there may be %s", async (_, calls, hint) => {
+    const found = await explained(calls as object[]);
     expect(found?.because.some(({ name }) => name === "the logging")).toBe(false);
     expect(found?.hints[0]).toMatch(hint);
   });
@@ -348,23 +246,23 @@ test.each([
       { server: "n2", restarted: true, state: { currentTerm: 1, votedFor: "n1", log: LOG } },
     ],
   ],
-])("a server that was killed recovers %s", (_, calls) => {
-  expect(explained(calls as object[])).toBeNull();
+])("a server that was killed recovers %s", async (_, calls) => {
+  expect(await explained(calls as object[])).toBeNull();
 });
 
 test.each([
   [
-    "a vote that nobody asked for",
-    [asks, { server: "n2", restarted: true, state: { currentTerm: 1, votedFor: "n3", log: [] } }],
-    "votedFor",
+    "another vote",
+    [...leading, { server: "n2", restarted: true, state: { currentTerm: 1, votedFor: "n3" } }],
+    "RecoveredVotedFor",
   ],
   [
     "less than it had",
     [...leading, { server: "n2", restarted: true, state: { currentTerm: 1, log: LOG.slice(1) } }],
     "log",
   ],
-])("a server does not recover %s", (_, calls, finding) => {
-  const found = explained(calls as object[]);
+])("a server does not recover %s", async (_, calls, finding) => {
+  const found = await explained(calls as object[]);
   expect(found?.action).toBe("Restart");
   expect(found?.findings.map(({ name }) => name)).toContain(finding);
 });
@@ -372,14 +270,14 @@ test.each([
 test.each([
   ["says so", [{ server: "n1", state: { role: "Follower" } }], "Candidate"],
   ["logs no roles", [], undefined],
-])("a leader without a majority that %s begins an election later", (_, calls, role) => {
+])("a leader without a majority that %s begins an election later", async (_, calls, role) => {
   const election = { server: "n1", state: { currentTerm: 2, votedFor: "n1", role } };
-  expect(explained([...leading, ...calls, election])).toBeNull();
+  expect(await explained([...leading, ...calls, election])).toBeNull();
 });
 
-test("the example of the manual is explained by its rule", () => {
+test("the example of the manual is explained by its rule", async () => {
   const file = join(import.meta.dirname, "../../../docs/examples/votes-twice.ndjson");
   const calls = readFileSync(file, "utf8").trimEnd().split("\n").slice(1);
-  const found = explained(calls.map((line) => JSON.parse(line)));
+  const found = await explained(calls.map((line) => JSON.parse(line)));
   expect(found?.because[0]?.name).toBe("VoteIsFree");
 });

@@ -1,16 +1,9 @@
 /** Servers that have a term, a log or a snapshot before their first call. */
 import { expect, test } from "vitest";
-import { parseHandlerTrace, stepsOfCalls } from "../../../trace-check/handlers/translate.ts";
-import { judge } from "../../../trace-check/judging/compiled-engine.ts";
+import { reportOn, verdictOf } from "./lines.ts";
 
 const entry = (term: number, command: string) => ({ term, command });
 const begins = (server: string, state: object) => ({ server, initial: true, state });
-
-function stepsOf(calls: readonly object[]) {
-  const header = { format: "lockstep-raft-handlers", version: 1, servers: ["n1", "n2", "n3"] };
-  const text = [header, ...calls].map((line) => JSON.stringify(line)).join("\n");
-  return stepsOfCalls("calls", [parseHandlerTrace(text, "calls")]);
-}
 
 /** n1 takes the lead in term 4, and sends the last entry that n2 lacks. */
 const calls = [
@@ -34,34 +27,32 @@ const calls = [
   },
 ];
 
-test("begin where a snapshot stands for the log of one, and the others have it", () => {
+test("begin where a snapshot stands for the log of one, and the others have it", async () => {
   const log = ["a", "b", "c", "d", "e"].map((command) => entry(3, command));
-  const { trace, diverges } = stepsOf([
+  const report = await reportOn([
     begins("n1", { currentTerm: 3, log, commitIndex: 4, lastApplied: 2 }),
     begins("n2", { currentTerm: 3, log: [], snapshotIndex: 4, snapshotTerm: 3 }),
     ...calls,
   ]);
-  expect(diverges).toBe(false);
-  expect(judge(trace).divergence).toBeNull();
-  expect(trace.header.initial?.n2).toMatchObject({ log: [5, []], snapshotIndex: 4 });
+  expect(report).toMatchObject({ passed: true, basis: { committed: 4 } });
 });
 
-test("are held to what was committed before", () => {
+test("are held to what was committed before", async () => {
   const log = [entry(1, "a"), entry(3, "b")];
-  const { trace } = stepsOf([
+  const report = await reportOn([
     begins("n1", { currentTerm: 3, log: [entry(3, "x")] }),
     begins("n2", { currentTerm: 3, log, commitIndex: 2 }),
     calls[0] as object,
     { ...calls[1], received: { type: "RequestVote", from: "n1", term: 4 } },
   ]);
-  const { divergence } = judge(trace);
+  const [divergence] = report.divergences;
   expect(divergence).toMatchObject({ server: "n2", action: "HandleRequestVoteRequest" });
 });
 
-test("are held to the properties, also where every step is one of the spec", () => {
+test("cannot win a term that has had a leader", async () => {
   const vote = { type: "RequestVoteResponse", from: "n3", to: "n1", term: 2, voteGranted: true };
   const request = { type: "RequestVote", from: "n1", to: "n3", term: 2 };
-  const { trace, diverges, isSettled } = stepsOf([
+  const report = await reportOn([
     begins("n1", { currentTerm: 1, log: [] }),
     begins("n2", { currentTerm: 2, log: [entry(2, "a")] }),
     { server: "n1", state: { currentTerm: 2, role: "Candidate", votedFor: "n1" } },
@@ -69,8 +60,7 @@ test("are held to the properties, also where every step is one of the spec", () 
     { server: "n1", received: vote, state: { role: "Leader" } },
     { server: "n1", state: { role: "Leader", log: [entry(2, "b")] } },
   ]);
-  expect({ diverges, isSettled }).toEqual({ diverges: false, isSettled: false });
-  expect(judge(trace).divergence).toMatchObject({ kind: "violated" });
+  expect(verdictOf(report)).toBe("ContinuesStart");
 });
 
 test.each([
@@ -93,6 +83,6 @@ test.each([
     [calls[0] as object, begins("n1", { currentTerm: 4, log: [] })],
     /n1 has begun already/,
   ],
-])("do not begin with %s", (_, lines, message) => {
-  expect(() => stepsOf(lines)).toThrow(message);
+])("do not begin with %s", async (_, lines, message) => {
+  expect(verdictOf(await reportOn(lines))).toMatch(message);
 });

@@ -43,7 +43,9 @@ function parseXml(text: string): Element {
 }
 
 function namesOfPassed(document: string): readonly (string | undefined)[] {
-  const cases = parseXml(document).children.flatMap((suite) => suite.children);
+  const cases = parseXml(document)
+    .children.flatMap((suite) => suite.children)
+    .filter(({ name }) => name === "testcase");
   return cases
     .filter(({ children }) => children.length === 0)
     .map(({ attributes }) => attributes.name);
@@ -61,7 +63,7 @@ describe("lockstep check --format junit", () => {
     const suites = parseXml(stdout);
     expect(suites.name).toBe("testsuites");
     const [suite] = suites.children;
-    const cases = suite?.children ?? [];
+    const cases = suite?.children.filter(({ name }) => name === "testcase") ?? [];
     expect(suite?.attributes).toMatchObject({
       name: "lockstep check",
       tests: String(cases.length),

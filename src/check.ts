@@ -1,0 +1,9 @@
+/** `lockstep-raft/check`: checks a Raft from a test, without starting a process. */
+export {
+  type CheckReport,
+  type CheckTracesOptions,
+  checkTraces,
+  HandlerJudge,
+  type LineFailure,
+  type TraceLines,
+} from "../trace-check/index.ts";

@@ -1,0 +1,98 @@
+/** Short executions by handler, written by hand. */
+import { type CheckReport, type CheckTracesOptions, checkTraces } from "../../../src/check.ts";
+
+export const HEADER = { format: "lockstep-raft-handlers", version: 1, servers: ["n1", "n2", "n3"] };
+
+export function reportOn(
+  calls: readonly object[],
+  header: object = {},
+  options: CheckTracesOptions = {},
+): Promise<CheckReport> {
+  return checkTraces({ name: "calls", lines: [{ ...HEADER, ...header }, ...calls] }, options);
+}
+
+/** "passes", the rule that fails, or the message of a malformed trace. */
+export function verdictOf({ passed, divergences, malformed }: CheckReport): string {
+  return passed ? "passes" : (malformed[0]?.message ?? divergences[0]?.property ?? "");
+}
+
+export const LOG = [1, 2, 3].map((number) => ({ term: 1, command: `set x ${number}` }));
+export const ask = (to: string) => ({
+  type: "RequestVoteRequest",
+  from: "n1",
+  to,
+  term: 1,
+  lastLogIndex: 0,
+  lastLogTerm: 0,
+});
+export const vote = (from: string) => ({
+  type: "RequestVoteResponse",
+  from,
+  to: "n1",
+  term: 1,
+  voteGranted: true,
+});
+export const append = (
+  to: string,
+  prevLogIndex: number,
+  entries: readonly object[],
+  leaderCommit = 0,
+) => ({
+  type: "AppendEntriesRequest",
+  ...{ from: "n1", to, term: 1, prevLogIndex, prevLogTerm: prevLogIndex === 0 ? 0 : 1 },
+  ...{ entries, leaderCommit },
+});
+export const acknowledge = (from: string, matchIndex?: number) => ({
+  type: "AppendEntriesResponse",
+  from,
+  to: "n1",
+  term: 1,
+  success: true,
+  matchIndex,
+});
+
+export const election = (servers: readonly string[]) => [
+  {
+    server: "n1",
+    sent: servers.map(ask),
+    state: { currentTerm: 1, votedFor: "n1", role: "Candidate", log: [] },
+  },
+  {
+    server: "n2",
+    received: ask("n2"),
+    sent: [vote("n2")],
+    state: { currentTerm: 1, votedFor: "n1", log: [] },
+  },
+];
+
+/** n1 leads term 1, and n2 has acknowledged LOG. */
+export const leading = [
+  ...election(["n2", "n3"]),
+  {
+    server: "n1",
+    received: vote("n2"),
+    sent: [append("n2", 0, LOG)],
+    state: { role: "Leader", log: LOG },
+  },
+  {
+    server: "n2",
+    received: append("n2", 0, LOG),
+    sent: [acknowledge("n2", 3)],
+    state: { log: LOG },
+  },
+];
+
+/** And n1 has committed it. */
+export const committed = [
+  ...leading,
+  { server: "n1", received: acknowledge("n2", 3), state: { role: "Leader", commitIndex: 3 } },
+];
+
+/** The lines of one file as a file for each server. */
+export function filesOf([header, ...calls]: readonly object[], execution = "run") {
+  const serverOf = (call: object) => JSON.stringify(Reflect.get(call, "server"));
+  return [...new Set(calls.map(serverOf))].map((server) => ({
+    name: `${execution} ${server}`,
+    lines: [{ ...header, execution }, ...calls.filter((call) => serverOf(call) === server)],
+  }));
+}

@@ -1,0 +1,144 @@
+/** Calls in the form of events, one each, for pictures and for the search for causes. Never judged. */
+import {
+  TRACE_FORMAT,
+  type TraceAction,
+  type TraceEvent,
+  VARIABLES,
+} from "../../../src/trace/format.ts";
+import type { Call, LoggedMessage } from "../../handlers/call.ts";
+import type { LoadedTrace } from "../../reading/traces.ts";
+import type { CallJudge, Failure, JudgedCall } from "../../safety/judge.ts";
+import { shownEnd } from "../../safety/logs.ts";
+import { isSameMessage } from "../../safety/wire.ts";
+import { callText } from "./call-text.ts";
+import { messageData } from "./written.ts";
+
+/** The action of the paper that a refused step, or a differing field, belongs to. */
+const ACTIONS: Readonly<Record<string, TraceAction>> = {
+  Lead: "BecomeLeader",
+  Commit: "AdvanceCommitIndex",
+  SendEntries: "SendAppendEntries",
+  SendSnapshot: "SendInstallSnapshot",
+  ChangeConfiguration: "ChangeConfiguration",
+  ApplyMore: "Apply",
+  applied: "Apply",
+};
+
+function actionOf(
+  { isRestart, received, sent, state }: Call,
+  { shown, kept }: Pick<JudgedCall, "shown" | "kept">,
+): TraceAction {
+  if (isRestart) return "Restart";
+  if (received !== null && received.type !== "PreVote") return `Handle${received.type}`;
+  if ((shownEnd(state) ?? 0) > kept) return "ClientRequest";
+  if (sent.some(({ type }) => type === "AppendEntriesRequest")) return "SendAppendEntries";
+  if (sent.some(({ type }) => type === "InstallSnapshotRequest")) return "SendInstallSnapshot";
+  if ((state.commitIndex ?? 0) > (shown.commitIndex ?? 0)) return "AdvanceCommitIndex";
+  return (state.snapshotIndex ?? 0) > (shown.snapshotIndex ?? 0) ? "CompactLog" : "Timeout";
+}
+
+function failedCall(
+  { cluster, calls }: CallJudge,
+  { call, s, before, fault }: Failure,
+): JudgedCall {
+  const { from = 1, entries = [] } = call.state.log ?? {};
+  const { lastIndex } = before;
+  const changed = entries.findIndex(
+    (entry, place) =>
+      from + place > lastIndex ||
+      !cluster.commands.shows(before.entryAt(from + place), entry, true),
+  );
+  const kept = Math.min(
+    lastIndex,
+    changed < 0 ? (shownEnd(call.state) ?? lastIndex) : from + changed - 1,
+  );
+  const action =
+    ACTIONS[fault.kind === "notEnabled" ? fault.step.action : "name" in fault ? fault.name : ""];
+  return {
+    call,
+    number: calls,
+    seq: s.calls,
+    action,
+    shown: s.shown,
+    lastIndex,
+    kept,
+    after: cluster.spec.state,
+  };
+}
+
+/** The calls that the judge has kept, and last the one that failed. */
+export function asEvents(name: string, judge: CallJudge, withHistory = true): LoadedTrace {
+  const calls = [
+    ...(withHistory ? judge.history : []),
+    ...(judge.failure === null ? [] : [failedCall(judge, judge.failure)]),
+  ];
+  const routes = new Map<string, { readonly id: string; readonly message: LoggedMessage }[]>();
+  const routeOf = ({ type, from, to, term }: LoggedMessage) => {
+    const key = `${type} ${from} ${to} ${term}`;
+    if (!routes.has(key)) routes.set(key, []);
+    return routes.get(key) ?? [];
+  };
+  const events = calls.map((judged) => {
+    const { call, seq } = judged;
+    const { server, received } = call;
+    const sending =
+      received && routeOf(received).findLast(({ message }) => isSameMessage(message, received));
+    const sent = call.sent.map((message, place) => {
+      const id = `${server}:${seq}:${place + 1}`;
+      routeOf(message).push({ id, message });
+      return { ...messageData(message), id };
+    });
+    const action = judged.action ?? actionOf(call, judged);
+    return {
+      server,
+      seq,
+      action,
+      ...(sending && { received: sending.id }),
+      sent,
+      changed: changesOf(judged),
+    } as unknown as TraceEvent;
+  });
+  const servers = judge.cluster.servers.map((s) => s.name);
+  const implementation = { name: "by handler", version: "1" };
+  const hasMatches = calls.some(({ call }) => call.state.matchIndex !== undefined);
+  const variables = VARIABLES.filter(
+    (each) => each !== "votesGranted" && (each !== "matchIndex" || hasMatches),
+  );
+  const header = { format: TRACE_FORMAT, version: 1, servers, variables, implementation } as const;
+  return {
+    trace: { name, header, events, summaries: calls.map(callText) },
+    placeOf: (event) => {
+      const { file, line } = (calls[event] as JudgedCall).call;
+      return { file, line };
+    },
+  };
+}
+
+const AT_FIRST = {
+  currentTerm: 0,
+  votedFor: null,
+  role: "Follower",
+  commitIndex: 0,
+  lastApplied: 0,
+  snapshotIndex: 0,
+};
+
+function changesOf({ call: { state }, shown, kept, lastIndex }: JudgedCall): object {
+  const changed: Record<string, unknown> = {};
+  for (const name of Object.keys(AT_FIRST) as (keyof typeof AT_FIRST)[]) {
+    const value = state[name];
+    if (value !== undefined && value !== (shown[name] ?? AT_FIRST[name])) changed[name] = value;
+  }
+  const matches = [...(state.matchIndex ?? [])].filter(
+    ([peer, index]) => index !== (shown.matchIndex?.get(peer) ?? 0),
+  );
+  if (matches.length > 0) changed.matchIndex = Object.fromEntries(matches);
+  if (kept < Math.max(lastIndex, shownEnd(state) ?? 0)) {
+    const from = Math.max(kept + 1, state.log?.from ?? 0);
+    changed.log = [
+      from,
+      state.log?.entries.slice(from - state.log.from).map(({ term }) => ({ term })) ?? "…",
+    ];
+  }
+  return changed;
+}

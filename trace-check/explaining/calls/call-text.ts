@@ -1,0 +1,77 @@
+/** What a call did, in words. It says only what the lines show. */
+import { counted } from "../../../src/trace/counted.ts";
+import type { LoggedMessage } from "../../handlers/call.ts";
+import type { JudgedCall } from "../../safety/judge.ts";
+import { shownEnd } from "../../safety/logs.ts";
+import { joined } from "../text.ts";
+
+export function entriesText(first: number, last: number): string {
+  return first === last ? `entry ${first}` : `entries ${first} to ${last}`;
+}
+
+export function messageText(message: LoggedMessage): string {
+  const { term, prevLogIndex, entries = [], matchIndex, lastIncludedIndex } = message;
+  const inTerm = `(term ${term})`;
+  switch (message.type) {
+    case "PreVote":
+      return "a pre-vote message";
+    case "RequestVoteRequest":
+      return `a request for a vote ${inTerm}`;
+    case "RequestVoteResponse":
+      if (message.voteGranted === undefined) return `a reply ${inTerm}`;
+      return `${message.voteGranted ? "a vote" : "a refusal of a vote"} ${inTerm}`;
+    case "AppendEntriesRequest": {
+      const after = prevLogIndex ?? 0;
+      if (entries.length > 0) return `${entriesText(after + 1, after + entries.length)} ${inTerm}`;
+      return `a heartbeat${prevLogIndex === undefined ? "" : ` after index ${after}`} ${inTerm}`;
+    }
+    case "AppendEntriesResponse":
+      if (matchIndex !== undefined) return `an acknowledgement of index ${matchIndex} ${inTerm}`;
+      if (message.success === undefined) return `a reply ${inTerm}`;
+      return `${message.success ? "an acknowledgement" : "a refusal"} ${inTerm}`;
+    case "InstallSnapshotRequest":
+      return `${message.done === false ? "a part of " : ""}a snapshot${lastIncludedIndex === undefined ? "" : ` up to index ${lastIncludedIndex}`} ${inTerm}`;
+  }
+}
+
+/** One sentence without its full stop. */
+export function callText({ call, shown, lastIndex, kept }: JudgedCall): string {
+  const { received, state, applied = [] } = call;
+  const { currentTerm, votedFor, role } = state;
+  const parts = call.isRestart ? ["restarted"] : [];
+  if (received !== null) parts.push(`received ${messageText(received)} from ${received.from}`);
+  const isNewTerm = currentTerm !== undefined && currentTerm !== (shown.currentTerm ?? 0);
+  if (isNewTerm) parts.push(`moved to term ${currentTerm}`);
+  const isNewVote = votedFor !== (isNewTerm ? null : (shown.votedFor ?? null));
+  if (votedFor !== undefined && isNewVote) {
+    const whom = votedFor === call.server ? "itself" : votedFor;
+    if (votedFor === null) parts.push("forgot its vote");
+    else
+      parts.push(
+        votedFor === shown.votedFor && role === "Leader" ? "kept its vote" : `voted for ${whom}`,
+      );
+  }
+  if (role !== undefined && role !== (shown.role ?? "Follower"))
+    parts.push(`became ${role.toLowerCase()}`);
+  else if (role === "Leader" && (isNewTerm || call.isRestart)) parts.push("stayed leader");
+  const end = shownEnd(state) ?? lastIndex;
+  if (kept < lastIndex) parts.push(`erased ${entriesText(kept + 1, lastIndex)}`);
+  const first = Math.max(kept, state.snapshotIndex ?? 0) + 1;
+  if (first <= end) parts.push(`wrote ${entriesText(first, end)}`);
+  for (const [peer, index] of role === "Leader" ? (state.matchIndex ?? []) : []) {
+    const isNew = peer !== call.server && index !== (shown.matchIndex?.get(peer) ?? 0);
+    if (isNew) parts.push(`set matchIndex of ${peer} to ${index}`);
+  }
+  for (const name of ["commitIndex", "lastApplied", "snapshotIndex"] as const) {
+    const index = state[name];
+    if (index !== undefined && index !== (shown[name] ?? 0)) parts.push(`set ${name} to ${index}`);
+  }
+  if (applied.length > 0) parts.push(`applied ${counted(applied.length, "command")}`);
+  const receivers = new Map<string, Set<string>>();
+  for (const message of call.sent) {
+    const text = messageText(message);
+    receivers.set(text, (receivers.get(text) ?? new Set<string>()).add(message.to));
+  }
+  for (const [text, all] of receivers) parts.push(`sent ${text} to ${[...all].join(", ")}`);
+  return `${call.server} ${joined(parts, "and") || "logged its state"}`;
+}

@@ -1,0 +1,136 @@
+/** Mistakes of a logger that make a correct server look wrong. */
+import type { Call, LoggedMessage } from "../../handlers/call.ts";
+import type { CallJudge, Failure } from "../../safety/judge.ts";
+import { shownEnd } from "../../safety/logs.ts";
+import { routeOf } from "../../safety/receiving.ts";
+import { cut } from "../text.ts";
+import type { Diagnosis } from "./scene.ts";
+import { messageData } from "./written.ts";
+
+export const THE_LOGGING = "the logging";
+
+const SENDERS = {
+  PreVote: "the handlers of pre-votes",
+  RequestVoteRequest: "the election timer's handler",
+  RequestVoteResponse: "the handler of RequestVoteRequest",
+  AppendEntriesRequest: "the handlers of the heartbeat timer and of clients' requests",
+  AppendEntriesResponse: "the handler of AppendEntriesRequest",
+  InstallSnapshotRequest: "the handler that sends snapshots",
+} as const;
+
+const AS_IT_CAME =
+  "Log each message as it was sent, and as it came: before the handler changes it.";
+
+/** Why there is no message that a call received: who should have logged what. */
+export function neverSent(judge: CallJudge, call: Call): Diagnosis {
+  const received = call.received as LoggedMessage;
+  const { from, to, type, term } = received;
+  const later = judge.order.waiting(from).map((each) => judge.counting.fromOne(each));
+  if (later.length === 0 && judge.cluster.server(from).calls === 0) {
+    return [
+      THE_LOGGING,
+      `There is no call of ${from}.`,
+      'Log the calls of every server. If each server writes a file of its own, give all files of a run the same "execution" in their headers, and check them together.',
+    ];
+  }
+  const came = messageData(received);
+  const [nearest] = [...judge.history.map((each) => each.call).reverse(), ...later]
+    .flatMap((sender) =>
+      sender.sent
+        .filter(
+          (each) =>
+            each.type === type && each.from === from && each.to === to && each.term === term,
+        )
+        .map(messageData)
+        .map((sent) => {
+          const differs = (name: string) =>
+            name in sent && JSON.stringify(sent[name]) !== JSON.stringify(came[name]);
+          return { sender, sent, fields: Object.keys(came).filter(differs) };
+        }),
+    )
+    .sort((a, b) => a.fields.length - b.fields.length);
+  if (nearest === undefined && routeOf(judge.cluster, received).isEmpty) {
+    return [
+      THE_LOGGING,
+      `No call of ${from} sends it.`,
+      `Log ${SENDERS[type]} of ${from} too, with the messages that it sends.`,
+    ];
+  }
+  if (nearest === undefined || (nearest.fields.length === 0 && !later.includes(nearest.sender))) {
+    return [THE_LOGGING, `${from} sent no message with these fields.`, AS_IT_CAME];
+  }
+  const { sender, sent, fields } = nearest;
+  const where = sender.file === call.file ? `line ${sender.line}` : `${sender.file}:${sender.line}`;
+  if (fields.length === 0) {
+    return [
+      THE_LOGGING,
+      `${from} sends it on ${where}, which needs calls that come after this one.`,
+      "Log each call before its messages leave, and do not lose the end of a file.",
+    ];
+  }
+  const valuesOf = (of: typeof sent) =>
+    fields.map((name) => `${name} ${cut(JSON.stringify(of[name]), 200)}`).join(" and ");
+  return [
+    THE_LOGGING,
+    `${from} sent no such message. The nearest one, on ${where}, has ${valuesOf(sent)}. The one that ${to} received has ${valuesOf(came)}.`,
+    AS_IT_CAME,
+  ];
+}
+
+/** What else may be wrong with the logger or the header. */
+export function hintsOf(
+  { cluster, initial, order }: CallJudge,
+  { call, s, before, fault }: Failure,
+  rule: string,
+): readonly string[] {
+  const { server, state, received, isRestart } = call;
+  const hints: string[] = [];
+  const end = shownEnd(state);
+  if (
+    isRestart &&
+    rule.startsWith("Recovered") &&
+    (end ?? 0) === 0 &&
+    (state.currentTerm ?? 0) <= 1
+  ) {
+    hints.push(
+      'Does another run of the tests begin here? Empty the folder of the traces before each run, or give each run another "execution".',
+    );
+  }
+  if (isRestart && state.role === "Leader")
+    hints.push(`Does the stopped ${server} still run? Then it should log nothing.`);
+  if (rule === "LastAppliedGrows")
+    hints.push(`Did ${server} restart here? Then log "restarted":true in this line.`);
+  if (
+    s.calls === 1 &&
+    (end ?? 0) > (received?.entries?.length ?? 0) &&
+    !initial.some((each) => each.server === server)
+  ) {
+    hints.push(
+      `This is the first call of ${server}. If it began with a term, a log or a snapshot, log that before: a line with "initial":true (docs/your-own-raft.md).`,
+    );
+  }
+  if (!s.showsLog && rule !== THE_LOGGING)
+    hints.push(
+      `No line shows the log of ${server}, so only the entries in messages are known. Log it, or its lastLogIndex.`,
+    );
+  const [next] = order.waiting(server);
+  const isUnprompted = received === null && call.sent.length === 0 && !isRestart;
+  const { commitIndex = 0 } = state;
+  if (
+    isUnprompted &&
+    commitIndex > before.commitIndex &&
+    next?.received &&
+    (next.received.leaderCommit ?? next.received.matchIndex ?? 0) >= commitIndex
+  ) {
+    hints.push(`Was this line logged too early? The message on line ${next.line} has that index.`);
+  }
+  if (fault.kind === "notEnabled" && fault.guard.name === "MayCommit") {
+    const holders = s.matches.filter((match) => match >= Number(fault.step.args[0])).length;
+    if (2 * holders === cluster.header.voters.length && cluster.header.commitQuorum === null) {
+      hints.push(
+        `If half of the voters commit by design, write "commitQuorum":${holders} in the header.`,
+      );
+    }
+  }
+  return hints;
+}

@@ -1,0 +1,79 @@
+/** Judges a trace by handler while it is made: a line in, a failure out. It needs no Node. */
+import { asEvents } from "./explaining/calls/as-events.ts";
+import { diagnosisOf } from "./explaining/calls/diagnosis.ts";
+import { explainCall } from "./explaining/calls/explain-call.ts";
+import type { Explanation } from "./explaining/explain.ts";
+import { MEANINGS, type Words } from "./explaining/meanings.ts";
+import { type Call, readHandlerHeader } from "./handlers/call.ts";
+import { CallReader } from "./handlers/read-call.ts";
+import type { Basis } from "./judging/basis.ts";
+import { atLine } from "./reading/traces.ts";
+import { CallJudge } from "./safety/judge.ts";
+import type { Difference } from "./safety/notes.ts";
+import { basisOf, noticesOf, requireEvidence } from "./safety/summary.ts";
+
+/** The first line that fails. */
+export interface LineFailure {
+  /** From 2: the header is line 1. */
+  readonly line: number;
+  readonly rule: string;
+  readonly message: string;
+}
+
+/** The judge of one execution whose lines come in the order of time. */
+export class HandlerJudge {
+  /** The last line, with the format's own names and with indexes from 1. */
+  call: Call | null = null;
+  failure: LineFailure | null = null;
+  readonly #name: string;
+  readonly #judge: CallJudge;
+  readonly #reader: CallReader;
+  #line = 1;
+
+  /** @param header the first line, parsed @throws TraceFormatError */
+  constructor(
+    header: unknown,
+    { name = "trace", strict = false }: { name?: string; strict?: boolean } = {},
+  ) {
+    this.#name = name;
+    this.#judge = atLine(name, 1, () => new CallJudge(readHandlerHeader(header), { strict }));
+    this.#reader = new CallReader(name, this.#judge.cluster.header, this.#judge.counting);
+  }
+
+  /** Judges the next line, parsed. Lines after a failure are not read. @throws TraceFormatError */
+  take(value: unknown): LineFailure | null {
+    if (this.failure !== null) return this.failure;
+    const judge = this.#judge;
+    const line = ++this.#line;
+    const call = atLine(this.#name, line, () => this.#reader.read(value, line));
+    if (judge.admit(call)) judge.take(call);
+    this.call = call.isInitial ? call : judge.counting.fromOne(call);
+    if (judge.failure === null) return null;
+    const [rule, message] = diagnosisOf(judge, judge.failure);
+    this.failure = { line, rule, message };
+    return this.failure;
+  }
+
+  /** The safe differences from the paper so far, one for each kind. */
+  get notes(): readonly Difference[] {
+    return [...this.#judge.cluster.notes.all.values()];
+  }
+
+  /** What the lines so far have shown, and what they have not. */
+  get basis(): Basis {
+    return basisOf(this.#judge);
+  }
+
+  /** The full explanation of the failure. @param words with them, it has the sentence of the rule */
+  explain(words: Words = new Map(MEANINGS)): Explanation | null {
+    const judge = this.#judge;
+    return judge.failure && explainCall(judge, judge.failure, asEvents(this.#name, judge), words);
+  }
+
+  /** Gives the notes on how the lines were logged. @throws TraceFormatError if nothing could be compared */
+  end(): readonly string[] {
+    this.#judge.begin();
+    requireEvidence(this.#name, this.#judge, this.#reader.notices);
+    return [...this.#reader.notices, ...noticesOf(this.#name, this.#judge)];
+  }
+}

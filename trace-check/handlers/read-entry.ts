@@ -1,0 +1,81 @@
+/** Reads entries. Every field of an entry is kept, so that every field is compared. */
+import { FormFault } from "../../src/trace/error.ts";
+import type { TraceConfiguration } from "../../src/trace/format.ts";
+import { asArray, asObject } from "../../src/trace/shape.ts";
+import { plain, Spelling } from "../as-saved/spelling.ts";
+import { integer, serverName, within } from "../as-saved/values.ts";
+import { canonicalJson } from "../reading/json.ts";
+import type { AppliedValue, LoggedEntry } from "./call.ts";
+
+/** The first of these that an entry has is its command. */
+const COMMAND_NAMES = ["command", "data", "value", "op", "cmd"];
+
+const CONFIGURATION = new Spelling("a configuration", ["voters", "newVoters", "learners"]);
+
+/** Throws a FormFault. */
+export function readEntries(value: unknown): readonly LoggedEntry[] {
+  // An empty slice of Go may be null.
+  return asArray(value ?? [], "the entries").map((each, place) => {
+    try {
+      return readEntry(asObject(each, "an entry"), (term) =>
+        within("term", () => integer(term, 0)),
+      );
+    } catch (error) {
+      throw error instanceof FormFault ? error.inside(`[${place}]`) : error;
+    }
+  });
+}
+
+/** A command, or an entry of the log. */
+export function readApplied(value: unknown): AppliedValue {
+  const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
+  const termOf = (term: unknown) => (typeof term === "number" ? term : undefined);
+  const entry = isObject ? readEntry(asObject(value, "an entry"), termOf) : undefined;
+  return { json: canonicalJson(value), entry };
+}
+
+function readEntry(
+  object: Readonly<Record<string, unknown>>,
+  termOf: (term: unknown) => number | undefined,
+): LoggedEntry {
+  let term: unknown;
+  let command: string | undefined;
+  let fields: Map<string, string> | undefined;
+  let configuration: TraceConfiguration | undefined;
+  for (const key in object) {
+    const value = object[key];
+    if (value === undefined) continue;
+    const name = key === "term" || key === "command" ? key : plain(key);
+    if (name === "term" && term === undefined) term = value;
+    else if (name === "command" && command === undefined) command = canonicalJson(value);
+    else if (name === "configuration" && (value === null || hasVoters(value))) {
+      configuration = readConfiguration(value);
+    } else {
+      fields ??= new Map();
+      fields.set(name === "" || fields.has(name) ? `"${key}"` : name, canonicalJson(value));
+    }
+  }
+  if (command === undefined && fields !== undefined) {
+    const name = COMMAND_NAMES.find((each) => fields?.has(each)) ?? "";
+    command = fields.get(name);
+    if (fields.delete(name) && fields.size === 0) fields = undefined;
+  }
+  return { term: termOf(term), command, fields, configuration };
+}
+
+function hasVoters(value: unknown): boolean {
+  return Object.keys(Object(value)).some((key) => plain(key) === "voters");
+}
+
+/** Undefined for a value that names no voters. Throws a FormFault. */
+function readConfiguration(value: unknown): TraceConfiguration | undefined {
+  if (value === null) return undefined;
+  const { fields } = within("configuration", () => CONFIGURATION.read(value));
+  const list = (name: string) =>
+    within(`configuration.${name}`, () =>
+      [...new Set(asArray(fields[name] ?? [], "the servers").map(serverName))].sort(),
+    );
+  const voters = list("voters");
+  if (voters.length === 0) return undefined;
+  return { voters, newVoters: list("newVoters"), learners: list("learners") };
+}

@@ -1,0 +1,57 @@
+/** What a verdict rests on. A check says nothing about what the traces do not have. */
+import type { TraceEvent, TraceHeader } from "../../src/trace/format.ts";
+
+/** What the traces showed, and what they did not. */
+export interface Basis {
+  /** The servers that logged something. */
+  servers: string[];
+  highestTerm: number;
+  /** How many times a server became leader. */
+  leaders: number;
+  /** How many entries were committed, added over all traces. */
+  committed: number;
+  restarts: number;
+  /** What at least one trace does not show. */
+  notCompared: string[];
+}
+
+/** What every Raft has, and what a wrong step shows in. */
+export const EXPECTED_VARIABLES = [
+  "currentTerm",
+  "votedFor",
+  "role",
+  "log",
+  "commitIndex",
+] as const;
+
+/** The basis before the first event. */
+export function emptyBasis(header?: TraceHeader): Basis {
+  const notCompared = EXPECTED_VARIABLES.filter(
+    (name) => header?.variables.includes(name) === false,
+  );
+  return { servers: [], highestTerm: 0, leaders: 0, committed: 0, restarts: 0, notCompared };
+}
+
+/** Adds an event to the basis of its trace. */
+export function addEvent(
+  basis: Basis,
+  { server, action, index = 0, changed, sent }: TraceEvent,
+): void {
+  if (!basis.servers.includes(server)) basis.servers.push(server);
+  basis.highestTerm = Math.max(basis.highestTerm, changed?.currentTerm ?? sent?.[0]?.term ?? 0);
+  if (action === "BecomeLeader") basis.leaders++;
+  else if (action === "Restart") basis.restarts++;
+  else if (action === "AdvanceCommitIndex") basis.committed = Math.max(basis.committed, index);
+}
+
+/** The basis of two sets of traces together. */
+export function joinBases(a: Basis, b: Basis): Basis {
+  return {
+    servers: [...new Set([...a.servers, ...b.servers])].sort(),
+    highestTerm: Math.max(a.highestTerm, b.highestTerm),
+    leaders: a.leaders + b.leaders,
+    committed: a.committed + b.committed,
+    restarts: a.restarts + b.restarts,
+    notCompared: [...new Set([...a.notCompared, ...b.notCompared])],
+  };
+}

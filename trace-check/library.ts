@@ -1,0 +1,69 @@
+/** `lockstep-raft/check`: the check of traces as a function, for tests that start no process. */
+import { packageFolder } from "../src/setup/environment.ts";
+import { checkPaths } from "./check.ts";
+import { readWords } from "./explaining/words.ts";
+import { createFileEngine } from "./judging/compiled-engine.ts";
+import { parseJson } from "./reading/json.ts";
+import { type CheckReport, jsonReport } from "./reporting/text.ts";
+import { createTlcEngine } from "./tlc/engine.ts";
+import { locateTlcInstallation } from "./tlc/installation.ts";
+
+/** A trace in memory. */
+export interface TraceLines {
+  /** What the report calls it. */
+  readonly name?: string;
+  /** The header and the other lines, each as JSON text or as an object. */
+  readonly lines: Iterable<string | object>;
+}
+
+/** The options of `checkTraces`. They are those of `lockstep check`. */
+export interface CheckTracesOptions {
+  /** By default "compiled", which needs no Java. */
+  readonly engine?: "compiled" | "tlc";
+  /** Whether a safe difference from the paper fails. */
+  readonly strict?: boolean;
+  /** Reads the traces that etcd's raft writes itself. */
+  readonly from?: "etcd-raft";
+  /** Whether to count what each rule answered. */
+  readonly coverage?: boolean;
+}
+
+/**
+ * Checks files, folders and traces in memory, and gives the report of `lockstep check --json`.
+ * Assert that `passed` is true: a trace that fails or cannot be read does not throw.
+ */
+export async function checkTraces(
+  traces: string | TraceLines | readonly (string | TraceLines)[],
+  { engine = "compiled", strict = false, from, coverage = false }: CheckTracesOptions = {},
+): Promise<CheckReport> {
+  const sources = [traces].flat().map((trace, place) => {
+    if (typeof trace === "string") return trace;
+    if (trace?.lines === undefined)
+      throw new TypeError("checkTraces needs paths, or objects like { lines: [header, ...calls] }");
+    const lines = typeof trace.lines === "string" ? [trace.lines] : [...trace.lines];
+    const text = lines.map(
+      (line) => `${typeof line === "string" ? line.trimEnd() : lineJson(line)}\n`,
+    );
+    return { file: trace.name ?? `trace ${place + 1}`, content: Buffer.from(text.join("")) };
+  });
+  const result = await checkPaths(sources, {
+    engine:
+      engine === "tlc"
+        ? createTlcEngine(await locateTlcInstallation(process.env))
+        : createFileEngine(1),
+    words: await readWords(packageFolder()),
+    countRules: coverage,
+    strict,
+    ...(from && { from }),
+  });
+  return JSON.parse(jsonReport(result));
+}
+
+/** JSON.stringify would write a Map or a Set as {}, and different commands would look the same. */
+function lineJson(line: object): string {
+  return JSON.stringify(line, (_, value: unknown) => {
+    if (value instanceof Map) return Object.fromEntries(value);
+    if (typeof value === "bigint") return parseJson(String(value));
+    return value instanceof Set ? [...value] : value;
+  });
+}

@@ -1,0 +1,157 @@
+/** The one merge: the lines of all servers in an order in which a receipt follows its sending. */
+
+/** Why a line cannot come next. */
+export interface Wait {
+  /** The server that must continue first; null for any. */
+  readonly server: string | null;
+  /** Of lines that wait for each other, the one with the least patience comes first. */
+  readonly patience: number;
+}
+
+/** What a format knows about the order of its lines. */
+export interface Ordering<Line> {
+  waitOf(line: Line): Wait | null;
+  /** Of lines that do not wait, the one with the lowest rank comes first. */
+  rankOf(line: Line): number;
+}
+
+interface Queue<Line> {
+  lines: Line[];
+  next: number;
+  wait: Wait | null;
+}
+
+/** Holds only the lines that were added and cannot be taken yet. */
+export class CausalOrder<Line extends { readonly server: string }> {
+  readonly #ordering: Ordering<Line>;
+  readonly #queues = new Map<string, Queue<Line>>();
+
+  constructor(ordering: Ordering<Line>) {
+    this.#ordering = ordering;
+  }
+
+  add(line: Line): void {
+    const queue = this.#queues.get(line.server);
+    if (queue === undefined) this.#queues.set(line.server, { lines: [line], next: 0, wait: null });
+    else queue.lines.push(line);
+  }
+
+  /** The lines of a server that were not taken yet. */
+  waiting(server: string): readonly Line[] {
+    const queue = this.#queues.get(server);
+    return queue?.lines.slice(queue.next) ?? [];
+  }
+
+  /** Whether a server has a line that was not taken yet. */
+  has(server: string): boolean {
+    return (this.#queues.get(server)?.lines.length ?? 0) > 0;
+  }
+
+  /**
+   * The next line; undefined if more must be added first. A line that waits in vain comes too, so
+   * that the judge can report it.
+   *
+   * @param mayContinue whether more lines of a server, or for null of any, can still be added
+   */
+  take(mayContinue: (server: string | null) => boolean): Line | undefined {
+    let best: Queue<Line> | undefined;
+    let lowest = Number.POSITIVE_INFINITY;
+    for (const queue of this.#queues.values()) {
+      const line = queue.lines[queue.next];
+      queue.wait = null;
+      if (line === undefined) continue;
+      const rank = this.#ordering.rankOf(line);
+      if (rank < lowest) [best, lowest] = [queue, rank];
+    }
+    if (best === undefined) return undefined;
+    best.wait = this.#ordering.waitOf(best.lines[best.next] as Line);
+    if (best.wait !== null) best = this.#otherReady() ?? this.#waitsInVain(mayContinue);
+    if (best === undefined) return undefined;
+    const line = best.lines[best.next++];
+    if (2 * best.next >= best.lines.length) {
+      best.lines = best.lines.slice(best.next);
+      best.next = 0;
+    }
+    return line;
+  }
+
+  #otherReady(): Queue<Line> | undefined {
+    const rankOf = ({ lines, next }: Queue<Line>) => this.#ordering.rankOf(lines[next] as Line);
+    const others = [...this.#queues.values()].filter(({ lines, wait }) => lines.length && !wait);
+    for (const queue of others.sort((a, b) => rankOf(a) - rankOf(b))) {
+      queue.wait = this.#ordering.waitOf(queue.lines[queue.next] as Line);
+      if (queue.wait === null) return queue;
+    }
+    return undefined;
+  }
+
+  /** Follows who waits for whom, to a circle or to a server that has ended. */
+  #waitsInVain(mayContinue: (server: string | null) => boolean): Queue<Line> | undefined {
+    const waiting = [...this.#queues.values()].filter(({ wait }) => wait !== null);
+    const stuck: Queue<Line>[] = [];
+    for (const first of waiting) {
+      const { server } = first.wait as Wait;
+      if (server === null) {
+        if (!mayContinue(null)) stuck.push(...waiting);
+      } else if (!this.has(server)) {
+        if (!mayContinue(server)) return first;
+      } else {
+        let queue: Queue<Line> | undefined = first;
+        for (const _ of waiting) {
+          queue = this.#queues.get(queue?.wait?.server ?? "");
+          if (queue === first) stuck.push(first);
+        }
+      }
+    }
+    return stuck.sort((a, b) => (a.wait as Wait).patience - (b.wait as Wait).patience)[0];
+  }
+}
+
+/**
+ * Merges files while they are read. A file is read on only if a server in it has no line waiting.
+ *
+ * @param take gets each line in its turn; false ends the reading
+ * @returns whether all lines were taken
+ */
+export async function mergeStreams<Line extends { readonly server: string }>(
+  files: readonly AsyncIterable<readonly Line[]>[],
+  order: CausalOrder<Line>,
+  take: (line: Line) => boolean,
+): Promise<boolean> {
+  const all = files.map((file) => ({ batches: file[Symbol.asyncIterator](), lines: 0 }));
+  const open = new Set(all);
+  const fileOf = new Map<string | null, (typeof all)[number]>();
+  const needed = new Set(all);
+  const mayContinue = (server: string | null): boolean => {
+    const own = fileOf.get(server);
+    const candidates = [...open].filter((file) => own === undefined || file === own);
+    for (const file of candidates) needed.add(file);
+    return candidates.length > 0;
+  };
+  try {
+    while (needed.size > 0) {
+      for (const file of needed) {
+        const { done, value } = await file.batches.next();
+        if (done === true) open.delete(file);
+        for (const line of done === true ? [] : value) {
+          fileOf.set(line.server, file);
+          file.lines++;
+          order.add(line);
+        }
+      }
+      needed.clear();
+      for (const file of open) if (file.lines === 0) needed.add(file);
+      while (needed.size === 0) {
+        const line = order.take(mayContinue);
+        if (line === undefined) break;
+        if (!take(line)) return false;
+        if (needed.size > 0) needed.clear();
+        const file = fileOf.get(line.server) as (typeof all)[number];
+        if (--file.lines === 0 && open.has(file)) needed.add(file);
+      }
+    }
+    return true;
+  } finally {
+    for (const { batches } of open) await batches.return?.();
+  }
+}

@@ -1,0 +1,69 @@
+/** JSON in which nothing is lost: large integers stay exact, and a key that is there twice is refused. */
+import { countKeys, duplicateKey } from "../../src/trace/duplicate-keys.ts";
+import { FormFault } from "../../src/trace/error.ts";
+
+/** The deepest nesting of arrays and objects in a line. */
+export const MAX_JSON_DEPTH = 100;
+
+/** An integer that a double cannot hold becomes a string of this character and its digits. */
+const MARK = "\0";
+
+const MAY_HAVE_LARGE_INTEGER = /\d{16}/;
+const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+const LARGE_INTEGER = /^-?\d{16,}$/;
+
+/** The value of a JSON text; undefined if it is not JSON. Throws a FormFault. */
+export function parseJson(text: string): unknown {
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+  const twice = keysOf(value, 0) === countKeys(text) ? null : duplicateKey(text);
+  if (twice !== null) throw new FormFault(twice, "the field is there twice", "Write it once");
+  if (!MAY_HAVE_LARGE_INTEGER.test(text)) return value;
+  return JSON.parse(
+    text.replace(STRING_OR_NUMBER, (token) =>
+      LARGE_INTEGER.test(token) && !Number.isSafeInteger(Number(token))
+        ? JSON.stringify(MARK + token)
+        : token,
+    ),
+  );
+}
+
+/** The digits of a large integer that `parseJson` has read; null for any other value. */
+export function largeInteger(value: unknown): string | null {
+  if (typeof value !== "string" || value[0] !== MARK) return null;
+  return LARGE_INTEGER.test(value.slice(1)) ? value.slice(1) : null;
+}
+
+/** JSON with sorted keys, so that equal values have the same text. */
+export function canonicalJson(value: unknown, depth = 0): string {
+  if (typeof value === "bigint") return String(value);
+  if (typeof value !== "object" || value === null) {
+    return largeInteger(value) ?? JSON.stringify(value) ?? "null";
+  }
+  if (depth >= MAX_JSON_DEPTH) throw tooDeep();
+  if (Array.isArray(value)) return `[${value.map((each) => canonicalJson(each, depth + 1))}]`;
+  const fields = Object.entries(value).filter(([, each]) => each !== undefined);
+  fields.sort(([a], [b]) => (a < b ? -1 : 1));
+  return `{${fields.map(([key, each]) => `${JSON.stringify(key)}:${canonicalJson(each, depth + 1)}`)}}`;
+}
+
+function keysOf(value: unknown, depth: number): number {
+  if (typeof value !== "object" || value === null) return 0;
+  if (depth >= MAX_JSON_DEPTH) throw tooDeep();
+  let keys = 0;
+  if (Array.isArray(value)) {
+    for (const element of value) keys += keysOf(element, depth + 1);
+    return keys;
+  }
+  for (const key in value) keys += 1 + keysOf((value as Record<string, unknown>)[key], depth + 1);
+  return keys;
+}
+
+function tooDeep(): FormFault {
+  const problem = `arrays and objects are nested more than ${MAX_JSON_DEPTH} deep`;
+  return new FormFault("", problem, "Log a hash of such a command");
+}

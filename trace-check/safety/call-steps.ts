@@ -1,0 +1,151 @@
+/**
+ * Maps a call to steps of SafeRaft, always in the same order. No step is undone. The mapping
+ * chooses steps and compares values: what is allowed is in the spec.
+ */
+import type { Call, LoggedEntry, LoggedState } from "../handlers/call.ts";
+import { apply, unapply } from "./applying.ts";
+import type { Cluster, Server } from "./cluster.ts";
+import { commitUpTo, reachCommit } from "./commits.ts";
+import { mismatch } from "./faults.ts";
+import { followLog, propose } from "./logs.ts";
+import { learnCommits, receive } from "./receiving.ts";
+import { restart } from "./restarts.ts";
+import { send } from "./sending.ts";
+import { type Message, NOBODY } from "./state.ts";
+import { campaign, lead, raiseTerm, recordVote, stepDown } from "./terms.ts";
+import type { Sent } from "./wire.ts";
+
+/**
+ * @param found the received message, if it was looked up already
+ * @returns the received message in the spec
+ * @throws LineFails
+ */
+export function takeSteps(
+  cluster: Cluster,
+  s: Server,
+  call: Call,
+  found: Sent | undefined,
+): Message | null {
+  const { state, received, sent } = call;
+  if (call.isRestart) restart(cluster, s, call);
+  if (received !== null && received.to !== s.name) {
+    mismatch({ name: "received", part: "to", expected: s.name, actual: received.to });
+  }
+  const request = received === null ? null : receive(cluster, s, call, found);
+  const term =
+    state.currentTerm ??
+    sent.reduce((most, each) => Math.max(most, each.term), Math.max(s.term, received?.term ?? 0));
+
+  unapply(cluster, s, call);
+  // A leader may append and commit, and then learn of a later term.
+  if (term > s.term && s.role === "Leader") {
+    const { from = 1, entries = [] } = state.log ?? {};
+    const next = () => entries[s.lastIndex + 1 - from];
+    const brought = request?.type === "Entries" ? request.index : Number.POSITIVE_INFINITY;
+    while (s.lastIndex < brought && next()?.term === s.term)
+      propose(cluster, s, next() as LoggedEntry, call);
+    commitUpTo(cluster, s, state.commitIndex ?? 0);
+  }
+  // The call may handle its message, and then move to a later term.
+  if (request !== null && request.term >= s.term && request.term < term) {
+    raiseTerm(cluster, s, request.term);
+    if (request.type === "Entries") followLog(cluster, s, call, request);
+    learnCommits(cluster, s);
+    recordVote(cluster, s, voteInMessages(cluster, s, call));
+  }
+
+  raiseTerm(cluster, s, term);
+  learnCommits(cluster, s);
+  const own = followLog(cluster, s, call, request);
+  learnCommits(cluster, s);
+
+  recordVote(cluster, s, voteOf(cluster, s, call));
+  if (sent.some((each) => each.type === "RequestVoteRequest" && each.term === term))
+    campaign(cluster, s);
+  if (leads(s, call, own)) lead(cluster, s);
+  claimCounts(cluster, s, state);
+  for (const entry of own) propose(cluster, s, entry, call);
+  claimCommit(cluster, s, state);
+  for (const message of sent) send(cluster, s, message, call, request);
+  apply(cluster, s, call);
+  compareEnds(s, state);
+  if (s.role === "Leader" && (state.role ?? "Leader") !== "Leader") stepDown(cluster, s);
+  return request;
+}
+
+function voteOf(cluster: Cluster, s: Server, call: Call): number {
+  const { votedFor, role = "Follower" } = call.state;
+  if (votedFor !== undefined) return votedFor === null ? NOBODY : cluster.server(votedFor).id;
+  return voteInMessages(cluster, s, call) || (role === "Follower" ? NOBODY : s.id);
+}
+
+function voteInMessages(cluster: Cluster, s: Server, { sent }: Call): number {
+  if (s.vote !== NOBODY) return s.vote;
+  for (const { type, term, to, voteGranted } of sent) {
+    if (term !== s.term) continue;
+    if (type === "RequestVoteRequest") return s.id;
+    if (voteGranted === true) return cluster.server(to).id;
+  }
+  return NOBODY;
+}
+
+/** Without a role in the line, a candidate leads once it does what only leaders do. */
+function leads(s: Server, { state, sent }: Call, own: readonly LoggedEntry[]): boolean {
+  if (state.role !== undefined) return state.role === "Leader";
+  if (s.role !== "Candidate") return false;
+  return (
+    own.length > 0 ||
+    sent.some(({ type, term }) => type === "AppendEntriesRequest" && term === s.term)
+  );
+}
+
+function claimCounts(cluster: Cluster, s: Server, state: LoggedState): void {
+  const { spec } = cluster;
+  if (state.role === "Candidate" && s.role === "Candidate") {
+    for (const voter of state.votesGranted ?? [])
+      spec.take("ClaimVote", s.id, cluster.server(voter).id);
+  }
+  if (s.role !== "Leader") return;
+  const shown = (state.role ?? "Leader") === "Leader" ? state.matchIndex : undefined;
+  s.heard.bareAcks.forEach((highest, peer) => {
+    const index = shown?.get(cluster.nameOf(peer) ?? "") ?? highest.index;
+    if (index <= (s.matches[peer - 1] ?? 0)) return;
+    const { bare } = s.inbox.route("AppendEntriesResponse", peer, s.term);
+    const exact = index < highest.index && bare !== undefined ? bare.get(index) : highest;
+    if (exact === undefined) cluster.notes.add("MatchIndexOfNoReply");
+    spec.use("CountAck", s.id, exact ?? highest);
+  });
+  shown?.forEach((index, name) => {
+    const { id } = cluster.server(name);
+    const isRepeated = index === s.shown.matchIndex?.get(name) && index <= (s.matches[id - 1] ?? 0);
+    if (id !== s.id && index > 0 && !isRepeated) spec.take("ClaimMatch", s.id, id, index);
+  });
+}
+
+function claimCommit(
+  cluster: Cluster,
+  s: Server,
+  { commitIndex, snapshotIndex = 0 }: LoggedState,
+): void {
+  if (commitIndex === undefined) commitUpTo(cluster, s, s.lastIndex);
+  else if (commitIndex > s.commitIndex) reachCommit(cluster, s, commitIndex);
+  else if (commitIndex !== s.shown.commitIndex) cluster.spec.take("ClaimCommit", s.id, commitIndex);
+  if (snapshotIndex <= s.commitIndex) return;
+  commitUpTo(cluster, s, snapshotIndex);
+  cluster.spec.take("ClaimCommit", s.id, snapshotIndex);
+}
+
+function compareEnds(s: Server, state: LoggedState): void {
+  const { lastLogIndex, lastLogTerm, snapshotIndex = 0, snapshotTerm } = state;
+  // Some programs say 0 for the end of a log that a snapshot has emptied.
+  if (lastLogIndex === undefined || lastLogIndex >= snapshotIndex) {
+    compare("lastLogIndex", s.lastIndex, lastLogIndex);
+    compare("lastLogTerm", s.termAt(s.lastIndex), lastLogTerm);
+  }
+  if (snapshotIndex > 0) compare("snapshotTerm", s.termAt(snapshotIndex), snapshotTerm);
+}
+
+function compare(name: string, expected: number | undefined, actual: number | undefined): void {
+  if (actual === undefined || actual === expected) return;
+  mismatch({ name, part: name, expected: expected ?? null, actual });
+}

@@ -1,0 +1,164 @@
+/** What the mapping from lines to steps remembers of an execution. */
+
+import { record, recordShape, setOf } from "../../src/engine/runtime.ts";
+import type { Value } from "../../src/engine/values.ts";
+import { FormFault } from "../../src/trace/error.ts";
+import {
+  type Call,
+  type HandlerHeader,
+  type LoggedState,
+  MAX_TRACED_SERVERS,
+} from "../handlers/call.ts";
+import { Counting } from "../handlers/counting.ts";
+import { Commands } from "./commands.ts";
+import { Notes } from "./notes.ts";
+import { type Moment, SafeSpec } from "./spec.ts";
+import { Start } from "./start.ts";
+import { configurationOf, type Message, ServerView } from "./state.ts";
+import { Inbox } from "./wire.ts";
+
+/** What a server received in one term. */
+export class Term {
+  /** Requests for its vote, by candidate. */
+  readonly asks = new Map<number, Message>();
+  /** Requests with entries that it has not taken yet. */
+  requests: Message[] = [];
+  /** A request that shows who leads the term. */
+  leader: { readonly message: Message; readonly from: number } | null = null;
+  /** By sender, the highest index of a request that it has not answered. */
+  readonly owed = new Map<number, number>();
+  /** By sender, the highest acknowledgement that a reply without an index may have been. */
+  readonly bareAcks = new Map<number, Message>();
+}
+
+/** How a term ended for a server. Messages of that term may be logged later. */
+export interface PastTerm {
+  end?: Moment;
+  /** By sender, the index that it had taken and not acknowledged. */
+  owed?: ReadonlyMap<number, number>;
+  asLeader?: Moment;
+}
+
+/** A server's variables in the spec, and the messages that its next steps can rest on. */
+export class Server extends ServerView {
+  readonly name: string;
+  readonly inbox = new Inbox();
+  calls = 0;
+  heard = new Term();
+  readonly past = new Map<number, PastTerm>();
+  /** Received, but of a term that it has not reached. */
+  early: { readonly message: Message; readonly from: number }[] = [];
+  /** The request with the highest leaderCommit. */
+  toldCommit: Message | null = null;
+  /** Snapshots, and other messages that name a committed entry that it lacks. */
+  commits: Message[] = [];
+  /** The last value that a line showed of each variable. */
+  shown: LoggedState = {};
+  showsLog = false;
+  showsReplies = false;
+  /** The index of the last entry in its lists of applied commands; null after a restart. */
+  delivered: number | null = 0;
+  /** The last lastApplied that a line reached without such a list. */
+  unlisted = 0;
+  /** How far a state machine on disk had applied at the last start. */
+  appliedOnDisk = 0;
+  /** The index of the last snapshot that it received, and of the last that replaced its log. */
+  snapshotReceived = 0;
+  snapshotInstalled = 0;
+  /** The last snapshot that it received, until its state machine goes back to it. */
+  unloaded: Message | null = null;
+
+  constructor(spec: SafeSpec, id: number, name: string) {
+    super(spec, id);
+    this.name = name;
+  }
+}
+
+const DIALECT = recordShape(["voters", "goesByApplied", "electionQuorum", "commitQuorum"]);
+
+export class Cluster {
+  readonly header: HandlerHeader;
+  readonly spec: SafeSpec;
+  readonly commands = new Commands();
+  readonly counting = new Counting();
+  readonly notes = new Notes();
+  readonly servers: Server[] = [];
+  /** By index, what the first server applied where the log does not say it; null for nothing. */
+  readonly applied = new Map<number, string | null>();
+  hasUnlisted = false;
+  leaders = 0;
+  /** Whether any request was logged with its entries. Then a request without that field has none. */
+  showsEntries = false;
+  readonly #byName = new Map<string, Server>();
+  readonly #start: Start;
+
+  constructor(header: HandlerHeader, recordsSteps: boolean) {
+    const { servers, goesByApplied, commitQuorum } = header;
+    const voters = setOf(header.voters.map((name) => servers.indexOf(name) + 1));
+    // The smallest election that meets every other election and every commit.
+    const electionQuorum =
+      commitQuorum === null ? 0 : 1 + Math.max(voters.size >> 1, voters.size - commitQuorum);
+    const dialect = record(DIALECT, [voters, goesByApplied, electionQuorum, commitQuorum ?? 0]);
+    this.header = header;
+    this.spec = new SafeSpec(dialect, recordsSteps);
+    this.#start = new Start(header, voters, this.commands);
+    for (const name of servers) this.#add(name);
+    this.#begin();
+  }
+
+  /** A server that the header does not list is added. It is not a voter. Throws a FormFault. */
+  server(name: string): Server {
+    const known = this.#byName.get(name);
+    if (known !== undefined) return known;
+    const added = this.#add(name);
+    this.#begin();
+    return added;
+  }
+
+  nameOf(id: number): string | null {
+    return this.servers[id - 1]?.name ?? null;
+  }
+
+  /** The latest configuration in a server's log. */
+  configurationOf(s: ServerView, index = s.lastIndex): Value {
+    return index === 0 ? this.#start.configuration : configurationOf(s.entryAt(index));
+  }
+
+  /** Gives servers their initial states. @throws TraceFormatError, FormFault */
+  beginWith(calls: readonly Call[]): void {
+    const servers = calls.map(({ server }) => this.server(server));
+    this.#start.add(calls, this.leaders > 0);
+    this.#begin();
+    calls.forEach(({ state }, place) => {
+      const s = servers[place] as Server;
+      s.shown = { ...state, log: undefined };
+      s.delivered = null;
+      s.appliedOnDisk = state.lastApplied ?? state.commitIndex ?? 0;
+    });
+  }
+
+  #add(name: string): Server {
+    if (this.servers.length >= MAX_TRACED_SERVERS) {
+      throw new FormFault(
+        "",
+        `there are more than ${MAX_TRACED_SERVERS} servers`,
+        "Trace a smaller cluster",
+      );
+    }
+    const server = new Server(this.spec, this.servers.length + 1, name);
+    this.servers.push(server);
+    this.#byName.set(name, server);
+    return server;
+  }
+
+  #begin(): void {
+    const start = this.#start.value(this.servers.map(({ name }) => name));
+    const hasBegun = this.servers.map(({ calls }) => calls > 0);
+    if (this.spec.begin(start, hasBegun, this.leaders > 0)) return;
+    throw new FormFault(
+      "initial",
+      "no execution of Raft leads to these initial states (IsStart in spec/SafeRaft.tla)",
+      "Log the states of all servers before the first election, or trace them from their first start",
+    );
+  }
+}

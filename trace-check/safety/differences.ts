@@ -1,0 +1,93 @@
+/** Finds where a call that SafeRaft allows differs from the paper. */
+import type { Call } from "../handlers/call.ts";
+import type { Cluster, Server } from "./cluster.ts";
+import { type Message, NOBODY, type ServerView } from "./state.ts";
+
+/** A call whose steps were taken. `s.shown` is still what the lines before it showed. */
+export interface TakenCall {
+  readonly cluster: Cluster;
+  readonly call: Call;
+  readonly s: Server;
+  readonly before: ServerView;
+  readonly request: Message | null;
+  /** How many entries of the log the call has left as they were. */
+  readonly kept: number;
+}
+
+export function noteDifferences(taken: TakenCall): void {
+  ofElections(taken);
+  ofReplication(taken);
+  ofIndexes(taken);
+}
+
+function ofElections({ cluster, call, s, before, request }: TakenCall): void {
+  const { notes, spec } = cluster;
+  const { received, sent, state, isRestart } = call;
+  if (received !== null && received.term > s.term && sent.length > 0) notes.add("TermIsLarger");
+  if (s.campaigned > before.campaigned && s.vote !== s.id) notes.add("LeaderVotedForItself");
+  else if (!isRestart && s.vote !== s.id) {
+    const isNewTerm = s.term > before.term;
+    if (isNewTerm && received?.term !== s.term) notes.add("TermWithoutElection");
+    const isNewVote = s.vote !== NOBODY && (isNewTerm || s.vote !== before.vote);
+    if (isNewVote && !s.heard.asks.has(s.vote)) notes.add("VoteInLargerTerm");
+    if (isNewTerm && state.role === "Candidate") notes.add("RoleInLargerTerm");
+  }
+  if (request === null || request.term !== s.term) return;
+  if (request.type === "Entries" && state.role === "Candidate" && sent.length > 0)
+    notes.add("RoleUnderLeader");
+  if (request.type !== "Ask" || !sent.some(({ voteGranted }) => voteGranted === false)) return;
+  const isFree = s.vote === NOBODY || cluster.nameOf(s.vote) === received?.from;
+  if (isFree && spec.holds("LogIsUpToDate", s.id, request.value)) notes.add("NeedlessVoteRefusal");
+}
+
+function ofReplication({ cluster: { notes }, call, s, before, request, kept }: TakenCall): void {
+  const isRequest = request?.type === "Entries" && request.term === s.term;
+  const follows = isRequest && before.termAt(request.index) === request.indexTerm;
+  if (kept < before.lastIndex && kept === s.lastIndex) {
+    notes.add(
+      call.isRestart ? "RecoveredLog" : isRequest && !follows ? "CutsAtRefusal" : "EntriesAgree",
+    );
+  }
+  if (!isRequest || call.isRestart) return;
+  const reply = call.sent.find(({ type }) => type === "AppendEntriesResponse");
+  if (reply?.success === false && follows && request.index >= (s.shown.snapshotIndex ?? 0)) {
+    notes.add("NeedlessRefusal");
+  }
+  // A heartbeat that names no entry relies on earlier requests by design.
+  if (call.received?.prevLogIndex === undefined) return;
+  if ((reply?.matchIndex ?? request.last) !== request.last) notes.add("AcknowledgedIndex");
+  const covered = follows ? Math.min(request.leaderCommit, request.last) : 0;
+  if (
+    (call.state.commitIndex ?? 0) > Math.max(covered, s.shown.commitIndex ?? before.commitIndex)
+  ) {
+    notes.add("CommitIndexWithin");
+  }
+}
+
+function ofIndexes({ cluster: { notes }, call, s, before }: TakenCall): void {
+  const { commitIndex, lastApplied, snapshotIndex = 0, matchIndex, nextIndex } = call.state;
+  const { shown } = s;
+  if (call.isRestart) {
+    if (call.received === null && (commitIndex ?? 0) > snapshotIndex)
+      notes.add("StoredCommitIndex");
+    return;
+  }
+  if (commitIndex !== undefined && commitIndex < (shown.commitIndex ?? 0))
+    notes.add("CommitIndexAfter");
+  const isCompacted = snapshotIndex > Math.max(shown.snapshotIndex ?? 0, s.snapshotReceived);
+  if (isCompacted && snapshotIndex > (lastApplied ?? snapshotIndex)) notes.add("MayCompact");
+  if (s.role !== "Leader") return;
+  for (const { leaderCommit } of call.sent) {
+    if (leaderCommit !== undefined && leaderCommit < (shown.commitIndex ?? 0))
+      notes.add("SmallerLeaderCommit");
+  }
+  if (before.role === "Leader" && before.term === s.term) {
+    matchIndex?.forEach((index, peer) => {
+      if (index < (shown.matchIndex?.get(peer) ?? 0)) notes.add("MatchIndexAfter");
+    });
+  }
+  nextIndex?.forEach((index, peer) => {
+    const isChoice = index > (matchIndex?.get(peer) ?? 0) && index <= s.lastIndex + 1;
+    if (!isChoice && peer !== s.name) notes.add("NextIndexChoices");
+  });
+}

@@ -1,0 +1,258 @@
+/** Judges the calls of one execution by SafeRaft, one after the other. */
+import type { State } from "../../src/engine/spec.ts";
+import { FormFault, TraceFormatError } from "../../src/trace/error.ts";
+import { noActions, type TraceAction } from "../../src/trace/format.ts";
+import type { Call, HandlerHeader, LoggedMessage, LoggedState } from "../handlers/call.ts";
+import type { Counting } from "../handlers/counting.ts";
+import type { RuleCount } from "../judging/engine.ts";
+import { CausalOrder, type Wait } from "../reading/causal-order.ts";
+import { atLine } from "../reading/traces.ts";
+import { takeSteps } from "./call-steps.ts";
+import { Cluster, type Server } from "./cluster.ts";
+import { noteDifferences, type TakenCall } from "./differences.ts";
+import { type Fault, LineFails } from "./faults.ts";
+import { waitOf } from "./order.ts";
+import { sentAs } from "./receiving.ts";
+import type { ServerView } from "./state.ts";
+import { actionsOf, answersOf } from "./tried.ts";
+import { isSameMessage, type Sent } from "./wire.ts";
+
+export interface JudgeOptions {
+  /** Whether a safe difference from the paper fails. */
+  readonly strict?: boolean;
+  /** Whether the calls come from several files, whose lines have no common order. */
+  readonly isMerged?: boolean;
+  /** Whether to keep the steps, for TLC. */
+  readonly recordsSteps?: boolean;
+  /** Whether to keep all calls, and not only the last ones. */
+  readonly keepsCalls?: boolean;
+  /** Gets what the rules answered. */
+  readonly rules?: Readonly<Record<string, RuleCount>> | null;
+}
+
+/** A call that was judged. */
+export interface JudgedCall {
+  /** Its log has only the entries that changed. */
+  readonly call: Call;
+  /** Its place among all calls, and among those of its server, from 1. */
+  readonly number: number;
+  readonly seq: number;
+  readonly action: TraceAction | undefined;
+  /** What the lines before it showed of its server. */
+  readonly shown: LoggedState;
+  /** The last index of the log before it, and how many of those entries it left. */
+  readonly lastIndex: number;
+  readonly kept: number;
+  readonly after: State;
+}
+
+/** The first call that fails. The cluster stays as the steps before the fault left it. */
+export interface Failure {
+  readonly fault: Fault;
+  readonly call: Call;
+  readonly s: Server;
+  readonly before: ServerView;
+}
+
+/** An explanation looks at so many calls before the failure. */
+const RECENT_CALLS = 200;
+
+export class CallJudge {
+  readonly cluster: Cluster;
+  readonly counting: Counting;
+  readonly order: CausalOrder<Call>;
+  readonly coverage = noActions();
+  readonly initial: Call[] = [];
+  failure: Failure | null = null;
+  calls = 0;
+  /** How many messages and lists of applied commands the calls had. */
+  readonly seen = { messages: 0, bareReplies: 0, applied: 0 };
+  readonly #options: JudgeOptions;
+  #recent: JudgedCall[] = [];
+  /** By server, the last call that changed its term or vote. */
+  readonly #ballots = new Map<Server, JudgedCall>();
+  readonly #firstOf = new Map<string, Call>();
+  #begun = 0;
+  #isInOrder: boolean;
+  /** The call that was last asked whether it waits, and its message. */
+  #asked: Call | null = null;
+  #found: Sent | undefined;
+
+  constructor(header: HandlerHeader, options: JudgeOptions = {}) {
+    this.#options = options;
+    this.#isInOrder = options.isMerged !== true;
+    this.cluster = new Cluster(header, options.recordsSteps === true);
+    this.counting = this.cluster.counting;
+    this.order = new CausalOrder({
+      rankOf: ({ line }) => line,
+      waitOf: (call) => atLine(call.file, call.line, () => this.#waitOf(call)),
+    });
+  }
+
+  /** The calls that are kept, in their order. */
+  get history(): readonly JudgedCall[] {
+    return [...new Set([...this.#ballots.values(), ...this.#recent])].sort(
+      (a, b) => a.number - b.number,
+    );
+  }
+
+  /** Sees a line when it is read. False for an initial state, which is no call. @throws TraceFormatError */
+  admit(call: Call): boolean {
+    const { server, file, line } = call;
+    const known = this.#firstOf.get(server);
+    if (known === undefined) this.#firstOf.set(server, call);
+    else if (known.file !== file) {
+      const problem = `${server} has calls in ${known.file} too, and both files are of execution ${this.cluster.header.execution}`;
+      const remedy = 'If these are two runs, give each another "execution". If not, write one file';
+      throw new TraceFormatError(file, 1, new FormFault("execution", problem, remedy));
+    } else if (call.isInitial || line < known.line) {
+      const remedy = 'Write "restarted":true where a server comes back in the middle of a trace';
+      throw new TraceFormatError(
+        file,
+        Math.max(line, known.line),
+        new FormFault("initial", `${server} has begun already`, remedy),
+      );
+    }
+    if (call.isInitial) this.initial.push(call);
+    return !call.isInitial;
+  }
+
+  /** Gives the spec the initial states that were read. @throws TraceFormatError */
+  begin(): void {
+    if (this.#begun === this.initial.length) return;
+    const calls = this.initial.slice(this.#begun).map((call) => this.counting.fromOne(call));
+    const { file, line } = calls.at(-1) as Call;
+    this.#begun = this.initial.length;
+    atLine(file, line, () => this.cluster.beginWith(calls));
+  }
+
+  /** Judges the next call. False if it fails. @throws TraceFormatError */
+  take(read: Call): boolean {
+    this.begin();
+    const found = this.#asked === read ? this.#found : undefined;
+    this.#asked = null;
+    return atLine(read.file, read.line, () => this.#take(this.counting.fromOne(read), found));
+  }
+
+  #waitOf(read: Call): Wait | null {
+    this.begin();
+    const call = this.counting.fromOne(read);
+    this.#asked = read;
+    this.#found = call.received === null ? undefined : sentAs(this.cluster, call.received);
+    const wait = waitOf(this.cluster, call, this.#found, this.#isInOrder);
+    if (wait !== null && this.#found === undefined) this.#isInOrder = false;
+    return wait;
+  }
+
+  #take(call: Call, found: Sent | undefined): boolean {
+    const { cluster } = this;
+    const s = cluster.server(call.server);
+    const before = s.frozen();
+    s.calls++;
+    this.calls++;
+    s.showsLog ||= call.state.log !== undefined || call.state.lastLogIndex !== undefined;
+    try {
+      const request = takeSteps(cluster, s, call, found);
+      let kept = Math.min(before.lastIndex, s.lastIndex);
+      while (kept > 0 && before.termAt(kept) !== s.termAt(kept)) kept--;
+      const taken = { cluster, call, s, before, request, kept };
+      noteDifferences(taken);
+      const name = cluster.notes.endLine(call);
+      if (name !== undefined && this.#options.strict) throw new LineFails({ kind: "note", name });
+      this.#remember(taken, this.#count(taken));
+      return true;
+    } catch (error) {
+      if (!(error instanceof LineFails)) throw error;
+      if (error.fault.kind === "notEnabled" && error.fault.guard.name === "ContinuesStart")
+        this.#refuseLaterStart(call);
+      this.failure = { fault: error.fault, call, s, before };
+      if (error.fault.kind === "notSent") this.#blameFirstUnsent();
+      return false;
+    }
+  }
+
+  /** A state from later in the run, such as a backup, is not an initial state. */
+  #refuseLaterStart({ file, line }: Call): void {
+    const later = this.initial.find((each) => each.file === file && each.line > line);
+    if (later === undefined) return;
+    const problem = `this state does not fit before the election on line ${line}`;
+    const remedy =
+      "If the server was given a copy of another one's state, log that as a snapshot which it received";
+    throw new TraceFormatError(file, later.line, new FormFault("initial", problem, remedy));
+  }
+
+  /** Where servers wait for each other, the fault is the message that no later line sends. */
+  #blameFirstUnsent(): void {
+    const first = (this.failure as Failure).call;
+    const linesOf = (server: string) => [
+      ...(server === first.server ? [first] : []),
+      ...this.order.waiting(server).map((call) => this.counting.fromOne(call)),
+    ];
+    let call = first;
+    for (const _ of this.cluster.servers) {
+      const received = call.received as LoggedMessage;
+      const later = linesOf(received.from);
+      if (!later.some(({ sent }) => sent.some((each) => isSameMessage(each, received)))) {
+        const s = this.cluster.server(call.server);
+        if (call !== first) s.calls++;
+        this.failure = { fault: { kind: "notSent" }, call, s, before: s.frozen() };
+        return;
+      }
+      call = later[0] as Call;
+      if (call.received === null || sentAs(this.cluster, call.received) !== undefined) return;
+    }
+  }
+
+  #count(taken: TakenCall): TraceAction | undefined {
+    const { received, sent, applied } = taken.call;
+    const { rules } = this.#options;
+    this.seen.messages += sent.length + Number(received !== null);
+    this.seen.applied += applied?.length ?? 0;
+    if (received?.success === true && (received.matchIndex ?? received.id) === undefined)
+      this.seen.bareReplies++;
+    const actions = actionsOf(taken);
+    for (const action of actions) {
+      this.coverage[action]++;
+      if (!rules) continue;
+      for (const [rule, answer] of Object.entries(answersOf(action, taken))) {
+        const count = rules[rule];
+        if (count !== undefined) count[answer ? "granted" : "refused"]++;
+      }
+    }
+    return actions[0];
+  }
+
+  #remember({ call, s, before, kept }: TakenCall, action: TraceAction | undefined): void {
+    const { state } = call;
+    const { shown } = s;
+    const repeated = state.log === undefined ? 0 : kept + 1 - state.log.from;
+    const log = repeated > 0 && {
+      from: kept + 1,
+      entries: state.log?.entries.slice(repeated) ?? [],
+    };
+    const judged: JudgedCall = {
+      call: log ? { ...call, state: { ...state, log } } : call,
+      number: this.calls,
+      seq: s.calls,
+      action,
+      shown,
+      lastIndex: before.lastIndex,
+      kept,
+      after: this.cluster.spec.state,
+    };
+    if (s.term !== before.term || s.vote !== before.vote) this.#ballots.set(s, judged);
+    if (this.#recent.push(judged) > 2 * RECENT_CALLS && !this.#options.keepsCalls) {
+      this.#recent = this.#recent.slice(RECENT_CALLS);
+    }
+    s.shown = {
+      currentTerm: state.currentTerm ?? shown.currentTerm,
+      votedFor: state.votedFor === undefined ? shown.votedFor : state.votedFor,
+      role: state.role ?? shown.role,
+      commitIndex: state.commitIndex ?? shown.commitIndex,
+      lastApplied: state.lastApplied ?? shown.lastApplied,
+      snapshotIndex: state.snapshotIndex ?? shown.snapshotIndex,
+      matchIndex: state.matchIndex,
+      nextIndex: state.nextIndex,
+    };
+  }
+}

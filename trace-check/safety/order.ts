@@ -1,0 +1,57 @@
+/** When a call can be judged: after the call that sent its message. */
+
+import type { Call, LoggedMessage } from "../handlers/call.ts";
+import type { Wait } from "../reading/causal-order.ts";
+import type { Cluster } from "./cluster.ts";
+import { shownEnd } from "./logs.ts";
+import { isBare, unloggedAck } from "./receiving.ts";
+import { unloggedReceipts } from "./restarts.ts";
+import type { Sent } from "./wire.ts";
+
+/** Above every term: a call that needs a message waits longer than one that only may need it. */
+const NEEDS_IT = 2 ** 32;
+
+/**
+ * @param found the received message, if it was sent
+ * @param isInOrder whether the order of the lines has been that of time so far
+ */
+export function waitOf(
+  cluster: Cluster,
+  call: Call,
+  found: Sent | undefined,
+  isInOrder: boolean,
+): Wait | null {
+  const s = cluster.server(call.server);
+  const { received } = call;
+  if (call.isRestart && unloggedReceipts(s, call) === null)
+    return { server: null, patience: NEEDS_IT - 1 };
+  if (received === null) return null;
+  const sender = cluster.server(received.from);
+  let index = found?.message?.index ?? 0;
+  if (found === undefined) {
+    const unlogged = unloggedAck(cluster, received);
+    if (unlogged === null) return { server: sender.name, patience: NEEDS_IT };
+    if (sender.showsReplies) return { server: sender.name, patience: received.term };
+    index = unlogged;
+  }
+  const request = found?.message;
+  if (request?.type === "Entries" && request.term >= s.term) {
+    // A request without its entries or leaderCommit may be a later one that looks the same.
+    const hasMore = !cluster.showsEntries && (shownEnd(call.state) ?? 0) > request.last;
+    const knowsMore =
+      received.leaderCommit === undefined &&
+      (call.state.commitIndex ?? 0) > Math.max(request.leaderCommit, s.commitIndex);
+    if (hasMore || knowsMore) return { server: sender.name, patience: received.term + 0.5 };
+  }
+  if (!isBare(received) || received.term !== s.term || s.role !== "Leader") return null;
+  // A reply without an index may be one that its sender has still to send.
+  const mayBeLater =
+    index <
+    Math.min(s.lastIndex, isInOrder ? claimedBy(call, received, s.commitIndex) : s.lastIndex);
+  return mayBeLater ? { server: sender.name, patience: received.term } : null;
+}
+
+function claimedBy({ state }: Call, { from }: LoggedMessage, committed: number): number {
+  const { commitIndex = 0, matchIndex } = state;
+  return matchIndex?.get(from) ?? (commitIndex > committed ? commitIndex : 0);
+}

@@ -1,0 +1,256 @@
+/** SafeRaft, compiled. Only its actions change the state, and only they make messages. */
+import { failedConjuncts } from "../../src/engine/failed-conjuncts.ts";
+import { build } from "../../src/engine/generated/safe-steps.ts";
+import { EMPTY_SET, replaced, setOf, tuple } from "../../src/engine/runtime.ts";
+import type { CompiledSpec, Conjunct, State } from "../../src/engine/spec.ts";
+import type { FunctionValue, SetValue, Value } from "../../src/engine/values.ts";
+import { LineFails, type Step } from "./faults.ts";
+import { Message, NOBODY } from "./state.ts";
+
+/** A step as TLC gets it. */
+export interface RecordedStep extends Step {
+  readonly sent: Message | null;
+  /** Steps are in the order of these numbers. */
+  readonly time: number;
+}
+
+/** A state that was reached earlier. */
+export interface Moment {
+  readonly state: State;
+  readonly time: number;
+}
+
+type Operators = Readonly<Record<string, (...operands: unknown[]) => unknown>>;
+
+/** The variables with a value for each server. */
+const OF_SERVERS = [
+  ...["currentTerm", "votedFor", "role", "log", "promised", "agreed", "commitIndex"],
+  ...["lastApplied", "campaigned", "votesGranted", "matchIndex"],
+];
+
+/** An acknowledgement may be logged so many conflicts or truncations after its term. */
+const MAX_CUTS = 64;
+
+const PART_OF_RULE = /^(|IsMajority|GoesByApplied|PreviousElects|IsOneVoterApart|\w+JointPhase)$/;
+
+const WITH_ALTERNATIVES: Readonly<Record<string, string>> = {
+  GrantVote: "LogIsUpToDate",
+  Commit: "MayCommit",
+  ChangeConfiguration: "MayFollow",
+  InstallSnapshot: "CommitIsNotAhead",
+};
+
+/** Executions of one size share the compiled code, so that V8 optimises it once. */
+const built = new Map<number, CompiledSpec>();
+const constants: { dialect: Value; start: Value } = { dialect: false, start: false };
+
+function specFor(size: number): CompiledSpec {
+  const Server = setOf(Array.from({ length: size }, (_, place) => place + 1));
+  const given = { Server, Nil: NOBODY, Command: EMPTY_SET, Dialect: false, Start: false };
+  const supplied = { DialectOf: () => constants.dialect, StartOf: () => constants.start };
+  const spec = built.get(size) ?? build(new Map(Object.entries(given)), supplied);
+  if (size <= 16) built.set(size, spec);
+  return spec;
+}
+
+/** The spec of one execution. */
+export class SafeSpec {
+  state: State = {};
+  readonly dialect: Value;
+  start: Value = false;
+  /** The steps taken, if TLC is to take them too. */
+  readonly steps: RecordedStep[] | null;
+  #spec = specFor(1);
+  #time = 0;
+  /** By server, its last steps that read or lowered its promise, each with the moment before it. */
+  readonly #cuts = new Map<number, (Moment & { readonly step: Step })[]>();
+  #next: State = {};
+  #made: State | null = null;
+  readonly #keep = (): void => {
+    this.#made = this.#spec.copy(this.#next);
+  };
+
+  constructor(dialect: Value, recordsSteps: boolean) {
+    this.dialect = dialect;
+    this.steps = recordsSteps ? [] : null;
+  }
+
+  /**
+   * Sets the initial state of the servers that have taken no step. No guard reads another server's
+   * variables, so this is the same as setting it before the first step of any.
+   *
+   * @param hasBegun by server: whether it keeps its present state
+   * @param hasLeader whether the history is kept too
+   * @returns whether the proof covers this start
+   */
+  begin(start: Value, hasBegun: readonly boolean[], hasLeader: boolean): boolean {
+    this.start = start;
+    this.#spec = specFor(hasBegun.length);
+    this.#next = this.#spec.blank();
+    const { IsDialect, IsStart, StepsInit } = this.#operators();
+    if (IsDialect?.(this.dialect) !== true || IsStart?.(this.dialect, start) !== true) return false;
+    StepsInit?.(this.#next, this.#keep);
+    const state = this.#made as State;
+    const listOf = (value: Value | undefined) => (value as FunctionValue).list();
+    for (const name of OF_SERVERS) {
+      const values = listOf(state[name]).map((first, place) => {
+        if (hasBegun[place] !== true) return first;
+        const own = listOf(this.state[name])[place] as Value;
+        if (name !== "matchIndex") return own;
+        return tuple(hasBegun.map((_, peer) => listOf(own)[peer] ?? 0));
+      });
+      state[name] = tuple(values);
+    }
+    if (hasLeader) for (const name of ["elections", "committed"]) state[name] = this.state[name];
+    this.state = state;
+    return true;
+  }
+
+  /** Takes a step. @throws LineFails if the spec does not allow it */
+  take(action: string, server: number, ...args: Value[]): void {
+    this.#must({ action, server, message: null, args });
+  }
+
+  /** Takes a step that rests on a message. @throws LineFails */
+  use(action: string, server: number, message: Message, ...args: Value[]): Message | null {
+    return this.#must({ action, server, message, args });
+  }
+
+  /** Takes a step that sends a message. @throws LineFails */
+  send(action: string, server: number, ...args: Value[]): Message {
+    return this.#must({ action, server, message: null, args }) as Message;
+  }
+
+  /** Takes a step if the spec allows it. */
+  offer(action: string, server: number, message: Message): boolean {
+    const step = { action, server, message, args: [] };
+    const after = this.#after(this.state, step);
+    if (after !== null) this.#moveTo(after, step);
+    return after !== null;
+  }
+
+  get now(): Moment {
+    return { state: this.state, time: this.#time };
+  }
+
+  /**
+   * Sends a message at an earlier moment: to the spec, the network has delayed it since.
+   * Null if the step was not allowed then, or would have forbidden one that followed.
+   */
+  sendAt(
+    { state, time }: Moment,
+    action: string,
+    server: number,
+    ...args: Value[]
+  ): Message | null {
+    const step = { action, server, message: null, args };
+    const after = this.#after(state, step);
+    if (after === null) return null;
+    if (
+      after.promised !== state.promised &&
+      !this.#carryPromise(server, promiseIn(after, server), time)
+    )
+      return null;
+    const sent = sentIn(after);
+    this.steps?.push({ ...step, sent, time });
+    return sent;
+  }
+
+  /** Takes again, with an earlier promise, the steps since then that read or lower promises. */
+  #carryPromise(server: number, promise: number, since: number): boolean {
+    const cuts = this.#cuts.get(server) ?? [];
+    if (cuts.length === MAX_CUTS && (cuts[0]?.time ?? 0) >= since) return false;
+    let index = promise;
+    const withPromise = (state: State): State => {
+      const promised = replaced(
+        state.promised as FunctionValue,
+        server - 1,
+        Math.max(index, promiseIn(state, server)),
+      );
+      return Object.assign(this.#spec.copy(state), { promised });
+    };
+    for (const { state, step } of cuts.filter(({ time }) => time >= since)) {
+      const after = this.#after(withPromise(state), step);
+      if (after === null) return false;
+      index = Math.min(index, promiseIn(after, server));
+    }
+    this.state = withPromise(this.state);
+    return true;
+  }
+
+  /** The value of a rule in the present state. */
+  holds(rule: string, ...args: Value[]): boolean {
+    return this.#operators()[rule]?.(this.state, ...args) === true;
+  }
+
+  /** Whether a leader may commit an index once it has acknowledged it to itself. */
+  couldCommit(server: number, index: number): boolean {
+    const args = [server, index];
+    const promised = this.#after(this.state, {
+      action: "Acknowledge",
+      server,
+      message: null,
+      args,
+    });
+    if (promised === null) return false;
+    const step = { action: "CountAck", server, message: sentIn(promised), args: [] };
+    return this.#operators().MayCommit?.(this.#after(promised, step), server, index) === true;
+  }
+
+  #must(step: Step): Message | null {
+    const after = this.#after(this.state, step);
+    if (after !== null) return this.#moveTo(after, step);
+    const again = () => this.#after(this.state, step);
+    const { failed } = failedConjuncts.during(again, { waivesGuards: false });
+    const guards = failed.map(({ conjunct }) => this.#spec.conjuncts[conjunct] as Conjunct);
+    const whole = guards.find(({ name }) => !PART_OF_RULE.test(name));
+    const rule = whole?.name ?? this.#ruleOf(step);
+    const isQuorum = rule === "MayElect" || rule === "MayCommit";
+    const part =
+      whole ?? guards.find(({ name }) => isQuorum && name === "IsMajority") ?? guards.at(-1);
+    const guard = { ...(part as Conjunct), name: rule };
+    throw new LineFails({ kind: "notEnabled", step, guard });
+  }
+
+  /** The compiled spec reports a rule with alternatives by its parts. This is the rule's own name. */
+  #ruleOf({ action, server }: Step): string {
+    if (action === "Lead") return this.holds("MayElect", server) ? "TermOfElection" : "MayElect";
+    return WITH_ALTERNATIVES[action] ?? "";
+  }
+
+  #moveTo(after: State, step: Step): Message | null {
+    const sent = after.messages === this.state.messages ? null : sentIn(after);
+    if (step.action === "Drop" || step.action === "Release" || step.action === "InstallSnapshot") {
+      const earlier = this.#cuts.get(step.server)?.slice(1 - MAX_CUTS) ?? [];
+      this.#cuts.set(step.server, [...earlier, { ...this.now, step }]);
+    }
+    this.state = after;
+    this.#time++;
+    this.steps?.push({ ...step, sent, time: this.#time });
+    return sent;
+  }
+
+  #after(now: State, { action, server, message, args }: Step): State | null {
+    const take = this.#operators()[action];
+    if (take === undefined) throw new RangeError(`SafeSteps has no action ${action}`);
+    this.#made = null;
+    if (message === null) take(now, this.#next, server, ...args, this.#keep);
+    else take(now, this.#next, server, message.value, ...args, this.#keep);
+    return this.#made;
+  }
+
+  #operators(): Operators {
+    constants.dialect = this.dialect;
+    constants.start = this.start;
+    return this.#spec.operators as Operators;
+  }
+}
+
+function sentIn({ messages }: State): Message | null {
+  const value = (messages as SetValue).list()[0];
+  return value === undefined ? null : new Message(value);
+}
+
+function promiseIn({ promised }: State, server: number): number {
+  return (promised as FunctionValue).values[server - 1] as number;
+}

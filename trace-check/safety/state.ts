@@ -1,0 +1,148 @@
+/** Reads the states and messages of SafeRaft. Servers are numbers from 1, and 0 is nobody. */
+import { field, fieldName } from "../../src/engine/runtime.ts";
+import type { State } from "../../src/engine/spec.ts";
+import type { FunctionValue, SetValue, Value } from "../../src/engine/values.ts";
+import type { Role } from "../../src/protocol/index.ts";
+
+export const NOBODY = 0;
+
+function reader<Result = number>(name: string): (record: Value) => Result {
+  const known = fieldName(name);
+  return (record) => field(record, known) as Result;
+}
+
+export const termOf = reader("term");
+export const commandOf = reader("command");
+export const configurationOf = reader<Value>("configuration");
+export const indexOf = reader("index");
+const votersOf = reader<SetValue>("voters");
+const newVotersOf = reader<SetValue>("newVoters");
+const typeOf = reader<Message["type"]>("type");
+const entriesOf = reader<FunctionValue>("entries");
+const leaderCommitOf = reader("leaderCommit");
+
+/** The fields with which each type of message names a place in the log. */
+const PLACES = {
+  Ask: { index: reader("lastLogIndex"), term: reader("lastLogTerm") },
+  Vote: { index: () => 0, term: () => 0 },
+  Entries: { index: reader("prevLogIndex"), term: reader("prevLogTerm") },
+  Ack: { index: reader("matchIndex"), term: () => 0 },
+  Commit: { index: reader("commit"), term: reader("commitTerm") },
+};
+
+/** A message that a step of the spec has sent. */
+export class Message {
+  readonly value: Value;
+
+  constructor(value: Value) {
+    this.value = value;
+  }
+
+  get type(): "Ask" | "Vote" | "Entries" | "Ack" | "Commit" {
+    return typeOf(this.value);
+  }
+  get term(): number {
+    return termOf(this.value);
+  }
+  /** Its lastLogIndex, prevLogIndex, matchIndex or committed index. */
+  get index(): number {
+    return PLACES[this.type].index(this.value);
+  }
+  /** The term of the entry at `index`. */
+  get indexTerm(): number {
+    return PLACES[this.type].term(this.value);
+  }
+  /** How many entries it brings: of the types Entries and Commit. */
+  get count(): number {
+    return entriesOf(this.value).domain.size;
+  }
+  /** The highest index that it is about. */
+  get last(): number {
+    return this.type === "Entries" ? this.index + this.count : this.index;
+  }
+  get leaderCommit(): number {
+    return leaderCommitOf(this.value);
+  }
+  /** Of the type Entries. */
+  entryAt(index: number): Value {
+    return entriesOf(this.value).values[index - this.index - 1] as Value;
+  }
+  termAt(index: number): number {
+    return index === this.index ? this.indexTerm : termOf(this.entryAt(index));
+  }
+}
+
+/** The voters of a configuration, and the new voters of a joint one. */
+export function voterSets(configuration: Value): readonly [readonly number[], readonly number[]] {
+  return [
+    votersOf(configuration).list() as number[],
+    newVotersOf(configuration).list() as number[],
+  ];
+}
+
+/** The variables of one server in a state. */
+export class ServerView {
+  readonly id: number;
+  readonly #of: { readonly state: State };
+
+  constructor(of: { readonly state: State }, id: number) {
+    this.#of = of;
+    this.id = id;
+  }
+
+  #own<Result = number>(variable: Value | undefined): Result {
+    return (variable as FunctionValue).values[this.id - 1] as Result;
+  }
+
+  get term(): number {
+    return this.#own(this.#of.state.currentTerm);
+  }
+  get vote(): number {
+    return this.#own(this.#of.state.votedFor);
+  }
+  /** The last term in which it was a candidate. */
+  get campaigned(): number {
+    return this.#own(this.#of.state.campaigned);
+  }
+  get role(): Role {
+    return this.#own(this.#of.state.role);
+  }
+  get commitIndex(): number {
+    return this.#own(this.#of.state.commitIndex);
+  }
+  get lastApplied(): number {
+    return this.#own(this.#of.state.lastApplied);
+  }
+  get agreed(): number {
+    return this.#own(this.#of.state.agreed);
+  }
+  get promised(): number {
+    return this.#own(this.#of.state.promised);
+  }
+  /** How much of its log is known to be the leader's. */
+  get confirmed(): number {
+    return Math.max(this.agreed, this.commitIndex);
+  }
+  get votes(): readonly number[] {
+    return this.#own<SetValue>(this.#of.state.votesGranted).list() as number[];
+  }
+  /** By the number of the peer, less 1. */
+  get matches(): readonly number[] {
+    return this.#own<FunctionValue>(this.#of.state.matchIndex).values as number[];
+  }
+  get lastIndex(): number {
+    return this.#own<FunctionValue>(this.#of.state.log).domain.size;
+  }
+  entryAt(index: number): Value {
+    return this.#own<FunctionValue>(this.#of.state.log).values[index - 1] as Value;
+  }
+  /** Undefined past the end of the log. */
+  termAt(index: number): number | undefined {
+    if (index > this.lastIndex) return undefined;
+    return index === 0 ? 0 : termOf(this.entryAt(index));
+  }
+  /** The server as it is now, whatever steps follow. */
+  frozen(): ServerView {
+    return new ServerView({ state: this.#of.state }, this.id);
+  }
+}

@@ -1,0 +1,116 @@
+/** What a judge has seen at the end of an execution. */
+
+import { Len, record, recordShape, tuple } from "../../src/engine/runtime.ts";
+import type { Value } from "../../src/engine/values.ts";
+import { FormFault, TraceFormatError } from "../../src/trace/error.ts";
+import { type Basis, EXPECTED_VARIABLES } from "../judging/basis.ts";
+import type { SafeRun } from "../judging/engine.ts";
+import { hasUnlisted } from "./applying.ts";
+import type { Server } from "./cluster.ts";
+import type { CallJudge } from "./judge.ts";
+import type { Message } from "./state.ts";
+
+function shows(s: Server, name: (typeof EXPECTED_VARIABLES)[number]): boolean {
+  return name === "log" ? s.showsLog : s.shown[name] !== undefined;
+}
+
+export function basisOf({ cluster, coverage, seen, failure }: CallJudge): Basis {
+  const active = cluster.servers.filter(({ calls }) => calls > 0);
+  const hasSnapshots = coverage.SendInstallSnapshot + coverage.CompactLog > 0;
+  const notCompared = [
+    ...EXPECTED_VARIABLES.filter((name) => !active.every((s) => shows(s, name))),
+    ...(cluster.commands.unknown > 0 ? ["entries whose commands are not logged"] : []),
+    ...(cluster.header.notCompared ?? []),
+    ...(seen.applied === 0 ? ["applied commands"] : []),
+    ...(seen.applied > 0 && (cluster.hasUnlisted || active.some((s) => hasUnlisted(cluster, s)))
+      ? ["commands that lastApplied passed and no applied list has"]
+      : []),
+    ...(cluster.commands.lacksConfiguration ? ["configurations that only some logs show"] : []),
+    ...(hasSnapshots ? ["the contents of snapshots"] : []),
+    ...(seen.bareReplies > 0 ? ["which request a reply without matchIndex or id answers"] : []),
+  ];
+  return {
+    servers: active.map(({ name }) => name),
+    highestTerm: Math.max(0, ...active.map(({ term }) => term)),
+    leaders: cluster.leaders,
+    committed: Len(cluster.spec.state.committed as Value),
+    restarts: coverage.Restart,
+    notCompared: failure === null ? notCompared : [],
+  };
+}
+
+/** Notes on how an execution was logged. */
+export function noticesOf(
+  name: string,
+  { cluster, counting, failure }: CallJudge,
+): readonly string[] {
+  const { servers, header } = cluster;
+  const about = (some: readonly Server[], text: string) =>
+    some.length === 0 ? [] : [`${name}: ${text}: ${some.map((s) => s.name).join(", ")}`];
+  const silent = servers.filter((s) => s.calls === 0 && header.voters.includes(s.name));
+  return [
+    ...(counting.shift > 0
+      ? [`${name}: its indexes count from 0: they are one more in this report`]
+      : []),
+    ...(counting.shift < 0
+      ? [`${name}: its entry of term 0 is left out: indexes are one less in this report`]
+      : []),
+    ...about(failure === null ? silent : [], "not checked, because they logged no call"),
+    ...about(
+      servers.slice(header.servers.length),
+      "not listed in the header, so they count only once a configuration names them",
+    ),
+  ];
+}
+
+/** An execution must not pass by silence. @throws TraceFormatError */
+export function requireEvidence(
+  file: string,
+  { cluster, calls, seen, failure }: CallJudge,
+  notices: readonly string[],
+): void {
+  const showsState = cluster.servers.some((s) =>
+    EXPECTED_VARIABLES.slice(1).some((name) => shows(s, name)),
+  );
+  if (failure !== null || (calls > 0 && (showsState || seen.messages > 0))) return;
+  const [problem, remedy] =
+    calls === 0
+      ? ["it has no calls", "Log at least one call"]
+      : [
+          "nothing in it can be compared: it has no vote, role, log, commit index or message of Raft",
+          "Use the names of docs/your-own-raft.md",
+        ];
+  throw new TraceFormatError(
+    file,
+    0,
+    new FormFault("", problem, [...notices.slice(0, 1), remedy].join(". ")),
+  );
+}
+
+const HEADER = recordShape(["dialect", "start"]);
+
+/** The steps that were taken, and the one that was refused, for spec/traces/TraceSafeRaft.tla. */
+export function runOf(name: string, { cluster: { spec, servers }, failure }: CallJudge): SafeRun {
+  const taken = (spec.steps ?? []).sort((a, b) => a.time - b.time);
+  const refused =
+    failure?.fault.kind === "notEnabled" ? [{ ...failure.fault.step, sent: null }] : [];
+  const all = [...taken, ...refused];
+  const sentAt = new Map<Message | null, number>(all.map(({ sent }, place) => [sent, place + 1]));
+  const lastUse = new Map(all.map(({ message }, place) => [message, place]));
+  sentAt.delete(null);
+  lastUse.delete(null);
+  return {
+    name,
+    servers: servers.length,
+    header: record(HEADER, [spec.dialect, spec.start]),
+    allowed: taken.length,
+    steps: all.map(({ action, server, args, message, sent }, place) => [
+      action,
+      server,
+      tuple(args),
+      sentAt.get(message) ?? 0,
+      lastUse.get(message) === place,
+      lastUse.has(sent),
+    ]),
+  };
+}

@@ -1,0 +1,119 @@
+/** What a call tried, in the names of Raft.tla's actions and rules. These are counts, not verdicts. */
+import type { TraceAction } from "../../src/trace/format.ts";
+import type { TakenCall } from "./differences.ts";
+import { indexOf, NOBODY } from "./state.ts";
+
+/** The actions of the paper that a call consists of. */
+export function actionsOf({ cluster, call, s, before, kept }: TakenCall): readonly TraceAction[] {
+  const { received, state, sent } = call;
+  const actions: TraceAction[] = call.isRestart ? ["Restart"] : [];
+  if (received !== null && received.type !== "PreVote") actions.push(`Handle${received.type}`);
+  if (s.vote === s.id && s.term > before.term) actions.push("Timeout");
+  if (s.role === "Leader") {
+    if (before.role !== "Leader" || s.term > before.term) actions.push("BecomeLeader");
+    for (let index = kept + 1; index <= s.lastIndex; index++) {
+      const isEmpty = s.termAt(index - 1) !== s.term && cluster.commands.maySkip(s.entryAt(index));
+      if (indexOf(cluster.configurationOf(s, index)) === index) actions.push("ChangeConfiguration");
+      else actions.push(isEmpty ? "AppendNoOp" : "ClientRequest");
+    }
+    if (s.commitIndex > before.commitIndex) actions.push("AdvanceCommitIndex");
+  }
+  for (const { type } of sent) {
+    if (type === "AppendEntriesRequest") actions.push("SendAppendEntries");
+    if (type === "InstallSnapshotRequest") actions.push("SendInstallSnapshot");
+  }
+  if (s.lastApplied > before.lastApplied) actions.push("Apply");
+  const compacted = Math.max(s.shown.snapshotIndex ?? 0, s.snapshotInstalled);
+  if ((state.snapshotIndex ?? 0) > compacted) actions.push("CompactLog");
+  return actions;
+}
+
+type Answers = Record<string, boolean>;
+
+/** Which rules an action of the call met, as `RuleAnswers` of TraceDiagnosis.tla has it for steps. */
+export function answersOf(action: TraceAction, taken: TakenCall): Answers {
+  const { cluster, s, before, call } = taken;
+  switch (action) {
+    case "Timeout":
+      return { TermOfElection: true, IsMajority: cluster.spec.holds("MayElect", s.id) };
+    case "ClientRequest":
+      return { TakesCommands: true, MayApply: s.commitIndex === s.lastIndex };
+    case "SendAppendEntries":
+      return { NextIndexChoices: true };
+    case "AdvanceCommitIndex":
+      return { EntryIsOfThisTerm: true };
+    case "Apply":
+      return { MayApply: true };
+    case "CompactLog":
+      return { MayCompact: call.state.snapshotIndex === s.lastIndex };
+    case "Restart":
+      return {
+        RecoveredCurrentTerm: before.term > 0,
+        RecoveredVotedFor: before.vote !== NOBODY,
+        RecoveredLog: before.lastIndex > 0,
+        RecoveredSnapshotIndex: (s.shown.snapshotIndex ?? 0) > 0,
+      };
+  }
+  if (!action.startsWith("Handle") || call.received === null) return {};
+  const TermIsLarger = call.received.term > before.term;
+  const adopted = {
+    RoleInLargerTerm: before.role !== "Follower",
+    VoteInLargerTerm: before.vote !== NOBODY,
+  };
+  const own = action.endsWith("Request") ? ofRequest(taken) : TermIsLarger ? {} : ofResponse(taken);
+  return { TermIsLarger, ...(TermIsLarger ? adopted : {}), ...own };
+}
+
+function ofRequest({ cluster, call, s, before, request, kept }: TakenCall): Answers {
+  if (request === null) return {};
+  if (request.term < before.term) return { TermIsStale: true };
+  const { index, indexTerm, last } = request;
+  const matches = before.termAt(index) === indexTerm;
+  const answers: Answers = { TermIsStale: false };
+  if (request.type === "Commit") {
+    answers.SnapshotIsNews = index > before.commitIndex;
+    return answers.SnapshotIsNews ? { ...answers, SnapshotMatchesLog: matches } : answers;
+  }
+  if (request.type === "Ask") {
+    answers.VoteIsFree = s.vote === NOBODY || cluster.nameOf(s.vote) === call.received?.from;
+    answers.LogIsUpToDate = cluster.spec.holds("LogIsUpToDate", s.id, request.value);
+    answers.LastTermsDiffer = indexTerm !== s.termAt(s.lastIndex);
+    return answers.LastTermsDiffer
+      ? answers
+      : { ...answers, LogIsAtLeastAsLong: index >= s.lastIndex };
+  }
+  answers.MayBeOverwritten = true;
+  answers.RoleUnderLeader = before.role === "Candidate" && request.term === before.term;
+  answers.PreviousEntryExists = index <= before.lastIndex;
+  if (answers.PreviousEntryExists) answers.PreviousTermMatches = matches;
+  if (!matches) return answers;
+  return {
+    ...answers,
+    EntriesAgree: kept === before.lastIndex,
+    LogBeforeConflict: kept < before.lastIndex,
+    AcknowledgedIndex: last < before.lastIndex,
+    CommitIndexWithin: request.leaderCommit > last,
+    CommitIndexAfter: Math.min(request.leaderCommit, last) < before.commitIndex,
+  };
+}
+
+function ofResponse({ cluster, call: { received }, s, before, request }: TakenCall): Answers {
+  const isOfThisTerm = received?.term === before.term;
+  if (received?.type === "RequestVoteResponse") {
+    if (before.role !== "Candidate") return {};
+    const IsMajority = cluster.spec.holds("MayElect", s.id);
+    return { VoteIsOfThisTerm: isOfThisTerm, VoteIsGranted: request !== null, IsMajority };
+  }
+  if (received === null || s.role !== "Leader") return {};
+  const answers = { ResponseIsOfThisTerm: isOfThisTerm, IsAcknowledgement: request !== null };
+  if (request === null || !isOfThisTerm) return answers;
+  const { index } = request;
+  const waits =
+    index > s.commitIndex && s.termAt(index) !== s.term && cluster.spec.couldCommit(s.id, index);
+  return {
+    ...answers,
+    MatchIndexAfter: index < (before.matches[cluster.server(received.from).id - 1] ?? 0),
+    HoldersOf: cluster.spec.couldCommit(s.id, s.lastIndex),
+    ...(waits ? { EntryIsOfThisTerm: false } : {}),
+  };
+}

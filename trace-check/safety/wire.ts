@@ -1,0 +1,139 @@
+/**
+ * The messages that lines have sent. The network may deliver any of them at any later time, so each
+ * distinct one is kept. A receipt finds its message by one look-up, whatever fields it leaves out.
+ */
+import type { LoggedMessage } from "../handlers/call.ts";
+import type { Message } from "./state.ts";
+
+/** What a logged message is in the spec. */
+export interface Sent {
+  /** Null if it claims nothing. */
+  readonly message: Message | null;
+  /** The committed entry that it names besides. */
+  readonly commit: Message | null;
+}
+
+type Part = string | number | boolean | undefined;
+
+/** The fields that tell the messages of a route apart. The id is last: it may have commas. */
+function partsOf(m: LoggedMessage): readonly Part[] {
+  switch (m.type) {
+    case "AppendEntriesRequest":
+      return [m.prevLogIndex, m.prevLogTerm, m.entries?.length, m.leaderCommit, m.id];
+    case "AppendEntriesResponse":
+      return [m.success, m.matchIndex, m.commit, m.commitTerm, m.id];
+    case "InstallSnapshotRequest":
+      return [m.lastIncludedIndex, m.lastIncludedTerm, m.done, m.id];
+    default:
+      return [m.voteGranted, m.lastLogIndex, m.lastLogTerm, m.commit, m.commitTerm, m.id];
+  }
+}
+
+/** Whether two logged messages agree in the fields that both have. Entries are only counted. */
+export function isSameMessage(a: LoggedMessage, b: LoggedMessage): boolean {
+  if (a.type !== b.type || a.from !== b.from || a.to !== b.to || a.term !== b.term) return false;
+  const others = partsOf(b);
+  return partsOf(a).every((part, place) => part === undefined || (others[place] ?? part) === part);
+}
+
+/** A bit for each field that is there. */
+function maskOf(parts: readonly Part[]): number {
+  let mask = 0;
+  for (let place = 0; place < parts.length; place++)
+    if (parts[place] !== undefined) mask |= 1 << place;
+  return mask;
+}
+
+function keyOf(parts: readonly Part[], mask: number): string {
+  return parts.map((part, place) => (mask & (1 << place) ? part : undefined)).join();
+}
+
+function reachOf(sent: Sent | undefined): number {
+  return sent === undefined ? -2 : (sent.message?.last ?? -1);
+}
+
+/** Of messages that look the same, the receiver is credited with the one that reaches furthest. */
+function put(table: Map<string, Sent>, key: string, sent: Sent): void {
+  const known = table.get(key);
+  if (known === undefined || reachOf(sent) >= reachOf(known)) table.set(key, sent);
+}
+
+/** The messages of one type and term from one server to another. */
+export class Route {
+  /** By the fields that the sender logged, and then by those of them that a receiver logged too. */
+  readonly #tables = new Map<number, Map<number, Map<string, Sent>>>();
+  /** The acknowledgements that were logged without their index, by that index. */
+  bare: Map<number, Message> | undefined;
+  /** A message that the spec has sent, whether or not a line shows it. */
+  ready: Message | undefined;
+
+  add(logged: LoggedMessage, sent: Sent): void {
+    const parts = partsOf(logged);
+    const mask = maskOf(parts);
+    if (!this.#tables.has(mask)) this.#tables.set(mask, new Map([[mask, new Map()]]));
+    this.#tables.get(mask)?.forEach((table, shared) => {
+      put(table, shared === mask ? parts.join() : keyOf(parts, shared), sent);
+    });
+  }
+
+  get isEmpty(): boolean {
+    return this.#tables.size === 0;
+  }
+
+  /** A message that was logged with exactly these fields. */
+  exactly(logged: LoggedMessage): Sent | undefined {
+    const parts = partsOf(logged);
+    const mask = maskOf(parts);
+    return this.#tables.get(mask)?.get(mask)?.get(parts.join());
+  }
+
+  /** The messages that were logged with other fields, and agree in those that both have. */
+  alike(logged: LoggedMessage): readonly Sent[] {
+    const parts = partsOf(logged);
+    const found: Sent[] = [];
+    for (const [mask, tables] of this.#tables) {
+      const shared = mask & maskOf(parts);
+      if (!tables.has(shared)) {
+        const table = new Map<string, Sent>();
+        for (const [key, sent] of tables.get(mask) ?? []) {
+          const own = key.split(",");
+          const id = own.splice(parts.length - 1).join();
+          put(table, keyOf([...own, id], shared), sent);
+        }
+        tables.set(shared, table);
+      }
+      const sent = tables.get(shared)?.get(keyOf(parts, shared));
+      if (sent !== undefined) found.push(sent);
+    }
+    return found.sort((a, b) => reachOf(b) - reachOf(a));
+  }
+
+  *messages(): Generator<Message> {
+    for (const [mask, tables] of this.#tables) {
+      for (const { message } of tables.get(mask)?.values() ?? [])
+        if (message !== null) yield message;
+    }
+  }
+}
+
+/** What was sent to one server. */
+export class Inbox {
+  readonly #terms = new Map<number, Map<string, Route[]>>();
+
+  route(type: LoggedMessage["type"], from: number, term: number): Route {
+    const types = this.#terms.get(term) ?? new Map<string, Route[]>();
+    if (types.size === 0) this.#terms.set(term, types);
+    const routes = types.get(type) ?? [];
+    if (routes.length === 0) types.set(type, routes);
+    routes[from] ??= new Route();
+    return routes[from];
+  }
+
+  /** All messages of some terms. */
+  *between(first: number, last: number): Generator<Message> {
+    for (const [term, types] of this.#terms) {
+      if (term < first || term > last) continue;
+      for (const route of [...types.values()].flat()) yield* route.messages();
+    }
+  }
+}
