@@ -10,6 +10,7 @@ import {
 import { checkBenchmark } from "../bench/check.ts";
 import { clusterBenchmark } from "../bench/cluster.ts";
 import { coreBenchmark } from "../bench/core.ts";
+import { execBenchmark } from "../bench/exec.ts";
 import { exploreBenchmark } from "../bench/explore.ts";
 import { failoverBenchmark } from "../bench/failover.ts";
 import { hourBenchmark } from "../bench/hour.ts";
@@ -37,6 +38,7 @@ const BENCHMARKS: readonly Benchmark[] = [
   hourBenchmark,
   membersBenchmark,
   failoverBenchmark,
+  execBenchmark,
 ];
 
 const DEFAULT_RUNS = 5;

@@ -19,7 +19,7 @@ export const COMMANDS: readonly ListedCommand[] = [
   },
   {
     name: "fuzz",
-    summary: "Run the implementation under random faults.",
+    summary: "Run our Raft or yours under random faults.",
     load: async () => (await import("./fuzz/fuzz.ts")).fuzzCommand,
   },
   {
@@ -41,6 +41,11 @@ export const COMMANDS: readonly ListedCommand[] = [
     name: "explore",
     summary: "Show Raft step by step in the browser.",
     load: async () => (await import("./explore/explore.ts")).exploreCommand,
+  },
+  {
+    name: "lab",
+    summary: "Write Raft yourself: a skeleton, and tests in stages.",
+    load: async () => (await import("./lab.ts")).labCommand,
   },
   {
     name: "serve",

@@ -21,6 +21,8 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   "src/whole-servers": ["src/state-machine", "src/node", "src/sim", "src/history"],
   "src/cluster": ["src/core", "src/state-machine", "src/node", "src/sim", "src/history"],
   "trace-check": ["src/trace", "src/engine", "src/setup"],
+  "src/adapter": ["src/sim", "src/trace", "src/setup", "trace-check"],
+  "src/lab": ["src/adapter", "src/sim", "src/trace"],
   "src/model-check": ["src/setup", "src/compiler", "src/engine"],
   "src/prover": ["src/setup", "src/compiler", "src/engine"],
   "src/replay": ["src/core", "src/trace", "src/engine"],

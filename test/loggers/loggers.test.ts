@@ -15,7 +15,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { lockstepAgain } from "../cli/program.ts";
-import { isLong } from "../nightly.ts";
+import { nightly } from "../nightly.ts";
 
 const HERE = import.meta.dirname;
 const LOGGERS = resolve(HERE, "../../loggers");
@@ -135,15 +135,16 @@ describe.each(Object.entries(LANGUAGES))("the logger for %s", (name, { isHere, t
 /** The commands that run the cases of a language, and how many traces they write. */
 const CASES: readonly (readonly [string, number, ...string[]])[] = [
   ["python", 9, "python3 cases.py"],
-  ["javascript", 6, "node cases.mjs"],
+  ["javascript", 7, "node cases.mjs"],
   ["go", 9, "go run -trimpath cases.go"],
   ["java", 7, "javac Cases.java RaftTrace.java", "java Cases"],
   ["rust", 1, "rustc --edition 2021 cases.rs", "./cases"],
 ];
 
 describe.for(CASES)("ordinary values in %s", ([name, count, ...commands]) => {
-  const runs = LANGUAGES[name]?.isHere && (isLong || commands.length === 1);
-  test.runIf(runs)("are written whole, or refused", async () => {
+  const runs = LANGUAGES[name]?.isHere;
+  const define = !runs ? test.skip : commands.length === 1 ? test : nightly;
+  define("are written whole, or refused", async () => {
     const home = join(folder, `cases-${name}`);
     for (const source of [join(HERE, "cases"), LOGGERS]) cpSync(source, home, { recursive: true });
     cpSync(join(LOGGERS, "rafttrace.go"), join(home, "rafttrace", "rafttrace.go"));

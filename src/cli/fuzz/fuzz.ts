@@ -38,6 +38,7 @@ import { jsonText, styled, verdictWord } from "../io.ts";
 import { cannotWrite, outFolder } from "../out-folder.ts";
 import { byNumber, counted } from "../progress.ts";
 import { quoted } from "../quoted.ts";
+import { fuzzAdapter } from "./exec.ts";
 import { type ReplayedFailure, replayAndWrite, reportFailure } from "./failure.ts";
 import { FAILURE_FOLDER, type FuzzOptions, parseOptions, replayBySeed } from "./options.ts";
 import { campaignJson, campaignText, failureJson, failureText } from "./report.ts";
@@ -54,6 +55,7 @@ A failure is shrunk to the few moves that it takes. The same seed gives the same
 
 Usage: lockstep fuzz [OPTIONS]
        lockstep fuzz --forget RULE [OPTIONS]
+       lockstep fuzz --exec COMMAND [OPTIONS]
        lockstep fuzz --replay FILE
        lockstep fuzz --list-rules
 
@@ -63,6 +65,7 @@ Options:
   --engine E         what compares the steps with the spec: compiled (the default: during the run,
                      which ends at the first wrong step), tlc (after the run), or both
   --servers 3,5      sizes of clusters to choose from, each of 1 to 7 (all of them)
+  --whole-servers    run whole servers, with their files, connections and an operator
   --forget RULE      remove a rule of the spec from the servers, and see whether that is caught
   --list-rules       list the rules that can be removed
   --replay FILE      run the schedule of a failure again
@@ -72,14 +75,21 @@ Options:
                      runs, then a sample of 1000)
   --json             one JSON document on standard output
 
+For your own Raft, in any language (docs/fuzzing.md):
+  --exec COMMAND     run the Raft behind this adapter, by default with 3 to 5 servers
+  --strict           a safe difference from the paper fails too
+  --timeout T        seconds that an answer may take (5; six times as many for the first)
+  --open             play a failure in the browser
+
 Examples:
   lockstep fuzz
+  lockstep fuzz --exec "python3 adapter.py"
   lockstep fuzz --runs 10000 --servers 3,5 --seed 42
   lockstep fuzz --forget LogIsUpToDate
   lockstep fuzz --replay ${FAILURE_FOLDER}/failure-seed-3.schedule.json
 
 Exit codes: 0 nothing wrong was found, also with --forget; 1 something wrong was found, also with
---forget; 2 a wrong option or file; 3 TLC was asked for and there is no Java, or a history is too
+--forget; 2 bad usage or input; 3 TLC was asked for and there is no Java, or a history is too
 large to check for linearizability (--json: "verdict": "undecided").
 `;
 
@@ -88,6 +98,14 @@ export const fuzzCommand: Command = {
   help: HELP,
   run: async (args, io) => {
     const options = parseOptions(args);
+    if (options.exec !== null) {
+      const schedule = options.replay === null ? null : await readSchedule(options.replay);
+      return await fuzzAdapter(options.exec, options, schedule, io);
+    }
+    if (options.runsWholeServers) {
+      const { fuzzWholeServers } = await import("./whole-servers.ts");
+      return await fuzzWholeServers(options, io);
+    }
     if (options.listsRules) return await listRules(options, io);
     if (options.replay !== null) return await replay(options, options.replay, io);
     return await fuzz(options, io);
@@ -103,6 +121,9 @@ async function listRules(options: FuzzOptions, io: CommandIo): Promise<ExitCode>
 /** Runs a schedule from its file. */
 async function replay(options: FuzzOptions, file: string, io: CommandIo): Promise<ExitCode> {
   const schedule = await readSchedule(file);
+  if (schedule.adapter !== undefined) {
+    throw badInput(`${file} is a schedule of another Raft: add --exec with its command.`);
+  }
   const engine = await findEngine(options, io);
   const places = {
     folder: options.out ?? FAILURE_FOLDER,
@@ -138,7 +159,8 @@ function madeText(made: number, all: number): string {
     : `${made} of ${all} moves could be made`;
 }
 
-async function readSchedule(file: string) {
+/** @throws CommandError for a file that is not a schedule */
+export async function readSchedule(file: string) {
   try {
     return parseSchedule(await textOf(file));
   } catch (error) {

@@ -1,5 +1,6 @@
 /** The options of `lockstep fuzz`. */
 
+import { ADAPTER_SIZES } from "../../adapter/campaign.ts";
 import { MAX_SERVERS } from "../../sim/cluster.ts";
 import { forgetRule, RULE_NAMES } from "../../sim/forgotten-rules.ts";
 import { suggestion } from "../../trace/suggest.ts";
@@ -29,6 +30,11 @@ export function parseOptions(args: readonly string[]) {
     out: { type: "string" },
     forget: { type: "string" },
     replay: { type: "string" },
+    "whole-servers": { type: "boolean", default: false },
+    exec: { type: "string" },
+    timeout: { type: "string" },
+    strict: { type: "boolean", default: false },
+    open: { type: "boolean", default: false },
     "check-every": { type: "string" },
     "list-rules": { type: "boolean", default: false },
   });
@@ -36,6 +42,14 @@ export function parseOptions(args: readonly string[]) {
   const [passedOver] = given(values, ["runs", "seed", "servers", "forget", "check-every"]);
   if (values.replay !== undefined && passedOver !== undefined) {
     throw badInput(`--replay takes everything from its schedule: leave --${passedOver} out.`);
+  }
+  checkExec(values);
+  const [ofCore] =
+    values.engine === "compiled"
+      ? given(values, ["forget", "replay", "check-every", "list-rules"])
+      : ["engine"];
+  if (values["whole-servers"] && ofCore !== undefined) {
+    throw badInput(`--whole-servers does not take --${ofCore}: leave one of them out.`);
   }
   const forgotten = parseRule(values.forget);
   const defaultRuns = forgotten === null ? DEFAULT_RUNS : DEFAULT_RUNS_FORGETFUL;
@@ -48,7 +62,13 @@ export function parseOptions(args: readonly string[]) {
     runs,
     seed: integerOption("--seed", values.seed, 0, LARGEST_SEED - runs) ?? 1,
     /** Sizes of clusters to draw from. */
-    sizes: parseSizes(values.servers),
+    sizes:
+      parseSizes(values.servers) ?? (values.exec === undefined ? DEFAULT_SIZES : ADAPTER_SIZES),
+    /** The command of another Raft's adapter; null for our own. */
+    exec: values.exec ?? null,
+    seconds: answerSeconds(values.timeout),
+    isStrict: values.strict,
+    opens: values.open,
     /** Where traces go; null: only a failure is written, to FAILURE_FOLDER. */
     out: values.out ?? null,
     /** The rule that the servers forget; null for none. */
@@ -59,12 +79,35 @@ export function parseOptions(args: readonly string[]) {
     checkEvery:
       integerOption("--check-every", values["check-every"], 1, LARGEST_SEED) ?? everyHowMany,
     listsRules: values["list-rules"],
+    runsWholeServers: values["whole-servers"],
     isJson: values.json,
   };
 }
 
-function parseSizes(text: string | undefined): readonly number[] {
-  if (text === undefined) return DEFAULT_SIZES;
+/** How long an adapter may take for an answer. */
+export function answerSeconds(text: string | undefined): number {
+  return integerOption("--timeout", text, 1, 86_400) ?? 5;
+}
+
+function checkExec(values: Readonly<Record<string, unknown>>): void {
+  if (values.exec === undefined) {
+    const [option] = given(values, ["timeout", "strict", "open"]);
+    if (option !== undefined) throw badInput(`--${option} needs --exec.`);
+    return;
+  }
+  if (values.exec === "")
+    throw badInput("--exec is empty: give the command that starts your adapter.");
+  const [option] = given(values, ["forget", "check-every", "list-rules", "whole-servers"]);
+  if (option !== undefined)
+    throw badInput(`--${option} is for Lockstep's own Raft: leave it out with --exec.`);
+  if (values.engine === "compiled") return;
+  throw badInput(
+    "--exec uses the compiled engine. For TLC, write the traces with --out and run lockstep check.",
+  );
+}
+
+function parseSizes(text: string | undefined): readonly number[] | null {
+  if (text === undefined) return null;
   return text.split(",").flatMap((size) => integerOption("--servers", size, 1, MAX_SERVERS) ?? []);
 }
 

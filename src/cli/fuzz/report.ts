@@ -41,7 +41,7 @@ function undecidedText(undecided: readonly UndecidedHistory[]): string {
 }
 
 /** Several to a line, under a title. */
-function wrap(title: string, items: readonly string[]): readonly string[] {
+export function wrap(title: string, items: readonly string[]): readonly string[] {
   const lines: string[] = [];
   for (let at = 0; at < items.length; at += 5) {
     lines.push(`${at === 0 ? title.padEnd(7) : "       "}  ${items.slice(at, at + 5).join(", ")}`);

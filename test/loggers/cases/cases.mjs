@@ -30,6 +30,7 @@ function replicate(name, sent, stored) {
 }
 const entry = (command) => ({ term: 1, command });
 replicate("corrupt-string", entry("x"), entry("y"));
+replicate("corrupt-payload", { term: 1, payload: "x" }, { term: 1, payload: "y" });
 replicate("corrupt-bigint", entry(2n ** 60n), entry(2n ** 60n + 1n));
 replicate("same-bytes", entry(Buffer.from("x")), structuredClone(entry(Buffer.from("x"))));
 class Server {

@@ -1,0 +1,139 @@
+/** The state, messages and helpers that your Raft builds on. You need not change this file. */
+
+export interface Entry {
+  term: number;
+  command: string | null;
+}
+
+export interface RequestVoteRequest {
+  type: "RequestVoteRequest";
+  term: number;
+  lastLogIndex: number;
+  lastLogTerm: number;
+}
+
+export interface RequestVoteResponse {
+  type: "RequestVoteResponse";
+  term: number;
+  voteGranted: boolean;
+}
+
+export interface AppendEntriesRequest {
+  type: "AppendEntriesRequest";
+  term: number;
+  prevLogIndex: number;
+  prevLogTerm: number;
+  entries: Entry[];
+  leaderCommit: number;
+}
+
+export interface AppendEntriesResponse {
+  type: "AppendEntriesResponse";
+  term: number;
+  success: boolean;
+  /**
+   * The paper's caller knows which request a response belongs to. Here the response must say it.
+   * On success: the last index that the request covered. On refusal: any hint that you like.
+   */
+  matchIndex: number;
+}
+
+export interface InstallSnapshotRequest {
+  type: "InstallSnapshotRequest";
+  term: number;
+  lastIncludedIndex: number;
+  lastIncludedTerm: number;
+  data: string;
+}
+
+export type Message =
+  | RequestVoteRequest
+  | RequestVoteResponse
+  | AppendEntriesRequest
+  | AppendEntriesResponse
+  | InstallSnapshotRequest;
+
+/** What one call did, for the adapter. */
+export class Effects {
+  sent: object[] = [];
+  applied: Entry[] = [];
+  timerReset = false;
+  disk: string | null = null;
+}
+
+export class Node<Disk> {
+  readonly id: string;
+  readonly peers: string[];
+  role: "Follower" | "Candidate" | "Leader" = "Follower";
+  currentTerm = 0;
+  votedFor: string | null = null;
+  /** The entries after the snapshot. The first entry of all has index 1. */
+  log: Entry[] = [];
+  commitIndex = 0;
+  lastApplied = 0;
+  /** Of a candidate. */
+  votesGranted = new Set<string>();
+  /** Of a leader, by peer. */
+  nextIndex: Record<string, number> = {};
+  matchIndex: Record<string, number> = {};
+  snapshotIndex = 0;
+  snapshotTerm = 0;
+  snapshotData = "";
+  /** The state machine: all applied commands in one string. */
+  machine = "";
+  effects = new Effects();
+
+  constructor(id: string, servers: string[]) {
+    this.id = id;
+    this.peers = servers.filter((each) => each !== id);
+  }
+
+  lastIndex(): number {
+    return this.snapshotIndex + this.log.length;
+  }
+
+  /** The term of an entry, also of the last one in the snapshot. It is 0 for index 0. */
+  termAt(index: number): number {
+    return index === this.snapshotIndex ? this.snapshotTerm : this.entryAt(index).term;
+  }
+
+  entryAt(index: number): Entry {
+    return this.log[this.#place(index, this.lastIndex())];
+  }
+
+  entriesFrom(index: number): Entry[] {
+    return this.log.slice(this.#place(index, this.lastIndex() + 1));
+  }
+
+  /** Removes this entry and all after it. */
+  truncateFrom(index: number): void {
+    this.log.length = this.#place(index, this.lastIndex() + 1);
+  }
+
+  /** The message leaves after the handler. It may be lost, repeated or delayed. */
+  send(to: string, message: Message): void {
+    this.effects.sent.push({ ...message, from: this.id, to });
+  }
+
+  resetElectionTimer(): void {
+    this.effects.timerReset = true;
+  }
+
+  /** Gives an entry to the state machine. You raise lastApplied. */
+  apply(entry: Entry): void {
+    this.effects.applied.push(entry);
+    this.machine += entry.command ?? "";
+  }
+
+  /** Replaces what the disk holds. It is stored as JSON. */
+  save(disk: Disk): void {
+    this.effects.disk = JSON.stringify(disk);
+  }
+
+  #place(index: number, last: number): number {
+    if (index > this.snapshotIndex && index <= last) return index - this.snapshotIndex - 1;
+    throw new RangeError(
+      `no entry ${index}: the log has ${this.snapshotIndex + 1} to ${this.lastIndex()}`,
+    );
+  }
+}

@@ -1,0 +1,158 @@
+/** An adapter in a process of its own. */
+import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from "node:child_process";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { type Adapter, AdapterError, excerpt } from "./protocol.ts";
+
+const MAX_LINE = 16 * 1024 * 1024;
+const KEPT_OUTPUT = 8000;
+const KEPT_LINES = 50;
+const IS_WINDOWS = process.platform === "win32";
+
+export interface ChildOptions {
+  /** For the system's shell. */
+  readonly command: string;
+  readonly cwd?: string;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  /** How long an answer may take. */
+  readonly seconds: number;
+  /** The same for the first answer, which may wait for a compiler. By default six times as long. */
+  readonly startSeconds?: number;
+}
+
+/** Starts the command at the first call, and again after it has ended. `close` ends its descendants too. */
+export class ChildAdapter implements Adapter {
+  readonly #options: ChildOptions;
+  #child: ChildProcessWithoutNullStreams | null = null;
+  #timer: NodeJS.Timeout | undefined;
+  #waiting: { resolve(line: string): void; reject(error: AdapterError): void } | null = null;
+  /** What went wrong between two calls. */
+  #fault: AdapterError | null = null;
+  #hasAnswered = false;
+  #partial = "";
+  #output = "";
+
+  constructor(options: ChildOptions) {
+    this.#options = options;
+  }
+
+  call(request: string): Promise<string> {
+    return new Promise((resolve, reject) => {
+      const fault = this.#fault;
+      this.#fault = null;
+      if (fault !== null) return reject(fault);
+      this.#child ??= this.#start();
+      this.#waiting = { resolve, reject };
+      this.#timer?.refresh();
+      this.#child.stdin.write(`${request}\n`);
+    });
+  }
+
+  async takeOutput(): Promise<string> {
+    // Standard error is another pipe. The event loop reads it within one full turn.
+    await nextTurn();
+    await nextTurn();
+    const lines = excerpt(this.#output, KEPT_OUTPUT).trimEnd().split("\n");
+    this.#output = "";
+    return lines.slice(-KEPT_LINES).join("\n");
+  }
+
+  readonly close = (): void => {
+    const child = this.#child;
+    this.#child = null;
+    clearTimeout(this.#timer);
+    process.off("exit", this.close);
+    if (child === null) return;
+    killTree(child.pid);
+    for (const stream of child.stdio) stream?.destroy();
+  };
+
+  #start(): ChildProcessWithoutNullStreams {
+    const { command, cwd, env, seconds, startSeconds = 6 * seconds } = this.#options;
+    // In a process group of its own, so that one signal ends all that the shell has started.
+    const child = spawn(command, { shell: true, detached: !IS_WINDOWS, cwd, env: { ...env } });
+    process.on("exit", this.close);
+    this.#hasAnswered = false;
+    this.#partial = "";
+    this.#watch(startSeconds);
+    child.stdout.setEncoding("utf8").on("data", (text: string) => this.#read(text));
+    child.stderr.setEncoding("utf8").on("data", (text: string) => {
+      this.#output = (this.#output + text).slice(-KEPT_OUTPUT);
+    });
+    // A broken pipe is reported as the exit that caused it.
+    child.stdin.on("error", () => {});
+    child.on("error", ({ message }) => this.#fail(`The adapter cannot be started: ${message}.`));
+    // A descendant could hold the pipes open.
+    child.on("exit", () => child === this.#child && killTree(child.pid));
+    child.on("close", (code, signal) => {
+      if (child !== this.#child) return;
+      const how = signal === null ? `with exit code ${code}` : `by ${signal}`;
+      if (this.#hasAnswered) this.#fail(`the adapter ended ${how}`, "NeverExits");
+      else
+        this.#fail(
+          `The adapter ended ${how} before its first answer. Check the command: ${command}`,
+        );
+    });
+    return child;
+  }
+
+  #watch(seconds: number): void {
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => {
+      if (this.#waiting === null) return;
+      const late = `gave no answer within ${seconds} s`;
+      if (this.#partial !== "")
+        this.#fail(
+          `The adapter ${late}. End this line with a newline, and flush it: ${excerpt(this.#partial)}`,
+        );
+      else if (this.#hasAnswered)
+        this.#fail(
+          `the adapter ${late}. Look for an endless loop or a deadlock, or raise --timeout`,
+          "NeverHangs",
+        );
+      else
+        this.#fail(
+          `The adapter ${late}. Read one line at a time, and flush standard output after each answer. If it starts slowly, raise --timeout.`,
+        );
+    }, 1000 * seconds);
+  }
+
+  #read(text: string): void {
+    const pieces = text.split("\n");
+    pieces[0] = this.#partial + pieces[0];
+    this.#partial = pieces.pop() ?? "";
+    const lines = pieces.map((line) => line.trim()).filter((line) => line !== "");
+    const [line] = lines;
+    const waiting = this.#waiting;
+    if (this.#partial.length > MAX_LINE) {
+      this.#fail(`The adapter wrote more than 16 MiB without a newline: ${excerpt(this.#partial)}`);
+    } else if (lines.length > (waiting === null ? 0 : 1)) {
+      const other = lines.find((each) => !each.startsWith('{"')) ?? lines.at(-1) ?? "";
+      this.#fail(
+        `The adapter wrote more than one line for a request: ${excerpt(other)}\nPrint all other text to standard error.`,
+      );
+    } else if (line !== undefined) {
+      if (!this.#hasAnswered) this.#watch(this.#options.seconds);
+      this.#hasAnswered = true;
+      this.#waiting = null;
+      waiting?.resolve(line);
+    }
+  }
+
+  #fail(message: string, property: AdapterError["property"] = null): void {
+    const error = new AdapterError(message, property);
+    if (this.#waiting === null) this.#fault = error;
+    else this.#waiting.reject(error);
+    this.#waiting = null;
+    this.close();
+  }
+}
+
+function killTree(pid: number | undefined): void {
+  if (pid === undefined) return;
+  try {
+    if (IS_WINDOWS) spawnSync("taskkill", ["/pid", String(pid), "/t", "/f"]);
+    else process.kill(-pid, "SIGKILL");
+  } catch {
+    // All of them have ended already.
+  }
+}

@@ -1,0 +1,94 @@
+/** The simulator for a Raft in the same process. */
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { MAX_SERVERS } from "../sim/cluster.ts";
+import { parseSchedule } from "../sim/schedule-file.ts";
+import {
+  ADAPTER_SIZES,
+  type FuzzReport,
+  meet,
+  replayReport,
+  runAdapterCampaign,
+} from "./campaign.ts";
+import { type Adapter, type AdapterAnswer, AdapterError, type AdapterRequest } from "./protocol.ts";
+import { adapterDials } from "./run.ts";
+import { storyText } from "./story.ts";
+
+/** The options of `fuzzRaft`. */
+export interface FuzzRaftOptions {
+  /** 200 by default. */
+  readonly runs?: number;
+  /** Of the first run; 1 by default. */
+  readonly seed?: number;
+  /** Sizes of clusters to choose from; 3 to 5 by default. */
+  readonly servers?: readonly number[];
+  /** Whether a safe difference from the paper fails too. */
+  readonly strict?: boolean;
+  /** The `schedule` of a failure, to make only its moves. */
+  readonly replay?: string;
+}
+
+/**
+ * Runs a Raft under random faults, like `lockstep fuzz --exec`. Requests and answers are copied as JSON.
+ * It rejects if a run fails: the message is the story, and `cause` is the report.
+ */
+export async function fuzzRaft<Message = unknown, Disk = unknown>(
+  answer: (request: AdapterRequest<Message, Disk>) => AdapterAnswer | Promise<AdapterAnswer>,
+  options: FuzzRaftOptions = {},
+): Promise<FuzzReport> {
+  const { runs = 200, seed = 1, servers = ADAPTER_SIZES, strict, replay } = options;
+  if (typeof answer !== "function")
+    throw new TypeError("fuzzRaft needs a function from a request to its answer.");
+  checkRange("runs", [runs], 1, 100_000_000);
+  checkRange("seed", [seed], 0, 2 ** 31 - 1 - runs);
+  checkRange("servers", servers, 1, MAX_SERVERS);
+  const subject = await meet(adapterOf(answer), strict ? "strict" : "safety");
+  const report =
+    replay === undefined
+      ? await runAdapterCampaign(subject, {
+          runs,
+          seed,
+          dialsOf: adapterDials(servers, subject.offers),
+        })
+      : await replayReport(subject, parseSchedule(replay));
+  const [story] = report.failures;
+  if (story === undefined) return report;
+  const again = JSON.stringify({ ...options, seed: seed + report.runs - 1, runs: 1 });
+  const repeat = replay === undefined ? `\nRepeat it with the options ${again}.` : "";
+  throw new Error(storyText(story) + repeat, { cause: report });
+}
+
+function checkRange(name: string, values: readonly number[], least: number, most: number): void {
+  const fits = (value: number) => Number.isInteger(value) && value >= least && value <= most;
+  if (Array.isArray(values) && values.length > 0 && values.every(fits)) return;
+  const what = name === "servers" ? "a list of whole numbers" : "a whole number";
+  throw new RangeError(`${name}: expected ${what} from ${least} to ${most}.`);
+}
+
+function adapterOf<Request>(answer: (request: Request) => unknown): Adapter {
+  let calls = 0;
+  return {
+    takeOutput: async () => "",
+    call: async (request) => {
+      // Promises alone would starve the timers of the test runner.
+      if (++calls % 1000 === 0) await nextTurn();
+      let result: unknown;
+      try {
+        result = await answer(JSON.parse(request));
+      } catch (error) {
+        result = {
+          error: (error instanceof Error && error.stack?.split("\n", 4).join("\n")) || `"${error}"`,
+        };
+      }
+      try {
+        return JSON.stringify(result, withCollections) ?? "undefined";
+      } catch (error) {
+        throw new AdapterError(`The answer cannot be written as JSON: ${error}`);
+      }
+    },
+  };
+}
+
+function withCollections(_key: string, value: unknown): unknown {
+  if (value instanceof Map) return Object.fromEntries(value);
+  return value instanceof Set ? [...value] : value;
+}

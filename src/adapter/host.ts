@@ -1,0 +1,43 @@
+import type { DrivenHost } from "../sim/driven-world.ts";
+import { NEW_SERVER, type Summary } from "./answer.ts";
+
+/** What the simulator keeps of one server of an adapter. */
+export class AdapterHost implements DrivenHost {
+  readonly id: string;
+  readonly place: number;
+  // An adapter persists and applies within each call.
+  readonly pending = [];
+  readonly isBehind = false;
+  isUp = true;
+  state: Summary = NEW_SERVER;
+  disk: unknown = null;
+  /** The voters that it was last asked for. */
+  voters: readonly string[];
+  /** The applied index at which it was last asked for a snapshot. */
+  snapshotAskedAt = 0;
+  /** Clients that this leader answers once it commits their index. */
+  waiting: readonly { readonly client: number; readonly index: number }[] = [];
+
+  constructor(id: string, place: number, voters: readonly string[]) {
+    this.id = id;
+    this.place = place;
+    this.voters = voters;
+  }
+
+  get server(): DrivenHost["server"] {
+    const { role, snapshotIndex } = this.state;
+    return this.isUp ? { role, snapshotIndex, configuration: this } : null;
+  }
+
+  get leads(): boolean {
+    return this.isUp && this.state.role === "Leader";
+  }
+
+  get applied(): number {
+    return this.state.lastApplied ?? this.state.commitIndex;
+  }
+
+  get executed(): number {
+    return this.applied;
+  }
+}

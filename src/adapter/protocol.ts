@@ -1,0 +1,86 @@
+/** What the simulator and an adapter say to each other. docs/fuzzing.md describes it. */
+
+/** What the simulator asks of one server. */
+export type AdapterRequest<Message = unknown, Disk = unknown> = { readonly server: string } & (
+  | {
+      readonly do: "start";
+      readonly servers: readonly string[];
+      /** The last `disk` that this server gave in this run, or null. */
+      readonly disk: Disk | null;
+      readonly voters?: readonly string[];
+      readonly seed?: number;
+    }
+  | { readonly do: "timeout" | "heartbeat" | "snapshot" }
+  | { readonly do: "receive"; readonly message: Message }
+  | { readonly do: "propose"; readonly command: string }
+  | {
+      readonly do: "change";
+      readonly voters: readonly string[];
+      readonly learners: readonly string[];
+    }
+  | { readonly do: "handover"; readonly to: string }
+);
+
+/** What an adapter can do besides the five basic requests. */
+export interface AdapterOffers {
+  readonly snapshots?: boolean;
+  /** When a change of the members takes effect. */
+  readonly members?: "append" | "apply";
+  readonly handover?: boolean;
+  readonly seed?: boolean;
+}
+
+/** What one server did: a line of a handler trace, and what the simulator needs besides. */
+export interface AdapterAnswer {
+  readonly state?: object;
+  readonly sent?: readonly object[];
+  readonly applied?: readonly unknown[];
+  readonly disk?: unknown;
+  readonly machine?: unknown;
+  readonly timerReset?: boolean;
+  readonly error?: string;
+  readonly offers?: AdapterOffers;
+}
+
+/** A process or a function that holds the servers. */
+export interface Adapter {
+  /** Sends one line of JSON, and gives the line of the answer. Rejects with an AdapterError. */
+  call(request: string): Promise<string>;
+  /** What it printed since the last time. */
+  takeOutput(): Promise<string>;
+}
+
+/** The adapter does not keep the protocol, or has stopped answering. */
+export class AdapterError extends Error {
+  /** The property that the Raft violates by this. Null where only the adapter is wrong. */
+  readonly property: "NeverExits" | "NeverHangs" | null;
+
+  constructor(message: string, property: AdapterError["property"] = null) {
+    super(message);
+    this.name = "AdapterError";
+    this.property = property;
+  }
+}
+
+/** The reverse of `parseJson`, which keeps a large integer exact as a marked string. */
+export function writeExactly(value: unknown): string {
+  return JSON.stringify(value).replace(/"\\u0000(-?\d{16,})"/g, "$1");
+}
+
+/** The start of a text of the adapter, without characters that control a terminal. */
+export function excerpt(text: string, length = 300): string {
+  const start = text.length > length ? `${text.slice(0, length)}…` : text;
+  return start.replace(/[^\P{Cc}\n\t]/gu, "");
+}
+
+/** The error with the request that caused it, and with the adapter's last output. */
+export async function withContext(
+  error: AdapterError,
+  adapter: Adapter,
+  request: string,
+  where: string,
+): Promise<AdapterError> {
+  const output = await adapter.takeOutput();
+  const last = output === "" ? "" : `\nIts last output:\n${output.replace(/^/gm, "  | ")}`;
+  return new AdapterError(`${error.message}\nThe request, at ${where}: ${excerpt(request)}${last}`);
+}

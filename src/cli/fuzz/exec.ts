@@ -1,0 +1,142 @@
+/** `lockstep fuzz --exec`: another Raft under random faults. */
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { type FuzzReport, meet, replayReport, runAdapterCampaign } from "../../adapter/campaign.ts";
+import { ChildAdapter, type ChildOptions } from "../../adapter/child.ts";
+import { AdapterError } from "../../adapter/protocol.ts";
+import { adapterDials } from "../../adapter/run.ts";
+import { type Story, storyText } from "../../adapter/story.ts";
+import { storyPage } from "../../adapter/story-page.ts";
+import type { AdapterWorld, Subject } from "../../adapter/world.ts";
+import type { Schedule } from "../../sim/schedule.ts";
+import { openAddress, placeToOpen } from "../check/open.ts";
+import { badInput, type CommandIo, EXIT, type ExitCode } from "../command.ts";
+import { jsonText, verdictWord } from "../io.ts";
+import { outFolder, writeOut } from "../out-folder.ts";
+import { counted } from "../progress.ts";
+import { quoted } from "../quoted.ts";
+import { writeFailureFiles } from "./failure.ts";
+import { FAILURE_FOLDER, type FuzzOptions } from "./options.ts";
+import { wrap } from "./report.ts";
+
+/** Runs an adapter for as long as `use` needs it. An adapter that breaks the protocol is bad input. */
+export async function withChild<Result>(
+  options: ChildOptions,
+  isStrict: boolean,
+  use: (subject: Subject) => Promise<Result>,
+): Promise<Result> {
+  const child = new ChildAdapter(options);
+  try {
+    return await use(await meet(child, isStrict ? "strict" : "safety"));
+  } catch (error) {
+    throw error instanceof AdapterError ? badInput(error.message) : error;
+  } finally {
+    child.close();
+  }
+}
+
+/** Writes a failure's files. `replayOf` gives the command that repeats it. */
+export function saveStory(
+  story: Story,
+  folder: string,
+  name: string,
+  replayOf: (scheduleFile: string | null) => string,
+  io: CommandIo,
+) {
+  const { schedule, trace, pictures: _, ...told } = story;
+  const stem = writeFailureFiles(
+    folder,
+    name,
+    () => ({ ".schedule.json": schedule, ".ndjson": trace }),
+    io.stderr,
+  );
+  const scheduleFile = stem && `${stem}.schedule.json`;
+  const traceFile = stem && `${stem}.ndjson`;
+  const replay = replayOf(scheduleFile);
+  const text = `${storyText(story)}\n${traceFile === null ? "" : `trace     ${traceFile}\n`}replay    ${replay}\n`;
+  return { text, json: { ...told, scheduleFile, traceFile, replay } };
+}
+
+/** Plays a failure in the browser. */
+export async function openStory(story: Story, io: CommandIo): Promise<void> {
+  const file = placeToOpen();
+  writeOut(file, storyPage(story), "set TMPDIR to another folder");
+  const isOpen = await openAddress(pathToFileURL(file).href, io.env);
+  io.stderr(`page      ${file}${isOpen ? "" : " (open it in a browser)"}\n`);
+}
+
+/** Fuzzes the Raft behind a command, or repeats one schedule on it. */
+export async function fuzzAdapter(
+  command: string,
+  options: FuzzOptions,
+  schedule: Schedule | null,
+  io: CommandIo,
+): Promise<ExitCode> {
+  const { out, seed, runs, sizes, seconds, isStrict } = options;
+  if (out !== null) outFolder(out);
+  const onRun = (world: AdapterWorld) => {
+    const done = world.seed - seed + 1;
+    if (out !== null)
+      writeOut(
+        join(out, `seed-${world.seed}.ndjson`),
+        world.trace.text(),
+        "name another folder with --out",
+      );
+    if (world.violation !== null)
+      io.stderr(`Seed ${world.seed} fails. Looking for the fewest moves.\n`);
+    else if (done % 100 === 0) io.stderr(`${done} of ${counted(runs, "run")}\n`);
+  };
+  const report = await withChild({ command, env: io.env, seconds }, isStrict, (subject) =>
+    schedule === null
+      ? runAdapterCampaign(subject, {
+          seed,
+          runs,
+          onRun,
+          dialsOf: adapterDials(sizes, subject.offers),
+        })
+      : replayReport(subject, schedule),
+  );
+  const replayOf = (written: string | null) => {
+    const file = options.replay ?? written;
+    const what =
+      file === null
+        ? `--seed ${seed + report.runs - 1} --runs 1 --servers ${sizes.join(",")}`
+        : `--replay ${quoted(file)}`;
+    return `npx lockstep fuzz --exec ${quoted(command)}${isStrict ? " --strict" : ""} ${what}`;
+  };
+  const [story] = report.failures;
+  const saved =
+    story &&
+    saveStory(
+      story,
+      out ?? FAILURE_FOLDER,
+      schedule ? "replayed" : `failure-seed-${story.seed}`,
+      replayOf,
+      io,
+    );
+  if (options.isJson) io.stdout(jsonText({ ...report, failures: saved ? [saved.json] : [] }));
+  else
+    io.stdout(
+      `${coverageText(report)}${verdictWord(io, report.verdict)}  ${saved?.text ?? "nothing went wrong\n"}`,
+    );
+  if (story !== undefined && options.opens) await openStory(story, io);
+  return EXIT[report.verdict];
+}
+
+function coverageText({ runs, events, commands, snapshots, faults, notes }: FuzzReport): string {
+  const counts = [
+    counted(runs, "run"),
+    counted(events, "move"),
+    counted(commands, "committed entry", "committed entries"),
+    counted(snapshots, "snapshot"),
+  ];
+  const seen = Object.entries(faults).flatMap(([kind, count]) =>
+    count > 0 ? `${kind} ${count}` : [],
+  );
+  return [
+    counts.join(", "),
+    ...wrap("faults", seen),
+    ...notes.map((note) => `note     ${note}`),
+    "",
+  ].join("\n");
+}
