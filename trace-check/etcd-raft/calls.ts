@@ -6,6 +6,7 @@
 import { FormFault } from "../../src/trace/error.ts";
 import type { Call, LoggedEntry, LoggedMessage, LoggedState } from "../handlers/call.ts";
 import { configurationAfter } from "./configuration.ts";
+import type { Life } from "./crashes.ts";
 import type { EtcdEvent, EtcdMessage } from "./event.ts";
 import type { Survey } from "./survey.ts";
 
@@ -34,16 +35,16 @@ export class EtcdCalls {
 
   /** Null for a line of a start, and for one that a crash took back. Throws a FormFault. */
   take(event: EtcdEvent): Call | null {
-    const { name, server, line, message, lastIndex } = event;
+    const { name, server, line, lastIndex } = event;
     const surveyed = this.#survey.servers.get(server);
     // The file may have grown since the first pass.
     if (surveyed === undefined || line > surveyed.last.line) return null;
-    const { start, lost, crash } = surveyed;
+    const { start, lives, crash } = surveyed;
     if (line <= start.line) return line === start.line ? this.#initial(event) : null;
     const pending = this.#pending.get(server) as Pending;
-    const restart = lost[pending.restarts];
-    const isRestart = line === restart?.before;
-    if (!isRestart && line > (restart?.after ?? crash?.line ?? line)) {
+    const life = lives[pending.restarts] as Life;
+    const isRestart = line === life.restart;
+    if (!isRestart && line > Math.min(life.end, crash?.line ?? line)) {
       if (name !== "InitState" && name !== "ApplyConfChange") this.lostLines++;
       return null;
     }
@@ -55,7 +56,7 @@ export class EtcdCalls {
       lastLogIndex: lastIndex,
       log: changeOfVoters(event, pending),
     };
-    const logged = message === null || message.from === message.to ? null : messageOf(message);
+    const logged = this.#messageIn(event, life);
     const received = isRestart ? null : pending.received;
     const sent = logged !== null && name.startsWith("Send") ? [logged] : [];
     // raft traces a vote just before it records it. The next line must have it.
@@ -65,9 +66,21 @@ export class EtcdCalls {
     if (lastIndex !== pending.lastIndex || name !== "Replicate") pending.announced = [];
     pending.lastIndex = lastIndex;
     if (name === "Replicate") pending.announced.push(UNKNOWN);
-    if (name === "ChangeConf")
+    if (name === "ChangeConf" && this.#survey.withoutEffect.has(line))
+      pending.announced.push(UNKNOWN);
+    else if (name === "ChangeConf")
       pending.announced.push({ configuration: configurationAfter(event.incoming, event.changes) });
     return { file: this.#file, line, server, isRestart, isInitial: false, received, sent, state };
+  }
+
+  #messageIn({ name, line, message }: EtcdEvent, life: Life): LoggedMessage | null {
+    if (message === null || message.from === message.to) return null;
+    const { deliveries } = this.#survey;
+    // An acknowledgement may have waited for a write that never ended.
+    const isLost = name.startsWith("Send")
+      ? message.type === "MsgAppResp" && line > life.stored && !deliveries.hasLeft(message, life)
+      : message.type === "MsgHeartbeatResp" && deliveries.isTakenBack(message);
+    return isLost ? null : messageOf(message);
   }
 
   /** A server begins with nothing, with the entries of a bootstrap, or with a snapshot. */

@@ -59,7 +59,7 @@ test.each([
   expect(verdictOf(await reportOn(text.replace(answer, "$199")))).toBe("AcknowledgedIndex");
 });
 
-test("a restart may lose only what no Ready has handed out", async () => {
+test("a restart may lose no vote that was received", async () => {
   const events = textOf("unchanged/restart-follower").trimEnd().split("\n");
   const start = events.findLastIndex((line) => line.includes("InitState"));
   const stored = events.findIndex((line, at) => at > start && line.includes("BecomeFollower"));
@@ -68,6 +68,20 @@ test("a restart may lose only what no Ready has handed out", async () => {
     (events[stored] as string).replace(/"vote":"\d"/, '"vote":"0"'),
   );
   expect(verdictOf(await reportOn(forgetful.join("\n")))).toBe("RecoveredVotedFor");
+});
+
+test("a restart may lose no entry whose acknowledgement was received", async () => {
+  const events = textOf("unchanged/restart-follower").trimEnd().split("\n");
+  const start = events.findLastIndex((line) => line.includes("InitState"));
+  const shorter = events
+    .slice(start, start + 3)
+    .map((line) => line.replace(/"(log|commit)":5/g, '"$1":4'));
+  const { divergences } = await reportOn([...events.slice(0, start), ...shorter].join("\n"));
+  expect(divergences).toMatchObject([{ line: start + 3, action: "Restart" }]);
+});
+
+test("a restart may not lose a term in which a vote request was received", async () => {
+  expect(verdictOf(await reportOn(textOf("asks-before-write")))).toBe("RecoveredCurrentTerm");
 });
 
 test("lockstep check --from etcd-raft reads the file as it is", async () => {

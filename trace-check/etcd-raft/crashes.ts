@@ -1,0 +1,91 @@
+/**
+ * The tracer logs a step before it is stored. Votes and acknowledgements leave only after the write.
+ * So a crash takes back the last steps of a server, unless one of their messages was received.
+ */
+import type { EtcdEvent, EtcdMessage } from "./event.ts";
+
+/** With AsyncStorageWrites, so many different Readys may wait for the disk. */
+const MAX_UNSTORED = 64;
+
+/** The steps up to a Ready. */
+interface Batch {
+  readonly life: Life;
+  /** The line of that Ready. */
+  end: number;
+}
+
+/** A server from one start to the next. */
+export class Life {
+  /** The last line whose state the next start found on the disk. */
+  stored = Number.POSITIVE_INFINITY;
+  /** The line that shows what the next start found. */
+  restart: number | null = null;
+  batch: Batch = { life: this, end: Number.POSITIVE_INFINITY };
+  /** The last batch of which a message was received. */
+  received: Batch | undefined;
+  #readys: EtcdEvent[] = [];
+
+  /** The crash took back the lines after this one. */
+  get end(): number {
+    return Math.max(this.stored, this.received?.end ?? 0);
+  }
+
+  endBatch(ready: EtcdEvent): void {
+    this.batch.end = ready.line;
+    this.batch = { life: this, end: Number.POSITIVE_INFINITY };
+    const last = this.#readys.at(-1);
+    if (last?.commit === ready.commit && storesSame(last, ready)) this.#readys.pop();
+    if (this.#readys.push(ready) > MAX_UNSTORED) this.#readys.shift();
+  }
+
+  /** @param last the line before the crash */
+  crash(last: EtcdEvent, restart: EtcdEvent): void {
+    const same = [last, ...this.#readys].filter((each) => storesSame(each, restart));
+    const exact = same.findLast(({ commit }) => commit === restart.commit);
+    this.stored = (exact ?? same.at(-1) ?? this.#readys.at(-1) ?? last).line;
+    this.restart = restart.line;
+    this.batch.end = last.line;
+    this.#readys = [];
+  }
+}
+
+function storesSame(a: EtcdEvent, b: EtcdEvent): boolean {
+  return a.term === b.term && a.vote === b.vote && a.lastIndex === b.lastIndex;
+}
+
+/** Which messages were received, and which batch sent each. */
+export class Deliveries {
+  readonly #sent = new Map<string, { readonly batch: Batch; isReceived: boolean }>();
+
+  send(message: EtcdMessage, life: Life): void {
+    const known = this.#sent.get(keyOf(message));
+    if (known?.isReceived || known?.batch.life === life) return;
+    this.#sent.set(keyOf(message), { batch: life.batch, isReceived: false });
+  }
+
+  receive(message: EtcdMessage): void {
+    const sent = this.#sent.get(keyOf(message));
+    if (sent === undefined) return;
+    sent.isReceived = true;
+    // These promise nothing, so they may leave before the write.
+    if (message.reject || message.type === "MsgHeartbeatResp") return;
+    const { life, end } = sent.batch;
+    if (end > (life.received?.end ?? 0)) life.received = sent.batch;
+  }
+
+  /** Whether a message of this life was received. */
+  hasLeft(message: EtcdMessage, life: Life): boolean {
+    const sent = this.#sent.get(keyOf(message));
+    return sent?.isReceived === true && sent.batch.life === life;
+  }
+
+  /** Whether a crash took back the line that sent a message. */
+  isTakenBack(message: EtcdMessage): boolean {
+    const batch = this.#sent.get(keyOf(message))?.batch;
+    return batch !== undefined && batch.end > batch.life.end;
+  }
+}
+
+function keyOf({ type, from, to, term, index, entries, commit, reject }: EtcdMessage): string {
+  return `${type} ${from} ${to} ${term} ${index} ${entries} ${commit} ${reject}`;
+}
