@@ -8,7 +8,6 @@ export const MAX_JSON_DEPTH = 100;
 /** An integer that a double cannot hold becomes a string of this character and its digits. */
 const MARK = "\0";
 
-const MAY_HAVE_LARGE_INTEGER = /\d{16}/;
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 const LARGE_INTEGER = /^-?\d{16,}$/;
 
@@ -20,9 +19,11 @@ export function parseJson(text: string): unknown {
   } catch {
     return undefined;
   }
-  const twice = keysOf(value, 0) === countKeys(text) ? null : duplicateKey(text);
+  const found = { keys: 0, hasLargeNumber: false };
+  inspect(value, 0, found);
+  const twice = found.keys === countKeys(text) ? null : duplicateKey(text);
   if (twice !== null) throw new FormFault(twice, "the field is there twice", "Write it once");
-  if (!MAY_HAVE_LARGE_INTEGER.test(text)) return value;
+  if (!found.hasLargeNumber) return value;
   return JSON.parse(
     text.replace(STRING_OR_NUMBER, (token) =>
       LARGE_INTEGER.test(token) && !Number.isSafeInteger(Number(token))
@@ -51,16 +52,23 @@ export function canonicalJson(value: unknown, depth = 0): string {
   return `{${fields.map(([key, each]) => `${JSON.stringify(key)}:${canonicalJson(each, depth + 1)}`)}}`;
 }
 
-function keysOf(value: unknown, depth: number): number {
-  if (typeof value !== "object" || value === null) return 0;
+function inspect(
+  value: unknown,
+  depth: number,
+  found: { keys: number; hasLargeNumber: boolean },
+): void {
+  if (typeof value === "number" && Math.abs(value) > Number.MAX_SAFE_INTEGER)
+    found.hasLargeNumber = true;
+  if (typeof value !== "object" || value === null) return;
   if (depth >= MAX_JSON_DEPTH) throw tooDeep();
-  let keys = 0;
   if (Array.isArray(value)) {
-    for (const element of value) keys += keysOf(element, depth + 1);
-    return keys;
+    for (let place = 0; place < value.length; place++) inspect(value[place], depth + 1, found);
+    return;
   }
-  for (const key in value) keys += 1 + keysOf((value as Record<string, unknown>)[key], depth + 1);
-  return keys;
+  for (const key in value) {
+    found.keys++;
+    inspect((value as Record<string, unknown>)[key], depth + 1, found);
+  }
 }
 
 function tooDeep(): FormFault {

@@ -32,6 +32,8 @@ function ofElections({ cluster, call, s, before, request }: TakenCall): void {
     if (isNewVote && !s.heard.asks.has(s.vote)) notes.add("VoteInLargerTerm");
     if (isNewTerm && state.role === "Candidate") notes.add("RoleInLargerTerm");
   }
+  const isAdopted = !isRestart && s.term > before.term && received?.term === s.term;
+  if (isAdopted && s.vote === s.id) notes.add("VoteInLargerTerm");
   if (request === null || request.term !== s.term) return;
   if (request.type === "Entries" && state.role === "Candidate" && sent.length > 0)
     notes.add("RoleUnderLeader");
@@ -77,6 +79,13 @@ function ofIndexes({ cluster: { notes }, call, s, before }: TakenCall): void {
   const isCompacted = snapshotIndex > Math.max(shown.snapshotIndex ?? 0, s.snapshotReceived);
   if (isCompacted && snapshotIndex > (lastApplied ?? snapshotIndex)) notes.add("MayCompact");
   if (s.role !== "Leader") return;
+  if (
+    commitIndex !== undefined &&
+    commitIndex > before.commitIndex &&
+    before.role === "Leader" &&
+    s.termAt(commitIndex) !== s.term
+  )
+    notes.add("EntryIsOfThisTerm");
   for (const { leaderCommit } of call.sent) {
     if (leaderCommit !== undefined && leaderCommit < (shown.commitIndex ?? 0))
       notes.add("SmallerLeaderCommit");

@@ -36,6 +36,10 @@ export const NOTES = {
     "5.3",
     "committed more than the request covers. Earlier messages justified it in this run: check that your code does not rely on luck",
   ],
+  EntryIsOfThisTerm: [
+    "5.4.2",
+    "ended a commit at an entry of an earlier term. A majority also had an entry of its own term in this run: check that your code requires that",
+  ],
   CommitIndexAfter: ["5.3", "lowered its commit index without a restart"],
   SmallerLeaderCommit: ["5.3", "sent a leaderCommit below its commit index"],
   RecoveredLog: [

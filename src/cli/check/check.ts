@@ -48,7 +48,7 @@ formats.
 
 Options:
   --engine tlc|compiled|both
-                        TLC, the TLA+ model checker (the default if there is Java); the spec compiled to
+                        TLC, the TLA+ model checker (the default with Java); the spec compiled to
                         JavaScript (needs no Java); or both, which must agree
   --from etcd-raft      read the traces that etcd-io/raft writes when it is built with_tla;
                         the compiled engine is the default for them

@@ -124,7 +124,7 @@ const TWINS: readonly (readonly [string, string, (isSafe: boolean) => readonly o
   ],
   [
     "a killed leader has stored an entry that it did not log",
-    "TakesCommands",
+    "RecoveredLog",
     (isSafe) => [
       ...leading,
       {

@@ -102,6 +102,13 @@ function acknowledgesTooMuch(scene: Scene): Diagnosis {
 
 function entryFromNowhere(scene: Scene): Diagnosis {
   const { who, s, call } = scene;
+  if (call.isRestart && call.received === null) {
+    return [
+      "RecoveredLog",
+      `${who} restarted with an entry ${s.lastIndex + 1} that its last line did not have, and that no request of its term brings.`,
+      "It should store a truncation of its log before it continues, as it stores new entries.",
+    ];
+  }
   const facts = `${who} does not lead term ${s.term}, and no request of that term brought an entry ${s.lastIndex + 1} that follows on its log.`;
   const own: Diagnosis =
     call.received?.type === "AppendEntriesRequest"
