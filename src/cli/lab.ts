@@ -20,8 +20,8 @@ import { quoted, quotedAll } from "./quoted.ts";
 const STAGE_NAMES = STAGES.map(({ name }) => name);
 const DEFAULT_RUNS = 60;
 
-const HELP = `Write Raft yourself. "new" writes a skeleton with empty handlers. "test" runs the stages in order, and
-stops at the first failure: ${STAGE_NAMES.join(", ")}. See docs/lab.md.
+const HELP = `Write Raft yourself. "new" writes a skeleton with empty handlers. "test" runs the stages in order,
+and stops at a failure: ${STAGE_NAMES.join(", ")}. See docs/lab.md.
 
 Usage: lockstep lab new typescript|python|go FOLDER
        lockstep lab test [FOLDER] [OPTIONS]
