@@ -37,8 +37,43 @@ nightly(
   },
 );
 
-async function compare(name: string, choices: readonly Fields[]): Promise<void> {
-  const translator = new Translator(new Syntax(await treeOf(name)));
+nightly(
+  "TLC agrees with the translation on every branch of SafeRaft",
+  { timeout: 1_800_000 },
+  async () => {
+    const each = (data: Data) => Object.fromEntries(SERVERS.map((s) => [s, data]));
+    const Start = {
+      currentTerm: each(1),
+      votedFor: { a: "a", b: "a", c: "Nil" },
+      log: each([]),
+      commitIndex: each(0),
+      committed: [],
+      firstTerm: 1,
+    };
+    const dialect = { voters: new Set(["a", "b"]), electionQuorum: 0, commitQuorum: 0 };
+    await compare(
+      "SafeRaft",
+      [false, true].map((goesByApplied) => ({
+        Command,
+        Start,
+        Dialect: { ...dialect, goesByApplied },
+      })),
+    );
+  },
+);
+
+nightly("TLC disagrees with a translation that lacks a guard", async () => {
+  await expect(compare("Raft", [{ Command }], "VoteIsFree")).rejects.toThrow(
+    "a result that TLC lacks",
+  );
+});
+
+async function compare(
+  name: string,
+  choices: readonly Fields[],
+  forgotten?: string,
+): Promise<void> {
+  const translator = new Translator(new Syntax(await treeOf(name), forgotten));
   const samplers = choices.map((constants, k) => new Sampler(translator, constants, k + 1));
   for (const [k, sampler] of samplers.entries()) {
     for (let walk = 0; walk < (isLong ? 20 : 6); walk++) sampler.walk(100, walk < 6);
@@ -49,8 +84,14 @@ async function compare(name: string, choices: readonly Fields[]): Promise<void> 
       ),
     );
     const theirs = await askTlc(translator, choices[k] ?? {}, samples);
-    expect([...ours].find((each) => !theirs.has(each))).toBeUndefined();
-    expect([...theirs].find((each) => !ours.has(each))).toBeUndefined();
+    expect(
+      [...ours].find((each) => !theirs.has(each)),
+      "a result that TLC lacks",
+    ).toBeUndefined();
+    expect(
+      [...theirs].find((each) => !ours.has(each)),
+      "a result of TLC alone",
+    ).toBeUndefined();
     const refuted = (isReachable: boolean) =>
       samples
         .filter((sample) => sample.isReachable === isReachable)
@@ -104,7 +145,8 @@ ${constants.map(([name, data]) => `Given${name}${parametersOf(name)} == ${show(d
 Samples ==\n${cases.join("\n")}
 SaySuccessors == ProofNext /\\ Say([${next}]) /\\ FALSE`,
     [
-      'INIT Samples NEXT SaySuccessors CONSTANTS c1 = c1 NoOp = NoOp Nil = "Nil"',
+      'INIT Samples NEXT SaySuccessors CONSTANTS c1 = c1 Nil = "Nil"',
+      "Dialect" in given ? "" : "NoOp = NoOp",
       ...constants.map(([name]) => `${name} <- Given${name}`),
       ...[...syntax.byName.keys()].flatMap(
         (name) => /^(.*(?<!By))Instead$/.exec(name)?.reverse().join(" <- ") ?? [],

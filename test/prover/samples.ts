@@ -16,7 +16,7 @@ export interface Sample {
 }
 
 /** Steps that undo progress are taken rarely, so that a walk gets far. */
-const SETBACK = /Timeout|Restart|StepDown|RaiseTerm|Drop/;
+const SETBACK = /Timeout|Restart|StepDown|RaiseTerm|Drop|RecordVote/;
 
 /** Walks by the translated actions. It also damages the states, which reaches the rare branches. */
 export class Sampler {
@@ -53,6 +53,7 @@ export class Sampler {
   walk(steps: number, isJudged: boolean): void {
     const [init] = branchesOf(this.#translator, "ProofInit");
     let state = this.#after({}, init?.next ?? new Map(), true);
+    if (this.samples.length === 0) this.#sample(state, true, false, { ProofInit: true });
     for (let step = 0; step < steps; step++) {
       for (const each of [state, this.#damaged(state)]) {
         this.#world.enter(each);
@@ -100,10 +101,11 @@ export class Sampler {
     return Object.fromEntries(entries);
   }
 
-  /** Lowers some numbers, and makes some followers leaders. */
+  /** Changes some numbers, and makes some followers leaders. */
   #damaged(state: Fields): Fields {
     const damage = (data: Data): Data => {
-      if (typeof data === "number") return this.#random(4) === 0 ? this.#random(data + 1) : data;
+      if (typeof data === "number")
+        return this.#random(4) === 0 ? this.#random(Math.max(data, 1) + 1) : data;
       if (data === "Follower" && this.#random(2) === 0) return "Leader";
       if (typeof data !== "object" || data instanceof Set || "0" in data) return data;
       if (Array.isArray(data)) return data.map(damage);
@@ -112,7 +114,7 @@ export class Sampler {
     return damage(state) as Fields;
   }
 
-  #sample(state: Fields, isReachable: boolean, isJudged: boolean): void {
+  #sample(state: Fields, isReachable: boolean, isJudged: boolean, known: Fields = {}): void {
     const world = this.#world;
     world.enter(state);
     const hold = (all: readonly Term[]) => all.every((f) => world.valueOf(f));
@@ -128,7 +130,7 @@ export class Sampler {
     const verdicts = Object.fromEntries(
       claims.map(({ name, formula }) => [name, world.valueOf(formula)]),
     );
-    this.samples.push({ state, isReachable, successors, verdicts });
+    this.samples.push({ state, isReachable, successors, verdicts: { ...known, ...verdicts } });
   }
 }
 
