@@ -17,5 +17,6 @@ export { TraceWalk } from "./judging/walk.ts";
 export { parseJson } from "./reading/json.ts";
 export { isOfExecution, merge, senderOf } from "./reading/merge.ts";
 export type { MalformedTrace, TraceToCheck } from "./reading/traces.ts";
+export { changeLog, type Recording, type ShownEntry } from "./reporting/recording.ts";
 export { type ReportSection, reportSections } from "./reporting/sections.ts";
 export type { Difference } from "./safety/notes.ts";

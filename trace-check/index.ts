@@ -39,8 +39,10 @@ export { firstValueOf } from "./reading/sections.ts";
 export type { MalformedTrace, TraceToCheck } from "./reading/traces.ts";
 export { githubReport } from "./reporting/github.ts";
 export { htmlReport, type PicturedDivergence } from "./reporting/html.ts";
+export { logsHtml } from "./reporting/html-logs.ts";
 export { itfOfCalls, itfText } from "./reporting/itf.ts";
 export { junitReport } from "./reporting/junit.ts";
+export { lastLogsOf, type Recording, recordingOf } from "./reporting/recording.ts";
 export {
   basisLines,
   type CheckResult,

@@ -1,4 +1,5 @@
 /** `lockstep explore`: the page as a file, and served to this machine. */
+
 import { spawn } from "node:child_process";
 import {
   copyFileSync,
@@ -10,7 +11,9 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { readTraceFiles } from "../../src/explorer/model/trace-files.ts";
 import { lockstepAgain, MAIN, ROOT } from "./program.ts";
 
 const EXAMPLES = join(ROOT, "spec", "examples");
@@ -81,15 +84,31 @@ describe("lockstep explore", () => {
     expect(await new Promise((resolve) => child.once("close", resolve))).toBe(2);
   });
 
+  test("opens what check reads: a byte order mark, gzip, a folder", async () => {
+    const [marked, packed, file] = ["bom.ndjson", "a.ndjson.gz", "any.html"].map((name) =>
+      join(folder, name),
+    ) as [string, string, string];
+    writeFileSync(marked, `\ufeff${readFileSync(ELECTION)}`);
+    writeFileSync(packed, gzipSync(readFileSync(ELECTION)));
+    for (const path of [marked, packed, join(ONE_SERVER, "..")]) {
+      expect((await lockstepAgain(["explore", path, "--out", file])).exitCode, path).toBe(0);
+      const [, data = ""] =
+        /<script id="trace".*?>(.*?)<\/script>/.exec(readFileSync(file, "utf8")) ?? [];
+      expect(readTraceFiles(JSON.parse(data))).toMatchObject({
+        trace: { header: { servers: ["s1", "s2", "s3"] } },
+        malformed: [],
+      });
+    }
+  });
+
   test("writes no page where nothing of a trace can be shown", async () => {
     const trace = join(folder, "marked.ndjson");
     const file = join(folder, "marked.html");
     for (const [bytes, words] of [
       [
-        Buffer.from(`\ufeff${readFileSync(ELECTION)}`),
-        ":1: the file begins with a byte order mark",
+        Buffer.concat([readFileSync(ELECTION), Buffer.of(0xff, 0x0a)]),
+        ":34: the line is not UTF-8",
       ],
-      [Buffer.concat([readFileSync(ELECTION), Buffer.of(0xff)]), ":34: the line is not UTF-8"],
       [Buffer.from(`${readFileSync(ELECTION, "utf8").split("\n")[0]}\n{}\n`), ":2: server: "],
       [readFileSync(ELECTION).subarray(0, 0), ":1: the file is empty"],
     ] as const) {
@@ -134,19 +153,13 @@ describe("lockstep explore", () => {
   );
 
   test.each([
-    [["no-such.ndjson"], 2, "no-such.ndjson: there is no such file. Check the path."],
-    [["spec"], 2, "spec: it is a folder: name the trace files in it."],
-    [
-      ["package.json/x"],
-      2,
-      "package.json/x cannot be read (ENOTDIR: not a directory): check the path",
-    ],
+    [["no-such.ndjson"], 2, "no-such.ndjson: there is no such file or folder. Check the path."],
+    [["package.json/x"], 2, "package.json/x: it cannot be read (ENOTDIR: not a directory)"],
     [["-x.ndjson"], 2, "goes to the end, after --, as in: -- -x.ndjson. See"],
     [["--bogus"], 2, "Unknown option '--bogus'. See lockstep explore --help."],
     [[""], 2, "a path is empty: name a file or a folder, or leave it out."],
     [["package.json"], 2, "package.json:1: "],
     [["a", "b"], 2, "a: there is no such file"],
-    [[ONE_SERVER, ELECTION], 2, "One trace at a time; several files only where each is of one"],
     [[ONE_SERVER], 2, "s2:1:1 was sent by s2, and there is no file of s2"],
     [["--port", "zero"], 2, "--port zero: expected a whole number from 1 to 65535"],
     [["--out", "/dev/null/page.html"], 2, "--out /dev/null/page.html cannot be written (ENOTDIR"],

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { LESSONS } from "../../src/explorer/lessons/index.ts";
 import { accessibilityFaults, CHROMIUM, WITHOUT_CHROMIUM } from "../browser.ts";
 import { isLong } from "../nightly.ts";
-import { shownPage } from "./shown-page.ts";
+import { PAGE_URL, shownPage } from "./shown-page.ts";
 
 /** Where the text of an element ends, before the elements in it. */
 function endOfItsWords(element: Element): number {
@@ -28,6 +28,29 @@ function fromTheirNumbers(list: Element): readonly number[] {
     item.style.whiteSpace = "";
     return Math.abs(top - title);
   });
+}
+
+/** Sources that begin below the screen or are cut, and values that lie over a formula. */
+function faultsOfSources(step: Element): readonly string[] {
+  const texts = [...step.querySelectorAll(".source .text")];
+  const isBelow = (texts[0] ?? step).getBoundingClientRect().top > window.innerHeight - 100;
+  const cut = texts.filter(
+    (text) => text.scrollWidth > text.clientWidth || text.scrollHeight > text.clientHeight,
+  );
+  const covering = [...step.querySelectorAll(".conjunct > .chip")].filter((chip) => {
+    const { left, right, top, height } = chip.getBoundingClientRect();
+    const formula = document.createRange();
+    formula.setStart(chip.parentNode as Node, 0);
+    formula.setEndBefore(chip);
+    const middle = top + height / 2;
+    return [...formula.getClientRects()].some(
+      (box) => box.right > left + 1 && box.left < right && box.top < middle && box.bottom > middle,
+    );
+  });
+  return [
+    ...(isBelow ? ["below the screen"] : []),
+    ...[...cut, ...covering].map((each) => each.textContent ?? ""),
+  ];
 }
 
 /** In the dark only the colours differ. `npm run test:long` looks at the narrow page too. */
@@ -86,16 +109,61 @@ describe.skipIf(CHROMIUM === null)(`the layout of the page in Chromium${WITHOUT_
     page = await chromium.open("#lesson=election&page=3", { width, height });
     await page.getByRole("button", { name: "Spec and code" }).click();
     const text = page.getByRole("region", { name: "The action in the specification" });
-    const lines = await text.evaluate(
-      (element) => element.scrollHeight / Number.parseFloat(getComputedStyle(element).lineHeight),
+    const columns = await text.evaluate(
+      (element) =>
+        element.clientWidth / (0.6 * Number.parseFloat(getComputedStyle(element).fontSize)),
     );
-    // The space above and below is less than two lines.
-    expect(lines).toBeLessThan(((await text.textContent()) ?? "").split("\n").length + 2);
+    // No line of the spec is longer, so no formula wraps.
+    expect(columns).toBeGreaterThan(102);
     const box = await text.boundingBox();
     for (const chip of await text.locator(".chip").all()) {
       const { x = 0, width: wide = 0 } = (await chip.boundingBox()) ?? {};
       expect(x + wide).toBeLessThanOrEqual((box?.x ?? 0) + (box?.width ?? 0));
     }
+  });
+
+  test.each([
+    [1280, 720],
+    [390, 750],
+  ])("no formula of a lesson is cut or covered at %i x %i", async (width, height) => {
+    for (const { id, pages } of LESSONS.filter((each) => isLong || each.id === "election")) {
+      for (let number = 1; number <= pages.length; number++) {
+        page = await chromium.open(`#lesson=${id}&page=${number}`, { width, height });
+        await page.evaluate(() =>
+          document.querySelector<HTMLElement>(".alone .source-toggle")?.click(),
+        );
+        expect(await page.locator(".step").evaluate(faultsOfSources), `${id} ${number}`).toEqual(
+          [],
+        );
+      }
+    }
+  });
+
+  test("a new visitor sees the first lesson, while its cluster runs", async () => {
+    page = await chromium.openAt(PAGE_URL);
+    await page
+      .locator(".app.running")
+      .getByText(/is called consensus/)
+      .waitFor();
+    await page.getByRole("button", { name: "skip the steps" }).click();
+    expect(await page.locator(".client").textContent()).toContain("x=1 → s1");
+  });
+
+  test.each([
+    ["add-server&page=3", "s4", "Learner"],
+    ["joint-consensus&page=6", "s2", "removed"],
+    ["add-server&page=1", "s4", "outside"],
+  ])("at %s, %s is drawn as: %s", async (place, server, standing) => {
+    page = await chromium.open(`#lesson=${place}`);
+    expect(await page.locator(`.stage [data-server=${server}]`).textContent()).toContain(standing);
+  });
+
+  test("the code of Figure 8 shows its rule, and no old message stays", async () => {
+    page = await chromium.open("#lesson=figure-8&page=5");
+    await page.getByRole("button", { name: "Spec and code" }).click();
+    expect(await page.locator(".sides").textContent()).toContain("rules.entryIsOfThisTerm");
+    page = await chromium.open("#lesson=figure-8-forgotten&page=7");
+    expect(await page.locator(".stage [data-message]").count()).toBe(0);
   });
 
   test.each([

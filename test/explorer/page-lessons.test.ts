@@ -2,6 +2,7 @@ import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
 import { LESSONS } from "../../src/explorer/lessons/index.ts";
 import type { Question } from "../../src/explorer/lessons/lesson.ts";
+import { playLesson } from "../../src/explorer/model/script.ts";
 import { CHROMIUM, WITHOUT_CHROMIUM } from "../browser.ts";
 import { isLong } from "../nightly.ts";
 import { namesIn } from "./lesson-claims.ts";
@@ -113,10 +114,12 @@ describe.skipIf(CHROMIUM === null)(`the lessons in Chromium${WITHOUT_CHROMIUM}`,
       await page.emulateMedia({ colorScheme, reducedMotion });
       await page.evaluate(look);
       const faults: string[] = [];
-      for (const { id, pages } of LESSONS.slice(begin, begin + AT_ONCE)) {
+      for (const lesson of LESSONS.slice(begin, begin + AT_ONCE)) {
+        const { id, pages } = lesson;
+        const { places } = playLesson(lesson);
         let expected: readonly string[] = [];
         let step = 0;
-        for (const [i, { text, fallen, question, moves }] of pages.entries()) {
+        for (const [i, { text, fallen, question }] of pages.entries()) {
           const where = `${id} ${i + 1}`;
           const note = (faultsThere: readonly string[]): void => {
             faults.push(...faultsThere.map((fault) => `${where}: ${fault}`));
@@ -128,8 +131,10 @@ describe.skipIf(CHROMIUM === null)(`the lessons in Chromium${WITHOUT_CHROMIUM}`,
           expected = fallen ?? expected;
           expect([...seen.fallen].sort(), where).toEqual([...expected].sort());
           // A lesson opens at its first page, and is played from there.
-          if (i > 0) expect(seen.steps, where).toEqual(moves.map((_, j) => step + j + 1));
-          step += moves.length;
+          const length = (places[i] ?? 0) - step;
+          if (i > 0)
+            expect(seen.steps, where).toEqual(Array.from({ length }, (_, j) => step + j + 1));
+          step += length;
           note(seen.faults);
           if (question !== undefined) {
             await page

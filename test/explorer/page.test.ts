@@ -218,7 +218,7 @@ describe.skipIf(CHROMIUM === null)(`the page in Chromium${WITHOUT_CHROMIUM}`, ()
     const asked: string[] = [];
     page = await chromium.openAt(`file://${file}`, (url) => asked.push(url));
     await page.keyboard.press("r");
-    await page.getByText("step 10 of 10").waitFor();
+    await page.getByRole("button", { name: "back to the lesson" }).waitFor();
     expect(asked.filter((url) => !url.startsWith("data:"))).toEqual([`file://${file}`]);
   });
 });

@@ -32,6 +32,7 @@ p { margin: 0.5rem 0; max-width: 46rem; }
 .legend { list-style: none; display: flex; flex-wrap: wrap; gap: 0.25rem 1.25rem; padding: 0; margin: 0; color: var(--soft); font-size: 0.875rem; }
 .legend li { display: flex; align-items: center; gap: 0.4rem; }
 table { border-collapse: collapse; width: 100%; font-size: 0.9375rem; }
+mark { background: var(--bad-soft); color: var(--bad); font-weight: 600; }
 caption { text-align: left; color: var(--soft); padding-bottom: 0.25rem; }
 th, td { text-align: left; vertical-align: top; padding: 0.35rem 1rem 0.35rem 0; border-bottom: 1px solid var(--line); }
 th[scope="col"] { color: var(--soft); font-weight: normal; font-size: 0.875rem; }

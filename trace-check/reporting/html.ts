@@ -8,6 +8,7 @@ import type { Explanation } from "../explaining/explain.ts";
 import type { NearAction, Reason } from "../explaining/reasons.ts";
 import { actionCounts, coverageGaps, ruleCounts } from "../judging/coverage.ts";
 import type { Value } from "../judging/engine.ts";
+import { logsHtml } from "./html-logs.ts";
 import { STYLE } from "./html-style.ts";
 import { basisLines, type CheckResult, notesOf } from "./result.ts";
 import { nearActionText, nearestText, notAllText } from "./sections.ts";
@@ -19,6 +20,8 @@ import { legendHtml, timelineSvg } from "./timeline-svg.ts";
 export interface PicturedDivergence {
   readonly divergence: Explanation;
   readonly timeline: Timeline;
+  /** Of a trace by handler: the table of the logs, from `logsHtml`. */
+  readonly logs?: string;
 }
 
 /** @param pictured the divergences of the result, or the first of very many */
@@ -89,7 +92,7 @@ function leftOut(number: number): string {
   return `<p>${counted(number, "more divergence is", "more divergences are")} left out here; the text and JSON reports have them all.</p>`;
 }
 
-function divergenceHtml({ divergence, timeline }: PicturedDivergence, place: number): string {
+function divergenceHtml({ divergence, timeline, logs }: PicturedDivergence, place: number): string {
   const id = idOf(place);
   const what = `${divergence.server} #${divergence.seq} ${divergence.action}`;
   const named = `${what} in ${divergence.file}`;
@@ -99,6 +102,7 @@ function divergenceHtml({ divergence, timeline }: PicturedDivergence, place: num
     `<h2 id="${id}">${text(divergence.did)}</h2>`,
     `<p class="place"><code>${text(divergence.file)}:${divergence.line}</code> · ${text(what)}: ${text(HEADLINES[divergence.kind])}</p>`,
     sectionsHtml(divergence),
+    logs ?? wrongLogHtml(divergence),
     "<h3>How it came about</h3>",
     legendHtml(),
     `<div class="picture" tabindex="0" role="region" aria-label="Picture of ${text(named)}">${timelineSvg(timeline, id, picture)}</div>`,
@@ -158,6 +162,18 @@ function reasonHtml({ name, holds, meaning, facts }: Reason, spec: string | null
 function nearActionHtml({ action, because }: NearAction): string {
   const reasons = because.map((reason) => reasonHtml(reason, null));
   return `<p>${text(nearActionText({ action, because }))}</p>${reasons.join("")}`;
+}
+
+function wrongLogHtml({ findings }: Explanation): string {
+  const { expected, actual } = findings.find(({ name }) => name === "log") ?? {};
+  if (!Array.isArray(expected) || !Array.isArray(actual)) return "";
+  return logsHtml(
+    [
+      ["By the spec", expected],
+      ["In the trace", actual],
+    ],
+    false,
+  );
 }
 
 function findingsHtml({ kind, findings }: Explanation, title: string): string {

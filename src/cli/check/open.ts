@@ -5,7 +5,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TraceToCheck } from "../../../trace-check/index.ts";
 import type { Environment } from "../../setup/environment.ts";
-import { traceText } from "../../trace/writer.ts";
 import type { Report } from "./reports.ts";
 
 /** Where the report that `--open` shows lies, unless `--report html=FILE` says otherwise. */
@@ -63,7 +62,7 @@ export function explorerReport(): ExplorerReport {
     write: async () => {
       if (diverging !== 1 || trace === null) return null;
       // Half of the program hangs on the page, and few checks show it.
-      const { emptyPage, withTraces } = await import("../explore/page.ts");
+      const { emptyPage, textOf, withTraces } = await import("../explore/page.ts");
       const file = join(mkdtempSync(join(tmpdir(), "lockstep-explore-")), "explorer.html");
       writeFileSync(
         file,
@@ -72,10 +71,4 @@ export function explorerReport(): ExplorerReport {
       return file;
     },
   };
-}
-
-/** The trace as one file; where it was merged, no longer that of one server. */
-function textOf({ header, events }: TraceToCheck): string {
-  const { format: _format, version: _version, server: _server, execution: _of, ...fields } = header;
-  return traceText(fields, events);
 }

@@ -11,6 +11,8 @@ import {
   type Judged,
   jsonReport,
   junitReport,
+  lastLogsOf,
+  logsHtml,
   type PicturedDivergence,
   PLAIN,
   type Style,
@@ -103,10 +105,16 @@ function opened(file: string, format: Format): number {
 }
 
 /** The divergence of a trace with its picture; none of a valid one. */
-export function picturesOf({ loaded, verdict, explanation }: Judged): PicturedDivergence[] {
+export function picturesOf({ loaded, verdict, explanation, calls }: Judged): PicturedDivergence[] {
   if (verdict.divergence === null || explanation === null) return [];
   const timeline = timelineOf(loaded.trace, verdict.divergence.event);
-  return [{ divergence: explanation, timeline }];
+  return [
+    {
+      divergence: explanation,
+      timeline,
+      ...(calls && { logs: logsHtml(lastLogsOf(calls), true) }),
+    },
+  ];
 }
 
 function htmlTo(write: Write): Report {

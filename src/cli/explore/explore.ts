@@ -5,11 +5,11 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import type { MalformedTrace } from "../../../trace-check/index.ts";
+import { listTraces, type MalformedTrace } from "../../../trace-check/index.ts";
 import { identityOf, statsOf } from "../../setup/folders.ts";
 import { openAddress } from "../check/open.ts";
 import { badInput, type Command, CommandError, type CommandIo, EXIT } from "../command.ts";
-import { integerOption, refuseEmpty, refuseEmptyPaths } from "../options.ts";
+import { integerOption, oneOf, refuseEmpty, refuseEmptyPaths } from "../options.ts";
 import { writeOut } from "../out-folder.ts";
 import { stopSignal } from "../signals.ts";
 import { type PageOfTraces, readPage } from "./page.ts";
@@ -21,15 +21,16 @@ writes it as one file, which needs no server and no network, or as a folder for 
 Usage: lockstep explore [TRACE...] [OPTIONS]
        lockstep explore MODEL.cfg [OPTIONS]
 
-  TRACE         a trace file to walk through (*.ndjson), valid or not; several where each is of one
-                server of the same execution; where a line is malformed, up to that line. For
-                a trace by handler use lockstep check --open
+  TRACE         files or folders, as lockstep check reads them. The page shows the first trace that
+                fails, or else the first one
   MODEL.cfg     a model on Raft.tla, as lockstep model takes it: TLC looks for a counterexample, and
                 the page plays it
 
 Options:
   --out FILE    write the page as one file, and do not serve it
   --out FOLDER/ write it as index.html in a folder, for any web server: its links work for everybody
+  --from etcd-raft
+                the traces are those of etcd's raft
   --port N      the port to serve it on; by default a free one; not with --out
   --no-open     open no browser
   --json        where the page is, as one JSON document
@@ -56,6 +57,7 @@ export const exploreCommand: Command = {
       allowNegative: true,
       options: {
         out: { type: "string" },
+        from: { type: "string" },
         port: { type: "string" },
         open: { type: "boolean", default: true },
         json: { type: "boolean", default: false },
@@ -64,9 +66,11 @@ export const exploreCommand: Command = {
     refuseEmpty("--out", values.out);
     refuseEmptyPaths(positionals);
     const place = values.out === undefined ? null : placeOf(values.out);
-    if (place !== null) refuseOverwriting(place.file, positionals);
+    if (place !== null) await refuseOverwriting(place.file, positionals);
     const port = portOf(values.port, values.out);
-    const traces = await readPage(positionals, io);
+    const from =
+      values.from === undefined ? undefined : oneOf("--from", values.from, ["etcd-raft"]);
+    const traces = await readPage(positionals, io, from);
     for (const { message } of traces.malformed) {
       io.stderr(`lockstep explore: ${message}. The page shows what comes before.\n`);
     }
@@ -98,7 +102,9 @@ function placeOf(out: string): Place {
   return { file: isSite ? join(out, "index.html") : out, isSite };
 }
 
-function refuseOverwriting(file: string, traces: readonly string[]): void {
+async function refuseOverwriting(file: string, paths: readonly string[]): Promise<void> {
+  const traces = [...paths];
+  for await (const found of listTraces(paths)) if (found.kind === "file") traces.push(found.file);
   const written = identityOf(file);
   if (written === null || !traces.map(identityOf).includes(written)) return;
   throw badInput(`--out ${file} is the trace that the page shows: name another file.`);

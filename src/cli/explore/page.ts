@@ -2,13 +2,22 @@
 
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { MalformedTrace } from "../../../trace-check/index.ts";
+import {
+  checkPaths,
+  createCompiledEngine,
+  type Judged,
+  type MalformedTrace,
+  notesOf,
+  type Recording,
+  readWords,
+  recordingOf,
+  type TraceToCheck,
+} from "../../../trace-check/index.ts";
 import { type NamedText, readTraceFiles } from "../../explorer/model/trace-files.ts";
 import { textOfTrace } from "../../explorer/model/trace-text.ts";
 import { isModelFile } from "../../model-check/own/own-model.ts";
 import { packageFolder } from "../../setup/environment.ts";
-import { cannotBeRead, codeOf } from "../../setup/system-error.ts";
-import { TraceFormatError } from "../../trace/error.ts";
+import { traceText } from "../../trace/writer.ts";
 import { badInput, CommandError, type CommandIo, EXIT } from "../command.ts";
 import { findCounterexample } from "../model/find-counterexample.ts";
 
@@ -29,33 +38,73 @@ export interface PageOfTraces {
 export async function readPage(
   traceFiles: readonly string[],
   io: CommandIo,
+  from?: "etcd-raft",
 ): Promise<PageOfTraces> {
   const page = await emptyPage();
   if (traceFiles.length === 0) return { page, malformed: [] };
   if (traceFiles.some(isModelFile)) {
     return { page: withTraces(page, [await findCounterexample(traceFiles, io)]), malformed: [] };
   }
-  const texts: NamedText[] = [];
-  for (const name of traceFiles) texts.push({ name, text: await readText(name) });
-  const { trace, malformed } = readTraceFiles(texts);
-  if (typeof trace === "string") throw badInput(trace);
-  return { page: withTraces(page, texts), malformed };
+  // The page reads plain traces of steps itself, and a malformed one up to its fault.
+  const plain = await readPlain(traceFiles);
+  const { judged, result } = await judge(traceFiles, from);
+  const { malformed, traces } = result;
+  if (judged === undefined || (plain !== null && malformed.length > 0)) {
+    if (plain === null)
+      throw badInput(malformed[0]?.message ?? "There is no trace in these paths.");
+    return { page: withTraces(page, plain.texts), malformed: plain.malformed };
+  }
+  const { loaded, calls, explanation } = judged;
+  const { name } = loaded.trace;
+  // The checker splits an event that has several steps. Otherwise the files go in as they are.
+  if (plain?.malformed.length === 0 && plain.events === loaded.trace.events.length) {
+    return { page: withTraces(page, plain.texts), malformed };
+  }
+  for (const note of notesOf(result)) io.stderr(`note  ${note}\n`);
+  if (traces > 1) io.stderr(`lockstep explore: of ${traces} traces, the page shows ${name}\n`);
+  const shown =
+    calls === undefined
+      ? [{ name, text: textOf(loaded.trace) }]
+      : recordingOf(loaded, calls, explanation);
+  return { page: withTraces(page, shown), malformed };
 }
 
-async function readText(file: string): Promise<string> {
-  const bytes = await readFile(file).catch((error: unknown) => {
-    throw badInput(faultOf(file, error));
+/** Reads as `lockstep check` does. Keeps the first trace that fails, or else the first one. */
+async function judge(paths: readonly string[], from: "etcd-raft" | undefined) {
+  const kept: { first?: Judged; failed?: Judged } = {};
+  const result = await checkPaths(paths, {
+    engine: createCompiledEngine(),
+    words: await readWords(packageFolder()),
+    needsEvents: true,
+    ...(from && { from }),
+    onVerdict: (judged) => {
+      kept.first ??= judged;
+      if (judged.explanation !== null) kept.failed ??= judged;
+    },
   });
+  return { judged: kept.failed ?? kept.first, result };
+}
+
+/** Null where the page cannot read the files. The checker then reads them, or says why it cannot. */
+async function readPlain(files: readonly string[]) {
+  const texts: NamedText[] = [];
   try {
-    return textOfTrace(file, bytes);
-  } catch (error) {
-    if (!(error instanceof TraceFormatError)) throw error;
-    throw badInput(error.message);
+    for (const name of files) texts.push({ name, text: textOfTrace(name, await readFile(name)) });
+  } catch {
+    return null;
   }
+  const { trace, malformed } = readTraceFiles(texts);
+  return typeof trace === "string" ? null : { texts, malformed, events: trace.events.length };
+}
+
+/** The trace as one file; where it was merged, no longer that of one server. */
+export function textOf({ header, events }: TraceToCheck): string {
+  const { format: _format, version: _version, server: _server, execution: _of, ...fields } = header;
+  return traceText(fields, events);
 }
 
 /** The page with the texts of traces in it, whatever they are: the page says what is wrong. */
-export function withTraces(page: string, texts: readonly NamedText[]): string {
+export function withTraces(page: string, texts: readonly NamedText[] | Recording): string {
   const start = page.indexOf(PLACE_OF_TRACE);
   if (start < 0) throw new RangeError("the page has no place for a trace");
   const end = start + PLACE_OF_TRACE.length;
@@ -73,15 +122,4 @@ export async function emptyPage(): Promise<string> {
       `${file} is not there: in a clone run npm run build, else install lockstep-raft anew`,
     );
   });
-}
-
-function faultOf(file: string, error: unknown): string {
-  switch (codeOf(error)) {
-    case "ENOENT":
-      return `${file}: there is no such file. Check the path.`;
-    case "EISDIR":
-      return `${file}: it is a folder: name the trace files in it.`;
-    default:
-      return cannotBeRead(file, error);
-  }
 }

@@ -1,16 +1,7 @@
 /** Lessons on what a client gets when the leader dies: section 8. */
 
 import type { Lesson } from "./lesson.ts";
-import { elected, sent } from "./moves.ts";
-
-/** s1 leads term 1 with the vote of s2, and all know it. */
-const LED = [
-  "s1 Timeout",
-  "s2 HandleRequestVoteRequest s1",
-  "s3 HandleRequestVoteRequest s1",
-  "s1 HandleRequestVoteResponse s2",
-  "s1 BecomeLeader",
-] as const;
+import { elected, LED, sent } from "./moves.ts";
 
 /**
  * A leader takes a command, which comes to an index of its log, and commits it with one follower.
@@ -42,6 +33,7 @@ export const leaderDies: Lesson = {
     {
       moves: [...LED, "s1 ClientRequest x=1", "crash s1"],
       text: "A client sends x=1 to the leader. s1 appends the command, and dies before it sends it to anybody. “x=1” is on s1, and s1 is down. The client gets no answer.",
+      clients: [{ server: "s1", command: "x=1", answer: null }],
       question: {
         ask: "What does the client know about its command?",
         answers: [
@@ -69,23 +61,31 @@ export const leaderDies: Lesson = {
     {
       moves: elected("s2", "s3"),
       text: "The others elect a leader. s2 leads term 2. The log of s2 is empty: x=1 is only on the disk of s1.",
+      clients: [{ server: "s1", command: "x=1", answer: null }],
     },
     {
-      moves: [...committed("s2", "s3", "x=1", 1), "s2 Apply 1"],
+      moves: ["drop all", ...committed("s2", "s3", "x=1", 1), "s2 Apply 1"],
       text: "The client has waited in vain for an answer. So it asks another server, which tells it that s2 leads. It sends x=1 again, to s2. This time it is committed, applied and answered. On s2, x is 1. The command was executed once, so here the retry was right.",
+      clients: [{ server: "s2", command: "x=1", answer: "done" }],
     },
     {
       moves: [...committed("s2", "s3", "x=2", 2), "crash s2"],
       text: "Now the other case. The client sends x=2. “x=2” is on s2 and s3, and the commit index of s2 is 2. Then it dies, before it answers. s2 is down. The client gets no answer, as before.",
+      clients: [{ server: "s2", command: "x=2", answer: null }],
     },
     {
       moves: [
         "s1 Restart",
         ...elected("s3", "s1"),
+        "drop all",
         ...committed("s3", "s1", "x=3", 3, "all"),
         "s3 Apply 3",
       ],
       text: "s1 restarts, and s3 leads term 3. Its log has x=2, as that of every new leader must. Another client sends x=3, which is committed, applied and answered. On s3, x is 3.",
+      clients: [
+        { server: "s2", command: "x=2", answer: null },
+        { server: "s3", command: "x=3", answer: "done" },
+      ],
       question: {
         ask: "Suppose that the first client, which still has no answer, sends x=2 again. What is x then?",
         answers: [
@@ -112,6 +112,10 @@ export const leaderDies: Lesson = {
     {
       moves: [...committed("s3", "s1", "x=2", 4), "s3 Apply 4"],
       text: "x=2 is in the log twice, and was executed twice. On s3, x is 2. The repeated x=2 has overwritten the value of the other client, x=3. Raft has lost no entry: x=3 is still in the log. Every lamp is green. Raft keeps the logs equal, and does not know that two entries are one command. The next lesson prevents this.",
+      clients: [
+        { server: "s3", command: "x=2", answer: "done" },
+        { server: "s3", command: "x=3", answer: "done" },
+      ],
       fallen: [],
     },
   ],
@@ -127,14 +131,25 @@ export const sessions: Lesson = {
     {
       moves: [...LED, ...committed("s1", "s2", "open:A", 1), "s1 Apply 1"],
       text: "A client opens a session, which we call A. That is a command too: “open:A” is on s1 and s2, committed and applied. From now on the client numbers its commands.",
+      clients: [{ server: "s1", command: "open:A", answer: "session A" }],
     },
     {
       moves: [...committed("s1", "s2", "A1:x=1", 2), "crash s1"],
       text: "The client sends x=1 as command 1 of its session. “A1:x=1” is on s1 and s2. The commit index of s1 is 2. Then it dies, before it answers. s1 is down.",
+      clients: [{ server: "s1", command: "A1:x=1", answer: null }],
     },
     {
-      moves: [...elected("s2", "s3"), ...committed("s2", "s3", "x=2", 3, "all"), "s2 Apply 3"],
+      moves: [
+        ...elected("s2", "s3"),
+        "drop all",
+        ...committed("s2", "s3", "x=2", 3, "all"),
+        "s2 Apply 3",
+      ],
       text: "s2 leads term 2. Another client sends x=2, and s2 commits and applies the whole log. On s2, x is 2.",
+      clients: [
+        { server: "s1", command: "A1:x=1", answer: null },
+        { server: "s2", command: "x=2", answer: "done" },
+      ],
       question: {
         ask: "Next, the first client sends A1:x=1 again. How can the cluster know that it is a retry?",
         answers: [
@@ -162,10 +177,18 @@ export const sessions: Lesson = {
     {
       moves: [...committed("s2", "s3", "A1:x=1", 4), "s2 Apply 4"],
       text: "The command is in the log twice, at index 2 and at index 4. It was executed once. On s2, x is 2: the write of the other client is still there. At index 4 the state machine changed nothing, and gave the first client the answer from index 2.",
+      clients: [
+        { server: "s2", command: "A1:x=1", answer: "done" },
+        { server: "s2", command: "x=2", answer: "done" },
+      ],
     },
     {
       moves: ["s2 SendAppendEntries s3 4+0", "s3 HandleAppendEntriesRequest s2", "s3 Apply 4"],
       text: "What a session remembers follows from the log alone. So every server decides the same. On s3, x is 2. If s2 dies too, the next leader still recognizes the retry.",
+      clients: [
+        { server: "s2", command: "A1:x=1", answer: "done" },
+        { server: "s2", command: "x=2", answer: "done" },
+      ],
       fallen: [],
     },
   ],

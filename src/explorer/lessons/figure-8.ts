@@ -19,13 +19,14 @@ const PART_A = [
 ];
 
 /** s1 crashes; s5 leads term 2 with s3 and s4, and takes an entry of its own. */
-const PART_B = ["crash s1", ...elected("s5", "s3", "s4"), "s5 ClientRequest y"];
+const PART_B = ["crash s1", "drop all", ...elected("s5", "s3", "s4"), "s5 ClientRequest y"];
 
 /** s5 crashes; s1 is back, hears of term 2, and leads term 3. */
 const PART_C_ELECTION = [
   "crash s5",
   "s1 Restart",
   "s1 HandleRequestVoteRequest s5",
+  "drop all",
   ...elected("s1", "s2", "s3", "s4"),
 ];
 
@@ -40,6 +41,7 @@ const S5_ELECTED = [
   "s3 HandleRequestVoteRequest s5",
   "s5 HandleRequestVoteResponse s2",
   "s5 HandleRequestVoteResponse s3",
+  "drop all",
   "s5 BecomeLeader",
 ];
 

@@ -10,8 +10,10 @@ import { disturbance } from "./pre-vote.ts";
 import { reads } from "./reads.ts";
 import { deposedTail, lostMessage, replication, slowFollower } from "./replication.ts";
 import { snapshots } from "./snapshots.ts";
+import { whyConsensus } from "./why.ts";
 
 export const LESSONS: readonly Lesson[] = [
+  whyConsensus,
   election,
   splitVote,
   betterTerm,

@@ -11,12 +11,22 @@ export interface Question {
   }[];
 }
 
+/** A client with its latest request. The spec has no clients, so a lesson names them. */
+export interface Client {
+  readonly server: string;
+  readonly command: string;
+  /** Null while it has none. */
+  readonly answer: string | null;
+}
+
 export interface LessonPage {
   /** The moves that lead here from the page before, in the words of model/script.ts. */
   readonly moves: readonly string[];
   readonly text: string;
   /** A step that is impossible here, in the same words: its guards are shown in place of the last step. */
   readonly refused?: string;
+  /** At most two. */
+  readonly clients?: readonly Client[];
   readonly question?: Question;
   /** A rule: the page offers to play what TLC found without it. */
   readonly counterexample?: string;

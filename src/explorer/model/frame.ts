@@ -20,6 +20,7 @@ import {
 } from "./network.ts";
 import type { SpecSide } from "./spec-side.ts";
 import { withoutValue } from "./spec-side.ts";
+import type { ClusterView } from "./view.ts";
 
 /** The shortest and the longest election timeout, in steps. */
 const TIMEOUTS = [14, 28] as const;
@@ -42,6 +43,8 @@ export interface Timer {
 }
 
 export interface Frame {
+  /** What to draw, where that is not `state`: in a trace by handler. */
+  readonly view?: ClusterView;
   readonly state: State;
   /** The servers of the implementation; null in a trace that was recorded elsewhere. */
   readonly cluster: Cluster | null;

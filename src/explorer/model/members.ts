@@ -2,6 +2,7 @@
 import {
   type Configuration,
   configurationIn,
+  type Entry,
   isJoint,
   isSameSet,
   membersOf,
@@ -39,14 +40,27 @@ export function configurationOf(
   return configurationIn(latest?.command ?? null) ?? { voters, newVoters: [], learners: [] };
 }
 
-/** All whom some server counts among the members; null where these may not change. */
-export function membersIn(
+/** A server's role. A follower without a vote is a "Learner", "removed", or still "outside". */
+export function standingOf(
   view: ClusterView,
+  server: ServerId,
   voters: readonly ServerId[] | null,
-): ReadonlySet<ServerId> | null {
-  if (voters === null) return null;
-  const all = [...view.servers.keys()];
-  return new Set(all.flatMap((server) => membersOf(configurationOf(view, server, voters))));
+): string {
+  const role = view.servers.get(server)?.role ?? "Follower";
+  if (voters === null || role !== "Follower") return role;
+  const changesIn = (log: readonly Entry[]) =>
+    log.flatMap(({ command }) => configurationIn(command) ?? []);
+  const committed = [{ voters, newVoters: [], learners: [] }, ...changesIn(view.committed)];
+  // A server that lags goes by an old configuration. Only the last committed one and newer ones count.
+  const current = [
+    ...committed.slice(-1),
+    ...[...view.servers.values()].flatMap(({ log }) =>
+      changesIn(log.filter(({ term }, k) => term !== view.committed[k]?.term)),
+    ),
+  ];
+  if (current.some((each) => [...each.voters, ...each.newVoters].includes(server))) return role;
+  if (current.some(({ learners }) => learners.includes(server))) return "Learner";
+  return committed.some((each) => membersOf(each).includes(server)) ? "removed" : "outside";
 }
 
 /** The changes to offer a leader: a voter comes or goes, a learner comes, a joint phase begins or ends. */

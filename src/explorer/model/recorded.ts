@@ -73,7 +73,7 @@ export class RecordedPath extends Path {
     return {
       state,
       cluster: null,
-      network: this.#networkAt(place),
+      network: networkAt(this.#flights, place, this.trace.events.length),
       timers: new Map(),
       seqs: new Map(),
       forgotten: null,
@@ -122,21 +122,27 @@ export class RecordedPath extends Path {
     }
     return null;
   }
-
-  #networkAt(place: number): Network {
-    const inFlight: Envelope[] = [];
-    for (const { message, sent, landed } of this.#flights.values()) {
-      if (sent > place) break;
-      const isOnItsWay = landed >= 0 ? landed > place : place - sent < LOST_AFTER;
-      // What is sent shortly before a trace ends had no time to arrive.
-      const isLost = landed < 0 && sent + LOST_AFTER <= this.trace.events.length;
-      if (isOnItsWay) inFlight.push({ message, copies: 1, isHeld: false, isLost });
-    }
-    return { inFlight, down: new Set(), groups: null };
-  }
 }
 
-function flightsOf(events: readonly TraceEvent[]): ReadonlyMap<string, Flight> {
+/** The messages on their way after `place` of so many steps. */
+export function networkAt(
+  flights: ReadonlyMap<string, Flight>,
+  place: number,
+  steps: number,
+): Network {
+  const inFlight: Envelope[] = [];
+  for (const { message, sent, landed } of flights.values()) {
+    if (sent > place) break;
+    const isOnItsWay = landed >= 0 ? landed > place : place - sent < LOST_AFTER;
+    // What is sent shortly before a trace ends had no time to arrive.
+    const isLost = landed < 0 && sent + LOST_AFTER <= steps;
+    if (isOnItsWay) inFlight.push({ message, copies: 1, isHeld: false, isLost });
+  }
+  return { inFlight, down: new Set(), groups: null };
+}
+
+/** The messages of a trace, by their ids. */
+export function flightsOf(events: readonly TraceEvent[]): ReadonlyMap<string, Flight> {
   const flights = new Map<string, Flight>();
   for (const [i, event] of events.entries()) {
     const flight = event.received === undefined ? undefined : flights.get(event.received);

@@ -18,11 +18,21 @@ const FAULTS = ["drop", "duplicate", "hold", "release"] as const;
 export function play(session: Session, lines: readonly string[]): Session {
   let now = session;
   for (const line of lines) {
-    const next = make(now, moveOf(now, line));
-    if (typeof next === "string") throw new Error(`"${line}" is not possible: ${next}`);
-    now = next;
+    for (const move of line === "drop all" ? dropAll(now) : [moveOf(now, line)]) {
+      const next = make(now, move);
+      if (typeof next === "string") throw new Error(`"${line}" is not possible: ${next}`);
+      now = next;
+    }
   }
   return now;
+}
+
+/** The network loses what a lesson no longer needs, so that it does not clutter the stage. */
+function dropAll(session: Session): Move[] {
+  return frameOf(session).network.inFlight.map(({ message }) => ({
+    kind: "drop",
+    message: message.id,
+  }));
 }
 
 /** The move that a line stands for. @throws Error where its message is not on its way */

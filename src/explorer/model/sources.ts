@@ -49,7 +49,7 @@ export function definitionsOf(spec: Sources["spec"]): ReadonlyMap<string, Excerp
   );
 }
 
-/** The function that is bound to an action by its tag `@action`. */
+/** The function that is bound to an action by its tag `@action`, with those of its file that it calls. */
 export function functionOf(
   action: string,
   files: Sources["core"],
@@ -60,11 +60,19 @@ export function functionOf(
     const head = /^export function \w+/m.exec(text.slice(tag.index));
     if (head === null) continue;
     const start = tag.index + head.index;
-    // Formatted by Biome, a function ends with a brace at the beginning of a line.
-    const end = text.indexOf("\n}", start) + 2;
-    return { where, line: text.slice(0, start).split("\n").length, text: text.slice(start, end) };
+    const body = functionAt(text, start);
+    const starts = [...text.matchAll(/^(?:export )?function (\w+)/gm)]
+      .filter((each) => each.index === start || new RegExp(`[^.\\w]${each[1]}\\(`).test(body))
+      .map(({ index }) => index);
+    const line = text.slice(0, starts[0]).split("\n").length;
+    return { where, line, text: starts.map((each) => functionAt(text, each)).join("\n\n") };
   }
   return null;
+}
+
+/** Formatted by Biome, a function ends with a brace at the beginning of a line. */
+function functionAt(text: string, start: number): string {
+  return text.slice(start, text.indexOf("\n}\n", start) + 2);
 }
 
 function commentBefore(lines: readonly string[], at: number): string {

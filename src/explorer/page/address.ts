@@ -1,4 +1,5 @@
 /** The address of the page: it carries the execution that is shown, or the lesson. */
+import { CallsPath } from "../model/calls-path.ts";
 import { formatLink, parseLink } from "../model/link.ts";
 import { RecordedPath } from "../model/recorded.ts";
 import { takenAnew } from "../model/replay.ts";
@@ -20,6 +21,7 @@ export function linkOfPage(): string | null {
     return `lesson=${reading.lesson.id}&page=${reading.page + 1}`;
   }
   const { path, position } = session;
+  if (path instanceof CallsPath) return `at=${position}`;
   if (!(path instanceof RecordedPath)) return linkOf(session, seed);
   if (recorded?.isInPage) return `at=${position}`;
   const again = path.length > MOST_STEPS ? null : takenAnew(path, position);

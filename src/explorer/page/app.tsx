@@ -1,12 +1,14 @@
 /** The whole page: stage and steps on the left, spec and code on the right, time below. */
 
+import { CallsPath } from "../model/calls-path.ts";
 import { frameOf } from "../model/session.ts";
+import { CallPanel } from "./call-panel.tsx";
 import { NetworkTools } from "./faults.tsx";
 import { Header } from "./header.tsx";
 import { Lamps } from "./lamps.tsx";
 import { Legend } from "./legend.tsx";
 import { LessonCard, LessonList } from "./lesson-panels.tsx";
-import { isAlone, refusedAt } from "./lessons.ts";
+import { isAlone, lessonPageAt } from "./lessons.ts";
 import { Logs, StateMachines } from "./logs.tsx";
 import { Options } from "./options.tsx";
 import { classes } from "./parts.tsx";
@@ -21,6 +23,7 @@ export function App() {
   const page = usePage();
   const { session } = page;
   const frame = frameOf(session);
+  const calls = session.path instanceof CallsPath ? session.path : null;
   return (
     <div
       class={classes("app", {
@@ -30,7 +33,7 @@ export function App() {
       })}
     >
       <Header page={page} />
-      <Lamps page={page} />
+      {calls === null && <Lamps page={page} />}
       {page.showsLessons && <LessonList />}
       {page.recorded !== null && (
         <p class="banner">
@@ -49,7 +52,13 @@ export function App() {
         <section class="left" aria-label="The cluster">
           <div class="scene">
             {page.reading !== null && <LessonCard page={page} reading={page.reading} />}
-            <Stage session={session} frame={frame} picked={page.picked} arriving={page.arriving} />
+            <Stage
+              session={session}
+              frame={frame}
+              picked={page.picked}
+              arriving={page.arriving}
+              clients={lessonPageAt(page)?.clients ?? []}
+            />
             <Logs session={session} frame={frame} />
             {page.reading !== null && <StateMachines session={session} frame={frame} />}
           </div>
@@ -59,11 +68,20 @@ export function App() {
             <Options session={session} frame={frame} picked={page.picked} />
           )}
         </section>
-        {!isAlone(page) && (
+        {calls !== null && (
+          <section class="right" aria-label="The call">
+            <CallPanel path={calls} position={session.position} />
+          </section>
+        )}
+        {calls === null && !isAlone(page) && (
           <section class="right" aria-label="The step, the properties, the rules">
             <Tabs page={page} />
             {page.tab === "step" && (
-              <StepPanel session={session} frame={frame} refused={refusedAt(page)} />
+              <StepPanel
+                session={session}
+                frame={frame}
+                refused={lessonPageAt(page)?.refused ?? null}
+              />
             )}
             {page.tab === "properties" && <PropertiesPanel page={page} />}
             {page.tab === "rules" && <RulesPanel page={page} />}

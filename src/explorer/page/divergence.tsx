@@ -76,7 +76,7 @@ export function DivergencePanel({ divergence, facts }: Props) {
 }
 
 /** What `lockstep check` says of the event, in the same words and under the same labels. */
-function WhyNot({ explanation }: { readonly explanation: Explanation }) {
+export function WhyNot({ explanation }: { readonly explanation: Explanation }) {
   return (
     <dl class="why-not">
       {reportSections(explanation).map(({ label, said }) => (

@@ -1,12 +1,17 @@
 /** Traces from files: dropped on the page, picked, or put into it when it was made. */
-import type { MalformedTrace } from "../../../trace-check/browser.ts";
+
+import type { MalformedTrace, Recording } from "../../../trace-check/browser.ts";
 import { counted } from "../../trace/counted.ts";
 import { TraceFormatError } from "../../trace/error.ts";
+import { CallsPath } from "../model/calls-path.ts";
 import { RecordedPath } from "../model/recorded.ts";
 import { type NamedText, readTraceFiles } from "../model/trace-files.ts";
 import { textOfTrace } from "../model/trace-text.ts";
 import { playTrace } from "./play.ts";
 import { store } from "./store.ts";
+
+const OTHER_FORMATS =
+  "(The page itself reads plain traces of steps. For others, run: lockstep explore FILE)";
 
 /** Opens one trace; or the files of the servers of one execution, merged. */
 export async function openFiles(files: readonly File[]): Promise<void> {
@@ -17,7 +22,7 @@ export async function openFiles(files: readonly File[]): Promise<void> {
       texts.push({ name: file.name, text: textOfTrace(file.name, bytes) });
     } catch (error) {
       if (!(error instanceof TraceFormatError)) throw error;
-      store.set({ note: error.message });
+      store.set({ note: `${error.message} ${OTHER_FORMATS}` });
       return;
     }
   }
@@ -28,7 +33,7 @@ export async function openFiles(files: readonly File[]): Promise<void> {
 function openTexts(texts: readonly NamedText[], isInPage: boolean): void {
   const { trace, malformed } = readTraceFiles(texts);
   if (typeof trace === "string") {
-    store.set({ note: trace });
+    store.set({ note: `${trace} ${OTHER_FORMATS}` });
     return;
   }
   const path = new RecordedPath(trace);
@@ -41,6 +46,19 @@ function openTexts(texts: readonly NamedText[], isInPage: boolean): void {
       note: noteOn(malformed),
       said: `${trace.name}: ${outcome(path, firstFall)}`,
     },
+  );
+}
+
+function openCalls(recording: Recording): void {
+  const path = new CallsPath(recording);
+  const { divergesAt, spec } = path;
+  const note =
+    divergesAt === null
+      ? `${counted(recording.calls.length, "call")}, and the spec allows each.`
+      : `The spec does not allow call ${divergesAt}.`;
+  store.show(
+    { spec, path, position: divergesAt ?? 0, branches: [] },
+    { recorded: { name: recording.name, note, isInPage: true }, said: note },
   );
 }
 
@@ -86,7 +104,11 @@ export function acceptDrops(): void {
 export function openEmbedded(): boolean {
   const text = document.getElementById("trace")?.textContent ?? "";
   if (text === "") return false;
-  const texts = JSON.parse(text) as readonly NamedText[];
+  const texts = JSON.parse(text) as readonly NamedText[] | Recording;
+  if ("calls" in texts) {
+    openCalls(texts);
+    return true;
+  }
   const [first] = texts;
   // An operator of one's own may allow steps that no forgotten rule does: then it is looked at.
   const isPlayed = first?.forgotten !== undefined && playTrace(first, first.forgotten) === null;

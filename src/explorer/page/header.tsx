@@ -1,4 +1,5 @@
 /** What the page is, and what can be begun, opened and taken away from it. */
+import { CallsPath } from "../model/calls-path.ts";
 import { newSession } from "../model/session.ts";
 import { copyLink } from "./address.ts";
 import { exportSvg, exportTest, exportTrace } from "./exports.ts";
@@ -69,7 +70,7 @@ export function Header({ page }: { readonly page: PageState }) {
           >
             <option value="">Share …</option>
             <option value="link">copy a link to this moment</option>
-            <option value="trace">as a trace (.ndjson)</option>
+            {!(path instanceof CallsPath) && <option value="trace">as a trace (.ndjson)</option>}
             {isLive && spec.voters === null && <option value="test">as a test (.test.ts)</option>}
             <option value="svg">as a picture (.svg)</option>
           </select>

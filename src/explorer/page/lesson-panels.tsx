@@ -58,7 +58,9 @@ export function LessonCard({ page, reading }: Props) {
   const next = LESSONS[LESSONS.indexOf(lesson) + 1];
   const plays = isOnTheWay(page);
   const isAway = page.session.path !== reading.session.path;
-  const isText = !plays && !isAway && page.picked === null;
+  // The text of a first page stays while its steps play.
+  const showsStep = isAway || (plays && reading.page > 0);
+  const isText = !showsStep && page.picked === null;
   const isAsked = question !== undefined && !reading.answers.has(reading.page);
   return (
     <section class="lesson" aria-label="Lesson">
@@ -76,7 +78,7 @@ export function LessonCard({ page, reading }: Props) {
       {page.picked !== null && (
         <Options session={page.session} frame={frameOf(page.session)} picked={page.picked} />
       )}
-      {(plays || isAway) && <OnTheWay page={page} />}
+      {showsStep && <OnTheWay page={page} />}
       {isText && <p class="prose">{highlighted(current.text, 0, PROPERTY)}</p>}
       {isText && current.hasManual && <Manual />}
       {isText && current.counterexample !== undefined && (
@@ -115,7 +117,7 @@ export function LessonCard({ page, reading }: Props) {
         )}
         {isLast && !plays && next !== undefined && (
           <button type="button" class="primary" onClick={() => readLesson(next.id)}>
-            next lesson: {next.title} →
+            next lesson →
           </button>
         )}
         <button

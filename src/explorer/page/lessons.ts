@@ -1,5 +1,6 @@
 /** Reading a lesson: its pages, one after the other. */
 import { LESSONS } from "../lessons/index.ts";
+import type { LessonPage } from "../lessons/lesson.ts";
 import { playLesson } from "../model/script.ts";
 import { goTo } from "../model/session.ts";
 import { startPlaying } from "./play.ts";
@@ -83,9 +84,15 @@ export function isAlone({ reading, showsSource, tab }: PageState): boolean {
   return reading !== null && !showsSource && tab === "step";
 }
 
-/** The impossible step that the page speaks of, where one is at its place; null for none. */
-export function refusedAt({ reading, session }: PageState): string | null {
-  if (reading === null || session.path !== reading.session.path) return null;
+/** The page of the lesson, while the step that it speaks of is shown. */
+export function lessonPageAt({ reading, session }: PageState): LessonPage | undefined {
+  if (reading === null || session.path !== reading.session.path) return undefined;
   const isThere = session.position === reading.places[reading.page];
-  return isThere ? (reading.lesson.pages[reading.page]?.refused ?? null) : null;
+  return isThere ? reading.lesson.pages[reading.page] : undefined;
+}
+
+/** What a new visitor sees: the first lesson, with its cluster running. */
+export function welcome(): void {
+  goOn();
+  if (!window.matchMedia("(prefers-reduced-motion: reduce)").matches) turnTo(0, 0);
 }

@@ -1,7 +1,7 @@
 /** Every server's variables and log, one row each, index under index as in the paper's figures. */
 
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { commandWords } from "../model/members.ts";
+import { commandWords, standingOf } from "../model/members.ts";
 import { storeAfter } from "../model/store-state.ts";
 import type { ViewedServer } from "../model/view.ts";
 import { differsAt, logWindow, PAGE } from "./log-window.ts";
@@ -51,7 +51,11 @@ export function Logs({ session, frame }: Moment) {
           {[...view.servers].map(([server, state]) => (
             <tr key={server} class={frame.step?.event.server === server ? "actor" : ""}>
               <th scope="row">{server}</th>
-              <td>{frame.network.down.has(server) ? "down" : state.role}</td>
+              <td>
+                {frame.network.down.has(server)
+                  ? "down"
+                  : standingOf(view, server, session.spec.voters)}
+              </td>
               <td>{state.currentTerm}</td>
               <td>{state.votedFor ?? "–"}</td>
               <td>

@@ -5,12 +5,14 @@ import { App } from "./app.tsx";
 import { acceptDrops, openEmbedded } from "./files.ts";
 import { fitStage } from "./geometry.ts";
 import { listenToKeys } from "./keyboard.ts";
+import { welcome } from "./lessons.ts";
 import { store } from "./store.ts";
 import "./style.css";
 
 const root = document.getElementById("page");
 if (root !== null) {
-  if (!openAddress(window.location.hash)) openEmbedded();
+  const { hash } = window.location;
+  if (!openAddress(hash) && !openEmbedded() && hash === "") welcome();
   window.addEventListener("hashchange", () => openAddress(window.location.hash));
   window.addEventListener("resize", () => {
     fitStage();

@@ -67,15 +67,15 @@ export function MessageMark({ frame, at, picked, pill, arriving }: MessageProps)
 interface ServerProps extends MarkProps {
   readonly server: string;
   readonly state: ServerState;
-  /** No server counts it among the members. */
-  readonly isOutside: boolean;
+  /** Its role, or why it has no vote. */
+  readonly standing: string;
 }
 
-export function ServerMark({ frame, at, picked, server, state, isOutside }: ServerProps) {
+export function ServerMark({ frame, at, picked, server, state, standing }: ServerProps) {
   const isDown = frame.network.down.has(server);
   const timer = isDown || state.role === "Leader" ? undefined : frame.timers.get(server);
   const { radius } = STAGE;
-  const role = isDown ? "down" : isOutside ? "outside" : state.role;
+  const role = isDown ? "down" : standing;
   const { votedFor } = state;
   const vote = votedFor === null ? null : `voted for ${votedFor === server ? "itself" : votedFor}`;
   const actor = frame.step?.event.server === server;

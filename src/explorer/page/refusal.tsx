@@ -28,12 +28,12 @@ export function Refusal({ session, frame, words }: Props) {
       <p class="verdict">
         <Why session={session} frame={frame} option={option} />
       </p>
-      <Sides action={event.action} explained={explainAction(asked, event, message)} facts={null} />
       {guard !== null && (
         <section class="source" aria-label="The guard">
           <SpecText explained={guard} label="The guard in the specification" />
         </section>
       )}
+      <Sides action={event.action} explained={explainAction(asked, event, message)} facts={null} />
     </div>
   );
 }

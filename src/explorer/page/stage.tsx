@@ -1,8 +1,10 @@
 /** The servers and the messages between them. */
 
 import { useRef, useState } from "preact/hooks";
-import { membersIn } from "../model/members.ts";
+import type { Client } from "../lessons/lesson.ts";
+import { standingOf } from "../model/members.ts";
 import { isCut } from "../model/network.ts";
+import { ClientMark } from "./client-mark.tsx";
 import {
   extentOf,
   laneOf,
@@ -19,6 +21,7 @@ import { pillsOf } from "./pills.ts";
 import { type Moment, type Picked, store, viewAt } from "./store.ts";
 
 interface Props extends Moment {
+  readonly clients?: readonly Client[];
   readonly picked: Picked | null;
   /** The message that moves to its receiver; null for none. */
   readonly arriving: string | null;
@@ -32,7 +35,7 @@ interface Drag {
 
 const SHORTEST_DRAG = 60;
 
-export function Stage({ session, frame, picked, arriving }: Props) {
+export function Stage({ session, frame, picked, arriving, clients = [] }: Props) {
   const [drag, setDrag] = useState<Drag | null>(null);
   const svg = useRef<SVGSVGElement>(null);
   const view = viewAt(session, frame);
@@ -41,7 +44,6 @@ export function Stage({ session, frame, picked, arriving }: Props) {
   const at = (server: string): Point => places.get(server) ?? { x: 0, y: 0 };
   const { network } = frame;
   const { top, height } = extentOf(places);
-  const members = membersIn(view, voters);
   const pairs = servers.flatMap((from, i) => servers.slice(i + 1).map((to) => [from, to] as const));
   const mark = { frame, at, picked };
 
@@ -106,12 +108,21 @@ export function Stage({ session, frame, picked, arriving }: Props) {
           </g>
         );
       })}
+      {clients.map((client, place) => (
+        <ClientMark
+          key={client.command}
+          client={client}
+          place={place}
+          top={top}
+          server={at(client.server)}
+        />
+      ))}
       {pillsOf(network.inFlight, places).map((pill) => (
         <MessageMark key={pill.envelope.message.id} {...mark} pill={pill} arriving={arriving} />
       ))}
       {[...view.servers].map(([id, state]) => {
-        const isOutside = members !== null && !members.has(id);
-        return <ServerMark key={id} {...mark} server={id} state={state} isOutside={isOutside} />;
+        const standing = standingOf(view, id, voters);
+        return <ServerMark key={id} {...mark} server={id} state={state} standing={standing} />;
       })}
     </svg>
   );

@@ -116,7 +116,7 @@ function NoStep({ frame }: { readonly frame: Frame }) {
   if (frame.move === null) {
     return (
       <div class="step empty">
-        <h2>Nothing has happened yet</h2>
+        <h2>Before the first step</h2>
         <p>
           Every server is a follower of term 0 with an empty log. Take a step: pick one of those
           that can happen next, or press <kbd>R</kbd> to let the cluster run. Each step is taken
@@ -125,8 +125,8 @@ function NoStep({ frame }: { readonly frame: Frame }) {
         </p>
         <p>
           New to Raft? Begin with{" "}
-          <button type="button" onClick={() => readLesson("election")}>
-            An election
+          <button type="button" onClick={() => readLesson("why")}>
+            Why consensus?
           </button>{" "}
           (key <kbd>N</kbd>). Or see at once why a rule matters:{" "}
           <button type="button" onClick={() => readLesson("figure-8")}>

@@ -109,6 +109,8 @@ class Store {
     }
     this.set({
       session: next,
+      isRunning: false,
+      arriving: null,
       picked: null,
       tab: "step",
       note: null,
@@ -125,7 +127,7 @@ class Store {
   }
 
   takeBranch(branch: GrownPath): void {
-    this.set({ session: takeBranch(this.state.session, branch), picked: null });
+    this.set({ session: takeBranch(this.state.session, branch), picked: null, arriving: null });
   }
 
   /** A new execution, all else forgotten. */
@@ -155,7 +157,7 @@ const viewOfState = cached(viewOf);
 
 /** The state of a moment as plain data, made once. */
 export function viewAt({ spec }: Session, frame: Frame): ClusterView {
-  return viewOfState(frame.state, spec.servers, spec.names);
+  return frame.view ?? viewOfState(frame.state, spec.servers, spec.names);
 }
 
 /** What can be done next; nothing in a recorded trace, which is only looked at. */

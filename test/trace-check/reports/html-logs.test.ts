@@ -1,0 +1,45 @@
+import { expect, test } from "vitest";
+import { logsHtml } from "../../../trace-check/index.ts";
+import { lockstepAgain } from "../../cli/program.ts";
+
+const LONG = Array.from({ length: 100 }, () => ({ term: 1, command: "a" }));
+
+test("marks the entries that differ, and shows only their neighbours", () => {
+  const html = logsHtml(
+    [
+      ["s1", LONG],
+      ["s2", LONG.with(49, { term: 1, command: "<b>" })],
+    ],
+    true,
+  );
+  expect(html).toContain("first differ at index 50");
+  expect(html.match(/<mark>.*?<\/mark>/g)).toEqual([
+    "<mark>term 1 <code>a</code></mark>",
+    "<mark>term 1 <code>&lt;b&gt;</code></mark>",
+  ]);
+  expect(html.match(/<td>/g)).toHaveLength(14);
+});
+
+test("a shorter log differs from the spec's, but not from another server's", () => {
+  const logs = [
+    ["one", LONG],
+    ["other", LONG.slice(1)],
+  ] as const;
+  expect(logsHtml(logs, false)).toContain("first differ at index 100");
+  expect(logsHtml(logs, true)).toBe("");
+});
+
+test("the report of a wrong log has the marks", async () => {
+  const trace = "spec/counterexamples/ForgetLogBeforeConflict.ndjson";
+  const { stdout } = await lockstepAgain([
+    "check",
+    "--engine",
+    "compiled",
+    "--format",
+    "html",
+    trace,
+  ]);
+  expect(stdout).toMatch(
+    /first differ at index 1.*By the spec.*<mark>term 2.*In the trace.*<mark>term 1/,
+  );
+});

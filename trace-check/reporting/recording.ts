@@ -1,0 +1,141 @@
+/** A judged trace by handler as plain data, for the explorer and the HTML report. */
+import { MESSAGE, type Role } from "../../src/protocol/index.ts";
+import type { TraceEvent, TraceMessage } from "../../src/trace/format.ts";
+import type { Explanation } from "../explaining/explain.ts";
+import type { Call, LoggedEntry } from "../handlers/call.ts";
+import type { LoadedTrace } from "../reading/traces.ts";
+import type { CallJudge } from "../safety/judge.ts";
+import { ServerView } from "../safety/state.ts";
+
+export interface ShownEntry {
+  readonly term: number;
+  /** "?" where no line shows it. */
+  readonly command: string | null;
+}
+
+/** What a line makes of its server. Its log keeps `kept` entries, and then has `added`. */
+export interface ServerChange {
+  readonly server: string;
+  readonly variables: Partial<
+    Record<"currentTerm" | "commitIndex" | "lastApplied" | "snapshotIndex", number> & {
+      votedFor: string | null;
+      role: Role;
+    }
+  >;
+  readonly kept: number;
+  readonly added: readonly ShownEntry[];
+}
+
+export interface RecordedCall extends ServerChange {
+  readonly event: TraceEvent;
+  readonly text: string;
+  /** As FILE:LINE. */
+  readonly where: string;
+}
+
+export interface Recording {
+  readonly name: string;
+  readonly servers: readonly string[];
+  readonly initial: readonly ServerChange[];
+  readonly calls: readonly RecordedCall[];
+  /** Why the last call fails; null if none does. */
+  readonly explanation: Explanation | null;
+}
+
+/** The calls that the judge kept. */
+export function recordingOf(
+  { trace }: LoadedTrace,
+  judge: CallJudge,
+  explanation: Explanation | null,
+): Recording {
+  const lengths = new Map<string, number>();
+  const changes: ReturnType<typeof asLogged>[] = judge.history.map(
+    ({ call, after, kept: unchanged }) => {
+      // A line may show only a part of the log. The spec has all of it.
+      const view = new ServerView({ state: after }, judge.cluster.server(call.server).id);
+      const kept = Math.min(unchanged, lengths.get(call.server) ?? 0);
+      lengths.set(call.server, view.lastIndex);
+      return { ...asLogged(call), kept, added: entriesOf(judge, view, kept) };
+    },
+  );
+  if (judge.failure !== null) changes.push(asLogged(judge.failure.call));
+  const calls = changes.map((change, place) => {
+    const event = trace.events[place] as TraceEvent;
+    const sent = (event.sent ?? []).filter(({ type }) => type in MESSAGE).map(completed);
+    return { ...change, event: { ...event, sent }, text: trace.summaries?.[place] ?? "" };
+  });
+  const initial = judge.initial.map((call) => asLogged(judge.counting.fromOne(call)));
+  return { name: trace.name, servers: trace.header.servers, initial, calls, explanation };
+}
+
+/** The log of each server at the end. That of a server whose line fails is as the line has it. */
+export function lastLogsOf(judge: CallJudge): [server: string, log: ShownEntry[]][] {
+  const { cluster, failure } = judge;
+  return cluster.servers.map((s) => {
+    if (s !== failure?.s) return [s.name, entriesOf(judge, s, 0)];
+    const log = entriesOf(judge, failure.before, 0);
+    changeLog(log, asLogged(failure.call));
+    return [s.name, log];
+  });
+}
+
+/** Changes a log in place. Entries that only a snapshot has are unknown. */
+export function changeLog(log: ShownEntry[], { kept, added }: ServerChange): void {
+  if (kept === ALL) return;
+  while (log.length < kept) log.push({ term: 0, command: "?" });
+  log.length = kept;
+  for (const entry of added) log.push(entry);
+}
+
+/** For `kept`: the line does not show the log. */
+const ALL = -1;
+
+/** A wrong line may claim any index, and no picture needs so many unknown entries. */
+const MAX_UNKNOWN = 1_000_000;
+
+function asLogged({ server, state, file, line }: Call): ServerChange & { where: string } {
+  const { currentTerm, votedFor, role, commitIndex, lastApplied, snapshotIndex, log } = state;
+  const all = Object.entries({
+    currentTerm,
+    votedFor,
+    role,
+    commitIndex,
+    lastApplied,
+    snapshotIndex,
+  });
+  return {
+    server,
+    where: `${file}:${line}`,
+    variables: Object.fromEntries(all.filter(([, value]) => value !== undefined)),
+    kept: log === undefined || log.from > MAX_UNKNOWN ? ALL : Math.max(0, log.from - 1),
+    added: log?.entries.map(shown) ?? [],
+  };
+}
+
+function entriesOf({ cluster }: CallJudge, view: ServerView, after: number): ShownEntry[] {
+  return Array.from({ length: view.lastIndex - after }, (_, k) =>
+    shown(cluster.commands.logged(view.entryAt(after + k + 1))),
+  );
+}
+
+function shown({ term = 0, command = "?" }: LoggedEntry): ShownEntry {
+  return { term, command: command === "null" ? null : command.replace(/^"(.*)"$/, "$1") };
+}
+
+/** A program may leave out fields that the label of a message names. */
+function completed(message: TraceMessage): TraceMessage {
+  const names = [
+    "matchIndex",
+    "prevLogIndex",
+    "lastLogIndex",
+    "lastLogTerm",
+    "prevLogTerm",
+    "leaderCommit",
+    "lastIncludedTerm",
+  ];
+  return Object.assign(
+    Object.fromEntries(names.map((name) => [name, "?"])),
+    { entries: [] },
+    message,
+  );
+}
