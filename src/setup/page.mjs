@@ -98,7 +98,8 @@ export function readSources() {
   /** @type {Record<string, string>} */
   const core = {};
   for (const name of readdirSync(join(ROOT, "src", "core")).sort()) {
-    core[`src/core/${name}`] = read("src", "core", name);
+    const text = read("src", "core", name);
+    if (text.includes("@action")) core[`src/core/${name}`] = text;
   }
   /** @type {Record<string, string>} */
   const counterexamples = {};

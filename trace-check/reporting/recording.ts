@@ -118,8 +118,11 @@ function entriesOf({ cluster }: CallJudge, view: ServerView, after: number): Sho
   );
 }
 
-function shown({ term = 0, command = "?" }: LoggedEntry): ShownEntry {
-  return { term, command: command === "null" ? null : command.replace(/^"(.*)"$/, "$1") };
+function shown({ term = 0, command: named, fields }: LoggedEntry): ShownEntry {
+  // A program may spread its command over fields of its own.
+  const others = [...(fields ?? [])].filter(([name]) => name !== "index").sort();
+  const command = named ?? (others.map(([, json]) => json).join(" ") || "?");
+  return { term, command: command === "null" ? null : command.replace(/^"([^"]*)"$/, "$1") };
 }
 
 /** A program may leave out fields that the label of a message names. */
