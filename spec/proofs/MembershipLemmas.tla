@@ -377,6 +377,9 @@ HoldersWouldRefuse ==
   \A s \in Server, k \in 1 .. Len(committed) : \A v \in countOf[k].holders :
     WouldVoteFor(v, s) => HoldsCommitted(s, k)
 
+\* The second conjunct follows from the first.  z3 needs it to find the instance for k.
+IsCounted(k) == k \in 1 .. Len(committed) /\ countOf[k].view.base < k
+
 CouldWin(s) == Decide(s, {p \in Server : WouldVoteFor(p, s)})
 
 \* A server that could win, and is near a count, needs a holder's vote.  So it has the entry.
@@ -384,14 +387,15 @@ ElectableNeedsHolder ==
   \A s \in Server, k \in 1 .. Len(committed) :
     CouldWin(s) /\ Near(InForce(s), countOf[k].view.by) => HoldsCommitted(s, k)
 
-\* So it is enough that it has the base of the count.
+\* So if it lacks the entry, it also lacks the base of the count, which is lower.
 ElectableLacksNothingFirst ==
   \A s \in Server, k \in 1 .. Len(committed) :
-    CouldWin(s) /\ Holds(s, countOf[k].view.base) => HoldsCommitted(s, k)
+    LET b == countOf[k].view.base
+    IN  CouldWin(s) /\ ~HoldsCommitted(s, k) => b < k /\ IsCounted(b) /\ ~HoldsCommitted(s, b)
 
 \* By induction, it has all of them.  This gives CommittedIsDurable.
 ElectableHasCommitted ==
-  \A k \in Indexes : \A s \in Server : k \in 1 .. Len(committed) /\ CouldWin(s) => HoldsCommitted(s, k)
+  \A k \in Indexes : \A s \in Server : IsCounted(k) /\ CouldWin(s) => HoldsCommitted(s, k)
 
 \* OneChangeAtATime without Cardinality, which the prover has only for servers.
 OneChangeIsUncommitted ==
@@ -486,9 +490,9 @@ UpToDateLogsHoldCommittedBy ==
   <<LogsArePoints, LaterLeadersHaveCommitted, CommittedIsNotAhead, TermsRise>>
 HoldersWouldRefuseBy == <<HoldersKeepCounted, UpToDateLogsHoldCommitted, LastTermIsHighest>>
 ElectableNeedsHolderBy == <<NearMajoritiesMeet, HoldersWouldRefuse, HoldersCanDecide>>
-ElectableLacksNothingFirstBy == <<ElectableNeedsHolder, MissedCountsAreNear>>
-ElectableHasCommittedBy == <<"Induction", ElectableLacksNothingFirst, CountsHaveViews>>
-CommittedIsDurableBy == <<ElectableHasCommitted, InForceIsAt, GuardsBoundTheLag>>
+ElectableLacksNothingFirstBy == <<ElectableNeedsHolder, MissedCountsAreNear, CountsHaveViews>>
+ElectableHasCommittedBy == <<"Induction", ElectableLacksNothingFirst>>
+CommittedIsDurableBy == <<ElectableHasCommitted, CountsHaveViews, InForceIsAt, GuardsBoundTheLag>>
 OneChangeIsUncommittedBy == <<Points, BasesAreCommitted>>
 SuccessiveMajoritiesMeetStepBy == <<NearMajoritiesMeet>>
 
