@@ -139,6 +139,13 @@ function entries(cluster: Cluster, s: Server, logged: LoggedMessage, route: Rout
   const again =
     count === undefined || leaderCommit === undefined ? null : route.exactly(logged)?.message;
   if (again) return again;
+  const latest = route.latest?.message;
+  if (
+    latest?.index === prevLogIndex &&
+    latest.count === count &&
+    latest.leaderCommit === leaderCommit
+  )
+    return latest;
   // A field that is left out is given the most that the leader may send.
   const argsOf = (leader: ServerView) => [
     cluster.server(logged.to).id,

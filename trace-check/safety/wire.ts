@@ -67,7 +67,14 @@ export class Route {
   /** A message that the spec has sent, whether or not a line shows it. */
   ready: Message | undefined;
 
-  add(logged: LoggedMessage, sent: Sent): void {
+  /** Messages that differ only in their ids share it. */
+  latest: Sent | undefined;
+
+  add(logged: LoggedMessage, added: Sent): void {
+    const { latest } = this;
+    const sent =
+      latest?.message === added.message && latest.commit === added.commit ? latest : added;
+    this.latest = sent;
     const parts = partsOf(logged);
     const mask = maskOf(parts);
     if (!this.#tables.has(mask)) this.#tables.set(mask, new Map([[mask, new Map()]]));

@@ -1,6 +1,7 @@
 /** `lockstep check`: recorded executions held against the spec. */
 
 import { pathToFileURL } from "node:url";
+import { setFlagsFromString } from "node:v8";
 import {
   basisLines,
   type CheckOptions,
@@ -98,6 +99,7 @@ export const checkCommand: Command = {
     const options = parseCheckArguments(args);
     if (options.lint) return await lint(options, io);
     await refuseOverwriting(options);
+    inlineLess();
     const { fileReports } = options;
     // --open shows the HTML report that is written anyway, or else one of its own and the explorer.
     let page = fileReports.find(({ format }) => format === "html")?.file;
@@ -225,4 +227,10 @@ function exitCodeOf(
   if (result.invalid > 0 || gaps.length > 0) return EXIT.violated;
   if (result.malformed.some(({ isInternal }) => isInternal)) return EXIT.environment;
   return result.malformed.length > 0 || result.traces === 0 ? EXIT.badInput : EXIT.holds;
+}
+
+/** Node 20 has only V8's slow optimiser, which takes longer than a check of some megabytes does. */
+function inlineLess(): void {
+  if (process.versions.node.startsWith("20."))
+    setFlagsFromString("--max-inlined-bytecode-size-cumulative=50");
 }

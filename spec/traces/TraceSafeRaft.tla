@@ -1,0 +1,68 @@
+--------------------------- MODULE TraceSafeRaft ----------------------------
+(***************************************************************************)
+(* TLC takes the steps that the lines of traces by handler were mapped to. *)
+(* A step is a record:                                                     *)
+(*   action, server, arguments                                             *)
+(*   uses    the position of the step that sent its message, or 0          *)
+(*   isLast  whether no later step uses that message                       *)
+(*   isKept  whether a later step uses the message that this one sends     *)
+(* So TLC receives only messages that it has computed itself.              *)
+(***************************************************************************)
+EXTENDS SafeSteps, TraceData, TLC
+
+VARIABLES trace, position, inFlight
+
+Place == <<trace, position>>
+
+Header(t) == InitialVariables(t)[1]
+TraceDialect(s) == Header(trace).dialect
+TraceStart(s)   == Header(trace).start
+AnyDialect == [voters |-> Server, goesByApplied |-> FALSE, electionQuorum |-> 0, commitQuorum |-> 0]
+
+Do(action, s, m, a) ==
+  CASE action = "SendEntries" -> SendEntries(s, a[1], a[2], a[3], a[4])
+    [] action = "Acknowledge" -> Acknowledge(s, a[1], a[2])
+    [] action = "CountAck" -> CountAck(s, m)
+    [] action = "Take" -> Take(s, m)
+    [] action = "LearnCommit" -> LearnCommit(s, m, a[1])
+    [] action = "ClaimCommit" -> ClaimCommit(s, a[1])
+    [] action = "ClaimMatch" -> ClaimMatch(s, a[1], a[2])
+    [] action = "ClaimVote" -> ClaimVote(s, a[1])
+    [] action = "ApplyMore" -> ApplyMore(s, a[1])
+    [] action = "Apply" -> Apply(s, a[1])
+    [] action = "Propose" -> Propose(s, a[1])
+    [] action = "Commit" -> Commit(s, a[1])
+    [] action = "Agree" -> Agree(s, m, a[1])
+    [] action = "Release" -> Release(s, m, a[1])
+    [] action = "Drop" -> Drop(s, a[1])
+    [] action = "RaiseTerm" -> RaiseTerm(s, a[1])
+    [] action = "RecordVote" -> RecordVote(s, a[1])
+    [] action = "Campaign" -> Campaign(s)
+    [] action = "AskForVote" -> AskForVote(s, a[1])
+    [] action = "AskForVoteWith" -> AskForVoteWith(s, a[1], a[2], a[3])
+    [] action = "ClaimLeader" -> ClaimLeader(s, m, a[1])
+    [] action = "GrantVote" -> GrantVote(s, m)
+    [] action = "CountVote" -> CountVote(s, m)
+    [] action = "Lead" -> Lead(s)
+    [] action = "StepDown" -> StepDown(s)
+    [] action = "SendSnapshot" -> SendSnapshot(s, a[1], a[2], a[3])
+    [] action = "LoadSnapshot" -> LoadSnapshot(s, m)
+    [] action = "MatchCommit" -> MatchCommit(s, m)
+    [] action = "InstallSnapshot" -> InstallSnapshot(s, m)
+    [] action = "ChangeConfiguration" -> ChangeConfiguration(s, a[1], a[2], a[3])
+
+TraceInit ==
+  /\ trace \in 1 .. TraceCount /\ position = 0 /\ inFlight = <<>>
+  /\ (IsDialect(TraceDialect(1)) /\ IsStart(TraceDialect(1), TraceStart(1))) = TRUE
+  /\ StepsInit
+
+\* TLC reports the last two steps of a trace if it takes them.  The last one may be a refused one.
+TraceNext ==
+  /\ position < TraceLength(trace)
+  /\ trace' = trace /\ position' = position + 1
+  /\ \E e \in {EventAt(trace, position + 1)} :
+       /\ Do(e.action, e.server, IF e.uses = 0 THEN Nil ELSE inFlight[e.uses], e.arguments)
+       /\ LET rest == IF e.isLast THEN [k \in DOMAIN inFlight \ {e.uses} |-> inFlight[k]] ELSE inFlight
+          IN  inFlight' = IF e.isKept THEN rest @@ (position' :> CHOOSE m \in messages' : TRUE) ELSE rest
+  /\ position + 2 >= TraceLength(trace) => PrintT(<<"verdict", trace, position + 1, "TAKEN", <<>>, <<>> >>)
+=============================================================================
