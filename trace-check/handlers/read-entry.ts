@@ -3,7 +3,7 @@ import { FormFault } from "../../src/trace/error.ts";
 import type { TraceConfiguration } from "../../src/trace/format.ts";
 import { asArray, asObject } from "../../src/trace/shape.ts";
 import { plain, Spelling } from "../as-saved/spelling.ts";
-import { integer, serverName, within } from "../as-saved/values.ts";
+import { integer, numberOf, serverName, within } from "../as-saved/values.ts";
 import { canonicalJson } from "../reading/json.ts";
 import type { AppliedValue, LoggedEntry } from "./call.ts";
 
@@ -29,7 +29,11 @@ export function readEntries(value: unknown): readonly LoggedEntry[] {
 /** A command, or an entry of the log. */
 export function readApplied(value: unknown): AppliedValue {
   const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
-  const termOf = (term: unknown) => (typeof term === "number" ? term : undefined);
+  // A command may have a field "term" of any type. As an entry, it then equals no entry of the log.
+  const termOf = (term: unknown) => {
+    const number = numberOf(term);
+    return number === undefined || typeof number === "number" ? number : -1;
+  };
   const entry = isObject ? readEntry(asObject(value, "an entry"), termOf) : undefined;
   return { json: canonicalJson(value), entry };
 }

@@ -113,6 +113,14 @@ export function hintsOf(
     hints.push(
       `No line shows the log of ${server}, so only the entries in messages are known. Log it, or its lastLogIndex.`,
     );
+  if ((state.currentTerm ?? s.shown.currentTerm) === undefined)
+    hints.push(
+      `No line shows the term of ${server}, so it was taken from messages. That can be wrong: log currentTerm.`,
+    );
+  if (received?.type.startsWith("AppendEntries") && !cluster.showsEntries)
+    hints.push(
+      "No request shows its entries, so they were taken from the leader's log. That can be wrong: log them.",
+    );
   const [next] = order.waiting(server);
   const isUnprompted = received === null && call.sent.length === 0 && !isRestart;
   const { commitIndex = 0 } = state;

@@ -61,7 +61,8 @@ function brokenPromise(scene: Scene): Diagnosis {
   const lost = entriesText(kept + 1, s.promised);
   const how = s.commitIndex >= s.promised ? "acknowledged or committed" : "acknowledged";
   if (call.isRestart) {
-    const isSnapshot = (call.state.snapshotIndex ?? 0) < (s.shown.snapshotIndex ?? 0);
+    const isSnapshot =
+      (call.state.snapshotIndex ?? Number.POSITIVE_INFINITY) < (s.shown.snapshotIndex ?? 0);
     return [
       isSnapshot ? "RecoveredSnapshotIndex" : "RecoveredLog",
       `${who} lost ${lost}, which it had ${how}.`,
