@@ -20,7 +20,8 @@ export interface Branch {
   readonly action: string;
   /** The arm that it takes of each IF. */
   readonly arms: readonly string[];
-  /** Its free variables are the parameters of the step. */
+  /** The variables of its `\E`s. An obligation holds for all their values. */
+  readonly parameters: readonly Term[];
   readonly guard: Term;
   readonly next: State;
   /** What must hold for its expressions to have values. */
@@ -31,7 +32,14 @@ export interface Branch {
 export function branchesOf(translator: Translator, root: "ProofInit" | "ProofNext"): Branch[] {
   const isInit = root === "ProofInit";
   const definition = translator.syntax.definition(root);
-  const start = { action: "Init", arms: [], guard: TRUE, next: new Map(), needs: [] };
+  const start = {
+    action: "Init",
+    arms: [],
+    parameters: [],
+    guard: TRUE,
+    next: new Map(),
+    needs: [],
+  };
   const walk = new Walk(translator, isInit);
   const first = isInit ? start : { ...start, action: "Next" };
   return walk.branches(bodyOf(definition), first, !isInit).map((branch) => {
@@ -100,19 +108,17 @@ class Walk {
         });
       }
       case "$BoundedExists": {
-        let all = [{ body: operand(phrase, 0), guard: TRUE }];
+        let all: { body: Phrase; taken: Branch }[] = [{ body: operand(phrase, 0), taken: branch }];
         for (const { id, domain } of binders(phrase)) {
           const parts = checked(() => as("set", translator.value(domain, states)).parts());
-          all = all.flatMap(({ body, guard }) =>
-            parts.map((part) => ({
-              body: bind(body, id, part.value),
-              guard: and(guard, part.guard),
+          all = all.flatMap(({ body, taken }) =>
+            parts.map(({ vars, guard, value }) => ({
+              body: bind(body, id, value),
+              taken: { ...guarded(taken, guard), parameters: [...taken.parameters, ...vars] },
             })),
           );
         }
-        return all.flatMap(({ body, guard }) =>
-          this.branches(body, guarded(branch, guard), isNaming),
-        );
+        return all.flatMap(({ body, taken }) => this.branches(body, taken, isNaming));
       }
       case "UNCHANGED":
         return [

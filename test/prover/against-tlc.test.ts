@@ -4,7 +4,7 @@ import { discharge } from "../../src/prover/discharge.ts";
 import { Syntax } from "../../src/prover/syntax.ts";
 import { FALSE } from "../../src/prover/terms.ts";
 import { Translator } from "../../src/prover/translator.ts";
-import { isLong, nightly } from "../nightly.ts";
+import { nightly } from "../nightly.ts";
 import { type Data, type Fields, NUMBERS, SERVERS, SUBSETS, show } from "./interpretation.ts";
 import { type Sample, Sampler } from "./samples.ts";
 import { outputOfTlc, treeOf, Z3 } from "./tools.ts";
@@ -42,15 +42,19 @@ nightly(
   { timeout: 1_800_000 },
   async () => {
     const each = (data: Data) => Object.fromEntries(SERVERS.map((s) => [s, data]));
+    const voters = new Set(["a", "b"]);
+    const configuration = { index: 0, voters, newVoters: NOBODY };
+    const entries = (...terms: number[]) =>
+      terms.map((term) => ({ term, command: "c1", configuration }));
     const Start = {
-      currentTerm: each(1),
+      currentTerm: each(3),
       votedFor: { a: "a", b: "a", c: "Nil" },
-      log: each([]),
-      commitIndex: each(0),
-      committed: [],
-      firstTerm: 1,
+      log: { a: entries(1, 2), b: entries(1, 1), c: [] },
+      commitIndex: { a: 1, b: 0, c: 0 },
+      committed: entries(1),
+      firstTerm: 3,
     };
-    const dialect = { voters: new Set(["a", "b"]), electionQuorum: 0, commitQuorum: 0 };
+    const dialect = { voters, electionQuorum: 0, commitQuorum: 0 };
     await compare(
       "SafeRaft",
       [false, true].map((goesByApplied) => ({
@@ -62,11 +66,12 @@ nightly(
   },
 );
 
-nightly("TLC disagrees with a translation that lacks a guard", async () => {
-  await expect(compare("Raft", [{ Command }], "VoteIsFree")).rejects.toThrow(
-    "a result that TLC lacks",
-  );
-});
+nightly.each(["VoteIsFree", "PreviousTermMatches", "MayApply"])(
+  "TLC disagrees with a translation that lacks %s",
+  async (rule) => {
+    await expect(compare("Raft", [{ Command }], rule)).rejects.toThrow("a result that TLC lacks");
+  },
+);
 
 async function compare(
   name: string,
@@ -75,8 +80,8 @@ async function compare(
 ): Promise<void> {
   const translator = new Translator(new Syntax(await treeOf(name), forgotten));
   const samplers = choices.map((constants, k) => new Sampler(translator, constants, k + 1));
+  await coverBranches(samplers);
   for (const [k, sampler] of samplers.entries()) {
-    for (let walk = 0; walk < (isLong ? 20 : 6); walk++) sampler.walk(100, walk < 6);
     const { samples } = sampler;
     const ours = new Set(
       samples.flatMap(({ successors, verdicts }, id) =>
@@ -99,18 +104,26 @@ async function compare(
     expect(refuted(true)).toEqual([]);
     expect(new Set(refuted(false)).size).toBeGreaterThan(5);
   }
-  // A branch that no sample takes must be one that no state at all can take.
-  const untaken = (samplers[0]?.branches ?? [])
-    .filter((_, k) => !samplers.some(({ branches }) => branches[k]?.isTaken))
-    .map(({ action, arms, guard }) => ({
-      lemma: "FALSE",
-      action,
-      arms,
-      given: [guard],
-      goals: [FALSE],
-    }));
-  const outcomes = await discharge(untaken.values(), { ...Z3, attempts: 1 });
-  expect(outcomes.filter(({ provedBy }) => provedBy === null)).toEqual([]);
+}
+
+/** Walks until the samples take every branch, except those whose guard z3 shows to be false. */
+async function coverBranches(samplers: readonly Sampler[]): Promise<void> {
+  for (const sampler of samplers) for (let walk = 0; walk < 4; walk++) sampler.walk(100, true);
+  const branches = samplers[0]?.branches ?? [];
+  const isTaken = (k: number) => samplers.some((each) => each.branches[k]?.isTaken);
+  const impossible = branches.map(({ action, arms, guard }, k) => ({
+    lemma: "FALSE",
+    action,
+    arms,
+    given: [guard],
+    goals: isTaken(k) ? [] : [FALSE],
+  }));
+  const outcomes = await discharge(impossible.values(), { ...Z3, attempts: 1 });
+  const missed = () => outcomes.filter(({ provedBy }, k) => provedBy === null && !isTaken(k));
+  for (let walk = 0; walk < 300 && missed().length > 0; walk++) {
+    samplers[walk % samplers.length]?.walk(150, false);
+  }
+  expect(missed()).toEqual([]);
 }
 
 async function askTlc(

@@ -15,8 +15,8 @@ export interface Sample {
   readonly verdicts: Fields;
 }
 
-/** Steps that undo progress are taken rarely, so that a walk gets far. */
-const SETBACK = /Timeout|Restart|StepDown|RaiseTerm|Drop|RecordVote/;
+/** Steps that undo progress, or use up the small numbers, are taken rarely, so that a walk gets far. */
+const SETBACK = /Timeout|Restart|StepDown|RaiseTerm|Drop|RecordVote|^Confirm/;
 
 /** Walks by the translated actions. It also damages the states, which reaches the rare branches. */
 export class Sampler {
@@ -33,12 +33,13 @@ export class Sampler {
     this.#world = new Interpretation(translator.shapes, constants);
     this.branches = branchesOf(translator, "ProofNext").map((branch) => {
       const needs = and(...branch.needs);
-      const search = this.#world.search(branch.guard.free, branch.guard);
+      const search = this.#world.search(branch.parameters, branch.guard);
       return {
         ...branch,
         search,
         defined: branch.needs.map((f) => forall(needs.free, f)),
         isTaken: false,
+        uses: 0,
       };
     });
     const { axioms, types, lemmas, consequences } = outlineOf(translator.syntax);
@@ -49,16 +50,18 @@ export class Sampler {
     });
   }
 
-  /** Samples each state that enables a new branch. With `isJudged`, also the claims at the end. */
+  /** Samples states that enable a new branch, and a few others. `isJudged` adds claims at the end. */
   walk(steps: number, isJudged: boolean): void {
     const [init] = branchesOf(this.#translator, "ProofInit");
     let state = this.#after({}, init?.next ?? new Map(), true);
     if (this.samples.length === 0) this.#sample(state, true, false, { ProofInit: true });
+    for (const branch of this.branches) branch.uses = 0;
     for (let step = 0; step < steps; step++) {
       for (const each of [state, this.#damaged(state)]) {
         this.#world.enter(each);
         const isNew = this.branches.some(({ isTaken, search }) => !isTaken && search(() => true));
-        if (isNew) this.#sample(each, each === state, false);
+        if (isNew || (isJudged && [1, 2, 4, 8, 16, 32].includes(step) && each !== state))
+          this.#sample(each, each === state, false);
       }
       state = this.#step(state);
     }
@@ -73,9 +76,13 @@ export class Sampler {
 
   #step(state: Fields): Fields {
     this.#world.enter(state);
-    for (let tries = 0; tries < 500; tries++) {
+    const failed = new Set<object>();
+    for (let tries = 0; tries < 5000 && failed.size < this.branches.length; tries++) {
       const branch = this.branches[this.#random(this.branches.length)];
       if (branch === undefined || (SETBACK.test(branch.action) && this.#random(25) > 0)) continue;
+      // Otherwise the actions that are always enabled would take most steps.
+      if (this.#random(1 + branch.uses) > 0 || failed.has(branch)) continue;
+      failed.add(branch);
       let choices = 0;
       branch.search(() => ++choices < 0);
       if (choices === 0) continue;
@@ -85,7 +92,10 @@ export class Sampler {
       const changed = Object.entries(next).filter(
         ([name, data]) => show(data) !== show(state[name] ?? 0),
       );
-      if (changed.length > 0 && changed.every(([, data]) => isSmall(data))) return next;
+      if (changed.length > 0 && changed.every(([, data]) => isSmall(data))) {
+        branch.uses += SETBACK.test(branch.action) ? 10 : 1;
+        return next;
+      }
     }
     return state;
   }
@@ -101,13 +111,26 @@ export class Sampler {
     return Object.fromEntries(entries);
   }
 
-  /** Changes some numbers, and makes some followers leaders. */
+  /** Changes some numbers and votes, and makes some followers leaders. */
   #damaged(state: Fields): Fields {
+    const damageElement = (data: Data): Data => {
+      if (typeof data !== "object" || this.#random(3) > 0) return data;
+      // A waiting read becomes due, and one of the terms in a message changes.
+      if ("committedBefore" in data && "round" in data) return { ...data, round: 0, index: 0 };
+      if (!("type" in data)) return data;
+      const terms = Object.keys(data).filter((key) => /term$/i.test(key));
+      return {
+        ...data,
+        [terms[this.#random(terms.length)] ?? "term"]: this.#random(NUMBERS.length - 1),
+      };
+    };
     const damage = (data: Data): Data => {
       if (typeof data === "number")
         return this.#random(4) === 0 ? this.#random(Math.max(data, 1) + 1) : data;
+      if ((data === "a" || data === "Nil") && this.#random(2) === 0) return "b";
       if (data === "Follower" && this.#random(2) === 0) return "Leader";
-      if (typeof data !== "object" || data instanceof Set || "0" in data) return data;
+      if (typeof data !== "object" || "0" in data) return data;
+      if (data instanceof Set) return new Set([...data].map(damageElement));
       if (Array.isArray(data)) return data.map(damage);
       return Object.fromEntries(Object.entries(data).map(([key, each]) => [key, damage(each)]));
     };
