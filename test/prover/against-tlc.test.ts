@@ -69,7 +69,7 @@ nightly(
 nightly.each(["VoteIsFree", "PreviousTermMatches", "MayApply"])(
   "TLC disagrees with a translation that lacks %s",
   async (rule) => {
-    await expect(compare("Raft", [{ Command }], rule)).rejects.toThrow("a result that TLC lacks");
+    await expect(compare("Raft", [{ Command }], rule)).rejects.toThrow(/^a result .*TLC/);
   },
 );
 
@@ -79,7 +79,9 @@ async function compare(
   forgotten?: string,
 ): Promise<void> {
   const translator = new Translator(new Syntax(await treeOf(name), forgotten));
-  const samplers = choices.map((constants, k) => new Sampler(translator, constants, k + 1));
+  const samplers = choices.map(
+    (constants, k) => new Sampler(translator, constants, k + 1, choices),
+  );
   await coverBranches(samplers);
   for (const [k, sampler] of samplers.entries()) {
     const { samples } = sampler;

@@ -25,9 +25,11 @@ export class Sampler {
   readonly #claims;
   readonly #translator: Translator;
   readonly #world: Interpretation;
+  readonly #dialects: readonly Interpretation[];
   #seed: number;
 
-  constructor(translator: Translator, constants: Fields, seed: number) {
+  constructor(translator: Translator, constants: Fields, seed: number, choices: readonly Fields[]) {
+    this.#dialects = choices.map((each) => new Interpretation(translator.shapes, each));
     this.#translator = translator;
     this.#seed = seed;
     this.#world = new Interpretation(translator.shapes, constants);
@@ -141,7 +143,12 @@ export class Sampler {
     const world = this.#world;
     world.enter(state);
     const hold = (all: readonly Term[]) => all.every((f) => world.valueOf(f));
-    if (!isReachable && !this.branches.every(({ defined }) => hold(defined))) return;
+    // In an action TLC evaluates both sides of `GoesByApplied(s) \/ X`, so X needs a value anyway.
+    const isDefinedIn = (dialect: Interpretation) => {
+      dialect.enter(state);
+      return this.branches.every(({ defined }) => defined.every((f) => dialect.valueOf(f)));
+    };
+    if (!isReachable && !this.#dialects.every(isDefinedIn)) return;
     const successors: Fields[] = [];
     for (const branch of this.branches) {
       branch.search(() => {

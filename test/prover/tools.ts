@@ -59,5 +59,5 @@ export async function outputOfTlc(body: string, config: string): Promise<string>
     (error: { stdout: string }) => error,
   );
   if (stdout.includes("No error has been found")) return stdout;
-  throw new Error(stdout.replace(/^(Parsing|Semantic pro|").*\n/gm, "").slice(0, 3000));
+  throw new Error(stdout.replace(/^(Parsing|Semantic pro|["/ ]).*\n/gm, "").slice(0, 3000));
 }
