@@ -24,12 +24,19 @@ export function figure(
 export interface Extent {
   /** How often each thing is measured, alternating with what it is compared with. */
   readonly runs: number;
+/** Whether to do a hundredth of the work, only to see that it runs. */
+readonly isSmall?: boolean;
   readonly commands: number | undefined;
   readonly seconds: number | undefined;
   /** The size of the state, in MB. */
   readonly megabytes: number | undefined;
   /** A file for what is sampled meanwhile, as CSV. */
   readonly samplesFile: string | undefined;
+}
+
+/** An amount of work, or a hundredth of it. */
+export function sized({ isSmall }: Extent, amount: number): number {
+return isSmall ? Math.ceil(amount / 100) : amount;
 }
 
 /** What a benchmark works with. */

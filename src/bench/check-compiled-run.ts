@@ -4,11 +4,11 @@
  *
  * Usage: node check-compiled-run.js FOLDER RUNS WARM-UPS
  */
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { checkFile, countReceipts } from "../../trace-check/index.ts";
 import { openTrace } from "../trace/reader.ts";
-import { startCpuClock } from "./measuring.ts";
+import { secondsOfParsing, startCpuClock } from "./measuring.ts";
 
 /** What the process took, in CPU seconds a run. */
 export interface CheckedAgain {
@@ -41,15 +41,6 @@ async function secondsOf(work: () => Promise<void>): Promise<number> {
   const cpuSeconds = startCpuClock();
   await work();
   return cpuSeconds();
-}
-
-function secondsOfParsing(files: readonly string[]): number {
-  return files.reduce((sum, file) => {
-    const lines = readFileSync(file, "utf8").trimEnd().split("\n");
-    const cpuSeconds = startCpuClock();
-    for (const line of lines) JSON.parse(line);
-    return sum + cpuSeconds();
-  }, 0);
 }
 
 const [folder = "", runs, warmUps] = process.argv.slice(2);

@@ -8,6 +8,7 @@ import { type Bench, type Figure, figure } from "./benchmark.ts";
 import type { CheckedAgain } from "./check-compiled-run.ts";
 import { medianOf, medianRatio, resultOf } from "./measuring.ts";
 import { headerOf, type Shape, simulate } from "./simulated-traces.ts";
+import { sized } from "./benchmark.ts";
 
 interface NamedShape extends Shape {
   readonly name: string;
@@ -75,7 +76,8 @@ export async function measureFiles(bench: Bench) {
  * Checks the traces in a process of their own, as `lockstep check` does: what the JavaScript
  * compiler has learned of other shapes costs a third of the speed.
  */
-async function measure(shape: NamedShape, bench: Bench) {
+async function measure(whole: NamedShape, bench: Bench) {
+const shape = { ...whole, eventsEach: sized(bench, whole.eventsEach) };
   const { name, traces, eventsEach, asked } = shape;
   const { runs, progress } = bench;
   progress(`compiled, ${traces} traces of ${eventsEach} events, ${name}`);
@@ -85,7 +87,7 @@ async function measure(shape: NamedShape, bench: Bench) {
   const logs = seeds.map((seed) => write(join(folder, `${seed}.ndjson`), shape, seed));
   const events = traces * eventsEach;
   const times = events > LONG ? Math.min(runs, MOST_RUNS_OF_LONG) : runs;
-  const warmUps = Math.ceil(WARM_UP_EVENTS / events);
+  const warmUps = Math.ceil(sized(bench, WARM_UP_EVENTS) / events);
   const program = builtProgram(import.meta.url, "check-compiled-run");
   const args = [program, folder, `${times}`, `${warmUps}`];
   const { checking, reading, parsing, peak } = await resultOf<CheckedAgain>(process.execPath, args);

@@ -3,6 +3,7 @@ import { EnvironmentError } from "../setup/environment-error.ts";
 import { type Bench, type Benchmark, type Figure, figure } from "./benchmark.ts";
 import { buildGoProgram, buildRustProgram } from "./cluster/peer-programs.ts";
 import { inTurns, medianOf, medianRatio, resultOf } from "./measuring.ts";
+import { sized } from "./benchmark.ts";
 
 /** `most`: what was set out to reach of the core's time by that of etcd's raft. */
 const SIZES = [
@@ -34,12 +35,12 @@ export const coreBenchmark: Benchmark = {
   summary: "the core's CPU time an entry, beside etcd's raft (Go) and raft-rs (Rust)",
   async measure(bench) {
     const own: Program = [process.execPath, builtProgram(import.meta.url, "core-run")];
-    const programs = { core: own, ...(await buildPeers(bench)) };
+    const programs = { core: own, ...(bench.isSmall ? {} : await buildPeers(bench)) };
     const figures: Figure[] = [];
     for (const { batch, entries, most } of SIZES) {
       const size = `${batch} in a proposal`;
       const micros = await inTurns(bench, size, programs, async ([program, ...args]) => {
-        const all = [...args, `${entries}`, `${batch}`];
+        const all = [...args, `${sized(bench, entries)}`, `${batch}`];
         return (await resultOf<{ cpuMicrosPerEntry: number }>(program, all)).cpuMicrosPerEntry;
       });
       const { core = [] } = micros;

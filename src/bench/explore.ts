@@ -1,7 +1,7 @@
 /** Models explored by the compiled engine and by TLC with one worker, in turns. */
 import { builtProgram } from "../cluster/processes/programs.ts";
 import { locateModelChecker, type ModelChecker } from "../model-check/check-model.ts";
-import { type Model, modelsFolder, readManifest } from "../model-check/manifest.ts";
+import { type Model, folderOf, readManifest } from "../model-check/manifest.ts";
 import { runTlc } from "../model-check/run-tlc.ts";
 import { TLC_CODE, type TlcMessage } from "../model-check/tlc-messages.ts";
 import { type Bench, type Benchmark, type Figure, figure } from "./benchmark.ts";
@@ -29,7 +29,7 @@ export const exploreBenchmark: Benchmark = {
     );
     const large = models.filter(({ name }) => LARGE.includes(name));
     const figures: Figure[] = [];
-    for (const model of [...smoke, ...large]) {
+    for (const model of bench.isSmall ? smoke.slice(0, 1) : [...smoke, ...large]) {
       const runs = large.includes(model) ? 1 : bench.runs;
       figures.push(...(await measureModel(model, checker, { ...bench, runs })));
     }
@@ -70,7 +70,7 @@ async function byTlc(model: Model, checker: ModelChecker): Promise<number> {
     if (code === TLC_CODE.computingInit) begin = performance.now();
     if (code === TLC_CODE.success) end = performance.now();
   };
-  const folder = modelsFolder();
+  const folder = folderOf(model);
   const report = await runTlc({
     ...checker,
     model,

@@ -2,6 +2,7 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import type { Bench } from "./benchmark.ts";
+import { readFileSync } from "node:fs";
 
 /** The number in the middle, or the mean of the two there; NaN of none. */
 export function medianOf(numbers: readonly number[]): number {
@@ -76,3 +77,14 @@ export async function inTurns<Subject, Result>(
   });
   return results;
 }
+
+/** The CPU seconds of `JSON.parse` on the lines of files, without reading and splitting them. */
+export function secondsOfParsing(files: readonly string[]): number {
+  return files.reduce((sum, file) => {
+    const lines = readFileSync(file, "utf8").trimEnd().split("\n");
+    const cpuSeconds = startCpuClock();
+    for (const line of lines) JSON.parse(line);
+    return sum + cpuSeconds();
+  }, 0);
+}
+

@@ -6,6 +6,7 @@ import { type Benchmark, figure } from "./benchmark.ts";
 import { MIB, MOST_DISK_MIB } from "./hour/figures.ts";
 import { repeat, secondsOf } from "./measuring.ts";
 import type { RestartRun } from "./restart-run.ts";
+import { sized } from "./benchmark.ts";
 
 /** How many commands are behind the server, where no other number is asked for. */
 const COMMANDS = 1_000_000;
@@ -19,7 +20,7 @@ export const restartBenchmark: Benchmark = {
   name: "restart",
   summary: "a server's restart with a million commands behind it, its memory and disk",
   async measure(bench) {
-    const { commands = COMMANDS, folder, progress } = bench;
+    const { commands = sized(bench, COMMANDS), folder, progress } = bench;
     progress(`${commands} commands`);
     const begin = performance.now();
     const { lastIndex, rssEarly, rssMost, diskMost } = await run(folder, commands);

@@ -7,6 +7,7 @@ import type { TraceEvent } from "../trace/format.ts";
 import { eventLine } from "../trace/writer.ts";
 import { type Bench, type Benchmark, figure } from "./benchmark.ts";
 import { inTurns, medianOf, repeat, startCpuClock } from "./measuring.ts";
+import { sized } from "./benchmark.ts";
 
 const SEEDS = 2000;
 const WATCHED_SEEDS = 500;
@@ -22,9 +23,9 @@ export const simBenchmark: Benchmark = {
   measure: async (bench) => {
     let steps = 0;
     let bytes = 0;
-    const without = () => stepsPerSecond(SEEDS, (dials, seed) => execute(dials, seed, undefined));
+    const without = () => stepsPerSecond(sized(bench, SEEDS), (dials, seed) => execute(dials, seed, undefined));
     const withTrace = () =>
-      stepsPerSecond(SEEDS, (dials, seed) => {
+      stepsPerSecond(sized(bench, SEEDS), (dials, seed) => {
         const taken = execute(dials, seed, (event) => {
           bytes += eventLine(event).length;
         });
@@ -50,7 +51,7 @@ export const simBenchmark: Benchmark = {
 /** Steps a second of CPU time with the compiled spec looking at each: the median over the runs. */
 export async function measureWatching(bench: Bench): Promise<number> {
   const measure = () =>
-    stepsPerSecond(WATCHED_SEEDS, (dials, seed) => {
+    stepsPerSecond(sized(bench, WATCHED_SEEDS), (dials, seed) => {
       const watch = new Watch(`seed ${seed}`, executionHeader(dials, { seed, forgotten: null }));
       execute(dials, seed, (event) => watch.take(event));
       if (watch.divergence !== null) throw new Error(`seed ${seed} diverges: nothing was measured`);

@@ -67,6 +67,8 @@ Options:
                   members measures before it replaces a server (10)
   --megabytes N   the size of the state that members copies to the new server (1000, at most 4000)
   --samples FILE  write the samples of hour, one every ten seconds, as CSV
+  --small         a hundredth of the work of core, sim, check, explore and restart: it shows that
+                  they run, and the figures mean nothing
   --list          list the benchmarks, and run none
   --json          one JSON document on standard output
 
@@ -89,6 +91,7 @@ export const benchCommand: Command = {
       seconds: { type: "string" },
       megabytes: { type: "string" },
       samples: { type: "string" },
+small: { type: "boolean", default: false },
       list: { type: "boolean", default: false },
     });
     const extent: Extent = {
@@ -96,6 +99,7 @@ export const benchCommand: Command = {
       commands: integerOption("--commands", values.commands, 1, 1e9),
       seconds: integerOption("--seconds", values.seconds, 1, 1e6),
       megabytes: integerOption("--megabytes", values.megabytes, 1, 4000),
+isSmall: values.small,
       samplesFile: values.samples,
     };
     const benchmarks = select(positionals, values.list);
