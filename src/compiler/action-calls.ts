@@ -4,8 +4,8 @@ import { expandLocal, expandOnce, mustExpand, primesOperand } from "./expansion.
 import { indent } from "./output.ts";
 import { nameParameters } from "./parameters.ts";
 import { argumentCode } from "./references.ts";
-import { instanceOf } from "./rigidity.ts";
-import { type Context, TOP } from "./scope.ts";
+import { instanceOf, mayAssign, readsNext } from "./rigidity.ts";
+import { type Context, localOf, TOP } from "./scope.ts";
 import type { Application, Argument, Definition, Expression, Id } from "./tree.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
@@ -44,8 +44,8 @@ export class ActionCalls {
   /** Statements that run `then` for each way in which a definition, applied, can be true. */
   write(id: Id, expression: Application, context: Context, isAction: boolean, then: Then): string {
     const { analysis, output } = this.#writer;
-    const local = context.bindings.get(id);
     const definition = analysis.definition(id);
+    const local = localOf(definition, id, context);
     const write = (body: Expression, inner: Context) =>
       this.#writeFormula(body, inner, isAction, then);
     if (local?.kind === "local")
@@ -113,7 +113,7 @@ export class ActionCalls {
     if (definition.isRecursive) return false;
     return call.operands.some((operand) => {
       if (operand.kind === "operator" || this.#isStateByName(operand, context)) return true;
-      if (analysis.reads.in(operand, context.instance).next) return true;
+      if (mayAssign(analysis, operand, context)) return true;
       // A formula with alternatives: TLC takes it apart where it is a conjunct.
       const isParameter = operand.kind === "apply" && operand.operator.kind === "parameter";
       return !isParameter && analysis.hasBranches(operand);
@@ -125,7 +125,7 @@ export class ActionCalls {
     if (operand.kind !== "apply" || operand.operator.kind !== "parameter") return false;
     const binding = context.bindings.get(operand.operator.id);
     if (binding?.kind !== "expression") return binding?.kind === "operator";
-    return this.#writer.analysis.reads.in(binding.expression, binding.context.instance).next;
+    return readsNext(this.#writer.analysis, binding.expression, binding.context);
   }
 
   /**
@@ -138,12 +138,10 @@ export class ActionCalls {
     if (context.isPrimed || analysis.alternativeOf(definition) !== undefined) return false;
     const { operands } = expression;
     const instance = instanceOf(analysis, definition, context);
-    const reads = [
-      analysis.reads.of(definition.id, instance),
-      ...operands.map((operand) => analysis.reads.in(operand, context.instance)),
-    ];
+    const reads = analysis.reads.of(definition.id, instance);
     return (
-      reads.some((each) => (context.isInitial ? each.state : each.next)) ||
+      (context.isInitial ? reads.state : reads.next) ||
+      operands.some((operand) => mayAssign(analysis, operand, context)) ||
       operands.some((operand) => this.#isStateByName(operand, context)) ||
       (!context.isInitial && primesOperand(analysis, expression, context)) ||
       analysis.hasBranches(definition.body, new Set([definition.id]))

@@ -14,7 +14,7 @@ import { type Form, formOf } from "./operators.ts";
 import { indent } from "./output.ts";
 import { boundVariables } from "./quantifiers.ts";
 import { carryOperands } from "./references.ts";
-import { isRigid } from "./rigidity.ts";
+import { isRigid, mayAssign } from "./rigidity.ts";
 import { type Context, type Formula, reached, standsFor } from "./scope.ts";
 import {
   type Application,
@@ -65,7 +65,11 @@ export class Actions {
     if (operator.kind === "builtin") return this.#builtin(expression, context, isAction, then);
     if (operator.kind === "definition")
       return this.calls.write(operator.id, expression, context, isAction, then);
-    const binding = context.bindings.get(operator.id);
+    const substitution = context.instance?.substitutions.get(operator.id);
+    const binding =
+      substitution?.argument.kind === "operator"
+        ? { ...substitution.argument, context: substitution.context }
+        : context.bindings.get(operator.id);
     if (binding?.kind !== "operator") return this.conjuncts.guard(expression, context, then);
     const inner = reached(binding.context, context);
     const carried = carryOperands(this.#writer, operands, context, inner);
@@ -237,8 +241,7 @@ export class Actions {
   #forAll(expression: Application, context: Context, then: Then): string {
     const { analysis, output } = this.#writer;
     const body = operandAt(expression, 0);
-    const reads = analysis.reads.in(body, context.instance);
-    const mayMake = context.isInitial ? reads.state : reads.next;
+    const mayMake = mayAssign(analysis, body, context);
     if (!this.#isExploring || !(mayMake || analysis.hasBranches(body)))
       return this.conjuncts.guard(expression, context, then);
     const { loops, inner } = boundVariables(this.#writer, expression, context);

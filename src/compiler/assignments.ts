@@ -2,7 +2,7 @@
 import type { Conjuncts, Then } from "./conjuncts.ts";
 import { formOf } from "./operators.ts";
 import { indent } from "./output.ts";
-import { type Context, standsFor } from "./scope.ts";
+import { type Context, type Formula, reached, standsFor } from "./scope.ts";
 import { type Application, type Argument, applied, operandAt } from "./tree.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
@@ -73,6 +73,7 @@ export class Assignments {
     const variables =
       context.isInitial || context.isPrimed ? null : this.#variables(operand, context);
     if (variables === null) return this.#conjuncts.guard(unchangedFormula(operand), context, then);
+    if (variables.length === 0) return then();
     const all = variables.map((variable) => {
       const before = this.#writer.output.fresh(`${variable}Before`);
       return { variable, before, agrees: `R.agree(${before}, now.${variable})` };
@@ -98,7 +99,7 @@ export class Assignments {
     if (argument.kind !== "apply") return null;
     const named = standsFor(argument, context);
     if (named !== null) return this.#assigned(named.expression, named.context);
-    const { operator, operands } = argument;
+    const { operator } = argument;
     switch (operator.kind) {
       case "builtin":
         if (formOf(argument) !== "prime" || context.isInitial || context.isPrimed) return null;
@@ -111,15 +112,24 @@ export class Assignments {
         return context.isPrimed === context.isInitial ? null : declaration.name;
       }
       case "definition": {
-        if (operands.length > 0 || context.bindings.has(operator.id)) return null;
-        const { body } = this.#writer.analysis.definition(operator.id);
-        const isName =
-          body.kind === "apply" &&
-          body.operands.length === 0 &&
-          body.operator.kind === "declaration";
-        return isName ? this.#assigned(body, { ...context, bindings: new Map() }) : null;
+        const body = this.#bodyOf(argument, context);
+        return body === null ? null : this.#assigned(body.expression, body.context);
       }
     }
+  }
+
+  /** What a definition without parameters stands for, also one of a LET; null for anything else. */
+  #bodyOf({ operator, operands }: Application, context: Context): Formula | null {
+    const { analysis } = this.#writer;
+    if (operator.kind !== "definition" || operands.length > 0) return null;
+    const { body, isRecursive } = analysis.definition(operator.id);
+    if (isRecursive || analysis.isConstant(operator.id)) return null;
+    const local = context.bindings.get(operator.id);
+    if (local === undefined)
+      return { expression: body, context: { ...context, bindings: new Map() } };
+    return local.kind === "local"
+      ? { expression: body, context: reached(local.context, context) }
+      : null;
   }
 
   /** The variables of a tuple of variables, through definitions; null where it is something else. */
@@ -129,14 +139,12 @@ export class Assignments {
     const named = standsFor(argument, context);
     if (named !== null) return this.#variables(named.expression, named.context);
     if (argument.kind !== "apply") return null;
-    const { operator, operands } = argument;
+    const { operands } = argument;
     if (formOf(argument) === "tuple") {
       const parts = operands.map((operand) => this.#variables(operand, context));
       return parts.every((part) => part !== null) ? parts.flat() : null;
     }
-    if (operator.kind !== "definition" || operands.length > 0) return null;
-    if (context.bindings.has(operator.id)) return null;
-    const { body } = this.#writer.analysis.definition(operator.id);
-    return this.#variables(body, { ...context, bindings: new Map() });
+    const body = this.#bodyOf(argument, context);
+    return body === null ? null : this.#variables(body.expression, body.context);
   }
 }

@@ -6,9 +6,16 @@ import { standardOperator } from "./operators.ts";
 import { isLazy, nameParameters } from "./parameters.ts";
 import { argumentCode, boundValue } from "./references.ts";
 import { instanceOf } from "./rigidity.ts";
-import { type Context, TOP } from "./scope.ts";
+import { type Context, localOf, TOP } from "./scope.ts";
 import { selectedSequence } from "./selection.ts";
-import { type Application, type Definition, type Expression, type Id, refuse } from "./tree.ts";
+import {
+  type Application,
+  type Definition,
+  type Expression,
+  type Id,
+  refuse,
+  sourceOf,
+} from "./tree.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
 /** The value of a definition applied. */
@@ -20,7 +27,7 @@ export function callValue(
 ): Code {
   const { analysis, constantNames, foreign } = writer;
   const definition = analysis.definition(id);
-  const local = context.bindings.get(id);
+  const local = localOf(definition, id, context);
   const write = (body: Expression, inner: Context) => writer.value(body, inner);
   if (local?.kind === "local")
     return expandLocal(writer, definition, local.context, expression, context, write);
@@ -54,7 +61,7 @@ function standardCall(
   const { runtime, type, isValue } = standardOperator(definition) ?? { runtime: null };
   if (runtime === null) {
     const name = definition.name.slice(definition.name.lastIndexOf("!") + 1);
-    return refuse(`${definition.place.module}'s ${name}`, expression.place);
+    return refuse(`${sourceOf(definition.body).place.module}'s ${name}`, expression.place);
   }
   if (isValue) return code(`R.${runtime}`, "unknown", true);
   const selected = runtime === "SelectSeq" ? selectedSequence(writer, expression, context) : null;

@@ -1,6 +1,7 @@
 /** TLC's configuration files (.cfg). */
 import { RefusedError } from "../engine/errors.ts";
 import type { WrittenValue } from "../engine/load.ts";
+import { type Token, tokensOf } from "./configuration-tokens.ts";
 
 /** A definition that another, of the root module, takes the place of. */
 export interface Override {
@@ -22,6 +23,10 @@ export interface Configuration {
   readonly view: string | null;
   /** What must hold once the search is over. */
   readonly postcondition: string | null;
+  /** How TLC is to print states. */
+  readonly alias: string | null;
+  /** What only TLC takes, each with its place: `F(1) = 2`, `N = [Module] 3`. */
+  readonly onlyForTlc: readonly string[];
   readonly checkDeadlock: boolean;
   /** `name = value`, in the order of the file. */
   readonly constants: ReadonlyMap<string, WrittenValue>;
@@ -41,82 +46,162 @@ function singular(section: string): string {
   return section.replace(/^(INVARIANT|CONSTRAINT|ACTION_CONSTRAINT|CONSTANT)S$/, "$1");
 }
 
-const TOKEN = /\\\*[^\n]*|\(\*[\s\S]*?\*\)|"(?:[^"\\]|\\.)*"|<-|[={},[\]]|[^\s={},"<[\]]+|</g;
+/** The sections that take any number of names. The others take one. */
+const LISTS = new Set(["INVARIANT", "PROPERTY", "CONSTRAINT", "ACTION_CONSTRAINT"]);
 
-/** Throws where the text is not a configuration that this engine takes. */
+/** @throws Error, with the line and column, for text that is wrong or would be ignored */
 export function parseConfiguration(text: string): Configuration {
-  const tokens = (text.match(TOKEN) ?? []).filter(
-    (token) => !token.startsWith("\\*") && !token.startsWith("(*"),
-  );
-  const names = new Map<string, string[]>();
-  const constants = new Map<string, WrittenValue>();
-  const overrides: Override[] = [];
-  let at = 0;
-  let section: string | undefined;
+  return new Parser(tokensOf(text)).parse();
+}
 
-  const next = (): string => {
-    const token = tokens[at++];
-    if (token === undefined) throw new Error("The configuration ends too early.");
-    return token;
-  };
-  const value = (): WrittenValue => {
-    const token = next();
-    if (token !== "{") return scalar(token);
-    const set: WrittenValue[] = [];
-    while (tokens[at] !== "}") {
-      set.push(value());
-      if (tokens[at] === ",") at++;
-    }
-    at++;
-    return { set };
-  };
+class Parser {
+  readonly #tokens: readonly Token[];
+  readonly #names = new Map<string, readonly string[]>();
+  readonly #constants = new Map<string, WrittenValue>();
+  readonly #overrides: Override[] = [];
+  readonly #onlyForTlc: string[] = [];
+  /** The text of what each constant was given. */
+  readonly #given = new Map<string, string>();
+  #at = 0;
 
-  const override = (name: string): Override => {
-    const token = next();
-    if (token !== "[") return { name, module: null, target: token };
-    const module = next();
-    const closing = next();
-    if (closing !== "]") throw new Error(`The configuration has ${closing} after [${module}.`);
-    return { name, module, target: next() };
-  };
-
-  while (at < tokens.length) {
-    const token = next();
-    if (SECTIONS.has(singular(token))) {
-      section = singular(token);
-      continue;
-    }
-    if (section === undefined) {
-      const sections = [...SECTIONS].join(", ");
-      throw new Error(`The configuration does not take ${token}. Its sections are ${sections}.`);
-    }
-    if (section !== "CONSTANT") {
-      names.set(section, [...(names.get(section) ?? []), token]);
-      continue;
-    }
-    const sign = next();
-    if (sign === "<-") overrides.push(override(token));
-    else if (sign === "=") constants.set(token, value());
-    else throw new Error(`The configuration has ${token} ${sign}, which is neither = nor <-.`);
+  constructor(tokens: readonly Token[]) {
+    this.#tokens = tokens;
   }
 
-  const list = (name: string): readonly string[] => names.get(name) ?? [];
-  const only = (name: string): string | null => list(name)[0] ?? null;
-  return {
-    specification: only("SPECIFICATION"),
-    init: only("INIT"),
-    next: only("NEXT"),
-    invariants: list("INVARIANT"),
-    properties: list("PROPERTY"),
-    constraints: list("CONSTRAINT"),
-    actionConstraints: list("ACTION_CONSTRAINT"),
-    symmetry: only("SYMMETRY"),
-    view: only("VIEW"),
-    postcondition: only("POSTCONDITION"),
-    checkDeadlock: list("CHECK_DEADLOCK")[0] !== "FALSE",
-    constants,
-    overrides,
-  };
+  parse(): Configuration {
+    while (this.#at < this.#tokens.length) this.#section();
+    const list = (name: string): readonly string[] => this.#names.get(name) ?? [];
+    const only = (name: string): string | null => list(name)[0] ?? null;
+    return {
+      specification: only("SPECIFICATION"),
+      init: only("INIT"),
+      next: only("NEXT"),
+      invariants: list("INVARIANT"),
+      properties: list("PROPERTY"),
+      constraints: list("CONSTRAINT"),
+      actionConstraints: list("ACTION_CONSTRAINT"),
+      symmetry: only("SYMMETRY"),
+      view: only("VIEW"),
+      postcondition: only("POSTCONDITION"),
+      alias: only("ALIAS"),
+      onlyForTlc: this.#onlyForTlc,
+      checkDeadlock: only("CHECK_DEADLOCK") !== "FALSE",
+      constants: this.#constants,
+      overrides: this.#overrides,
+    };
+  }
+
+  #section(): void {
+    const word = this.#next();
+    const section = singular(word);
+    if (section === "CONSTANT") {
+      while (!this.#isAtSection()) this.#constant();
+      return;
+    }
+    if (!isSection(word)) {
+      this.#fail(
+        `The configuration does not take ${word}. Its sections are ${[...SECTIONS].join(", ")}.`,
+      );
+    }
+    const names = [...(this.#names.get(section) ?? [])];
+    const isOfLaterTlc = LATER_SECTIONS.has(section);
+    if (isOfLaterTlc) this.#onlyForTlc.push(`${word} (${this.#place()})`);
+    if (LISTS.has(section) || isOfLaterTlc) while (!this.#isAtSection()) names.push(this.#word());
+    else if (names.length > 0) this.#fail(`${word} stands twice. Keep one.`);
+    else names.push(this.#word());
+    if (section === "CHECK_DEADLOCK" && names[0] !== "TRUE" && names[0] !== "FALSE") {
+      this.#fail("CHECK_DEADLOCK takes TRUE or FALSE.");
+    }
+    this.#names.set(section, names);
+  }
+
+  #constant(): void {
+    const start = this.#at;
+    let name = this.#next();
+    const place = this.#place();
+    while (this.#skip("!")) name += `!${this.#word()}`;
+    const operands = this.#skip("(") ? this.#values(")") : null;
+    const sign = this.#next();
+    if (sign !== "=" && sign !== "<-")
+      this.#fail(`The configuration has ${name} ${sign}, which is neither = nor <-.`);
+    const module = this.#skip("[") ? this.#word() : null;
+    if (module !== null) this.#expect("]");
+    const value = sign === "<-" ? this.#word() : this.#value();
+    const text = this.#tokens
+      .slice(start, this.#at)
+      .map((token) => token.text)
+      .join(" ");
+    const key = JSON.stringify([name, operands, module]);
+    if ((this.#given.get(key) ?? text) !== text)
+      this.#fail(`${name} has two values, and one would be ignored. Keep one.`);
+    this.#given.set(key, text);
+    if (sign === "<-") this.#overrides.push({ name, module, target: String(value) });
+    else if (module === null && operands === null) this.#constants.set(name, value);
+    else this.#onlyForTlc.push(`${text} (${place})`);
+  }
+
+  #value(): WrittenValue {
+    if (this.#skip("{")) return { set: this.#values("}") };
+    const token = this.#next();
+    if (!/^("|-?\w)/.test(token))
+      this.#fail(
+        `${token} is not a value. Write a number, a string, a name or a set; for more, use <- and a definition.`,
+      );
+    return scalar(token);
+  }
+
+  #values(end: string): readonly WrittenValue[] {
+    if (this.#skip(end)) return [];
+    const values = [this.#value()];
+    while (this.#skip(",")) values.push(this.#value());
+    this.#expect(end);
+    return values;
+  }
+
+  #word(): string {
+    let word = this.#next();
+    if (!/^\w/.test(word) || isSection(word)) this.#fail(`Expected a name, found ${word}.`);
+    while (this.#skip("!")) word += `!${this.#next()}`;
+    return word;
+  }
+
+  #expect(text: string): void {
+    const found = this.#next();
+    if (found !== text) this.#fail(`Expected ${text}, found ${found}.`);
+  }
+
+  #skip(text: string): boolean {
+    if (this.#tokens[this.#at]?.text !== text) return false;
+    this.#at++;
+    return true;
+  }
+
+  #next(): string {
+    const token = this.#tokens[this.#at] ?? this.#fail("The configuration ends too early.");
+    this.#at++;
+    return token.text;
+  }
+
+  #isAtSection(): boolean {
+    const token = this.#tokens[this.#at];
+    return token === undefined || isSection(token.text);
+  }
+
+  /** Of the token that was read last. */
+  #place(): string {
+    return this.#tokens[this.#at - 1]?.place ?? "";
+  }
+
+  #fail(why: string): never {
+    throw new Error(`${this.#place()}: ${why}`);
+  }
+}
+
+/** Sections that only later versions of TLC have. */
+const LATER_SECTIONS = new Set(["POSTCONDITIONS", "_PERIODIC", "_RL_REWARD", "_POSSIBLE"]);
+
+function isSection(word: string): boolean {
+  return SECTIONS.has(singular(word)) || LATER_SECTIONS.has(word);
 }
 
 function scalar(token: string): WrittenValue {

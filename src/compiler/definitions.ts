@@ -18,6 +18,7 @@ interface Named {
 export class Definitions {
   readonly spec: SpecTree;
   readonly #overrides: ReadonlyMap<Id, Id>;
+  readonly #roots: ReadonlySet<Id>;
   readonly #constants: ReadonlySet<Id>;
   readonly #alternatives: ReadonlyMap<Id, Id>;
   readonly #declarations = new Map<Id, ReadonlySet<Id>>();
@@ -33,6 +34,7 @@ export class Definitions {
     alternatives: ReadonlyMap<Id, Id> = new Map(),
   ) {
     this.spec = spec;
+    this.#roots = new Set(spec.rootDefinitions);
     this.#alternatives = alternatives;
     this.#overrides = overrides;
     this.#constants = constants;
@@ -74,7 +76,7 @@ export class Definitions {
     seen = new Set<Id>(),
   ): boolean {
     for (const each of within(expression)) {
-      if (each.kind !== "apply") continue;
+      if (each.kind !== "apply" && each.kind !== "operator") continue;
       const { operator } = each;
       if (operator.kind === "builtin" && isSuch(builtinOperator(operator.name))) return true;
       if (operator.kind !== "definition" || seen.has(operator.id)) continue;
@@ -83,6 +85,19 @@ export class Definitions {
       if (!this.isStandard(definition) && this.says(definition.body, isSuch, seen)) return true;
     }
     return false;
+  }
+
+  /** The parameters that an expression names, itself or in a definition of a LET or a LAMBDA. */
+  parametersIn(expression: Argument, seen = new Set<Id>()): readonly Id[] {
+    return [...within(expression)].flatMap((each) => {
+      if (each.kind !== "apply" && each.kind !== "operator") return [];
+      const { operator } = each;
+      if (operator.kind === "parameter") return [operator.id];
+      if (operator.kind !== "definition" || this.#roots.has(operator.id) || seen.has(operator.id))
+        return [];
+      seen.add(operator.id);
+      return this.parametersIn(this.definition(operator.id).body, seen);
+    });
   }
 
   /** All definitions and declarations that an expression names, operator arguments included. */

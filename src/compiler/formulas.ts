@@ -57,6 +57,8 @@ export function behaviourOf(
       visit(definition.body, { ...scope, bindings: new Map(), instance });
       return;
     }
+    if (isSpecification && isFairness(each, analysis)) return;
+    if (isTemporal(each, analysis)) refuse("a temporal formula of this form", place);
     initial.push({ expression: each, context: scope });
   };
 
@@ -75,6 +77,21 @@ export function behaviourOf(
 
   visit(expression, context);
   return { initial, steps, always };
+}
+
+/** Whether a formula says nothing but WF and SF, which no safety property depends on. */
+function isFairness(expression: Argument, analysis: Analysis): boolean {
+  if (expression.kind === "let" || expression.kind === "instantiated")
+    return isFairness(expression.body, analysis);
+  if (expression.kind !== "apply") return false;
+  const { operator, operands } = expression;
+  if (operator.kind === "definition") {
+    const { body, isRecursive } = analysis.definition(operator.id);
+    return !isRecursive && isFairness(body, analysis);
+  }
+  const form = formOf(expression);
+  if (form !== "and" && form !== "forAll") return form === "fairness";
+  return operands.every((each) => isFairness(each, analysis));
 }
 
 /** Whether a temporal operator stands anywhere in what an expression says. */

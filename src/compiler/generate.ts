@@ -28,6 +28,7 @@ import { overriddenBy } from "./overrides.ts";
 import { type Formula, TOP } from "./scope.ts";
 import {
   applied,
+  type Declaration,
   type Definition,
   definitionsByName,
   type Id,
@@ -83,6 +84,9 @@ class Generator {
     if (configuration.postcondition !== null) {
       throw new RefusedError("The configuration has a POSTCONDITION, which only TLC evaluates.");
     }
+    for (const text of configuration.onlyForTlc) {
+      throw new RefusedError(`The configuration's ${text} is not covered by the compiled engine.`);
+    }
     this.#byName = definitionsByName(spec);
     const overrides = overriddenBy(spec, configuration.overrides, (name) => this.#definition(name));
     const names = this.#declaredConstants();
@@ -104,8 +108,12 @@ class Generator {
     const { spec, configuration } = this.#options;
     const names = new Map<Id, string>();
     for (const id of spec.rootDeclarations) {
-      const { kind, name, arity } = spec.declarations.get(id) ?? { kind: "variable" };
-      if (kind === "variable") continue;
+      const { kind, name, arity, place } = spec.declarations.get(id) as Declaration;
+      if (kind === "variable") {
+        if (/^(\d|__proto__$)/.test(name)) refuse(`a variable named ${name}`, place);
+        continue;
+      }
+      if (arity > 0) refuse(`the constant operator ${name}`, place);
       const override = configuration.overrides.find(
         (each) => each.module === null && each.name === name,
       );
@@ -114,10 +122,6 @@ class Generator {
         continue;
       }
       const target = this.#definition(override.target);
-      if (arity > 0)
-        throw new RefusedError(
-          `The constant operator ${name} is not covered by the compiled engine.`,
-        );
       const js = this.#output.global(name);
       names.set(id, `${js}()`);
       this.#overriddenConstants.push({ name, js, target });
@@ -155,8 +159,6 @@ class Generator {
   generate(): string {
     const { rootModule } = this.#options.spec;
     const { variables } = this.#expressions.analysis;
-    if (variables.includes("__proto__"))
-      throw new RefusedError("A variable __proto__ is not covered by the compiled engine.");
     const parts = this.#parts();
     const overridden = this.#overriddenConstants.map(({ js, target }) => {
       const value = this.#output.arrow([], () => this.#expressions.value(target.body, TOP).js);
@@ -215,7 +217,7 @@ class Generator {
     const { analysis } = this.#expressions;
     const specified = this.#specification();
     const properties = configuration.properties.map((name) => {
-      const formula = { expression: this.#definition(name).body, context: TOP };
+      const formula = this.#formula(name);
       return { name, behaviour: behaviourOf(formula, analysis, false) };
     });
     const ofProperties = (write: (behaviour: Behaviour) => readonly string[]) =>
@@ -265,7 +267,11 @@ class Generator {
 
   /** A definition of the root module, applied. */
   #formula(name: string): Formula {
-    const { id, place } = this.#definition(name);
+    const { id, place, parameters } = this.#definition(name);
+    if (parameters.length > 0)
+      throw new UndefinedNameError(
+        `The configuration names ${name}, which takes arguments (${showPlace(place)}).`,
+      );
     return { expression: applied({ kind: "definition", id }, place), context: TOP };
   }
 

@@ -4,6 +4,7 @@
  * JavaScript, builtins.ts has a function for its form.
  */
 import type { Argument, Definition } from "./tree.ts";
+import { sourceOf } from "./tree.ts";
 
 export type StaticType = "boolean" | "number" | "unknown";
 
@@ -261,6 +262,10 @@ const MODULES: ReadonlyMap<string, ReadonlyMap<string, StandardOperator>> = new 
     Randomization: {},
     Toolbox: {},
     ProtoReals: {},
+    TLCExt: {},
+    Json: {},
+    IOUtils: {},
+    CSV: {},
   }).map(([module, operators]) => [
     module,
     new Map<string, StandardOperator>(Object.entries(operators)),
@@ -270,8 +275,9 @@ const MODULES: ReadonlyMap<string, ReadonlyMap<string, StandardOperator>> = new 
 const LACKING: StandardOperator = { runtime: null, type: "unknown", isValue: false };
 
 /** What a definition of a standard module is; null where its module is not a standard one. */
-export function standardOperator({ name, place }: Definition): StandardOperator | null {
-  const operators = MODULES.get(place.module);
+export function standardOperator({ name, body }: Definition): StandardOperator | null {
+  // What an INSTANCE brings has the place of that INSTANCE. Only its body is where it was defined.
+  const operators = MODULES.get(sourceOf(body).place.module);
   if (operators === undefined) return null;
   return operators.get(name.slice(name.lastIndexOf("!") + 1)) ?? LACKING;
 }

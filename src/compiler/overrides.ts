@@ -1,7 +1,8 @@
 /** Which definitions a configuration has others take the place of. */
 import { RefusedError } from "../engine/errors.ts";
 import type { Override } from "./configuration.ts";
-import type { Definition, Expression, Id, SpecTree } from "./tree.ts";
+import type { Definition, Id, SpecTree } from "./tree.ts";
+import { sourceOf } from "./tree.ts";
 
 /**
  * What takes the place of each definition that is overridden. A constant that is overridden is none.
@@ -17,6 +18,11 @@ export function overriddenBy(
   const found = new Map<Id, Id>();
   for (const override of overrides) {
     const target = definitionOf(override.target);
+    const isDeclared = spec.rootDeclarations.some(
+      (id) => spec.declarations.get(id)?.name === override.name,
+    );
+    // It throws for a name that would replace nothing.
+    if (override.module === null && !isDeclared) definitionOf(override.name);
     for (const { id, parameters } of overridden(spec, override)) {
       if (parameters.length !== target.parameters.length) {
         throw new RefusedError(
@@ -45,11 +51,6 @@ function overridden(spec: SpecTree, { name, module }: Override): readonly Defini
   );
   if (found.length > 0) return found;
   throw new RefusedError(
-    `The configuration replaces ${name} of module ${module}, which does not define it.`,
+    `The configuration replaces ${name} of module ${module}, which does not define it itself. That is not covered by the compiled engine.`,
   );
-}
-
-/** What the definition of an instance says in the module that it is an instance of. */
-function sourceOf(body: Expression): Expression {
-  return body.kind === "instantiated" ? sourceOf(body.body) : body;
 }

@@ -1,7 +1,7 @@
 /** What stands under a prime, itself or through the definitions that it is passed to. */
 import type { Definitions } from "./definitions.ts";
 import { builtinIn } from "./operators.ts";
-import { type Argument, type Expression, type Id, parts } from "./tree.ts";
+import { type Argument, type Expression, type Id, parts, refuse } from "./tree.ts";
 
 export class Primes {
   readonly #definitions: Definitions;
@@ -37,6 +37,14 @@ export class Primes {
       const { operator } = expression;
       if (under && (operator.kind === "parameter" || operator.kind === "definition")) {
         found.add(operator.id);
+      }
+    }
+    if (expression.kind === "operator" && expression.operator.kind === "definition") {
+      const { id, name, body, parameters } = this.#definitions.definition(expression.operator.id);
+      if (name === "LAMBDA") this.#collect(body, under, found);
+      // Whoever applies it does not know that, and passes a value.
+      if (parameters.some((each) => this.parametersOf(id).has(each))) {
+        refuse(`${name}, which primes its parameter, as an argument`, expression.place);
       }
     }
     if (expression.kind === "let") {

@@ -2,7 +2,7 @@
 import type { Analysis } from "./analysis.ts";
 import { builtinOperator } from "./operators.ts";
 import { type Context, type InstanceScope, reached } from "./scope.ts";
-import { type Argument, type Definition, type Id, within } from "./tree.ts";
+import type { Argument, Definition } from "./tree.ts";
 
 /** Whether evaluating an operand costs nothing and cannot fail. */
 export function isAtomic(analysis: Analysis, operand: Argument, context: Context): boolean {
@@ -43,7 +43,7 @@ export function instanceOf(
 export function isRigid(analysis: Analysis, operand: Argument, context: Context): boolean {
   const reads = analysis.reads.in(operand, context.instance);
   if (reads.state || reads.next) return false;
-  return parametersIn(operand).every((id) => {
+  return analysis.parametersIn(operand).every((id) => {
     const binding = context.bindings.get(id);
     if (binding?.kind === "expression")
       return isRigid(analysis, binding.expression, binding.context);
@@ -56,17 +56,31 @@ export function isRigid(analysis: Analysis, operand: Argument, context: Context)
 /** Whether an operand reads the next state, itself or by what its parameters stand for. */
 export function readsNext(analysis: Analysis, operand: Argument, context: Context): boolean {
   if (analysis.reads.in(operand, context.instance).next) return true;
-  return parametersIn(operand).some((id) => {
+  // A parameter under a prime reads it if it stands for something of a state.
+  if (
+    analysis.says(operand, ({ spansStates }) => spansStates) &&
+    !isRigid(analysis, operand, context)
+  )
+    return true;
+  return analysis.parametersIn(operand).some((id) => {
     const binding = context.bindings.get(id);
+    if (binding?.kind === "operator") {
+      const { operator } = binding;
+      return readsNext(
+        analysis,
+        { kind: "operator", place: operand.place, operator },
+        binding.context,
+      );
+    }
     return (
       binding?.kind === "expression" && readsNext(analysis, binding.expression, binding.context)
     );
   });
 }
 
-function parametersIn(argument: Argument): readonly Id[] {
-  return [...within(argument)].flatMap((each) => {
-    const isApplied = each.kind === "apply" || each.kind === "operator";
-    return isApplied && each.operator.kind === "parameter" ? [each.operator.id] : [];
-  });
+/** Whether an operand names a variable of the state that is being made. */
+export function mayAssign(analysis: Analysis, operand: Argument, context: Context): boolean {
+  return context.isInitial
+    ? !isRigid(analysis, operand, context)
+    : readsNext(analysis, operand, context);
 }

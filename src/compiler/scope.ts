@@ -1,7 +1,7 @@
 /** What names stand for at a place in the spec, as code is generated for it. */
 import type { Code } from "./code.ts";
 import type { StaticType } from "./operators.ts";
-import type { Argument, Expression, Id, Instantiated, Operator } from "./tree.ts";
+import type { Argument, Definition, Expression, Id, Instantiated, Operator } from "./tree.ts";
 
 /** What stands for the declarations of an instantiated module. */
 export interface InstanceScope {
@@ -53,6 +53,11 @@ export const TOP: Context = {
 
 export function bind(context: Context, bindings: Iterable<readonly [Id, Binding]>): Context {
   return { ...context, bindings: new Map([...context.bindings, ...bindings]) };
+}
+
+/** What a definition of a LET, or a LAMBDA, is bound to. Both see the names around them. */
+export function localOf({ name }: Definition, id: Id, context: Context): Binding | undefined {
+  return name === "LAMBDA" ? { kind: "local", context } : context.bindings.get(id);
 }
 
 /** The context of an argument by name that is used where `user` is: a prime there reaches it. */

@@ -4,7 +4,7 @@
  * list of everything that could be wrong then costs no more than asking whether anything is.
  */
 import { type Code, code, typeName } from "./code.ts";
-import { expand, expandLocal, expandOnce } from "./expansion.ts";
+import { expandLocal, expandOnce } from "./expansion.ts";
 import { bindDefinitions } from "./lets.ts";
 import { formOf, standardOperator } from "./operators.ts";
 import { argumentCode } from "./references.ts";
@@ -175,7 +175,7 @@ class Selection {
     if (local?.kind === "function" && local.scope !== undefined && !definition.isRecursive)
       return expandLocal(writer, definition, local.scope, test, context, write);
     if (local !== undefined || definition.name !== "LAMBDA") return writer.truth(test, context);
-    return expand(writer, definition, test, context, write);
+    return expandLocal(writer, definition, context, test, context, write);
   }
 }
 

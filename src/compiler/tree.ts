@@ -129,3 +129,8 @@ export function operandAt({ operands, place }: Application, i: number): Argument
 export function refuse(what: string, place: Place): never {
   throw new RefusedError(`${what} is not covered by the compiled engine (${showPlace(place)}).`);
 }
+
+/** What the definition of an instance says in the module that it is an instance of. */
+export function sourceOf(body: Expression): Expression {
+  return body.kind === "instantiated" ? sourceOf(body.body) : body;
+}

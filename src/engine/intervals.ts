@@ -18,7 +18,7 @@ class Interval extends SetValue {
 
   has(x: Value): boolean {
     if (typeof x === "number") return x >= this.low && x <= this.high;
-    if (x instanceof ModelValue) return false;
+    if (x instanceof ModelValue || this.size === 0) return false;
     throw new EvaluationError(
       `Attempted to check if the non-integer ${show(x)} is in the interval ${this.low}..${this.high}.`,
     );

@@ -54,6 +54,8 @@ export function existsFrom(low: Value, high: Value, holds: (x: Value) => boolean
 
 /** {x \in set : holds(x)}. */
 export function filter(set: Value, holds: (x: Value) => boolean): SetValue {
+  if (set instanceof SetValue && !set.isFinite)
+    return RuleSet.unlisted(`{x \\in ${show(set)} : ...}`, (x) => set.has(x) && holds(x));
   if (set instanceof SetValue && set.isLazy)
     return RuleSet.some(set.enumerated().filter((x) => holds(x)));
   return new ListedSet(elements(set).filter((x) => holds(x)));

@@ -102,6 +102,7 @@ class Search {
   }
 
   #explore(): Exploration {
+    currentStep.action = "";
     this.#guarded(-1, () => this.#assume());
     let frontier = this.#found === null ? this.#initialStates() : [];
     let first = 0;
@@ -147,7 +148,9 @@ class Search {
     const states: State[] = [];
     const spec = this.#spec;
     if (spec.init === null || spec.next === null)
-      throw new EvaluationError("The configuration names no specification to explore.");
+      throw new RefusedError(
+        "A configuration without SPECIFICATION, or INIT and NEXT, is not covered by the compiled engine.",
+      );
     this.#guarded(-1, () => {
       spec.init?.(spec.blank(), (made) => {
         if (this.#found !== null) return;
@@ -247,8 +250,17 @@ class Search {
     try {
       work();
     } catch (error) {
-      if (!(error instanceof EvaluationError)) throw error;
-      this.#found = { kind: "error", name: error.message, from, state: null };
+      const isTooDeep = error instanceof RangeError && error.message.includes("call stack");
+      if (!isTooDeep && !(error instanceof EvaluationError)) throw error;
+      const why = isTooDeep
+        ? "A recursion of the model does not end, or is too deep."
+        : error.message;
+      this.#found = {
+        kind: "error",
+        name: `${why}\nIt is met in ${this.#where()}.`,
+        from,
+        state: null,
+      };
     }
   }
 

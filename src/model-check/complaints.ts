@@ -11,7 +11,7 @@ export function complaintOfParser(output: string): string {
   const [, missing, by] =
     /Cannot find source file for module (\w+) imported in module (\w+)/.exec(output) ?? [];
   if (missing !== undefined) {
-    return `${by}.tla names the module ${missing}, and there is no ${missing}.tla: not beside it, among Lockstep's modules or the standard ones.`;
+    return `${by}.tla names the module ${missing}, and there is no ${missing}.tla: not beside it, among Lockstep's modules or the standard ones. Name its folder or jar with --library PATH.`;
   }
   const lines = output
     .split("\n")

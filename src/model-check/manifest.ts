@@ -31,6 +31,10 @@ export interface Model {
   readonly depth?: number;
   /** Measured once; never compared. */
   readonly seconds?: number;
+  /** Of a model that passes: the situations that it exists for, from spec/models/situations. */
+  readonly reaches?: readonly string[];
+  /** The faults that happen in it, for a reader. */
+  readonly faults?: string;
   /** Actions that the model leaves out on purpose. */
   readonly notTaken?: readonly string[];
   /**

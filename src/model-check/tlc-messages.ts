@@ -18,6 +18,7 @@ export const TLC_CODE = {
   temporalPropertyViolated: 2116,
   behaviorUpToHere: 2121,
   backToState: 2122,
+  starting: 2185,
   finished: 2186,
   computingInit: 2189,
   success: 2193,

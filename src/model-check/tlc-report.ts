@@ -27,6 +27,8 @@ export interface TlcReport {
   /** The property that fell, as TLC names it; null where it names none. */
   readonly violated: string | null;
   readonly problem: string | null;
+  /** What TLC warned of, each once. */
+  readonly warnings?: readonly string[];
   readonly counterexample: readonly PrintedState[];
   readonly distinctStates: number | null;
   readonly generatedStates: number | null;
@@ -45,6 +47,8 @@ const SIMULATED = new RegExp(`${NUMBER} states (?:generated|checked)`);
 /** What is told of a run of TLC while it goes on. */
 export interface Observer {
   readonly onProgress?: (progress: TlcProgress) => void;
+  /** Is given each line that the spec prints, by `Print` and `PrintT`. */
+  readonly onPrint?: (line: string) => void;
   /** Is given each message of TLC, in order. */
   readonly onMessage?: (message: TlcMessage) => void;
 }
@@ -52,6 +56,9 @@ export interface Observer {
 /** Lines that say what goes on, or where in its own code the parser was. */
 const NOISE =
   /^(Parsing file|Semantic processing|@!@!@ENDRUN|Residual stack trace)| starting at line \d+, column \d+\.$/;
+
+/** A warning about the flags that we chose. */
+const ABOUT_JAVA = /garbage collector/;
 
 /** How much of what TLC prints outside of messages is kept, to tell of a failure. */
 const KEPT_LINES = 30;
@@ -61,7 +68,10 @@ export class TlcReportBuilder {
   readonly #observer: Observer;
   readonly #reader = new TlcMessageReader(
     (message) => this.#add(message),
-    (line) => this.#keep(line),
+    (line) => {
+      if (this.#hasStarted && line !== "") this.#observer.onPrint?.(line);
+      this.#keep(line);
+    },
   );
   readonly #other: string[] = [];
   readonly #states: PrintedState[] = [];
@@ -70,6 +80,8 @@ export class TlcReportBuilder {
   readonly #simulates: boolean;
   /** How many states random behaviours went through. */
   #simulated: number | null = null;
+  readonly #warnings = new Set<string>();
+  #hasStarted = false;
   #succeeded = false;
   #isUnparsed = false;
   #failed = false;
@@ -125,6 +137,9 @@ export class TlcReportBuilder {
       case TLC_CODE.counterexample:
         this.#fall(undefined);
         break;
+      case TLC_CODE.starting:
+        this.#hasStarted = true;
+        break;
       case TLC_CODE.success:
         this.#succeeded = true;
         break;
@@ -154,6 +169,9 @@ export class TlcReportBuilder {
         this.#problems.push(message.text);
         break;
       default:
+        if (message.severity === "warning" && !ABOUT_JAVA.test(message.text)) {
+          this.#warnings.add(withPlaces(message.text.replace(/\(Use the -nowarning.*/, "")).trim());
+        }
         if (message.severity === "error" || message.severity === "bug") {
           this.#problems.push(message.text);
         }
@@ -170,6 +188,7 @@ export class TlcReportBuilder {
       result,
       violated: this.#violated,
       problem: isBroken ? this.#problem(exitCode, this.#other.join("\n")) : null,
+      warnings: [...this.#warnings],
       counterexample: this.#states,
       distinctStates: this.#counts?.distinctStates ?? null,
       generatedStates: this.#counts?.generatedStates ?? this.#simulated,

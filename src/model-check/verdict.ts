@@ -1,6 +1,6 @@
 /** Holds what TLC reported of a model against what the manifest says of it. */
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { resolve } from "node:path";
 import { parseConfiguration } from "../compiler/configuration.ts";
 import { type CounterexampleStep, explain } from "./counterexample.ts";
 import type { Model } from "./manifest.ts";
@@ -22,6 +22,10 @@ export interface ModelVerdict {
   readonly workers: number;
   /** How often each action was taken; empty where it was not counted. */
   readonly actions: Readonly<Record<string, number>>;
+  /** The invariants and properties of the configuration, and `Deadlock` if it is looked for. */
+  readonly checked: readonly string[];
+  /** What the engine warned of. */
+  readonly warnings: readonly string[];
   /** Whether all is as the manifest says. */
   readonly ok: boolean;
   /** What is not. */
@@ -44,7 +48,12 @@ export interface Measured {
 /** Everything that is not as the manifest says is a problem; without any the model is ok. */
 export function judge(model: Model, measured: Measured): ModelVerdict {
   const { report, seconds, workers, engine = "TLC" } = measured;
-  const violated = report.result === "fail" ? violatedProperty(model, measured) : null;
+  const configuration = parseConfiguration(
+    readFileSync(resolve(measured.folder, model.config), "utf8"),
+  );
+  const { invariants, properties, checkDeadlock, specification, next } = configuration;
+  const deadlock = checkDeadlock && (specification ?? next) !== null ? ["Deadlock"] : [];
+  const violated = report.result === "fail" ? violatedProperty(report, properties) : null;
   const problems = [
     ...resultProblems(model, report, violated, engine),
     ...(report.result === "error" ? [] : countProblems(model, measured, engine)),
@@ -62,6 +71,8 @@ export function judge(model: Model, measured: Measured): ModelVerdict {
     seconds,
     workers,
     actions: Object.fromEntries(report.actions),
+    checked: report.result === "error" ? [] : [...invariants, ...properties, ...deadlock],
+    warnings: report.warnings ?? [],
     ok: problems.length === 0,
     problems,
     counterexample: explain(report.counterexample),
@@ -79,10 +90,9 @@ function depthOf(report: TlcReport): number | null {
  * that one fell, and of a refinement where its formula stands. Both are sure only where the
  * configuration has one PROPERTY.
  */
-function violatedProperty(model: Model, { report, folder }: Measured): string | null {
+function violatedProperty(report: TlcReport, properties: readonly string[]): string | null {
   const named = report.violated;
   if (named !== null && !/\s/.test(named)) return named;
-  const { properties } = parseConfiguration(readFileSync(join(folder, model.config), "utf8"));
   const [only] = properties;
   return properties.length === 1 && only !== undefined ? only : named;
 }

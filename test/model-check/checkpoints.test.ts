@@ -99,7 +99,7 @@ test("saving and going on take one model, and minutes", async () => {
 });
 
 test.skipIf(process.env.LOCKSTEP_CHECKPOINTS === undefined)(
-  "a run that is killed half way gives the counts of one that was not",
+  "a run that is killed half way gives the counts of one that was not (nightly)",
   async () => {
     const args = [MAIN, "model", "Reduced3x3"];
     const first = spawn(

@@ -195,10 +195,6 @@ describe.skipIf(typeof checker === "string")("two workers", () => {
   );
 });
 
-test.skipIf(typeof checker !== "string")("the distributed mode is tried", ({ skip }) => {
-  skip(`The distributed mode is not tried: ${typeof checker === "string" ? checker : ""}`);
-});
-
 test.each([
   [["--join", LOOPBACK, "--distributed"], "--join and --distributed do not go together"],
   [["Reads", "--listen", LOOPBACK, "--resume", "x"], "--listen and --resume do not go together"],

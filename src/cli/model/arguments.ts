@@ -31,6 +31,7 @@ export function parseModelArguments(args: readonly string[]) {
     list: { type: "boolean", default: false },
     format: { type: "string" },
     expect: { type: "string", multiple: true },
+    library: { type: "string", multiple: true },
     out: { type: "string" },
     simulate: { type: "string" },
     new: { type: "string" },
@@ -48,7 +49,10 @@ export function parseModelArguments(args: readonly string[]) {
   if (positionals.some(isModelFile)) {
     refuse(["size", "list", ...OF_LONG_RUNS, "new"], "does not go with a model's file");
   } else {
-    refuse(["expect", "format", "out", "simulate"], "needs a model's file, such as MyModel.cfg");
+    refuse(
+      ["expect", "format", "out", "simulate", "library"],
+      "needs a model's file, such as MyModel.cfg",
+    );
     if (engine === "both") {
       refuse(["engine"], "both needs a model's file: name one engine for models of the manifest");
     }
@@ -78,6 +82,8 @@ export function parseModelArguments(args: readonly string[]) {
     checkpoints: checkpointsOf(values),
     engine,
     ...expectationOf(values.expect ?? []),
+    /** Folders and jars with modules. */
+    libraries: values.library ?? [],
     isItf: values.format === "itf",
     /** Where the counterexample of a model of one's own goes; null: to `counterexamples`. */
     out: values.out ?? null,

@@ -39,6 +39,8 @@ own, with FILE.tla beside it; or name both files. It may extend the modules of t
 Options of a model of your own:
   --expect violated:NAME  succeed only if this property is violated
   --expect states:N       fail unless there are N distinct states
+  --library PATH          a folder or jar with more modules, such as the Community Modules;
+                          may be repeated
   --format itf            print the counterexample in the Informal Trace Format
   --out FOLDER            where the counterexample of a model on Raft.tla goes, as a trace for
                           lockstep replay and explore (counterexamples)

@@ -9,7 +9,7 @@ import type { CommandIo } from "../command.ts";
 import { mark, styled } from "../io.ts";
 import { counted, duration } from "../progress.ts";
 import { quoted, quotedAll } from "../quoted.ts";
-import { actionsText, countsText, resultText } from "./text.ts";
+import { actionsText, checkedLines, countsText, resultText } from "./text.ts";
 import { type WithoutOverrides, withoutOverridesText } from "./without-overrides.ts";
 
 /** What an engine found of a model of one's own. */
@@ -30,9 +30,11 @@ export interface OwnVerdict extends ModelVerdict {
 export function ownVerdictText(own: OwnModel, verdict: OwnVerdict, io: CommandIo): string {
   const { name, engine, ok, counterexample, why, overrides, actions, neverTaken } = verdict;
   const by = engine === "tlc" ? "TLC" : "the compiled engine";
+  const isDoubtful = ok && verdict.result === "pass" && verdict.warnings.length > 0;
   const lines = [
-    `${mark(io, ok)} ${name}: ${ownResultText(own, verdict)}${countsText(verdict)}, ${duration(verdict.seconds)}, by ${by}`,
+    `${isDoubtful ? "?" : mark(io, ok)} ${name}: ${ownResultText(own, verdict)}${countsText(verdict)}, ${duration(verdict.seconds)}, by ${by}`,
     ...problemsOf(verdict).map((problem) => `  ${styled(io, "red", problem)}`),
+    ...checkedLines(verdict),
     ...(why === null ? [] : whyLines(why)),
     ...(counterexample.length > 0 ? ["  The steps:", showSteps(counterexample)] : []),
     ...(verdict.result === "pass" && Object.keys(actions).length > 0 ? [actionsText(verdict)] : []),
@@ -93,7 +95,7 @@ function forgetting(without: WithoutOverrides | null): string {
 }
 
 function nextLines(
-  { files: named, model, configuration }: OwnModel,
+  { files: named, flags, model, configuration }: OwnModel,
   verdict: OwnVerdict,
 ): readonly string[] {
   if (verdict.violated === "Deadlock") {
@@ -119,6 +121,6 @@ function nextLines(
           `    npx lockstep explore ${files}`,
         ]),
     "  To keep this result in CI:",
-    `    npx lockstep model ${files} --expect violated:${verdict.violated}`,
+    `    npx lockstep model ${quotedAll([...named, ...flags])} --expect violated:${verdict.violated}`,
   ];
 }

@@ -17,7 +17,7 @@ import { searchWithoutOverrides } from "./without-overrides.ts";
 
 /** @throws CommandError for files that are no model, or that the engine refuses */
 export async function checkOwnModel(options: ModelArguments, io: CommandIo): Promise<ExitCode> {
-  const own = simulated(foundModel(options.names), options);
+  const own = simulated(foundModel(options.names, options.libraries), options);
   if (options.out !== null) outFolder(options.out);
   const engines = options.engine === "both" ? (["tlc", "compiled"] as const) : [options.engine];
   const verdicts: OwnVerdict[] = [];
@@ -26,7 +26,8 @@ export async function checkOwnModel(options: ModelArguments, io: CommandIo): Pro
     const workers = options.workers ?? 1;
     const onProgress = progressOf(own.model, workers, io);
     const behaviours = options.simulate === null ? undefined : (options.out ?? undefined);
-    const searched = await searchOwn(own, { engine, workers, onProgress, behaviours }, io);
+    const onPrint = (line: string) => io.stderr(`${line}\n`);
+    const searched = await searchOwn(own, { engine, workers, onProgress, onPrint, behaviours }, io);
     const isFirst = verdicts.length === 0;
     if (isFirst) printed = searched.report.counterexample;
     verdicts.push(await verdictOf(own, options, searched, isFirst, io));
@@ -51,9 +52,9 @@ export async function checkOwnModel(options: ModelArguments, io: CommandIo): Pro
 }
 
 /** The model that files are of. @throws CommandError where they are none */
-export function foundModel(files: readonly string[]): OwnModel {
+export function foundModel(files: readonly string[], libraries: readonly string[] = []): OwnModel {
   try {
-    return findOwnModel(files);
+    return findOwnModel(files, libraries);
   } catch (error) {
     if (error instanceof NoModelError) throw badInput(error.message);
     throw error;

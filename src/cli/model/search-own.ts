@@ -1,7 +1,11 @@
 /** One engine on a model of one's own. */
+
+import { readFile, writeFile } from "node:fs/promises";
+import { basename, delimiter, join, resolve } from "node:path";
 import { ParseError } from "../../compiler/sany.ts";
 import { EvaluationError, RefusedError, UndefinedNameError } from "../../engine/errors.ts";
 import { parseState } from "../../engine/printed-value.ts";
+import type { ModelChecker } from "../../model-check/check-model.ts";
 import { exploreOwn } from "../../model-check/compiled/explore-model.ts";
 import { ModelCompiler } from "../../model-check/compiled/spec-of-model.ts";
 import { complaintOfParser } from "../../model-check/complaints.ts";
@@ -10,6 +14,7 @@ import { isOfRaft, nameSteps, namesItsStep } from "../../model-check/own/name-st
 import type { OwnModel } from "../../model-check/own/own-model.ts";
 import { runTlc, type TlcRun } from "../../model-check/run-tlc.ts";
 import type { TlcProgress, TlcReport } from "../../model-check/tlc-report.ts";
+import { withScratchFolder } from "../../setup/scratch.ts";
 import { badInput, type CommandIo } from "../command.ts";
 import { quotedAll } from "../quoted.ts";
 import { locateChecker } from "./locate.ts";
@@ -24,7 +29,7 @@ export interface Searched {
   readonly workers: number;
 }
 
-interface SearchOptions extends Pick<TlcRun, "workers" | "behaviours" | "mostSeconds"> {
+interface SearchOptions extends Pick<TlcRun, "workers" | "behaviours" | "mostSeconds" | "onPrint"> {
   readonly engine: OwnEngine;
   readonly onProgress: (progress: TlcProgress) => void;
 }
@@ -38,17 +43,21 @@ export async function searchOwn(
   const { engine, workers, onProgress, mostSeconds = Infinity } = options;
   const timed = async (search: () => TlcReport | Promise<TlcReport>): Promise<Searched> => {
     const begin = performance.now();
-    const report = await search();
+    const report = withInitialState(await search(), own);
     return { engine, workers, report, seconds: (performance.now() - begin) / 1000 };
   };
   if (engine === "tlc") {
-    const checker = await locateChecker(io);
+    const checker = await checkerOf(own, io);
     const coverage = own.model.simulate === undefined;
-    return await timed(() => runTlc({ ...checker, ...own, ...options, coverage }));
+    return await timed(() => runWithoutMark({ ...checker, ...own, ...options, coverage }));
   }
   try {
     const spec = await compilerOf(own, io).compile(own.model);
-    return await timed(() => exploreOwn(spec, onProgress, mostSeconds));
+    const warnings =
+      own.configuration.alias === null
+        ? []
+        : ["The compiled engine prints states without the ALIAS."];
+    return await timed(() => ({ ...exploreOwn(spec, onProgress, mostSeconds), warnings }));
   } catch (error) {
     if (error instanceof ParseError) throw badInput(complaintOfParser(error.message));
     // What no engine can do anything with.
@@ -56,16 +65,41 @@ export async function searchOwn(
       throw badInput(`${error.message} ${adviceOn(error.message, own) ?? ""}`.trim());
     }
     if (!(error instanceof RefusedError)) throw error;
-    const files = quotedAll(own.files);
+    const files = quotedAll([...own.files, ...own.flags]);
     throw badInput(
       `the compiled engine does not take ${files}: ${error.message} TLC does: npx lockstep model ${files}`,
     );
   }
 }
 
-function compilerOf({ folder, libraries }: OwnModel, io: CommandIo): ModelCompiler {
+/** Without an initial state every property holds, and that says nothing. */
+function withInitialState(report: TlcReport, { configuration }: OwnModel): TlcReport {
+  const name = configuration.specification ?? configuration.init;
+  if (report.result !== "pass" || report.distinctStates !== 0 || name === null) return report;
+  const problem = `There is no initial state. See ${name}, the constants and any CONSTRAINT.`;
+  return { ...report, result: "error", problem };
+}
+
+/** TLC reads nothing of a configuration that begins with a byte order mark: it gets a copy. */
+async function runWithoutMark(run: TlcRun): Promise<TlcReport> {
+  const text = await readFile(resolve(run.folder, run.model.config), "utf8");
+  if (!text.startsWith("\uFEFF")) return await runTlc(run);
+  return await withScratchFolder("lockstep-cfg-", async (folder) => {
+    const config = join(folder, basename(run.model.config));
+    await writeFile(config, text.slice(1));
+    return await runTlc({ ...run, model: { ...run.model, config } });
+  });
+}
+
+/** TLC and SANY find the modules of a jar on the class path. */
+async function checkerOf({ jars }: OwnModel, io: CommandIo, why?: string): Promise<ModelChecker> {
+  const checker = await locateChecker(io, why);
+  return { ...checker, jar: [checker.jar, ...jars].join(delimiter) };
+}
+
+function compilerOf(own: OwnModel, io: CommandIo): ModelCompiler {
   const why = "SANY, the parser of TLC, has to read the spec, whatever engine checks it.";
-  return new ModelCompiler(() => locateChecker(io, why), [folder, ...libraries]);
+  return new ModelCompiler(() => checkerOf(own, io, why), [own.folder, ...own.libraries]);
 }
 
 /**

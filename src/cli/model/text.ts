@@ -68,6 +68,7 @@ export function verdictText(
     `${mark(io, verdict.ok)} ${model.name}: ${resultText(verdict)}${counts}${depth}, ${duration(verdict.seconds)}`,
   ];
   for (const problem of verdict.problems) lines.push(`  ${styled(io, "red", problem)}`);
+  if (isOnly || verdict.warnings.length > 0) lines.push(...checkedLines(verdict));
   const tellsAll = isOnly || !verdict.ok;
   if (tellsAll && verdict.counterexample.length > 0) {
     lines.push(`  ${model.shows} The steps:`, showSteps(verdict.counterexample));
@@ -87,10 +88,27 @@ export function countsText({ distinctStates, generatedStates }: ModelVerdict): s
 }
 
 /** The result in a few words. `unnamed` stands for a violated property that TLC does not name. */
-export function resultText({ result, violated, ok }: ModelVerdict, unnamed = "a property"): string {
+export function resultText(
+  { result, violated, ok, checked, warnings }: ModelVerdict,
+  unnamed = "a property",
+): string {
   if (result === "error") return "not checked";
-  if (result === "pass") return "every property holds";
+  if (result === "pass") {
+    if (warnings.length > 0) return "no violation was found, but see the warning";
+    return checked.some((name) => name !== "Deadlock")
+      ? "every property holds"
+      : "no error, but the configuration names no property";
+  }
   return `${violated ?? unnamed} is violated${ok ? ", as expected" : ""}`;
+}
+
+/** The warnings, and what a model that passed was checked for. */
+export function checkedLines({ result, checked, warnings }: ModelVerdict): readonly string[] {
+  const names = checked.map((name) => (name === "Deadlock" ? "no deadlock" : name));
+  return [
+    ...warnings.map((warning) => `  Warning: ${warning.replaceAll("\n", "\n  ")}`),
+    ...(result === "pass" && names.length > 0 ? [`  Checked: ${names.join(", ")}`] : []),
+  ];
 }
 
 export function actionsText(verdict: ModelVerdict): string {

@@ -118,12 +118,12 @@ let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue
   return ((R.truth(_End_supplied(12, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(13, !R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader")))) ? (R.truth(_End_supplied(14, R.equal(R.primed(after.round, "round'"), (base = R.changeable(now.round), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, 0))))) && R.truth(_End_supplied(15, R.equal(R.primed(after.confirmedRound, "confirmedRound'"), (base_2 = R.changeable(now.confirmedRound), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.makeFunction(Server, (_p) => 0)))))) && R.truth(_End_supplied(16, R.equal(R.primed(after.reads, "reads'"), (base_3 = R.changeable(now.reads), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, R.EMPTY_SET))))) && R.truth(_End_supplied(17, R.equal(R.primed(after.answered, "answered'"), now.answered)))) : _End_supplied(18, R.equal(readVars(after), readVars(now))));
 }
 
-/** MayEndRole, module RaftComplete, line 22. */
+/** MayEndRole, module RaftComplete, line 23. */
 function MayEndRole(now: State, after: State, s: Value): boolean {
   return (R.truth(_End_supplied(10, ReadsEndWithRole(now, after, s))) && R.truth(_End_supplied(11, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), now.snapshotIndex))));
 }
 
-/** DoTimeout, module RaftComplete, line 29. */
+/** DoTimeout, module RaftComplete, line 30. */
 function DoTimeout(now: State, after: State, s: Value): boolean {
   return (R.truth(_End_supplied(0, Timeout(now, after, s))) && R.truth(_End_supplied(1, MayEndRole(now, after, s))));
 }
@@ -280,7 +280,7 @@ let granted!: () => boolean, base!: runtime.FunctionValue, place!: number, base_
   return (R.truth(_End_supplied(_Begin_supplied(21), CanReceive(now, m))) && R.truth(_End_supplied(22, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("RequestVoteRequest")))) && R.truth(_End_supplied(23, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && (granted = R.lazy(() => (R.truth(_End_supplied(_Begin_supplied(24), !R.truth(TermIsStale(now, s, m)))) && R.truth(_End_supplied(_Begin_supplied(25), VoteIsFree(s, m, VoteAfter(now, s, m)))) && R.truth(_End_supplied(_Begin_supplied(26), LogIsUpToDate(now, s, m))))), (R.truth(_End_supplied(27, R.equal(R.primed(after.votedFor, "votedFor'"), (base = R.changeable(now.votedFor), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, (granted() ? R.field(m, field_from) : VoteAfter(now, s, m))))))) && R.truth(_End_supplied(28, Send(now, after, R.setOf([R.record(shape_type_from_to_term_voteGranted, ["RequestVoteResponse", s, R.field(m, field_from), TermAfter(now, s, m), granted()])])))))) && R.truth(_End_supplied(29, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base_2 = R.changeable(now.currentTerm), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, TermAfter(now, s, m)))))) && R.truth(_End_supplied(30, R.equal(R.primed(after.role, "role'"), (base_3 = R.changeable(now.role), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, RoleAfter(now, s, m)))))) && R.truth(_End_supplied(31, VolatileStateEndsWithRole(now, after, s))) && R.truth(_End_supplied(32, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), historyVars(after)]), R.tuple([now.log, now.commitIndex, now.lastApplied, historyVars(now)])))));
 }
 
-/** DoHandleRequestVoteRequest, module RaftComplete, line 30. */
+/** DoHandleRequestVoteRequest, module RaftComplete, line 31. */
 function DoHandleRequestVoteRequest(now: State, after: State, s: Value, m: Value): boolean {
   return (R.truth(_End_supplied(19, HandleRequestVoteRequest(now, after, s, m))) && R.truth(_End_supplied(20, MayEndRole(now, after, s))));
 }
@@ -340,7 +340,7 @@ let base!: runtime.FunctionValue, place!: number;
   return (R.truth(_End_supplied(_Begin_supplied(53), CanReceive(now, m))) && R.truth(_End_supplied(54, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("RequestVoteResponse")))) && R.truth(_End_supplied(55, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth((R.truth(_End_supplied(_Begin_supplied(56), TermIsLarger(now, s, m))) ? _End_supplied(57, AdoptTerm(now, after, s, m)) : (((R.truth(_End_supplied(58, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Candidate")))) && R.truth(_End_supplied(_Begin_supplied(59), VoteIsOfThisTerm(now, s, m)))) && R.truth(_End_supplied(_Begin_supplied(60), VoteIsGranted(m)))) ? (R.truth(_End_supplied(61, R.equal(R.primed(after.votesGranted, "votesGranted'"), (base = R.changeable(now.votesGranted), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.union(R.valueAt(base, place), R.setOf([R.field(m, field_from)]))))))) && R.truth(_End_supplied(62, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(63, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), historyVars(after)]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.lastApplied, now.nextIndex, now.matchIndex, historyVars(now)]))))) : _End_supplied(64, Ignore(now, after))))));
 }
 
-/** DoHandleRequestVoteResponse, module RaftComplete, line 31. */
+/** DoHandleRequestVoteResponse, module RaftComplete, line 32. */
 function DoHandleRequestVoteResponse(now: State, after: State, s: Value, m: Value): boolean {
   return (R.truth(_End_supplied(51, HandleRequestVoteResponse(now, after, s, m))) && R.truth(_End_supplied(52, MayEndRole(now, after, s))));
 }
@@ -489,7 +489,7 @@ function BecomeLeader(now: State, after: State, s: Value): boolean {
   return (R.truth(_End_supplied(107, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Candidate")))) && R.truth(_End_supplied(_Begin_supplied(108), IsMajority(R.apply(now.votesGranted, s)))) && R.truth(_End_supplied(109, Lead(now, after, s))));
 }
 
-/** DoBecomeLeader, module RaftComplete, line 33. */
+/** DoBecomeLeader, module RaftComplete, line 34. */
 function DoBecomeLeader(now: State, after: State, s: Value): boolean {
   return (R.truth((R.truth(_End_supplied(_Begin_supplied(76), MembersChange)) ? _End_supplied(77, BecomeLeaderByVoters(now, after, s)) : _End_supplied(78, BecomeLeader(now, after, s)))) && R.truth(_End_supplied(79, MayEndRole(now, after, s))));
 }
@@ -511,7 +511,7 @@ function TakesCommands(now: State, s: Value): Value {
 
 const shape_term_command = R.recordShape(["term","command"]);
 
-/** KeepsRole, module RaftComplete, line 21. */
+/** KeepsRole, module RaftComplete, line 22. */
 function KeepsRole(now: State, after: State): Value {
   return _End_supplied(121, R.equal(R.tuple([R.primed(after.snapshotIndex, "snapshotIndex'"), readVars(after)]), R.tuple([now.snapshotIndex, readVars(now)])));
 }
@@ -527,7 +527,7 @@ function AppendNoOp(now: State, after: State, s: Value): boolean {
   return (R.truth(_End_supplied(124, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(125, !R.equal(_Operand_supplied(LastTerm(now, s)), _Operand_supplied(R.apply(now.currentTerm, s))))) && R.truth(_End_supplied(126, AppendEntry(now, after, s, NoOp))));
 }
 
-/** DoAppendNoOp, module RaftComplete, line 43. */
+/** DoAppendNoOp, module RaftComplete, line 44. */
 function DoAppendNoOp(now: State, after: State, s: Value): boolean {
   return (R.truth(_End_supplied(122, AppendNoOp(now, after, s))) && R.truth(_End_supplied(123, KeepsRole(now, after))));
 }
@@ -725,7 +725,7 @@ let matches!: boolean, base!: runtime.FunctionValue, place!: number, base_2!: ru
   return (R.truth(_End_supplied(_Begin_supplied(142), CanReceive(now, m))) && R.truth(_End_supplied(143, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("AppendEntriesRequest")))) && R.truth(_End_supplied(144, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth(_End_supplied(_Begin_supplied(145), MayBeOverwritten(now, s, m))) && (matches = (R.truth(_End_supplied(_Begin_supplied(146), !R.truth(TermIsStale(now, s, m)))) && R.truth(_End_supplied(_Begin_supplied(147), PreviousEntryExists(now, s, m))) && R.truth(_End_supplied(_Begin_supplied(148), PreviousTermMatches(now, s, m)))), (R.truth(_End_supplied(_Begin_supplied(149), matches)) ? (R.truth(_End_supplied(150, R.equal(R.primed(after.log, "log'"), (base = R.changeable(now.log), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, LogAfter(now, s, m)))))) && R.truth(_End_supplied(151, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_2 = R.changeable(now.commitIndex), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, CommitIndexAfter(now, s, CommitIndexWithin(now, s, m))))))) && R.truth(_End_supplied(152, Send(now, after, R.setOf([R.record(shape_type_from_to_term_success_matchIndex, ["AppendEntriesResponse", s, R.field(m, field_from), TermAfter(now, s, m), true, AcknowledgedIndex(now, s, m)])]))))) : (R.truth(_End_supplied(153, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'")]), R.tuple([now.log, now.commitIndex])))) && R.truth(_End_supplied(154, Send(now, after, R.setOf([R.record(shape_type_from_to_term_success_prevLogIndex_lastLogIndex, ["AppendEntriesResponse", s, R.field(m, field_from), TermAfter(now, s, m), false, R.field(m, field_prevLogIndex), LastIndex(now, s)])]))))))) && R.truth(_End_supplied(155, HearLeader(now, after, s, m))) && R.truth(_End_supplied(156, R.equal(R.tuple([R.primed(after.lastApplied, "lastApplied'"), historyVars(after)]), R.tuple([now.lastApplied, historyVars(now)])))));
 }
 
-/** DoHandleAppendEntriesRequest, module RaftComplete, line 48. */
+/** DoHandleAppendEntriesRequest, module RaftComplete, line 49. */
 function DoHandleAppendEntriesRequest(now: State, after: State, s: Value, m: Value): boolean {
   return (R.truth(_End_supplied(140, HandleAppendEntriesRequest(now, after, s, m))) && R.truth(_End_supplied(141, MayEndRole(now, after, s))));
 }
@@ -784,7 +784,7 @@ let match!: Value, base!: runtime.FunctionValue, place!: number, base_2!: runtim
   return (R.truth(_End_supplied(_Begin_supplied(174), CanReceive(now, m))) && R.truth(_End_supplied(175, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("AppendEntriesResponse")))) && R.truth(_End_supplied(176, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth((R.truth(_End_supplied(_Begin_supplied(177), TermIsLarger(now, s, m))) ? _End_supplied(178, AdoptTerm(now, after, s, m)) : ((R.truth(_End_supplied(179, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(_Begin_supplied(180), ResponseIsOfThisTerm(now, s, m)))) ? (R.truth(_End_supplied(181, R.equal(R.primed(after.matchIndex, "matchIndex'"), (base = R.changeable(now.matchIndex), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, (base_2 = R.changeable(R.valueAt(base, place)), place_2 = R.placeOf(base_2, R.field(m, field_from)), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, (match ??= (R.truth(IsAcknowledgement(m)) ? MatchIndexAfter(now, s, m) : R.apply(R.apply(now.matchIndex, s), R.field(m, field_from))))))))))) && R.exists(LoggedNextIndex(now, s, (match ??= (R.truth(IsAcknowledgement(m)) ? MatchIndexAfter(now, s, m) : R.apply(R.apply(now.matchIndex, s), R.field(m, field_from))))), (next) => { let base_3!: runtime.FunctionValue, place_3!: number, base_4!: runtime.FunctionValue, place_4!: number; return R.truth(_End_supplied(182, R.equal(R.primed(after.nextIndex, "nextIndex'"), (base_3 = R.changeable(now.nextIndex), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, (base_4 = R.changeable(R.valueAt(base_3, place_3)), place_4 = R.placeOf(base_4, R.field(m, field_from)), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, next))))))); }) && R.truth(_End_supplied(183, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(184, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), historyVars(after)]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.lastApplied, now.votesGranted, historyVars(now)]))))) : _End_supplied(185, Ignore(now, after))))));
 }
 
-/** DoHandleAppendEntriesResponse, module RaftComplete, line 49. */
+/** DoHandleAppendEntriesResponse, module RaftComplete, line 50. */
 function DoHandleAppendEntriesResponse(now: State, after: State, s: Value, m: Value): boolean {
   return (R.truth(_End_supplied(172, HandleAppendEntriesResponse(now, after, s, m))) && R.truth(_End_supplied(173, MayEndRole(now, after, s))));
 }
@@ -845,7 +845,7 @@ let base!: runtime.FunctionValue, place!: number;
   return (R.truth(_End_supplied(211, R.isIn(_Operand_supplied(index), _Operand_supplied(R.interval(R.add(R.apply(now.lastApplied, s), 1), LastIndex(now, s)))))) && R.truth(_End_supplied(_Begin_supplied(212), MayApply(now, s, index))) && R.truth(_End_supplied(213, R.equal(R.primed(after.lastApplied, "lastApplied'"), (base = R.changeable(now.lastApplied), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, index))))) && R.truth(_End_supplied(214, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(215, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), historyVars(after)]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.votesGranted, now.nextIndex, now.matchIndex, historyVars(now)])))));
 }
 
-/** DoApply, module RaftComplete, line 55. */
+/** DoApply, module RaftComplete, line 56. */
 function DoApply(now: State, after: State, s: Value, index: Value): boolean {
   return (R.truth(_End_supplied(209, Apply(now, after, s, index))) && R.truth(_End_supplied(210, KeepsRole(now, after))));
 }
@@ -913,7 +913,7 @@ let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue
   return (R.truth(_End_supplied(220, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base = R.changeable(now.currentTerm), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, RecoveredCurrentTerm(now, s)))))) && R.truth(_End_supplied(221, R.equal(R.primed(after.votedFor, "votedFor'"), (base_2 = R.changeable(now.votedFor), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, RecoveredVotedFor(now, s)))))) && R.truth(_End_supplied(222, R.equal(R.primed(after.log, "log'"), (base_3 = R.changeable(now.log), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, LogOnStorage(now, s)))))) && R.truth(_End_supplied(223, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), (base_4 = R.changeable(now.snapshotIndex), place_4 = R.placeOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, RecoveredSnapshotIndex(now, s)))))) && R.truth(_End_supplied(224, R.equal(R.primed(after.role, "role'"), (base_5 = R.changeable(now.role), place_5 = R.placeOf(base_5, s), place_5 < 0 ? base_5 : R.replaced(base_5, place_5, "Follower"))))) && R.truth(_End_supplied(225, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_6 = R.changeable(now.commitIndex), place_6 = R.placeOf(base_6, s), place_6 < 0 ? base_6 : R.replaced(base_6, place_6, RecoveredSnapshotIndex(now, s)))))) && R.truth(_End_supplied(226, R.equal(R.primed(after.lastApplied, "lastApplied'"), (base_7 = R.changeable(now.lastApplied), place_7 = R.placeOf(base_7, s), place_7 < 0 ? base_7 : R.replaced(base_7, place_7, RecoveredSnapshotIndex(now, s)))))) && R.truth(_End_supplied(227, VolatileStateEndsWithRole(now, after, s))) && R.truth(_End_supplied(228, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(229, R.equal(historyVars(after), historyVars(now)))));
 }
 
-/** DoRestart, module RaftComplete, line 62. */
+/** DoRestart, module RaftComplete, line 63. */
 function DoRestart(now: State, after: State, s: Value): boolean {
   return (R.truth(_End_supplied(218, RestartFromSnapshot(now, after, s))) && R.truth(_End_supplied(219, ReadsEndWithRole(now, after, s))));
 }
@@ -937,7 +937,7 @@ let base!: runtime.FunctionValue, place!: number;
   return (R.truth(_End_supplied(232, R.isIn(_Operand_supplied(index), _Operand_supplied(R.interval(R.add(R.apply(now.snapshotIndex, s), 1), LastIndex(now, s)))))) && R.truth(_End_supplied(_Begin_supplied(233), MayCompact(now, s, index))) && R.truth(_End_supplied(234, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), (base = R.changeable(now.snapshotIndex), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, index))))) && R.truth(_End_supplied(235, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(236, R.equal(R.tuple([persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([persistentVars(now), volatileVars(now), historyVars(now)])))));
 }
 
-/** DoCompactLog, module RaftComplete, line 63. */
+/** DoCompactLog, module RaftComplete, line 64. */
 function DoCompactLog(now: State, after: State, s: Value, index: Value): boolean {
   return (R.truth(_End_supplied(230, CompactLog(now, after, s, index))) && R.truth(_End_supplied(231, R.equal(readVars(after), readVars(now)))));
 }
@@ -991,7 +991,7 @@ let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue
   return (R.truth(_End_supplied(_Begin_supplied(249), CanReceive(now, m))) && R.truth(_End_supplied(250, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("InstallSnapshotRequest")))) && R.truth(_End_supplied(251, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth(_End_supplied(_Begin_supplied(252), MayBeOverwritten(now, s, m))) && (R.truth(_End_supplied(_Begin_supplied(253), !R.truth(TermIsStale(now, s, m)))) ? (R.truth((R.truth(_End_supplied(_Begin_supplied(254), !R.truth(SnapshotIsNews(now, s, m)))) ? _End_supplied(255, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.snapshotIndex, "snapshotIndex'")]), R.tuple([now.log, now.commitIndex, now.lastApplied, now.snapshotIndex]))) : (R.truth(_End_supplied(_Begin_supplied(256), SnapshotMatchesLog(now, s, m))) ? (R.truth(_End_supplied(257, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base = R.changeable(now.commitIndex), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.field(m, field_lastIncludedIndex)))))) && R.truth(_End_supplied(258, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.snapshotIndex, "snapshotIndex'")]), R.tuple([now.log, now.lastApplied, now.snapshotIndex]))))) : (R.truth(_End_supplied(259, R.equal(R.primed(after.log, "log'"), (base_2 = R.changeable(now.log), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, CommittedEntries(now, m)))))) && R.truth(_End_supplied(260, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_3 = R.changeable(now.commitIndex), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, R.field(m, field_lastIncludedIndex)))))) && R.truth(_End_supplied(261, R.equal(R.primed(after.lastApplied, "lastApplied'"), (base_4 = R.changeable(now.lastApplied), place_4 = R.placeOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, R.field(m, field_lastIncludedIndex)))))) && R.truth(_End_supplied(262, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), (base_5 = R.changeable(now.snapshotIndex), place_5 = R.placeOf(base_5, s), place_5 < 0 ? base_5 : R.replaced(base_5, place_5, R.field(m, field_lastIncludedIndex)))))))))) && R.truth(_End_supplied(263, Send(now, after, R.setOf([R.record(shape_type_from_to_term_success_matchIndex, ["AppendEntriesResponse", s, R.field(m, field_from), TermAfter(now, s, m), true, R.field(m, field_lastIncludedIndex)])]))))) : (R.truth(_End_supplied(264, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.snapshotIndex, "snapshotIndex'")]), R.tuple([now.log, now.commitIndex, now.lastApplied, now.snapshotIndex])))) && R.truth(_End_supplied(265, Send(now, after, R.setOf([R.record(shape_type_from_to_term_success_prevLogIndex_lastLogIndex, ["AppendEntriesResponse", s, R.field(m, field_from), TermAfter(now, s, m), false, R.field(m, field_lastIncludedIndex), LastIndex(now, s)])])))))) && R.truth(_End_supplied(266, HearLeader(now, after, s, m))) && R.truth(_End_supplied(267, R.equal(historyVars(after), historyVars(now)))));
 }
 
-/** DoHandleInstallSnapshotRequest, module RaftComplete, line 66. */
+/** DoHandleInstallSnapshotRequest, module RaftComplete, line 67. */
 function DoHandleInstallSnapshotRequest(now: State, after: State, s: Value, m: Value): boolean {
   return (R.truth(_End_supplied(247, HandleInstallSnapshotRequest(now, after, s, m))) && R.truth(_End_supplied(248, ReadsEndWithRole(now, after, s))));
 }
@@ -1044,7 +1044,7 @@ let base!: runtime.FunctionValue, place!: number;
   return (R.truth(_End_supplied(275, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(_Begin_supplied(276), HasCommittedInTerm(now, s))) && R.truth(_End_supplied(277, R.equal(R.primed(after.reads, "reads'"), (base = R.changeable(now.reads), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.union(R.valueAt(base, place), R.setOf([R.record(shape_round_index_committedBefore, [RoundOfRead(now, s), IndexOfRead(now, s), R.Len(now.committed)])]))))))) && R.truth(_End_supplied(278, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(279, R.equal(R.tuple([R.primed(after.round, "round'"), R.primed(after.confirmedRound, "confirmedRound'"), R.primed(after.answered, "answered'"), persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([now.round, now.confirmedRound, now.answered, persistentVars(now), volatileVars(now), historyVars(now)])))));
 }
 
-/** DoReadRequest, module RaftComplete, line 73. */
+/** DoReadRequest, module RaftComplete, line 74. */
 function DoReadRequest(now: State, after: State, s: Value): boolean {
   return (R.truth(_End_supplied(273, ReadRequest(now, after, s))) && R.truth(_End_supplied(274, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), now.snapshotIndex))));
 }
@@ -1057,7 +1057,7 @@ let base!: runtime.FunctionValue, place!: number;
   return (R.truth(_End_supplied(284, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(285, R.equal(R.primed(after.round, "round'"), (base = R.changeable(now.round), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.add(R.valueAt(base, place), 1)))))) && R.truth(_End_supplied(286, Send(now, after, R.map(Peers(s), (p) => R.record(shape_type_from_to_term_round, ["ConfirmLeadershipRequest", s, p, R.apply(now.currentTerm, s), R.add(R.apply(now.round, s), 1)]))))) && R.truth(_End_supplied(287, R.equal(R.tuple([R.primed(after.confirmedRound, "confirmedRound'"), R.primed(after.reads, "reads'"), R.primed(after.answered, "answered'"), persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([now.confirmedRound, now.reads, now.answered, persistentVars(now), volatileVars(now), historyVars(now)])))));
 }
 
-/** DoConfirmLeadership, module RaftComplete, line 74. */
+/** DoConfirmLeadership, module RaftComplete, line 75. */
 function DoConfirmLeadership(now: State, after: State, s: Value): boolean {
   return (R.truth(_End_supplied(282, ConfirmLeadership(now, after, s))) && R.truth(_End_supplied(283, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), now.snapshotIndex))));
 }
@@ -1074,7 +1074,7 @@ function HandleConfirmLeadershipRequest(now: State, after: State, s: Value, m: V
   return (R.truth(_End_supplied(_Begin_supplied(290), CanReceive(now, m))) && R.truth(_End_supplied(291, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("ConfirmLeadershipRequest")))) && R.truth(_End_supplied(292, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth(_End_supplied(_Begin_supplied(293), MayBeOverwritten(now, s, m))) && R.truth(_End_supplied(294, HearLeader(now, after, s, m))) && R.truth(_End_supplied(295, Send(now, after, R.setOf([R.record(shape_type_from_to_term_round, ["ConfirmLeadershipResponse", s, R.field(m, field_from), TermAfter(now, s, m), RoundConfirmed(now, s, m)])])))) && R.truth(_End_supplied(296, ReadsEndWithRole(now, after, s))) && R.truth(_End_supplied(297, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), historyVars(after)]), R.tuple([now.log, now.commitIndex, now.lastApplied, historyVars(now)])))));
 }
 
-/** DoHandleConfirmLeadershipRequest, module RaftComplete, line 76. */
+/** DoHandleConfirmLeadershipRequest, module RaftComplete, line 77. */
 function DoHandleConfirmLeadershipRequest(now: State, after: State, s: Value, m: Value): boolean {
   return (R.truth(_End_supplied(288, HandleConfirmLeadershipRequest(now, after, s, m))) && R.truth(_End_supplied(289, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), now.snapshotIndex))));
 }
@@ -1098,7 +1098,7 @@ let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue
   return (R.truth(_End_supplied(_Begin_supplied(300), CanReceive(now, m))) && R.truth(_End_supplied(301, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("ConfirmLeadershipResponse")))) && R.truth(_End_supplied(302, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && (R.truth(_End_supplied(_Begin_supplied(303), TermIsLarger(now, s, m))) ? (R.truth(_End_supplied(304, AdoptTerm(now, after, s, m))) && R.truth(_End_supplied(305, ReadsEndWithRole(now, after, s)))) : ((R.truth(_End_supplied(306, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(_Begin_supplied(307), ConfirmationIsOfThisTerm(now, s, m)))) ? (R.truth(_End_supplied(308, R.equal(R.primed(after.confirmedRound, "confirmedRound'"), (base = R.changeable(now.confirmedRound), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, (base_2 = R.changeable(R.valueAt(base, place)), place_2 = R.placeOf(base_2, R.field(m, field_from)), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, Max(R.valueAt(base_2, place_2), R.field(m, field_round))))))))) && R.truth(_End_supplied(309, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(310, R.equal(R.tuple([R.primed(after.round, "round'"), R.primed(after.reads, "reads'"), R.primed(after.answered, "answered'"), persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([now.round, now.reads, now.answered, persistentVars(now), volatileVars(now), historyVars(now)]))))) : (R.truth(_End_supplied(311, Ignore(now, after))) && R.truth(_End_supplied(312, R.equal(readVars(after), readVars(now))))))));
 }
 
-/** DoHandleConfirmLeadershipResponse, module RaftComplete, line 79. */
+/** DoHandleConfirmLeadershipResponse, module RaftComplete, line 80. */
 function DoHandleConfirmLeadershipResponse(now: State, after: State, s: Value, m: Value): boolean {
   return (R.truth(_End_supplied(298, HandleConfirmLeadershipResponse(now, after, s, m))) && R.truth(_End_supplied(299, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), now.snapshotIndex))));
 }
@@ -1156,7 +1156,7 @@ let base!: runtime.FunctionValue, place!: number;
   return (R.truth(_End_supplied(326, R.equal(R.primed(after.reads, "reads'"), (base = R.changeable(now.reads), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.difference(R.valueAt(base, place), R.setOf([read]))))))) && R.truth(_End_supplied(327, R.equal(R.primed(after.answered, "answered'"), LatestAnswer(now, s, read)))) && R.truth(_End_supplied(328, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(329, R.equal(R.tuple([R.primed(after.round, "round'"), R.primed(after.confirmedRound, "confirmedRound'"), persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([now.round, now.confirmedRound, persistentVars(now), volatileVars(now), historyVars(now)])))));
 }
 
-/** AnswerReadByVoters, module RaftComplete, line 83. */
+/** AnswerReadByVoters, module RaftComplete, line 84. */
 function AnswerReadByVoters(now: State, after: State, s: Value, read: Value): boolean {
 let servers!: Value;
   return (R.truth(_End_supplied(319, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(320, R.isIn(_Operand_supplied(read), _Operand_supplied(R.apply(now.reads, s))))) && R.truth(_End_supplied(_Begin_supplied(321), _End_supplied(_Begin_supplied(84), R.forAll(VoterSets(ConfigurationOf(now, s)), (voters) => R.truth(_Element_supplied(R.tuple([voters]), _End_supplied(_Begin_supplied(85), IsMajorityOf(now, voters, s, (servers ??= ConfirmersOf(now, s, read)))))))))) && R.truth(_End_supplied(_Begin_supplied(322), MayAnswer(now, s, read))) && R.truth(_End_supplied(323, Answer(now, after, s, read))));
@@ -1167,7 +1167,7 @@ function AnswerRead(now: State, after: State, s: Value, read: Value): boolean {
   return (R.truth(_End_supplied(330, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(331, R.isIn(_Operand_supplied(read), _Operand_supplied(R.apply(now.reads, s))))) && R.truth(_End_supplied(_Begin_supplied(332), IsMajority(ConfirmersOf(now, s, read)))) && R.truth(_End_supplied(_Begin_supplied(333), MayAnswer(now, s, read))) && R.truth(_End_supplied(334, Answer(now, after, s, read))));
 }
 
-/** DoAnswerRead, module RaftComplete, line 90. */
+/** DoAnswerRead, module RaftComplete, line 91. */
 function DoAnswerRead(now: State, after: State, s: Value, read: Value): boolean {
   return (R.truth((R.truth(_End_supplied(_Begin_supplied(315), MembersChange)) ? _End_supplied(316, AnswerReadByVoters(now, after, s, read)) : _End_supplied(317, AnswerRead(now, after, s, read)))) && R.truth(_End_supplied(318, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), now.snapshotIndex))));
 }
@@ -1179,7 +1179,7 @@ function HandleTimeoutNow(now: State, after: State, s: Value, m: Value): boolean
   return (R.truth(_End_supplied(_Begin_supplied(343), CanReceive(now, m))) && R.truth(_End_supplied(344, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("TimeoutNow")))) && R.truth(_End_supplied(345, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth(_End_supplied(346, Timeout(now, after, s))));
 }
 
-/** DoHandleTimeoutNow, module RaftComplete, line 100. */
+/** DoHandleTimeoutNow, module RaftComplete, line 101. */
 function DoHandleTimeoutNow(now: State, after: State, s: Value, m: Value): boolean {
   return (R.truth(_End_supplied(341, HandleTimeoutNow(now, after, s, m))) && R.truth(_End_supplied(342, MayEndRole(now, after, s))));
 }
@@ -1190,7 +1190,7 @@ let base!: runtime.FunctionValue, place!: number;
   return (R.truth(_End_supplied(349, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(350, R.equal(R.primed(after.role, "role'"), (base = R.changeable(now.role), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, "Follower"))))) && R.truth(_End_supplied(351, VolatileStateEndsWithRole(now, after, s))) && R.truth(_End_supplied(352, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(353, R.equal(R.tuple([persistentVars(after), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), historyVars(after)]), R.tuple([persistentVars(now), now.commitIndex, now.lastApplied, historyVars(now)])))));
 }
 
-/** DoStepDown, module RaftComplete, line 101. */
+/** DoStepDown, module RaftComplete, line 102. */
 function DoStepDown(now: State, after: State, s: Value): boolean {
   return (R.truth(_End_supplied(347, StepDown(now, after, s))) && R.truth(_End_supplied(348, MayEndRole(now, after, s))));
 }
@@ -1826,7 +1826,7 @@ return {
 /** Where in the modules of the spec its formulas stand. */
 export const text: ExplainedText = {
   definitions: {
-    DoTimeout: ["RaftComplete",29,29,[["effect",29,38,29,47],["effect",29,52,29,64]]],
+    DoTimeout: ["RaftComplete",30,30,[["effect",30,38,30,47],["effect",30,52,30,64]]],
     Timeout: ["Raft",331,343,[["guard",332,6,332,21,"/="],["effect",333,6,333,66,"currentTerm"],["effect",334,6,334,47,"votedFor"],["effect",335,6,335,51,"role"],["effect",336,6,336,53,"votesGranted"],["effect",337,6,342,60],["effect",343,6,343,84]]],
     Leader: ["Raft",37,37,[]],
     TermOfElection: ["Raft",178,178,[]],
@@ -1840,10 +1840,10 @@ export const text: ExplainedText = {
     LastTerm: ["Raft",142,142,[]],
     TermAt: ["Raft",139,139,[]],
     historyVars: ["Raft",82,82,[]],
-    MayEndRole: ["RaftComplete",22,22,[["effect",22,19,22,37],["effect",22,42,22,64]]],
+    MayEndRole: ["RaftComplete",23,23,[["effect",23,19,23,37],["effect",23,42,23,64]]],
     ReadsEndWithRole: ["RaftReads",92,98,[["condition",93,6,93,21,"="],["effect",93,26,93,42],["effect",94,11,94,42,"round"],["effect",95,11,95,79,"confirmedRound"],["effect",96,11,96,43,"reads"],["effect",97,11,97,28],["effect",98,8,98,25]]],
     readVars: ["RaftReads",37,37,[]],
-    DoHandleRequestVoteRequest: ["RaftComplete",30,30,[["effect",30,38,30,67],["effect",30,72,30,84]]],
+    DoHandleRequestVoteRequest: ["RaftComplete",31,31,[["effect",31,38,31,67],["effect",31,72,31,84]]],
     HandleRequestVoteRequest: ["Raft",346,362,[["guard",347,6,347,18],["guard",348,6,348,32,"="],["guard",349,6,349,13,"="],["condition",350,24,350,41],["condition",351,24,351,56],["condition",352,24,352,42],["effect",353,13,353,92,"votedFor"],["effect",354,13,358,45],["effect",359,6,359,63,"currentTerm"],["effect",360,6,360,56,"role"],["effect",361,6,361,33],["effect",362,6,362,61]]],
     CanReceive: ["Network",26,26,[["condition",26,18,26,31,"\\in"]]],
     TermIsStale: ["Raft",173,173,[["condition",173,22,173,44,"<"]]],
@@ -1868,7 +1868,7 @@ export const text: ExplainedText = {
     Follower: ["Raft",35,35,[]],
     ForgottenRoleInLargerTerm: ["ForgottenRules",17,17,[]],
     VolatileStateEndsWithRole: ["Raft",291,297,[["effect",292,6,293,57,"votesGranted"],["effect",294,6,295,72,"nextIndex"],["effect",296,6,297,73,"matchIndex"]]],
-    DoHandleRequestVoteResponse: ["RaftComplete",31,31,[["effect",31,38,31,68],["effect",31,73,31,85]]],
+    DoHandleRequestVoteResponse: ["RaftComplete",32,32,[["effect",32,38,32,68],["effect",32,73,32,85]]],
     HandleRequestVoteResponse: ["Raft",365,376,[["guard",366,6,366,18],["guard",367,6,367,33,"="],["guard",368,6,368,13,"="],["condition",369,9,369,26],["effect",370,11,370,25],["condition",371,14,371,32,"="],["condition",371,37,371,58],["condition",371,63,371,78],["effect",372,14,372,73,"votesGranted"],["effect",373,14,373,21],["effect",374,14,375,61],["effect",376,11,376,16]]],
     AdoptTerm: ["Raft",305,311,[["effect",306,6,306,63,"currentTerm"],["effect",307,6,307,60,"votedFor"],["effect",308,6,308,56,"role"],["effect",309,6,309,33],["effect",310,6,310,13],["effect",311,6,311,61]]],
     VoteIsOfThisTerm: ["Raft",184,184,[["condition",184,27,184,49,"="]]],
@@ -1878,7 +1878,7 @@ export const text: ExplainedText = {
     persistentVars: ["Raft",57,57,[]],
     Ignore: ["Raft",322,322,[["effect",322,11,322,18],["effect",322,23,322,77]]],
     volatileVars: ["Raft",74,74,[]],
-    DoBecomeLeader: ["RaftComplete",33,35,[["condition",34,9,34,21],["effect",34,28,34,50],["effect",34,57,34,71],["effect",35,6,35,18]]],
+    DoBecomeLeader: ["RaftComplete",34,36,[["condition",35,9,35,21],["effect",35,28,35,50],["effect",35,57,35,71],["effect",36,6,36,18]]],
     BecomeLeaderByVoters: ["RaftMembership",147,151,[["guard",148,6,148,24,"="],["guard",149,6,149,37],["guard",150,6,150,34],["effect",151,6,151,12]]],
     AreEnoughFor: ["RaftMembership",143,144,[["all",144,3,144,80,"voters"],["condition",144,49,144,80]]],
     VoterSets: ["RaftMembership",109,111,[]],
@@ -1913,15 +1913,15 @@ export const text: ExplainedText = {
     BecomeLeader: ["Raft",389,392,[["guard",390,6,390,24,"="],["guard",391,6,391,32],["effect",392,6,392,12]]],
     IsMajority: ["Raft",190,190,[["condition",190,24,190,69,">"]]],
     ForgottenIsMajority: ["ForgottenRules",40,40,[["condition",40,33,40,82,"\\geq"]]],
-    DoClientRequest: ["RaftComplete",42,42,[["effect",42,32,42,56],["effect",42,61,42,69]]],
+    DoClientRequest: ["RaftComplete",43,43,[["effect",43,32,43,56],["effect",43,61,43,69]]],
     ClientRequest: ["Raft",406,408,[["guard",407,6,407,21],["effect",408,6,408,28]]],
     TakesCommands: ["Raft",198,198,[["condition",198,21,198,36,"="]]],
     ForgottenTakesCommands: ["ForgottenRules",48,48,[["condition",48,30,48,33]]],
     AppendEntry: ["Raft",400,403,[["effect",401,6,401,89,"log"],["effect",402,6,402,13],["effect",403,6,403,67]]],
-    KeepsRole: ["RaftComplete",21,21,[["effect",21,19,21,55]]],
-    DoAppendNoOp: ["RaftComplete",43,43,[["effect",43,32,43,44],["effect",43,49,43,57]]],
+    KeepsRole: ["RaftComplete",22,22,[["effect",22,19,22,55]]],
+    DoAppendNoOp: ["RaftComplete",44,44,[["effect",44,32,44,44],["effect",44,49,44,57]]],
     AppendNoOp: ["Raft",411,414,[["guard",412,6,412,21,"="],["guard",413,6,413,33,"/="],["effect",414,6,414,25]]],
-    DoSendAppendEntries: ["RaftComplete",45,46,[["effect",46,3,46,53],["effect",46,58,46,75]]],
+    DoSendAppendEntries: ["RaftComplete",46,47,[["effect",47,3,47,53],["effect",47,58,47,75]]],
     SendEntriesAfterSnapshot: ["RaftSnapshots",77,80,[["guard",78,6,78,37,"\\geq"],["effect",79,6,79,49],["effect",80,6,80,28]]],
     SendAppendEntries: ["Raft",419,434,[["guard",420,6,420,21,"="],["guard",421,6,421,19,"\\in"],["guard",422,6,422,41,"\\leq"],["effect",423,6,430,46],["effect",432,8,432,53,"nextIndex"],["effect",433,6,434,42]]],
     AppendEntriesRequest: ["Raft",42,42,[]],
@@ -1933,7 +1933,7 @@ export const text: ExplainedText = {
     EventAt: ["TraceData",54,54,[]],
     PeerOf: ["TraceOperators",71,71,[]],
     IsNextIndexChoice: ["TraceOperators",81,82,[["condition",82,3,82,23,"\\leq"],["condition",82,28,82,69,"\\in"]]],
-    DoHandleAppendEntriesRequest: ["RaftComplete",48,48,[["effect",48,40,48,71],["effect",48,76,48,88]]],
+    DoHandleAppendEntriesRequest: ["RaftComplete",49,49,[["effect",49,40,49,71],["effect",49,76,49,88]]],
     HandleAppendEntriesRequest: ["Raft",442,469,[["guard",443,6,443,18],["guard",444,6,444,34,"="],["guard",445,6,445,13,"="],["guard",446,6,446,27],["condition",447,24,447,41],["condition",448,24,448,48],["condition",449,24,449,48],["condition",450,13,450,19],["effect",451,18,451,58,"log"],["effect",452,18,453,80,"commitIndex"],["effect",454,18,459,65],["effect",460,18,460,47],["effect",461,18,467,56],["effect",468,6,468,21],["effect",469,6,469,43]]],
     MayBeOverwritten: ["Raft",201,201,[["condition",201,27,201,42,"="],["condition",201,47,201,69,"/="]]],
     ForgottenMayBeOverwritten: ["ForgottenRules",51,51,[["condition",51,36,51,39]]],
@@ -1959,7 +1959,7 @@ export const text: ExplainedText = {
     HearLeader: ["Raft",315,319,[["effect",316,6,316,63,"currentTerm"],["effect",317,6,317,60,"votedFor"],["effect",318,6,318,95,"role"],["effect",319,6,319,33]]],
     RoleUnderLeader: ["Raft",193,193,[]],
     ForgottenRoleUnderLeader: ["ForgottenRules",43,43,[]],
-    DoHandleAppendEntriesResponse: ["RaftComplete",49,49,[["effect",49,40,49,72],["effect",49,77,49,89]]],
+    DoHandleAppendEntriesResponse: ["RaftComplete",50,50,[["effect",50,40,50,72],["effect",50,77,50,89]]],
     HandleAppendEntriesResponse: ["Raft",473,488,[["guard",474,6,474,18],["guard",475,6,475,35,"="],["guard",476,6,476,13,"="],["condition",477,9,477,26],["effect",478,11,478,25],["condition",479,14,479,29,"="],["condition",479,34,479,59],["effect",482,18,482,71,"matchIndex"],["effect",484,20,484,70,"nextIndex"],["effect",485,18,485,25],["effect",486,18,487,56],["effect",488,11,488,16]]],
     ResponseIsOfThisTerm: ["Raft",223,223,[["condition",223,31,223,53,"="]]],
     ForgottenResponseIsOfThisTerm: ["ForgottenRules",69,69,[["condition",69,40,69,43]]],
@@ -1968,7 +1968,7 @@ export const text: ExplainedText = {
     MatchIndexAfter: ["Raft",229,229,[]],
     IndexAnswered: ["Raft",150,150,[]],
     ForgottenMatchIndexAfter: ["ForgottenRules",75,75,[]],
-    DoAdvanceCommitIndex: ["RaftComplete",51,53,[["condition",52,9,52,21],["effect",52,28,52,63],["effect",52,70,52,97],["effect",53,6,53,14]]],
+    DoAdvanceCommitIndex: ["RaftComplete",52,54,[["condition",53,9,53,21],["effect",53,28,53,63],["effect",53,70,53,97],["effect",54,6,54,14]]],
     AdvanceCommitIndexByVoters: ["RaftMembership",154,159,[["guard",155,6,155,21,"="],["guard",156,6,156,51,"\\in"],["guard",157,6,157,41],["guard",158,6,158,32],["effect",159,6,159,21]]],
     HoldersOf: ["Raft",237,237,[]],
     ForgottenHoldersOf: ["ForgottenRules",83,84,[]],
@@ -1978,11 +1978,11 @@ export const text: ExplainedText = {
     CommittedAfter: ["Raft",496,500,[]],
     CommittedInPlace: ["TraceOperators",55,63,[]],
     AdvanceCommitIndex: ["Raft",511,516,[["guard",512,6,512,21,"="],["guard",513,6,513,51,"\\in"],["guard",514,6,514,36],["guard",515,6,515,32],["effect",516,6,516,21]]],
-    DoApply: ["RaftComplete",55,55,[["effect",55,22,55,36],["effect",55,41,55,49]]],
+    DoApply: ["RaftComplete",56,56,[["effect",56,22,56,36],["effect",56,41,56,49]]],
     Apply: ["Raft",519,525,[["guard",520,6,520,51,"\\in"],["guard",521,6,521,23],["effect",522,6,522,53,"lastApplied"],["effect",523,6,523,13],["effect",524,6,525,30]]],
     MayApply: ["Raft",249,249,[["condition",249,23,249,45,"\\leq"]]],
     ForgottenMayApply: ["ForgottenRules",96,96,[["condition",96,32,96,35]]],
-    DoRestart: ["RaftComplete",62,62,[["effect",62,32,62,53],["effect",62,58,62,76]]],
+    DoRestart: ["RaftComplete",63,63,[["effect",63,32,63,53],["effect",63,58,63,76]]],
     RestartFromSnapshot: ["RaftSnapshots",145,155,[["effect",146,6,146,73,"currentTerm"],["effect",147,6,147,67,"votedFor"],["effect",148,6,148,57,"log"],["effect",149,6,149,77,"snapshotIndex"],["effect",150,6,150,51,"role"],["effect",151,6,151,75,"commitIndex"],["effect",152,6,152,75,"lastApplied"],["effect",153,6,153,33],["effect",154,6,154,13],["effect",155,6,155,26]]],
     RecoveredCurrentTerm: ["Raft",266,266,[]],
     ForgottenRecoveredCurrentTerm: ["ForgottenRules",112,112,[]],
@@ -1993,16 +1993,16 @@ export const text: ExplainedText = {
     ForgottenRecoveredSnapshotIndex: ["ForgottenSnapshotRules",20,20,[]],
     RecoveredLog: ["Raft",268,268,[]],
     ForgottenRecoveredLog: ["ForgottenRules",118,118,[]],
-    DoCompactLog: ["RaftComplete",63,63,[["effect",63,32,63,51],["effect",63,56,63,73]]],
+    DoCompactLog: ["RaftComplete",64,64,[["effect",64,32,64,51],["effect",64,56,64,73]]],
     CompactLog: ["RaftSnapshots",68,73,[["guard",69,6,69,53,"\\in"],["guard",70,6,70,25],["effect",71,6,71,57,"snapshotIndex"],["effect",72,6,72,13],["effect",73,6,73,60]]],
     MayCompact: ["RaftSnapshots",45,45,[["condition",45,25,45,47,"\\leq"]]],
     ForgottenMayCompact: ["ForgottenSnapshotRules",11,11,[["condition",11,34,11,37]]],
-    DoSendInstallSnapshot: ["RaftComplete",64,64,[["effect",64,32,64,56],["effect",64,61,64,78]]],
+    DoSendInstallSnapshot: ["RaftComplete",65,65,[["effect",65,32,65,56],["effect",65,61,65,78]]],
     SendInstallSnapshot: ["RaftSnapshots",89,103,[["guard",90,6,90,21,"="],["guard",91,6,91,19,"\\in"],["guard",92,6,92,25,">"],["effect",93,6,99,55],["effect",101,8,101,53,"nextIndex"],["effect",102,6,103,57]]],
     InstallSnapshotRequest: ["RaftSnapshots",25,25,[]],
     EntriesIncluded: ["RaftSnapshots",83,83,[]],
     NoEntries: ["TraceOperators",43,43,[]],
-    DoHandleInstallSnapshotRequest: ["RaftComplete",66,66,[["effect",66,41,66,74],["effect",66,79,66,97]]],
+    DoHandleInstallSnapshotRequest: ["RaftComplete",67,67,[["effect",67,41,67,74],["effect",67,79,67,97]]],
     HandleInstallSnapshotRequest: ["RaftSnapshots",108,138,[["guard",109,6,109,18],["guard",110,6,110,36,"="],["guard",111,6,111,13,"="],["guard",112,6,112,27],["condition",113,9,113,26],["condition",114,17,114,37],["effect",115,19,115,76],["condition",116,22,116,45],["effect",117,22,117,83,"commitIndex"],["effect",118,22,118,66],["effect",119,22,119,64,"log"],["effect",120,22,120,83,"commitIndex"],["effect",121,22,121,83,"lastApplied"],["effect",122,22,122,87,"snapshotIndex"],["effect",123,14,128,57],["effect",129,14,129,71],["effect",130,14,136,52],["effect",137,6,137,21],["effect",138,6,138,26]]],
     SnapshotIsNews: ["RaftSnapshots",49,49,[["condition",49,25,49,60,">"]]],
     ForgottenSnapshotIsNews: ["ForgottenSnapshotRules",14,14,[["condition",14,34,14,37]]],
@@ -2010,7 +2010,7 @@ export const text: ExplainedText = {
     ForgottenSnapshotMatchesLog: ["ForgottenSnapshotRules",17,17,[["condition",17,38,17,42]]],
     LogOfSnapshot: ["RaftSnapshots",86,86,[]],
     CommittedEntries: ["TraceOperators",44,44,[]],
-    DoReadRequest: ["RaftComplete",73,73,[["effect",73,27,73,40],["effect",73,45,73,67]]],
+    DoReadRequest: ["RaftComplete",74,74,[["effect",74,27,74,40],["effect",74,45,74,67]]],
     ReadRequest: ["RaftReads",106,114,[["guard",107,6,107,21,"="],["guard",108,6,108,26],["effect",109,6,112,63,"reads"],["effect",113,6,113,13],["effect",114,6,114,93]]],
     HasCommittedInTerm: ["RaftReads",62,62,[["condition",62,26,62,72,"="]]],
     ForgottenHasCommittedInTerm: ["ForgottenReadRules",11,11,[["condition",11,35,11,38]]],
@@ -2018,21 +2018,21 @@ export const text: ExplainedText = {
     ForgottenRoundOfRead: ["ForgottenReadRules",14,14,[]],
     IndexOfRead: ["RaftReads",68,68,[]],
     ForgottenIndexOfRead: ["ForgottenReadRules",17,17,[]],
-    DoConfirmLeadership: ["RaftComplete",74,74,[["effect",74,27,74,46],["effect",74,51,74,73]]],
+    DoConfirmLeadership: ["RaftComplete",75,75,[["effect",75,27,75,46],["effect",75,51,75,73]]],
     ConfirmLeadership: ["RaftReads",117,125,[["guard",118,6,118,21,"="],["effect",119,6,119,41,"round"],["effect",120,6,124,54],["effect",125,6,125,93]]],
     ConfirmLeadershipRequest: ["RaftReads",23,23,[]],
-    DoHandleConfirmLeadershipRequest: ["RaftComplete",76,77,[["effect",77,3,77,38],["effect",77,43,77,65]]],
+    DoHandleConfirmLeadershipRequest: ["RaftComplete",77,78,[["effect",78,3,78,38],["effect",78,43,78,65]]],
     HandleConfirmLeadershipRequest: ["RaftReads",134,146,[["guard",135,6,135,18],["guard",136,6,136,38,"="],["guard",137,6,137,13,"="],["guard",138,6,138,27],["effect",139,6,139,21],["effect",140,6,144,45],["effect",145,6,145,24],["effect",146,6,146,61]]],
     ConfirmLeadershipResponse: ["RaftReads",24,24,[]],
     RoundConfirmed: ["RaftReads",130,130,[]],
-    DoHandleConfirmLeadershipResponse: ["RaftComplete",79,80,[["effect",80,3,80,39],["effect",80,44,80,66]]],
+    DoHandleConfirmLeadershipResponse: ["RaftComplete",80,81,[["effect",81,3,81,39],["effect",81,44,81,66]]],
     HandleConfirmLeadershipResponse: ["RaftReads",149,159,[["guard",150,6,150,18],["guard",151,6,151,39,"="],["guard",152,6,152,13,"="],["condition",153,9,153,26],["effect",154,11,154,25],["effect",154,30,154,48],["condition",155,14,155,29,"="],["condition",155,34,155,63],["effect",156,14,156,85,"confirmedRound"],["effect",157,14,157,21],["effect",158,14,158,92],["effect",159,11,159,16],["effect",159,21,159,38]]],
     ConfirmationIsOfThisTerm: ["RaftReads",71,71,[["condition",71,35,71,57,"="]]],
     ForgottenConfirmationIsOfThisTerm: ["ForgottenReadRules",20,20,[["condition",20,44,20,47]]],
     MostDemanding: ["TraceOperators",119,120,[]],
     ReadsNamed: ["TraceOperators",117,117,[]],
-    DoAnswerRead: ["RaftComplete",90,92,[["condition",91,9,91,21],["effect",91,28,91,54],["effect",91,61,91,79],["effect",92,6,92,28]]],
-    AnswerReadByVoters: ["RaftComplete",83,88,[["guard",84,6,84,21,"="],["guard",85,6,85,22,"\\in"],["guard",86,6,86,43],["guard",87,6,87,23],["effect",88,6,88,20]]],
+    DoAnswerRead: ["RaftComplete",91,93,[["condition",92,9,92,21],["effect",92,28,92,54],["effect",92,61,92,79],["effect",93,6,93,28]]],
+    AnswerReadByVoters: ["RaftComplete",84,89,[["guard",85,6,85,21,"="],["guard",86,6,86,22,"\\in"],["guard",87,6,87,43],["guard",88,6,88,23],["effect",89,6,89,20]]],
     ConfirmersOf: ["RaftReads",74,74,[]],
     ForgottenConfirmersOf: ["ForgottenReadRules",23,23,[]],
     MayAnswer: ["RaftReads",77,77,[["condition",77,23,77,50,"\\geq"]]],
@@ -2041,14 +2041,14 @@ export const text: ExplainedText = {
     AnsweredAfter: ["RaftReads",162,163,[]],
     LatestAnswer: ["TraceOperators",67,68,[]],
     AnswerRead: ["RaftReads",173,178,[["guard",174,6,174,21,"="],["guard",175,6,175,22,"\\in"],["guard",176,6,176,38],["guard",177,6,177,23],["effect",178,6,178,20]]],
-    DoSendTimeoutNow: ["RaftComplete",99,99,[["effect",99,29,99,48],["effect",99,53,99,61]]],
+    DoSendTimeoutNow: ["RaftComplete",100,100,[["effect",100,29,100,48],["effect",100,53,100,61]]],
     SendTimeoutNow: ["RaftLeadership",31,35,[["guard",32,6,32,21,"="],["guard",33,6,33,19,"\\in"],["effect",34,6,34,81],["effect",35,6,35,60]]],
     TimeoutNow: ["RaftLeadership",25,25,[]],
-    DoHandleTimeoutNow: ["RaftComplete",100,100,[["effect",100,29,100,50],["effect",100,55,100,67]]],
+    DoHandleTimeoutNow: ["RaftComplete",101,101,[["effect",101,29,101,50],["effect",101,55,101,67]]],
     HandleTimeoutNow: ["RaftLeadership",38,42,[["guard",39,6,39,18],["guard",40,6,40,24,"="],["guard",41,6,41,13,"="],["effect",42,6,42,15]]],
-    DoStepDown: ["RaftComplete",101,101,[["effect",101,29,101,39],["effect",101,44,101,56]]],
+    DoStepDown: ["RaftComplete",102,102,[["effect",102,29,102,39],["effect",102,44,102,56]]],
     StepDown: ["RaftLeadership",45,50,[["guard",46,6,46,21,"="],["effect",47,6,47,42,"role"],["effect",48,6,48,33],["effect",49,6,49,13],["effect",50,6,50,72]]],
-    DoChangeConfiguration: ["RaftComplete",103,103,[["guard",103,35,103,47],["effect",103,52,103,79],["effect",103,84,103,92]]],
+    DoChangeConfiguration: ["RaftComplete",104,104,[["guard",104,35,104,47],["effect",104,52,104,79],["effect",104,84,104,92]]],
     ChangeConfiguration: ["RaftMembership",177,182,[["guard",178,6,178,21,"="],["guard",179,6,179,31],["guard",180,6,180,28],["guard",181,6,181,23],["effect",182,6,182,36]]],
     LatestChangeIsCommitted: ["RaftMembership",120,120,[["condition",120,31,120,80,"\\leq"]]],
     ForgottenLatestChangeIsCommitted: ["ForgottenMembershipRules",23,23,[["condition",23,40,23,43]]],

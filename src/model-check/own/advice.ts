@@ -38,6 +38,19 @@ function placeOf(own: OwnModel, name: string): string {
 
 /** Null where the problem says all there is to say. */
 export function adviceOn(problem: string, own: OwnModel): string | null {
+  const { alias, postcondition, onlyForTlc } = own.configuration;
+  const keywords = [
+    alias && "ALIAS",
+    postcondition && "POSTCONDITION",
+    ...onlyForTlc.map((each) => /^([A-Z_]+) \(line/.exec(each)?.[1]),
+  ].filter(Boolean);
+  if (
+    keywords.length > 0 &&
+    /configuration file/.test(problem) &&
+    (/expecting/.test(problem) || keywords.some((each) => problem.includes(`${each}`)))
+  ) {
+    return `This TLC lacks the keyword ${keywords.join(" or ")}. Remove it, or set TLA2TOOLS_JAR to the path of a later tla2tools.jar.`;
+  }
   for (const { about, say } of ADVICE) {
     const found = about.exec(problem);
     if (found !== null) return say(own, ...found.slice(1));

@@ -43,8 +43,16 @@ function itfValue(value: PrintedValue): unknown {
   }
 }
 
+const ESCAPES: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r", f: "\f" };
+
 function atom(text: string): unknown {
   if (/^-?\d+$/.test(text)) return { "#bigint": text };
   if (text === "TRUE" || text === "FALSE") return text === "TRUE";
-  return text.startsWith('"') ? text.slice(1, -1) : text;
+  const [, low, high] = (/^(-?\d+)\.\.(-?\d+)$/.exec(text) ?? []).map(Number);
+  if (low !== undefined && high !== undefined) {
+    return { "#set": Array.from({ length: high - low + 1 }, (_, i) => atom(String(low + i))) };
+  }
+  if (["Nat", "Int", "STRING"].includes(text)) return { "#unserializable": text };
+  if (!text.startsWith('"')) return text;
+  return text.slice(1, -1).replaceAll(/\\(.)/g, (_, letter: string) => ESCAPES[letter] ?? letter);
 }

@@ -1,9 +1,10 @@
 /** A model that the manifest does not know: a module and its configuration, wherever they are. */
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { type Configuration, parseConfiguration } from "../../compiler/configuration.ts";
 import { specFolders } from "../../setup/spec-folders.ts";
 import type { Model } from "../manifest.ts";
+import { ignoredText } from "./ignored-text.ts";
 
 export interface OwnModel {
   readonly model: Model;
@@ -11,8 +12,12 @@ export interface OwnModel {
   readonly files: readonly string[];
   /** The folder of the module: TLC runs there. */
   readonly folder: string;
-  /** Where other modules are looked for, after that folder: Lockstep's own. */
+  /** Where other modules are looked for, after that folder: those of `--library`, then Lockstep's own. */
   readonly libraries: readonly string[];
+  /** Jars with more modules. */
+  readonly jars: readonly string[];
+  /** The flags that name the libraries, for commands that are suggested. */
+  readonly flags: readonly string[];
   readonly configuration: Configuration;
 }
 
@@ -29,7 +34,7 @@ export function isModelFile(word: string): boolean {
  *
  * @throws NoModelError where a file is missing, or is no configuration
  */
-export function findOwnModel(named: readonly string[]): OwnModel {
+export function findOwnModel(named: readonly string[], paths: readonly string[] = []): OwnModel {
   const files = named.map(located);
   const [file = "", other] = files;
   const config = files.find((each) => /\.cfg$/i.test(each)) ?? sibling(file, ".cfg");
@@ -45,10 +50,17 @@ export function findOwnModel(named: readonly string[]): OwnModel {
   for (const each of [...files, config, module]) if (!existsSync(each)) throw missing(each, files);
   const folder = resolve(dirname(module));
   const configuration = readConfiguration(config);
-  return {
+  for (const path of paths) {
+    if (existsSync(path) && (isJar(path) || statSync(path).isDirectory())) continue;
+    throw new NoModelError(`--library ${path} is neither a folder nor a jar. Check the path.`);
+  }
+  const given = paths.map((path) => resolve(path));
+  const own: OwnModel = {
     files,
     folder,
-    libraries: specFolders(),
+    libraries: [...given.filter((path) => !isJar(path)), ...specFolders()],
+    jars: given.filter(isJar),
+    flags: paths.flatMap((path) => ["--library", path]),
     configuration,
     model: {
       name: basename(config).slice(0, -".cfg".length),
@@ -58,6 +70,13 @@ export function findOwnModel(named: readonly string[]): OwnModel {
       ...{ shows: "", bounds: config, expected: "pass", size: "smoke" },
     },
   };
+  const ignored = ignoredText(own);
+  if (ignored !== null) throw new NoModelError(`${config}: ${ignored}`);
+  return own;
+}
+
+function isJar(path: string): boolean {
+  return /\.jar$/i.test(path);
 }
 
 /** A model in spec/models/forgotten may also be named as if it were in spec/models. */

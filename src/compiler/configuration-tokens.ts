@@ -1,0 +1,61 @@
+/**
+ * The tokens of a configuration file. TLC takes a character that it cannot read for the end of the
+ * file, and drops the rest without a word. Here that is an error.
+ */
+
+export interface Token {
+  readonly text: string;
+  /** "line L, column C". */
+  readonly place: string;
+}
+
+const SKIPPED = /[ \t\r\n]+|\\\*[^\r\n]*|^\uFEFF/y;
+const TOKEN =
+  /"(?:[^"\\\r\n]|\\[ntrf\\"])*"|<-|-\d+|\\?\w+|[={},[\]()!]|(?:(?!<-)[-+*/^%&|<>:.@#$~])+/y;
+
+/** @throws Error with the place of what is not a token */
+export function tokensOf(text: string): readonly Token[] {
+  const tokens: Token[] = [];
+  let line = 1;
+  let lineStart = 0;
+  for (let at = 0; at < text.length; ) {
+    const place = `line ${line}, column ${at - lineStart + 1}`;
+    const skipped = text.startsWith("(*", at)
+      ? commentAt(text, at, place)
+      : matchAt(SKIPPED, text, at);
+    const read = skipped ?? matchAt(TOKEN, text, at);
+    if (read === undefined) {
+      throw new Error(
+        `${place}: TLC cannot read ${characterAt(text, at)}, and would ignore the rest of the file. Remove or replace it.`,
+      );
+    }
+    if (skipped === undefined) tokens.push({ text: read, place });
+    line += read.split("\n").length - 1;
+    if (read.includes("\n")) lineStart = at + read.lastIndexOf("\n") + 1;
+    at += read.length;
+  }
+  return tokens;
+}
+
+function matchAt(pattern: RegExp, text: string, at: number): string | undefined {
+  pattern.lastIndex = at;
+  return pattern.exec(text)?.[0];
+}
+
+/** Comments nest. */
+function commentAt(text: string, at: number, place: string): string {
+  let depth = 0;
+  for (const { 0: bracket, index } of text.slice(at).matchAll(/\(\*|\*\)/g)) {
+    depth += bracket === "(*" ? 1 : -1;
+    if (depth === 0) return text.slice(at, at + index + 2);
+  }
+  throw new Error(`${place}: this comment does not end. Close it with *).`);
+}
+
+function characterAt(text: string, at: number): string {
+  const point = text.codePointAt(at) ?? 0;
+  if (text[at] === '"') return "this string";
+  if (point > 32 && point < 127) return `the character ${text[at]}`;
+  const number = `U+${point.toString(16).toUpperCase().padStart(4, "0")}`;
+  return point === 0xa0 ? `a no-break space (${number})` : `the character ${number}`;
+}

@@ -1,0 +1,3 @@
+---- MODULE TLAPS ----
+Unused == TRUE
+====
