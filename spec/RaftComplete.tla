@@ -13,6 +13,7 @@ EXTENDS RaftSnapshots, RaftReads, RaftMembership
 CONSTANT
   MembersChange  \* whether the members may change; if not, all servers vote
 
+ASSUME MembersChangeOrNot == MembersChange \in BOOLEAN
 ASSUME FixedMembersAllVote == MembersChange \/ InitialVoters = Server
 
 completeVars == <<vars, snapshotIndex, readVars>>

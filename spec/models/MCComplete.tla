@@ -14,7 +14,7 @@ CONSTANT c1  \* the command of clients
 VARIABLES
   die,     \* a pseudo-random number
   unread,  \* the messages that are under way for the first time
-  slow     \* the server that seldom gets its messages, or Nil
+  cutOff   \* the server that is cut off for a while, or Nil
 
 Commands == Configurations \cup {c1}
 
@@ -28,7 +28,8 @@ OnceIn(n) == die % n = 0
 OneOf(low, high) == IF low > high THEN {} ELSE {low + ((die \div 64) % (high - low + 1))}
 
 HasLeader ==
-  \E s \in Server : role[s] = Leader /\ \A p \in Server : currentTerm[p] <= currentTerm[s]
+  \E s \in Server \ {cutOff} :
+    role[s] = Leader /\ \A p \in Server \ {cutOff} : currentTerm[p] <= currentTerm[s]
 
 HasRoom(s) == role[s] = Leader /\ LastIndex(s) < MaxLog
 
@@ -56,18 +57,19 @@ RandomStep(s) ==
      /\ \E next \in Configurations :
           (IsJoint(next) => OnceIn(2)) /\ DoChangeConfiguration(s, next)
 
-Arriving == IF OnceIn(53) THEN messages ELSE {m \in unread : m.to # slow}
+Arriving == {m \in IF OnceIn(53) THEN messages ELSE unread : cutOff \notin {m.from, m.to}}
 
-RandomInit == CompleteInit /\ die \in 1 .. 100 /\ unread = {} /\ slow = Nil
+RandomInit == CompleteInit /\ die \in 1 .. 100 /\ unread = {} /\ cutOff = Nil
 
 RandomNext ==
   /\ die' = (75 * die + 74 + Cardinality(unread)) % 65537
-  /\ slow' \in IF OnceIn(47) THEN Server \cup {Nil} ELSE {slow}
+  /\ cutOff' \in IF OnceIn(89) THEN {Nil} \cup {s \in Server : role[s] = Leader \/ OnceIn(3)}
+               ELSE {cutOff}
   /\ \/ \E s \in Server : RandomStep(s) /\ unread' = unread \cup (messages' \ messages)
      \/ \E m \in Arriving :
           ReceiveAny(m.to, m) /\ unread' = (unread \ {m}) \cup (messages' \ messages)
      \/ UNCHANGED completeVars /\ unread' = IF OnceIn(13) THEN {} ELSE unread
 
-RandomSpec == RandomInit /\ [][RandomNext]_<<completeVars, die, unread, slow>>
+RandomSpec == RandomInit /\ [][RandomNext]_<<completeVars, die, unread, cutOff>>
 
 =============================================================================

@@ -20,6 +20,7 @@ MayCampaign(s) == TRUE
 \* s may crash and restart.
 MayRestart(s)     == TRUE
 NobodyRestarts(s) == FALSE
+LeaderRestartsInChange(s) == role[s] = Leader /\ ~LatestChangeIsCommitted(s)
 
 \* The leader s may begin its term with an empty entry.
 MayAppendNoOp(s) == TRUE

@@ -11,4 +11,7 @@ OneAfterTheOther == <<{s1}, {s2}>>
 OneEach == <<1, 1>>
 Overlapping == <<{s1, s2}, {s2, s3}>>
 
+\* For MayRestart.
+LeadersRestart(s) == role[s] = Leader
+
 =============================================================================

@@ -131,10 +131,6 @@ describe.skipIf(typeof checker === "string")("what TLC generates", () => {
   });
 });
 
-test.skipIf(typeof checker !== "string")("the behaviours are replayed", ({ skip }) => {
-  skip(`TLC generates no behaviours: ${typeof checker === "string" ? checker : ""}`);
-});
-
 /** The first file, and line of it from 1, that has such a line. */
 function firstOf(folder: string, pattern: RegExp): { line: number; text: string } {
   for (const name of readdirSync(folder)) {

@@ -99,10 +99,6 @@ describe.skipIf(typeof checker === "string").concurrent("with the rule in place 
   }
 });
 
-test.skipIf(typeof checker !== "string")("the models are checked", ({ skip }) => {
-  skip(`The models are not checked: ${typeof checker === "string" ? checker : ""}`);
-});
-
 beforeAll(() => {
   scratch = mkdtempSync(join(tmpdir(), "lockstep-models-"));
 });

@@ -67,7 +67,3 @@ describe.skipIf(typeof checker === "string").concurrent("without the rule", () =
     );
   }
 });
-
-test.skipIf(typeof checker !== "string")("the models are checked", ({ skip }) => {
-  skip(`The models are not checked: ${typeof checker === "string" ? checker : ""}`);
-});

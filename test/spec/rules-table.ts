@@ -1,7 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
+import { parseConfiguration } from "../../src/compiler/configuration.ts";
 import { type Model, readManifest } from "../../src/model-check/manifest.ts";
-import { modulePath } from "../../src/setup/spec-folders.ts";
+import { modulePath, specFile } from "../../src/setup/spec-folders.ts";
 import { type RuleDescription, readRules } from "./rule-names.ts";
 
 const README = resolve(import.meta.dirname, "../../spec/README.md");
@@ -47,35 +48,62 @@ function lossOf(rule: RuleDescription, model: Model, models: readonly Model[]): 
   return rule.kind === "cost" ? "only time" : "nothing unsafe";
 }
 
-/** What TLC exhausts with nothing forgotten, the small models first. */
+/** The models that pass with nothing forgotten, and have fixed members. */
 export function boundsTable(): string {
-  return exhaustedTable((name) => !/^(Reads|Snapshots|Membership)/.test(name));
+  return passingTable((name) => !/^(Membership|Complete)/.test(name));
 }
 
 /** The same across changes of the members. */
 export function changesTable(): string {
-  return exhaustedTable((name) => name.startsWith("Membership"));
+  return passingTable((name) => /^(Membership|Complete)/.test(name));
 }
 
-function exhaustedTable(isListed: (name: string) => boolean): string {
-  const exhausted = readManifest().filter(
-    ({ name, kind, expected, simulate, distinctStates }) =>
-      expected === "pass" &&
-      kind !== "forgotten" &&
-      simulate === undefined &&
-      distinctStates !== undefined &&
-      isListed(name),
+function passingTable(isListed: (name: string) => boolean): string {
+  const passing = readManifest().filter(
+    ({ name, kind, expected }) => expected === "pass" && kind !== "forgotten" && isListed(name),
   );
   return [
-    "| model | bounds | distinct states |",
-    "| --- | --- | ---: |",
-    ...exhausted.map(({ name, module, bounds, distinctStates }) => {
-      const link = `[${name}](${linkTo(module)})`;
+    "| model | bounds | faults | properties | distinct states |",
+    "| --- | --- | --- | --- | ---: |",
+    ...passing.map((model) => {
+      const { name, module, bounds, faults, distinctStates } = model;
       const limits = bounds.replace(", restarts without bound", "");
-      return `| ${link} | ${limits} | ${grouped(distinctStates)} |`;
+      return `| [${name}](${linkTo(module)}) | ${limits} | ${faults} | ${propertiesOf(model)} | ${grouped(distinctStates)} |`;
     }),
   ].join("\n");
 }
+
+const FIGURE_3 = [
+  "ElectionSafety",
+  "LeaderAppendOnly",
+  "LogMatching",
+  "LeaderCompleteness",
+  "StateMachineSafety",
+];
+
+/** What the model's configuration checks, with a link to it. */
+function propertiesOf({ config }: Model): string {
+  const { invariants, properties } = parseConfiguration(readFileSync(specFile(config), "utf8"));
+  const all = [...properties, ...invariants];
+  const hasFigure = FIGURE_3.every((name) => all.includes(name));
+  const others = all.filter((name) => !(hasFigure && FIGURE_3.includes(name)));
+  const named = hasFigure ? others.filter((name) => MAIN.includes(name)) : others.slice(0, 4);
+  const rest = others.length - named.length;
+  const words = [
+    ...(hasFigure ? ["Figure 3"] : []),
+    ...named,
+    ...(rest > 0 ? [`${rest} more`] : []),
+  ];
+  return `[${words.join(", ")}](models/${config})`;
+}
+
+/** What a module on top of Raft promises. */
+const MAIN = [
+  "ReadsSeeWhatWasCommitted",
+  "CompactedEntriesAgree",
+  "CommittedIsDurable",
+  "LeaderKeepsMajority",
+];
 
 function linkTo(module: string): string {
   return modulePath(module).slice("spec/".length);

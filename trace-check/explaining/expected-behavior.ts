@@ -82,6 +82,9 @@ function expectedForGuard(findings: readonly Finding[]): string | undefined {
       const choices = low === high ? `${low}` : `${low} to ${high}`;
       return `It should have a nextIndex of ${choices} for that server, and not of ${JSON.stringify(first.actual)}.`;
     }
+    case "AtMostOneChangeIsUnapplied":
+    case "EveryChangeIsApplied":
+      return "It should first apply the changes of the members that are committed.";
     case "to":
       return "It should leave to others what was sent to them.";
     case "type":

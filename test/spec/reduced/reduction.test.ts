@@ -41,10 +41,6 @@ describe.skipIf(typeof checker === "string").each(Object.entries(MODELS))("%s", 
   );
 });
 
-test.skipIf(typeof checker !== "string")("the models are checked", ({ skip }) => {
-  skip(`The models are not checked: ${typeof checker === "string" ? checker : ""}`);
-});
-
 function checkByName(name: string): Promise<ModelVerdict> {
   if (typeof checker === "string") throw new Error(checker);
   return checkModel(modelOf(name), checker, { workers: 1 });
