@@ -17,6 +17,7 @@ test("the committed modules are what the specs give", { timeout: 120_000 }, asyn
     "src/engine/generated/explained-raft.ts",
     "src/protocol/generated.ts",
     "spec/trace.schema.json",
+    "src/engine/generated/safe-steps.ts",
   ]);
   for (const { file, text } of files) {
     expect(await readFile(join(folder, file), "utf8"), file).toBe(text);

@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { latestCheckpoint, workersOfCheckpoint } from "../../src/model-check/checkpoints.ts";
-import { readManifest } from "../../src/model-check/manifest.ts";
+import { folderOf, readManifest } from "../../src/model-check/manifest.ts";
 import type { TlcReport } from "../../src/model-check/tlc-report.ts";
 import { judge } from "../../src/model-check/verdict.ts";
 import { lockstep, lockstepAgain, MAIN, ROOT } from "../cli/program.ts";
@@ -78,7 +78,7 @@ test("a run that goes on is held to the states found, not to those that it gener
     depth: 24,
     actions: new Map(),
   };
-  const measured = { report, seconds: 65, workers: 2, folder };
+  const measured = { report, seconds: 65, workers: 2, folder: folderOf(model) };
   expect(judge(model, measured).problems).toEqual([
     "generated states: the manifest says 1689477, TLC 1021796",
   ]);
