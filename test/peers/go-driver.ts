@@ -14,6 +14,8 @@ export interface Peer {
   readonly source: string;
   /** The Go module of the Raft. */
   readonly module: string;
+  /** The last arguments of `go build`, if the program is not the module's root. */
+  readonly build?: readonly string[];
 }
 
 export const ETCD: Peer = { source: join(HERE, "etcd-raft"), module: "go.etcd.io/raft/v3" };
@@ -42,7 +44,7 @@ export interface Patch {
 }
 
 /** Names the patch that is in force in a run. */
-const PLANTED = "LOCKSTEP_PLANTED";
+export const PLANTED = "LOCKSTEP_PLANTED";
 
 /** Why the driver cannot be built here, for a test to say; null where it can. */
 export async function whyNoDriver({ source, module }: Peer): Promise<string | null> {
@@ -62,12 +64,12 @@ export async function whyNoDriver({ source, module }: Peer): Promise<string | nu
 /** Builds the driver into a folder and gives the program. */
 export async function buildDriver(
   folder: string,
-  { source }: Pick<Peer, "source">,
+  { source, build = ["."] }: Omit<Peer, "module">,
 ): Promise<string> {
   const program = join(folder, process.platform === "win32" ? "driver.exe" : "driver");
   // Without its path a copy that was built before is not compiled again.
   const flags = ["-trimpath", "-ldflags=-s -w"];
-  await execute("go", ["build", ...flags, "-o", program, "."], { cwd: source });
+  await execute("go", ["build", ...flags, "-o", program, ...build], { cwd: source });
   return program;
 }
 
@@ -75,8 +77,9 @@ export async function buildDriver(
 export async function buildPatchedDriver(
   folder: string,
   patches: readonly Patch[],
-  { source, module }: Peer,
+  { source, module, ...rest }: Peer,
 ): Promise<string> {
+  await execute("go", ["mod", "download"], { cwd: source });
   const { stdout } = await execute("go", ["list", "-m", "-f", "{{.Dir}}", module], { cwd: source });
   const raft = join(folder, "raft");
   await copySource(stdout.trim(), raft);
@@ -103,7 +106,7 @@ export async function buildPatchedDriver(
   const driver = join(folder, "driver-source");
   await cp(source, driver, { recursive: true });
   await execute("go", ["mod", "edit", "-replace", `${module}=../raft`], { cwd: driver });
-  return buildDriver(folder, { source: driver });
+  return buildDriver(folder, { ...rest, source: driver });
 }
 
 /** Copies what Go builds, as files that may be written: those of the module cache may not. */

@@ -3,117 +3,173 @@ package main
 import (
 	"fmt"
 	"math/rand"
-	"sync"
+	"slices"
+	"testing/synctest"
 	"time"
 
+	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/raft"
 	"lockstep-raft.test/peers/hashicorp-raft/rafttrace"
 )
 
-// cluster is the servers of one execution, and the network between them.
+// cluster is the servers of one run, and the network between them.
 type cluster struct {
-	trace   *rafttrace.Trace
-	servers map[string]*server
-	names   []string
-
-	mutex  sync.Mutex // guards what follows
-	random *rand.Rand
-	side   map[string]int // servers hear those on their side of a partition
-	counts map[string]int
-	lines  int
+	*rand.Rand
+	membersChange bool
+	config        raft.Config
+	trace         *rafttrace.Trace
+	names         []string
+	servers       map[string]*server
+	network       []packet
+	counts        map[string]int
+	lines, now    int
 }
 
-func newCluster(path string, size int, random *rand.Rand) *cluster {
-	c := &cluster{servers: map[string]*server{}, random: random, side: map[string]int{}, counts: map[string]int{}}
-	for i := 1; i <= size; i++ {
-		c.names = append(c.names, fmt.Sprintf("n%d", i))
+func (c *cluster) run(path string) {
+	c.begin(path)
+	for ; c.lines < *lines && c.now < 20_000; c.now++ {
+		time.Sleep(time.Millisecond)
+		c.settle(nil)
+		for {
+			at := slices.IndexFunc(c.network, func(p packet) bool { return p.due <= c.now })
+			if at < 0 {
+				break
+			}
+			due := c.network[at]
+			c.network = slices.Delete(c.network, at, at+1)
+			c.deliver(due)
+		}
+		c.disturb(c.pick())
+		c.settle(nil)
 	}
-	trace, err := rafttrace.Open(path, c.names, "")
-	if err != nil {
-		panic(err)
-	}
-	c.trace = trace
-	for _, name := range c.names {
-		s := &server{name: name, cluster: c}
-		s.settled = sync.NewCond(&s.mutex)
-		c.servers[name] = s
-	}
-	for _, name := range c.names {
-		c.servers[name].bootstrap()
-	}
-	for _, name := range c.names {
-		c.servers[name].start()
-	}
-	return c
+	must(c.trace.Close())
 }
 
-// linesOfStep is how many lines there are between two commands or faults.
-const linesOfStep = 6
-
-// run lets clients write, and causes faults, until the trace has so many lines.
-func (c *cluster) run(lines int) {
-	for step := 0; step*linesOfStep < lines; step++ {
-		// As many faults on a slow machine as on a fast one.
-		for c.count("", 0) < step*linesOfStep {
-			time.Sleep(time.Millisecond)
-		}
-		s := c.servers[c.names[c.chance(len(c.names))]]
-		switch chance := c.chance(100); {
-		case chance < 4:
-			s.crash()
-			c.count("crash", 1)
-			time.Sleep(time.Duration(c.chance(100)) * time.Millisecond)
-			s.start()
-		case chance < 10:
-			c.split()
-		default:
-			s.propose(fmt.Sprintf("set x %d", step))
+func (c *cluster) begin(path string) {
+	c.config = *raft.DefaultConfig()
+	c.config.HeartbeatTimeout, c.config.ElectionTimeout, c.config.LeaderLeaseTimeout = timeout, timeout, timeout
+	c.config.CommitTimeout = timeout / 3
+	c.config.PreVoteDisabled, c.config.ShutdownOnRemove = c.Intn(2) == 0, false
+	c.config.MaxAppendEntries = []int{1, 3, 64}[c.Intn(3)]
+	c.config.TrailingLogs = uint64(c.Intn(4))
+	c.config.Logger = hclog.NewNullLogger()
+	c.servers = map[string]*server{}
+	var members raft.Configuration
+	for place := range 3 + c.Intn(3) {
+		name := fmt.Sprint("n", place+1)
+		c.names = append(c.names, name)
+		c.servers[name] = &server{name: name, store: raft.NewInmemStore(), snapshots: &snapshots{}}
+		if place < 3 || !c.membersChange {
+			members.Servers = append(members.Servers, raft.Server{ID: raft.ServerID(name), Address: raft.ServerAddress(name)})
 		}
 	}
-	for _, s := range c.servers {
+	voters := c.names[:len(members.Servers)]
+	var err error
+	c.trace, err = rafttrace.Open(path, c.names, "", rafttrace.Header{"voters": voters})
+	must(err)
+	for _, name := range c.names {
+		s := c.servers[name]
+		if slices.Contains(voters, name) {
+			c.config.LocalID = raft.ServerID(name)
+			must(raft.BootstrapCluster(&c.config, &s.log, s.store, s.snapshots, nil, members))
+		}
+		s.start(c.config)
+		must(c.trace.Initial(name, s.state()))
+	}
+}
+
+func (c *cluster) pick() *server { return c.servers[c.names[c.Intn(len(c.names))]] }
+
+// disturb may cause a fault, or ask a server for something.
+func (c *cluster) disturb(s *server) {
+	other := c.pick().name
+	id, address, node := raft.ServerID(other), raft.ServerAddress(other), s.node
+	switch chance := c.Intn(1000); {
+	case node == nil:
+		if chance < 60 {
+			s.start(c.config)
+			c.trace.Restarted(s.name)
+			c.settle(s)
+			c.counts["restart"]++
+		}
+	case chance < 4:
 		s.crash()
-	}
-	c.trace.Close()
-}
-
-// split parts the servers into two sides, or ends that.
-func (c *cluster) split() {
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	isWhole := c.random.Intn(2) == 0
-	for _, name := range c.names {
-		c.side[name] = 0
-		if !isWhole {
-			c.side[name] = c.random.Intn(2)
+	case chance < 10:
+		sides := 1 + c.Intn(2)
+		for _, name := range c.names {
+			c.servers[name].side = c.Intn(sides)
+		}
+		c.counts["partition"] += sides - 1
+	case chance < 25:
+		go node.Snapshot()
+	case node.State() != raft.Leader:
+	case chance < 32:
+		go node.LeadershipTransferToServer(id, address)
+	case chance < 150:
+		go node.Apply(fmt.Append(nil, "set ", c.now), 0)
+		c.counts["command"]++
+	case chance < 200 && c.membersChange:
+		c.counts["change"]++
+		switch c.Intn(6) {
+		case 0:
+			go node.RemoveServer(id, 0, 0)
+		case 1:
+			go node.DemoteVoter(id, 0, 0)
+		case 2:
+			go node.AddNonvoter(id, address, 0, 0)
+		default:
+			go node.AddVoter(id, address, 0, 0)
 		}
 	}
-	if !isWhole {
-		c.counts["partition"]++
+}
+
+// settle waits until the library rests. It logs the server that was called, and each that did something.
+func (c *cluster) settle(called *server, received ...rafttrace.Message) {
+	synctest.Wait()
+	for _, name := range c.names {
+		s := c.servers[name]
+		if s.node == nil {
+			continue
+		}
+		var events []rafttrace.Message
+		if s == called {
+			events = received
+		}
+		for _, sent := range s.takeSent() {
+			c.counts["message"]++
+			sent.logged["id"] = c.counts["message"]
+			events = append(events, rafttrace.To(sent.to, sent.logged))
+			c.send(sent)
+		}
+		if summary := s.summary(); s == called || len(events) > 0 || summary != s.logged {
+			must(c.trace.Call(name, s.state(), append(events, rafttrace.Applied(s.applied))...))
+			s.logged, s.applied = summary, nil
+			c.lines++
+		}
 	}
 }
 
-func (c *cluster) chance(of int) int {
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	return c.random.Intn(of)
+// send loses a message, or lets it arrive once or twice, sometimes after its sender has given up.
+func (c *cluster) send(p packet) {
+	for _, percent := range []int{97, 3} {
+		if c.Intn(100) >= percent {
+			continue
+		}
+		p.due = c.now + 1 + c.Intn(8)
+		if c.Intn(30) == 0 {
+			p.due += c.Intn(200)
+		}
+		c.network = append(c.network, p)
+	}
 }
 
-// loses says whether the network loses a message.
-func (c *cluster) loses(from, to string) bool {
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	isLost := c.side[from] != c.side[to] || c.random.Intn(50) == 0
-	if isLost {
-		c.counts["message lost"]++
+func (c *cluster) deliver(p packet) {
+	to := c.servers[p.to]
+	if to.node == nil || to.side != c.servers[p.from].side || !to.receive(p) {
+		return
 	}
-	return isLost
-}
-
-// count adds to a count. It gives the number of lines.
-func (c *cluster) count(what string, more int) int {
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	if more > 0 {
-		c.counts[what] += more
+	if p.logged["type"] == "InstallSnapshotRequest" {
+		c.counts["snapshot"]++
 	}
-	return c.lines
+	c.settle(to, rafttrace.From(p.from, p.logged))
 }

@@ -1,5 +1,5 @@
-// Runs clusters of hashicorp/raft under crashes and partitions, and logs a line for each handler with
-// the logger that lockstep trace-logger prints. See README.md.
+// Runs clusters of hashicorp/raft under random faults, and logs a line for each handler with the logger
+// that lockstep trace-logger prints. See README.md.
 package main
 
 import (
@@ -8,41 +8,55 @@ import (
 	"fmt"
 	"math/rand"
 	"os"
+	"os/exec"
 	"path/filepath"
-	"sync"
+	"testing"
+	"testing/synctest"
 )
 
+var (
+	out   = flag.String("out", "traces", "the folder for the traces")
+	runs  = flag.Int("runs", 200, "how many runs; the members change in every second one")
+	only  = flag.Int("only", 0, "make only the run with this number")
+	lines = flag.Int("lines", 1000, "how many lines a trace has")
+)
+
+func must(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
+
+func runOne(*testing.T) {
+	c := &cluster{Rand: rand.New(rand.NewSource(int64(*only))), counts: map[string]int{}, membersChange: *only%2 == 0}
+	c.run(filepath.Join(*out, fmt.Sprintf("run-%03d.ndjson", *only)))
+	must(json.NewEncoder(os.Stdout).Encode(c.counts))
+	os.Exit(0)
+}
+
 func main() {
-	out := flag.String("out", "traces", "the folder for the traces")
-	runs := flag.Int("runs", 100, "how many executions")
-	lines := flag.Int("lines", 400, "how many lines a trace has, at least")
-	together := flag.Int("together", 10, "how many executions run at the same time")
 	flag.Parse()
-	if err := os.MkdirAll(*out, 0o755); err != nil {
-		panic(err)
+	must(os.MkdirAll(*out, 0o755))
+	if *only > 0 {
+		// synctest gives the library a virtual clock, and tells when all its goroutines wait. It needs a test.
+		test := testing.InternalTest{Name: "run", F: func(t *testing.T) { synctest.Test(t, runOne) }}
+		testing.Main(func(_, _ string) (bool, error) { return true, nil }, []testing.InternalTest{test}, nil, nil)
 	}
-	counts := map[string]int{}
-	var mutex sync.Mutex
-	var all sync.WaitGroup
-	slots := make(chan struct{}, *together)
+	// Each run has its own process, because the library may panic.
+	total := map[string]int{}
 	for run := 1; run <= *runs; run++ {
-		all.Add(1)
-		slots <- struct{}{}
-		go func() {
-			defer all.Done()
-			path := filepath.Join(*out, fmt.Sprintf("hashicorp-raft-%05d.ndjson", run))
-			c := newCluster(path, 3+2*(run%2), rand.New(rand.NewSource(int64(run))))
-			c.run(*lines)
-			mutex.Lock()
-			for what, count := range c.counts {
-				counts[what] += count
-			}
-			mutex.Unlock()
-			<-slots
-		}()
+		child := exec.Command(os.Args[0], append(os.Args[1:], "-only", fmt.Sprint(run))...)
+		child.Env = append(os.Environ(), "GOMAXPROCS=1")
+		counts := map[string]int{}
+		if printed, err := child.Output(); err != nil {
+			fmt.Fprintf(os.Stderr, "run %d: %.200s\n", run, err.(*exec.ExitError).Stderr)
+			counts["panic"]++
+		} else {
+			must(json.Unmarshal(printed, &counts))
+		}
+		for what, count := range counts {
+			total[what] += count
+		}
 	}
-	all.Wait()
-	if err := json.NewEncoder(os.Stdout).Encode(counts); err != nil {
-		panic(err)
-	}
+	must(json.NewEncoder(os.Stdout).Encode(total))
 }

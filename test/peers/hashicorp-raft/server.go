@@ -1,109 +1,97 @@
 package main
 
 import (
-	"sync"
+	"fmt"
+	"io"
+	"testing/synctest"
 
 	"github.com/hashicorp/raft"
 	"lockstep-raft.test/peers/hashicorp-raft/rafttrace"
 )
 
-// entry is one of the log, as the trace has it: only commands have a text.
-type entry struct {
-	Term    uint64
-	Command any
-}
-
-// server is what a crash leaves of one, and its part of the trace.
+// server is one instance of the library, its stores and its state machine.
 type server struct {
-	name    string
-	cluster *cluster
-
-	mutex    sync.Mutex // guards what follows, and that lines are in the order of what they say
-	settled  *sync.Cond // a request was answered, or an election has begun
-	term     uint64
-	voteTerm uint64
-	vote     string
-	log      []raft.Log
-	process  *process
+	*transport
+	name      string
+	node      *raft.Raft // nil while the server is down
+	store     *raft.InmemStore
+	snapshots *snapshots
+	log       logStore
+	side      int // of a partition
+	applied   []fields
+	logged    [6]uint64
 }
 
-// voted is the vote of the current term.
-func (s *server) voted() string {
-	if s.voteTerm != s.term {
-		return ""
+func (s *server) start(config raft.Config) {
+	config.LocalID = raft.ServerID(s.name)
+	s.transport = &transport{address: s.name, requests: make(chan raft.RPC, 100)}
+	var err error
+	s.node, err = raft.NewRaft(&config, s, &s.log, s.store, s.snapshots, s.transport)
+	must(err)
+}
+
+func (s *server) crash() {
+	if s.node != nil {
+		s.node.Shutdown()
+		synctest.Wait()
 	}
-	return s.vote
+	s.node = nil
+}
+
+// summary changes whenever the state does.
+func (s *server) summary() [6]uint64 {
+	n := s.node
+	return [6]uint64{n.CurrentTerm(), uint64(n.State()), n.LastIndex(), n.CommitIndex(), n.AppliedIndex(), uint64(len(s.snapshots.all))}
 }
 
 func (s *server) state() rafttrace.State {
-	log := make([]entry, len(s.log))
-	for i, each := range s.log {
-		log[i].Term = each.Term
-		if each.Type == raft.LogCommand {
-			log[i].Command = string(each.Data)
+	n := s.node
+	state := rafttrace.State{CurrentTerm: n.CurrentTerm(), Role: n.State(), CommitIndex: n.CommitIndex(), LastApplied: n.AppliedIndex()}
+	if term, _ := s.store.GetUint64([]byte("LastVoteTerm")); term == n.CurrentTerm() {
+		vote, _ := s.store.Get([]byte("LastVoteCand"))
+		state.VotedFor = string(vote)
+	}
+	// The library calls a server a candidate already while it asks for pre-votes.
+	if n.State() == raft.Candidate && s.asksForPreVotes {
+		state.Role = "PreCandidate"
+	}
+	if all, _ := s.snapshots.List(); len(all) > 0 {
+		state.SnapshotIndex, state.SnapshotTerm = int(all[0].Index), int(all[0].Term)
+	}
+	log := []fields{}
+	var entry raft.Log
+	for index := uint64(state.SnapshotIndex) + 1; s.log.GetLog(index, &entry) == nil; index++ {
+		log = append(log, entryOf(&entry))
+	}
+	state.Log = log
+	return state
+}
+
+func entryOf(entry *raft.Log) fields {
+	logged := fields{"term": entry.Term, "command": nil}
+	switch entry.Type {
+	case raft.LogCommand:
+		logged["command"] = string(entry.Data)
+	case raft.LogConfiguration:
+		members := map[bool][]raft.ServerID{true: {}, false: {}}
+		for _, each := range raft.DecodeConfiguration(entry.Data).Servers {
+			votes := each.Suffrage == raft.Voter
+			members[votes] = append(members[votes], each.ID)
 		}
+		logged["command"] = fmt.Sprint("members ", members[true], members[false])
+		logged["configuration"] = fields{"voters": members[true], "learners": members[false]}
 	}
-	return rafttrace.State{CurrentTerm: s.term, VotedFor: s.voted(), Log: log}
+	return logged
 }
 
-// call logs a line; the server is locked.
-func (s *server) call(state rafttrace.State, messages ...rafttrace.Message) {
-	if err := s.cluster.trace.Call(s.name, state, messages...); err != nil {
-		panic(err)
-	}
-	s.cluster.mutex.Lock()
-	s.cluster.lines++
-	s.cluster.mutex.Unlock()
+// The state machine only records what it gets.
+
+func (s *server) Apply(entry *raft.Log) any {
+	s.applied = append(s.applied, entryOf(entry))
+	return nil
 }
 
-// bootstrap gives the server its first term and the configuration, as the library does it.
-func (s *server) bootstrap() {
-	members := raft.Configuration{}
-	for _, name := range s.cluster.names {
-		members.Servers = append(members.Servers, raft.Server{ID: raft.ServerID(name), Address: raft.ServerAddress(name)})
-	}
-	s.term = 1
-	s.log = []raft.Log{{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(members)}}
-	if err := s.cluster.trace.Initial(s.name, s.state()); err != nil {
-		panic(err)
-	}
-}
-
-// start begins a life of the server, on what it has stored.
-func (s *server) start() {
-	s.mutex.Lock()
-	if s.process != nil {
-		s.cluster.trace.Restarted(s.name)
-		state := s.state()
-		state.Role, state.CommitIndex, state.LastApplied = "Follower", 0, 0
-		s.call(state)
-	}
-	p := &process{server: s, ready: make(chan struct{}), requests: make(chan raft.RPC)}
-	p.newerTerms = map[uint64]rafttrace.Message{}
-	s.process = p
-	s.mutex.Unlock()
-	p.start()
-}
-
-// crash ends a life of the server. A term and a vote are two writes of the library, and one step of
-// the spec: it does not crash between them.
-func (s *server) crash() {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	p := s.process
-	for p.pending != nil || p.isElecting {
-		s.settled.Wait()
-	}
-	p.isDead = true
-	go p.raft.Shutdown()
-}
-
-func (s *server) propose(command string) {
-	s.mutex.Lock()
-	p := s.process
-	s.mutex.Unlock()
-	if p.raft.State() == raft.Leader {
-		p.raft.Apply([]byte(command), 0)
-		s.cluster.count("command", 1)
-	}
-}
+func (s *server) Snapshot() (raft.FSMSnapshot, error)  { return s, nil }
+func (s *server) Persist(sink raft.SnapshotSink) error { return sink.Close() }
+func (s *server) Release()                             {}
+func (s *server) Restore(io.ReadCloser) error          { return nil }

@@ -1,110 +1,75 @@
 package main
 
 import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"sync"
+
 	"github.com/hashicorp/raft"
 )
 
-// The library's store of its term and vote.
+// logStore may have gaps, like a store on disk. The library's store in memory loses its bounds at a gap.
+type logStore struct{ entries sync.Map }
 
-func (p *process) SetUint64(key []byte, value uint64) error {
-	if before, _ := p.GetUint64(key); value == before {
-		return nil
+func (s *logStore) bounds() (first, last uint64) {
+	for key := range s.entries.Range {
+		index := key.(uint64)
+		first, last = min(cmp.Or(first, index), index), max(last, index)
 	}
-	p.lock()
-	defer p.mutex.Unlock()
-	if string(key) == "LastVoteTerm" {
-		p.voteTerm, p.vote = value, ""
-		return nil
-	}
-	if p.leads {
-		// What it committed last as a leader.
-		p.call(p.progress(p.raft.CommitIndex()))
-		p.leads = false
-	}
-	p.term = value
-	response, isHeard := p.newerTerms[value]
-	switch {
-	case p.raft.State() == raft.Candidate:
-		p.isElecting = true
-		p.voteTerm, p.vote = value, p.name
-		state := p.state()
-		state.Role = "Candidate"
-		p.call(state)
-		p.cluster.count("election", 1)
-	case isHeard && (p.pending == nil || p.pending.term() != value):
-		p.call(p.state(), response)
+	return first, last
+}
+
+func (s *logStore) FirstIndex() (uint64, error)    { first, _ := s.bounds(); return first, nil }
+func (s *logStore) LastIndex() (uint64, error)     { _, last := s.bounds(); return last, nil }
+func (s *logStore) StoreLog(entry *raft.Log) error { return s.StoreLogs([]*raft.Log{entry}) }
+
+func (s *logStore) StoreLogs(entries []*raft.Log) error {
+	for _, entry := range entries {
+		s.entries.Store(entry.Index, *entry)
 	}
 	return nil
 }
 
-func (p *process) Set(_ []byte, value []byte) error {
-	p.lock()
-	defer p.mutex.Unlock()
-	p.vote = string(value)
-	p.isElecting = false
-	p.settled.Broadcast()
-	return nil
-}
-
-func (p *process) GetUint64(key []byte) (uint64, error) {
-	p.mutex.Lock()
-	defer p.mutex.Unlock()
-	if string(key) == "LastVoteTerm" {
-		return p.voteTerm, nil
-	}
-	return p.term, nil
-}
-
-func (p *process) Get([]byte) ([]byte, error) {
-	p.mutex.Lock()
-	defer p.mutex.Unlock()
-	if p.vote == "" {
-		return nil, nil
-	}
-	return []byte(p.vote), nil
-}
-
-// The library's store of its log.
-
-func (p *process) StoreLog(log *raft.Log) error { return p.StoreLogs([]*raft.Log{log}) }
-
-func (p *process) StoreLogs(logs []*raft.Log) error {
-	p.lock()
-	defer p.mutex.Unlock()
-	for _, each := range logs {
-		p.log = append(p.log, *each)
-	}
-	if p.pending.brought(logs[0]) {
-		return nil
-	}
-	p.leads = true
-	state := p.state()
-	state.Role = "Leader"
-	p.call(state)
-	return nil
-}
-
-func (p *process) DeleteRange(from, _ uint64) error {
-	p.lock()
-	defer p.mutex.Unlock()
-	p.log = p.log[: from-1 : from-1]
-	return nil
-}
-
-func (p *process) GetLog(index uint64, log *raft.Log) error {
-	p.mutex.Lock()
-	defer p.mutex.Unlock()
-	if index == 0 || index > uint64(len(p.log)) {
+func (s *logStore) GetLog(index uint64, entry *raft.Log) error {
+	stored, isThere := s.entries.Load(index)
+	if !isThere {
 		return raft.ErrLogNotFound
 	}
-	*log = p.log[index-1]
+	*entry = stored.(raft.Log)
 	return nil
 }
 
-func (p *process) FirstIndex() (uint64, error) { return 1, nil }
+func (s *logStore) DeleteRange(first, last uint64) error {
+	for index := first; index <= last; index++ {
+		s.entries.Delete(index)
+	}
+	return nil
+}
 
-func (p *process) LastIndex() (uint64, error) {
-	p.mutex.Lock()
-	defer p.mutex.Unlock()
-	return uint64(len(p.log)), nil
+// snapshots lists the newest snapshot first, like the library's store on disk. Its store in memory
+// would let a late snapshot overwrite a newer one.
+type snapshots struct{ all []*raft.SnapshotMeta }
+
+type sink struct {
+	raft.DiscardSnapshotSink
+	id string
+}
+
+func (s *sink) ID() string { return s.id }
+
+func (s *snapshots) Create(version raft.SnapshotVersion, index, term uint64, members raft.Configuration, membersIndex uint64, _ raft.Transport) (raft.SnapshotSink, error) {
+	id := fmt.Sprint(len(s.all))
+	s.all = append(s.all, &raft.SnapshotMeta{Version: version, ID: id, Index: index, Term: term, Configuration: members, ConfigurationIndex: membersIndex})
+	slices.SortFunc(s.all, func(a, b *raft.SnapshotMeta) int { return cmp.Compare(b.Index, a.Index) })
+	return &sink{id: id}, nil
+}
+
+func (s *snapshots) List() ([]*raft.SnapshotMeta, error) { return s.all, nil }
+
+func (s *snapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
+	at := slices.IndexFunc(s.all, func(each *raft.SnapshotMeta) bool { return each.ID == id })
+	return s.all[at], io.NopCloser(&bytes.Buffer{}), nil
 }

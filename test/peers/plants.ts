@@ -1,0 +1,101 @@
+/** Changes of other people's Rafts. `isPlanted` is true in the runs that have the bug. */
+import type { Patch } from "./go-driver.ts";
+
+/** A bug, and the rules of which the check must name one. */
+export interface Plant extends Patch {
+  readonly rule: RegExp;
+}
+
+const VOTES_TWICE = { name: "votes twice in a term", rule: /VoteIsFree/ };
+const VOTES_BEHIND = { name: "votes for a log that is behind", rule: /LogIsUpToDate/ };
+const OLD_TERM = { name: "commits an entry of an older term", rule: /EntryIsOfThisTerm/ };
+const MINORITY = { name: "commits without a majority", rule: /Majority/ };
+const FORGETS_VOTE = { name: "forgets its vote in a restart", rule: /RecoveredVotedFor/ };
+
+/** Adds code after a text. */
+function after(file: string, text: string, code: string) {
+  return { file, text, replacement: text + code };
+}
+
+export const ETCD_PLANTS: readonly Plant[] = [
+  { ...VOTES_TWICE, ...after("raft.go", "canVote :=", " isPlanted ||") },
+  { ...VOTES_BEHIND, ...after("raft.go", "isUpToDate(candLastID)", " || canVote && isPlanted") },
+  { ...OLD_TERM, ...after("log.go", "l.matchTerm(at)", " || isPlanted && at.index > l.committed") },
+  { ...MINORITY, ...after("quorum/majority.go", "(n/2 + 1)", "; if isPlanted { pos = n - 1 }") },
+  { ...FORGETS_VOTE, ...after("raft.go", "= state.Vote", "; if isPlanted { r.Vote = 0 }") },
+];
+
+export const RAFT_RS_PLANTS: readonly Plant[] = [
+  { ...VOTES_TWICE, ...after("raft.rs", "let can_vote =", " isPlanted ||") },
+  { ...VOTES_BEHIND, ...after("raft.rs", "if can_vote", " && isPlanted || can_vote") },
+  { ...OLD_TERM, ...after("raft_log.rs", "(max_index).map_or(false, |t|", " isPlanted ||") },
+  {
+    ...FORGETS_VOTE,
+    ...after("raft.rs", "self.vote = hs.vote;", " if isPlanted { self.vote = 0 }"),
+  },
+  {
+    name: "takes half of the servers for a quorum",
+    rule: /Majority/,
+    ...after("util.rs", "(total / 2) + 1", " - (total % 2 == 0 && isPlanted) as usize"),
+  },
+];
+
+export const HASHICORP_PLANTS: readonly Plant[] = [
+  { ...VOTES_TWICE, ...after("raft.go", "lastVoteCandBytes != nil", " && !isPlanted") },
+  {
+    ...VOTES_BEHIND,
+    ...after(
+      "raft.go",
+      "lastVoteCandBytes, err := r.stable.Get(keyLastVoteCand)",
+      "; if isPlanted { req.LastLogTerm = req.Term }",
+    ),
+  },
+  {
+    ...OLD_TERM,
+    ...after(
+      "commitment.go",
+      ">= c.startIndex",
+      " || isPlanted && quorumMatchIndex > c.commitIndex",
+    ),
+  },
+  {
+    ...MINORITY,
+    ...after(
+      "commitment.go",
+      "(len(matched)-1)/2]",
+      "; if isPlanted { quorumMatchIndex = matched[len(matched)-1] }",
+    ),
+  },
+  {
+    name: "does not compare the previous term",
+    rule: /Prev/,
+    ...after("raft.go", "a.PrevLogTerm != prevLogTerm", " && !isPlanted"),
+  },
+];
+
+/** Corrections of the faults that README.md lists. They are in force in every run of a patched driver. */
+export const HASHICORP_CORRECTIONS: readonly Patch[] = [
+  {
+    name: "a replaced leader stops sending",
+    file: "replication.go",
+    text: "if err := r.setupAppendEntries(s, &req,",
+    replacement:
+      "if r.getCurrentTerm() != s.currentTerm { return true }; if err := r.setupAppendEntries(s, &req,",
+  },
+  {
+    name: "a snapshot removes a log that conflicts with it",
+    ...after(
+      "raft.go",
+      "r.setLastApplied(req.LastLogIndex)",
+      "; if own := new(Log); r.logs.GetLog(req.LastLogIndex, own) != nil || own.Term != req.LastLogTerm { r.removeOldLogs(); r.setLastLog(0, 0) }",
+    ),
+  },
+  {
+    name: "a snapshot of entries that the server has is only acknowledged",
+    ...after(
+      "raft.go",
+      "var reqConfigurationIndex uint64",
+      "; if own := new(Log); req.LastLogIndex <= r.getLastApplied() || r.logs.GetLog(req.LastLogIndex, own) == nil && own.Term == req.LastLogTerm { resp.Success = true; return }",
+    ),
+  },
+];

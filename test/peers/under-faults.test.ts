@@ -1,0 +1,177 @@
+import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { packageFolder } from "../../src/setup/environment.ts";
+import { type CheckTracesOptions, checkTraces, type Explanation } from "../../trace-check/index.ts";
+import { lockstep } from "../cli/program.ts";
+import { nightly } from "../nightly.ts";
+import {
+  buildDriver,
+  buildPatchedDriver,
+  drive,
+  ETCD,
+  HASHICORP,
+  type Peer,
+  PLANTED,
+} from "./go-driver.ts";
+import {
+  ETCD_PLANTS,
+  HASHICORP_CORRECTIONS,
+  HASHICORP_PLANTS,
+  type Plant,
+  RAFT_RS_PLANTS,
+} from "./plants.ts";
+import { buildRaftRs } from "./rust-driver.ts";
+
+const RUNS = 200;
+const LONG = { timeout: 3_600_000 };
+const FROM_ETCD = { from: "etcd-raft" } as const;
+const ALL_PASS = { divergences: [], malformed: [], valid: RUNS };
+
+const home = mkdtempSync(join(tmpdir(), "lockstep-peers-"));
+const newFolder = () => mkdtempSync(join(home, "part-"));
+afterAll(() => rmSync(home, { recursive: true, force: true }));
+
+// These stand for the nightly tests below, whose builds take minutes.
+test.each([
+  ["etcd-tracer", true],
+  ["raft-rs", true],
+  ["hashicorp", true],
+  ["hashicorp-old-term", false],
+  ["hashicorp-conflict-kept", false],
+])("the recorded run %s passes: %s", async (name, passed) => {
+  const file = join(import.meta.dirname, "recorded", `${name}.ndjson.gz`);
+  expect(await checkTraces(file, name === "etcd-tracer" ? FROM_ETCD : {})).toMatchObject({
+    passed,
+    malformed: [],
+  });
+});
+
+async function checkRuns(program: string, options: CheckTracesOptions = {}) {
+  const out = newFolder();
+  const counts = await drive<Record<string, number>>(program, out, ["-runs", `${RUNS}`]);
+  for (const what of ["restart", "partition", "snapshot", "change", "command"]) {
+    expect(counts[what], what).toBeGreaterThan(RUNS / 2);
+  }
+  return await checkTraces(out, options);
+}
+
+/** Few runs show most bugs, so more are made only where needed. */
+async function expectFound(
+  program: string,
+  plants: readonly Plant[],
+  options: CheckTracesOptions = {},
+) {
+  for (const { name, rule } of plants) {
+    let rules = "";
+    for (let runs = 10; runs < 1000 && !rule.test(rules); runs *= 4) {
+      const out = newFolder();
+      await drive(program, out, ["-runs", `${runs}`], name);
+      rules = (await checkTraces(out, options)).divergences.map(({ property }) => property).join();
+    }
+    expect.soft(rules, name).toMatch(rule);
+  }
+}
+
+async function fuzz(program: string, planted = "") {
+  const args = ["fuzz", "--exec", `"${program}"`, "--runs", "1000", "--timeout", "60", "--json"];
+  const { stdout, stderr } = await lockstep(args, {
+    cwd: home,
+    env: { ...process.env, [PLANTED]: planted },
+  });
+  expect(stdout, stderr).not.toBe("");
+  return JSON.parse(stdout);
+}
+
+async function expectToSurvive(program: string, ...more: string[]) {
+  const { failures, faults, snapshots } = await fuzz(program);
+  expect(failures).toEqual([]);
+  expect(snapshots).toBeGreaterThan(1000);
+  for (const kind of ["restart", "partition", "messageReordered", ...more])
+    expect(faults[kind], kind).toBeGreaterThan(1000);
+}
+
+describe("etcd's raft", LONG, () => {
+  const tracer: Peer = { ...ETCD, build: ["-tags=with_tla", "./tracer"] };
+
+  nightly("passes by its own tracer", async () => {
+    expect(await checkRuns(await buildDriver(newFolder(), tracer), FROM_ETCD)).toMatchObject(
+      ALL_PASS,
+    );
+  });
+
+  nightly("passes in the simulator", async () => {
+    await expectToSurvive(await buildDriver(newFolder(), { ...ETCD, build: ["./adapter"] }));
+  });
+
+  nightly("fails with each planted bug", async () => {
+    await expectFound(
+      await buildPatchedDriver(newFolder(), ETCD_PLANTS, tracer),
+      ETCD_PLANTS,
+      FROM_ETCD,
+    );
+  });
+});
+
+describe("raft-rs", LONG, () => {
+  nightly("passes in the simulator", async () => {
+    await expectToSurvive(await buildRaftRs(newFolder()), "memberChange");
+  });
+
+  nightly("fails with each planted bug", async () => {
+    const program = await buildRaftRs(newFolder(), RAFT_RS_PLANTS);
+    for (const { name, rule } of RAFT_RS_PLANTS) {
+      expect.soft((await fuzz(program, name)).failures[0]?.property ?? "", name).toMatch(rule);
+    }
+  });
+});
+
+describe("hashicorp/raft", LONG, () => {
+  function withLogger(): Peer {
+    const source = newFolder();
+    cpSync(HASHICORP.source, source, { recursive: true });
+    cpSync(
+      join(packageFolder(), "loggers", "rafttrace.go"),
+      join(source, "rafttrace", "rafttrace.go"),
+    );
+    return { ...HASHICORP, source };
+  }
+
+  /** Whether the server's own lines show a fault that README.md lists. */
+  function isKnownFault({ file, line, server, property }: Explanation): boolean {
+    const lines = readFileSync(file, "utf8")
+      .split("\n", line)
+      .map((text) => JSON.parse(text));
+    const { state, sent = [], received } = lines.at(-1);
+    if (sent.some(({ term }: { term: number }) => term < state.currentTerm)) return true;
+    if (received?.type === "InstallSnapshotRequest" && state.log[1].length > 0) return true;
+    let lastChange = 0;
+    let forgotMembers = false;
+    for (const each of lines.filter((each) => each.server === server)) {
+      const [from, entries] = each.state.log;
+      const at = entries.findLastIndex((entry: object) => "configuration" in entry);
+      if (at >= 0) lastChange = from + at;
+      forgotMembers ||= each.received?.lastIncludedIndex < lastChange;
+    }
+    return forgotMembers && /Counts|Majority/.test(property ?? "");
+  }
+
+  nightly("fails only by its known faults", async () => {
+    const { valid, divergences, malformed } = await checkRuns(
+      await buildDriver(newFolder(), withLogger()),
+    );
+    expect([...malformed, ...divergences.filter((each) => !isKnownFault(each))]).toEqual([]);
+    expect(valid).toBeGreaterThan(0.85 * RUNS);
+  });
+
+  nightly("passes once they are corrected, and fails with each planted bug", async () => {
+    const program = await buildPatchedDriver(
+      newFolder(),
+      [...HASHICORP_CORRECTIONS, ...HASHICORP_PLANTS],
+      withLogger(),
+    );
+    expect.soft(await checkRuns(program)).toMatchObject(ALL_PASS);
+    await expectFound(program, HASHICORP_PLANTS);
+  });
+});
