@@ -114,7 +114,7 @@ func (n *Node) Save(disk Disk) { n.effects.Disk = encode(disk) }
 
 func (n *Node) place(index, last int) int {
 	if index <= n.SnapshotIndex || index > last {
-		panic(fmt.Sprintf("no entry %d: the log has %d to %d", index, n.SnapshotIndex+1, n.LastIndex()))
+		panic(fmt.Sprintf("no entry %d: SnapshotIndex is %d, LastIndex() is %d", index, n.SnapshotIndex, n.LastIndex()))
 	}
 	return index - n.SnapshotIndex - 1
 }

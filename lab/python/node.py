@@ -104,5 +104,5 @@ class Node:
 
     def _place(self, index, last):
         if not self.snapshot_index < index <= last:
-            raise IndexError(f"no entry {index}: the log has {self.snapshot_index + 1} to {self.last_index()}")
+            raise IndexError(f"no entry {index}: snapshot_index is {self.snapshot_index}, last_index() is {self.last_index()}")
         return index - self.snapshot_index - 1

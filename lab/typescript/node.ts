@@ -133,7 +133,7 @@ export class Node<Disk> {
   #place(index: number, last: number): number {
     if (index > this.snapshotIndex && index <= last) return index - this.snapshotIndex - 1;
     throw new RangeError(
-      `no entry ${index}: the log has ${this.snapshotIndex + 1} to ${this.lastIndex()}`,
+      `no entry ${index}: snapshotIndex is ${this.snapshotIndex}, lastIndex() is ${this.lastIndex()}`,
     );
   }
 }

@@ -22,6 +22,8 @@ export async function shortestFailure(
   dialsOf?: (seed: number) => Dials,
 ): Promise<Schedule> {
   let calls = 0;
+  // A Raft that does not support one or two servers would fail there for another reason.
+  const fewestServers = Math.min(3, first.dials.servers);
   const failsAlike = (world: AdapterWorld): boolean => {
     calls +=
       world.turns.length + (world.violation?.property === "NeverExits" ? CALLS_OF_A_START : 0);
@@ -33,7 +35,9 @@ export async function shortestFailure(
       const verdicts: boolean[] = [];
       for (const each of schedules)
         verdicts.push(
-          calls < MOST_CALLS && failsAlike(await replay(subject, each, SHORT_PATIENCE)),
+          calls < MOST_CALLS &&
+            each.dials.servers >= fewestServers &&
+            failsAlike(await replay(subject, each, SHORT_PATIENCE)),
         );
       return verdicts;
     };

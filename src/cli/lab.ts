@@ -145,6 +145,8 @@ async function test(options: TestOptions, io: CommandIo): Promise<ExitCode> {
     }),
   );
   const say = (text: string) => options.json || io.stdout(text);
+  const kinds = new Set<unknown>();
+  const isNewKind = (note: string) => kinds.size < kinds.add(note.split(",")[0]).size;
   // A grader finds the results so far, also if the program does not start or the run is killed.
   const writeJunit = () =>
     junit === undefined || writeOut(junit, labJunit(results), "name another file with --junit");
@@ -165,7 +167,10 @@ async function test(options: TestOptions, io: CommandIo): Promise<ExitCode> {
         results[at] = { stage: stage.name, name, status: story ? "failed" : "passed", message };
         writeJunit();
         say(
-          `  ${mark(io, !story)} ${name}\n${notes.map((note) => `    note: ${note}\n`).join("")}`,
+          `  ${mark(io, !story)} ${name}\n${notes
+            .filter(isNewKind)
+            .map((note) => `    note: ${note}\n`)
+            .join("")}`,
         );
         if (story !== undefined) return { story, message };
       }
