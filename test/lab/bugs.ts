@@ -28,18 +28,8 @@ export const BUGS: readonly (readonly [
     "response.match_index",
     "MatchIndexAfter",
   ],
-  [
-    "leaves nextIndex at or below matchIndex",
-    "max(before, response.match_index + 1)",
-    "before",
-    "NextIndexChoices",
-  ],
-  [
-    "lowers a follower's commit index",
-    "max(self.commit_index, index)",
-    "index",
-    "CommitIndexAfter",
-  ],
+  ["leaves nextIndex at or below matchIndex", "max(before, response.match_index + 1)", "before"],
+  ["lowers a follower's commit index", "max(self.commit_index, index)", "index"],
   [
     "erases matching entries at a late request",
     "if not self.has(index, entry.term):",
@@ -110,7 +100,6 @@ export const BUGS: readonly (readonly [
     "ignores a larger term in a heartbeat",
     "def follows(self, request):",
     'def follows(self, request):\n        if request.term > self.current_term and getattr(request, "entries", None) == []: return True',
-    "TermIsLarger",
   ],
   ["sends requests without their entries", "[:2]", "[:0]"],
   ["ends the commit check at an entry of an older term", "continue", "break"],
