@@ -87,7 +87,7 @@ function readList(
     starts.push(Math.min(s.appliedOnDisk, Math.max(0, until - applied.length)));
   // It may also have loaded a snapshot, or applied commands in calls that do not list them.
   for (const index of [s.snapshotReceived, s.snapshotInstalled, s.unlisted]) {
-    if (index <= (delivered ?? 0) || index > s.lastIndex) continue;
+    if (index <= (delivered ?? s.shown.snapshotIndex ?? 0) || index > s.lastIndex) continue;
     if (until !== null || index === s.snapshotInstalled) starts.unshift(index);
     else starts.push(index);
   }
