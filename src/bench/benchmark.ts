@@ -24,8 +24,8 @@ export function figure(
 export interface Extent {
   /** How often each thing is measured, alternating with what it is compared with. */
   readonly runs: number;
-/** Whether to do a hundredth of the work, only to see that it runs. */
-readonly isSmall?: boolean;
+  /** Whether to do a hundredth of the work, only to see that it runs. */
+  readonly isSmall?: boolean;
   readonly commands: number | undefined;
   readonly seconds: number | undefined;
   /** The size of the state, in MB. */
@@ -36,7 +36,7 @@ readonly isSmall?: boolean;
 
 /** An amount of work, or a hundredth of it. */
 export function sized({ isSmall }: Extent, amount: number): number {
-return isSmall ? Math.ceil(amount / 100) : amount;
+  return isSmall ? Math.ceil(amount / 100) : amount;
 }
 
 /** What a benchmark works with. */

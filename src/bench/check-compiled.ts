@@ -4,11 +4,10 @@ import { mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { builtProgram } from "../cluster/processes/programs.ts";
 import { eventLine, headerLine } from "../trace/writer.ts";
-import { type Bench, type Figure, figure } from "./benchmark.ts";
+import { type Bench, type Figure, figure, sized } from "./benchmark.ts";
 import type { CheckedAgain } from "./check-compiled-run.ts";
 import { medianOf, medianRatio, resultOf } from "./measuring.ts";
 import { headerOf, type Shape, simulate } from "./simulated-traces.ts";
-import { sized } from "./benchmark.ts";
 
 interface NamedShape extends Shape {
   readonly name: string;
@@ -77,7 +76,7 @@ export async function measureFiles(bench: Bench) {
  * compiler has learned of other shapes costs a third of the speed.
  */
 async function measure(whole: NamedShape, bench: Bench) {
-const shape = { ...whole, eventsEach: sized(bench, whole.eventsEach) };
+  const shape = { ...whole, eventsEach: sized(bench, whole.eventsEach) };
   const { name, traces, eventsEach, asked } = shape;
   const { runs, progress } = bench;
   progress(`compiled, ${traces} traces of ${eventsEach} events, ${name}`);

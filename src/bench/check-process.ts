@@ -22,23 +22,36 @@ export async function measureProcess(bench: Bench): Promise<readonly Figure[]> {
   const fuzz = `fuzz --runs ${sized(bench, RUNS)} --seed 11 --servers 3`;
   bench.progress(`lockstep ${fuzz}`);
   const fuzzing = await cpuSecondsOf([...fuzz.split(" "), "--out", folder]);
-  const files = readdirSync(folder).filter((name) => name.endsWith(".ndjson")).map((name) => join(folder, name));
+  const files = readdirSync(folder)
+    .filter((name) => name.endsWith(".ndjson"))
+    .map((name) => join(folder, name));
   const ways = {
     checking: () => cpuSecondsOf(["check", folder, "--engine", "compiled", "--workers", "1"]),
     parsing: async () => secondsOfParsing(files),
   };
-  const { checking = [], parsing = [] } = await inTurns(bench, "lockstep check", ways, (way) => way());
+  const { checking = [], parsing = [] } = await inTurns(bench, "lockstep check", ways, (way) =>
+    way(),
+  );
   return [
     figure(`whole process: lockstep ${fuzz}`, fuzzing, "CPU s"),
     figure("whole process: lockstep check of its traces, compiled", medianOf(checking), "CPU s"),
-    figure("whole process: its speed relative to JSON.parse alone", medianRatio(parsing, checking), "times"),
+    figure(
+      "whole process: its speed relative to JSON.parse alone",
+      medianRatio(parsing, checking),
+      "times",
+    ),
   ];
 }
 
 /** @throws Error unless the command ends with exit code 0 */
 async function cpuSecondsOf(args: readonly string[]): Promise<number> {
   const program = builtProgram(import.meta.url, "../cli/main");
-  const { stderr } = await promisify(execFile)(process.execPath, ["--import", CPU_AT_EXIT, program, ...args]);
+  const { stderr } = await promisify(execFile)(process.execPath, [
+    "--import",
+    CPU_AT_EXIT,
+    program,
+    ...args,
+  ]);
   const { user, system }: NodeJS.CpuUsage = JSON.parse(stderr.slice(stderr.lastIndexOf("\n")));
   return (user + system) / 1e6;
 }

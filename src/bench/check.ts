@@ -5,12 +5,11 @@ import {
   type TraceToCheck,
 } from "../../trace-check/index.ts";
 import type { TraceEvent } from "../trace/format.ts";
-import { type Benchmark, type Figure, figure } from "./benchmark.ts";
+import { type Benchmark, type Figure, figure, sized } from "./benchmark.ts";
 import { measureFiles } from "./check-compiled.ts";
+import { measureProcess } from "./check-process.ts";
 import { measureWatching } from "./sim.ts";
 import { headerOf, type Shape, simulate } from "./simulated-traces.ts";
-import { measureProcess } from "./check-process.ts";
-import { sized } from "./benchmark.ts";
 
 const SHORT: Shape = { traces: 250, eventsEach: 200, servers: 3, thinkTime: 50 };
 const LONG: Shape = { traces: 25, eventsEach: 2000, servers: 3, thinkTime: 900 };
@@ -27,14 +26,14 @@ export const checkBenchmark: Benchmark = {
   summary: "the trace check by each engine: events a second of CPU time, and what length costs",
   async measure(bench) {
     const tlc = await locateTlcInstallation(process.env, bench.progress);
-const whole = await measureProcess(bench);
+    const whole = await measureProcess(bench);
     const { figures, eventsPerSecond } = await measureFiles(bench);
     const watched = await measureWatching(bench);
     bench.progress("TLC");
     const nothing = simulateAll({ ...SHORT, traces: 1, eventsEach: 2 });
     const startSeconds = await cpuSeconds(tlc, nothing.traces);
     const speed = async (full: Shape, asked: Figure["asked"] = null): Promise<Figure> => {
-const shape = { ...full, eventsEach: sized(bench, full.eventsEach) };
+      const shape = { ...full, eventsEach: sized(bench, full.eventsEach) };
       const { traces, longestLog } = simulateAll(shape);
       const seconds = (await cpuSeconds(tlc, traces)) - startSeconds;
       const what = `${shape.traces} traces of ${shape.eventsEach} events, logs up to ${longestLog}`;
@@ -44,7 +43,8 @@ const shape = { ...full, eventsEach: sized(bench, full.eventsEach) };
     const long = await speed(LONG, { least: 2000 });
     const asCompiled = await speed(AS_COMPILED);
     return [
-...whole, ...figures,
+      ...whole,
+      ...figures,
       figure(
         "simulated under all faults, and each step checked, without a trace file",
         watched,

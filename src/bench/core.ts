@@ -1,9 +1,8 @@
 import { builtProgram } from "../cluster/processes/programs.ts";
 import { EnvironmentError } from "../setup/environment-error.ts";
-import { type Bench, type Benchmark, type Figure, figure } from "./benchmark.ts";
+import { type Bench, type Benchmark, type Figure, figure, sized } from "./benchmark.ts";
 import { buildGoProgram, buildRustProgram } from "./cluster/peer-programs.ts";
 import { inTurns, medianOf, medianRatio, resultOf } from "./measuring.ts";
-import { sized } from "./benchmark.ts";
 
 /** `most`: what was set out to reach of the core's time by that of etcd's raft. */
 const SIZES = [

@@ -1,7 +1,7 @@
 /** Models explored by the compiled engine and by TLC with one worker, in turns. */
 import { builtProgram } from "../cluster/processes/programs.ts";
 import { locateModelChecker, type ModelChecker } from "../model-check/check-model.ts";
-import { type Model, folderOf, readManifest } from "../model-check/manifest.ts";
+import { folderOf, type Model, readManifest } from "../model-check/manifest.ts";
 import { runTlc } from "../model-check/run-tlc.ts";
 import { TLC_CODE, type TlcMessage } from "../model-check/tlc-messages.ts";
 import { type Bench, type Benchmark, type Figure, figure } from "./benchmark.ts";

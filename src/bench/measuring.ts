@@ -1,8 +1,8 @@
 /** What the benchmarks measure with. */
 import { execFile } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { promisify } from "node:util";
 import type { Bench } from "./benchmark.ts";
-import { readFileSync } from "node:fs";
 
 /** The number in the middle, or the mean of the two there; NaN of none. */
 export function medianOf(numbers: readonly number[]): number {
@@ -87,4 +87,3 @@ export function secondsOfParsing(files: readonly string[]): number {
     return sum + cpuSeconds();
   }, 0);
 }
-

@@ -2,11 +2,10 @@ import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { builtProgram } from "../cluster/processes/programs.ts";
 import { killAtExit } from "../setup/scratch.ts";
-import { type Benchmark, figure } from "./benchmark.ts";
+import { type Benchmark, figure, sized } from "./benchmark.ts";
 import { MIB, MOST_DISK_MIB } from "./hour/figures.ts";
 import { repeat, secondsOf } from "./measuring.ts";
 import type { RestartRun } from "./restart-run.ts";
-import { sized } from "./benchmark.ts";
 
 /** How many commands are behind the server, where no other number is asked for. */
 const COMMANDS = 1_000_000;

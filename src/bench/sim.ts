@@ -5,9 +5,8 @@ import { executionHeader } from "../sim/execution-header.ts";
 import { runExecution } from "../sim/run.ts";
 import type { TraceEvent } from "../trace/format.ts";
 import { eventLine } from "../trace/writer.ts";
-import { type Bench, type Benchmark, figure } from "./benchmark.ts";
+import { type Bench, type Benchmark, figure, sized } from "./benchmark.ts";
 import { inTurns, medianOf, repeat, startCpuClock } from "./measuring.ts";
-import { sized } from "./benchmark.ts";
 
 const SEEDS = 2000;
 const WATCHED_SEEDS = 500;
@@ -23,7 +22,8 @@ export const simBenchmark: Benchmark = {
   measure: async (bench) => {
     let steps = 0;
     let bytes = 0;
-    const without = () => stepsPerSecond(sized(bench, SEEDS), (dials, seed) => execute(dials, seed, undefined));
+    const without = () =>
+      stepsPerSecond(sized(bench, SEEDS), (dials, seed) => execute(dials, seed, undefined));
     const withTrace = () =>
       stepsPerSecond(sized(bench, SEEDS), (dials, seed) => {
         const taken = execute(dials, seed, (event) => {

@@ -55,8 +55,12 @@ export function simulate(
     longestLog = Math.max(longestLog, from - 1 + entries.length);
     take(event);
   };
-// The simulator stops a run that goes on far beyond its `steps`.
-  const run = SeededRun.ofCore({ dials: { ...DIALS, servers, thinkTime, steps: eventsEach }, seed, trace });
+  // The simulator stops a run that goes on far beyond its `steps`.
+  const run = SeededRun.ofCore({
+    dials: { ...DIALS, servers, thinkTime, steps: eventsEach },
+    seed,
+    trace,
+  });
   while (events < eventsEach) {
     if (!run.step()) throw new Error(`seed ${seed} ended early: nothing was measured`);
   }

@@ -91,7 +91,7 @@ export const benchCommand: Command = {
       seconds: { type: "string" },
       megabytes: { type: "string" },
       samples: { type: "string" },
-small: { type: "boolean", default: false },
+      small: { type: "boolean", default: false },
       list: { type: "boolean", default: false },
     });
     const extent: Extent = {
@@ -99,7 +99,7 @@ small: { type: "boolean", default: false },
       commands: integerOption("--commands", values.commands, 1, 1e9),
       seconds: integerOption("--seconds", values.seconds, 1, 1e6),
       megabytes: integerOption("--megabytes", values.megabytes, 1, 4000),
-isSmall: values.small,
+      isSmall: values.small,
       samplesFile: values.samples,
     };
     const benchmarks = select(positionals, values.list);

@@ -11,13 +11,17 @@ const QUICK = ["core", "sim", "restart"];
 const NIGHTLY = ["check", "explore", "cluster", "tracing", "validation", "members", "failover"];
 const SMALL = "--small --runs 1 --seconds 10 --megabytes 1 --json".split(" ");
 
-test.for(isLong ? [...QUICK, ...NIGHTLY] : QUICK)("bench %s gives figures", { timeout: 1_800_000 }, async (name) => {
-  const { code, stdout } = await run(benchCommand, [name, ...SMALL]);
-  expect(code).toBe(0);
-  const figures: readonly Figure[] = JSON.parse(stdout).benchmarks[0].figures;
-  expect(figures.length).toBeGreaterThan(1);
-  expect(figures.filter(({ value }) => !Number.isFinite(value))).toEqual([]);
-});
+test.for(isLong ? [...QUICK, ...NIGHTLY] : QUICK)(
+  "bench %s gives figures",
+  { timeout: 1_800_000 },
+  async (name) => {
+    const { code, stdout } = await run(benchCommand, [name, ...SMALL]);
+    expect(code).toBe(0);
+    const figures: readonly Figure[] = JSON.parse(stdout).benchmarks[0].figures;
+    expect(figures.length).toBeGreaterThan(1);
+    expect(figures.filter(({ value }) => !Number.isFinite(value))).toEqual([]);
+  },
+);
 
 test("the simulator does not stop a long trace of bench check", () => {
   let events = 0;

@@ -14,6 +14,7 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { findProgram } from "../../src/setup/environment.ts";
 import { fileLinks, readDocument } from "../docs/documents.ts";
 import { isLong } from "../nightly.ts";
 import { lockstepAgain, type ProgramResult, ROOT, runProgram } from "./program.ts";
@@ -80,8 +81,14 @@ function filesBelow(path: string): readonly string[] {
   return files.map(({ parentPath, name }) => relative(path, join(parentPath, name)));
 }
 
+/** `npx lockstep` on a machine without Java: its PATH has only Node, npx and a shell. */
 function npx(...args: string[]): Promise<ProgramResult> {
-  return runProgram("npx", ["--no", "--", "lockstep", ...args], { cwd: elsewhere });
+  const PATH = mkdtempSync(join(folder, "path-"));
+  for (const name of ["node", "npx", "sh"]) {
+    symlinkSync(findProgram(name, process.env) ?? name, join(PATH, name));
+  }
+  const env = { ...process.env, PATH, JAVA_HOME: "" };
+  return runProgram("npx", ["--no", "--", "lockstep", ...args], { cwd: elsewhere, env });
 }
 
 /** The program that npx runs, without the second that npx takes. */

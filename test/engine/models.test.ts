@@ -48,6 +48,11 @@ test.each(chosen)(
       await expect(exploredByEngine(modelOf(entry))).rejects.toThrow(RefusedError);
       return;
     }
+    // So is ENABLED, with which RaftIsSafeRaft says that SafeRaft can follow.
+    if (entry.name.startsWith("RefinesSafe")) {
+      await expect(exploredByEngine(modelOf(entry))).rejects.toThrow(/^ENABLED is not covered/);
+      return;
+    }
     const explored = await exploredByEngine(modelOf(entry));
     if (expected === "pass") {
       expect(explored).toEqual({ result: "pass", depth, distinctStates, generatedStates });

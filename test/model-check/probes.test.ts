@@ -17,7 +17,12 @@ async function model(...args: readonly string[]): Promise<string> {
     text += more;
   };
   try {
-    const code = await modelCommand.run(args, { stdout: write, stderr: write, env: process.env, color: false });
+    const code = await modelCommand.run(args, {
+      stdout: write,
+      stderr: write,
+      env: process.env,
+      color: false,
+    });
     return `${code} ${text}`;
   } catch (error) {
     if (error instanceof CommandError) return `${error.exitCode} ${error.message}`;
@@ -30,9 +35,18 @@ const VIOLATED = /^1 .*(Inv|Prop) is violated/s;
 const NO_STATE = /^2 .*There is no initial state/s;
 
 test.each([
-  ["LocalNaturals", VIOLATED], ["LocalNaturalsAlarm", HOLDS], ["LetArgument", VIOLATED], ["CommentAfterValue", VIOLATED],
-  ["NestedComment", VIOLATED], ["LineComment", VIOLATED], ["EmptyDomain", HOLDS], ["FilteredNat", HOLDS], ["ConstantH", HOLDS], ["FairForAll", HOLDS],
-  ["Deep", /^2 .*recursion of the model does not end.*Inv, module Deep/s], ["NoInitial", NO_STATE],
+  ["LocalNaturals", VIOLATED],
+  ["LocalNaturalsAlarm", HOLDS],
+  ["LetArgument", VIOLATED],
+  ["CommentAfterValue", VIOLATED],
+  ["NestedComment", VIOLATED],
+  ["LineComment", VIOLATED],
+  ["EmptyDomain", HOLDS],
+  ["FilteredNat", HOLDS],
+  ["ConstantH", HOLDS],
+  ["FairForAll", HOLDS],
+  ["Deep", /^2 .*recursion of the model does not end.*Inv, module Deep/s],
+  ["NoInitial", NO_STATE],
   ["ValueInInstance", /^2 .*Limit = .*line 3, column 10.* is not covered/s],
 ])("the compiled engine on %s", async (name, expected) => {
   expect(await model(probe(`${name}.cfg`), "--engine", "compiled")).toMatch(expected);
@@ -45,7 +59,10 @@ const BY_TLC = [
   ["Alias", /^2 .*lacks the keyword ALIAS.*TLA2TOOLS_JAR/s],
   ["Post", /^2 .*lacks the keyword POSTCONDITION/s],
   ["ConstraintLiveness", /Warning: .*constraints/s],
-  ["ValueInInstance", VIOLATED], ["NestedComment", VIOLATED], ["LineComment", VIOLATED], ["NoInitial", NO_STATE],
+  ["ValueInInstance", VIOLATED],
+  ["NestedComment", VIOLATED],
+  ["LineComment", VIOLATED],
+  ["NoInitial", NO_STATE],
   ["NeedsProofs", /^2 .*no TLAPS\.tla.*--library/s],
 ] as const;
 
@@ -63,7 +80,9 @@ nightly("--library names a jar with modules", () =>
   withScratchFolder("lockstep-library-", async (folder) => {
     const jar = join(folder, "library.jar");
     execFileSync("jar", ["cf", jar, "-C", probe("library"), "."]);
-    expect(await model(probe("NeedsProofs.cfg"), "--engine", "both", "--library", jar)).toMatch(HOLDS);
+    expect(await model(probe("NeedsProofs.cfg"), "--engine", "both", "--library", jar)).toMatch(
+      HOLDS,
+    );
   }),
 );
 
@@ -86,7 +105,13 @@ test.each([
 );
 
 test("ITF has an interval as a set, and a string without escapes", async () => {
-  const said = await model(probe("Range.cfg"), "--format", "itf", "--engine", isLong ? "tlc" : "compiled");
+  const said = await model(
+    probe("Range.cfg"),
+    "--format",
+    "itf",
+    "--engine",
+    isLong ? "tlc" : "compiled",
+  );
   expect(JSON.parse(said.slice(said.indexOf("\n{"))).states[0]).toMatchObject({
     set: { "#set": [{ "#bigint": "1" }, { "#bigint": "2" }] },
     text: 'a"b',

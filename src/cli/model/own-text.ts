@@ -1,8 +1,8 @@
 /** What `lockstep model FILE.cfg` prints of a model of one's own. */
 import { relative } from "node:path";
 import { showSteps } from "../../model-check/counterexample.ts";
-import type { OwnModel } from "../../model-check/own/own-model.ts";
 import type { Reason } from "../../model-check/own/reason.ts";
+import type { OwnModel } from "../../model-check/own/types.ts";
 import type { ModelVerdict } from "../../model-check/verdict.ts";
 import { RULE_NAMES } from "../../sim/forgotten-rules.ts";
 import type { CommandIo } from "../command.ts";

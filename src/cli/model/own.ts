@@ -1,8 +1,9 @@
 /** `lockstep model FILE.cfg`: a model that the manifest does not know. */
 import { adviceOn } from "../../model-check/own/advice.ts";
 import { itfOf } from "../../model-check/own/itf.ts";
-import { findOwnModel, NoModelError, type OwnModel } from "../../model-check/own/own-model.ts";
+import { findOwnModel, NoModelError } from "../../model-check/own/own-model.ts";
 import { reasonOf } from "../../model-check/own/reason.ts";
+import type { OwnModel } from "../../model-check/own/types.ts";
 import type { PrintedState } from "../../model-check/tlc-report.ts";
 import { judge } from "../../model-check/verdict.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode } from "../command.ts";

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { parseState } from "../../engine/printed-value.ts";
 import { isOfRaft } from "../../model-check/own/name-steps.ts";
-import type { OwnModel } from "../../model-check/own/own-model.ts";
+import type { OwnModel } from "../../model-check/own/types.ts";
 import type { PrintedState } from "../../model-check/tlc-report.ts";
 import { behaviourTrace } from "../../replay/behaviour-trace.ts";
 import { ReplayInputError } from "../../replay/inputs.ts";

@@ -11,7 +11,7 @@ import { ModelCompiler } from "../../model-check/compiled/spec-of-model.ts";
 import { complaintOfParser } from "../../model-check/complaints.ts";
 import { adviceOn } from "../../model-check/own/advice.ts";
 import { isOfRaft, nameSteps, namesItsStep } from "../../model-check/own/name-steps.ts";
-import type { OwnModel } from "../../model-check/own/own-model.ts";
+import type { OwnModel } from "../../model-check/own/types.ts";
 import { runTlc, type TlcRun } from "../../model-check/run-tlc.ts";
 import type { TlcProgress, TlcReport } from "../../model-check/tlc-report.ts";
 import { withScratchFolder } from "../../setup/scratch.ts";

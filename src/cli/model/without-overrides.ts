@@ -1,7 +1,7 @@
 /** What comes of a model of one's own without the operators that it replaces. */
 import { writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import type { OwnModel } from "../../model-check/own/own-model.ts";
+import type { OwnModel } from "../../model-check/own/types.ts";
 import { configurationWithout, overridesToDrop } from "../../model-check/own/without-overrides.ts";
 import { withScratchFolder } from "../../setup/scratch.ts";
 import type { CommandIo } from "../command.ts";

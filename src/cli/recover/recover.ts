@@ -11,8 +11,8 @@ import { parseFlags } from "../options.ts";
 
 const HELP = `Brings a cluster back when more than half of its voters are lost for good. Stop the servers that
 are left, and run this command on the folder of each, with the same members. They continue with the
-best of their logs. If a majority can come back, start it instead: then nothing is lost. For a single
-lost server use lockstep client replace.
+best of their logs. If a majority can come back, start it instead: then nothing is lost. For a
+single lost server use lockstep client replace.
 
 Usage: lockstep recover --folder DIR --members ID,... --yes
 

@@ -49,8 +49,8 @@ Options. Each is also a setting in the file, with the name in brackets. Flags ov
   --health HOST:PORT        where /live, /ready and /leading answer without a certificate,
                             for load balancers; they are part of the HTTP API too [health]
   --trace FILE              trace every step into FILE, for lockstep check [trace]
-  --trace-later NAME,...    servers that may join while the cluster traces. Give all servers the same
-                            names here, and the first servers with --server [traceLater]
+  --trace-later NAME,...    servers that may join while the cluster traces. Give all servers the
+                            same names here, and the first servers with --server [traceLater]
   --tls-authority FILE, --tls-certificate FILE, --tls-key FILE
                             mutual TLS, PEM; required for addresses that are not loopback
                             [tls: authority, certificate, key]; new files are read within a

@@ -1,7 +1,7 @@
 /** What to do about a model that an engine could not check. */
 import { basename } from "node:path";
 import { readDefinitions } from "./definitions.ts";
-import type { OwnModel } from "./own-model.ts";
+import type { OwnModel } from "./types.ts";
 
 interface Advice {
   readonly about: RegExp;

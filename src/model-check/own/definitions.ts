@@ -1,7 +1,7 @@
 /** Finds the definitions of a model's modules in their text, to say what a property looks at. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { OwnModel } from "./own-model.ts";
+import type { OwnModel } from "./types.ts";
 
 export interface Definition {
   readonly file: string;

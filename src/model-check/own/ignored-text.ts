@@ -1,6 +1,6 @@
 /** What TLC would ignore in a configuration that it can read. */
 import { readModules } from "./definitions.ts";
-import type { OwnModel } from "./own-model.ts";
+import type { OwnModel } from "./types.ts";
 
 /** What would be ignored, and what to do; null if nothing would. */
 export function ignoredText({

@@ -3,23 +3,8 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { type Configuration, parseConfiguration } from "../../compiler/configuration.ts";
 import { specFolders } from "../../setup/spec-folders.ts";
-import type { Model } from "../manifest.ts";
 import { ignoredText } from "./ignored-text.ts";
-
-export interface OwnModel {
-  readonly model: Model;
-  /** As it was named on the command line: its configuration, its module or both. */
-  readonly files: readonly string[];
-  /** The folder of the module: TLC runs there. */
-  readonly folder: string;
-  /** Where other modules are looked for, after that folder: those of `--library`, then Lockstep's own. */
-  readonly libraries: readonly string[];
-  /** Jars with more modules. */
-  readonly jars: readonly string[];
-  /** The flags that name the libraries, for commands that are suggested. */
-  readonly flags: readonly string[];
-  readonly configuration: Configuration;
-}
+import type { OwnModel } from "./types.ts";
 
 /** Files that make no model. The message says what to do. */
 export class NoModelError extends Error {}

@@ -2,7 +2,7 @@
 import { parseState, showValue } from "../../engine/printed-value.ts";
 import type { TlcReport } from "../tlc-report.ts";
 import { type Definition, namesIn, readDefinitions } from "./definitions.ts";
-import type { OwnModel } from "./own-model.ts";
+import type { OwnModel } from "./types.ts";
 
 export interface Reason {
   /** Of the property; null for a deadlock, and where the module that defines it is not found. */

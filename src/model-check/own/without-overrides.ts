@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import type { Override } from "../../compiler/configuration.ts";
 import { readDefinitions } from "./definitions.ts";
-import type { OwnModel } from "./own-model.ts";
+import type { OwnModel } from "./types.ts";
 
 /**
  * The overrides that a model can do without: of definitions, by others of its own modules or by those
