@@ -73,6 +73,7 @@ pub struct RaftTrace {
     file: File,
     logs: HashMap<String, (u64, Vec<Entry>)>,
     restarted: HashSet<String>,
+    left_out: Vec<String>,
 }
 
 impl RaftTrace {
@@ -86,7 +87,7 @@ impl RaftTrace {
         let header = format!("{{\"format\":\"lockstep-raft-handlers\",\"version\":1,\"servers\":{names}{run}}}\n");
         let lines = whole_lines(&mut file, path)?;
         let lines = String::from_utf8_lossy(&lines);
-        let mut trace = RaftTrace { file, logs: HashMap::new(), restarted: HashSet::new() };
+        let mut trace = RaftTrace { file, logs: HashMap::new(), restarted: HashSet::new(), left_out: Vec::new() };
         if let Some((_, calls)) = execution.and(lines.split_once(&header)) {
             let has_calls = |server: &String| calls.contains(&format!("{{\"server\":{},", text(server)));
             trace.restarted = servers.iter().map(|server| server.to_string()).filter(has_calls).collect();
@@ -130,6 +131,11 @@ impl RaftTrace {
         self.restarted.insert(server.to_string());
     }
 
+    /// Leaves a field of the state out of all later lines, such as "votedFor" if you cannot read it.
+    pub fn leave_out(&mut self, field: &str) {
+        self.left_out.push(format!("{}:", text(field)));
+    }
+
     fn state_json(&mut self, server: &str, state: &State) -> String {
         let first = state.snapshot_index + 1;
         let same = match self.logs.get(server) {
@@ -157,6 +163,7 @@ impl RaftTrace {
                 fields.push(format!("\"{name}\":{{{}}}", pairs.join(",")));
             }
         }
+        fields.retain(|field| !self.left_out.iter().any(|name| field.starts_with(name)));
         format!("{{{}}}", fields.join(","))
     }
 }

@@ -71,6 +71,7 @@ type Trace struct {
 	servers   []string
 	logs      map[string]loggedLog
 	restarted map[string]bool
+	leftOut   []string
 }
 
 type loggedLog struct {
@@ -183,6 +184,13 @@ func (t *Trace) Restarted(server interface{}) {
 	t.restarted[fmt.Sprint(server)] = true
 }
 
+// LeaveOut leaves a field of the state out of all later lines, such as "votedFor" if you cannot read it.
+func (t *Trace) LeaveOut(field string) {
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	t.leftOut = append(t.leftOut, field)
+}
+
 // Close ends the file.
 func (t *Trace) Close() error { return t.file.Close() }
 
@@ -214,6 +222,9 @@ func (t *Trace) stateOf(server string, state State) (map[string]interface{}, err
 	}
 	state.NextIndex, state.MatchIndex = t.byServer(state.NextIndex), t.byServer(state.MatchIndex)
 	fields, err := fieldsOf(state)
+	for _, name := range t.leftOut {
+		delete(fields, name)
+	}
 	if err != nil || state.Log == nil {
 		return fields, err
 	}

@@ -136,9 +136,9 @@ describe.each(Object.entries(LANGUAGES))("the logger for %s", (name, { isHere, t
 const CASES: readonly (readonly [string, number, ...string[]])[] = [
   ["python", 9, "python3 cases.py"],
   ["javascript", 7, "node cases.mjs"],
-  ["go", 9, "go run -trimpath cases.go"],
+  ["go", 10, "go run -trimpath cases.go"],
   ["java", 7, "javac Cases.java RaftTrace.java", "java Cases"],
-  ["rust", 1, "rustc --edition 2021 cases.rs", "./cases"],
+  ["rust", 2, "rustc --edition 2021 cases.rs", "./cases"],
 ];
 
 describe.for(CASES)("ordinary values in %s", ([name, count, ...commands]) => {

@@ -62,8 +62,9 @@ export class Spelling {
   ): Spelled {
     const ignored = unknown.filter((key) => {
       const name = this.#others.get(plain(key));
-      if (name !== undefined) fields[name] ??= object[key];
-      return name === undefined;
+      if (name === undefined) return true;
+      fields[name] ??= object[key];
+      return fields[name] !== object[key] && textOf(fields[name]) !== textOf(object[key]);
     });
     for (const key of ignored) {
       const meant = this.#closest(key);
@@ -87,4 +88,9 @@ function remembered<Value>(compute: (name: string) => Value): (name: string) => 
     if (known.size < 1000 && name.length < 100) known.set(name, value);
     return value;
   };
+}
+
+/** A number and its digits as a string are the same. */
+function textOf(value: unknown): string | undefined {
+  return typeof value === "string" ? value : JSON.stringify(value);
 }

@@ -260,9 +260,10 @@ class StepReader {
   }
 
   #entry(value: unknown): unknown {
-    const { fields } = ENTRY.read(value);
-    const { term, command, ...rest } = fields;
-    return { ...rest, term: numberOf(term), command: this.#command(command) };
+    const { fields, unknown } = ENTRY.read(value);
+    const { term, command } = fields;
+    for (const name of unknown) this.ignored.add(`entry.${name}`);
+    return { term: numberOf(term), command: this.#command(command) };
   }
 
   #command(value: unknown): unknown {

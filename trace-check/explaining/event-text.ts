@@ -195,11 +195,11 @@ export function receivedBy(events: readonly TraceEvent[], place: number): TraceM
 }
 
 /** An event as one line: who did what to which, and what changed. */
-export function describeEvent(event: TraceEvent): string {
+export function describeEvent(event: TraceEvent, received = event.received ?? null): string {
   const parts = [`${event.server} #${event.seq} ${event.action}`];
   if (event.command !== undefined) parts.push(JSON.stringify(event.command));
   if (event.index !== undefined) parts.push(`index ${event.index}`);
-  if (event.received !== undefined) parts.push(`receives ${event.received}`);
+  if (received !== null) parts.push(`receives ${received}`);
   const sent = event.sent ?? [];
   if (sent.length > 0) {
     parts.push(`sends ${sent.map((message) => `${message.type} to ${message.to}`).join(", ")}`);

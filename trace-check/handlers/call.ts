@@ -7,6 +7,7 @@ import { FormFault } from "../../src/trace/error.ts";
 import type { TraceConfiguration } from "../../src/trace/format.ts";
 import { callsWithoutHeader } from "../../src/trace/header.ts";
 import { asArray, asObject, told } from "../../src/trace/shape.ts";
+import { Spelling } from "../as-saved/spelling.ts";
 import {
   boolean,
   integer,
@@ -121,6 +122,8 @@ export interface HandlerHeader {
   readonly execution: string | null;
   /** The command that records the trace again. */
   readonly replay: string | null;
+  /** Its fields that the check does not know. */
+  readonly ignored?: readonly string[];
   /** What the decoder of another format cannot pass on. */
   readonly notCompared?: readonly string[];
 }
@@ -132,9 +135,18 @@ export function isHandlerHeader(value: unknown): boolean {
   return format === HANDLER_FORMAT;
 }
 
+/** The options, however they are spelled. */
+const OPTIONS = new Spelling("the header", [], {
+  voters: "voters",
+  goesByApplied: "goesByApplied",
+  commitQuorum: "commitQuorum",
+});
+const OTHER_FIELDS = /^(format|version|servers?|execution|replay|seed|implementation|note)$/;
+
 /** Reads the first line. Throws a FormFault. */
 export function readHandlerHeader(value: unknown): HandlerHeader {
-  const header = asObject(value, "the header");
+  const { fields, unknown } = OPTIONS.read(value);
+  const header = { ...asObject(value, "the header"), ...fields };
   if (header.format === undefined) throw callsWithoutHeader();
   if (header.version !== HANDLER_VERSION && header.version !== String(HANDLER_VERSION)) {
     throw new FormFault(
@@ -156,6 +168,7 @@ export function readHandlerHeader(value: unknown): HandlerHeader {
     server: field("server", known),
     execution: field("execution", String),
     replay: field("replay", String),
+    ignored: unknown.filter((name) => !OTHER_FIELDS.test(name)),
   };
 }
 

@@ -93,7 +93,8 @@ export class Counting {
     const first = state.log.from + Number(this.#hasLogFromZero) - Number(this.#hasPlaceholder);
     // After a snapshot, the placeholder stands at the index of the snapshot.
     const start = this.#hasPlaceholder ? (state.snapshotIndex ?? 0) + 1 : 1;
-    const skipped = Math.max(0, start - first);
+    const isOverwritten = start === 1 && first === 0 && Boolean(state.log.entries[0]?.term);
+    const skipped = isOverwritten ? 0 : Math.max(0, start - first);
     return { ...state, log: { from: first + skipped, entries: state.log.entries.slice(skipped) } };
   }
 

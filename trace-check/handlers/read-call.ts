@@ -83,6 +83,7 @@ export class CallReader {
     this.#header = header;
     this.#servers = new Set(header.servers);
     this.#counting = counting;
+    for (const name of header.ignored ?? []) this.#ignore(`header.${name}`);
   }
 
   /** What the lines so far have that the check does not read. */
@@ -114,6 +115,7 @@ export class CallReader {
         asArray(all, "what was applied").map(readApplied),
       ),
     };
+    if (call.isInitial && call.applied?.length) this.#ignore("applied in an initial state");
     this.#counting.saw(call);
     return call;
   }
@@ -151,6 +153,8 @@ export class CallReader {
     }
     const success = given(fields.success, "success", boolean);
     const commitTerm = this.#integer(fields.commitTerm, "commitTerm") || undefined;
+    if (fields.commit && commitTerm === undefined)
+      this.#ignore(`${type}.commit without commitTerm`);
     // A structure in Go has also the fields of the other outcome, with a 0.
     const hasPosition = success !== true;
     return {

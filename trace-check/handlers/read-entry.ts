@@ -44,8 +44,12 @@ function readEntry(
 ): LoggedEntry {
   let term: unknown;
   let command: string | undefined;
-  let fields: Map<string, string> | undefined;
+  let fields = undefined as Map<string, string> | undefined;
   let configuration: TraceConfiguration | undefined;
+  const keep = (name: string, value: unknown) => {
+    fields ??= new Map();
+    fields.set(name, canonicalJson(value));
+  };
   for (const key in object) {
     const value = object[key];
     if (value === undefined) continue;
@@ -53,11 +57,8 @@ function readEntry(
     if (name === "term" && term === undefined) term = value;
     else if (name === "command" && command === undefined) command = canonicalJson(value);
     else if (name === "configuration" && (value === null || hasVoters(value))) {
-      configuration = readConfiguration(value);
-    } else {
-      fields ??= new Map();
-      fields.set(name === "" || fields.has(name) ? `"${key}"` : name, canonicalJson(value));
-    }
+      configuration = readConfiguration(value ?? {}, keep);
+    } else keep(name === "" || fields?.has(name) ? `"${key}"` : name, value);
   }
   if (command === undefined && fields !== undefined) {
     const name = COMMAND_NAMES.find((each) => fields?.has(each)) ?? "";
@@ -71,15 +72,27 @@ function hasVoters(value: unknown): boolean {
   return Object.keys(Object(value)).some((key) => plain(key) === "voters");
 }
 
-/** Undefined for a value that names no voters. Throws a FormFault. */
-function readConfiguration(value: unknown): TraceConfiguration | undefined {
-  if (value === null) return undefined;
-  const { fields } = within("configuration", () => CONFIGURATION.read(value));
+/**
+ * Undefined for a value that names no voters. Throws a FormFault.
+ *
+ * @param keep gets what else the value has, such as addresses
+ */
+function readConfiguration(
+  value: unknown,
+  keep: (name: string, value: unknown) => void,
+): TraceConfiguration | undefined {
+  const { fields, unknown } = within("configuration", () => CONFIGURATION.read(value));
+  for (const key of unknown) keep(`configuration${plain(key)}`, Reflect.get(Object(value), key));
   const list = (name: string) =>
     within(`configuration.${name}`, () =>
       [...new Set(asArray(fields[name] ?? [], "the servers").map(serverName))].sort(),
     );
-  const voters = list("voters");
-  if (voters.length === 0) return undefined;
-  return { voters, newVoters: list("newVoters"), learners: list("learners") };
+  const members = {
+    voters: list("voters"),
+    newVoters: list("newVoters"),
+    learners: list("learners"),
+  };
+  if (members.voters.length > 0) return members;
+  if (members.newVoters.length + members.learners.length > 0) keep("configuration", members);
+  return undefined;
 }

@@ -83,11 +83,9 @@ export function explanationText(divergence: Explanation, style: Style = PLAIN): 
   const where = `${divergence.file}:${divergence.line}`;
   const what = `${divergence.server} #${divergence.seq} ${divergence.action}`;
   return [
-    `${style.bad("FAILED")}  ${style.strong(where)}  ${what}: ${HEADLINES[divergence.kind]}`,
-    ...labelled("what", [style.strong(printable(divergence.did))]),
-    ...reportSections(divergence).flatMap((told) =>
-      labelled(told.label, paragraphsOf(told).map(printable)),
-    ),
+    `${style.bad("FAILED")}  ${style.strong(printable(where))}  ${what}: ${HEADLINES[divergence.kind]}`,
+    ...labelled("what", [divergence.did]).map(style.strong),
+    ...reportSections(divergence).flatMap((told) => labelled(told.label, paragraphsOf(told))),
     ...labelled("event", [divergence.event], Number.POSITIVE_INFINITY),
     ...labelled("received", received, Number.POSITIVE_INFINITY),
     ...labelled("before it", facts.before),
@@ -96,7 +94,7 @@ export function explanationText(divergence: Explanation, style: Style = PLAIN): 
     ...labelled("the spec", facts.spec),
     ...labelled(
       "led here",
-      divergence.before.map((event) => `${placeText(event, divergence)}: ${printable(event.text)}`),
+      divergence.before.map((event) => `${placeText(event, divergence)}: ${event.text}`),
     ),
     ...labelled("minimal", facts.minimal),
     ...labelled("replay", facts.replay),
@@ -114,7 +112,7 @@ export function factsOf(divergence: Explanation) {
     rules: rules.length === 0 ? [] : [rules.join(", ")],
     spec: specText(divergence),
     minimal: minimal === null ? [] : [`${minimal.file} (${counted(minimal.events, "event")})`],
-    replay: replay === null ? [] : [printable(replay)],
+    replay: replay === null ? [] : [replay],
   };
 }
 
@@ -134,7 +132,7 @@ const INDENT = " ".repeat(13);
 /** Paragraphs behind a label, each beginning a line of its own. */
 function labelled(label: string, paragraphs: readonly string[], width = WIDTH): readonly string[] {
   return paragraphs
-    .flatMap((paragraph) => wrapped(paragraph, width - INDENT.length))
+    .flatMap((paragraph) => wrapped(printable(paragraph), width - INDENT.length))
     .map((line, place) =>
       place === 0 ? `  ${label.padEnd(INDENT.length - 2)}${line}` : `${INDENT}${line}`,
     );
@@ -180,6 +178,7 @@ export function summary(result: CheckResult, style: Style = PLAIN): string {
   const verdict = hasPassed(result) ? style.good("PASSED") : style.bad("FAILED");
   return [
     ...(result.traces === 0 ? [] : [...rows.map(actionText), ...ruleText(result), ""]),
+    ...failuresByRule(result),
     ...basisLines(result),
     `${verdict}: ${counted(result.traces, "trace")}, ${withCommas(result.valid)} valid, ` +
       `${withCommas(result.invalid)} invalid, ${withCommas(result.malformed.length)} malformed` +
@@ -190,6 +189,18 @@ export function summary(result: CheckResult, style: Style = PLAIN): string {
     ...(result.rules === null || result.traces === 0 ? [] : unseenText(result)),
     "",
   ].join("\n");
+}
+
+/** One bug fails many runs. This line shows how many bugs there may be. */
+function failuresByRule({ divergences }: CheckResult): readonly string[] {
+  if (divergences.length < 2) return [];
+  const counts = new Map<string, number>();
+  for (const { because, kind } of divergences) {
+    const name = because[0]?.name ?? kind;
+    counts.set(name, (counts.get(name) ?? 0) + 1);
+  }
+  const sorted = [...counts].sort(([, a], [, b]) => b - a);
+  return [`failed by: ${sorted.map(([name, count]) => `${name} (${count})`).join(", ")}`];
 }
 
 function actionText([action, number]: readonly [string, number]): string {

@@ -23,6 +23,8 @@ const EMPTY = /^(null|\{\}|\[\]|""|"no.?op")$/i;
 export class Commands {
   /** Whether a log showed an entry that changes the members without its configuration. */
   lacksConfiguration = false;
+  /** Whether an applied entry had a field that its entry in the log does not have. */
+  hasAppliedExtras = false;
   readonly #contents: (Content | undefined)[] = [undefined];
 
   /** The number for a new entry. */
@@ -74,7 +76,10 @@ export class Commands {
       content.command === undefined
         ? fields.length === 0 || fields.some(([name]) => whole.fields?.has(name))
         : whole.command !== undefined;
-    return isCompared && agrees(content, whole);
+    if (!isCompared || !agrees(content, whole)) return false;
+    for (const name of whole.fields?.keys() ?? [])
+      this.hasAppliedExtras ||= name !== "index" && !content.fields?.has(name);
+    return true;
   }
 
   /** Whether a program may keep this entry from its state machine. */

@@ -160,6 +160,10 @@ class LogEditor {
   write({ from, entries }: LoggedLog): readonly LoggedEntry[] {
     const s = this.#s;
     const { commands, spec } = this.#cluster;
+    if (from === 0) {
+      const actual = entryJson(entries[0] ?? {});
+      mismatch({ name: "log", part: "the placeholder", expected: "of term 0", actual });
+    }
     if (from > s.lastIndex + 1) {
       // A leader that is the only voter can append, commit and compact in one call.
       if (

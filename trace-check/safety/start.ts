@@ -32,6 +32,8 @@ export class Start {
   readonly #commands: Commands;
   readonly #states = new Map<string, InitialState>();
   readonly #logs = new Map<string, readonly Value[]>();
+  /** By term, the server that led it at the start. */
+  readonly #leaders = new Map<number, string>();
   #committed: readonly Value[] = [];
   #firstTerm = 1;
 
@@ -47,6 +49,7 @@ export class Start {
       atLine(call.file, call.line, () => {
         this.#states.set(call.server, initialState(call, this.#header));
         checkInitialStates(Object.fromEntries(this.#states));
+        if (call.state.role === "Leader") this.#addLeader(call);
       });
     }
     // A log without a snapshot shows what the snapshots of the others hide.
@@ -64,7 +67,16 @@ export class Start {
         ? 1
         : termOf(log.at(-1) as Value) + Number(log.length > this.#committed.length),
     );
-    this.#firstTerm = Math.max(1, ...firstTerms);
+    const afterLeaders = [...this.#leaders.keys()].map((term) => term + 1);
+    this.#firstTerm = Math.max(1, ...firstTerms, ...afterLeaders);
+  }
+
+  #addLeader({ server, state: { currentTerm = 0 } }: Call): void {
+    const other = this.#leaders.get(currentTerm);
+    this.#leaders.set(currentTerm, server);
+    if (other === undefined) return;
+    const problem = `${other} leads term ${currentTerm} too`;
+    throw new FormFault("state.role", problem, "Trace the election that led to this");
   }
 
   value(servers: readonly string[]): Value {

@@ -25,6 +25,7 @@ export function basisOf({ cluster, coverage, seen, failure }: CallJudge): Basis 
     ...(seen.applied > 0 && (cluster.hasUnlisted || active.some((s) => hasUnlisted(cluster, s)))
       ? ["commands that lastApplied passed and no applied list has"]
       : []),
+    ...(cluster.commands.hasAppliedExtras ? ["fields of applied entries that the log lacks"] : []),
     ...(cluster.commands.lacksConfiguration ? ["configurations that only some logs show"] : []),
     ...(hasSnapshots ? ["the contents of snapshots"] : []),
     ...(seen.bareReplies > 0 ? ["which request a reply without matchIndex or id answers"] : []),
@@ -69,9 +70,9 @@ export function requireEvidence(
   { cluster, calls, seen, failure }: CallJudge,
   notices: readonly string[],
 ): void {
-  const showsState = cluster.servers.some((s) =>
-    EXPECTED_VARIABLES.slice(1).some((name) => shows(s, name)),
-  );
+  // A term alone is too little if the rest was logged under names that the check does not know.
+  const names = EXPECTED_VARIABLES.slice(notices.length > 0 ? 1 : 0);
+  const showsState = cluster.servers.some((s) => names.some((name) => shows(s, name)));
   if (failure !== null || (calls > 0 && (showsState || seen.messages > 0))) return;
   const [problem, remedy] =
     calls === 0

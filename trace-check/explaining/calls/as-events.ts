@@ -46,11 +46,12 @@ function failedCall(
   const changed = entries.findIndex(
     (entry, place) =>
       from + place > lastIndex ||
+      from === 0 ||
       !cluster.commands.shows(before.entryAt(from + place), entry, true),
   );
   const kept = Math.min(
     lastIndex,
-    changed < 0 ? (shownEnd(call.state) ?? lastIndex) : from + changed - 1,
+    changed < 0 ? (shownEnd(call.state) ?? lastIndex) : Math.max(0, from + changed - 1),
   );
   const action =
     ACTIONS[fault.kind === "notEnabled" ? fault.step.action : "name" in fault ? fault.name : ""];

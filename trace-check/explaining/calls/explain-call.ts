@@ -95,7 +95,11 @@ export function explainCall(
     hints: hintsOf(judge, failure, rule),
     state,
     stateText: describeState(call.server, state),
-    event: describeEvent(event),
+    // The event's id of a message is not in the trace.
+    event: describeEvent(
+      event,
+      call.received && `${call.received.type} from ${call.received.from}`,
+    ),
     received: call.received && (messageData(call.received) as unknown as TraceMessage),
     spec: guard && place,
     conjunct: guard && { place, text: guard.text ?? guard.name, values: null },

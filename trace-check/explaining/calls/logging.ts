@@ -98,6 +98,10 @@ export function hintsOf(
   }
   if (isRestart && state.role === "Leader")
     hints.push(`Does the stopped ${server} still run? Then it should log nothing.`);
+  if (rule === "VoteIsRecorded")
+    hints.push(
+      "If the logger cannot see the vote, leave votedFor out. In Go and Rust, call LeaveOut or leave_out.",
+    );
   if (rule === "LastAppliedGrows")
     hints.push(`Did ${server} restart here? Then log "restarted":true in this line.`);
   if (

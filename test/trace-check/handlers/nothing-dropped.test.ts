@@ -1,0 +1,125 @@
+/** What a trace has is compared, or the report names it. */
+import { expect, test } from "vitest";
+import { checkTraces } from "../../../src/check.ts";
+import {
+  acknowledge,
+  append,
+  ask,
+  committed,
+  election,
+  LOG,
+  reportOn,
+  verdictOf,
+  vote,
+} from "./lines.ts";
+
+const elected = election(["n2", "n3"]);
+
+/** n1 sends one entry, and n2 stores another. */
+const replicated = (own: object, stored: object, first: readonly object[] = []) => [
+  ...elected.map((call) => ({ ...call, state: { ...call.state, log: first } })),
+  {
+    server: "n1",
+    received: vote("n2"),
+    sent: [append("n2", 0, [own])],
+    state: { role: "Leader", log: [...first, own] },
+  },
+  { server: "n2", received: append("n2", 0, [own]), state: { log: [...first, stored] } },
+];
+
+test.each([
+  ["addresses", { voters: ["n1", "n2", "n3"], addresses: "a" }, { addresses: "b" }],
+  ["learners without voters", { voters: [], learners: ["n2"] }, { learners: ["n3"] }],
+])("all of a configuration is compared: %s", async (_, configuration, change) => {
+  const own = { term: 1, configuration };
+  const other = { term: 1, configuration: { ...configuration, ...change } };
+  expect(verdictOf(await reportOn(replicated(own, own)))).toBe("passes");
+  expect(verdictOf(await reportOn(replicated(own, other)))).toBe("log");
+});
+
+test("an entry that overwrites the placeholder of term 0 fails", async () => {
+  const entry = { term: 1, command: "x" };
+  const calls = replicated(entry, entry, [{ term: 0 }]);
+  expect(verdictOf(await reportOn(calls))).toBe("passes");
+  const overwritten = { server: "n2", state: { log: [{ term: 1, command: "y" }, entry] } };
+  expect(verdictOf(await reportOn([...calls, overwritten]))).toBe("log");
+});
+
+test("a term has no second leader after one in an initial state", async () => {
+  const initial = (server: string, role: string) => ({
+    server,
+    initial: true,
+    state: { currentTerm: 1, role, log: [] },
+  });
+  const leads = [...elected, { server: "n1", received: vote("n2"), state: { role: "Leader" } }];
+  expect(verdictOf(await reportOn([initial("n3", "Follower"), ...leads]))).toBe("passes");
+  expect(verdictOf(await reportOn([initial("n3", "Leader"), ...leads]))).toBe("ContinuesStart");
+  const two = [initial("n2", "Leader"), initial("n3", "Leader"), { server: "n1", state: {} }];
+  expect(verdictOf(await reportOn(two))).toContain("n2 leads term 1 too");
+});
+
+test.each([
+  ["state.state", [{ server: "n3", state: { role: "Follower", state: "Leader" } }], {}],
+  ["header.quorum", [], { quorum: 1 }],
+  [
+    "RequestVoteResponse.commit",
+    [{ server: "n2", received: ask("n2"), sent: [{ ...vote("n2"), commit: 9 }], state: {} }],
+    {},
+  ],
+  [
+    "applied in an initial state",
+    [{ server: "n3", initial: true, applied: ["x"], state: { currentTerm: 0, log: [] } }],
+    {},
+  ],
+])("the report names %s as ignored", async (name, calls, header) => {
+  const { passed, notes } = await reportOn([...elected, ...calls], header);
+  expect(passed).toBe(true);
+  expect(notes.join("\n")).toContain(`does not know them: ${name}`);
+});
+
+test("a header is spelled like any line", async () => {
+  const header = { commit_quorum: 3 };
+  expect(verdictOf(await reportOn(committed, header))).toBe("IsMajority");
+});
+
+test("fields that only applied entries have are named as not compared", async () => {
+  const applying = (entry: object) =>
+    reportOn([
+      ...committed,
+      { server: "n1", received: acknowledge("n2", 3), applied: [entry], state: {} },
+    ]);
+  const named = "fields of applied entries that the log lacks";
+  expect((await applying({ ...LOG[0], index: 1 })).basis.notCompared).not.toContain(named);
+  expect((await applying({ ...LOG[0], result: 5 })).basis.notCompared).toContain(named);
+});
+
+test("a trace of steps names the other fields of its entries", async () => {
+  const header = {
+    format: "lockstep-raft-trace",
+    version: 1,
+    servers: ["s1"],
+    variables: ["log"],
+    implementation: { name: "one", version: "1" },
+  };
+  const log = [1, [{ term: 1, command: "x", payload: "y" }]];
+  const { passed, notes } = await checkTraces({
+    lines: [
+      header,
+      { server: "s1", seq: 1, action: "Timeout" },
+      { server: "s1", seq: 2, action: "BecomeLeader" },
+      { server: "s1", seq: 3, action: "ClientRequest", command: "x", changed: { log } },
+    ],
+  });
+  expect(passed).toBe(true);
+  expect(notes.join("\n")).toContain("not in the format: entry.payload");
+});
+
+test("a term alone is compared, unless the rest has unknown names", async () => {
+  const inTerm = (currentTerm: number, more = {}) => ({
+    server: "n1",
+    state: { currentTerm, ...more },
+  });
+  expect(verdictOf(await reportOn([inTerm(1)]))).toBe("passes");
+  expect(verdictOf(await reportOn([inTerm(2), inTerm(1)]))).toBe("TermGrows");
+  expect(verdictOf(await reportOn([inTerm(1, { wal: [] })]))).toContain("nothing in it can be");
+});
