@@ -97,8 +97,11 @@ export class ChildAdapter implements Adapter {
 
   #watch(seconds: number): void {
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => {
-      if (this.#waiting === null) return;
+    this.#timer = setTimeout(async () => {
+      const waiting = this.#waiting;
+      // If this process was busy or suspended, the answer may be in the pipe already.
+      await nextTurn();
+      if (waiting === null || waiting !== this.#waiting) return;
       const late = `gave no answer within ${seconds} s`;
       if (this.#partial !== "")
         this.#fail(
