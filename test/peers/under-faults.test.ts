@@ -27,7 +27,7 @@ import { buildRaftRs } from "./rust-driver.ts";
 const RUNS = 200;
 const LONG = { timeout: 3_600_000 };
 const FROM_ETCD = { from: "etcd-raft" } as const;
-const ALL_PASS = { divergences: [], malformed: [], valid: RUNS };
+const ALL_PASS = { divergences: [], malformed: [], valid: RUNS, panics: 0 };
 
 const home = mkdtempSync(join(tmpdir(), "lockstep-peers-"));
 const newFolder = () => mkdtempSync(join(home, "part-"));
@@ -54,7 +54,8 @@ async function checkRuns(program: string, options: CheckTracesOptions = {}) {
   for (const what of ["restart", "partition", "snapshot", "change", "command"]) {
     expect(counts[what], what).toBeGreaterThan(RUNS / 2);
   }
-  return await checkTraces(out, options);
+  // A run that ends in a panic has a shorter trace, which could pass.
+  return { ...(await checkTraces(out, options)), panics: counts.panic ?? 0 };
 }
 
 /** Few runs show most bugs, so more are made only where needed. */
