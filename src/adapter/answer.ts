@@ -10,7 +10,8 @@ export type Fields = Readonly<Record<string, unknown>>;
 export interface Summary {
   readonly role: string;
   readonly term: number;
-  readonly vote: string | null;
+  /** Undefined if the adapter does not show it. */
+  readonly vote: string | null | undefined;
   readonly lastIndex: number;
   readonly commitIndex: number;
   /** Null if the adapter does not show it. */
@@ -111,7 +112,7 @@ export function readSummary(value: unknown, before: Summary | null): Summary {
   return {
     role: /leader/i.test(role) ? "Leader" : /candidate/i.test(role) ? "Candidate" : "Follower",
     term: Number(need("currentTerm", state.currentterm ?? state.term ?? before?.term)),
-    vote: typeof vote === "string" && vote !== "" ? vote : null,
+    vote: vote === undefined || (typeof vote === "string" && vote !== "") ? vote : null,
     lastIndex: Number(
       need("log", endOf(log, snapshotIndex) ?? state.lastlogindex ?? before?.lastIndex),
     ),

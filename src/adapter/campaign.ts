@@ -67,7 +67,7 @@ export async function runAdapterCampaign(
     hasDisk ||= world.hasDisk;
     campaign.onRun?.(world);
     for (const { kind, text } of world.violation === null ? world.trace.notes() : []) {
-      if (!notes.has(kind)) notes.set(kind, `${text} (first with seed ${seed})`);
+      if (!notes.has(kind)) notes.set(kind, `${text} (in the run with seed ${seed})`);
     }
     if (world.violation !== null)
       failures.push(await explainFailure(subject, world, campaign.dialsOf));

@@ -8,11 +8,16 @@ import type { AdapterOffers } from "./protocol.ts";
 import { rivalry } from "./rivalry.ts";
 import { AdapterWorld, type Subject } from "./world.ts";
 
-/** Election timeouts that a cluster gets for progress. So many split votes in a row do not happen by chance. */
-export const PATIENCE = 40;
+/** How long a cluster may take for progress. */
+export interface Patience {
+  /** Election timeouts. */
+  readonly timeouts: number;
+  /** Servers that answer each message with several others would keep the virtual time from passing. */
+  readonly calls: number;
+}
 
-/** Servers that answer each message with several others would keep the virtual time from passing. */
-const MOST_CALLS_A_TIMEOUT = 1000;
+/** So many split votes in a row do not happen by chance. */
+const PATIENCE: Patience = { timeouts: 40, calls: 40_000 };
 
 /** The properties that are judged after the faults end. */
 export const PROGRESS = ["LeaderIsElected", "CommandsCommit", "FollowersCatchUp", "LeadersStay"];
@@ -100,7 +105,7 @@ async function runUntil(
  * Ends all faults; a minority may stay down. This phase has its own seeded run, and the messages under
  * way are lost. So it depends only on the moves before it, which can then be shrunk.
  */
-async function judgeProgress(world: AdapterWorld, patience: number): Promise<void> {
+async function judgeProgress(world: AdapterWorld, { timeouts, calls }: Patience): Promise<void> {
   if (world.violation !== null) return;
   const { servers, downForGood } = world.dials;
   const clients = Math.min(1, world.dials.clients);
@@ -117,14 +122,12 @@ async function judgeProgress(world: AdapterWorld, patience: number): Promise<voi
   }
   // A leader may go back by one entry a heartbeat, and then send one entry a heartbeat.
   const entries = Math.max(...world.hosts.map(({ state }) => state.lastIndex));
-  const deadline = patience * run.longestElectionTimeout + 4 * entries * run.heartbeatEvery;
-  const isFlooded = () => world.turns.length - healedAt > patience * MOST_CALLS_A_TIMEOUT;
+  const deadline = timeouts * run.longestElectionTimeout + 4 * entries * run.heartbeatEvery;
+  const isFlooded = () => world.turns.length - healedAt > calls;
   const expect = async (property: string, missing: () => string | null) => {
     await runUntil(run, () => missing() === null || run.now > deadline || isFlooded());
     const what = missing();
-    const time = isFlooded()
-      ? `${patience * MOST_CALLS_A_TIMEOUT} calls`
-      : `${patience} election timeouts`;
+    const time = isFlooded() ? `${calls} calls` : `${timeouts} election timeouts`;
     if (what !== null)
       world.fail({ property, explanation: `after ${time} without faults, ${what}` });
   };

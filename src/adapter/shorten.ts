@@ -4,7 +4,7 @@ import type { Move } from "../sim/moves.ts";
 import { SentMessages } from "../sim/network.ts";
 import type { Schedule } from "../sim/schedule.ts";
 import { type Failing, shrinkSchedule } from "../sim/shrink.ts";
-import { PROGRESS, replay, runSeed, scheduleOf } from "./run.ts";
+import { type Patience, PROGRESS, replay, runSeed, scheduleOf } from "./run.ts";
 import type { AdapterWorld, Packet, Subject, Turn } from "./world.ts";
 
 /** The effort is counted in calls, not in time, so that a seed always gives the same story. */
@@ -12,8 +12,8 @@ const MOST_CALLS = 100_000;
 const CALLS_FOR_OTHER_RUNS = 25_000;
 const CALLS_OF_A_START = 300;
 const FEW_MOVES = 10;
-/** Election timeouts that a candidate gets for progress. The result is confirmed with the full number. */
-const SHORT_PATIENCE = 8;
+/** What a shorter schedule gets for progress. The result is confirmed with the full patience. */
+const SHORT_PATIENCE: Patience = { timeouts: 8, calls: 1000 };
 
 /** Shrinks the failure, and then others of its kind in runs of three servers. */
 export async function shortestFailure(
@@ -44,7 +44,9 @@ export async function shortestFailure(
     const whole = scheduleOf(world);
     const guess = { ...whole, moves: whole.adapter?.heals ? [] : causesOfLastTurn(world) };
     const [isEnough] = await failing([guess]);
-    return await shrinkSchedule(isEnough ? guess : whole, failing, 1);
+    const short = await shrinkSchedule(isEnough ? guess : whole, failing, 1);
+    // Servers are dropped last. A smaller majority may then need fewer moves.
+    return short.dials.servers < whole.dials.servers ? shrinkSchedule(short, failing, 1) : short;
   };
   let best = await shrink(first);
   for (

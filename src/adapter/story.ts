@@ -134,7 +134,8 @@ function moveText({ move, host, request, received }: Turn): string {
 
 function stateText({ role, term, vote, lastIndex, commitIndex, snapshotIndex }: Summary): string {
   const snapshot = snapshotIndex > 0 ? `, snapshot ${snapshotIndex}` : "";
-  return `${role}, term ${term}, vote ${vote ?? "none"}, last index ${lastIndex}, commit ${commitIndex}${snapshot}`;
+  const voted = vote === undefined ? "" : `, vote ${vote ?? "none"}`;
+  return `${role}, term ${term}${voted}, last index ${lastIndex}, commit ${commitIndex}${snapshot}`;
 }
 
 function moveLines({ move, result, output }: ToldMove, label: string): readonly string[] {
@@ -161,7 +162,7 @@ export function storyText(story: Story): string {
   }
   if (ending !== null) {
     lines.push(
-      `${moves.length > 0 ? "Then" : "From the start"} every message arrives. The last moves:`,
+      `${moves.length > 0 ? "Messages still under way are lost. Then" : "From the start"} every message arrives. The last moves:`,
     );
     lines.push(...ending.moves.flatMap((move) => moveLines(move, "-")), "", "At the end:");
     lines.push(...ending.states.map((state) => `  ${state}`), "");

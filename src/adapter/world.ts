@@ -284,7 +284,7 @@ export class AdapterWorld implements DrivenWorld {
     if (host.isUp) this.#sent.push(...turn.sent);
     this.#reportsTimers ||= typeof answer.timerreset === "boolean";
     const hasVoted =
-      state.vote !== null && (state.vote !== before.vote || state.term !== before.term);
+      typeof state.vote === "string" && (state.vote !== before.vote || state.term !== before.term);
     this.timerReset[host.place] ||= this.#reportsTimers
       ? answer.timerreset === true
       : hasVoted || received?.leaderTerm === state.term;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type FuzzReport, fuzzRaft } from "../../src/check.ts";
+import { type AdapterRequest, type FuzzReport, fuzzRaft } from "../../src/check.ts";
 import { alone } from "./alone.mjs";
 
 type Request = Parameters<ReturnType<typeof alone>>[0];
@@ -20,6 +20,30 @@ test("a failure rejects with its story, and its schedule repeats it", async () =
   );
   const replay = (error.cause as FuzzReport).failures[0]?.schedule ?? "";
   await expect(fuzzRaft(alone(), { replay })).rejects.toThrow("timeout s1");
+});
+
+test("a failure with five servers is told in the moves that three need, with no vote that was not shown", async () => {
+  const state = { currentTerm: 0, role: "Follower", log: [], commitIndex: 0 };
+  const heard = new Map<string, Set<string>>();
+  let servers: readonly string[] = [];
+  const raft = (request: AdapterRequest<{ type: string; by: string }>) => {
+    const by = request.server;
+    if (request.do === "start") {
+      servers = request.servers;
+      heard.set(by, new Set([by]));
+    }
+    const others = servers.filter((each) => each !== by);
+    if (request.do === "timeout")
+      return { state, sent: others.map((to) => ({ type: "Ping", to, by })) };
+    if (request.do !== "receive") return { state };
+    const { type, by: to } = request.message;
+    if (type === "Ping") return { state, sent: [{ type: "Pong", to, by }] };
+    if (2 * (heard.get(by)?.add(to).size ?? 0) > servers.length) throw new Error("a majority");
+    return { state };
+  };
+  const { message } = await fuzzRaft(raft, { servers: [5] }).catch((thrown) => thrown);
+  expect(message).toContain("It takes 3 moves with 3 servers");
+  expect(message).toContain("s1: Follower, term 0, last index 0");
 });
 
 test("a Raft that does nothing fails", async () => {
