@@ -1,12 +1,14 @@
 /** The application of a definition that makes states: a call of its function, or its body in place. */
+import type { Assigned } from "./assigned.ts";
 import type { Conjuncts, Then } from "./conjuncts.ts";
 import { expandLocal, expandOnce, mustExpand, primesOperand } from "./expansion.ts";
 import { indent } from "./output.ts";
-import { nameParameters } from "./parameters.ts";
+import { nameParameters, passed } from "./parameters.ts";
 import { argumentCode } from "./references.ts";
 import { instanceOf, mayAssign, readsNext } from "./rigidity.ts";
 import { type Context, localOf, TOP } from "./scope.ts";
 import type { Application, Argument, Definition, Expression, Id } from "./tree.ts";
+import { showType, type Type } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
 /**
@@ -23,13 +25,22 @@ export type WriteFormula = (
 export class ActionCalls {
   readonly #writer: ExpressionWriter;
   readonly #conjuncts: Conjuncts;
+  readonly #assigned: Assigned;
+  /** The variables of each shared function, by its name. */
+  readonly #assignedBy = new Map<string, Set<string>>();
   readonly #writeFormula: WriteFormula;
   /** The names of the definitions that are actions of the next-state relation. */
   readonly actions = new Set<string>();
   /** The definition whose body is being written. */
   #within = "";
 
-  constructor(writer: ExpressionWriter, conjuncts: Conjuncts, writeFormula: WriteFormula) {
+  constructor(
+    writer: ExpressionWriter,
+    conjuncts: Conjuncts,
+    assigned: Assigned,
+    writeFormula: WriteFormula,
+  ) {
+    this.#assigned = assigned;
     this.#writer = writer;
     this.#conjuncts = conjuncts;
     this.#writeFormula = writeFormula;
@@ -69,9 +80,13 @@ export class ActionCalls {
       return [...preparations.map((each) => `${each};`), body].join("\n");
     }
     const operands = expression.operands.map((each) => argumentCode(this.#writer, each, context));
-    const name = this.sharedFunction(definition, context, isAction);
-    const passed = [...statesOf(context), ...operands].join(", ");
-    return `${name}(${passed}, () => {\n${indent(output.block(then))}\n});`;
+    const { js, types } = passed(this.#writer, definition, operands);
+    const name = this.sharedFunction(definition, context, types, isAction);
+    this.#assigned.add(this.#assignedBy.get(name) ?? []);
+    const following = output.block(then);
+    // A continuation that only calls another one is that one.
+    const next = /^(\w+)\(\);$/.exec(following)?.[1] ?? `() => {\n${indent(following)}\n}`;
+    return `${name}(${[...statesOf(context), ...js, next].join(", ")});`;
   }
 
   #inside<T>(definition: Definition, write: () => T): T {
@@ -83,26 +98,37 @@ export class ActionCalls {
   }
 
   /** The function of a definition that makes states: `name(now, after, ..., then)`. */
-  sharedFunction(definition: Definition, context: Context, isAction = true): string {
+  sharedFunction(
+    definition: Definition,
+    context: Context,
+    types: readonly Type[],
+    isAction = true,
+  ): string {
     const { analysis, output } = this.#writer;
     const { isInitial } = context;
     const instance = instanceOf(analysis, definition, context);
-    const key = `${isInitial ? "initial" : "next"}:${definition.id}:${instance?.key ?? ""}:${isAction ? "" : "part"}`;
+    const key = [
+      "states",
+      isInitial,
+      definition.id,
+      instance?.key,
+      isAction,
+      ...types.map(showType),
+    ].join(":");
     const suffix = isInitial ? "_start" : "_step";
     return output.shared(key, `${definition.name}${suffix}`, (name) => {
       const scope = { ...TOP, instance, isInitial };
-      const { parameters, inner } = nameParameters(this.#writer, definition, scope);
-      const body = output.block(() =>
-        this.#inside(definition, () =>
-          this.#writeFormula(definition.body, inner, isAction, () => "then();"),
-        ),
+      const { names, inner } = nameParameters(this.#writer, definition, scope, types);
+      const variables = new Set<string>();
+      this.#assignedBy.set(name, variables);
+      const write = () => this.#writeFormula(definition.body, inner, isAction, () => "then();");
+      const body = this.#assigned.into(variables, () =>
+        output.block(() => this.#inside(definition, write)),
       );
-      const states = statesOf(context).map((state) => ({ name: state, type: "State" }));
-      const then = { name: "then", type: "() => void" };
-      const signature = output.signature([...states, ...parameters, then], body);
       const { module, line } = definition.place;
       const comment = `/** ${definition.name}, module ${module}, line ${line}: makes states. */`;
-      return `${comment}\nfunction ${name}(${signature})${output.isTyped ? ": void" : ""} {\n${indent(body)}\n}`;
+      const parameters = [...statesOf(context), ...names, "then"];
+      return `${comment}\n${output.declaration(name, parameters, indent(body))}`;
     });
   }
 

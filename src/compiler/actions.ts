@@ -5,7 +5,8 @@
  * formula is a test of them, which is how a step of a trace is checked.
  */
 import { showPlace } from "../engine/errors.ts";
-import { ActionCalls } from "./action-calls.ts";
+import { ActionCalls, type WriteFormula } from "./action-calls.ts";
+import { Assigned } from "./assigned.ts";
 import { Assignments, unchangedFormula } from "./assignments.ts";
 import { armsOf } from "./builtins.ts";
 import { Conjuncts, type TextAt, type Then } from "./conjuncts.ts";
@@ -32,6 +33,7 @@ const BRANCHING: ReadonlySet<Form | null> = new Set(["or", "exists", "square", "
 export class Actions {
   readonly #writer: ExpressionWriter;
   readonly #assignments: Assignments;
+  readonly #assigned = new Assigned();
   /** Whether states are made from nothing, and counted as TLC counts them. */
   readonly #isExploring: boolean;
   readonly calls: ActionCalls;
@@ -46,8 +48,9 @@ export class Actions {
     this.#writer = writer;
     this.#isExploring = isExploring;
     this.conjuncts = new Conjuncts(writer, textAt);
-    this.#assignments = new Assignments(writer, this.conjuncts);
-    this.calls = new ActionCalls(writer, this.conjuncts, (...formula) => this.write(...formula));
+    this.#assignments = new Assignments(writer, this.conjuncts, this.#assigned);
+    const write: WriteFormula = (...formula) => this.write(...formula);
+    this.calls = new ActionCalls(writer, this.conjuncts, this.#assigned, write);
   }
 
   /**
@@ -141,8 +144,12 @@ export class Actions {
     const conjunct = conjuncts[at];
     if (conjunct === undefined) return then();
     const rest = () => this.conjunction(conjuncts, then, at + 1);
-    if (at > 0) return this.#writeFurther(conjunct.expression, conjunct.context, rest);
-    return this.write(conjunct.expression, conjunct.context, false, rest);
+    const { expression, context } = conjunct;
+    const first = (next: Then) =>
+      at > 0
+        ? this.#writeFurther(expression, context, next)
+        : this.write(expression, context, false, next);
+    return this.#assigned.inTurn(expression.place, first, rest);
   }
 
   /**
@@ -231,7 +238,7 @@ export class Actions {
       const within = write;
       write = () => {
         const written = this.#writer.output.block(within);
-        return `for (const ${name} of R.enumerated(${domain})) {\n${indent(written)}\n}`;
+        return `for (const ${name} of R.enumerated(${domain.js})) {\n${indent(written)}\n}`;
       };
     }
     return beginning + write();
@@ -252,7 +259,7 @@ export class Actions {
       const further = output.block(() => each(at + 1, () => `${from}(${place} + 1);`));
       return [
         "{",
-        `  const ${all} = R.enumerated(${loop.domain});`,
+        `  const ${all} = R.enumerated(${loop.domain.js});`,
         `  const ${from} = (${place}) => {`,
         `    if (${place} === ${all}.length) {`,
         indent(indent(indent(output.block(following)))),

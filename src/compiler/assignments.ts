@@ -1,9 +1,11 @@
 /** What gives a variable its value: x' = e, x' \in S, UNCHANGED x. */
+import type { Assigned } from "./assigned.ts";
 import type { Conjuncts, Then } from "./conjuncts.ts";
 import { formOf } from "./operators.ts";
 import { indent } from "./output.ts";
 import { type Context, type Formula, reached, standsFor } from "./scope.ts";
-import { type Application, type Argument, applied, operandAt } from "./tree.ts";
+import { type Application, type Argument, applied, operandAt, refuse } from "./tree.ts";
+import { fits, partOf, showType, type Type } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
 /** The state that a formula makes, in JavaScript: an initial one, or the one after a step. */
@@ -19,8 +21,10 @@ export function unchangedFormula(operand: Argument): Application {
 export class Assignments {
   readonly #writer: ExpressionWriter;
   readonly #conjuncts: Conjuncts;
+  readonly #noted: Assigned;
 
-  constructor(writer: ExpressionWriter, conjuncts: Conjuncts) {
+  constructor(writer: ExpressionWriter, conjuncts: Conjuncts, assigned: Assigned) {
+    this.#noted = assigned;
     this.#writer = writer;
     this.#conjuncts = conjuncts;
   }
@@ -31,14 +35,31 @@ export class Assignments {
     return [output.fresh(`${variable}Before`), output.fresh(`${variable}After`)];
   }
 
+  /** Refuses a value that may not be of the variable's declared type. */
+  #checkType(variable: string, type: Type, { place }: Argument): void {
+    const declared = this.#writer.declared.get(variable) ?? "unknown";
+    if (!fits(type, declared))
+      refuse(`${showType(type)} for ${variable}, whose shape is ${showType(declared)},`, place);
+  }
+
+  /** Whether the variables are set without a test, since the step starts from a copy of the state. */
+  #setsPlainly(variables: readonly string[], context: Context): boolean {
+    if (!this.#writer.startsFromCopy || context.isInitial) return false;
+    this.#noted.add(variables);
+    return true;
+  }
+
   /** left = right: gives a variable its value, or tests it. */
   equation(expression: Application, context: Context, then: Then): string {
     const variable = this.#assigned(operandAt(expression, 0), context);
     if (variable === null) return this.#conjuncts.guard(expression, context, then);
-    const value = this.#writer.value(operandAt(expression, 1), context).js;
+    const { js: value, type } = this.#writer.value(operandAt(expression, 1), context);
+    this.#checkType(variable, type, expression);
     const target = `${made(context)}.${variable}`;
-    const [before, after] = this.#names(variable);
     this.#conjuncts.number(expression, variable, "variable");
+    if (this.#setsPlainly([variable], context))
+      return [`${target} = ${value};`, then(), `${target} = now.${variable};`].join("\n");
+    const [before, after] = this.#names(variable);
     return [
       "{",
       `  const ${before} = ${target};`,
@@ -56,11 +77,13 @@ export class Assignments {
     if (variable === null) return this.#conjuncts.guard(expression, context, then);
     const target = `${made(context)}.${variable}`;
     const [before, after] = this.#names(variable);
-    const set = this.#writer.value(operandAt(expression, 1), context).js;
+    const { js: set, type } = this.#writer.value(operandAt(expression, 1), context);
+    this.#checkType(variable, partOf("set", type), expression);
+    const given = this.#setsPlainly([variable], context) ? "undefined" : before;
     return [
       "{",
       `  const ${before} = ${target};`,
-      `  for (const ${after} of R.candidates(${before}, ${set})) {`,
+      `  for (const ${after} of R.candidates(${given}, ${set})) {`,
       indent(indent([`${target} = ${after};`, this.#writer.output.block(then)].join("\n"))),
       "  }",
       `  ${target} = ${before};`,
@@ -73,12 +96,12 @@ export class Assignments {
     const variables =
       context.isInitial || context.isPrimed ? null : this.#variables(operand, context);
     if (variables === null) return this.#conjuncts.guard(unchangedFormula(operand), context, then);
-    if (variables.length === 0) return then();
+    for (const variable of variables) this.#conjuncts.number(operand, variable, "variable");
+    if (variables.length === 0 || this.#setsPlainly(variables, context)) return then();
     const all = variables.map((variable) => {
       const before = this.#writer.output.fresh(`${variable}Before`);
       return { variable, before, agrees: `R.agree(${before}, now.${variable})` };
     });
-    for (const variable of variables) this.#conjuncts.number(operand, variable, "variable");
     const step = [
       ...all.map(({ variable }) => `after.${variable} = now.${variable};`),
       then(),

@@ -1,6 +1,6 @@
 /** The operators built into TLA+, to JavaScript: by the template of operators.ts, or as written here. */
 import { showPlace } from "../engine/errors.ts";
-import { type Code, code } from "./code.ts";
+import { type Code, code, truthOf } from "./code.ts";
 import { hoisted, shouldHoist } from "./hoisting.ts";
 import { builtinOperator, type Form } from "./operators.ts";
 import {
@@ -14,7 +14,10 @@ import {
 } from "./quantifiers.ts";
 import { except, functionApplied, record, setOfRecords } from "./records.ts";
 import { type Context, TOP } from "./scope.ts";
+import { allBut } from "./shapes.ts";
 import { type Application, type Argument, operandAt, refuse } from "./tree.ts";
+import { areNumbers, equality, membership, withTypes } from "./typed-operators.ts";
+import { join } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
 type Write = (writer: ExpressionWriter, expression: Application, context: Context) => Code;
@@ -56,7 +59,7 @@ export function builtinValue(
   context: Context,
 ): Code {
   if (!shouldHoist(writer, expression, context)) return written(writer, expression, name, context);
-  return code(hoisted(writer, expression, () => written(writer, expression, name, TOP)));
+  return hoisted(writer, expression, () => written(writer, expression, name, TOP));
 }
 
 function written(
@@ -67,8 +70,10 @@ function written(
 ): Code {
   const { form, js, empty, type } = builtinOperator(name);
   if (js !== null) {
-    if (expression.operands.length === 0) return code(empty ?? js, type, true);
-    return code(filled(js, writer, expression, context), type);
+    const operands = expression.operands.map((operand) => writer.value(operand, context));
+    if (operands.length === 0) return withTypes(name, operands, code(empty ?? js, type, true));
+    const general = withTypes(name, operands, code(filled(js, operands), type));
+    return (name === "\\" ? allBut(writer, expression, context) : null) ?? general;
   }
   const write = form === null ? undefined : WRITTEN[form];
   if (write === undefined)
@@ -77,17 +82,11 @@ function written(
 }
 
 /** A template with its operands: see `js` of operators.ts. */
-function filled(
-  template: string,
-  writer: ExpressionWriter,
-  expression: Application,
-  context: Context,
-): string {
-  const value = (operand: Argument): string => writer.value(operand, context).js;
+function filled(template: string, operands: readonly Code[]): string {
   return template.replace(/([$?])(\*|\d)/g, (_, kind: string, which: string) => {
-    if (which === "*") return expression.operands.map(value).join(", ");
-    const operand = operandAt(expression, Number(which) - 1);
-    return kind === "?" ? writer.truth(operand, context) : value(operand);
+    if (which === "*") return operands.map(({ js }) => js).join(", ");
+    const operand = operands[Number(which) - 1] as Code;
+    return kind === "?" ? truthOf(operand) : operand.js;
   });
 }
 
@@ -105,18 +104,20 @@ function joined(
 function member(writer: ExpressionWriter, expression: Application, context: Context): string {
   const set = operandAt(expression, 1);
   const ends = intervalEnds(writer, set);
-  const value = writer.value(operandAt(expression, 0), context).js;
-  if (ends === null) return `R.isIn(${value}, ${writer.value(set, context).js})`;
-  const [low, high] = ends.map((end) => writer.value(end, context).js);
-  return `R.isInInterval(${value}, ${low}, ${high})`;
+  const x = writer.value(operandAt(expression, 0), context);
+  if (ends === null) return membership(x, writer.value(set, context));
+  const [low = x, high = x] = ends.map((end) => writer.value(end, context));
+  // TLC evaluates both ends, also where the first decides.
+  if (x.isAtomic && high.isAtomic && areNumbers(x, low, high))
+    return `(${x.js} >= ${low.js} && ${x.js} <= ${high.js})`;
+  return `R.isInInterval(${x.js}, ${low.js}, ${high.js})`;
 }
 
 function conditional(writer: ExpressionWriter, expression: Application, context: Context): Code {
   const condition = writer.truth(operandAt(expression, 0), context);
   const then = writer.value(operandAt(expression, 1), context);
   const otherwise = writer.value(operandAt(expression, 2), context);
-  const type = then.type === otherwise.type ? then.type : "unknown";
-  return code(`(${condition} ? ${then.js} : ${otherwise.js})`, type);
+  return code(`(${condition} ? ${then.js} : ${otherwise.js})`, join(then.type, otherwise.type));
 }
 
 /** The arms of a CASE as pairs of a condition (null for OTHER) and a result. */
@@ -143,8 +144,7 @@ function cases(writer: ExpressionWriter, expression: Application, context: Conte
     },
     `R.noCase(${JSON.stringify(showPlace(expression.place))})`,
   );
-  const type = arms[0]?.result.type ?? "unknown";
-  return code(js, arms.every(({ result }) => result.type === type) ? type : "unknown");
+  return code(js, join(...arms.map(({ result }) => result.type)));
 }
 
 /** [A]_v and <<A>>_v, of one step. */
@@ -162,7 +162,6 @@ function step(
 /** Whether an expression has the same value before and after the step. */
 export function unchanged(writer: ExpressionWriter, operand: Argument, context: Context): string {
   if (context.isPrimed) return refuse("a prime under a prime", operand.place);
-  const before = writer.value(operand, context).js;
-  const after = writer.value(operand, { ...context, isPrimed: true }).js;
-  return `R.equal(${after}, ${before})`;
+  const before = writer.value(operand, context);
+  return equality(writer.value(operand, { ...context, isPrimed: true }), before);
 }

@@ -1,13 +1,14 @@
 /** The application of a definition: a call of its function, which is written the first time. */
-import { after, type Code, code, typeName } from "./code.ts";
+import { after, type Code, code } from "./code.ts";
 import { expandLocal, expandOnce, mustExpand } from "./expansion.ts";
 import { returned } from "./lets.ts";
 import { standardOperator } from "./operators.ts";
-import { isLazy, nameParameters } from "./parameters.ts";
+import { isLazy, nameParameters, passed } from "./parameters.ts";
 import { argumentCode, boundValue } from "./references.ts";
 import { instanceOf } from "./rigidity.ts";
 import { type Context, localOf, TOP } from "./scope.ts";
 import { selectedSequence } from "./selection.ts";
+import { fromOutside } from "./shapes.ts";
 import {
   type Application,
   type Definition,
@@ -16,6 +17,8 @@ import {
   refuse,
   sourceOf,
 } from "./tree.ts";
+import { withTypes } from "./typed-operators.ts";
+import { join, showType, type Type } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
 /** The value of a definition applied. */
@@ -36,9 +39,10 @@ export function callValue(
   if (replaced !== undefined) return code(replaced, "unknown", true);
   if (analysis.isStandard(definition)) return standardCall(writer, definition, expression, context);
   if (foreign.has(definition.name)) {
-    const operands = operandsOf(writer, expression, context);
+    const operands = listed(operandsOf(writer, expression, context));
     const supplied = `R.foreign(H, ${JSON.stringify(definition.name)})`;
-    return code(`${writer.output.constant(`${definition.name}_supplied`, supplied)}(${operands})`);
+    const call = `${writer.output.constant(`${definition.name}_supplied`, supplied)}(${operands})`;
+    return fromOutside(writer, call, writer.declared.get(definition.name));
   }
   const { kind } = definition.body;
   if (kind === "number" || kind === "string") return writer.value(definition.body, TOP);
@@ -48,8 +52,12 @@ export function callValue(
   return after(expanded.preparations, expanded.body);
 }
 
-function operandsOf(writer: ExpressionWriter, { operands }: Application, context: Context): string {
-  return operands.map((operand) => argumentCode(writer, operand, context)).join(", ");
+function operandsOf(writer: ExpressionWriter, { operands }: Application, context: Context): Code[] {
+  return operands.map((operand) => argumentCode(writer, operand, context));
+}
+
+function listed(operands: readonly Code[]): string {
+  return operands.map(({ js }) => js).join(", ");
 }
 
 function standardCall(
@@ -63,9 +71,11 @@ function standardCall(
     const name = definition.name.slice(definition.name.lastIndexOf("!") + 1);
     return refuse(`${sourceOf(definition.body).place.module}'s ${name}`, expression.place);
   }
-  if (isValue) return code(`R.${runtime}`, "unknown", true);
+  if (isValue) return withTypes(runtime, [], code(`R.${runtime}`, "unknown", true));
   const selected = runtime === "SelectSeq" ? selectedSequence(writer, expression, context) : null;
-  return selected ?? code(`R.${runtime}(${operandsOf(writer, expression, context)})`, type);
+  if (selected !== null) return selected;
+  const operands = operandsOf(writer, expression, context);
+  return withTypes(runtime, operands, code(`R.${runtime}(${listed(operands)})`, type));
 }
 
 function sharedCall(
@@ -75,33 +85,39 @@ function sharedCall(
   context: Context,
 ): Code {
   const operands = expression.operands.map((operand, i) => {
-    const value = argumentCode(writer, operand, context);
-    if (!isLazy(writer.analysis, definition, definition.parameters[i] as Id)) return value;
-    return `R.lazy(${writer.output.arrow([], () => writer.value(operand, context).js)})`;
+    if (!isLazy(writer.analysis, definition, definition.parameters[i] as Id))
+      return argumentCode(writer, operand, context);
+    return code(`R.lazy(${writer.output.arrow([], () => writer.value(operand, context).js)})`);
   });
-  const { name, states } = sharedFunction(writer, definition, context);
-  if (definition.parameters.length === 0 && states.length === 0) return code(`${name}()`);
+  const { js, types } = passed(writer, definition, operands);
+  const { name, states } = sharedFunction(writer, definition, context, types);
   if (context.isPrimed && states.includes("after"))
     refuse("a prime under a prime", expression.place);
-  const passed = states.map((state) => (context.isPrimed ? "after" : state));
-  const type = writer.analysis.typeOf(definition.body);
-  return code(`${name}(${[...passed, ...operands].join(", ")})`, type);
+  const read = states.map((state) => (context.isPrimed ? "after" : state));
+  return code(`${name}(${[...read, ...js].join(", ")})`, writer.output.results.get(name));
 }
 
-/** The function of a definition, written the first time it is asked for, and the states that it takes. */
+/**
+ * The function of a definition for operands of these types, written the first time it is asked for,
+ * and the states that it takes.
+ */
 export function sharedFunction(
   writer: ExpressionWriter,
   definition: Definition,
   context: Context,
+  types: readonly Type[],
 ): { readonly name: string; readonly states: readonly string[] } {
   const instance = instanceOf(writer.analysis, definition, context);
   const reads = writer.analysis.reads.of(definition.id, instance);
   const states = reads.next ? ["now", "after"] : reads.state ? ["now"] : [];
   const isInitial = context.isInitial && !context.isPrimed && reads.state;
-  const key = `${definition.id}:${instance?.key ?? ""}:${isInitial ? "initial" : ""}`;
-  const name = writer.output.shared(key, definition.name, (chosen) =>
-    writeFunction(writer, definition, chosen, states, { ...TOP, instance, isInitial }),
-  );
+  const key = [definition.id, instance?.key, isInitial, ...types.map(showType)].join(":");
+  const scope = { ...TOP, instance, isInitial };
+  const name = writer.output.shared(key, definition.name, (chosen) => {
+    const { module, line } = definition.place;
+    const written = writeFunction(writer, definition, chosen, states, scope, types);
+    return `/** ${definition.name}, module ${module}, line ${line}. */\n${written}`;
+  });
   return { name, states };
 }
 
@@ -111,26 +127,20 @@ function writeFunction(
   name: string,
   states: readonly string[],
   scope: Context,
+  types: readonly Type[],
 ): string {
   const { analysis, output } = writer;
-  const { parameters: ids, place } = definition;
-  const comment = `/** ${definition.name}, module ${place.module}, line ${place.line}. */`;
-  const lazy = new Set(ids.filter((id) => isLazy(analysis, definition, id)));
-  const { parameters, inner } = nameParameters(writer, definition, scope, lazy);
-  if (parameters.length === 0 && states.length === 0) {
-    const value = output.arrow([], () => writer.value(definition.body, inner).js);
-    return `${comment}\nconst ${name} = R.lazy(${value});`;
-  }
-  const names = parameters.map((parameter) => parameter.name);
-  const body =
-    alternative(writer, definition, scope, names) +
-    output.block(() => returned(writer, definition.body, inner));
-  const signature = output.signature(
-    [...states.map((state) => ({ name: state, type: "State" })), ...parameters],
-    body,
-  );
-  const result = output.isTyped ? `: ${typeName(analysis.typeOf(definition.body))}` : "";
-  return `${comment}\nfunction ${name}(${signature})${result} {\n${body}\n}`;
+  const lazy = new Set(definition.parameters.filter((id) => isLazy(analysis, definition, id)));
+  const { names, inner } = nameParameters(writer, definition, scope, types, lazy);
+  if (names.length === 0 && states.length === 0)
+    return output.remembering(name, () => writer.value(definition.body, inner));
+  const body = output.block(() => {
+    const other = alternative(writer, definition, scope, names, types);
+    const { js, type } = returned(writer, definition.body, inner);
+    output.results.set(name, join(type, other.type));
+    return other.js + js;
+  });
+  return output.declaration(name, [...states, ...names], body);
 }
 
 /** Where whoever runs the spec chose a definition's alternative, that is what is returned. */
@@ -139,15 +149,15 @@ function alternative(
   definition: Definition,
   scope: Context,
   names: readonly string[],
-): string {
+  types: readonly Type[],
+): Code {
   const { analysis, output } = writer;
   const other = analysis.alternativeOf(definition);
-  if (other === undefined) return "";
-  const { name, states } = sharedFunction(writer, other, scope);
-  const type = analysis.typeOf(definition.body);
-  const cast = output.isTyped && type !== "unknown" ? ` as ${type}` : "";
+  if (other === undefined) return code("", "nothing");
+  const { name, states } = sharedFunction(writer, other, scope, types);
   // A constant of the module, so that asking it costs a step nothing.
   const asked = `R.isReplaced(C, ${JSON.stringify(definition.name)})`;
   const isReplaced = output.constant(`isReplaced_${definition.name}`, asked);
-  return `  if (${isReplaced}) return ${name}(${[...states, ...names].join(", ")})${cast};\n`;
+  const call = `${name}(${[...states, ...names].join(", ")})`;
+  return code(`  if (${isReplaced}) return ${call};\n`, output.results.get(name));
 }

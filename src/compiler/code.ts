@@ -1,22 +1,24 @@
 /** Pieces of JavaScript: what an expression becomes, and what is evaluated once before it. */
-import type { StaticType } from "./operators.ts";
 import type { Output } from "./output.ts";
+import type { Type } from "./types.ts";
 
 /** JavaScript that gives a value. */
 export interface Code {
   readonly js: string;
-  readonly type: StaticType;
+  readonly type: Type;
   /** Whether evaluating it costs nothing and cannot fail. */
   readonly isAtomic: boolean;
+  /** Of a server: the JavaScript of its position among the servers, if that is at hand. */
+  readonly position?: string;
 }
 
-export function code(js: string, type: StaticType = "unknown", isAtomic = false): Code {
+export function code(js: string, type: Type = "unknown", isAtomic = false): Code {
   return { js, type, isAtomic };
 }
 
-/** The type, in TypeScript, of a variable that keeps such a value. */
-export function typeName(type: StaticType): string {
-  return type === "unknown" ? "Value" : type;
+/** A value as a JavaScript boolean. */
+export function truthOf({ js, type }: Code): string {
+  return type === "boolean" ? js : `R.truth(${js})`;
 }
 
 /** An expression longer than this is not repeated wherever its value may be needed first. */
@@ -24,9 +26,7 @@ const LONGEST_IN_PLACE = 200;
 
 /** A value that is evaluated once. */
 export interface Once {
-  /** The expression that has the value. */
-  readonly use: string;
-  readonly type: StaticType;
+  readonly value: Code;
   /** What must be evaluated before. */
   readonly preparations: readonly string[];
 }
@@ -37,22 +37,21 @@ export interface Once {
  */
 export function once(output: Output, name: string, isEager: boolean, write: () => Code): Once {
   if (isEager) {
-    const { js, type } = write();
-    const kept = output.temporary(name, typeName(type));
-    return { use: kept, type, preparations: [`${kept} = ${js}`] };
-  }
-  let type: StaticType = "unknown";
-  const { inPlace, value } = output.either(() => {
     const written = write();
-    type = written.type;
+    if (written.isAtomic) return { value: written, preparations: [] };
+    const kept = output.temporary(name);
+    return { value: code(kept, written.type, true), preparations: [`${kept} = ${written.js}`] };
+  }
+  let written = code("");
+  const { inPlace, value } = output.either(() => {
+    written = write();
     return written.js;
   });
-  if (inPlace !== null && inPlace.length <= LONGEST_IN_PLACE) {
-    const kept = output.temporary(name, typeName(type));
-    return { use: `(${kept} ??= ${inPlace})`, type, preparations: [] };
-  }
-  const kept = output.temporary(name, `() => ${typeName(type)}`);
-  return { use: `${kept}()`, type, preparations: [`${kept} = R.lazy(${value})`] };
+  if (written.isAtomic) return { value: written, preparations: [] };
+  const kept = output.temporary(name);
+  if (inPlace !== null && inPlace.length <= LONGEST_IN_PLACE)
+    return { value: code(`(${kept} ??= ${inPlace})`, written.type), preparations: [] };
+  return { value: code(`${kept}()`, written.type), preparations: [`${kept} = R.lazy(${value})`] };
 }
 
 /** A value, once what it needs has been computed. */

@@ -99,7 +99,7 @@ export function expandOnce<T>(
     );
     preparations.push(...shared.preparations);
     const id = writer.freshParameterId();
-    bindings.push([id, { kind: "lazy", code: shared.use, type: shared.type }]);
+    bindings.push([id, { kind: "value", value: shared.value }]);
     return applied({ kind: "parameter", id }, operand.place);
   });
   const scope = bind(context, bindings);
@@ -115,7 +115,7 @@ function mayBranch(analysis: Analysis, operand: Argument, context: Context): boo
   if (binding?.kind === "expression")
     return mayBranch(analysis, binding.expression, binding.context);
   // What is a value by now has been taken apart, or evaluated, further out.
-  return binding?.kind !== "value" && binding?.kind !== "lazy" && binding?.kind !== "tuple";
+  return binding?.kind !== "value" && binding?.kind !== "tuple";
 }
 
 /** Writes the body of a definition with its parameters bound by name. */

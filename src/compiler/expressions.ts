@@ -6,12 +6,13 @@
 import type { Analysis } from "./analysis.ts";
 import { builtinValue } from "./builtins.ts";
 import { callValue } from "./calls.ts";
-import { type Code, code } from "./code.ts";
+import { type Code, code, truthOf } from "./code.ts";
 import { letValue } from "./lets.ts";
 import type { Output } from "./output.ts";
 import { boundValue, declarationValue } from "./references.ts";
 import { type Context, instantiate } from "./scope.ts";
 import { type Application, type Argument, type Definition, type Id, refuse } from "./tree.ts";
+import type { Type } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
 /** TLC's integers have 32 bits. */
@@ -24,6 +25,8 @@ export class Expressions implements ExpressionWriter {
   readonly output: Output;
   readonly foreign: ReadonlySet<string>;
   readonly constantNames: ReadonlyMap<Id, string>;
+  readonly declared = new Map<string, Type>();
+  readonly startsFromCopy: boolean;
   #freshId = 0;
   #expansions = 0;
 
@@ -32,7 +35,9 @@ export class Expressions implements ExpressionWriter {
     output: Output,
     constantNames: ReadonlyMap<Id, string>,
     foreign: ReadonlySet<string>,
+    startsFromCopy: boolean,
   ) {
+    this.startsFromCopy = startsFromCopy;
     this.analysis = analysis;
     this.output = output;
     this.constantNames = constantNames;
@@ -46,10 +51,10 @@ export class Expressions implements ExpressionWriter {
           return refuse(`the number ${expression.value}`, expression.place);
         return code(String(expression.value), "number", true);
       case "string":
-        return code(JSON.stringify(expression.value), "unknown", true);
+        return code(JSON.stringify(expression.value), "string", true);
       case "at":
         if (context.at === null) return refuse("@ outside of EXCEPT", expression.place);
-        return code(context.at, "unknown", true);
+        return context.at;
       case "unsupported":
         return refuse(expression.what, expression.place);
       case "let":
@@ -78,8 +83,7 @@ export class Expressions implements ExpressionWriter {
   }
 
   truth(expression: Argument, context: Context): string {
-    const { js, type } = this.value(expression, context);
-    return type === "boolean" ? js : `R.truth(${js})`;
+    return truthOf(this.value(expression, context));
   }
 
   freshParameterId(): Id {

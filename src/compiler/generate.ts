@@ -15,18 +15,21 @@
  * is compiled into this package: `lockstep compile --check` shows whether a change alters that.
  */
 import { RefusedError, showPlace, UndefinedNameError } from "../engine/errors.ts";
+import type { ActionCalls } from "./action-calls.ts";
 import { Actions } from "./actions.ts";
 import { Analysis } from "./analysis.ts";
 import { unchanged } from "./builtins.ts";
-import { sharedFunction } from "./calls.ts";
 import type { Configuration } from "./configuration.ts";
 import type { TextAt } from "./conjuncts.ts";
+import { exported } from "./exports.ts";
 import { Expressions } from "./expressions.ts";
 import { type Behaviour, behaviourOf } from "./formulas.ts";
 import { indent, Output } from "./output.ts";
 import { overriddenBy } from "./overrides.ts";
 import { type Formula, TOP } from "./scope.ts";
+import { readShapes } from "./shapes.ts";
 import {
+  type Argument,
   applied,
   type Declaration,
   type Definition,
@@ -35,6 +38,7 @@ import {
   refuse,
   type SpecTree,
 } from "./tree.ts";
+import { partOf, type Type } from "./types.ts";
 
 export interface GenerateOptions {
   readonly spec: SpecTree;
@@ -47,6 +51,11 @@ export interface GenerateOptions {
   readonly foreign?: readonly string[];
   /** What begins the names of definitions that may take the place of others: ForgottenX for X. */
   readonly alternatives?: string;
+  /**
+   * Whether the spec declares its types (shapes.ts). Its `steps` then start from a copy of the
+   * state, whatever the state that they are given to fill holds.
+   */
+  readonly hasShapes?: boolean;
   /** Whether to write TypeScript, with types, and not JavaScript. */
   readonly isTyped?: boolean;
   /** Gives the text of conjuncts, which the compiled spec then has with them. */
@@ -98,9 +107,28 @@ class Generator {
       names.set(definition.id, this.#constant(name));
     }
     const analysis = new Analysis(spec, overrides, replaced, this.#alternatives());
-    this.#expressions = new Expressions(analysis, this.#output, names, new Set(options.foreign));
+    const { foreign, hasShapes = false } = options;
+    this.#expressions = new Expressions(analysis, this.#output, names, new Set(foreign), hasShapes);
+    if (hasShapes) {
+      const { declared } = this.#expressions;
+      const declare = (name: string, type: Type) => declared.set(name, type);
+      readShapes(
+        this.#expressions,
+        this.#definition("Shapes"),
+        (set) => this.#elementsOf(set),
+        declare,
+      );
+    }
     const isExploring = configuration.specification !== null || configuration.next !== null;
     this.#actions = new Actions(this.#expressions, isExploring, options.textAt);
+  }
+
+  /** The type of the elements of a set. What is written for it is thrown away. */
+  #elementsOf(set: Argument): Type {
+    const { analysis, constantNames, foreign, declared } = this.#expressions;
+    const apart = new Expressions(analysis, new Output(false), constantNames, foreign, false);
+    for (const [name, type] of declared) apart.declared.set(name, type);
+    return partOf("set", apart.value(set, TOP).type);
   }
 
   /** The JavaScript of each constant that the spec declares. */
@@ -159,33 +187,37 @@ class Generator {
   generate(): string {
     const { rootModule } = this.#options.spec;
     const { variables } = this.#expressions.analysis;
+    const constants = this.#constants.map(({ name, js }) =>
+      this.#output.setting(js, `R.constant(constants, ${JSON.stringify(name)})`),
+    );
     const parts = this.#parts();
-    const overridden = this.#overriddenConstants.map(({ js, target }) => {
-      const value = this.#output.arrow([], () => this.#expressions.value(target.body, TOP).js);
-      return `const ${js} = R.lazy(${value});`;
-    });
-    const { isTyped } = this.#output;
+    const overridden = this.#overriddenConstants.map(({ js, target }) =>
+      this.#output.remembering(js, () => this.#expressions.value(target.body, TOP)),
+    );
+    const typed = this.#output.isTyped ? ": Value" : "";
     const blank = variables.map((name) => `${name}: R.UNASSIGNED`).join(", ");
     const copy = variables.map((name) => `${name}: from.${name}`).join(", ");
-    const stateType = isTyped
-      ? [`type State = {\n${variables.map((name) => `  ${name}: Value;`).join("\n")}\n};`, ""]
-      : [];
     return [
-      ...stateType,
       `/** The constants of module ${rootModule}. */`,
-      ...this.#constants.map(({ name, js }) => {
-        return `const ${js} = R.constant(C, ${JSON.stringify(name)});`;
-      }),
+      ...constants,
       ...overridden,
       "",
       "/** A state whose variables have no values yet. */",
-      `const blank = ()${isTyped ? ": State" : ""} => ({ ${blank} });`,
-      `const copy = (from${isTyped ? ": State): State" : ")"} => ({ ${copy} });`,
+      `const blank = () => ({ ${blank} });`,
+      `const copy = (from${typed}) => ({ ${copy} });`,
       "",
       ...this.#output.functions.flatMap((text) => [text, ""]),
+      this.#output.declaration(
+        "configure",
+        ["constants"],
+        indent(this.#output.settings.join("\n")),
+      ),
+      "configure(C);",
+      "",
       "return {",
       `  name: ${JSON.stringify(rootModule)},`,
       `  variables: ${JSON.stringify(variables)},`,
+      "  configure,",
       "  blank,",
       "  copy,",
       ...Object.entries(parts).map(([name, js]) => `  ${name}: ${js},`),
@@ -322,20 +354,15 @@ class Generator {
 
   /** Definitions by name: `step` makes states, `value` evaluates. */
   #exports(): string {
-    const { steps = [], values = [] } = this.#options;
-    const { analysis } = this.#expressions;
-    const definition = (name: string) => analysis.definition(this.#definition(name).id);
-    const exported = [
-      ...steps.map((name) => {
-        const context = { ...TOP, isInitial: name.endsWith("Init") };
-        return { name, js: this.#actions.calls.sharedFunction(definition(name), context) };
-      }),
-      ...values.map((name) => {
-        return { name, js: sharedFunction(this.#expressions, definition(name), TOP).name };
-      }),
+    const { steps = [], values = [], hasShapes } = this.#options;
+    const operands = hasShapes ? this.#elementsOf(this.#formula("Operands").expression) : "unknown";
+    const entry = (name: string, calls: ActionCalls | null) =>
+      `    ${name}: ${exported(this.#expressions, this.#definition(name), operands, calls)},`;
+    const all = [
+      ...steps.map((name) => entry(name, this.#actions.calls)),
+      ...values.map((name) => entry(name, null)),
     ];
-    if (exported.length === 0) return "{}";
-    return `{\n${exported.map(({ name, js }) => `    ${name}: ${js},`).join("\n")}\n  }`;
+    return all.length === 0 ? "{}" : `{\n${all.join("\n")}\n  }`;
   }
 }
 

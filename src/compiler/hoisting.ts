@@ -1,6 +1,6 @@
 /** Values that depend on constants only: evaluated once, for the whole module. */
-import type { Code } from "./code.ts";
-import { builtinIn, builtinOperator } from "./operators.ts";
+import { type Code, code } from "./code.ts";
+import { builtinIn, builtinOperator, standardOperator } from "./operators.ts";
 import type { Context } from "./scope.ts";
 import type { Application, Argument } from "./tree.ts";
 import type { ExpressionWriter } from "./writer.ts";
@@ -18,8 +18,10 @@ export function shouldHoist(
 /** Whether an expression has the same value wherever it stands. */
 function isClosed(writer: ExpressionWriter, expression: Argument, context: Context): boolean {
   if (expression.kind === "number" || expression.kind === "string") return true;
-  if (expression.kind !== "apply" || expression.bounds.length > 0) return false;
-  const { operator, operands } = expression;
+  if (expression.kind !== "apply") return false;
+  const { operator, operands, bounds } = expression;
+  if (!bounds.every(({ domain }) => domain !== null && isClosed(writer, domain, context)))
+    return false;
   const { analysis } = writer;
   switch (operator.kind) {
     case "parameter":
@@ -35,7 +37,9 @@ function isClosed(writer: ExpressionWriter, expression: Argument, context: Conte
     }
     case "definition": {
       if (context.bindings.has(operator.id)) return false;
-      const { body } = analysis.definition(operator.id);
+      const definition = analysis.definition(operator.id);
+      if (standardOperator(definition)?.isValue) return true;
+      const { body } = definition;
       return body.kind === "number" || body.kind === "string";
     }
   }
@@ -43,13 +47,13 @@ function isClosed(writer: ExpressionWriter, expression: Argument, context: Conte
 
 /** The value of an expression as one of the whole module, evaluated when it is first needed. */
 export function hoisted(
-  writer: ExpressionWriter,
+  { output }: ExpressionWriter,
   expression: Application,
   write: () => Code,
-): string {
+): Code {
   const key = JSON.stringify(expression, (field, value) => (field === "place" ? undefined : value));
-  const name = writer.output.shared(`closed:${key}`, "same", (chosen) => {
-    return `const ${chosen} = R.lazy(${writer.output.arrow([], () => write().js)});`;
-  });
-  return `${name}()`;
+  const name = output.shared(`closed:${key}`, "same", (chosen) =>
+    output.remembering(chosen, write),
+  );
+  return code(`${name}()`, output.results.get(name));
 }

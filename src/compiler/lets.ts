@@ -1,21 +1,20 @@
 /** LET: its definitions become variables and functions of JavaScript, or are expanded where used. */
-import { after, type Code, once } from "./code.ts";
-import { nameParameters, typeOfParameter } from "./parameters.ts";
+import { after, type Code, code, once } from "./code.ts";
+import { nameParameters } from "./parameters.ts";
 import { isRigid, readsNext } from "./rigidity.ts";
 import { bind, type Context } from "./scope.ts";
 import { type Definition, type Expression, type Id, type LetExpression, refuse } from "./tree.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
-/** Statements that return the value of an expression. */
-export function returned(
-  writer: ExpressionWriter,
-  expression: Expression,
-  context: Context,
-): string {
-  if (expression.kind !== "let") return `  return ${writer.value(expression, context).js};`;
+/** Statements that return the value of an expression, with its type. */
+export function returned(writer: ExpressionWriter, expression: Expression, context: Context): Code {
+  if (expression.kind !== "let") {
+    const { js, type } = writer.value(expression, context);
+    return code(`  return ${js};`, type);
+  }
   const { preparations, inner } = bindDefinitions(writer, expression, context, "value");
-  const body = returned(writer, expression.body, inner);
-  return [...needed(preparations, body).map((each) => `  ${each};`), body].join("\n");
+  const { js, type } = returned(writer, expression.body, inner);
+  return code([...needed(preparations, js).map((each) => `  ${each};`), js].join("\n"), type);
 }
 
 /** The value of a LET. */
@@ -32,7 +31,7 @@ export function letValue(
 /** Preparations without the functions that nothing after them calls. */
 function needed(preparations: readonly string[], body: string): readonly string[] {
   return preparations.filter((each, i) => {
-    const name = /^(\w+) = \([\w, ]*\) => /.exec(each)?.[1];
+    const name = /^(\w+) = \([\w:, ]*\) => /.exec(each)?.[1];
     if (name === undefined) return true;
     const rest = [...preparations.slice(0, i), ...preparations.slice(i + 1), body].join("\n");
     return new RegExp(`\\b${name}\\b`).test(rest);
@@ -59,32 +58,22 @@ export function bindDefinitions(
       continue;
     }
     if (definition.parameters.length > 0) {
-      const types = definition.parameters.map((each) => typeOfParameter(analysis, each));
-      const typed = types.map((type, i) => `x${i}: ${type}`).join(", ");
-      const name = output.temporary(definition.name, `(${typed}) => Value`);
+      const name = output.temporary(definition.name);
       inner = bind(scope, [[id, { kind: "function", code: name, scope }]]);
       preparations.push(`${name} = ${localFunction(writer, definition, inner)}`);
       continue;
     }
-    const value = writer.value(definition.body, scope);
-    if (value.isAtomic) {
-      inner = bind(scope, [[id, { kind: "value", code: value.js }]]);
-      continue;
-    }
-    const isEager = evaluated.has(id);
-    const shared = once(output, definition.name, isEager, () =>
+    const shared = once(output, definition.name, evaluated.has(id), () =>
       writer.value(definition.body, scope),
     );
     preparations.push(...shared.preparations);
-    const kind = isEager ? "value" : "lazy";
-    inner = bind(scope, [[id, { kind, code: shared.use, type: shared.type }]]);
+    inner = bind(scope, [[id, { kind: "value", value: shared.value }]]);
   }
   return { preparations, inner };
 }
 
 function localFunction(writer: ExpressionWriter, definition: Definition, context: Context): string {
-  const { parameters, inner } = nameParameters(writer, definition, context);
-  const names = parameters.map(({ name }) => name);
+  const { names, inner } = nameParameters(writer, definition, context);
   return writer.output.arrow(names, () => writer.value(definition.body, inner).js);
 }
 

@@ -34,6 +34,7 @@ export type Form =
   | "record"
   | "records"
   | "recursiveFunction"
+  | "set"
   | "square"
   | "tuple"
   | "unchanged";
@@ -129,7 +130,10 @@ const BUILTINS: ReadonlyMap<string, BuiltinOperator> = new Map([
   ["\\", builtin(2, { js: "R.difference($1, $2)", isHoisted: true })],
   ["SUBSET", builtin(1, { js: "R.subsetsOf($1)", isHoisted: true })],
   ["UNION", builtin(1, { js: "R.unionOf($1)" })],
-  ["$SetEnumerate", builtin(null, { js: "R.setOf([$*])", empty: "R.EMPTY_SET", isHoisted: true })],
+  [
+    "$SetEnumerate",
+    builtin(null, { form: "set", js: "R.setOf([$*])", empty: "R.EMPTY_SET", isHoisted: true }),
+  ],
   ["$SubsetOf", builtin(1, { form: "filter" })],
   ["$SetOfAll", builtin(1, { form: "map" })],
   ["$CartesianProd", builtin(null, { js: "R.product([$*])" })],
@@ -138,7 +142,7 @@ const BUILTINS: ReadonlyMap<string, BuiltinOperator> = new Map([
     "$Tuple",
     builtin(null, { form: "tuple", js: "R.tuple([$*])", empty: "R.EMPTY_TUPLE", isHoisted: true }),
   ],
-  ["$FcnConstructor", builtin(1, { form: "function" })],
+  ["$FcnConstructor", builtin(1, { form: "function", isHoisted: true })],
   ["$NonRecursiveFcnSpec", builtin(1, { form: "recursiveFunction" })],
   ["$RecursiveFcnSpec", builtin(1, { form: "recursiveFunction" })],
   ["$SetOfFcns", builtin(2, { js: "R.functionsOf($1, $2)" })],

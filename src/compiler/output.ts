@@ -1,7 +1,8 @@
 /** The generated functions, and the JavaScript names in them. */
+import type { Type } from "./types.ts";
 
 const RESERVED = new Set(
-  "abstract arguments async await boolean break case catch class const continue debugger default delete do else enum eval export extends false finally for function if implements import in instanceof interface let new null of package private protected public return static super switch this throw true try typeof undefined var void while with yield R C H copy now after emit then blank constants build state".split(
+  "abstract arguments async await boolean break case catch class const continue debugger default delete do else enum eval export extends false finally for function if implements import in instanceof interface let new null of package private protected public return static super switch this throw true try typeof undefined var void while with yield R C H copy now after emit then blank configure constants build state runtime Value".split(
     " ",
   ),
 );
@@ -32,13 +33,12 @@ function marked(name: string, body: string): string {
 }
 
 function isIn(name: string, text: string): boolean {
-  return new RegExp(`\\b${name}\\b`).test(text);
+  return namesIn(text).has(name);
 }
 
-/** A parameter or a variable, with its type in TypeScript. */
-export interface TypedName {
-  readonly name: string;
-  readonly type: string;
+/** The variables and functions that JavaScript names: neither its fields nor its strings. */
+function namesIn(js: string): ReadonlySet<string> {
+  return new Set(js.match(/"(?:[^"\\]|\\.)*"|\.?[\w$]+/g));
 }
 
 /** Hands out names that are not used yet, and keeps what is generated. */
@@ -53,20 +53,60 @@ export class Output {
   #local = new Set<string>();
   /** The functions and constants of the module, in the order in which they were finished. */
   readonly functions: string[] = [];
+  /** Statements that bring the module up to date with new values of the spec's constants. */
+  readonly settings: string[] = [];
   /** The names of shared functions, by their keys. */
   readonly #names = new Map<string, string>();
   /** The variables that the function which is now written keeps values in. */
-  #temporaries: TypedName[] = [];
+  #temporaries: string[] = [];
+  /** The types of what shared functions return, by their names. One that is being written has none. */
+  readonly results = new Map<string, Type>();
 
   constructor(isTyped: boolean) {
     this.isTyped = isTyped;
   }
 
-  /** The parameters of a function, with their types; an underscore says that one is not used in `body`. */
-  signature(parameters: readonly TypedName[], body: string): string {
-    return parameters
-      .map(({ name, type }) => (this.isTyped ? `${marked(name, body)}: ${type}` : name))
-      .join(", ");
+  /** A function of the module. In TypeScript an underscore says that a parameter is not used. */
+  declaration(name: string, parameters: readonly string[], body: string): string {
+    const typed = (each: string) => (this.isTyped ? `${marked(each, body)}: Value` : each);
+    const result = this.isTyped ? ": Value" : "";
+    return `function ${name}(${parameters.map(typed).join(", ")})${result} {\n${body}\n}`;
+  }
+
+  /** A function of the module that evaluates a constant expression at its first call. */
+  remembering(name: string, write: () => { readonly js: string; readonly type: Type }): string {
+    const kept = this.global(`${name}Value`);
+    const body = this.block(() => {
+      const { js, type } = write();
+      this.results.set(name, type);
+      return `return (${kept} ??= ${js});`;
+    });
+    return `${this.setting(kept, "undefined")}\n${this.declaration(name, [], indent(body))}`;
+  }
+
+  /** The declaration of a variable of the module that gets this value with each set of constants. */
+  setting(name: string, js: string): string {
+    this.settings.push(`${name} = ${js};`);
+    return `let ${name}${this.isTyped ? ": Value" : ""};`;
+  }
+
+  /** The name of a variable of the module whose value follows from the spec's constants. */
+  derived(name: string, js: string): string {
+    return this.shared(js, name, (chosen) => this.setting(chosen, js));
+  }
+
+  /**
+   * Statements as an expression: the call of a new function of the module, which takes the local
+   * names that they use. A closure would be allocated each time, and slow down what it captures.
+   */
+  lifted(wanted: string, write: () => string): string {
+    const around = ["now", "after", ...this.#local];
+    const body = this.block(write);
+    const used = namesIn(body);
+    const parameters = around.filter((name) => used.has(name));
+    const name = this.global(wanted);
+    this.functions.push(this.declaration(name, parameters, indent(body)));
+    return `${name}(${parameters.join(", ")})`;
   }
 
   /** A name like this one for something inside of a function. */
@@ -102,19 +142,18 @@ export class Output {
 
   /** The name of a constant of the module that has this value. */
   constant(name: string, js: string): string {
-    return this.shared(js, name, (chosen) => `const ${chosen} = ${js};`);
-  }
-
-  /** A function of one argument; `write` gives the expression that it returns. */
-  lambda(name: string, write: () => string): string {
-    const { body, declarations } = this.#scoped(write);
-    return `(${this.isTyped ? marked(name, body) : name}) => ${returning(body, declarations)}`;
+    return this.shared(
+      js,
+      name,
+      (chosen) => `const ${chosen}${this.isTyped ? ": Value" : ""} = ${js};`,
+    );
   }
 
   /** A function of these parameters; `write` gives the expression that it returns. */
   arrow(parameters: readonly string[], write: () => string): string {
     const { body, declarations } = this.#scoped(write);
-    return `(${parameters.join(", ")}) => ${returning(body, declarations)}`;
+    const typed = (each: string) => (this.isTyped ? `${marked(each, body)}: Value` : each);
+    return `(${parameters.map(typed).join(", ")}) => ${returning(body, declarations)}`;
   }
 
   /** An expression as it is, null where it needs variables; and as a function that returns it. */
@@ -134,9 +173,9 @@ export class Output {
    * A variable of JavaScript that keeps a value of the expression being written. It is declared
    * at the beginning of the function, or of the body of the loop, that is being written.
    */
-  temporary(name: string, type = "Value"): string {
+  temporary(name: string): string {
     const chosen = this.fresh(name);
-    this.#temporaries.push({ name: chosen, type });
+    this.#temporaries.push(chosen);
     return chosen;
   }
 
@@ -144,8 +183,9 @@ export class Output {
     const around = this.#temporaries;
     this.#temporaries = [];
     const body = write();
-    const used = this.#temporaries.filter(({ name }) => isIn(name, body));
-    const names = used.map(({ name, type }) => (this.isTyped ? `${name}!: ${type}` : name));
+    const named = this.#temporaries.length === 0 ? null : namesIn(body);
+    const used = this.#temporaries.filter((name) => named?.has(name));
+    const names = used.map((name) => (this.isTyped ? `${name}: Value` : name));
     this.#temporaries = around;
     return { body, declarations: names.length === 0 ? "" : `let ${names.join(", ")};` };
   }

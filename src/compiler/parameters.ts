@@ -1,12 +1,11 @@
 /** The parameters of a definition as those of a JavaScript function. */
 import type { Analysis } from "./analysis.ts";
-import type { TypedName } from "./output.ts";
+import { type Code, code } from "./code.ts";
 import { type Binding, bind, type Context } from "./scope.ts";
+import { positionOf, serverAt } from "./shapes.ts";
 import type { Definition, Id } from "./tree.ts";
+import { kindOf, type Type } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
-
-/** A parameter is a value, an operator as a function, or a function that evaluates a value when it is needed. */
-const TYPES = { value: "Value", function: "(...operands: Value[]) => Value", lazy: "() => Value" };
 
 /** Whether a recursive definition may leave a parameter alone, and so has it as a function that evaluates it. */
 export function isLazy({ spec, evaluation }: Analysis, definition: Definition, id: Id): boolean {
@@ -14,32 +13,46 @@ export function isLazy({ spec, evaluation }: Analysis, definition: Definition, i
   return !evaluation.strictParameters(definition.id).has(id);
 }
 
-/** The type of a parameter that is evaluated before the call. */
-export function typeOfParameter({ spec }: Analysis, id: Id): string {
-  return (spec.parameters.get(id)?.arity ?? 0) > 0 ? TYPES.function : TYPES.value;
+/**
+ * What a call passes, and the types for which the function is written. A server is passed as its
+ * position. A recursive definition is written once, for any types.
+ */
+export function passed(
+  writer: ExpressionWriter,
+  { isRecursive }: Definition,
+  operands: readonly Code[],
+): { readonly js: readonly string[]; readonly types: readonly Type[] } {
+  const types = operands.map(({ type }) => (isRecursive ? "unknown" : type));
+  const isServer = (i: number) => kindOf(types[i] ?? "unknown") === "server";
+  return {
+    types,
+    js: operands.map((each, i) => (isServer(i) ? positionOf(writer, each) : each.js)),
+  };
 }
 
 /**
  * Names for the parameters of a definition, and the context in which its body has them.
  *
+ * @param types those of `passed`
  * @param lazy the parameters that are passed as functions which evaluate them
  */
 export function nameParameters(
   writer: ExpressionWriter,
   { parameters }: Definition,
   scope: Context,
+  types: readonly Type[] = [],
   lazy: ReadonlySet<Id> = new Set(),
-): { readonly parameters: readonly TypedName[]; readonly inner: Context } {
-  const named = parameters.map((id) => {
-    const name = parameterName(writer, id);
-    if (lazy.has(id))
-      return { id, name, type: TYPES.lazy, kind: "lazy", code: `${name}()` } as const;
-    const type = typeOfParameter(writer.analysis, id);
-    const kind = type === TYPES.function ? "function" : "value";
-    return { id, name, type, kind, code: name } as const;
+): { readonly names: readonly string[]; readonly inner: Context } {
+  const names = parameters.map((id) => parameterName(writer, id));
+  const bindings = parameters.map((id, i): [Id, Binding] => {
+    const [name = "", type = "unknown"] = [names[i], types[i]];
+    if ((writer.analysis.spec.parameters.get(id)?.arity ?? 0) > 0)
+      return [id, { kind: "function", code: name }];
+    if (lazy.has(id)) return [id, { kind: "value", value: code(`${name}()`) }];
+    const value = kindOf(type) === "server" ? serverAt(writer, name, type) : code(name, type, true);
+    return [id, { kind: "value", value }];
   });
-  const bindings = named.map(({ id, kind, code }): [Id, Binding] => [id, { kind, code }]);
-  return { parameters: named, inner: bind(scope, bindings) };
+  return { names, inner: bind(scope, bindings) };
 }
 
 /** A JavaScript name for a parameter, like the one that it has. */

@@ -2,16 +2,19 @@
 import { showPlace } from "../engine/errors.ts";
 import { type Code, code } from "./code.ts";
 import { standardOperator } from "./operators.ts";
+import { indent } from "./output.ts";
 import { parameterName } from "./parameters.ts";
 import { type Binding, bind, type Context } from "./scope.ts";
+import { isAllServers, serverAt, serversIn } from "./shapes.ts";
 import { type Application, type Argument, type Id, operandAt, refuse } from "./tree.ts";
+import { areNumbers } from "./typed-operators.ts";
+import { kindOf, partOf, type Type } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
-/** One bound variable: its name in JavaScript, its set, and "low, high" where that is low..high. */
+/** One bound variable: its name in JavaScript, and its set. */
 interface Loop {
   readonly name: string;
-  readonly domain: string;
-  readonly from: string | null;
+  readonly domain: Code;
 }
 
 /** The bound variables of an expression, one at a time, and the context of what they are bound in. */
@@ -24,25 +27,26 @@ export function boundVariables(
   const bindings: (readonly [Id, Binding])[] = [];
   for (const { domain: set, isTuple, parameters } of bounds) {
     if (set === null) return refuse("a bound variable without a set", place);
-    const domain = writer.value(set, context).js;
-    const ends = intervalEnds(writer, set);
-    const from = ends?.map((end) => writer.value(end, context).js).join(", ") ?? null;
+    const domain = writer.value(set, context);
     if (isTuple) {
       const name = writer.output.fresh("tuple");
-      loops.push({ name, domain, from });
+      loops.push({ name, domain });
       parameters.forEach((id, i) => {
-        const part = `R.part(${name}, ${i}, ${parameters.length})`;
-        bindings.push([id, { kind: "value", code: part }]);
+        bindings.push([id, named(`R.part(${name}, ${i}, ${parameters.length})`)]);
       });
       continue;
     }
     for (const id of parameters) {
       const name = parameterName(writer, id);
-      loops.push({ name, domain, from });
-      bindings.push([id, { kind: "value", code: name }]);
+      loops.push({ name, domain });
+      bindings.push([id, named(name, partOf("set", domain.type))]);
     }
   }
   return { loops, inner: bind(context, bindings) };
+}
+
+function named(js: string, type: Type = "unknown"): Binding {
+  return { kind: "value", value: code(js, type, true) };
 }
 
 /** The ends of a set that is written low..high; null for any other. */
@@ -55,35 +59,78 @@ export function intervalEnds(
   return standard?.runtime === "interval" ? set.operands : null;
 }
 
-/** \A and \E. */
+/** \A and \E, as loops in a function of their own. */
 export function quantified(
   quantifier: "exists" | "forAll",
   writer: ExpressionWriter,
   expression: Application,
   context: Context,
 ): Code {
-  const { loops, inner } = boundVariables(writer, expression, context);
-  let write = () => writer.truth(operandAt(expression, 0), inner);
-  for (const { name, domain, from } of [...loops].reverse()) {
-    const body = write;
-    const through = from === null ? `${quantifier}(${domain}` : `${quantifier}From(${from}`;
-    write = () => `R.${through}, ${writer.output.lambda(name, body)})`;
-  }
-  return code(write(), "boolean");
+  const isFound = quantifier === "exists";
+  const variables = expression.bounds.flatMap((bound) =>
+    bound.isTuple ? [bound] : bound.parameters.map((id) => ({ ...bound, parameters: [id] })),
+  );
+  const loops = (at: number, inner: Context): string => {
+    const bound = variables[at];
+    if (bound === undefined) {
+      const truth = writer.truth(operandAt(expression, 0), inner);
+      return `if (${isFound ? "" : "!"}${truth}) return ${isFound};`;
+    }
+    const { head, scope } = loop(writer, { ...expression, bounds: [bound] }, inner);
+    return `${head}\n${indent(writer.output.block(() => loops(at + 1, scope)))}\n}`;
+  };
+  const body = () => `${loops(0, context)}\nreturn ${!isFound};`;
+  return code(writer.output.lifted(quantifier, body), "boolean");
 }
 
-/** The one set that elements are taken from, and the test of an element. */
+/** The beginning of the loop over the one bound of an expression, and the context inside it. */
+function loop(writer: ExpressionWriter, expression: Application, context: Context) {
+  const { domain: set = null, isTuple, parameters: [id = 0] = [] } = expression.bounds[0] ?? {};
+  const { output } = writer;
+  const ends = set === null || isTuple ? null : intervalEnds(writer, set);
+  if (ends !== null) {
+    const [low, high] = ends.map((end) => {
+      const value = writer.value(end, context);
+      return areNumbers(value) ? value.js : `R.integer(${value.js}, "..")`;
+    });
+    const [x, last] = [parameterName(writer, id), output.fresh("last")];
+    const head = `for (let ${x} = ${low}, ${last} = ${high}; ${x} <= ${last}; ${x}++) {`;
+    return { head, scope: bind(context, [[id, named(x, "number")]]) };
+  }
+  const { loops, inner } = boundVariables(writer, expression, context);
+  const { name, domain } = loops[0] as Loop;
+  const type = partOf("set", domain.type);
+  const server = () =>
+    bind(context, [[id, { kind: "value", value: serverAt(writer, name, type) }]]);
+  if (isAllServers(domain) && !isTuple) {
+    const head = `for (let ${name} = 0; ${name} < ${serversIn(writer).list}.length; ${name}++) {`;
+    return { head, scope: server() };
+  }
+  const [all, i] = [output.fresh("all"), output.fresh("i")];
+  const isServer = kindOf(type) === "server" && !isTuple;
+  const element = isServer
+    ? `${serversIn(writer).domain}.position(${all}.at(${i}))`
+    : `${all}.at(${i})`;
+  const each = `let ${all} = R.members(${domain.js}), ${i} = 0; ${i} < ${all}.length; ${i}++`;
+  return {
+    head: `for (${each}) {\n  const ${name} = ${element};`,
+    scope: isServer ? server() : inner,
+  };
+}
+
+/** The one set that elements are taken from, and the JavaScript of it and of the test of an element. */
 function setAndTest(
   what: string,
   writer: ExpressionWriter,
   expression: Application,
   context: Context,
-): string {
+): { readonly js: string; readonly of: Type } {
   const { loops, inner } = boundVariables(writer, expression, context);
   const [loop] = loops;
   if (loop === undefined || loops.length > 1) return refuse(what, expression.place);
   const test = () => writer.truth(operandAt(expression, 0), inner);
-  return `${loop.domain}, ${writer.output.lambda(loop.name, test)}`;
+  const js = `${loop.domain.js}, ${writer.output.arrow([loop.name], test)}`;
+  return { js, of: partOf("set", loop.domain.type) };
 }
 
 /** {x \in S : P}. */
@@ -92,13 +139,24 @@ export function filtered(
   expression: Application,
   context: Context,
 ): Code {
-  return code(`R.filter(${setAndTest("a set of this form", writer, expression, context)})`);
+  const { js, of } = setAndTest("a set of this form", writer, expression, context);
+  return code(`R.filter(${js})`, { kind: "set", of });
 }
 
 /** CHOOSE x \in S : P. */
 export function choose(writer: ExpressionWriter, expression: Application, context: Context): Code {
-  const chosen = setAndTest("a CHOOSE of this form", writer, expression, context);
-  return code(`R.choose(${chosen}, ${JSON.stringify(showPlace(expression.place))})`);
+  const { js, of } = setAndTest("a CHOOSE of this form", writer, expression, context);
+  return code(`R.choose(${js}, ${JSON.stringify(showPlace(expression.place))})`, of);
+}
+
+/** A function of one parameter whose value `write` gives, with the type of that value. */
+function lambda({ output }: ExpressionWriter, name: string, write: () => Code): Code {
+  let body = code("");
+  const js = output.arrow([name], () => {
+    body = write();
+    return body.js;
+  });
+  return code(js, body.type);
 }
 
 /** {e : x \in S}. */
@@ -108,14 +166,16 @@ export function comprehension(
   context: Context,
 ): Code {
   const { loops, inner } = boundVariables(writer, expression, context);
-  const element = () => writer.value(operandAt(expression, 0), inner).js;
+  const element = () => writer.value(operandAt(expression, 0), inner);
   const [loop] = loops;
-  if (loop !== undefined && loops.length === 1)
-    return code(`R.map(${loop.domain}, ${writer.output.lambda(loop.name, element)})`);
-  let write = () => `[${element()}]`;
+  if (loop !== undefined && loops.length === 1) {
+    const { js, type } = lambda(writer, loop.name, element);
+    return code(`R.map(${loop.domain.js}, ${js})`, { kind: "set", of: type });
+  }
+  let write = () => `[${element().js}]`;
   for (const { name, domain } of [...loops].reverse()) {
     const body = write;
-    write = () => `R.flatMap(${domain}, ${writer.output.lambda(name, body)})`;
+    write = () => `R.flatMap(${domain.js}, ${writer.output.arrow([name], body)})`;
   }
   return code(`R.setOf(${write()})`);
 }
@@ -125,7 +185,7 @@ function domainAndParameter(
   writer: ExpressionWriter,
   expression: Application,
   context: Context,
-): { readonly domain: string; readonly name: string; readonly inner: Context } {
+): { readonly domain: Code; readonly name: string; readonly inner: Context } {
   const { bounds, place } = expression;
   const { loops, inner } = boundVariables(writer, expression, context);
   const [loop] = loops;
@@ -136,8 +196,8 @@ function domainAndParameter(
   const name = writer.output.fresh("arguments");
   const bindings = bounds
     .flatMap(({ parameters }) => parameters)
-    .map((id, i) => [id, { kind: "value", code: `R.apply(${name}, ${i + 1})` }] as const);
-  const domain = `R.product([${loops.map((each) => each.domain).join(", ")}])`;
+    .map((id, i) => [id, named(`R.apply(${name}, ${i + 1})`)] as const);
+  const domain = code(`R.product([${loops.map((each) => each.domain.js).join(", ")}])`);
   return { domain, name, inner: bind(context, bindings) };
 }
 
@@ -148,8 +208,14 @@ export function functionOf(
   context: Context,
 ): Code {
   const { domain, name, inner } = domainAndParameter(writer, expression, context);
-  const body = () => writer.value(operandAt(expression, 0), inner).js;
-  return code(`R.makeFunction(${domain}, ${writer.output.lambda(name, body)})`);
+  const rule = lambda(writer, name, () => writer.value(operandAt(expression, 0), inner));
+  const js = `R.makeFunction(${domain.js}, ${rule.js})`;
+  if (isAllServers(domain)) return code(js, { kind: "byServer", of: rule.type });
+  const [bound, ...more] = expression.bounds;
+  const isOne = bound?.domain && bound.parameters.length === 1 && more.length === 0;
+  const [low] = (isOne && intervalEnds(writer, bound.domain)) || [];
+  const isSequence = low?.kind === "number" && low.value === 1;
+  return code(js, isSequence ? { kind: "sequence", of: rule.type } : "unknown");
 }
 
 /** f[x \in S] == e. */
@@ -163,11 +229,9 @@ export function recursiveFunction(
   const isNamed = self?.domain === null;
   const bounds = isNamed ? others : expression.bounds;
   const selfName = writer.output.fresh("self");
-  const bindings = (isNamed ? self.parameters : []).map(
-    (id) => [id, { kind: "value", code: selfName }] as const,
-  );
+  const bindings = (isNamed ? self.parameters : []).map((id) => [id, named(selfName)] as const);
   const outer = bind(context, bindings);
   const { domain, name, inner } = domainAndParameter(writer, { ...expression, bounds }, outer);
   const body = () => writer.value(operandAt(expression, 0), inner).js;
-  return code(`R.recursiveFunction(${domain}, ${writer.output.arrow([selfName, name], body)})`);
+  return code(`R.recursiveFunction(${domain.js}, ${writer.output.arrow([selfName, name], body)})`);
 }

@@ -1,7 +1,10 @@
 /** Functions and records: their application, their fields, EXCEPT. */
 import { type Code, code } from "./code.ts";
 import { type Context, reached } from "./scope.ts";
+import { positionOf, shapeOf } from "./shapes.ts";
 import { type Application, type Argument, operandAt, refuse } from "./tree.ts";
+import { areNumbers } from "./typed-operators.ts";
+import { fieldOf, join, kindOf, partOf, recordType, type Type } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
 /** f[x], and r.name: the place of a field whose name the spec has is known beforehand. */
@@ -14,13 +17,36 @@ export function functionApplied(
   const x = operandAt(expression, 1);
   const known = knownPart(f, x, context);
   if (known !== null) return known;
-  const applied = writer.value(f, context).js;
-  if (x.kind !== "string") return code(`R.apply(${applied}, ${writer.value(x, context).js})`);
-  const name = writer.output.constant(
-    `field_${x.value}`,
-    `R.fieldName(${JSON.stringify(x.value)})`,
-  );
-  return code(`R.field(${applied}, ${name})`);
+  const applied = writer.value(f, context);
+  if (x.kind === "string") return field(writer, applied, x.value);
+  const key = writer.value(x, context);
+  const type = rangeOf(applied.type);
+  const position = positionIn(writer, applied, key);
+  if (position !== null) {
+    const isAtomic = applied.isAtomic && key.isAtomic && position === key.position;
+    return code(`${applied.js}.values[${position}]`, type, isAtomic);
+  }
+  const isItem = kindOf(applied.type) === "sequence" && areNumbers(key);
+  return code(`R.${isItem ? "item" : "apply"}(${applied.js}, ${key.js})`, type);
+}
+
+function field(writer: ExpressionWriter, { js, type: whole, isAtomic }: Code, name: string): Code {
+  const { type, place } = fieldOf(whole, name);
+  if (place !== null) return code(`${js}.values[${place}]`, type, isAtomic);
+  const known = writer.output.constant(`field_${name}`, `R.fieldName(${JSON.stringify(name)})`);
+  return code(`R.field(${js}, ${known})`, type);
+}
+
+/** The type of f[x] for any x. */
+function rangeOf(f: Type): Type {
+  const kind = kindOf(f);
+  return partOf(kind === "byServer" || kind === "function" ? kind : "sequence", f);
+}
+
+/** Where a key stands in the values of f, if it is sure to be in the domain; else null. */
+function positionIn(writer: ExpressionWriter, f: Code, key: Code): string | null {
+  const isSure = kindOf(f.type) === "byServer" && kindOf(key.type) === "server";
+  return isSure ? positionOf(writer, key) : null;
 }
 
 /** The part of a tuple that is known, where one is applied to a number; null for any other. */
@@ -32,29 +58,24 @@ function knownPart(f: Argument, x: Argument, context: Context): Code | null {
   return binding?.kind === "tuple" ? (binding.parts[x.value - 1] ?? null) : null;
 }
 
-/** The names of [name |-> e, ...] or [name : S, ...], and the JavaScript of what belongs to each. */
-function fieldsOf(
-  writer: ExpressionWriter,
-  expression: Application,
-  context: Context,
-): { readonly names: readonly string[]; readonly values: string } {
+/** The fields of [name |-> e, ...] or [name : S, ...], sorted by name. */
+function fieldsOf(writer: ExpressionWriter, expression: Application, context: Context) {
   const fields = expression.operands.map((pair) => {
     if (pair.kind !== "apply") return refuse("a record of this form", expression.place);
     const [name, value] = pair.operands;
     if (name?.kind !== "string" || value === undefined)
       return refuse("a record of this form", pair.place);
-    return { name: name.value, value };
+    return { name: name.value, ...writer.value(value, context) };
   });
-  const values = fields.map(({ value }) => writer.value(value, context).js);
-  return { names: fields.map(({ name }) => name), values: `[${values.join(", ")}]` };
+  fields.sort((one, other) => (one.name < other.name ? -1 : 1));
+  return { fields, values: `[${fields.map(({ js }) => js).join(", ")}]` };
 }
 
 /** [name |-> e, ...]. */
 export function record(writer: ExpressionWriter, expression: Application, context: Context): Code {
-  const { names, values } = fieldsOf(writer, expression, context);
-  const key = JSON.stringify(names);
-  const shape = writer.output.constant(`shape_${names.join("_")}`, `R.recordShape(${key})`);
-  return code(`R.record(${shape}, ${values})`);
+  const { fields, values } = fieldsOf(writer, expression, context);
+  const type = recordType(fields.map(({ name, type }) => [name, type]));
+  return code(`R.record(${shapeOf(writer, type.fields)}, ${values})`, type);
 }
 
 /** [name : S, ...]. */
@@ -63,25 +84,25 @@ export function setOfRecords(
   expression: Application,
   context: Context,
 ): Code {
-  const { names, values } = fieldsOf(writer, expression, context);
-  return code(`R.recordsOf(${JSON.stringify(names)}, ${values})`);
+  const { fields, values } = fieldsOf(writer, expression, context);
+  const of = recordType(fields.map(({ name, type }) => [name, partOf("set", type)]));
+  const names = JSON.stringify(fields.map(({ name }) => name));
+  return code(`R.recordsOf(${names}, ${values})`, { kind: "set", of });
 }
 
 /** [f EXCEPT ![k] = e, ...]. */
 export function except(writer: ExpressionWriter, expression: Application, context: Context): Code {
   const [base, ...changes] = expression.operands;
   if (base === undefined) return refuse("an EXCEPT of nothing", expression.place);
-  let js = writer.value(base, context).js;
+  let f = writer.value(base, context);
   for (const change of changes) {
     if (change.kind !== "apply") return refuse("an EXCEPT of this form", expression.place);
     const [path, value] = change.operands;
     if (path?.kind !== "apply" || value === undefined)
       return refuse("an EXCEPT of this form", change.place);
-    js = changed(writer, js, path.operands, context, (at) => {
-      return writer.value(value, { ...context, at }).js;
-    });
+    f = changed(writer, f, path.operands, context, (at) => writer.value(value, { ...context, at }));
   }
-  return code(js);
+  return f;
 }
 
 /**
@@ -90,17 +111,42 @@ export function except(writer: ExpressionWriter, expression: Application, contex
  */
 function changed(
   writer: ExpressionWriter,
-  f: string,
+  f: Code,
   path: readonly Argument[],
   context: Context,
-  value: (at: string) => string,
-): string {
-  const [key, ...deeper] = path;
-  if (key === undefined) return value(f);
-  const base = writer.output.temporary("base", "runtime.FunctionValue");
-  const place = writer.output.temporary("place", "number");
-  const at = `R.valueAt(${base}, ${place})`;
-  const found = `${place} = R.placeOf(${base}, ${writer.value(key, context).js})`;
-  const replaced = `R.replaced(${base}, ${place}, ${changed(writer, at, deeper, context, value)})`;
-  return `(${base} = R.changeable(${f}), ${found}, ${place} < 0 ? ${base} : ${replaced})`;
+  value: (at: Code) => Code,
+): Code {
+  const [first, ...deeper] = path;
+  if (first === undefined) return value(f);
+  const key = writer.value(first, context);
+  const name = first.kind === "string" && kindOf(f.type) === "record" ? first.value : null;
+  const replaced = (base: string, place: string): Code => {
+    const old = name === null ? rangeOf(f.type) : fieldOf(f.type, name).type;
+    const part = changed(
+      writer,
+      code(`${base}.values[${place}]`, old, true),
+      deeper,
+      context,
+      value,
+    );
+    return code(`R.replaced(${base}, ${place}, ${part.js})`, withPart(f.type, name, part.type));
+  };
+  if (f.isAtomic && key.isAtomic && positionIn(writer, f, key) === key.position)
+    return replaced(f.js, key.position);
+  const base = writer.output.temporary("base");
+  const place = writer.output.temporary("place");
+  const found = `${base} = R.changeable(${f.js}), ${place} = ${base}.domain.position(${key.js})`;
+  const { js, type } = replaced(base, place);
+  return code(`(${found}, ${place} < 0 ? ${base} : ${js})`, type);
+}
+
+/** The type of a function in which one value may have been replaced; `name` is that of a field. */
+function withPart(f: Type, name: string | null, part: Type): Type {
+  if (typeof f === "string") return "unknown";
+  if (f.kind !== "record") return { kind: f.kind, of: join(f.of, part) };
+  if (name === null) return "unknown";
+  return {
+    ...f,
+    fields: f.fields.map(([each, old]) => [each, each === name ? join(old, part) : old]),
+  };
 }

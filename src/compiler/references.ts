@@ -27,19 +27,21 @@ export function declarationValue(
   }
   const declaration = writer.analysis.spec.declarations.get(id);
   if (declaration === undefined) return refuse(`declaration ${id}`, expression.place);
-  if (declaration.kind === "variable") return variable(declaration.name, context);
+  if (declaration.kind === "variable") return variable(writer, declaration.name, context);
   const name = writer.constantNames.get(id);
   if (name === undefined)
     return refuse(`the constant ${declaration.name} without a value`, expression.place);
   if (declaration.arity > 0)
     return refuse(`the constant operator ${declaration.name}`, expression.place);
-  return code(name, "unknown", true);
+  return code(name, writer.declared.get(declaration.name), true);
 }
 
-function variable(name: string, context: Context): Code {
-  if (context.isPrimed) return code(`R.primed(after.${name}, "${name}'")`);
-  if (context.isInitial) return code(`R.primed(now.${name}, "${name}")`);
-  return code(`now.${name}`, "unknown", true);
+function variable({ declared, startsFromCopy }: ExpressionWriter, name: string, context: Context) {
+  const type = declared.get(name);
+  if (context.isPrimed && startsFromCopy) return code(`after.${name}`, type, true);
+  if (context.isPrimed) return code(`R.primed(after.${name}, "${name}'")`, type);
+  if (context.isInitial) return code(`R.primed(now.${name}, "${name}")`, type);
+  return code(`now.${name}`, type, true);
 }
 
 /** The value of a parameter, or of a definition of a LET, applied where it is an operator. */
@@ -53,15 +55,13 @@ export function boundValue(
     case undefined:
       return refuse("a parameter that stands for nothing", expression.place);
     case "value":
-      return code(binding.code, binding.type, true);
-    case "lazy":
-      return code(binding.code, binding.type);
+      return binding.value;
     case "tuple":
       return code(`R.tuple([${binding.parts.map(({ js }) => js).join(", ")}])`);
     case "expression":
       return writer.value(binding.expression, reached(binding.context, context));
     case "function": {
-      const operands = expression.operands.map((each) => argumentCode(writer, each, context));
+      const operands = expression.operands.map((each) => argumentCode(writer, each, context).js);
       return code(`${binding.code}(${operands.join(", ")})`);
     }
     case "operator": {
@@ -110,27 +110,21 @@ export function carryOperands(
 }
 
 /** An operand as JavaScript: its value, or a function where an operator is passed. */
-export function argumentCode(
-  writer: ExpressionWriter,
-  argument: Argument,
-  context: Context,
-): string {
-  if (argument.kind !== "operator") return writer.value(argument, context).js;
+export function argumentCode(writer: ExpressionWriter, argument: Argument, context: Context): Code {
+  if (argument.kind !== "operator") return writer.value(argument, context);
   const { operator, place } = argument;
   const length = arityOf(writer, operator, argument);
   const names = Array.from({ length }, () => writer.output.fresh("x"));
   const parameters = names.map((name) => ({ name, id: writer.freshParameterId() }));
   const inner = bind(
     context,
-    parameters.map(({ name, id }) => [id, { kind: "value", code: name }]),
+    parameters.map(({ name, id }) => [id, { kind: "value", value: code(name, "unknown", true) }]),
   );
   const operands = parameters.map(
     ({ id }): Expression => applied({ kind: "parameter", id }, place),
   );
-  return writer.output.arrow(
-    names,
-    () => writer.value(applied(operator, place, operands), inner).js,
-  );
+  const body = () => writer.value(applied(operator, place, operands), inner).js;
+  return code(writer.output.arrow(names, body));
 }
 
 function arityOf({ analysis }: ExpressionWriter, operator: Operator, { place }: Argument): number {

@@ -18,7 +18,8 @@ export function isAtomic(analysis: Analysis, operand: Argument, context: Context
       );
     case "parameter": {
       const binding = context.bindings.get(operator.id);
-      if (binding?.kind !== "expression") return binding?.kind === "value";
+      if (binding?.kind !== "expression")
+        return binding?.kind === "value" && binding.value.isAtomic;
       return isAtomic(analysis, binding.expression, reached(binding.context, context));
     }
     case "definition": {

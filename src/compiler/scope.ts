@@ -1,6 +1,5 @@
 /** What names stand for at a place in the spec, as code is generated for it. */
 import type { Code } from "./code.ts";
-import type { StaticType } from "./operators.ts";
 import type { Argument, Definition, Expression, Id, Instantiated, Operator } from "./tree.ts";
 
 /** What stands for the declarations of an instantiated module. */
@@ -16,10 +15,8 @@ export interface InstanceScope {
 }
 
 export type Binding =
-  /** A JavaScript expression that gives the value. */
-  | { readonly kind: "value"; readonly code: string; readonly type?: StaticType }
-  /** A JavaScript expression that evaluates the value where it is needed first, and then has it. */
-  | { readonly kind: "lazy"; readonly code: string; readonly type?: StaticType }
+  /** JavaScript that gives the value. Unless it is atomic, it evaluates the value at its first use. */
+  | { readonly kind: "value"; readonly value: Code }
   /** An argument by name: evaluated where it is used, so that a prime reaches it. */
   | { readonly kind: "expression"; readonly expression: Expression; readonly context: Context }
   /** A tuple whose parts are there as JavaScript expressions that cost nothing. */
@@ -37,8 +34,8 @@ export interface Context {
   readonly instance: InstanceScope | null;
   /** Whether this is under a prime: variables are read in the next state. */
   readonly isPrimed: boolean;
-  /** The JavaScript name of what @ stands for. */
-  readonly at: string | null;
+  /** What @ stands for. */
+  readonly at: Code | null;
   /** Whether an initial state is being made, so that a variable may lack a value yet. */
   readonly isInitial: boolean;
 }

@@ -3,7 +3,7 @@
  * LET. Each element is tested as it is made, and only those that are chosen become values. A
  * list of everything that could be wrong then costs no more than asking whether anything is.
  */
-import { type Code, code, typeName } from "./code.ts";
+import { type Code, code } from "./code.ts";
 import { expandLocal, expandOnce } from "./expansion.ts";
 import { bindDefinitions } from "./lets.ts";
 import { formOf, standardOperator } from "./operators.ts";
@@ -30,10 +30,11 @@ export function selectedSequence(
   const [sequence, test] = expression.operands;
   if (sequence === undefined || test?.kind !== "operator") return null;
   if (!isKnown(writer, sequence, context)) return null;
-  const chosen = writer.output.temporary("chosen", "Value[]");
+  const chosen = writer.output.temporary("chosen");
   const selection = new Selection(writer, chosen, test.operator, context);
   const steps = selection.steps(sequence, context);
-  return code(`(${[`${chosen} = []`, ...steps, `R.tuple(${chosen})`].join(", ")})`);
+  const js = `(${[`${chosen} = []`, ...steps, `R.tuple(${chosen})`].join(", ")})`;
+  return code(js, { kind: "sequence", of: "unknown" });
 }
 
 /** Whether the elements, or some of them, are there to be read in the text. */
@@ -134,7 +135,7 @@ class Selection {
   #whole(sequence: Argument, context: Context): string {
     const value = this.#writer.value(sequence, context).js;
     const operator = { kind: "operator", place: sequence.place, operator: this.#test } as const;
-    const test = argumentCode(this.#writer, operator, this.#testContext);
+    const test = argumentCode(this.#writer, operator, this.#testContext).js;
     return `R.selectInto(${this.#chosen}, ${value}, ${test})`;
   }
 
@@ -143,9 +144,9 @@ class Selection {
     const kept = (part: Argument): Code => {
       const value = this.#writer.value(part, context);
       if (value.isAtomic) return value;
-      const name = this.#writer.output.temporary("part", typeName(value.type));
+      const name = this.#writer.output.temporary("part");
       preparations.push(`${name} = ${value.js}`);
-      return { ...value, js: name, isAtomic: true };
+      return code(name, value.type, true);
     };
     let value: string;
     let binding: Binding;
@@ -154,8 +155,8 @@ class Selection {
       value = `R.tuple([${parts.map(({ js }) => js).join(", ")}])`;
       binding = { kind: "tuple", parts };
     } else {
-      value = kept(element).js;
-      binding = { kind: "value", code: value };
+      binding = { kind: "value", value: kept(element) };
+      value = binding.value.js;
     }
     const truth = this.#truth(element, binding);
     return joined([...preparations, `${truth} && ${this.#chosen}.push(${value})`]);

@@ -29,6 +29,8 @@ interface EngineModule {
   readonly kept: readonly string[];
   /** What the spec explains: then it reports what its formulas come to. */
   readonly explains?: Explains;
+  /** Whether it is compiled with the types that the module's Shapes declare. */
+  readonly hasShapes: boolean;
   /** What whoever runs it supplies, if not the events of a trace. */
   readonly foreign?: readonly string[];
 }
@@ -39,6 +41,7 @@ const ENGINE_MODULES: readonly EngineModule[] = [
     steps: ["ProtocolInit", "Take"],
     values: ["Differences", "Broken", "BrokenBesidesTypes", "Guards", "Decisions", "RuleAnswers"],
     kept: [],
+    hasShapes: true,
   },
   {
     name: "explained-raft",
@@ -46,6 +49,7 @@ const ENGINE_MODULES: readonly EngineModule[] = [
     values: [],
     // No message is forgotten.
     kept: ["Send"],
+    hasShapes: false,
     explains: { step: "Take", properties: ["WholeTypes", "WholeOthers"] },
   },
 ];
@@ -79,6 +83,7 @@ const SAFE_STEPS: EngineModule = {
   ],
   values: ["IsDialect", "IsStart", "LatestCommits", "MayElect", "MayCommit", "LogIsUpToDate"],
   kept: [],
+  hasShapes: true,
   foreign: ["DialectOf", "StartOf"],
 };
 
@@ -137,7 +142,7 @@ async function compileIn(
   const vocabulary = vocabularyOf(await read("Protocol"));
   const actions = traceActions(vocabulary);
   await writeFile(join(folder, "TraceActions.tla"), actions);
-  const spec = await read(MODULE);
+  const spec = await read("TraceShapes");
   // TLC judges traces with the same operators in place of others.
   const configuration = parseConfiguration(await readFile(join(folder, "TraceRaft.cfg"), "utf8"));
   const schema = await readFile(join(folder, "trace.schema.json"), "utf8");
@@ -157,14 +162,14 @@ async function compileIn(
     {
       module: "spec/traces/SafeSteps.tla",
       file: `src/engine/generated/${SAFE_STEPS.name}.ts`,
-      text: engineText(await read("SafeSteps"), SAFE_STEPS, ofSafeSteps, folder),
+      text: engineText(await read("SafeShapes"), SAFE_STEPS, ofSafeSteps, folder),
     },
   ];
 }
 
 function engineText(
   spec: SpecTree,
-  { steps, values, explains, foreign = FOREIGN }: EngineModule,
+  { steps, values, explains, hasShapes, foreign = FOREIGN }: EngineModule,
   configuration: Configuration,
   specFolder: string,
 ): string {
@@ -179,10 +184,10 @@ function engineText(
     values: [...values, ...(explaining?.values ?? [])],
     foreign: [...foreign, ...(explaining?.foreign ?? [])],
     alternatives: ALTERNATIVES,
+    hasShapes,
     isTyped: true,
     textAt: conjunctTexts(specFolder),
   });
-  const [types, ...rest] = body.split("\n/** The constants of module");
   return [
     GENERATED,
     'import * as runtime from "../runtime.ts";',
@@ -190,14 +195,14 @@ function engineText(
     ...(explaining === null ? [] : ['import type { ExplainedText } from "../explained.ts";']),
     "",
     "// V8 takes the fields of an object for constants, but looks up those of a module at each call.",
-    "const R = { ...runtime };",
+    "const R: Value = { ...runtime };",
     "",
-    "type Value = runtime.Value;",
-    types?.trimEnd() ?? "",
+    "// The compiler of the spec has checked the types of these values.",
+    "type Value = any;",
     "",
     "/** The spec, for constants and for what it leaves to whoever runs it. */",
     "export function build(C: Constants, H: Foreign): CompiledSpec {",
-    `/** The constants of module${rest.join("\n/** The constants of module")}`,
+    body,
     "}",
     "",
     ...(explaining === null ? [] : textModule(explaining.text)),

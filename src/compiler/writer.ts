@@ -4,6 +4,7 @@ import type { Code } from "./code.ts";
 import type { Output } from "./output.ts";
 import type { Context } from "./scope.ts";
 import type { Argument, Definition, Id } from "./tree.ts";
+import type { Type } from "./types.ts";
 
 export interface ExpressionWriter {
   readonly analysis: Analysis;
@@ -12,6 +13,10 @@ export interface ExpressionWriter {
   readonly foreign: ReadonlySet<string>;
   /** The JavaScript names of constants and of definitions replaced by values. */
   readonly constantNames: ReadonlyMap<Id, string>;
+  /** The types of constants, variables and foreign definitions, by name: see shapes.ts. */
+  readonly declared: ReadonlyMap<string, Type>;
+  /** Whether the state after a step begins as a copy of the one before it, and not without values. */
+  readonly startsFromCopy: boolean;
   /** The value of an expression. */
   value(expression: Argument, context: Context): Code;
   /** The value as a JavaScript boolean. */

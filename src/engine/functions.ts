@@ -47,8 +47,8 @@ export function makeFunction(set: Value, rule: (x: Value) => Value): Value {
 
 function listedFunction(set: Value, rule: (x: Value) => Value): FunctionValue {
   const domain = domainOfSet(set);
-  const values = new Array<Value>(domain.size);
-  for (let i = 0; i < domain.size; i++) values[i] = rule(domain.key(i));
+  const values: Value[] = [];
+  for (let i = 0; i < domain.size; i++) values.push(rule(domain.key(i)));
   return new FunctionValue(domain, values);
 }
 
@@ -84,6 +84,25 @@ export function apply(f: Value, x: Value): Value {
   throw new EvaluationError(
     `Attempted to apply ${show(f)}, a ${kindOf(f)} and no function, to ${show(x)}.`,
   );
+}
+
+/** s[index], of what is known to be a sequence and an integer. */
+export function item(s: FunctionValue, index: number): Value {
+  if (index >= 1 && index <= s.domain.size) return s.values[index - 1] as Value;
+  throw outOfDomain(s, index);
+}
+
+/** The position of a key that must be in the domain. */
+export function positionIn(domain: Domain, key: Value): number {
+  const position = domain.position(key);
+  if (position >= 0) return position;
+  throw new EvaluationError(`${show(key)} is not one of ${show(setOf(domain.keys()))}.`);
+}
+
+/** A record that must have exactly the fields of a shape. */
+export function shaped({ domain }: RecordShape, value: Value): Value {
+  if (value instanceof FunctionValue && value.domain === domain) return value;
+  throw new TypeError(`${show(value)} does not have the fields of its shape: ${domain.keys()}`);
 }
 
 /** The part at a place, from 0, of a tuple of so many that a pattern <<a, b>> is bound to. */
@@ -166,11 +185,6 @@ export function changeable(f: Value): FunctionValue {
 /** Where a key stands in the domain of a function, from 0; -1 where it is not of the domain. */
 export function placeOf(f: FunctionValue, key: Value): number {
   return f.domain.position(key);
-}
-
-/** The value at a place: what @ stands for. */
-export function valueAt(f: FunctionValue, place: number): Value {
-  return f.values[place] as Value;
 }
 
 /**

@@ -3,7 +3,8 @@ import { EvaluationError } from "./errors.ts";
 import { show } from "./show.ts";
 import type { Value } from "./values.ts";
 
-function integer(value: Value, operator: string): number {
+/** An operand of an operator of integers. */
+export function integer(value: Value, operator: string): number {
   if (typeof value === "number") return value;
   throw new EvaluationError(
     `An argument of ${operator} should be an integer, but instead it is:\n${show(value)}`,

@@ -4,7 +4,7 @@ import { show } from "./show.ts";
 import { ModelValue, SetValue, type Value } from "./values.ts";
 
 /** low..high. */
-class Interval extends SetValue {
+export class Interval extends SetValue {
   declare readonly low: number;
   declare readonly high: number;
   declare listed: readonly Value[] | null;
@@ -27,6 +27,15 @@ class Interval extends SetValue {
   list(): readonly Value[] {
     this.listed ??= Array.from({ length: this.size }, (_, i) => this.low + i);
     return this.listed;
+  }
+
+  /** With `at`, a loop goes through it as through a list. */
+  get length(): number {
+    return this.size;
+  }
+
+  at(place: number): number {
+    return this.low + place;
   }
 
   override get symbol(): string | null {
@@ -53,9 +62,4 @@ export function isInInterval(x: Value, low: Value, high: Value): boolean {
     return x >= low && x <= high;
   }
   return interval(low, high).has(x);
-}
-
-/** The bounds of a set of consecutive integers that is held as such, for loops that need no list. */
-export function intervalBounds(set: Value): { readonly low: number; readonly high: number } | null {
-  return set instanceof Interval ? set : null;
 }

@@ -1,6 +1,6 @@
 /** Truth, quantifiers, sets by comprehension, CHOOSE. */
 import { EvaluationError, RefusedError } from "./errors.ts";
-import { interval, intervalBounds } from "./intervals.ts";
+import { Interval } from "./intervals.ts";
 import { ListedSet, setOf } from "./listed-set.ts";
 import { RuleSet } from "./rule-sets.ts";
 import { elements } from "./sets.ts";
@@ -13,43 +13,11 @@ export function truth(value: Value): boolean {
   throw new EvaluationError(`Attempted to evaluate ${show(value)}, not a boolean, as one.`);
 }
 
-/** \A x \in set : holds(x). */
-export function forAll(set: Value, holds: (x: Value) => boolean): boolean {
-  const bounds = intervalBounds(set);
-  if (bounds !== null) return forAllFrom(bounds.low, bounds.high, holds);
-  const list = members(set);
-  for (let i = 0; i < list.length; i++) if (!holds(list[i] as Value)) return false;
-  return true;
-}
-
-/** \E x \in set : holds(x). */
-export function exists(set: Value, holds: (x: Value) => boolean): boolean {
-  const bounds = intervalBounds(set);
-  if (bounds !== null) return existsFrom(bounds.low, bounds.high, holds);
-  const list = members(set);
-  for (let i = 0; i < list.length; i++) if (holds(list[i] as Value)) return true;
-  return false;
-}
-
-/** The elements of a set, for what is the same in whatever order they come. */
-function members(set: Value): readonly Value[] {
+/** The elements of a set, for what is the same in whatever order they come. An interval is not listed. */
+export function members(set: Value): { readonly length: number; at(i: number): Value | undefined } {
+  if (set instanceof ListedSet) return set.elements;
+  if (set instanceof Interval) return set;
   return set instanceof SetValue ? set.inAnyOrder() : elements(set);
-}
-
-/** \A x \in low..high : holds(x). */
-export function forAllFrom(low: Value, high: Value, holds: (x: Value) => boolean): boolean {
-  if (typeof low !== "number" || typeof high !== "number")
-    return forAll(interval(low, high), holds);
-  for (let x = low; x <= high; x++) if (!holds(x)) return false;
-  return true;
-}
-
-/** \E x \in low..high : holds(x). */
-export function existsFrom(low: Value, high: Value, holds: (x: Value) => boolean): boolean {
-  if (typeof low !== "number" || typeof high !== "number")
-    return exists(interval(low, high), holds);
-  for (let x = low; x <= high; x++) if (holds(x)) return true;
-  return false;
 }
 
 /** {x \in set : holds(x)}. */

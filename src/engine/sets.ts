@@ -1,7 +1,7 @@
 /** Sets, however they are held: membership, elements, size. */
 import { domainOf, tupleDomain } from "./domains.ts";
 import { EvaluationError } from "./errors.ts";
-import { intervalBounds } from "./intervals.ts";
+import { Interval } from "./intervals.ts";
 import { ListedSet } from "./listed-set.ts";
 import { show } from "./show.ts";
 import { type Domain, SetValue, type Value } from "./values.ts";
@@ -28,8 +28,7 @@ export function elements(set: Value): readonly Value[] {
 
 /** The domain of functions on a set. */
 export function domainOfSet(value: Value): Domain {
-  const bounds = intervalBounds(value);
-  if (bounds?.low === 1) return tupleDomain(Math.max(0, bounds.high));
+  if (value instanceof Interval && value.low === 1) return tupleDomain(value.size);
   if (!(value instanceof ListedSet)) return domainOf(elements(value));
   value.domain ??= domainOf(value.elements);
   return value.domain;

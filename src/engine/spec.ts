@@ -47,6 +47,11 @@ export type Operator = (...operands: never[]) => unknown;
 export interface CompiledSpec {
   readonly name: string;
   readonly variables: readonly string[];
+  /**
+   * Gives the constants other values. V8 optimises a spec that is built only once much better than
+   * one that is built again. Which definitions are replaced stays as it was built.
+   */
+  readonly configure: (constants: Constants) => void;
   /** A state without values. */
   readonly blank: () => State;
   /** A state with the values of another. JavaScript runs fastest where all states are made alike. */

@@ -20,20 +20,15 @@ export class ModelValue {
   }
 }
 
-/** What is hashed once: two lanes of 32 bits, and two more for each permutation. */
-export abstract class Composite {
-  declare lane1: number;
-  declare lane2: number;
-  declare hashed: boolean;
-  declare permuted: number[] | null;
-
-  // In a constructor and not as fields with initial values: those cost a call for each value.
-  constructor() {
-    this.lane1 = 0;
-    this.lane2 = 0;
-    this.hashed = false;
-    this.permuted = null;
-  }
+/**
+ * What is hashed once: two lanes of 32 bits, and two more for each permutation. Constructors set
+ * these fields themselves: a base class, or fields with initial values, cost a call for each value.
+ */
+interface Hashed {
+  lane1: number;
+  lane2: number;
+  hashed: boolean;
+  permuted: number[] | null;
 }
 
 /** A finite domain: its keys in TLC's order, and where each key stands. */
@@ -58,17 +53,24 @@ export abstract class Domain {
  * array may be longer than the domain: sequences that begin alike share it (see sequences.ts),
  * so that `list` is to be asked where its end matters.
  */
-export class FunctionValue extends Composite {
+export class FunctionValue implements Hashed {
+  declare lane1: number;
+  declare lane2: number;
+  declare hashed: boolean;
+  declare permuted: number[] | null;
   declare readonly domain: Domain;
   declare readonly values: readonly Value[];
   /** Whether the array is one that sequences share, and to which the longest may append. */
   declare readonly isShared: boolean;
 
   constructor(domain: Domain, values: readonly Value[], isShared = false) {
-    super();
     this.domain = domain;
     this.values = values;
     this.isShared = isShared;
+    this.lane1 = 0;
+    this.lane2 = 0;
+    this.hashed = false;
+    this.permuted = null;
   }
 
   /** The values, and no more. */
@@ -110,7 +112,19 @@ export function whole(value: Value): Value {
 }
 
 /** A set, however it is held. */
-export abstract class SetValue extends Composite {
+export abstract class SetValue implements Hashed {
+  declare lane1: number;
+  declare lane2: number;
+  declare hashed: boolean;
+  declare permuted: number[] | null;
+
+  constructor() {
+    this.lane1 = 0;
+    this.lane2 = 0;
+    this.hashed = false;
+    this.permuted = null;
+  }
+
   /** Whether x is in it; throws an EvaluationError where TLC cannot say. */
   abstract has(x: Value): boolean;
   /** Its elements in TLC's order, without repeats; throws where they are not finite. */

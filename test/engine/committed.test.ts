@@ -7,7 +7,6 @@
 import { expect, test } from "vitest";
 import { build } from "../../src/engine/generated/trace-raft.ts";
 import {
-  EMPTY_TUPLE,
   equal,
   makeFunction,
   record,
@@ -25,14 +24,13 @@ const SERVERS = ["s1", "s2", "s3"];
 const LEADER = "s1";
 const ENTRY = recordShape(["command", "term"]);
 const COMMITTED = recordShape(["term", "entry"]);
-const EVENT = recordShape(["action", "index", "isLast", "received", "kept"]);
 
 type Take = (now: State, after: State, event: Value, server: Value, then: () => void) => void;
 
 /** `committed` after the leader's commit up to an index, by `Take` of the compiled spec. */
 function commit(now: State, index: number, wholeProperties: boolean): Value | undefined {
-  const values = ["AdvanceCommitIndex", index, false, EMPTY_TUPLE, setOf([])];
-  const event = record(EVENT, values);
+  const logged = { server: LEADER, seq: 1, action: "AdvanceCommitIndex", index } as const;
+  const event = new Events([logged], new Names(SERVERS)).at(0);
   const constants = new Map<string, Value>([
     ["Server", setOf(SERVERS)],
     ["InitialVoters", setOf(SERVERS)],

@@ -60,7 +60,7 @@ export async function ownModels(): Promise<ReadonlyMap<string, Model>> {
 const trees = new Map<string, Promise<SpecTree>>();
 
 /** As it is committed, where its folder has it so; else SANY is asked, for half a second. */
-async function treeOf(model: Model): Promise<SpecTree> {
+export async function treeOf(model: Model): Promise<SpecTree> {
   const folder = dirname(model.module);
   const name = basename(model.module, ".tla");
   const committed = await currentTree(await readParsed(), name, [folder, ...model.libraries]);

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { placeOf, replaced, valueAt } from "../../src/engine/functions.ts";
+import { placeOf, replaced } from "../../src/engine/functions.ts";
 import { text } from "../../src/engine/generated/explained-raft.ts";
 import { EMPTY_SET, equal, union } from "../../src/engine/runtime.ts";
 import type { State } from "../../src/engine/spec.ts";
-import { FunctionValue } from "../../src/engine/values.ts";
+import { FunctionValue, type Value } from "../../src/engine/values.ts";
 import { nextRandom, randomFrom, stepAtRandom } from "../../src/explorer/model/chance.ts";
 import { type Option, optionsOf } from "../../src/explorer/model/choices.ts";
 import {
@@ -77,7 +77,7 @@ function mixedState(): State {
     const ofServers = servers.reduce((all, server) => {
       const other = anyOf(moments).now[variable] as FunctionValue;
       const place = placeOf(all, spec.names.server(server));
-      return replaced(all, place, valueAt(other, place)) as FunctionValue;
+      return replaced(all, place, other.values[place] as Value) as FunctionValue;
     }, value);
     return [variable, ofServers];
   });
@@ -194,7 +194,7 @@ describe("what the page says of each part of an action is what the compiled spec
       names.filter((name) => explainProperty(asked(now, after), name).truth !== true);
     for (const { now, after } of moments) expect(falseOn(now, after)).toEqual([]);
     const broken = new Set<string>();
-    for (let tried = 0; tried < 400; tried++) {
+    for (let tried = 0; tried < 1000; tried++) {
       const [now, after] = [anyOf(moments).now, mixedState()];
       const found = spec.broken(now, after, "s1");
       // Where types are wrong, others may have no value.

@@ -8,7 +8,6 @@ import type { TraceEvent } from "../../src/trace/format.ts";
 import { traceText } from "../../src/trace/writer.ts";
 import { Events, Names, TraceWalk } from "../../trace-check/browser.ts";
 import { checkFile, type TraceToCheck } from "../../trace-check/index.ts";
-import { traceSpec } from "../../trace-check/judging/trace-spec.ts";
 import type { WalkStep } from "../../trace-check/judging/walk.ts";
 import { mutate } from "../engine/mutations.ts";
 import { record } from "./record.ts";
@@ -90,14 +89,4 @@ test("files that are checked at once get what each gets alone", async () => {
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
-});
-
-test("the spec of one cluster is built once, and those of many clusters do not all stay", () => {
-  const specOf = (cluster: number) =>
-    traceSpec({ servers: [`a${cluster}`, `b${cluster}`, `c${cluster}`], voters: null }, {});
-  const first = specOf(0);
-  expect(specOf(0)).toBe(first);
-  for (let cluster = 1; cluster < 100; cluster++) specOf(cluster);
-  expect(specOf(99)).toBe(specOf(99));
-  expect(specOf(0)).not.toBe(first);
 });

@@ -1,13 +1,13 @@
-/**
- * `spec/TraceRaft.tla`, compiled, with the constants of a cluster. It is built once for all traces
- * of so many servers, and not for each: what the JavaScript compiler has made of its functions is
- * theirs, and would go with them, so that files of some thousand events would each be checked by
- * code that is being compiled anew.
- */
+/** `spec/traces/TraceRaft.tla`, compiled, with the constants of a cluster. */
 import { EvaluationError } from "../../src/engine/errors.ts";
 import { build } from "../../src/engine/generated/trace-raft.ts";
 import { setOf } from "../../src/engine/runtime.ts";
-import { ALTERNATIVE, type CompiledSpec, type State } from "../../src/engine/spec.ts";
+import {
+  ALTERNATIVE,
+  type CompiledSpec,
+  type Constants,
+  type State,
+} from "../../src/engine/spec.ts";
 import type { Value as SpecValue } from "../../src/engine/values.ts";
 import { NIL } from "./names.ts";
 
@@ -50,24 +50,29 @@ export interface Cluster {
   readonly voters: readonly string[] | null;
 }
 
-/** The spec for one set of constants. Traces take turns at it, a step at a time. */
+/** The constants of the spec for a cluster. */
+export function constantsOf({ servers, voters }: Cluster, options: SpecOptions): Constants {
+  return new Map<string, SpecValue>([
+    ["Server", setOf(servers)],
+    ["InitialVoters", setOf(voters ?? servers)],
+    ["MembersChange", voters !== null],
+    ["Nil", NIL],
+    ["NoOp", 0],
+    ["WholeProperties", options.wholeProperties ?? false],
+    [ALTERNATIVE, options.forgotten?.join(" ") ?? ""],
+  ]);
+}
+
+/** The compiled spec. Traces take turns at it, a step at a time. */
 export class TraceSpec {
   readonly spec: CompiledSpec;
   readonly operators: Operators;
+  #constants: Constants;
   #event: SpecValue = false;
   #logged = NOTHING_LOGGED;
 
-  constructor(cluster: Cluster, { wholeProperties, forgotten }: SpecOptions) {
-    const { servers, voters } = cluster;
-    const constants = new Map<string, SpecValue>([
-      ["Server", setOf(servers)],
-      ["InitialVoters", setOf(voters ?? servers)],
-      ["MembersChange", voters !== null],
-      ["Nil", NIL],
-      ["NoOp", 0],
-      ["WholeProperties", wholeProperties ?? false],
-      [ALTERNATIVE, forgotten?.join(" ") ?? ""],
-    ]);
+  constructor(constants: Constants) {
+    this.#constants = constants;
     this.spec = build(constants, {
       EventAt: () => this.#event,
       LoggedVariables: (_trace, server) => {
@@ -79,32 +84,20 @@ export class TraceSpec {
     this.operators = this.spec.operators as unknown as Operators;
   }
 
-  /** Says what the step that is evaluated next is of: the event, and what its trace logs. */
-  turnTo(event: SpecValue, logged: LoggedVariables): void {
+  /** Says what is evaluated next: the constants of the trace, the event, and what the trace logs. */
+  turnTo(constants: Constants, event: SpecValue, logged: LoggedVariables): void {
+    if (constants !== this.#constants) this.spec.configure(constants);
+    this.#constants = constants;
     this.#event = event;
     this.#logged = logged;
   }
 }
 
-/** Traces of more clusters than these, in turns, are checked all the same: only more slowly. */
-const MOST_BUILT = 16;
+let shared: TraceSpec | null = null;
 
-/** The specs that were asked for last, by their constants, the oldest first. */
-const built = new Map<string, TraceSpec>();
-
-/**
- * The spec for a cluster. One that forgets rules
- * explains a step or two: it is not kept, so as not to push out those that judge.
- */
-export function traceSpec(cluster: Cluster, options: SpecOptions): TraceSpec {
-  const { wholeProperties, forgotten } = options;
-  if (forgotten !== undefined) return new TraceSpec(cluster, options);
-  const { servers, voters } = cluster;
-  const key = [wholeProperties === true, voters?.length, ...servers].join();
-  const spec = built.get(key) ?? new TraceSpec(cluster, options);
-  built.delete(key);
-  built.set(key, spec);
-  const [oldest = key] = built.keys();
-  if (built.size > MOST_BUILT) built.delete(oldest);
-  return spec;
+/** The spec that all traces share, so that V8 optimises it once; a new one if rules are forgotten. */
+export function traceSpec(constants: Constants): TraceSpec {
+  if (constants.get(ALTERNATIVE) !== "") return new TraceSpec(constants);
+  shared ??= new TraceSpec(constants);
+  return shared;
 }

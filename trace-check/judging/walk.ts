@@ -14,7 +14,7 @@ import {
   tuple,
   union,
 } from "../../src/engine/runtime.ts";
-import type { CompiledSpec, State } from "../../src/engine/spec.ts";
+import type { CompiledSpec, Constants, State } from "../../src/engine/spec.ts";
 import { UnorderedSet } from "../../src/engine/unordered-set.ts";
 import { FunctionValue, type Value as SpecValue } from "../../src/engine/values.ts";
 import type { TraceToCheck } from "../reading/traces.ts";
@@ -23,7 +23,13 @@ import { initialVariables } from "./initial-state.ts";
 import { loggedNames } from "./logged-names.ts";
 import type { Names } from "./names.ts";
 import { elementsOf, plainRows } from "./plain-values.ts";
-import { type LoggedVariables, type SpecOptions, type TraceSpec, traceSpec } from "./trace-spec.ts";
+import {
+  constantsOf,
+  type LoggedVariables,
+  type SpecOptions,
+  type TraceSpec,
+  traceSpec,
+} from "./trace-spec.ts";
 import type { PrintedVerdict } from "./verdict.ts";
 
 const NOT_SENT = fieldName("notSent");
@@ -58,6 +64,7 @@ export class TraceWalk {
   readonly #trace: TraceToWalk;
   readonly #names: Names;
   readonly #events: EventSource;
+  readonly #constants: Constants;
   readonly #spec: TraceSpec;
   readonly #logged: LoggedVariables;
 
@@ -71,10 +78,11 @@ export class TraceWalk {
     this.#logged = new Map(
       servers.map((server) => [names.server(server), setOf([...loggedNames(trace, server)])]),
     );
-    this.#spec = traceSpec(
+    this.#constants = constantsOf(
       { servers: specNames(servers), voters: voters === undefined ? null : specNames(voters) },
       options,
     );
+    this.#spec = traceSpec(this.#constants);
   }
 
   get spec(): CompiledSpec {
@@ -83,6 +91,7 @@ export class TraceWalk {
 
   /** The one initial state. */
   initial(): State {
+    this.#turnTo(false);
     const state = this.spec.blank();
     const made: State[] = [];
     this.#spec.operators.ProtocolInit(state, () => made.push(this.spec.copy(state)));
@@ -131,13 +140,13 @@ export class TraceWalk {
    */
   deviation(now: State, event: SpecValue): Deviation | null {
     const server = field(event, SERVER);
-    this.#spec.turnTo(event, this.#logged);
+    this.#turnTo(event);
     try {
       const all = plainRows(this.#spec.operators.Guards(now, event, server));
       const guards = all.filter(([, holds]) => holds === false);
       // Of a nextIndex that is no choice nothing follows: the rest is compared without it.
       const isNoChoice = guards.some(([name]) => name === "NextIndexChoices");
-      if (isNoChoice) this.#spec.turnTo(event, this.#loggedButNextIndex());
+      if (isNoChoice) this.#turnTo(event, this.#loggedButNextIndex());
       return { guards, ...this.#behindGuards(now, event, server) };
     } catch (error) {
       if (error instanceof EvaluationError) return null;
@@ -147,7 +156,7 @@ export class TraceWalk {
 
   /** The state after the action that an event names, with what was sent before; null for none. */
   after(now: State, event: SpecValue): State | null {
-    this.#spec.turnTo(event, this.#logged);
+    this.#turnTo(event);
     try {
       const after = this.#take(now, event, field(event, SERVER), 0);
       if (after === null) return null;
@@ -161,6 +170,7 @@ export class TraceWalk {
 
   /** Whether the step of a server between two states breaks a property, or one has no value. */
   breaks(now: State, after: State, server: SpecValue): boolean {
+    this.#turnTo(false);
     try {
       return !isEmpty(this.#spec.operators.Broken(now, after, server));
     } catch (error) {
@@ -171,7 +181,7 @@ export class TraceWalk {
 
   /** Whether all of a server is, in a state, as an event logs it. */
   isAsLogged(before: State, state: State, event: SpecValue): boolean {
-    this.#spec.turnTo(event, this.#logged);
+    this.#turnTo(event);
     const server = field(event, SERVER);
     return isEmpty(this.#spec.operators.Differences(before, state, event, server));
   }
@@ -211,39 +221,39 @@ export class TraceWalk {
     return plainRows(this.#spec.operators.RuleAnswers(now, after, event, server));
   }
 
+  #turnTo(event: SpecValue, logged = this.#logged): void {
+    this.#spec.turnTo(this.#constants, event, logged);
+  }
+
   #at(place: number): { readonly event: SpecValue; readonly server: SpecValue } {
     const event = this.#events.at(place);
-    this.#spec.turnTo(event, this.#logged);
+    this.#turnTo(event);
     return { event, server: field(event, SERVER) };
   }
 
   /** The state that the event's action makes; null where it is not possible. */
   #take(now: State, event: SpecValue, server: SpecValue, place: number): State | null {
     const next = this.spec.blank();
-    let made: State | null = null;
+    let made = null as State | null;
     let isAnother = false;
     this.#spec.operators.Take(now, next, event, server, () => {
       // A guard with two true disjuncts makes the same state twice.
-      if (made === null) {
-        made = this.spec.copy(next);
-        made.trace = 1;
-        made.position = place + 1;
-      } else isAnother ||= this.#differ(made, next);
+      if (made === null) made = this.spec.copy(next);
+      else isAnother ||= this.#differ(made, next);
     });
     if (isAnother) {
       throw new EngineError(
         `event ${place + 1} of ${this.#trace.name} has several outcomes by the spec`,
       );
     }
+    if (made !== null) made.position = place + 1;
     return made;
   }
 
   #differ(made: State, next: State): boolean {
-    return this.spec.variables.some((name) => {
-      const value = next[name];
-      const other = made[name];
-      return value !== undefined && other !== undefined && !equal(value, other);
-    });
+    return this.spec.variables.some(
+      (name) => !equal(next[name] as SpecValue, made[name] as SpecValue),
+    );
   }
 }
 

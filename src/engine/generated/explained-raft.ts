@@ -7,51 +7,32 @@ import type { CompiledSpec, Constants, Foreign } from "../spec.ts";
 import type { ExplainedText } from "../explained.ts";
 
 // V8 takes the fields of an object for constants, but looks up those of a module at each call.
-const R = { ...runtime };
+const R: Value = { ...runtime };
 
-type Value = runtime.Value;
-type State = {
-  configurations: Value;
-  confirmedRound: Value;
-  lastApplied: Value;
-  round: Value;
-  role: Value;
-  nextIndex: Value;
-  currentTerm: Value;
-  answered: Value;
-  reads: Value;
-  trace: Value;
-  snapshotIndex: Value;
-  votedFor: Value;
-  committed: Value;
-  matchIndex: Value;
-  commitIndex: Value;
-  elections: Value;
-  sent: Value;
-  position: Value;
-  messages: Value;
-  log: Value;
-  votesGranted: Value;
-};
+// The compiler of the spec has checked the types of these values.
+type Value = any;
 
 /** The spec, for constants and for what it leaves to whoever runs it. */
 export function build(C: Constants, H: Foreign): CompiledSpec {
-/** The constants of module TraceDiagnosis. */
-const NoOp = R.constant(C, "NoOp");
-const MembersChange = R.constant(C, "MembersChange");
-const Nil = R.constant(C, "Nil");
-const Server = R.constant(C, "Server");
-const InitialVoters = R.constant(C, "InitialVoters");
-const WholeProperties = R.constant(C, "WholeProperties");
-const Command = R.lazy(() => R.difference(R.Nat, same()));
+/** The constants of module TraceShapes. */
+let Nil: Value;
+let InitialVoters: Value;
+let WholeProperties: Value;
+let Server: Value;
+let MembersChange: Value;
+let NoOp: Value;
+let CommandValue: Value;
+function Command(): Value {
+  return (CommandValue ??= same_5());
+}
 
 /** A state whose variables have no values yet. */
-const blank = (): State => ({ configurations: R.UNASSIGNED, confirmedRound: R.UNASSIGNED, lastApplied: R.UNASSIGNED, round: R.UNASSIGNED, role: R.UNASSIGNED, nextIndex: R.UNASSIGNED, currentTerm: R.UNASSIGNED, answered: R.UNASSIGNED, reads: R.UNASSIGNED, trace: R.UNASSIGNED, snapshotIndex: R.UNASSIGNED, votedFor: R.UNASSIGNED, committed: R.UNASSIGNED, matchIndex: R.UNASSIGNED, commitIndex: R.UNASSIGNED, elections: R.UNASSIGNED, sent: R.UNASSIGNED, position: R.UNASSIGNED, messages: R.UNASSIGNED, log: R.UNASSIGNED, votesGranted: R.UNASSIGNED });
-const copy = (from: State): State => ({ configurations: from.configurations, confirmedRound: from.confirmedRound, lastApplied: from.lastApplied, round: from.round, role: from.role, nextIndex: from.nextIndex, currentTerm: from.currentTerm, answered: from.answered, reads: from.reads, trace: from.trace, snapshotIndex: from.snapshotIndex, votedFor: from.votedFor, committed: from.committed, matchIndex: from.matchIndex, commitIndex: from.commitIndex, elections: from.elections, sent: from.sent, position: from.position, messages: from.messages, log: from.log, votesGranted: from.votesGranted });
+const blank = () => ({ round: R.UNASSIGNED, role: R.UNASSIGNED, reads: R.UNASSIGNED, position: R.UNASSIGNED, confirmedRound: R.UNASSIGNED, answered: R.UNASSIGNED, matchIndex: R.UNASSIGNED, sent: R.UNASSIGNED, elections: R.UNASSIGNED, votedFor: R.UNASSIGNED, nextIndex: R.UNASSIGNED, commitIndex: R.UNASSIGNED, committed: R.UNASSIGNED, snapshotIndex: R.UNASSIGNED, messages: R.UNASSIGNED, trace: R.UNASSIGNED, lastApplied: R.UNASSIGNED, currentTerm: R.UNASSIGNED, log: R.UNASSIGNED, votesGranted: R.UNASSIGNED, configurations: R.UNASSIGNED });
+const copy = (from: Value) => ({ round: from.round, role: from.role, reads: from.reads, position: from.position, confirmedRound: from.confirmedRound, answered: from.answered, matchIndex: from.matchIndex, sent: from.sent, elections: from.elections, votedFor: from.votedFor, nextIndex: from.nextIndex, commitIndex: from.commitIndex, committed: from.committed, snapshotIndex: from.snapshotIndex, messages: from.messages, trace: from.trace, lastApplied: from.lastApplied, currentTerm: from.currentTerm, log: from.log, votesGranted: from.votesGranted, configurations: from.configurations });
 
-const _Operand_supplied = R.foreign(H, "$Operand");
+const _Operand_supplied: Value = R.foreign(H, "$Operand");
 
-const _End_supplied = R.foreign(H, "$End");
+const _End_supplied: Value = R.foreign(H, "$End");
 
 /** Max, module Raft, line 136. */
 function Max(a: Value, b: Value): Value {
@@ -59,15 +40,15 @@ function Max(a: Value, b: Value): Value {
 }
 
 /** ForgottenTermOfElection, module ForgottenRules, line 28. */
-function ForgottenTermOfElection(now: State, s: Value): Value {
+function ForgottenTermOfElection(now: Value, s: Value): Value {
   return Max(1, R.apply(now.currentTerm, s));
 }
 
-const isReplaced_TermOfElection = R.isReplaced(C, "TermOfElection");
+const isReplaced_TermOfElection: Value = R.isReplaced(C, "TermOfElection");
 
 /** TermOfElection, module Raft, line 178. */
-function TermOfElection(now: State, s: Value): number {
-  if (isReplaced_TermOfElection) return ForgottenTermOfElection(now, s) as number;
+function TermOfElection(now: Value, s: Value): Value {
+  if (isReplaced_TermOfElection) return ForgottenTermOfElection(now, s);
   return R.add(R.apply(now.currentTerm, s), 1);
 }
 
@@ -77,79 +58,84 @@ function Peers(s: Value): Value {
 }
 
 /** LastIndex, module Raft, line 141. */
-function LastIndex(now: State, s: Value): number {
+function LastIndex(now: Value, s: Value): Value {
   return R.Len(R.apply(now.log, s));
 }
 
-const field_term = R.fieldName("term");
+const field_term: Value = R.fieldName("term");
 
 /** LastTerm, module Raft, line 142. */
-function LastTerm(now: State, s: Value): Value {
-let index!: number;
-  return (index = LastIndex(now, s), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term)));
+function LastTerm(now: Value, s: Value): Value {
+let index: Value;
+  return (index = LastIndex(now, s), ((index === 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term)));
 }
 
-const shape_type_from_to_term_lastLogIndex_lastLogTerm = R.recordShape(["type","from","to","term","lastLogIndex","lastLogTerm"]);
+const shape_from_lastLogIndex_lastLogTerm_term_to_type: Value = R.recordShape(["from","lastLogIndex","lastLogTerm","term","to","type"]);
 
 /** Send, module Network, line 23. */
-function Send(now: State, after: State, sent: Value): Value {
+function Send(now: Value, after: Value, sent: Value): Value {
   return _End_supplied(9, R.equal(R.primed(after.messages, "messages'"), R.union(now.messages, sent)));
 }
 
 /** historyVars, module Raft, line 82. */
-function historyVars(now: State): Value {
+function historyVars(now: Value): Value {
   return R.tuple([now.elections, now.committed]);
 }
 
 /** Timeout, module Raft, line 331. */
-function Timeout(now: State, after: State, s: Value): boolean {
-let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number, base_4!: runtime.FunctionValue, place_4!: number;
-  return (R.truth(_End_supplied(2, !R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(3, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base = R.changeable(now.currentTerm), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, TermOfElection(now, s)))))) && R.truth(_End_supplied(4, R.equal(R.primed(after.votedFor, "votedFor'"), (base_2 = R.changeable(now.votedFor), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, s))))) && R.truth(_End_supplied(5, R.equal(R.primed(after.role, "role'"), (base_3 = R.changeable(now.role), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, "Candidate"))))) && R.truth(_End_supplied(6, R.equal(R.primed(after.votesGranted, "votesGranted'"), (base_4 = R.changeable(now.votesGranted), place_4 = R.placeOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, R.setOf([s])))))) && R.truth(_End_supplied(7, Send(now, after, R.map(Peers(s), (p) => R.record(shape_type_from_to_term_lastLogIndex_lastLogTerm, ["RequestVoteRequest", s, p, TermOfElection(now, s), LastIndex(now, s), LastTerm(now, s)]))))) && R.truth(_End_supplied(8, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), historyVars(after)]), R.tuple([now.log, now.commitIndex, now.lastApplied, now.nextIndex, now.matchIndex, historyVars(now)])))));
+function Timeout(now: Value, after: Value, s: Value): Value {
+let base: Value, place: Value, base_2: Value, place_2: Value, base_3: Value, place_3: Value, base_4: Value, place_4: Value;
+  return (R.truth(_End_supplied(2, !R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(3, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base = R.changeable(now.currentTerm), place = base.domain.position(s), place < 0 ? base : R.replaced(base, place, TermOfElection(now, s)))))) && R.truth(_End_supplied(4, R.equal(R.primed(after.votedFor, "votedFor'"), (base_2 = R.changeable(now.votedFor), place_2 = base_2.domain.position(s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, s))))) && R.truth(_End_supplied(5, R.equal(R.primed(after.role, "role'"), (base_3 = R.changeable(now.role), place_3 = base_3.domain.position(s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, "Candidate"))))) && R.truth(_End_supplied(6, R.equal(R.primed(after.votesGranted, "votesGranted'"), (base_4 = R.changeable(now.votesGranted), place_4 = base_4.domain.position(s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, R.setOf([s])))))) && R.truth(_End_supplied(7, Send(now, after, R.map(Peers(s), (p: Value) => R.record(shape_from_lastLogIndex_lastLogTerm_term_to_type, [s, LastIndex(now, s), LastTerm(now, s), TermOfElection(now, s), p, "RequestVoteRequest"]))))) && R.truth(_End_supplied(8, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), historyVars(after)]), R.tuple([now.log, now.commitIndex, now.lastApplied, now.nextIndex, now.matchIndex, historyVars(now)])))));
+}
+
+let sameValue: Value;
+function same(): Value {
+  return (sameValue ??= R.makeFunction(Server, (_p: Value) => 0));
 }
 
 /** readVars, module RaftReads, line 37. */
-function readVars(now: State): Value {
+function readVars(now: Value): Value {
   return R.tuple([now.round, now.confirmedRound, now.reads, now.answered]);
 }
 
 /** ReadsEndWithRole, module RaftReads, line 92. */
-function ReadsEndWithRole(now: State, after: State, s: Value): Value {
-let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number;
-  return ((R.truth(_End_supplied(12, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(13, !R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader")))) ? (R.truth(_End_supplied(14, R.equal(R.primed(after.round, "round'"), (base = R.changeable(now.round), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, 0))))) && R.truth(_End_supplied(15, R.equal(R.primed(after.confirmedRound, "confirmedRound'"), (base_2 = R.changeable(now.confirmedRound), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.makeFunction(Server, (_p) => 0)))))) && R.truth(_End_supplied(16, R.equal(R.primed(after.reads, "reads'"), (base_3 = R.changeable(now.reads), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, R.EMPTY_SET))))) && R.truth(_End_supplied(17, R.equal(R.primed(after.answered, "answered'"), now.answered)))) : _End_supplied(18, R.equal(readVars(after), readVars(now))));
+function ReadsEndWithRole(now: Value, after: Value, s: Value): Value {
+let base: Value, place: Value, base_2: Value, place_2: Value, base_3: Value, place_3: Value;
+  return ((R.truth(_End_supplied(12, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(13, !R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader")))) ? (R.truth(_End_supplied(14, R.equal(R.primed(after.round, "round'"), (base = R.changeable(now.round), place = base.domain.position(s), place < 0 ? base : R.replaced(base, place, 0))))) && R.truth(_End_supplied(15, R.equal(R.primed(after.confirmedRound, "confirmedRound'"), (base_2 = R.changeable(now.confirmedRound), place_2 = base_2.domain.position(s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, same()))))) && R.truth(_End_supplied(16, R.equal(R.primed(after.reads, "reads'"), (base_3 = R.changeable(now.reads), place_3 = base_3.domain.position(s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, R.EMPTY_SET))))) && R.truth(_End_supplied(17, R.equal(R.primed(after.answered, "answered'"), now.answered)))) : _End_supplied(18, R.equal(readVars(after), readVars(now))));
 }
 
 /** MayEndRole, module RaftComplete, line 23. */
-function MayEndRole(now: State, after: State, s: Value): boolean {
+function MayEndRole(now: Value, after: Value, s: Value): Value {
   return (R.truth(_End_supplied(10, ReadsEndWithRole(now, after, s))) && R.truth(_End_supplied(11, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), now.snapshotIndex))));
 }
 
 /** DoTimeout, module RaftComplete, line 30. */
-function DoTimeout(now: State, after: State, s: Value): boolean {
+function DoTimeout(now: Value, after: Value, s: Value): Value {
   return (R.truth(_End_supplied(0, Timeout(now, after, s))) && R.truth(_End_supplied(1, MayEndRole(now, after, s))));
 }
 
-const field_received = R.fieldName("received");
+const field_received: Value = R.fieldName("received");
 
-const _Begin_supplied = R.foreign(H, "$Begin");
+const _Begin_supplied: Value = R.foreign(H, "$Begin");
 
 /** CanReceive, module Network, line 26. */
-function CanReceive(now: State, m: Value): Value {
+function CanReceive(now: Value, m: Value): Value {
   return _End_supplied(33, R.isIn(_Operand_supplied(m), _Operand_supplied(now.messages)));
 }
 
-const field_type = R.fieldName("type");
+const field_type: Value = R.fieldName("type");
 
-const field_to = R.fieldName("to");
+const field_to: Value = R.fieldName("to");
 
 /** ForgottenTermIsStale, module ForgottenRules, line 23. */
 function ForgottenTermIsStale(_s: Value, _m: Value): Value {
   return _End_supplied(_Begin_supplied(35), false);
 }
 
-const isReplaced_TermIsStale = R.isReplaced(C, "TermIsStale");
+const isReplaced_TermIsStale: Value = R.isReplaced(C, "TermIsStale");
 
 /** TermIsStale, module Raft, line 173. */
-function TermIsStale(now: State, s: Value, m: Value): Value {
+function TermIsStale(now: Value, s: Value, m: Value): Value {
   if (isReplaced_TermIsStale) return ForgottenTermIsStale(s, m);
   return _End_supplied(34, R.less(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.apply(now.currentTerm, s))));
 }
@@ -159,29 +145,29 @@ function ForgottenTermIsLarger(_s: Value, _m: Value): Value {
   return _End_supplied(_Begin_supplied(39), false);
 }
 
-const isReplaced_TermIsLarger = R.isReplaced(C, "TermIsLarger");
+const isReplaced_TermIsLarger: Value = R.isReplaced(C, "TermIsLarger");
 
 /** TermIsLarger, module Raft, line 164. */
-function TermIsLarger(now: State, s: Value, m: Value): Value {
+function TermIsLarger(now: Value, s: Value, m: Value): Value {
   if (isReplaced_TermIsLarger) return ForgottenTermIsLarger(s, m);
   return _End_supplied(38, R.greater(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.apply(now.currentTerm, s))));
 }
 
 /** ForgottenVoteInLargerTerm, module ForgottenRules, line 20. */
-function ForgottenVoteInLargerTerm(now: State, s: Value): Value {
+function ForgottenVoteInLargerTerm(now: Value, s: Value): Value {
   return R.apply(now.votedFor, s);
 }
 
-const isReplaced_VoteInLargerTerm = R.isReplaced(C, "VoteInLargerTerm");
+const isReplaced_VoteInLargerTerm: Value = R.isReplaced(C, "VoteInLargerTerm");
 
 /** VoteInLargerTerm, module Raft, line 170. */
-function VoteInLargerTerm(now: State, s: Value): Value {
+function VoteInLargerTerm(now: Value, s: Value): Value {
   if (isReplaced_VoteInLargerTerm) return ForgottenVoteInLargerTerm(now, s);
   return Nil;
 }
 
 /** VoteAfter, module Raft, line 301. */
-function VoteAfter(now: State, s: Value, m: Value): Value {
+function VoteAfter(now: Value, s: Value, m: Value): Value {
   return (R.truth(TermIsLarger(now, s, m)) ? VoteInLargerTerm(now, s) : R.apply(now.votedFor, s));
 }
 
@@ -190,9 +176,9 @@ function ForgottenVoteIsFree(_s: Value, _m: Value, _vote: Value): Value {
   return _End_supplied(_Begin_supplied(37), true);
 }
 
-const isReplaced_VoteIsFree = R.isReplaced(C, "VoteIsFree");
+const isReplaced_VoteIsFree: Value = R.isReplaced(C, "VoteIsFree");
 
-const field_from = R.fieldName("from");
+const field_from: Value = R.fieldName("from");
 
 /** VoteIsFree, module Raft, line 181. */
 function VoteIsFree(s: Value, m: Value, vote: Value): Value {
@@ -205,19 +191,19 @@ function ForgottenLogIsUpToDate(_s: Value, _m: Value): Value {
   return _End_supplied(_Begin_supplied(47), true);
 }
 
-const isReplaced_LogIsUpToDate = R.isReplaced(C, "LogIsUpToDate");
+const isReplaced_LogIsUpToDate: Value = R.isReplaced(C, "LogIsUpToDate");
 
 /** ForgottenLastTermsDiffer, module ForgottenRules, line 101. */
 function ForgottenLastTermsDiffer(_s: Value, _m: Value): Value {
   return _End_supplied(_Begin_supplied(44), false);
 }
 
-const isReplaced_LastTermsDiffer = R.isReplaced(C, "LastTermsDiffer");
+const isReplaced_LastTermsDiffer: Value = R.isReplaced(C, "LastTermsDiffer");
 
-const field_lastLogTerm = R.fieldName("lastLogTerm");
+const field_lastLogTerm: Value = R.fieldName("lastLogTerm");
 
 /** LastTermsDiffer, module Raft, line 254. */
-function LastTermsDiffer(now: State, s: Value, m: Value): Value {
+function LastTermsDiffer(now: Value, s: Value, m: Value): Value {
   if (isReplaced_LastTermsDiffer) return ForgottenLastTermsDiffer(s, m);
   return _End_supplied(43, !R.equal(_Operand_supplied(R.field(m, field_lastLogTerm)), _Operand_supplied(LastTerm(now, s))));
 }
@@ -227,68 +213,88 @@ function ForgottenLogIsAtLeastAsLong(_s: Value, _m: Value): Value {
   return _End_supplied(_Begin_supplied(46), true);
 }
 
-const isReplaced_LogIsAtLeastAsLong = R.isReplaced(C, "LogIsAtLeastAsLong");
+const isReplaced_LogIsAtLeastAsLong: Value = R.isReplaced(C, "LogIsAtLeastAsLong");
 
-const field_lastLogIndex = R.fieldName("lastLogIndex");
+const field_lastLogIndex: Value = R.fieldName("lastLogIndex");
 
 /** LogIsAtLeastAsLong, module Raft, line 257. */
-function LogIsAtLeastAsLong(now: State, s: Value, m: Value): Value {
+function LogIsAtLeastAsLong(now: Value, s: Value, m: Value): Value {
   if (isReplaced_LogIsAtLeastAsLong) return ForgottenLogIsAtLeastAsLong(s, m);
   return _End_supplied(45, R.greaterOrEqual(_Operand_supplied(R.field(m, field_lastLogIndex)), _Operand_supplied(LastIndex(now, s))));
 }
 
 /** LogIsUpToDate, module Raft, line 260. */
-function LogIsUpToDate(now: State, s: Value, m: Value): Value {
+function LogIsUpToDate(now: Value, s: Value, m: Value): Value {
   if (isReplaced_LogIsUpToDate) return ForgottenLogIsUpToDate(s, m);
   return (R.truth(_End_supplied(_Begin_supplied(40), LastTermsDiffer(now, s, m))) ? _End_supplied(41, R.greater(_Operand_supplied(R.field(m, field_lastLogTerm)), _Operand_supplied(LastTerm(now, s)))) : _End_supplied(_Begin_supplied(42), LogIsAtLeastAsLong(now, s, m)));
 }
 
 /** TermAfter, module Raft, line 300. */
-function TermAfter(now: State, s: Value, m: Value): Value {
+function TermAfter(now: Value, s: Value, m: Value): Value {
   return (R.truth(TermIsLarger(now, s, m)) ? R.field(m, field_term) : R.apply(now.currentTerm, s));
 }
 
-const shape_type_from_to_term_voteGranted = R.recordShape(["type","from","to","term","voteGranted"]);
+const shape_from_term_to_type_voteGranted: Value = R.recordShape(["from","term","to","type","voteGranted"]);
+
+/** Send, module Network, line 23. */
+function Send_2(now: Value, after: Value, sent: Value): Value {
+  return _End_supplied(9, R.equal(R.primed(after.messages, "messages'"), R.union(now.messages, sent)));
+}
 
 /** ForgottenRoleInLargerTerm, module ForgottenRules, line 17. */
-function ForgottenRoleInLargerTerm(now: State, s: Value): Value {
+function ForgottenRoleInLargerTerm(now: Value, s: Value): Value {
   return R.apply(now.role, s);
 }
 
-const isReplaced_RoleInLargerTerm = R.isReplaced(C, "RoleInLargerTerm");
+const isReplaced_RoleInLargerTerm: Value = R.isReplaced(C, "RoleInLargerTerm");
 
 /** RoleInLargerTerm, module Raft, line 167. */
-function RoleInLargerTerm(now: State, s: Value): Value {
+function RoleInLargerTerm(now: Value, s: Value): Value {
   if (isReplaced_RoleInLargerTerm) return ForgottenRoleInLargerTerm(now, s);
   return "Follower";
 }
 
 /** RoleAfter, module Raft, line 302. */
-function RoleAfter(now: State, s: Value, m: Value): Value {
+function RoleAfter(now: Value, s: Value, m: Value): Value {
   return (R.truth(TermIsLarger(now, s, m)) ? RoleInLargerTerm(now, s) : R.apply(now.role, s));
 }
 
+let same_2Value: Value;
+function same_2(): Value {
+  return (same_2Value ??= R.makeFunction(Server, (_p: Value) => 1));
+}
+
+let same_3Value: Value;
+function same_3(): Value {
+  return (same_3Value ??= R.makeFunction(Server, (_p: Value) => 0));
+}
+
 /** VolatileStateEndsWithRole, module Raft, line 291. */
-function VolatileStateEndsWithRole(now: State, after: State, s: Value): boolean {
-let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number;
-  return (R.truth(_End_supplied(48, R.equal(R.primed(after.votesGranted, "votesGranted'"), (R.equal(R.apply(R.primed(after.role, "role'"), s), "Candidate") ? now.votesGranted : (base = R.changeable(now.votesGranted), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.EMPTY_SET)))))) && R.truth(_End_supplied(49, R.equal(R.primed(after.nextIndex, "nextIndex'"), (R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader") ? now.nextIndex : (base_2 = R.changeable(now.nextIndex), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.makeFunction(Server, (_p) => 1))))))) && R.truth(_End_supplied(50, R.equal(R.primed(after.matchIndex, "matchIndex'"), (R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader") ? now.matchIndex : (base_3 = R.changeable(now.matchIndex), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, R.makeFunction(Server, (_p_2) => 0))))))));
+function VolatileStateEndsWithRole(now: Value, after: Value, s: Value): Value {
+let base: Value, place: Value, base_2: Value, place_2: Value, base_3: Value, place_3: Value;
+  return (R.truth(_End_supplied(48, R.equal(R.primed(after.votesGranted, "votesGranted'"), (R.equal(R.apply(R.primed(after.role, "role'"), s), "Candidate") ? now.votesGranted : (base = R.changeable(now.votesGranted), place = base.domain.position(s), place < 0 ? base : R.replaced(base, place, R.EMPTY_SET)))))) && R.truth(_End_supplied(49, R.equal(R.primed(after.nextIndex, "nextIndex'"), (R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader") ? now.nextIndex : (base_2 = R.changeable(now.nextIndex), place_2 = base_2.domain.position(s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, same_2())))))) && R.truth(_End_supplied(50, R.equal(R.primed(after.matchIndex, "matchIndex'"), (R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader") ? now.matchIndex : (base_3 = R.changeable(now.matchIndex), place_3 = base_3.domain.position(s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, same_3())))))));
 }
 
 /** HandleRequestVoteRequest, module Raft, line 346. */
-function HandleRequestVoteRequest(now: State, after: State, s: Value, m: Value): boolean {
-let granted!: () => boolean, base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number;
-  return (R.truth(_End_supplied(_Begin_supplied(21), CanReceive(now, m))) && R.truth(_End_supplied(22, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("RequestVoteRequest")))) && R.truth(_End_supplied(23, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && (granted = R.lazy(() => (R.truth(_End_supplied(_Begin_supplied(24), !R.truth(TermIsStale(now, s, m)))) && R.truth(_End_supplied(_Begin_supplied(25), VoteIsFree(s, m, VoteAfter(now, s, m)))) && R.truth(_End_supplied(_Begin_supplied(26), LogIsUpToDate(now, s, m))))), (R.truth(_End_supplied(27, R.equal(R.primed(after.votedFor, "votedFor'"), (base = R.changeable(now.votedFor), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, (granted() ? R.field(m, field_from) : VoteAfter(now, s, m))))))) && R.truth(_End_supplied(28, Send(now, after, R.setOf([R.record(shape_type_from_to_term_voteGranted, ["RequestVoteResponse", s, R.field(m, field_from), TermAfter(now, s, m), granted()])])))))) && R.truth(_End_supplied(29, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base_2 = R.changeable(now.currentTerm), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, TermAfter(now, s, m)))))) && R.truth(_End_supplied(30, R.equal(R.primed(after.role, "role'"), (base_3 = R.changeable(now.role), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, RoleAfter(now, s, m)))))) && R.truth(_End_supplied(31, VolatileStateEndsWithRole(now, after, s))) && R.truth(_End_supplied(32, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), historyVars(after)]), R.tuple([now.log, now.commitIndex, now.lastApplied, historyVars(now)])))));
+function HandleRequestVoteRequest(now: Value, after: Value, s: Value, m: Value): Value {
+let granted: Value, base: Value, place: Value, base_2: Value, place_2: Value, base_3: Value, place_3: Value;
+  return (R.truth(_End_supplied(_Begin_supplied(21), CanReceive(now, m))) && R.truth(_End_supplied(22, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("RequestVoteRequest")))) && R.truth(_End_supplied(23, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && (granted = R.lazy(() => (R.truth(_End_supplied(_Begin_supplied(24), !R.truth(TermIsStale(now, s, m)))) && R.truth(_End_supplied(_Begin_supplied(25), VoteIsFree(s, m, VoteAfter(now, s, m)))) && R.truth(_End_supplied(_Begin_supplied(26), LogIsUpToDate(now, s, m))))), (R.truth(_End_supplied(27, R.equal(R.primed(after.votedFor, "votedFor'"), (base = R.changeable(now.votedFor), place = base.domain.position(s), place < 0 ? base : R.replaced(base, place, (granted() ? R.field(m, field_from) : VoteAfter(now, s, m))))))) && R.truth(_End_supplied(28, Send_2(now, after, R.setOf([R.record(shape_from_term_to_type_voteGranted, [s, TermAfter(now, s, m), R.field(m, field_from), "RequestVoteResponse", granted()])])))))) && R.truth(_End_supplied(29, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base_2 = R.changeable(now.currentTerm), place_2 = base_2.domain.position(s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, TermAfter(now, s, m)))))) && R.truth(_End_supplied(30, R.equal(R.primed(after.role, "role'"), (base_3 = R.changeable(now.role), place_3 = base_3.domain.position(s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, RoleAfter(now, s, m)))))) && R.truth(_End_supplied(31, VolatileStateEndsWithRole(now, after, s))) && R.truth(_End_supplied(32, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), historyVars(after)]), R.tuple([now.log, now.commitIndex, now.lastApplied, historyVars(now)])))));
 }
 
 /** DoHandleRequestVoteRequest, module RaftComplete, line 31. */
-function DoHandleRequestVoteRequest(now: State, after: State, s: Value, m: Value): boolean {
+function DoHandleRequestVoteRequest(now: Value, after: Value, s: Value, m: Value): Value {
   return (R.truth(_End_supplied(19, HandleRequestVoteRequest(now, after, s, m))) && R.truth(_End_supplied(20, MayEndRole(now, after, s))));
 }
 
+/** Send, module Network, line 23. */
+function Send_3(now: Value, after: Value, sent: Value): Value {
+  return _End_supplied(9, R.equal(R.primed(after.messages, "messages'"), R.union(now.messages, sent)));
+}
+
 /** AdoptTerm, module Raft, line 305. */
-function AdoptTerm(now: State, after: State, s: Value, m: Value): boolean {
-let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number;
-  return (R.truth(_End_supplied(65, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base = R.changeable(now.currentTerm), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, TermAfter(now, s, m)))))) && R.truth(_End_supplied(66, R.equal(R.primed(after.votedFor, "votedFor'"), (base_2 = R.changeable(now.votedFor), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, VoteAfter(now, s, m)))))) && R.truth(_End_supplied(67, R.equal(R.primed(after.role, "role'"), (base_3 = R.changeable(now.role), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, RoleAfter(now, s, m)))))) && R.truth(_End_supplied(68, VolatileStateEndsWithRole(now, after, s))) && R.truth(_End_supplied(69, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(70, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), historyVars(after)]), R.tuple([now.log, now.commitIndex, now.lastApplied, historyVars(now)])))));
+function AdoptTerm(now: Value, after: Value, s: Value, m: Value): Value {
+let base: Value, place: Value, base_2: Value, place_2: Value, base_3: Value, place_3: Value;
+  return (R.truth(_End_supplied(65, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base = R.changeable(now.currentTerm), place = base.domain.position(s), place < 0 ? base : R.replaced(base, place, TermAfter(now, s, m)))))) && R.truth(_End_supplied(66, R.equal(R.primed(after.votedFor, "votedFor'"), (base_2 = R.changeable(now.votedFor), place_2 = base_2.domain.position(s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, VoteAfter(now, s, m)))))) && R.truth(_End_supplied(67, R.equal(R.primed(after.role, "role'"), (base_3 = R.changeable(now.role), place_3 = base_3.domain.position(s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, RoleAfter(now, s, m)))))) && R.truth(_End_supplied(68, VolatileStateEndsWithRole(now, after, s))) && R.truth(_End_supplied(69, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(70, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), historyVars(after)]), R.tuple([now.log, now.commitIndex, now.lastApplied, historyVars(now)])))));
 }
 
 /** ForgottenVoteIsOfThisTerm, module ForgottenRules, line 34. */
@@ -296,10 +302,10 @@ function ForgottenVoteIsOfThisTerm(_s: Value, _m: Value): Value {
   return _End_supplied(_Begin_supplied(72), true);
 }
 
-const isReplaced_VoteIsOfThisTerm = R.isReplaced(C, "VoteIsOfThisTerm");
+const isReplaced_VoteIsOfThisTerm: Value = R.isReplaced(C, "VoteIsOfThisTerm");
 
 /** VoteIsOfThisTerm, module Raft, line 184. */
-function VoteIsOfThisTerm(now: State, s: Value, m: Value): Value {
+function VoteIsOfThisTerm(now: Value, s: Value, m: Value): Value {
   if (isReplaced_VoteIsOfThisTerm) return ForgottenVoteIsOfThisTerm(s, m);
   return _End_supplied(71, R.equal(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.apply(now.currentTerm, s))));
 }
@@ -309,9 +315,9 @@ function ForgottenVoteIsGranted(_m: Value): Value {
   return _End_supplied(_Begin_supplied(73), true);
 }
 
-const isReplaced_VoteIsGranted = R.isReplaced(C, "VoteIsGranted");
+const isReplaced_VoteIsGranted: Value = R.isReplaced(C, "VoteIsGranted");
 
-const field_voteGranted = R.fieldName("voteGranted");
+const field_voteGranted: Value = R.fieldName("voteGranted");
 
 /** VoteIsGranted, module Raft, line 187. */
 function VoteIsGranted(m: Value): Value {
@@ -320,83 +326,102 @@ function VoteIsGranted(m: Value): Value {
 }
 
 /** persistentVars, module Raft, line 57. */
-function persistentVars(now: State): Value {
+function persistentVars(now: Value): Value {
   return R.tuple([now.currentTerm, now.votedFor, now.log]);
 }
 
 /** volatileVars, module Raft, line 74. */
-function volatileVars(now: State): Value {
+function volatileVars(now: Value): Value {
   return R.tuple([now.role, now.commitIndex, now.lastApplied, now.votesGranted, now.nextIndex, now.matchIndex]);
 }
 
 /** Ignore, module Raft, line 322. */
-function Ignore(now: State, after: State): boolean {
-  return (R.truth(_End_supplied(74, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(75, R.equal(R.tuple([persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([persistentVars(now), volatileVars(now), historyVars(now)])))));
+function Ignore(now: Value, after: Value): Value {
+  return (R.truth(_End_supplied(74, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(75, R.equal(R.tuple([persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([persistentVars(now), volatileVars(now), historyVars(now)])))));
 }
 
 /** HandleRequestVoteResponse, module Raft, line 365. */
-function HandleRequestVoteResponse(now: State, after: State, s: Value, m: Value): boolean {
-let base!: runtime.FunctionValue, place!: number;
-  return (R.truth(_End_supplied(_Begin_supplied(53), CanReceive(now, m))) && R.truth(_End_supplied(54, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("RequestVoteResponse")))) && R.truth(_End_supplied(55, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth((R.truth(_End_supplied(_Begin_supplied(56), TermIsLarger(now, s, m))) ? _End_supplied(57, AdoptTerm(now, after, s, m)) : (((R.truth(_End_supplied(58, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Candidate")))) && R.truth(_End_supplied(_Begin_supplied(59), VoteIsOfThisTerm(now, s, m)))) && R.truth(_End_supplied(_Begin_supplied(60), VoteIsGranted(m)))) ? (R.truth(_End_supplied(61, R.equal(R.primed(after.votesGranted, "votesGranted'"), (base = R.changeable(now.votesGranted), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.union(R.valueAt(base, place), R.setOf([R.field(m, field_from)]))))))) && R.truth(_End_supplied(62, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(63, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), historyVars(after)]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.lastApplied, now.nextIndex, now.matchIndex, historyVars(now)]))))) : _End_supplied(64, Ignore(now, after))))));
+function HandleRequestVoteResponse(now: Value, after: Value, s: Value, m: Value): Value {
+let base: Value, place: Value;
+  return (R.truth(_End_supplied(_Begin_supplied(53), CanReceive(now, m))) && R.truth(_End_supplied(54, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("RequestVoteResponse")))) && R.truth(_End_supplied(55, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth((R.truth(_End_supplied(_Begin_supplied(56), TermIsLarger(now, s, m))) ? _End_supplied(57, AdoptTerm(now, after, s, m)) : (((R.truth(_End_supplied(58, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Candidate")))) && R.truth(_End_supplied(_Begin_supplied(59), VoteIsOfThisTerm(now, s, m)))) && R.truth(_End_supplied(_Begin_supplied(60), VoteIsGranted(m)))) ? (R.truth(_End_supplied(61, R.equal(R.primed(after.votesGranted, "votesGranted'"), (base = R.changeable(now.votesGranted), place = base.domain.position(s), place < 0 ? base : R.replaced(base, place, R.union(base.values[place], R.setOf([R.field(m, field_from)]))))))) && R.truth(_End_supplied(62, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(63, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), historyVars(after)]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.lastApplied, now.nextIndex, now.matchIndex, historyVars(now)]))))) : _End_supplied(64, Ignore(now, after))))));
 }
 
 /** DoHandleRequestVoteResponse, module RaftComplete, line 32. */
-function DoHandleRequestVoteResponse(now: State, after: State, s: Value, m: Value): boolean {
+function DoHandleRequestVoteResponse(now: Value, after: Value, s: Value, m: Value): Value {
   return (R.truth(_End_supplied(51, HandleRequestVoteResponse(now, after, s, m))) && R.truth(_End_supplied(52, MayEndRole(now, after, s))));
 }
 
-const shape_voters_newVoters_learners = R.recordShape(["voters","newVoters","learners"]);
+const shape_learners_newVoters_voters: Value = R.recordShape(["learners","newVoters","voters"]);
 
 /** InitialConfiguration, module RaftMembership, line 44. */
-const InitialConfiguration = R.lazy(() => R.record(shape_voters_newVoters_learners, [InitialVoters, R.EMPTY_SET, R.EMPTY_SET]));
-
-const field_entry = R.fieldName("entry");
-
-const field_index = R.fieldName("index");
-
-const field_configuration = R.fieldName("configuration");
-
-/** ForgottenConfigurationOf, module RaftMembershipHistory, line 35. */
-function ForgottenConfigurationOf(now: State, _s: Value): Value {
-  return (R.equal(now.configurations, R.EMPTY_SET) ? InitialConfiguration() : R.field(R.choose(now.configurations, (last) => R.forAll(now.configurations, (each) => (R.less(R.field(R.field(each, field_entry), field_term), R.field(R.field(last, field_entry), field_term)) || (R.equal(R.field(R.field(each, field_entry), field_term), R.field(R.field(last, field_entry), field_term)) && R.lessOrEqual(R.field(each, field_index), R.field(last, field_index))))), "module RaftMembershipHistory, line 37, column 9"), field_configuration));
+let InitialConfigurationValue: Value;
+function InitialConfiguration(): Value {
+  return (InitialConfigurationValue ??= R.record(shape_learners_newVoters_voters, [R.EMPTY_SET, R.EMPTY_SET, InitialVoters]));
 }
 
-const isReplaced_ConfigurationOf = R.isReplaced(C, "ConfigurationOf");
+const field_entry: Value = R.fieldName("entry");
 
-const LoggedVariables_supplied = R.foreign(H, "LoggedVariables");
+const field_index: Value = R.fieldName("index");
+
+function forAll(now: Value, last: Value): Value {
+  for (let all = R.members(now.configurations), i = 0; i < all.length; i++) {
+    const each = all.at(i);
+    if (!(R.less(R.field(R.field(each, field_entry), field_term), R.field(R.field(last, field_entry), field_term)) || (R.equal(R.field(R.field(each, field_entry), field_term), R.field(R.field(last, field_entry), field_term)) && R.lessOrEqual(R.field(each, field_index), R.field(last, field_index))))) return false;
+  }
+  return true;
+}
+
+const field_configuration: Value = R.fieldName("configuration");
+
+/** ForgottenConfigurationOf, module RaftMembershipHistory, line 35. */
+function ForgottenConfigurationOf(now: Value, _s: Value): Value {
+  return (R.equal(now.configurations, R.EMPTY_SET) ? InitialConfiguration() : R.field(R.choose(now.configurations, (last: Value) => forAll(now, last), "module RaftMembershipHistory, line 37, column 9"), field_configuration));
+}
+
+const isReplaced_ConfigurationOf: Value = R.isReplaced(C, "ConfigurationOf");
+
+const LoggedVariables_supplied: Value = R.foreign(H, "LoggedVariables");
 
 /** LogsApplied, module TraceOperators, line 96. */
-function LogsApplied(now: State, s: Value): Value {
+function LogsApplied(now: Value, s: Value): Value {
   return _End_supplied(91, R.isIn(_Operand_supplied("appliedConfiguration"), _Operand_supplied(LoggedVariables_supplied(now.trace, s))));
 }
 
 /** LogOfMembers, module RaftMembership, line 77. */
-function LogOfMembers(now: State, s: Value): Value {
+function LogOfMembers(now: Value, s: Value): Value {
   return (R.truth(LogsApplied(now, s)) ? R.SubSeq(R.apply(now.log, s), 1, R.apply(now.lastApplied, s)) : R.apply(now.log, s));
 }
 
 /** StandsIn, module RaftMembershipHistory, line 16. */
-function StandsIn(entries: Value, appended: Value): boolean {
+function StandsIn(entries: Value, appended: Value): Value {
   return (R.truth(_End_supplied(88, R.lessOrEqual(_Operand_supplied(R.field(appended, field_index)), _Operand_supplied(R.Len(entries))))) && R.truth(_End_supplied(89, R.equal(_Operand_supplied(R.apply(entries, R.field(appended, field_index))), _Operand_supplied(R.field(appended, field_entry))))));
 }
 
-/** ConfigurationOf, module RaftMembership, line 106. */
-function ConfigurationOf(now: State, s: Value): Value {
-  if (isReplaced_ConfigurationOf) return ForgottenConfigurationOf(now, s);
-let entries!: Value, entries_2!: Value, entries_3!: Value, entries_5!: Value, indexes!: Value, index_2!: Value;
-  return (index_2 = (indexes = R.map(R.filter(now.configurations, (each_2) => StandsIn((entries_5 ??= (entries_3 ??= (entries ??= LogOfMembers(now, s)))), each_2)), (appended_2) => R.field(appended_2, field_index)), (R.equal(indexes, R.EMPTY_SET) ? 0 : R.choose(indexes, (last) => R.forAll(indexes, (index) => R.lessOrEqual(index, last)), "module RaftMembership, line 65, column 35"))), (R.equal(index_2, 0) ? InitialConfiguration() : R.field(R.choose(now.configurations, (appended_3) => (R.equal(R.field(appended_3, field_index), index_2) && R.equal(R.field(appended_3, field_entry), R.apply((entries_2 ??= (entries ??= LogOfMembers(now, s))), index_2))), "module RaftMembershipHistory, line 24, column 9"), field_configuration)));
+function forAll_2(indexes: Value, last: Value): Value {
+  for (let all = R.members(indexes), i = 0; i < all.length; i++) {
+    const index = all.at(i);
+    if (!R.lessOrEqual(index, last)) return false;
+  }
+  return true;
 }
 
-const field_voters = R.fieldName("voters");
+/** ConfigurationOf, module RaftMembership, line 106. */
+function ConfigurationOf(now: Value, s: Value): Value {
+let entries: Value, entries_2: Value, entries_3: Value, entries_4: Value, indexes: Value, index_2: Value;
+  if (isReplaced_ConfigurationOf) return ForgottenConfigurationOf(now, s);
+  return (index_2 = (indexes = R.map(R.filter(now.configurations, (each: Value) => StandsIn((entries_4 ??= (entries_3 ??= (entries ??= LogOfMembers(now, s)))), each)), (appended: Value) => R.field(appended, field_index)), ((indexes.size === 0) ? 0 : R.choose(indexes, (last: Value) => forAll_2(indexes, last), "module RaftMembership, line 65, column 35"))), (R.equal(index_2, 0) ? InitialConfiguration() : R.field(R.choose(now.configurations, (appended_2: Value) => (R.equal(R.field(appended_2, field_index), index_2) && R.equal(R.field(appended_2, field_entry), R.apply((entries_2 ??= (entries ??= LogOfMembers(now, s))), index_2))), "module RaftMembershipHistory, line 24, column 9"), field_configuration)));
+}
 
-const field_newVoters = R.fieldName("newVoters");
+const field_voters: Value = R.fieldName("voters");
+
+const field_newVoters: Value = R.fieldName("newVoters");
 
 /** ForgottenVoterSets, module ForgottenMembershipRules, line 14. */
 function ForgottenVoterSets(configuration: Value): Value {
   return R.setOf([R.union(R.field(configuration, field_voters), R.field(configuration, field_newVoters))]);
 }
 
-const isReplaced_VoterSets = R.isReplaced(C, "VoterSets");
+const isReplaced_VoterSets: Value = R.isReplaced(C, "VoterSets");
 
 /** IsJoint, module RaftMembership, line 93. */
 function IsJoint(configuration: Value): Value {
@@ -414,7 +439,7 @@ function ForgottenCountsItself(_s: Value, _voters: Value): Value {
   return _End_supplied(_Begin_supplied(94), true);
 }
 
-const isReplaced_CountsItself = R.isReplaced(C, "CountsItself");
+const isReplaced_CountsItself: Value = R.isReplaced(C, "CountsItself");
 
 /** CountsItself, module RaftMembership, line 117. */
 function CountsItself(s: Value, voters: Value): Value {
@@ -422,53 +447,77 @@ function CountsItself(s: Value, voters: Value): Value {
   return _End_supplied(93, R.isIn(_Operand_supplied(s), _Operand_supplied(voters)));
 }
 
-const field_learners = R.fieldName("learners");
+const field_learners: Value = R.fieldName("learners");
 
 /** ForgottenCountsPeer, module ForgottenMembershipRules, line 17. */
-function ForgottenCountsPeer(now: State, s: Value, p: Value, voters: Value): Value {
+function ForgottenCountsPeer(now: Value, s: Value, p: Value, voters: Value): Value {
   return _End_supplied(96, R.isIn(_Operand_supplied(p), _Operand_supplied(R.union(voters, R.field(ConfigurationOf(now, s), field_learners)))));
 }
 
-const isReplaced_CountsPeer = R.isReplaced(C, "CountsPeer");
+const isReplaced_CountsPeer: Value = R.isReplaced(C, "CountsPeer");
 
 /** CountsPeer, module RaftMembership, line 114. */
-function CountsPeer(now: State, s: Value, p: Value, voters: Value): Value {
+function CountsPeer(now: Value, s: Value, p: Value, voters: Value): Value {
   if (isReplaced_CountsPeer) return ForgottenCountsPeer(now, s, p, voters);
   return _End_supplied(95, R.isIn(_Operand_supplied(p), _Operand_supplied(voters)));
 }
 
 /** IsMajorityOf, module RaftMembership, line 137. */
-function IsMajorityOf(now: State, voters: Value, s: Value, servers: Value): Value {
-let counted!: Value;
-  counted = R.filter(servers, (p_2) => R.truth((R.equal(p_2, s) ? CountsItself(s, voters) : CountsPeer(now, s, p_2, voters))));
+function IsMajorityOf(now: Value, voters: Value, s: Value, servers: Value): Value {
+let counted: Value;
+  counted = R.filter(servers, (p: Value) => R.truth((R.equal(p, s) ? CountsItself(s, voters) : CountsPeer(now, s, p, voters))));
   return _End_supplied(92, R.greater(_Operand_supplied(R.multiply(2, R.Cardinality(counted))), _Operand_supplied(R.Cardinality(voters))));
 }
 
-const _Element_supplied = R.foreign(H, "$Element");
+const _Element_supplied: Value = R.foreign(H, "$Element");
+
+function forAll_3(now: Value, s: Value, servers: Value): Value {
+  for (let all = R.members(VoterSets(ConfigurationOf(now, s))), i = 0; i < all.length; i++) {
+    const voters = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([voters]), _End_supplied(_Begin_supplied(85), IsMajorityOf(now, voters, s, (servers ??= R.apply(now.votesGranted, s))))))) return false;
+  }
+  return true;
+}
 
 /** UnappliedChanges, module RaftMembership, line 80. */
-function UnappliedChanges(now: State, s: Value): Value {
-let entries!: Value;
-  return R.filter(R.map(R.filter(now.configurations, (each) => StandsIn((entries ??= R.apply(now.log, s)), each)), (appended) => R.field(appended, field_index)), (index) => R.greater(index, R.Len(LogOfMembers(now, s))));
+function UnappliedChanges(now: Value, s: Value): Value {
+let entries: Value;
+  return R.filter(R.map(R.filter(now.configurations, (each: Value) => StandsIn((entries ??= R.apply(now.log, s)), each)), (appended: Value) => R.field(appended, field_index)), (index: Value) => R.greater(index, R.Len(LogOfMembers(now, s))));
+}
+
+function forAll_4(now: Value, s: Value): Value {
+  for (let all = R.members(UnappliedChanges(now, s)), i_2 = 0; i_2 < all.length; i_2++) {
+    const i = all.at(i_2);
+    for (let all_2 = R.members(UnappliedChanges(now, s)), i_3 = 0; i_3 < all_2.length; i_3++) {
+      const j = all_2.at(i_3);
+      if (!R.truth(_Element_supplied(R.tuple([i, j]), _End_supplied(99, R.equal(_Operand_supplied(i), _Operand_supplied(j)))))) return false;
+    }
+  }
+  return true;
 }
 
 /** AtMostOneChangeIsUnapplied, module RaftMembership, line 84. */
-function AtMostOneChangeIsUnapplied(now: State, s: Value): boolean {
-  return (!R.truth(_End_supplied(_Begin_supplied(97), LogsApplied(now, s))) || R.truth(_End_supplied(_Begin_supplied(98), R.forAll(UnappliedChanges(now, s), (i) => R.forAll(UnappliedChanges(now, s), (j) => R.truth(_Element_supplied(R.tuple([i, j]), _End_supplied(99, R.equal(_Operand_supplied(i), _Operand_supplied(j))))))))));
+function AtMostOneChangeIsUnapplied(now: Value, s: Value): Value {
+  return (!R.truth(_End_supplied(_Begin_supplied(97), LogsApplied(now, s))) || R.truth(_End_supplied(_Begin_supplied(98), forAll_4(now, s))));
 }
 
-const shape_term_leader = R.recordShape(["term","leader"]);
+let same_4Value: Value;
+function same_4(): Value {
+  return (same_4Value ??= R.makeFunction(Server, (_p: Value) => 0));
+}
+
+const shape_leader_term: Value = R.recordShape(["leader","term"]);
 
 /** Lead, module Raft, line 379. */
-function Lead(now: State, after: State, s: Value): boolean {
-let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number, base_4!: runtime.FunctionValue, place_4!: number;
-  return (R.truth(_End_supplied(100, R.equal(R.primed(after.role, "role'"), (base = R.changeable(now.role), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, "Leader"))))) && R.truth(_End_supplied(101, R.equal(R.primed(after.votesGranted, "votesGranted'"), (base_2 = R.changeable(now.votesGranted), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.EMPTY_SET))))) && R.truth(_End_supplied(102, R.equal(R.primed(after.nextIndex, "nextIndex'"), (base_3 = R.changeable(now.nextIndex), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, R.makeFunction(Server, (_p) => R.add(LastIndex(now, s), 1))))))) && R.truth(_End_supplied(103, R.equal(R.primed(after.matchIndex, "matchIndex'"), (base_4 = R.changeable(now.matchIndex), place_4 = R.placeOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, R.makeFunction(Server, (_p_2) => 0)))))) && R.truth(_End_supplied(104, R.equal(R.primed(after.elections, "elections'"), R.union(now.elections, R.setOf([R.record(shape_term_leader, [R.apply(now.currentTerm, s), s])]))))) && R.truth(_End_supplied(105, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(106, R.equal(R.tuple([persistentVars(after), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.committed, "committed'")]), R.tuple([persistentVars(now), now.commitIndex, now.lastApplied, now.committed])))));
+function Lead(now: Value, after: Value, s: Value): Value {
+let base: Value, place: Value, base_2: Value, place_2: Value, base_3: Value, place_3: Value, base_4: Value, place_4: Value;
+  return (R.truth(_End_supplied(100, R.equal(R.primed(after.role, "role'"), (base = R.changeable(now.role), place = base.domain.position(s), place < 0 ? base : R.replaced(base, place, "Leader"))))) && R.truth(_End_supplied(101, R.equal(R.primed(after.votesGranted, "votesGranted'"), (base_2 = R.changeable(now.votesGranted), place_2 = base_2.domain.position(s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.EMPTY_SET))))) && R.truth(_End_supplied(102, R.equal(R.primed(after.nextIndex, "nextIndex'"), (base_3 = R.changeable(now.nextIndex), place_3 = base_3.domain.position(s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, R.makeFunction(Server, (_p: Value) => R.add(LastIndex(now, s), 1))))))) && R.truth(_End_supplied(103, R.equal(R.primed(after.matchIndex, "matchIndex'"), (base_4 = R.changeable(now.matchIndex), place_4 = base_4.domain.position(s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, same_4()))))) && R.truth(_End_supplied(104, R.equal(R.primed(after.elections, "elections'"), R.union(now.elections, R.setOf([R.record(shape_leader_term, [s, R.apply(now.currentTerm, s)])]))))) && R.truth(_End_supplied(105, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(106, R.equal(R.tuple([persistentVars(after), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.committed, "committed'")]), R.tuple([persistentVars(now), now.commitIndex, now.lastApplied, now.committed])))));
 }
 
 /** BecomeLeaderByVoters, module RaftMembership, line 147. */
-function BecomeLeaderByVoters(now: State, after: State, s: Value): boolean {
-let servers!: Value;
-  return (R.truth(_End_supplied(80, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Candidate")))) && R.truth(_End_supplied(_Begin_supplied(81), _End_supplied(_Begin_supplied(84), R.forAll(VoterSets(ConfigurationOf(now, s)), (voters) => R.truth(_Element_supplied(R.tuple([voters]), _End_supplied(_Begin_supplied(85), IsMajorityOf(now, voters, s, (servers ??= R.apply(now.votesGranted, s)))))))))) && R.truth(_End_supplied(_Begin_supplied(82), AtMostOneChangeIsUnapplied(now, s))) && R.truth(_End_supplied(83, Lead(now, after, s))));
+function BecomeLeaderByVoters(now: Value, after: Value, s: Value): Value {
+let servers: Value;
+  return (R.truth(_End_supplied(80, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Candidate")))) && R.truth(_End_supplied(_Begin_supplied(81), _End_supplied(_Begin_supplied(84), forAll_3(now, s, servers)))) && R.truth(_End_supplied(_Begin_supplied(82), AtMostOneChangeIsUnapplied(now, s))) && R.truth(_End_supplied(83, Lead(now, after, s))));
 }
 
 /** ForgottenIsMajority, module ForgottenRules, line 40. */
@@ -476,7 +525,7 @@ function ForgottenIsMajority(servers: Value): Value {
   return _End_supplied(111, R.greaterOrEqual(_Operand_supplied(R.Cardinality(servers)), _Operand_supplied(R.divide(R.Cardinality(Server), 2))));
 }
 
-const isReplaced_IsMajority = R.isReplaced(C, "IsMajority");
+const isReplaced_IsMajority: Value = R.isReplaced(C, "IsMajority");
 
 /** IsMajority, module Raft, line 190. */
 function IsMajority(servers: Value): Value {
@@ -485,63 +534,68 @@ function IsMajority(servers: Value): Value {
 }
 
 /** BecomeLeader, module Raft, line 389. */
-function BecomeLeader(now: State, after: State, s: Value): boolean {
+function BecomeLeader(now: Value, after: Value, s: Value): Value {
   return (R.truth(_End_supplied(107, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Candidate")))) && R.truth(_End_supplied(_Begin_supplied(108), IsMajority(R.apply(now.votesGranted, s)))) && R.truth(_End_supplied(109, Lead(now, after, s))));
 }
 
 /** DoBecomeLeader, module RaftComplete, line 34. */
-function DoBecomeLeader(now: State, after: State, s: Value): boolean {
+function DoBecomeLeader(now: Value, after: Value, s: Value): Value {
   return (R.truth((R.truth(_End_supplied(_Begin_supplied(76), MembersChange)) ? _End_supplied(77, BecomeLeaderByVoters(now, after, s)) : _End_supplied(78, BecomeLeader(now, after, s)))) && R.truth(_End_supplied(79, MayEndRole(now, after, s))));
 }
 
-const field_command = R.fieldName("command");
+const field_command: Value = R.fieldName("command");
 
 /** ForgottenTakesCommands, module ForgottenRules, line 48. */
 function ForgottenTakesCommands(_s: Value): Value {
   return _End_supplied(_Begin_supplied(117), true);
 }
 
-const isReplaced_TakesCommands = R.isReplaced(C, "TakesCommands");
+const isReplaced_TakesCommands: Value = R.isReplaced(C, "TakesCommands");
 
 /** TakesCommands, module Raft, line 198. */
-function TakesCommands(now: State, s: Value): Value {
+function TakesCommands(now: Value, s: Value): Value {
   if (isReplaced_TakesCommands) return ForgottenTakesCommands(s);
   return _End_supplied(116, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")));
 }
 
-const shape_term_command = R.recordShape(["term","command"]);
+const shape_command_term: Value = R.recordShape(["command","term"]);
 
 /** KeepsRole, module RaftComplete, line 22. */
-function KeepsRole(now: State, after: State): Value {
+function KeepsRole(now: Value, after: Value): Value {
   return _End_supplied(121, R.equal(R.tuple([R.primed(after.snapshotIndex, "snapshotIndex'"), readVars(after)]), R.tuple([now.snapshotIndex, readVars(now)])));
 }
 
 /** AppendEntry, module Raft, line 400. */
-function AppendEntry(now: State, after: State, s: Value, command: Value): boolean {
-let base!: runtime.FunctionValue, place!: number;
-  return (R.truth(_End_supplied(118, R.equal(R.primed(after.log, "log'"), (base = R.changeable(now.log), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.Append(R.valueAt(base, place), R.record(shape_term_command, [R.apply(now.currentTerm, s), command]))))))) && R.truth(_End_supplied(119, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(120, R.equal(R.tuple([R.primed(after.currentTerm, "currentTerm'"), R.primed(after.votedFor, "votedFor'"), volatileVars(after), historyVars(after)]), R.tuple([now.currentTerm, now.votedFor, volatileVars(now), historyVars(now)])))));
+function AppendEntry(now: Value, after: Value, s: Value, command: Value): Value {
+let base: Value, place: Value;
+  return (R.truth(_End_supplied(118, R.equal(R.primed(after.log, "log'"), (base = R.changeable(now.log), place = base.domain.position(s), place < 0 ? base : R.replaced(base, place, R.Append(base.values[place], R.record(shape_command_term, [command, R.apply(now.currentTerm, s)]))))))) && R.truth(_End_supplied(119, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(120, R.equal(R.tuple([R.primed(after.currentTerm, "currentTerm'"), R.primed(after.votedFor, "votedFor'"), volatileVars(after), historyVars(after)]), R.tuple([now.currentTerm, now.votedFor, volatileVars(now), historyVars(now)])))));
 }
 
 /** AppendNoOp, module Raft, line 411. */
-function AppendNoOp(now: State, after: State, s: Value): boolean {
+function AppendNoOp(now: Value, after: Value, s: Value): Value {
   return (R.truth(_End_supplied(124, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(125, !R.equal(_Operand_supplied(LastTerm(now, s)), _Operand_supplied(R.apply(now.currentTerm, s))))) && R.truth(_End_supplied(126, AppendEntry(now, after, s, NoOp))));
 }
 
 /** DoAppendNoOp, module RaftComplete, line 44. */
-function DoAppendNoOp(now: State, after: State, s: Value): boolean {
+function DoAppendNoOp(now: Value, after: Value, s: Value): Value {
   return (R.truth(_End_supplied(122, AppendNoOp(now, after, s))) && R.truth(_End_supplied(123, KeepsRole(now, after))));
 }
 
-const field_prevLogIndex = R.fieldName("prevLogIndex");
+const field_prevLogIndex: Value = R.fieldName("prevLogIndex");
 
-const field_count = R.fieldName("count");
+const field_count: Value = R.fieldName("count");
 
-const shape_type_from_to_term_prevLogIndex_prevLogTerm_entries_leaderCommit = R.recordShape(["type","from","to","term","prevLogIndex","prevLogTerm","entries","leaderCommit"]);
+const shape_entries_from_leaderCommit_prevLogIndex_prevLogTerm_term_to_type: Value = R.recordShape(["entries","from","leaderCommit","prevLogIndex","prevLogTerm","term","to","type"]);
 
-const EventAt_supplied = R.foreign(H, "EventAt");
+/** Send, module Network, line 23. */
+function Send_4(now: Value, after: Value, sent: Value): Value {
+  return _End_supplied(9, R.equal(R.primed(after.messages, "messages'"), R.union(now.messages, sent)));
+}
+
+const EventAt_supplied: Value = R.foreign(H, "EventAt");
 
 /** Event, module TraceOperators, line 20. */
-function Event(now: State): Value {
+function Event(now: Value): Value {
   return EventAt_supplied(now.trace, R.add(now.position, 1));
 }
 
@@ -550,17 +604,26 @@ function PeerOf(e: Value): Value {
   return (R.equal(R.field(e, field_received), R.EMPTY_TUPLE) ? R.field(e, field_to) : R.field(R.apply(R.field(e, field_received), 1), field_from));
 }
 
-const field_nextIndex = R.fieldName("nextIndex");
+const field_nextIndex: Value = R.fieldName("nextIndex");
 
 /** LoggedNextIndexOf, module TraceOperators, line 74. */
-function LoggedNextIndexOf(now: State, e: Value, s: Value, peer: Value): Value {
+function LoggedNextIndexOf(now: Value, e: Value, s: Value, peer: Value): Value {
   return ((!R.equal(R.field(e, field_nextIndex), R.EMPTY_TUPLE) && R.isIn(peer, R.domain(R.apply(R.field(e, field_nextIndex), 1)))) ? R.apply(R.apply(R.field(e, field_nextIndex), 1), peer) : R.apply(R.apply(now.nextIndex, s), peer));
 }
 
 /** LoggedNextIndex, module TraceOperators, line 86. */
-function LoggedNextIndex(now: State, s: Value, match: Value): Value {
-let next!: Value, next_2!: Value;
+function LoggedNextIndex(now: Value, s: Value, match: Value): Value {
+let next: Value, next_2: Value;
   return (R.isIn("nextIndex", LoggedVariables_supplied(now.trace, s)) ? ((!R.truth(_End_supplied(138, R.lessOrEqual(_Operand_supplied(match), _Operand_supplied(LastIndex(now, s))))) || R.truth(_End_supplied(139, R.isIn(_Operand_supplied((next_2 ??= (next ??= LoggedNextIndexOf(now, Event(now), s, PeerOf(Event(now)))))), _Operand_supplied(R.interval(R.add(match, 1), R.add(LastIndex(now, s), 1))))))) ? R.setOf([(next ??= LoggedNextIndexOf(now, Event(now), s, PeerOf(Event(now))))]) : R.EMPTY_SET) : R.setOf([R.add(match, 1)]));
+}
+
+function exists(now: Value, after: Value, e: Value, s: Value, p: Value, p_2: Value, p_3: Value): Value {
+  for (let all = R.members(LoggedNextIndex(now, s, R.apply(R.apply(now.matchIndex, s), (p_3 ??= (p_2 ??= (p ??= R.field(e, field_to))))))), i = 0; i < all.length; i++) {
+    const next = all.at(i);
+    let base_2: Value, place_2: Value, base_3: Value, place_3: Value;
+    if (R.truth(_End_supplied(136, R.equal(R.primed(after.nextIndex, "nextIndex'"), (base_2 = R.changeable(now.nextIndex), place_2 = base_2.domain.position(s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, (base_3 = R.changeable(base_2.values[place_2]), place_3 = base_3.domain.position((p_3 ??= (p_2 ??= (p ??= R.field(e, field_to))))), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, next)))))))) return true;
+  }
+  return false;
 }
 
 /** ForgottenMayBeOverwritten, module ForgottenRules, line 51. */
@@ -568,11 +631,11 @@ function ForgottenMayBeOverwritten(_s: Value, _m: Value): Value {
   return _End_supplied(_Begin_supplied(159), true);
 }
 
-const isReplaced_MayBeOverwritten = R.isReplaced(C, "MayBeOverwritten");
+const isReplaced_MayBeOverwritten: Value = R.isReplaced(C, "MayBeOverwritten");
 
 /** MayBeOverwritten, module Raft, line 201. */
-function MayBeOverwritten(now: State, s: Value, m: Value): boolean {
-  if (isReplaced_MayBeOverwritten) return ForgottenMayBeOverwritten(s, m) as boolean;
+function MayBeOverwritten(now: Value, s: Value, m: Value): Value {
+  if (isReplaced_MayBeOverwritten) return ForgottenMayBeOverwritten(s, m);
   return (!R.truth(_End_supplied(157, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) || R.truth(_End_supplied(158, !R.equal(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.apply(now.currentTerm, s))))));
 }
 
@@ -581,10 +644,10 @@ function ForgottenPreviousEntryExists(_s: Value, _m: Value): Value {
   return _End_supplied(_Begin_supplied(161), true);
 }
 
-const isReplaced_PreviousEntryExists = R.isReplaced(C, "PreviousEntryExists");
+const isReplaced_PreviousEntryExists: Value = R.isReplaced(C, "PreviousEntryExists");
 
 /** PreviousEntryExists, module Raft, line 204. */
-function PreviousEntryExists(now: State, s: Value, m: Value): Value {
+function PreviousEntryExists(now: Value, s: Value, m: Value): Value {
   if (isReplaced_PreviousEntryExists) return ForgottenPreviousEntryExists(s, m);
   return _End_supplied(160, R.lessOrEqual(_Operand_supplied(R.field(m, field_prevLogIndex)), _Operand_supplied(LastIndex(now, s))));
 }
@@ -594,14 +657,14 @@ function ForgottenPreviousTermMatches(_s: Value, _m: Value): Value {
   return _End_supplied(_Begin_supplied(164), true);
 }
 
-const isReplaced_PreviousTermMatches = R.isReplaced(C, "PreviousTermMatches");
+const isReplaced_PreviousTermMatches: Value = R.isReplaced(C, "PreviousTermMatches");
 
-const field_prevLogTerm = R.fieldName("prevLogTerm");
+const field_prevLogTerm: Value = R.fieldName("prevLogTerm");
 
 /** PreviousTermMatches, module Raft, line 207. */
-function PreviousTermMatches(now: State, s: Value, m: Value): boolean {
-  if (isReplaced_PreviousTermMatches) return ForgottenPreviousTermMatches(s, m) as boolean;
-let index!: Value;
+function PreviousTermMatches(now: Value, s: Value, m: Value): Value {
+let index: Value;
+  if (isReplaced_PreviousTermMatches) return ForgottenPreviousTermMatches(s, m);
   return (!R.truth(_End_supplied(162, R.lessOrEqual(_Operand_supplied(R.field(m, field_prevLogIndex)), _Operand_supplied(LastIndex(now, s))))) || R.truth(_End_supplied(163, R.equal(_Operand_supplied((index = R.field(m, field_prevLogIndex), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term)))), _Operand_supplied(R.field(m, field_prevLogTerm))))));
 }
 
@@ -610,64 +673,82 @@ function ForgottenEntriesAgree(_s: Value, _m: Value): Value {
   return _End_supplied(_Begin_supplied(167), false);
 }
 
-const isReplaced_EntriesAgree = R.isReplaced(C, "EntriesAgree");
+const isReplaced_EntriesAgree: Value = R.isReplaced(C, "EntriesAgree");
 
-const field_entries = R.fieldName("entries");
+const field_entries: Value = R.fieldName("entries");
 
 /** LastIndexOf, module Raft, line 147. */
-function LastIndexOf(m: Value): number {
+function LastIndexOf(m: Value): Value {
   return R.add(R.field(m, field_prevLogIndex), R.Len(R.field(m, field_entries)));
 }
 
 /** Min, module Raft, line 135. */
 function Min(a: Value, b: Value): Value {
-  return (R.less(a, b) ? a : b);
+  return ((a < b) ? a : b);
 }
 
 /** OverlapWith, module Raft, line 153. */
-function OverlapWith(now: State, s: Value, m: Value): Value {
+function OverlapWith(now: Value, s: Value, m: Value): Value {
   return R.interval(R.add(R.field(m, field_prevLogIndex), 1), Min(LastIndex(now, s), LastIndexOf(m)));
 }
 
+function forAll_5(now: Value, s: Value, m: Value): Value {
+  for (let all = R.members(OverlapWith(now, s, m)), i = 0; i < all.length; i++) {
+    const index = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([index]), _End_supplied(166, R.equal(_Operand_supplied(((index === 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term))), _Operand_supplied(R.field(R.apply(R.field(m, field_entries), R.subtract(index, R.field(m, field_prevLogIndex))), field_term))))))) return false;
+  }
+  return true;
+}
+
 /** EntriesAgree, module Raft, line 212. */
-function EntriesAgree(now: State, s: Value, m: Value): Value {
+function EntriesAgree(now: Value, s: Value, m: Value): Value {
   if (isReplaced_EntriesAgree) return ForgottenEntriesAgree(s, m);
-  return _End_supplied(_Begin_supplied(165), R.forAll(OverlapWith(now, s, m), (index) => R.truth(_Element_supplied(R.tuple([index]), _End_supplied(166, R.equal(_Operand_supplied((R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term))), _Operand_supplied(R.field(R.apply(R.field(m, field_entries), R.subtract(index, R.field(m, field_prevLogIndex))), field_term))))))));
+  return _End_supplied(_Begin_supplied(165), forAll_5(now, s, m));
 }
 
 /** ForgottenLogBeforeConflict, module ForgottenRules, line 63. */
-function ForgottenLogBeforeConflict(now: State, s: Value, _m: Value): Value {
+function ForgottenLogBeforeConflict(now: Value, s: Value, _m: Value): Value {
   return R.apply(now.log, s);
 }
 
-const isReplaced_LogBeforeConflict = R.isReplaced(C, "LogBeforeConflict");
+const isReplaced_LogBeforeConflict: Value = R.isReplaced(C, "LogBeforeConflict");
 
 /** LogBeforeConflict, module Raft, line 217. */
-function LogBeforeConflict(now: State, s: Value, m: Value): Value {
+function LogBeforeConflict(now: Value, s: Value, m: Value): Value {
   if (isReplaced_LogBeforeConflict) return ForgottenLogBeforeConflict(now, s, m);
   return R.SubSeq(R.apply(now.log, s), 1, R.field(m, field_prevLogIndex));
 }
 
-/** LogAfter, module Raft, line 437. */
-function LogAfter(now: State, s: Value, m: Value): Value {
-let kept!: Value;
-  kept = (R.truth(EntriesAgree(now, s, m)) ? R.apply(now.log, s) : LogBeforeConflict(now, s, m));
-  return R.concat(kept, R.SubSeq(R.field(m, field_entries), Max(1, R.add(R.subtract(R.Len(kept), R.field(m, field_prevLogIndex)), 1)), R.Len(R.field(m, field_entries))));
+/** Max, module Raft, line 136. */
+function Max_2(a: Value, b: Value): Value {
+  return ((a > b) ? a : b);
 }
 
-const field_leaderCommit = R.fieldName("leaderCommit");
+/** LogAfter, module Raft, line 437. */
+function LogAfter(now: Value, s: Value, m: Value): Value {
+let kept: Value;
+  kept = (R.truth(EntriesAgree(now, s, m)) ? R.apply(now.log, s) : LogBeforeConflict(now, s, m));
+  return R.concat(kept, R.SubSeq(R.field(m, field_entries), Max_2(1, R.add(R.subtract(R.Len(kept), R.field(m, field_prevLogIndex)), 1)), R.Len(R.field(m, field_entries))));
+}
+
+const field_leaderCommit: Value = R.fieldName("leaderCommit");
+
+/** Min, module Raft, line 135. */
+function Min_2(a: Value, b: Value): Value {
+  return (R.less(a, b) ? a : b);
+}
 
 /** ForgottenCommitIndexWithin, module ForgottenRules, line 90. */
-function ForgottenCommitIndexWithin(now: State, s: Value, m: Value): Value {
-  return Min(R.field(m, field_leaderCommit), R.Len(LogAfter(now, s, m)));
+function ForgottenCommitIndexWithin(now: Value, s: Value, m: Value): Value {
+  return Min_2(R.field(m, field_leaderCommit), R.Len(LogAfter(now, s, m)));
 }
 
-const isReplaced_CommitIndexWithin = R.isReplaced(C, "CommitIndexWithin");
+const isReplaced_CommitIndexWithin: Value = R.isReplaced(C, "CommitIndexWithin");
 
 /** CommitIndexWithin, module Raft, line 243. */
-function CommitIndexWithin(now: State, s: Value, m: Value): Value {
+function CommitIndexWithin(now: Value, s: Value, m: Value): Value {
   if (isReplaced_CommitIndexWithin) return ForgottenCommitIndexWithin(now, s, m);
-  return Min(R.field(m, field_leaderCommit), LastIndexOf(m));
+  return Min_2(R.field(m, field_leaderCommit), LastIndexOf(m));
 }
 
 /** ForgottenCommitIndexAfter, module ForgottenRules, line 93. */
@@ -675,58 +756,73 @@ function ForgottenCommitIndexAfter(_s: Value, index: Value): Value {
   return index;
 }
 
-const isReplaced_CommitIndexAfter = R.isReplaced(C, "CommitIndexAfter");
+const isReplaced_CommitIndexAfter: Value = R.isReplaced(C, "CommitIndexAfter");
+
+/** Max, module Raft, line 136. */
+function Max_3(a: Value, b: Value): Value {
+  return (R.greater(a, b) ? a : b);
+}
 
 /** CommitIndexAfter, module Raft, line 246. */
-function CommitIndexAfter(now: State, s: Value, index: Value): Value {
+function CommitIndexAfter(now: Value, s: Value, index: Value): Value {
   if (isReplaced_CommitIndexAfter) return ForgottenCommitIndexAfter(s, index);
-  return Max(R.apply(now.commitIndex, s), index);
+  return Max_3(R.apply(now.commitIndex, s), index);
 }
 
 /** ForgottenAcknowledgedIndex, module ForgottenRules, line 66. */
-function ForgottenAcknowledgedIndex(now: State, s: Value, m: Value): number {
+function ForgottenAcknowledgedIndex(now: Value, s: Value, m: Value): Value {
   return R.Len(LogAfter(now, s, m));
 }
 
-const isReplaced_AcknowledgedIndex = R.isReplaced(C, "AcknowledgedIndex");
+const isReplaced_AcknowledgedIndex: Value = R.isReplaced(C, "AcknowledgedIndex");
 
 /** AcknowledgedIndex, module Raft, line 220. */
-function AcknowledgedIndex(now: State, s: Value, m: Value): number {
-  if (isReplaced_AcknowledgedIndex) return ForgottenAcknowledgedIndex(now, s, m) as number;
+function AcknowledgedIndex(now: Value, s: Value, m: Value): Value {
+  if (isReplaced_AcknowledgedIndex) return ForgottenAcknowledgedIndex(now, s, m);
   return LastIndexOf(m);
 }
 
-const shape_type_from_to_term_success_matchIndex = R.recordShape(["type","from","to","term","success","matchIndex"]);
+const shape_from_matchIndex_success_term_to_type: Value = R.recordShape(["from","matchIndex","success","term","to","type"]);
 
-const shape_type_from_to_term_success_prevLogIndex_lastLogIndex = R.recordShape(["type","from","to","term","success","prevLogIndex","lastLogIndex"]);
+/** Send, module Network, line 23. */
+function Send_5(now: Value, after: Value, sent: Value): Value {
+  return _End_supplied(9, R.equal(R.primed(after.messages, "messages'"), R.union(now.messages, sent)));
+}
+
+const shape_from_lastLogIndex_prevLogIndex_success_term_to_type: Value = R.recordShape(["from","lastLogIndex","prevLogIndex","success","term","to","type"]);
+
+/** Send, module Network, line 23. */
+function Send_6(now: Value, after: Value, sent: Value): Value {
+  return _End_supplied(9, R.equal(R.primed(after.messages, "messages'"), R.union(now.messages, sent)));
+}
 
 /** ForgottenRoleUnderLeader, module ForgottenRules, line 43. */
-function ForgottenRoleUnderLeader(now: State, s: Value, m: Value): Value {
+function ForgottenRoleUnderLeader(now: Value, s: Value, m: Value): Value {
   return RoleAfter(now, s, m);
 }
 
-const isReplaced_RoleUnderLeader = R.isReplaced(C, "RoleUnderLeader");
+const isReplaced_RoleUnderLeader: Value = R.isReplaced(C, "RoleUnderLeader");
 
 /** RoleUnderLeader, module Raft, line 193. */
-function RoleUnderLeader(now: State, s: Value, m: Value): Value {
+function RoleUnderLeader(now: Value, s: Value, m: Value): Value {
   if (isReplaced_RoleUnderLeader) return ForgottenRoleUnderLeader(now, s, m);
   return "Follower";
 }
 
 /** HearLeader, module Raft, line 315. */
-function HearLeader(now: State, after: State, s: Value, m: Value): boolean {
-let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number;
-  return (R.truth(_End_supplied(168, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base = R.changeable(now.currentTerm), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, TermAfter(now, s, m)))))) && R.truth(_End_supplied(169, R.equal(R.primed(after.votedFor, "votedFor'"), (base_2 = R.changeable(now.votedFor), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, VoteAfter(now, s, m)))))) && R.truth(_End_supplied(170, R.equal(R.primed(after.role, "role'"), (base_3 = R.changeable(now.role), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, (R.truth(TermIsStale(now, s, m)) ? R.valueAt(base_3, place_3) : RoleUnderLeader(now, s, m))))))) && R.truth(_End_supplied(171, VolatileStateEndsWithRole(now, after, s))));
+function HearLeader(now: Value, after: Value, s: Value, m: Value): Value {
+let base: Value, place: Value, base_2: Value, place_2: Value, base_3: Value, place_3: Value;
+  return (R.truth(_End_supplied(168, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base = R.changeable(now.currentTerm), place = base.domain.position(s), place < 0 ? base : R.replaced(base, place, TermAfter(now, s, m)))))) && R.truth(_End_supplied(169, R.equal(R.primed(after.votedFor, "votedFor'"), (base_2 = R.changeable(now.votedFor), place_2 = base_2.domain.position(s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, VoteAfter(now, s, m)))))) && R.truth(_End_supplied(170, R.equal(R.primed(after.role, "role'"), (base_3 = R.changeable(now.role), place_3 = base_3.domain.position(s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, (R.truth(TermIsStale(now, s, m)) ? base_3.values[place_3] : RoleUnderLeader(now, s, m))))))) && R.truth(_End_supplied(171, VolatileStateEndsWithRole(now, after, s))));
 }
 
 /** HandleAppendEntriesRequest, module Raft, line 442. */
-function HandleAppendEntriesRequest(now: State, after: State, s: Value, m: Value): boolean {
-let matches!: boolean, base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
-  return (R.truth(_End_supplied(_Begin_supplied(142), CanReceive(now, m))) && R.truth(_End_supplied(143, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("AppendEntriesRequest")))) && R.truth(_End_supplied(144, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth(_End_supplied(_Begin_supplied(145), MayBeOverwritten(now, s, m))) && (matches = (R.truth(_End_supplied(_Begin_supplied(146), !R.truth(TermIsStale(now, s, m)))) && R.truth(_End_supplied(_Begin_supplied(147), PreviousEntryExists(now, s, m))) && R.truth(_End_supplied(_Begin_supplied(148), PreviousTermMatches(now, s, m)))), (R.truth(_End_supplied(_Begin_supplied(149), matches)) ? (R.truth(_End_supplied(150, R.equal(R.primed(after.log, "log'"), (base = R.changeable(now.log), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, LogAfter(now, s, m)))))) && R.truth(_End_supplied(151, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_2 = R.changeable(now.commitIndex), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, CommitIndexAfter(now, s, CommitIndexWithin(now, s, m))))))) && R.truth(_End_supplied(152, Send(now, after, R.setOf([R.record(shape_type_from_to_term_success_matchIndex, ["AppendEntriesResponse", s, R.field(m, field_from), TermAfter(now, s, m), true, AcknowledgedIndex(now, s, m)])]))))) : (R.truth(_End_supplied(153, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'")]), R.tuple([now.log, now.commitIndex])))) && R.truth(_End_supplied(154, Send(now, after, R.setOf([R.record(shape_type_from_to_term_success_prevLogIndex_lastLogIndex, ["AppendEntriesResponse", s, R.field(m, field_from), TermAfter(now, s, m), false, R.field(m, field_prevLogIndex), LastIndex(now, s)])]))))))) && R.truth(_End_supplied(155, HearLeader(now, after, s, m))) && R.truth(_End_supplied(156, R.equal(R.tuple([R.primed(after.lastApplied, "lastApplied'"), historyVars(after)]), R.tuple([now.lastApplied, historyVars(now)])))));
+function HandleAppendEntriesRequest(now: Value, after: Value, s: Value, m: Value): Value {
+let matches: Value, base: Value, place: Value, base_2: Value, place_2: Value;
+  return (R.truth(_End_supplied(_Begin_supplied(142), CanReceive(now, m))) && R.truth(_End_supplied(143, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("AppendEntriesRequest")))) && R.truth(_End_supplied(144, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth(_End_supplied(_Begin_supplied(145), MayBeOverwritten(now, s, m))) && (matches = (R.truth(_End_supplied(_Begin_supplied(146), !R.truth(TermIsStale(now, s, m)))) && R.truth(_End_supplied(_Begin_supplied(147), PreviousEntryExists(now, s, m))) && R.truth(_End_supplied(_Begin_supplied(148), PreviousTermMatches(now, s, m)))), (R.truth(_End_supplied(_Begin_supplied(149), matches)) ? (R.truth(_End_supplied(150, R.equal(R.primed(after.log, "log'"), (base = R.changeable(now.log), place = base.domain.position(s), place < 0 ? base : R.replaced(base, place, LogAfter(now, s, m)))))) && R.truth(_End_supplied(151, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_2 = R.changeable(now.commitIndex), place_2 = base_2.domain.position(s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, CommitIndexAfter(now, s, CommitIndexWithin(now, s, m))))))) && R.truth(_End_supplied(152, Send_5(now, after, R.setOf([R.record(shape_from_matchIndex_success_term_to_type, [s, AcknowledgedIndex(now, s, m), true, TermAfter(now, s, m), R.field(m, field_from), "AppendEntriesResponse"])]))))) : (R.truth(_End_supplied(153, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'")]), R.tuple([now.log, now.commitIndex])))) && R.truth(_End_supplied(154, Send_6(now, after, R.setOf([R.record(shape_from_lastLogIndex_prevLogIndex_success_term_to_type, [s, LastIndex(now, s), R.field(m, field_prevLogIndex), false, TermAfter(now, s, m), R.field(m, field_from), "AppendEntriesResponse"])]))))))) && R.truth(_End_supplied(155, HearLeader(now, after, s, m))) && R.truth(_End_supplied(156, R.equal(R.tuple([R.primed(after.lastApplied, "lastApplied'"), historyVars(after)]), R.tuple([now.lastApplied, historyVars(now)])))));
 }
 
 /** DoHandleAppendEntriesRequest, module RaftComplete, line 49. */
-function DoHandleAppendEntriesRequest(now: State, after: State, s: Value, m: Value): boolean {
+function DoHandleAppendEntriesRequest(now: Value, after: Value, s: Value, m: Value): Value {
   return (R.truth(_End_supplied(140, HandleAppendEntriesRequest(now, after, s, m))) && R.truth(_End_supplied(141, MayEndRole(now, after, s))));
 }
 
@@ -735,10 +831,10 @@ function ForgottenResponseIsOfThisTerm(_s: Value, _m: Value): Value {
   return _End_supplied(_Begin_supplied(187), true);
 }
 
-const isReplaced_ResponseIsOfThisTerm = R.isReplaced(C, "ResponseIsOfThisTerm");
+const isReplaced_ResponseIsOfThisTerm: Value = R.isReplaced(C, "ResponseIsOfThisTerm");
 
 /** ResponseIsOfThisTerm, module Raft, line 223. */
-function ResponseIsOfThisTerm(now: State, s: Value, m: Value): Value {
+function ResponseIsOfThisTerm(now: Value, s: Value, m: Value): Value {
   if (isReplaced_ResponseIsOfThisTerm) return ForgottenResponseIsOfThisTerm(s, m);
   return _End_supplied(186, R.equal(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.apply(now.currentTerm, s))));
 }
@@ -748,9 +844,9 @@ function ForgottenIsAcknowledgement(_m: Value): Value {
   return _End_supplied(_Begin_supplied(188), true);
 }
 
-const isReplaced_IsAcknowledgement = R.isReplaced(C, "IsAcknowledgement");
+const isReplaced_IsAcknowledgement: Value = R.isReplaced(C, "IsAcknowledgement");
 
-const field_success = R.fieldName("success");
+const field_success: Value = R.fieldName("success");
 
 /** IsAcknowledgement, module Raft, line 226. */
 function IsAcknowledgement(m: Value): Value {
@@ -758,14 +854,14 @@ function IsAcknowledgement(m: Value): Value {
   return R.field(m, field_success);
 }
 
-const field_matchIndex = R.fieldName("matchIndex");
+const field_matchIndex: Value = R.fieldName("matchIndex");
 
 /** ForgottenMatchIndexAfter, module ForgottenRules, line 75. */
 function ForgottenMatchIndexAfter(_s: Value, m: Value): Value {
   return R.field(m, field_matchIndex);
 }
 
-const isReplaced_MatchIndexAfter = R.isReplaced(C, "MatchIndexAfter");
+const isReplaced_MatchIndexAfter: Value = R.isReplaced(C, "MatchIndexAfter");
 
 /** IndexAnswered, module Raft, line 150. */
 function IndexAnswered(m: Value): Value {
@@ -773,33 +869,57 @@ function IndexAnswered(m: Value): Value {
 }
 
 /** MatchIndexAfter, module Raft, line 229. */
-function MatchIndexAfter(now: State, s: Value, m: Value): Value {
+function MatchIndexAfter(now: Value, s: Value, m: Value): Value {
   if (isReplaced_MatchIndexAfter) return ForgottenMatchIndexAfter(s, m);
-  return Max(R.apply(R.apply(now.matchIndex, s), R.field(m, field_from)), IndexAnswered(m));
+  return Max_3(R.apply(R.apply(now.matchIndex, s), R.field(m, field_from)), IndexAnswered(m));
+}
+
+function exists_2(now: Value, after: Value, s: Value, m: Value, match: Value): Value {
+  for (let all = R.members(LoggedNextIndex(now, s, (match ??= (R.truth(IsAcknowledgement(m)) ? MatchIndexAfter(now, s, m) : R.apply(R.apply(now.matchIndex, s), R.field(m, field_from)))))), i = 0; i < all.length; i++) {
+    const next = all.at(i);
+    let base_3: Value, place_3: Value, base_4: Value, place_4: Value;
+    if (R.truth(_End_supplied(182, R.equal(R.primed(after.nextIndex, "nextIndex'"), (base_3 = R.changeable(now.nextIndex), place_3 = base_3.domain.position(s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, (base_4 = R.changeable(base_3.values[place_3]), place_4 = base_4.domain.position(R.field(m, field_from)), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, next)))))))) return true;
+  }
+  return false;
 }
 
 /** HandleAppendEntriesResponse, module Raft, line 473. */
-function HandleAppendEntriesResponse(now: State, after: State, s: Value, m: Value): boolean {
-let match!: Value, base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
-  return (R.truth(_End_supplied(_Begin_supplied(174), CanReceive(now, m))) && R.truth(_End_supplied(175, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("AppendEntriesResponse")))) && R.truth(_End_supplied(176, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth((R.truth(_End_supplied(_Begin_supplied(177), TermIsLarger(now, s, m))) ? _End_supplied(178, AdoptTerm(now, after, s, m)) : ((R.truth(_End_supplied(179, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(_Begin_supplied(180), ResponseIsOfThisTerm(now, s, m)))) ? (R.truth(_End_supplied(181, R.equal(R.primed(after.matchIndex, "matchIndex'"), (base = R.changeable(now.matchIndex), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, (base_2 = R.changeable(R.valueAt(base, place)), place_2 = R.placeOf(base_2, R.field(m, field_from)), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, (match ??= (R.truth(IsAcknowledgement(m)) ? MatchIndexAfter(now, s, m) : R.apply(R.apply(now.matchIndex, s), R.field(m, field_from))))))))))) && R.exists(LoggedNextIndex(now, s, (match ??= (R.truth(IsAcknowledgement(m)) ? MatchIndexAfter(now, s, m) : R.apply(R.apply(now.matchIndex, s), R.field(m, field_from))))), (next) => { let base_3!: runtime.FunctionValue, place_3!: number, base_4!: runtime.FunctionValue, place_4!: number; return R.truth(_End_supplied(182, R.equal(R.primed(after.nextIndex, "nextIndex'"), (base_3 = R.changeable(now.nextIndex), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, (base_4 = R.changeable(R.valueAt(base_3, place_3)), place_4 = R.placeOf(base_4, R.field(m, field_from)), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, next))))))); }) && R.truth(_End_supplied(183, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(184, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), historyVars(after)]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.lastApplied, now.votesGranted, historyVars(now)]))))) : _End_supplied(185, Ignore(now, after))))));
+function HandleAppendEntriesResponse(now: Value, after: Value, s: Value, m: Value): Value {
+let match: Value, base: Value, place: Value, base_2: Value, place_2: Value;
+  return (R.truth(_End_supplied(_Begin_supplied(174), CanReceive(now, m))) && R.truth(_End_supplied(175, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("AppendEntriesResponse")))) && R.truth(_End_supplied(176, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth((R.truth(_End_supplied(_Begin_supplied(177), TermIsLarger(now, s, m))) ? _End_supplied(178, AdoptTerm(now, after, s, m)) : ((R.truth(_End_supplied(179, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(_Begin_supplied(180), ResponseIsOfThisTerm(now, s, m)))) ? (R.truth(_End_supplied(181, R.equal(R.primed(after.matchIndex, "matchIndex'"), (base = R.changeable(now.matchIndex), place = base.domain.position(s), place < 0 ? base : R.replaced(base, place, (base_2 = R.changeable(base.values[place]), place_2 = base_2.domain.position(R.field(m, field_from)), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, (match ??= (R.truth(IsAcknowledgement(m)) ? MatchIndexAfter(now, s, m) : R.apply(R.apply(now.matchIndex, s), R.field(m, field_from))))))))))) && exists_2(now, after, s, m, match) && R.truth(_End_supplied(183, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(184, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), historyVars(after)]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.lastApplied, now.votesGranted, historyVars(now)]))))) : _End_supplied(185, Ignore(now, after))))));
 }
 
 /** DoHandleAppendEntriesResponse, module RaftComplete, line 50. */
-function DoHandleAppendEntriesResponse(now: State, after: State, s: Value, m: Value): boolean {
+function DoHandleAppendEntriesResponse(now: Value, after: Value, s: Value, m: Value): Value {
   return (R.truth(_End_supplied(172, HandleAppendEntriesResponse(now, after, s, m))) && R.truth(_End_supplied(173, MayEndRole(now, after, s))));
 }
 
 /** ForgottenHoldersOf, module ForgottenRules, line 83. */
-function ForgottenHoldersOf(now: State, s: Value, index: Value): Value {
-  return R.union(R.setOf([s]), R.filter(Peers(s), (p) => R.greaterOrEqual(R.apply(R.apply(now.matchIndex, s), p), R.subtract(index, 1))));
+function ForgottenHoldersOf(now: Value, s: Value, index: Value): Value {
+  return R.union(R.setOf([s]), R.filter(Peers(s), (p: Value) => R.greaterOrEqual(R.apply(R.apply(now.matchIndex, s), p), R.subtract(index, 1))));
 }
 
-const isReplaced_HoldersOf = R.isReplaced(C, "HoldersOf");
+const isReplaced_HoldersOf: Value = R.isReplaced(C, "HoldersOf");
 
 /** HoldersOf, module Raft, line 237. */
-function HoldersOf(now: State, s: Value, index: Value): Value {
+function HoldersOf(now: Value, s: Value, index: Value): Value {
   if (isReplaced_HoldersOf) return ForgottenHoldersOf(now, s, index);
-  return R.union(R.setOf([s]), R.filter(Peers(s), (p) => R.greaterOrEqual(R.apply(R.apply(now.matchIndex, s), p), index)));
+  return R.union(R.setOf([s]), R.filter(Peers(s), (p: Value) => R.greaterOrEqual(R.apply(R.apply(now.matchIndex, s), p), index)));
+}
+
+/** IsMajorityOf, module RaftMembership, line 137. */
+function IsMajorityOf_2(now: Value, voters: Value, s: Value, servers: Value): Value {
+let counted: Value;
+  counted = R.filter(servers, (p: Value) => R.truth((R.equal(p, s) ? CountsItself(s, voters) : CountsPeer(now, s, p, voters))));
+  return _End_supplied(92, R.greater(_Operand_supplied(R.multiply(2, R.Cardinality(counted))), _Operand_supplied(R.Cardinality(voters))));
+}
+
+function forAll_6(now: Value, e: Value, s: Value, index: Value, index_2: Value, servers: Value): Value {
+  for (let all_2 = R.members(VoterSets(ConfigurationOf(now, s))), i_2 = 0; i_2 < all_2.length; i_2++) {
+    const voters = all_2.at(i_2);
+    if (!R.truth(_Element_supplied(R.tuple([voters]), _End_supplied(_Begin_supplied(85), IsMajorityOf_2(now, voters, s, (servers ??= HoldersOf(now, s, (index_2 ??= (index ??= R.field(e, field_index)))))))))) return false;
+  }
+  return true;
 }
 
 /** ForgottenEntryIsOfThisTerm, module ForgottenRules, line 87. */
@@ -807,23 +927,44 @@ function ForgottenEntryIsOfThisTerm(_s: Value, _index: Value): Value {
   return _End_supplied(_Begin_supplied(199), true);
 }
 
-const isReplaced_EntryIsOfThisTerm = R.isReplaced(C, "EntryIsOfThisTerm");
+const isReplaced_EntryIsOfThisTerm: Value = R.isReplaced(C, "EntryIsOfThisTerm");
 
 /** EntryIsOfThisTerm, module Raft, line 240. */
-function EntryIsOfThisTerm(now: State, s: Value, index: Value): Value {
+function EntryIsOfThisTerm(now: Value, s: Value, index: Value): Value {
   if (isReplaced_EntryIsOfThisTerm) return ForgottenEntryIsOfThisTerm(s, index);
   return _End_supplied(198, R.equal(_Operand_supplied((R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term))), _Operand_supplied(R.apply(now.currentTerm, s))));
 }
 
-const shape_term_entry = R.recordShape(["term","entry"]);
+/** Min, module Raft, line 135. */
+function Min_3(a: Value, b: Value): Value {
+  return (R.less(a, b) ? a : b);
+}
+
+/** Min, module Raft, line 135. */
+function Min_4(a: Value, b: Value): Value {
+  return (R.less(a, b) ? a : b);
+}
+
+const shape_entry_term: Value = R.recordShape(["entry","term"]);
 
 /** CommittedInPlace, module TraceOperators, line 55. */
-function CommittedInPlace(now: State, s: Value, index: Value): Value {
-let known!: number, isInPlace!: boolean, lowered!: Value;
+function CommittedInPlace(now: Value, s: Value, index: Value): Value {
+let known: Value, isInPlace: Value, lowered: Value;
   known = R.Len(now.committed);
-  isInPlace = (R.equal(known, 0) || R.lessOrEqual(R.field(R.apply(now.committed, Min(known, index)), field_term), R.apply(now.currentTerm, s)));
-  lowered = ((isInPlace && !R.truth(WholeProperties)) ? now.committed : R.makeFunction(R.interval(1, known), (i_2) => { let base_2!: runtime.FunctionValue, place_2!: number; return (R.lessOrEqual(i_2, index) ? (base_2 = R.changeable(R.apply(now.committed, i_2)), place_2 = R.placeOf(base_2, "term"), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, Min(R.valueAt(base_2, place_2), R.apply(now.currentTerm, s)))) : R.apply(now.committed, i_2)); }));
-  return R.concat(lowered, R.makeFunction(R.interval(1, R.subtract(index, known)), (i_3) => R.record(shape_term_entry, [R.apply(now.currentTerm, s), R.apply(R.apply(now.log, s), R.add(known, i_3))])));
+  isInPlace = ((known === 0) || R.lessOrEqual(R.field(R.apply(now.committed, Min_3(known, index)), field_term), R.apply(now.currentTerm, s)));
+  lowered = ((isInPlace && !R.truth(WholeProperties)) ? now.committed : R.makeFunction(R.interval(1, known), (i: Value) => { let base: Value, place: Value; return (R.lessOrEqual(i, index) ? (base = R.changeable(R.apply(now.committed, i)), place = base.domain.position("term"), place < 0 ? base : R.replaced(base, place, Min_4(base.values[place], R.apply(now.currentTerm, s)))) : R.apply(now.committed, i)); }));
+  return R.concat(lowered, R.makeFunction(R.interval(1, R.subtract(index, known)), (i_2: Value) => R.record(shape_entry_term, [R.apply(R.apply(now.log, s), R.add(known, i_2)), R.apply(now.currentTerm, s)])));
+}
+
+/** ForgottenIsMajority, module ForgottenRules, line 40. */
+function ForgottenIsMajority_2(servers: Value): Value {
+  return _End_supplied(111, R.greaterOrEqual(_Operand_supplied(R.Cardinality(servers)), _Operand_supplied(R.divide(R.Cardinality(Server), 2))));
+}
+
+/** IsMajority, module Raft, line 190. */
+function IsMajority_2(servers: Value): Value {
+  if (isReplaced_IsMajority) return ForgottenIsMajority_2(servers);
+  return _End_supplied(110, R.greater(_Operand_supplied(R.multiply(2, R.Cardinality(servers))), _Operand_supplied(R.Cardinality(Server))));
 }
 
 /** ForgottenMayApply, module ForgottenRules, line 96. */
@@ -831,34 +972,34 @@ function ForgottenMayApply(_s: Value, _index: Value): Value {
   return _End_supplied(_Begin_supplied(217), true);
 }
 
-const isReplaced_MayApply = R.isReplaced(C, "MayApply");
+const isReplaced_MayApply: Value = R.isReplaced(C, "MayApply");
 
 /** MayApply, module Raft, line 249. */
-function MayApply(now: State, s: Value, index: Value): Value {
+function MayApply(now: Value, s: Value, index: Value): Value {
   if (isReplaced_MayApply) return ForgottenMayApply(s, index);
   return _End_supplied(216, R.lessOrEqual(_Operand_supplied(index), _Operand_supplied(R.apply(now.commitIndex, s))));
 }
 
 /** Apply, module Raft, line 519. */
-function Apply(now: State, after: State, s: Value, index: Value): boolean {
-let base!: runtime.FunctionValue, place!: number;
-  return (R.truth(_End_supplied(211, R.isIn(_Operand_supplied(index), _Operand_supplied(R.interval(R.add(R.apply(now.lastApplied, s), 1), LastIndex(now, s)))))) && R.truth(_End_supplied(_Begin_supplied(212), MayApply(now, s, index))) && R.truth(_End_supplied(213, R.equal(R.primed(after.lastApplied, "lastApplied'"), (base = R.changeable(now.lastApplied), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, index))))) && R.truth(_End_supplied(214, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(215, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), historyVars(after)]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.votesGranted, now.nextIndex, now.matchIndex, historyVars(now)])))));
+function Apply(now: Value, after: Value, s: Value, index: Value): Value {
+let base: Value, place: Value;
+  return (R.truth(_End_supplied(211, R.isIn(_Operand_supplied(index), _Operand_supplied(R.interval(R.add(R.apply(now.lastApplied, s), 1), LastIndex(now, s)))))) && R.truth(_End_supplied(_Begin_supplied(212), MayApply(now, s, index))) && R.truth(_End_supplied(213, R.equal(R.primed(after.lastApplied, "lastApplied'"), (base = R.changeable(now.lastApplied), place = base.domain.position(s), place < 0 ? base : R.replaced(base, place, index))))) && R.truth(_End_supplied(214, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(215, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), historyVars(after)]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.votesGranted, now.nextIndex, now.matchIndex, historyVars(now)])))));
 }
 
 /** DoApply, module RaftComplete, line 56. */
-function DoApply(now: State, after: State, s: Value, index: Value): boolean {
+function DoApply(now: Value, after: Value, s: Value, index: Value): Value {
   return (R.truth(_End_supplied(209, Apply(now, after, s, index))) && R.truth(_End_supplied(210, KeepsRole(now, after))));
 }
 
 /** ForgottenRecoveredCurrentTerm, module ForgottenRules, line 112. */
-function ForgottenRecoveredCurrentTerm(_s: Value): number {
+function ForgottenRecoveredCurrentTerm(_s: Value): Value {
   return 0;
 }
 
-const isReplaced_RecoveredCurrentTerm = R.isReplaced(C, "RecoveredCurrentTerm");
+const isReplaced_RecoveredCurrentTerm: Value = R.isReplaced(C, "RecoveredCurrentTerm");
 
 /** RecoveredCurrentTerm, module Raft, line 266. */
-function RecoveredCurrentTerm(now: State, s: Value): Value {
+function RecoveredCurrentTerm(now: Value, s: Value): Value {
   if (isReplaced_RecoveredCurrentTerm) return ForgottenRecoveredCurrentTerm(s);
   return R.apply(now.currentTerm, s);
 }
@@ -868,53 +1009,53 @@ function ForgottenRecoveredVotedFor(_s: Value): Value {
   return Nil;
 }
 
-const isReplaced_RecoveredVotedFor = R.isReplaced(C, "RecoveredVotedFor");
+const isReplaced_RecoveredVotedFor: Value = R.isReplaced(C, "RecoveredVotedFor");
 
 /** RecoveredVotedFor, module Raft, line 267. */
-function RecoveredVotedFor(now: State, s: Value): Value {
+function RecoveredVotedFor(now: Value, s: Value): Value {
   if (isReplaced_RecoveredVotedFor) return ForgottenRecoveredVotedFor(s);
   return R.apply(now.votedFor, s);
 }
 
 /** ForgottenRecoveredSnapshotIndex, module ForgottenSnapshotRules, line 20. */
-function ForgottenRecoveredSnapshotIndex(_s: Value): number {
+function ForgottenRecoveredSnapshotIndex(_s: Value): Value {
   return 0;
 }
 
-const isReplaced_RecoveredSnapshotIndex = R.isReplaced(C, "RecoveredSnapshotIndex");
+const isReplaced_RecoveredSnapshotIndex: Value = R.isReplaced(C, "RecoveredSnapshotIndex");
 
 /** RecoveredSnapshotIndex, module RaftSnapshots, line 58. */
-function RecoveredSnapshotIndex(now: State, s: Value): Value {
+function RecoveredSnapshotIndex(now: Value, s: Value): Value {
   if (isReplaced_RecoveredSnapshotIndex) return ForgottenRecoveredSnapshotIndex(s);
   return R.apply(now.snapshotIndex, s);
 }
 
 /** ForgottenRecoveredLog, module ForgottenRules, line 118. */
-function ForgottenRecoveredLog(now: State, s: Value): Value {
+function ForgottenRecoveredLog(now: Value, s: Value): Value {
   return R.SubSeq(R.apply(now.log, s), 1, R.subtract(LastIndex(now, s), 1));
 }
 
-const isReplaced_RecoveredLog = R.isReplaced(C, "RecoveredLog");
+const isReplaced_RecoveredLog: Value = R.isReplaced(C, "RecoveredLog");
 
 /** RecoveredLog, module Raft, line 268. */
-function RecoveredLog(now: State, s: Value): Value {
+function RecoveredLog(now: Value, s: Value): Value {
   if (isReplaced_RecoveredLog) return ForgottenRecoveredLog(now, s);
   return R.apply(now.log, s);
 }
 
 /** LogOnStorage, module RaftSnapshots, line 141. */
-function LogOnStorage(now: State, s: Value): Value {
+function LogOnStorage(now: Value, s: Value): Value {
   return (R.equal(RecoveredSnapshotIndex(now, s), R.apply(now.snapshotIndex, s)) ? RecoveredLog(now, s) : R.EMPTY_TUPLE);
 }
 
 /** RestartFromSnapshot, module RaftSnapshots, line 145. */
-function RestartFromSnapshot(now: State, after: State, s: Value): boolean {
-let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number, base_4!: runtime.FunctionValue, place_4!: number, base_5!: runtime.FunctionValue, place_5!: number, base_6!: runtime.FunctionValue, place_6!: number, base_7!: runtime.FunctionValue, place_7!: number;
-  return (R.truth(_End_supplied(220, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base = R.changeable(now.currentTerm), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, RecoveredCurrentTerm(now, s)))))) && R.truth(_End_supplied(221, R.equal(R.primed(after.votedFor, "votedFor'"), (base_2 = R.changeable(now.votedFor), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, RecoveredVotedFor(now, s)))))) && R.truth(_End_supplied(222, R.equal(R.primed(after.log, "log'"), (base_3 = R.changeable(now.log), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, LogOnStorage(now, s)))))) && R.truth(_End_supplied(223, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), (base_4 = R.changeable(now.snapshotIndex), place_4 = R.placeOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, RecoveredSnapshotIndex(now, s)))))) && R.truth(_End_supplied(224, R.equal(R.primed(after.role, "role'"), (base_5 = R.changeable(now.role), place_5 = R.placeOf(base_5, s), place_5 < 0 ? base_5 : R.replaced(base_5, place_5, "Follower"))))) && R.truth(_End_supplied(225, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_6 = R.changeable(now.commitIndex), place_6 = R.placeOf(base_6, s), place_6 < 0 ? base_6 : R.replaced(base_6, place_6, RecoveredSnapshotIndex(now, s)))))) && R.truth(_End_supplied(226, R.equal(R.primed(after.lastApplied, "lastApplied'"), (base_7 = R.changeable(now.lastApplied), place_7 = R.placeOf(base_7, s), place_7 < 0 ? base_7 : R.replaced(base_7, place_7, RecoveredSnapshotIndex(now, s)))))) && R.truth(_End_supplied(227, VolatileStateEndsWithRole(now, after, s))) && R.truth(_End_supplied(228, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(229, R.equal(historyVars(after), historyVars(now)))));
+function RestartFromSnapshot(now: Value, after: Value, s: Value): Value {
+let base: Value, place: Value, base_2: Value, place_2: Value, base_3: Value, place_3: Value, base_4: Value, place_4: Value, base_5: Value, place_5: Value, base_6: Value, place_6: Value, base_7: Value, place_7: Value;
+  return (R.truth(_End_supplied(220, R.equal(R.primed(after.currentTerm, "currentTerm'"), (base = R.changeable(now.currentTerm), place = base.domain.position(s), place < 0 ? base : R.replaced(base, place, RecoveredCurrentTerm(now, s)))))) && R.truth(_End_supplied(221, R.equal(R.primed(after.votedFor, "votedFor'"), (base_2 = R.changeable(now.votedFor), place_2 = base_2.domain.position(s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, RecoveredVotedFor(now, s)))))) && R.truth(_End_supplied(222, R.equal(R.primed(after.log, "log'"), (base_3 = R.changeable(now.log), place_3 = base_3.domain.position(s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, LogOnStorage(now, s)))))) && R.truth(_End_supplied(223, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), (base_4 = R.changeable(now.snapshotIndex), place_4 = base_4.domain.position(s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, RecoveredSnapshotIndex(now, s)))))) && R.truth(_End_supplied(224, R.equal(R.primed(after.role, "role'"), (base_5 = R.changeable(now.role), place_5 = base_5.domain.position(s), place_5 < 0 ? base_5 : R.replaced(base_5, place_5, "Follower"))))) && R.truth(_End_supplied(225, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_6 = R.changeable(now.commitIndex), place_6 = base_6.domain.position(s), place_6 < 0 ? base_6 : R.replaced(base_6, place_6, RecoveredSnapshotIndex(now, s)))))) && R.truth(_End_supplied(226, R.equal(R.primed(after.lastApplied, "lastApplied'"), (base_7 = R.changeable(now.lastApplied), place_7 = base_7.domain.position(s), place_7 < 0 ? base_7 : R.replaced(base_7, place_7, RecoveredSnapshotIndex(now, s)))))) && R.truth(_End_supplied(227, VolatileStateEndsWithRole(now, after, s))) && R.truth(_End_supplied(228, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(229, R.equal(historyVars(after), historyVars(now)))));
 }
 
 /** DoRestart, module RaftComplete, line 63. */
-function DoRestart(now: State, after: State, s: Value): boolean {
+function DoRestart(now: Value, after: Value, s: Value): Value {
   return (R.truth(_End_supplied(218, RestartFromSnapshot(now, after, s))) && R.truth(_End_supplied(219, ReadsEndWithRole(now, after, s))));
 }
 
@@ -923,22 +1064,22 @@ function ForgottenMayCompact(_s: Value, _index: Value): Value {
   return _End_supplied(_Begin_supplied(238), true);
 }
 
-const isReplaced_MayCompact = R.isReplaced(C, "MayCompact");
+const isReplaced_MayCompact: Value = R.isReplaced(C, "MayCompact");
 
 /** MayCompact, module RaftSnapshots, line 45. */
-function MayCompact(now: State, s: Value, index: Value): Value {
+function MayCompact(now: Value, s: Value, index: Value): Value {
   if (isReplaced_MayCompact) return ForgottenMayCompact(s, index);
   return _End_supplied(237, R.lessOrEqual(_Operand_supplied(index), _Operand_supplied(R.apply(now.lastApplied, s))));
 }
 
 /** CompactLog, module RaftSnapshots, line 68. */
-function CompactLog(now: State, after: State, s: Value, index: Value): boolean {
-let base!: runtime.FunctionValue, place!: number;
-  return (R.truth(_End_supplied(232, R.isIn(_Operand_supplied(index), _Operand_supplied(R.interval(R.add(R.apply(now.snapshotIndex, s), 1), LastIndex(now, s)))))) && R.truth(_End_supplied(_Begin_supplied(233), MayCompact(now, s, index))) && R.truth(_End_supplied(234, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), (base = R.changeable(now.snapshotIndex), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, index))))) && R.truth(_End_supplied(235, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(236, R.equal(R.tuple([persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([persistentVars(now), volatileVars(now), historyVars(now)])))));
+function CompactLog(now: Value, after: Value, s: Value, index: Value): Value {
+let base: Value, place: Value;
+  return (R.truth(_End_supplied(232, R.isIn(_Operand_supplied(index), _Operand_supplied(R.interval(R.add(R.apply(now.snapshotIndex, s), 1), LastIndex(now, s)))))) && R.truth(_End_supplied(_Begin_supplied(233), MayCompact(now, s, index))) && R.truth(_End_supplied(234, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), (base = R.changeable(now.snapshotIndex), place = base.domain.position(s), place < 0 ? base : R.replaced(base, place, index))))) && R.truth(_End_supplied(235, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(236, R.equal(R.tuple([persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([persistentVars(now), volatileVars(now), historyVars(now)])))));
 }
 
 /** DoCompactLog, module RaftComplete, line 64. */
-function DoCompactLog(now: State, after: State, s: Value, index: Value): boolean {
+function DoCompactLog(now: Value, after: Value, s: Value, index: Value): Value {
   return (R.truth(_End_supplied(230, CompactLog(now, after, s, index))) && R.truth(_End_supplied(231, R.equal(readVars(after), readVars(now)))));
 }
 
@@ -947,19 +1088,33 @@ function NoEntries(_s: Value): Value {
   return R.EMPTY_TUPLE;
 }
 
-const shape_type_from_to_term_lastIncludedIndex_lastIncludedTerm_included = R.recordShape(["type","from","to","term","lastIncludedIndex","lastIncludedTerm","included"]);
+const shape_from_included_lastIncludedIndex_lastIncludedTerm_term_to_type: Value = R.recordShape(["from","included","lastIncludedIndex","lastIncludedTerm","term","to","type"]);
+
+/** Send, module Network, line 23. */
+function Send_7(now: Value, after: Value, sent: Value): Value {
+  return _End_supplied(9, R.equal(R.primed(after.messages, "messages'"), R.union(now.messages, sent)));
+}
+
+function exists_3(now: Value, after: Value, e: Value, s: Value, p_4: Value, p_5: Value): Value {
+  for (let all_3 = R.members(LoggedNextIndex(now, s, R.apply(R.apply(now.matchIndex, s), (p_5 ??= (p_4 ??= R.field(e, field_to)))))), i_3 = 0; i_3 < all_3.length; i_3++) {
+    const next_2 = all_3.at(i_3);
+    let base_6: Value, place_6: Value, base_7: Value, place_7: Value;
+    if (R.truth(_End_supplied(245, R.equal(R.primed(after.nextIndex, "nextIndex'"), (base_6 = R.changeable(now.nextIndex), place_6 = base_6.domain.position(s), place_6 < 0 ? base_6 : R.replaced(base_6, place_6, (base_7 = R.changeable(base_6.values[place_6]), place_7 = base_7.domain.position((p_5 ??= (p_4 ??= R.field(e, field_to)))), place_7 < 0 ? base_7 : R.replaced(base_7, place_7, next_2)))))))) return true;
+  }
+  return false;
+}
 
 /** ForgottenSnapshotIsNews, module ForgottenSnapshotRules, line 14. */
 function ForgottenSnapshotIsNews(_s: Value, _m: Value): Value {
   return _End_supplied(_Begin_supplied(269), true);
 }
 
-const isReplaced_SnapshotIsNews = R.isReplaced(C, "SnapshotIsNews");
+const isReplaced_SnapshotIsNews: Value = R.isReplaced(C, "SnapshotIsNews");
 
-const field_lastIncludedIndex = R.fieldName("lastIncludedIndex");
+const field_lastIncludedIndex: Value = R.fieldName("lastIncludedIndex");
 
 /** SnapshotIsNews, module RaftSnapshots, line 49. */
-function SnapshotIsNews(now: State, s: Value, m: Value): Value {
+function SnapshotIsNews(now: Value, s: Value, m: Value): Value {
   if (isReplaced_SnapshotIsNews) return ForgottenSnapshotIsNews(s, m);
   return _End_supplied(268, R.greater(_Operand_supplied(R.field(m, field_lastIncludedIndex)), _Operand_supplied(R.apply(now.commitIndex, s))));
 }
@@ -969,30 +1124,35 @@ function ForgottenSnapshotMatchesLog(_s: Value, _m: Value): Value {
   return _End_supplied(_Begin_supplied(272), false);
 }
 
-const isReplaced_SnapshotMatchesLog = R.isReplaced(C, "SnapshotMatchesLog");
+const isReplaced_SnapshotMatchesLog: Value = R.isReplaced(C, "SnapshotMatchesLog");
 
-const field_lastIncludedTerm = R.fieldName("lastIncludedTerm");
+const field_lastIncludedTerm: Value = R.fieldName("lastIncludedTerm");
 
 /** SnapshotMatchesLog, module RaftSnapshots, line 53. */
-function SnapshotMatchesLog(now: State, s: Value, m: Value): boolean {
-  if (isReplaced_SnapshotMatchesLog) return ForgottenSnapshotMatchesLog(s, m) as boolean;
-let index!: Value;
+function SnapshotMatchesLog(now: Value, s: Value, m: Value): Value {
+let index: Value;
+  if (isReplaced_SnapshotMatchesLog) return ForgottenSnapshotMatchesLog(s, m);
   return (R.truth(_End_supplied(270, R.lessOrEqual(_Operand_supplied(R.field(m, field_lastIncludedIndex)), _Operand_supplied(LastIndex(now, s))))) && R.truth(_End_supplied(271, R.equal(_Operand_supplied((index = R.field(m, field_lastIncludedIndex), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term)))), _Operand_supplied(R.field(m, field_lastIncludedTerm))))));
 }
 
 /** CommittedEntries, module TraceOperators, line 44. */
-function CommittedEntries(now: State, m: Value): Value {
-  return R.makeFunction(R.interval(1, R.field(m, field_lastIncludedIndex)), (index) => R.field(R.apply(now.committed, index), field_entry));
+function CommittedEntries(now: Value, m: Value): Value {
+  return R.makeFunction(R.interval(1, R.field(m, field_lastIncludedIndex)), (index: Value) => R.field(R.apply(now.committed, index), field_entry));
+}
+
+/** Send, module Network, line 23. */
+function Send_8(now: Value, after: Value, sent: Value): Value {
+  return _End_supplied(9, R.equal(R.primed(after.messages, "messages'"), R.union(now.messages, sent)));
 }
 
 /** HandleInstallSnapshotRequest, module RaftSnapshots, line 108. */
-function HandleInstallSnapshotRequest(now: State, after: State, s: Value, m: Value): boolean {
-let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number, base_4!: runtime.FunctionValue, place_4!: number, base_5!: runtime.FunctionValue, place_5!: number;
-  return (R.truth(_End_supplied(_Begin_supplied(249), CanReceive(now, m))) && R.truth(_End_supplied(250, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("InstallSnapshotRequest")))) && R.truth(_End_supplied(251, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth(_End_supplied(_Begin_supplied(252), MayBeOverwritten(now, s, m))) && (R.truth(_End_supplied(_Begin_supplied(253), !R.truth(TermIsStale(now, s, m)))) ? (R.truth((R.truth(_End_supplied(_Begin_supplied(254), !R.truth(SnapshotIsNews(now, s, m)))) ? _End_supplied(255, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.snapshotIndex, "snapshotIndex'")]), R.tuple([now.log, now.commitIndex, now.lastApplied, now.snapshotIndex]))) : (R.truth(_End_supplied(_Begin_supplied(256), SnapshotMatchesLog(now, s, m))) ? (R.truth(_End_supplied(257, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base = R.changeable(now.commitIndex), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.field(m, field_lastIncludedIndex)))))) && R.truth(_End_supplied(258, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.snapshotIndex, "snapshotIndex'")]), R.tuple([now.log, now.lastApplied, now.snapshotIndex]))))) : (R.truth(_End_supplied(259, R.equal(R.primed(after.log, "log'"), (base_2 = R.changeable(now.log), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, CommittedEntries(now, m)))))) && R.truth(_End_supplied(260, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_3 = R.changeable(now.commitIndex), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, R.field(m, field_lastIncludedIndex)))))) && R.truth(_End_supplied(261, R.equal(R.primed(after.lastApplied, "lastApplied'"), (base_4 = R.changeable(now.lastApplied), place_4 = R.placeOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, R.field(m, field_lastIncludedIndex)))))) && R.truth(_End_supplied(262, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), (base_5 = R.changeable(now.snapshotIndex), place_5 = R.placeOf(base_5, s), place_5 < 0 ? base_5 : R.replaced(base_5, place_5, R.field(m, field_lastIncludedIndex)))))))))) && R.truth(_End_supplied(263, Send(now, after, R.setOf([R.record(shape_type_from_to_term_success_matchIndex, ["AppendEntriesResponse", s, R.field(m, field_from), TermAfter(now, s, m), true, R.field(m, field_lastIncludedIndex)])]))))) : (R.truth(_End_supplied(264, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.snapshotIndex, "snapshotIndex'")]), R.tuple([now.log, now.commitIndex, now.lastApplied, now.snapshotIndex])))) && R.truth(_End_supplied(265, Send(now, after, R.setOf([R.record(shape_type_from_to_term_success_prevLogIndex_lastLogIndex, ["AppendEntriesResponse", s, R.field(m, field_from), TermAfter(now, s, m), false, R.field(m, field_lastIncludedIndex), LastIndex(now, s)])])))))) && R.truth(_End_supplied(266, HearLeader(now, after, s, m))) && R.truth(_End_supplied(267, R.equal(historyVars(after), historyVars(now)))));
+function HandleInstallSnapshotRequest(now: Value, after: Value, s: Value, m: Value): Value {
+let base: Value, place: Value, base_2: Value, place_2: Value, base_3: Value, place_3: Value, base_4: Value, place_4: Value, base_5: Value, place_5: Value;
+  return (R.truth(_End_supplied(_Begin_supplied(249), CanReceive(now, m))) && R.truth(_End_supplied(250, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("InstallSnapshotRequest")))) && R.truth(_End_supplied(251, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth(_End_supplied(_Begin_supplied(252), MayBeOverwritten(now, s, m))) && (R.truth(_End_supplied(_Begin_supplied(253), !R.truth(TermIsStale(now, s, m)))) ? (R.truth((R.truth(_End_supplied(_Begin_supplied(254), !R.truth(SnapshotIsNews(now, s, m)))) ? _End_supplied(255, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.snapshotIndex, "snapshotIndex'")]), R.tuple([now.log, now.commitIndex, now.lastApplied, now.snapshotIndex]))) : (R.truth(_End_supplied(_Begin_supplied(256), SnapshotMatchesLog(now, s, m))) ? (R.truth(_End_supplied(257, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base = R.changeable(now.commitIndex), place = base.domain.position(s), place < 0 ? base : R.replaced(base, place, R.field(m, field_lastIncludedIndex)))))) && R.truth(_End_supplied(258, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.snapshotIndex, "snapshotIndex'")]), R.tuple([now.log, now.lastApplied, now.snapshotIndex]))))) : (R.truth(_End_supplied(259, R.equal(R.primed(after.log, "log'"), (base_2 = R.changeable(now.log), place_2 = base_2.domain.position(s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, CommittedEntries(now, m)))))) && R.truth(_End_supplied(260, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_3 = R.changeable(now.commitIndex), place_3 = base_3.domain.position(s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, R.field(m, field_lastIncludedIndex)))))) && R.truth(_End_supplied(261, R.equal(R.primed(after.lastApplied, "lastApplied'"), (base_4 = R.changeable(now.lastApplied), place_4 = base_4.domain.position(s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, R.field(m, field_lastIncludedIndex)))))) && R.truth(_End_supplied(262, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), (base_5 = R.changeable(now.snapshotIndex), place_5 = base_5.domain.position(s), place_5 < 0 ? base_5 : R.replaced(base_5, place_5, R.field(m, field_lastIncludedIndex)))))))))) && R.truth(_End_supplied(263, Send_8(now, after, R.setOf([R.record(shape_from_matchIndex_success_term_to_type, [s, R.field(m, field_lastIncludedIndex), true, TermAfter(now, s, m), R.field(m, field_from), "AppendEntriesResponse"])]))))) : (R.truth(_End_supplied(264, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.snapshotIndex, "snapshotIndex'")]), R.tuple([now.log, now.commitIndex, now.lastApplied, now.snapshotIndex])))) && R.truth(_End_supplied(265, Send_6(now, after, R.setOf([R.record(shape_from_lastLogIndex_prevLogIndex_success_term_to_type, [s, LastIndex(now, s), R.field(m, field_lastIncludedIndex), false, TermAfter(now, s, m), R.field(m, field_from), "AppendEntriesResponse"])])))))) && R.truth(_End_supplied(266, HearLeader(now, after, s, m))) && R.truth(_End_supplied(267, R.equal(historyVars(after), historyVars(now)))));
 }
 
 /** DoHandleInstallSnapshotRequest, module RaftComplete, line 67. */
-function DoHandleInstallSnapshotRequest(now: State, after: State, s: Value, m: Value): boolean {
+function DoHandleInstallSnapshotRequest(now: Value, after: Value, s: Value, m: Value): Value {
   return (R.truth(_End_supplied(247, HandleInstallSnapshotRequest(now, after, s, m))) && R.truth(_End_supplied(248, ReadsEndWithRole(now, after, s))));
 }
 
@@ -1001,81 +1161,91 @@ function ForgottenHasCommittedInTerm(_s: Value): Value {
   return _End_supplied(_Begin_supplied(281), true);
 }
 
-const isReplaced_HasCommittedInTerm = R.isReplaced(C, "HasCommittedInTerm");
+const isReplaced_HasCommittedInTerm: Value = R.isReplaced(C, "HasCommittedInTerm");
 
 /** HasCommittedInTerm, module RaftReads, line 62. */
-function HasCommittedInTerm(now: State, s: Value): Value {
+function HasCommittedInTerm(now: Value, s: Value): Value {
+let index: Value;
   if (isReplaced_HasCommittedInTerm) return ForgottenHasCommittedInTerm(s);
-let index!: Value;
   return _End_supplied(280, R.equal(_Operand_supplied((index = R.apply(now.commitIndex, s), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term)))), _Operand_supplied(R.apply(now.currentTerm, s))));
 }
 
 /** ForgottenRoundOfRead, module ForgottenReadRules, line 14. */
-function ForgottenRoundOfRead(now: State, s: Value): Value {
+function ForgottenRoundOfRead(now: Value, s: Value): Value {
   return Max(1, R.apply(now.round, s));
 }
 
-const isReplaced_RoundOfRead = R.isReplaced(C, "RoundOfRead");
+const isReplaced_RoundOfRead: Value = R.isReplaced(C, "RoundOfRead");
 
 /** RoundOfRead, module RaftReads, line 65. */
-function RoundOfRead(now: State, s: Value): number {
-  if (isReplaced_RoundOfRead) return ForgottenRoundOfRead(now, s) as number;
+function RoundOfRead(now: Value, s: Value): Value {
+  if (isReplaced_RoundOfRead) return ForgottenRoundOfRead(now, s);
   return R.add(R.apply(now.round, s), 1);
 }
 
 /** ForgottenIndexOfRead, module ForgottenReadRules, line 17. */
-function ForgottenIndexOfRead(now: State, s: Value): Value {
+function ForgottenIndexOfRead(now: Value, s: Value): Value {
   return R.apply(now.lastApplied, s);
 }
 
-const isReplaced_IndexOfRead = R.isReplaced(C, "IndexOfRead");
+const isReplaced_IndexOfRead: Value = R.isReplaced(C, "IndexOfRead");
 
 /** IndexOfRead, module RaftReads, line 68. */
-function IndexOfRead(now: State, s: Value): Value {
+function IndexOfRead(now: Value, s: Value): Value {
   if (isReplaced_IndexOfRead) return ForgottenIndexOfRead(now, s);
   return R.apply(now.commitIndex, s);
 }
 
-const shape_round_index_committedBefore = R.recordShape(["round","index","committedBefore"]);
+const shape_committedBefore_index_round: Value = R.recordShape(["committedBefore","index","round"]);
 
 /** ReadRequest, module RaftReads, line 106. */
-function ReadRequest(now: State, after: State, s: Value): boolean {
-let base!: runtime.FunctionValue, place!: number;
-  return (R.truth(_End_supplied(275, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(_Begin_supplied(276), HasCommittedInTerm(now, s))) && R.truth(_End_supplied(277, R.equal(R.primed(after.reads, "reads'"), (base = R.changeable(now.reads), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.union(R.valueAt(base, place), R.setOf([R.record(shape_round_index_committedBefore, [RoundOfRead(now, s), IndexOfRead(now, s), R.Len(now.committed)])]))))))) && R.truth(_End_supplied(278, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(279, R.equal(R.tuple([R.primed(after.round, "round'"), R.primed(after.confirmedRound, "confirmedRound'"), R.primed(after.answered, "answered'"), persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([now.round, now.confirmedRound, now.answered, persistentVars(now), volatileVars(now), historyVars(now)])))));
+function ReadRequest(now: Value, after: Value, s: Value): Value {
+let base: Value, place: Value;
+  return (R.truth(_End_supplied(275, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(_Begin_supplied(276), HasCommittedInTerm(now, s))) && R.truth(_End_supplied(277, R.equal(R.primed(after.reads, "reads'"), (base = R.changeable(now.reads), place = base.domain.position(s), place < 0 ? base : R.replaced(base, place, R.union(base.values[place], R.setOf([R.record(shape_committedBefore_index_round, [R.Len(now.committed), IndexOfRead(now, s), RoundOfRead(now, s)])]))))))) && R.truth(_End_supplied(278, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(279, R.equal(R.tuple([R.primed(after.round, "round'"), R.primed(after.confirmedRound, "confirmedRound'"), R.primed(after.answered, "answered'"), persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([now.round, now.confirmedRound, now.answered, persistentVars(now), volatileVars(now), historyVars(now)])))));
 }
 
 /** DoReadRequest, module RaftComplete, line 74. */
-function DoReadRequest(now: State, after: State, s: Value): boolean {
+function DoReadRequest(now: Value, after: Value, s: Value): Value {
   return (R.truth(_End_supplied(273, ReadRequest(now, after, s))) && R.truth(_End_supplied(274, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), now.snapshotIndex))));
 }
 
-const shape_type_from_to_term_round = R.recordShape(["type","from","to","term","round"]);
+const shape_from_round_term_to_type: Value = R.recordShape(["from","round","term","to","type"]);
+
+/** Send, module Network, line 23. */
+function Send_9(now: Value, after: Value, sent: Value): Value {
+  return _End_supplied(9, R.equal(R.primed(after.messages, "messages'"), R.union(now.messages, sent)));
+}
 
 /** ConfirmLeadership, module RaftReads, line 117. */
-function ConfirmLeadership(now: State, after: State, s: Value): boolean {
-let base!: runtime.FunctionValue, place!: number;
-  return (R.truth(_End_supplied(284, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(285, R.equal(R.primed(after.round, "round'"), (base = R.changeable(now.round), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.add(R.valueAt(base, place), 1)))))) && R.truth(_End_supplied(286, Send(now, after, R.map(Peers(s), (p) => R.record(shape_type_from_to_term_round, ["ConfirmLeadershipRequest", s, p, R.apply(now.currentTerm, s), R.add(R.apply(now.round, s), 1)]))))) && R.truth(_End_supplied(287, R.equal(R.tuple([R.primed(after.confirmedRound, "confirmedRound'"), R.primed(after.reads, "reads'"), R.primed(after.answered, "answered'"), persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([now.confirmedRound, now.reads, now.answered, persistentVars(now), volatileVars(now), historyVars(now)])))));
+function ConfirmLeadership(now: Value, after: Value, s: Value): Value {
+let base: Value, place: Value;
+  return (R.truth(_End_supplied(284, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(285, R.equal(R.primed(after.round, "round'"), (base = R.changeable(now.round), place = base.domain.position(s), place < 0 ? base : R.replaced(base, place, R.add(base.values[place], 1)))))) && R.truth(_End_supplied(286, Send_9(now, after, R.map(Peers(s), (p: Value) => R.record(shape_from_round_term_to_type, [s, R.add(R.apply(now.round, s), 1), R.apply(now.currentTerm, s), p, "ConfirmLeadershipRequest"]))))) && R.truth(_End_supplied(287, R.equal(R.tuple([R.primed(after.confirmedRound, "confirmedRound'"), R.primed(after.reads, "reads'"), R.primed(after.answered, "answered'"), persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([now.confirmedRound, now.reads, now.answered, persistentVars(now), volatileVars(now), historyVars(now)])))));
 }
 
 /** DoConfirmLeadership, module RaftComplete, line 75. */
-function DoConfirmLeadership(now: State, after: State, s: Value): boolean {
+function DoConfirmLeadership(now: Value, after: Value, s: Value): Value {
   return (R.truth(_End_supplied(282, ConfirmLeadership(now, after, s))) && R.truth(_End_supplied(283, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), now.snapshotIndex))));
 }
 
-const field_round = R.fieldName("round");
+const field_round: Value = R.fieldName("round");
 
 /** RoundConfirmed, module RaftReads, line 130. */
-function RoundConfirmed(now: State, s: Value, m: Value): Value {
+function RoundConfirmed(now: Value, s: Value, m: Value): Value {
   return (R.truth(TermIsStale(now, s, m)) ? 0 : R.field(m, field_round));
 }
 
+/** Send, module Network, line 23. */
+function Send_10(now: Value, after: Value, sent: Value): Value {
+  return _End_supplied(9, R.equal(R.primed(after.messages, "messages'"), R.union(now.messages, sent)));
+}
+
 /** HandleConfirmLeadershipRequest, module RaftReads, line 134. */
-function HandleConfirmLeadershipRequest(now: State, after: State, s: Value, m: Value): boolean {
-  return (R.truth(_End_supplied(_Begin_supplied(290), CanReceive(now, m))) && R.truth(_End_supplied(291, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("ConfirmLeadershipRequest")))) && R.truth(_End_supplied(292, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth(_End_supplied(_Begin_supplied(293), MayBeOverwritten(now, s, m))) && R.truth(_End_supplied(294, HearLeader(now, after, s, m))) && R.truth(_End_supplied(295, Send(now, after, R.setOf([R.record(shape_type_from_to_term_round, ["ConfirmLeadershipResponse", s, R.field(m, field_from), TermAfter(now, s, m), RoundConfirmed(now, s, m)])])))) && R.truth(_End_supplied(296, ReadsEndWithRole(now, after, s))) && R.truth(_End_supplied(297, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), historyVars(after)]), R.tuple([now.log, now.commitIndex, now.lastApplied, historyVars(now)])))));
+function HandleConfirmLeadershipRequest(now: Value, after: Value, s: Value, m: Value): Value {
+  return (R.truth(_End_supplied(_Begin_supplied(290), CanReceive(now, m))) && R.truth(_End_supplied(291, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("ConfirmLeadershipRequest")))) && R.truth(_End_supplied(292, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth(_End_supplied(_Begin_supplied(293), MayBeOverwritten(now, s, m))) && R.truth(_End_supplied(294, HearLeader(now, after, s, m))) && R.truth(_End_supplied(295, Send_10(now, after, R.setOf([R.record(shape_from_round_term_to_type, [s, RoundConfirmed(now, s, m), TermAfter(now, s, m), R.field(m, field_from), "ConfirmLeadershipResponse"])])))) && R.truth(_End_supplied(296, ReadsEndWithRole(now, after, s))) && R.truth(_End_supplied(297, R.equal(R.tuple([R.primed(after.log, "log'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), historyVars(after)]), R.tuple([now.log, now.commitIndex, now.lastApplied, historyVars(now)])))));
 }
 
 /** DoHandleConfirmLeadershipRequest, module RaftComplete, line 77. */
-function DoHandleConfirmLeadershipRequest(now: State, after: State, s: Value, m: Value): boolean {
+function DoHandleConfirmLeadershipRequest(now: Value, after: Value, s: Value, m: Value): Value {
   return (R.truth(_End_supplied(288, HandleConfirmLeadershipRequest(now, after, s, m))) && R.truth(_End_supplied(289, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), now.snapshotIndex))));
 }
 
@@ -1084,37 +1254,45 @@ function ForgottenConfirmationIsOfThisTerm(_s: Value, _m: Value): Value {
   return _End_supplied(_Begin_supplied(314), true);
 }
 
-const isReplaced_ConfirmationIsOfThisTerm = R.isReplaced(C, "ConfirmationIsOfThisTerm");
+const isReplaced_ConfirmationIsOfThisTerm: Value = R.isReplaced(C, "ConfirmationIsOfThisTerm");
 
 /** ConfirmationIsOfThisTerm, module RaftReads, line 71. */
-function ConfirmationIsOfThisTerm(now: State, s: Value, m: Value): Value {
+function ConfirmationIsOfThisTerm(now: Value, s: Value, m: Value): Value {
   if (isReplaced_ConfirmationIsOfThisTerm) return ForgottenConfirmationIsOfThisTerm(s, m);
   return _End_supplied(313, R.equal(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.apply(now.currentTerm, s))));
 }
 
 /** HandleConfirmLeadershipResponse, module RaftReads, line 149. */
-function HandleConfirmLeadershipResponse(now: State, after: State, s: Value, m: Value): boolean {
-let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
-  return (R.truth(_End_supplied(_Begin_supplied(300), CanReceive(now, m))) && R.truth(_End_supplied(301, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("ConfirmLeadershipResponse")))) && R.truth(_End_supplied(302, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && (R.truth(_End_supplied(_Begin_supplied(303), TermIsLarger(now, s, m))) ? (R.truth(_End_supplied(304, AdoptTerm(now, after, s, m))) && R.truth(_End_supplied(305, ReadsEndWithRole(now, after, s)))) : ((R.truth(_End_supplied(306, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(_Begin_supplied(307), ConfirmationIsOfThisTerm(now, s, m)))) ? (R.truth(_End_supplied(308, R.equal(R.primed(after.confirmedRound, "confirmedRound'"), (base = R.changeable(now.confirmedRound), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, (base_2 = R.changeable(R.valueAt(base, place)), place_2 = R.placeOf(base_2, R.field(m, field_from)), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, Max(R.valueAt(base_2, place_2), R.field(m, field_round))))))))) && R.truth(_End_supplied(309, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(310, R.equal(R.tuple([R.primed(after.round, "round'"), R.primed(after.reads, "reads'"), R.primed(after.answered, "answered'"), persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([now.round, now.reads, now.answered, persistentVars(now), volatileVars(now), historyVars(now)]))))) : (R.truth(_End_supplied(311, Ignore(now, after))) && R.truth(_End_supplied(312, R.equal(readVars(after), readVars(now))))))));
+function HandleConfirmLeadershipResponse(now: Value, after: Value, s: Value, m: Value): Value {
+let base: Value, place: Value, base_2: Value, place_2: Value;
+  return (R.truth(_End_supplied(_Begin_supplied(300), CanReceive(now, m))) && R.truth(_End_supplied(301, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("ConfirmLeadershipResponse")))) && R.truth(_End_supplied(302, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && (R.truth(_End_supplied(_Begin_supplied(303), TermIsLarger(now, s, m))) ? (R.truth(_End_supplied(304, AdoptTerm(now, after, s, m))) && R.truth(_End_supplied(305, ReadsEndWithRole(now, after, s)))) : ((R.truth(_End_supplied(306, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(_Begin_supplied(307), ConfirmationIsOfThisTerm(now, s, m)))) ? (R.truth(_End_supplied(308, R.equal(R.primed(after.confirmedRound, "confirmedRound'"), (base = R.changeable(now.confirmedRound), place = base.domain.position(s), place < 0 ? base : R.replaced(base, place, (base_2 = R.changeable(base.values[place]), place_2 = base_2.domain.position(R.field(m, field_from)), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, Max_3(base_2.values[place_2], R.field(m, field_round))))))))) && R.truth(_End_supplied(309, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(310, R.equal(R.tuple([R.primed(after.round, "round'"), R.primed(after.reads, "reads'"), R.primed(after.answered, "answered'"), persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([now.round, now.reads, now.answered, persistentVars(now), volatileVars(now), historyVars(now)]))))) : (R.truth(_End_supplied(311, Ignore(now, after))) && R.truth(_End_supplied(312, R.equal(readVars(after), readVars(now))))))));
 }
 
 /** DoHandleConfirmLeadershipResponse, module RaftComplete, line 80. */
-function DoHandleConfirmLeadershipResponse(now: State, after: State, s: Value, m: Value): boolean {
+function DoHandleConfirmLeadershipResponse(now: Value, after: Value, s: Value, m: Value): Value {
   return (R.truth(_End_supplied(298, HandleConfirmLeadershipResponse(now, after, s, m))) && R.truth(_End_supplied(299, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), now.snapshotIndex))));
 }
 
-const field_readRound = R.fieldName("readRound");
+const field_readRound: Value = R.fieldName("readRound");
 
 /** ReadsNamed, module TraceOperators, line 117. */
-function ReadsNamed(now: State, e: Value, s: Value): Value {
-  return R.filter(R.apply(now.reads, s), (read) => (R.equal(R.field(read, field_round), R.field(e, field_readRound)) && R.equal(R.field(read, field_index), R.field(e, field_index))));
+function ReadsNamed(now: Value, e: Value, s: Value): Value {
+  return R.filter(R.apply(now.reads, s), (read: Value) => (R.equal(R.field(read, field_round), R.field(e, field_readRound)) && R.equal(R.field(read, field_index), R.field(e, field_index))));
 }
 
-const field_committedBefore = R.fieldName("committedBefore");
+const field_committedBefore: Value = R.fieldName("committedBefore");
+
+function forAll_7(some: Value, read: Value): Value {
+  for (let all = R.members(some), i = 0; i < all.length; i++) {
+    const other = all.at(i);
+    if (!R.lessOrEqual(R.field(other, field_committedBefore), R.field(read, field_committedBefore))) return false;
+  }
+  return true;
+}
 
 /** MostDemanding, module TraceOperators, line 119. */
 function MostDemanding(some: Value): Value {
-  return R.filter(some, (read) => R.forAll(some, (other) => R.lessOrEqual(R.field(other, field_committedBefore), R.field(read, field_committedBefore))));
+  return R.filter(some, (read: Value) => forAll_7(some, read));
 }
 
 /** ForgottenConfirmersOf, module ForgottenReadRules, line 23. */
@@ -1122,12 +1300,20 @@ function ForgottenConfirmersOf(_s: Value, _read: Value): Value {
   return Server;
 }
 
-const isReplaced_ConfirmersOf = R.isReplaced(C, "ConfirmersOf");
+const isReplaced_ConfirmersOf: Value = R.isReplaced(C, "ConfirmersOf");
 
 /** ConfirmersOf, module RaftReads, line 74. */
-function ConfirmersOf(now: State, s: Value, read: Value): Value {
+function ConfirmersOf(now: Value, s: Value, read: Value): Value {
   if (isReplaced_ConfirmersOf) return ForgottenConfirmersOf(s, read);
-  return R.union(R.setOf([s]), R.filter(Peers(s), (p) => R.greaterOrEqual(R.apply(R.apply(now.confirmedRound, s), p), R.field(read, field_round))));
+  return R.union(R.setOf([s]), R.filter(Peers(s), (p: Value) => R.greaterOrEqual(R.apply(R.apply(now.confirmedRound, s), p), R.field(read, field_round))));
+}
+
+function forAll_8(now: Value, s: Value, read: Value, servers: Value): Value {
+  for (let all = R.members(VoterSets(ConfigurationOf(now, s))), i = 0; i < all.length; i++) {
+    const voters = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([voters]), _End_supplied(_Begin_supplied(85), IsMajorityOf(now, voters, s, (servers ??= ConfirmersOf(now, s, read))))))) return false;
+  }
+  return true;
 }
 
 /** ForgottenMayAnswer, module ForgottenReadRules, line 26. */
@@ -1135,63 +1321,76 @@ function ForgottenMayAnswer(_s: Value, _read: Value): Value {
   return _End_supplied(_Begin_supplied(325), true);
 }
 
-const isReplaced_MayAnswer = R.isReplaced(C, "MayAnswer");
+const isReplaced_MayAnswer: Value = R.isReplaced(C, "MayAnswer");
 
 /** MayAnswer, module RaftReads, line 77. */
-function MayAnswer(now: State, s: Value, read: Value): Value {
+function MayAnswer(now: Value, s: Value, read: Value): Value {
   if (isReplaced_MayAnswer) return ForgottenMayAnswer(s, read);
   return _End_supplied(324, R.greaterOrEqual(_Operand_supplied(R.apply(now.lastApplied, s)), _Operand_supplied(R.field(read, field_index))));
 }
 
-const shape_committedBefore_lastApplied = R.recordShape(["committedBefore","lastApplied"]);
+const shape_committedBefore_lastApplied: Value = R.recordShape(["committedBefore","lastApplied"]);
 
 /** LatestAnswer, module TraceOperators, line 67. */
-function LatestAnswer(now: State, s: Value, read: Value): Value {
+function LatestAnswer(now: Value, s: Value, read: Value): Value {
   return R.setOf([R.record(shape_committedBefore_lastApplied, [R.field(read, field_committedBefore), R.apply(now.lastApplied, s)])]);
 }
 
 /** Answer, module RaftReads, line 166. */
-function Answer(now: State, after: State, s: Value, read: Value): boolean {
-let base!: runtime.FunctionValue, place!: number;
-  return (R.truth(_End_supplied(326, R.equal(R.primed(after.reads, "reads'"), (base = R.changeable(now.reads), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.difference(R.valueAt(base, place), R.setOf([read]))))))) && R.truth(_End_supplied(327, R.equal(R.primed(after.answered, "answered'"), LatestAnswer(now, s, read)))) && R.truth(_End_supplied(328, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(329, R.equal(R.tuple([R.primed(after.round, "round'"), R.primed(after.confirmedRound, "confirmedRound'"), persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([now.round, now.confirmedRound, persistentVars(now), volatileVars(now), historyVars(now)])))));
+function Answer(now: Value, after: Value, s: Value, read: Value): Value {
+let base: Value, place: Value;
+  return (R.truth(_End_supplied(326, R.equal(R.primed(after.reads, "reads'"), (base = R.changeable(now.reads), place = base.domain.position(s), place < 0 ? base : R.replaced(base, place, R.difference(base.values[place], R.setOf([read]))))))) && R.truth(_End_supplied(327, R.equal(R.primed(after.answered, "answered'"), LatestAnswer(now, s, read)))) && R.truth(_End_supplied(328, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(329, R.equal(R.tuple([R.primed(after.round, "round'"), R.primed(after.confirmedRound, "confirmedRound'"), persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([now.round, now.confirmedRound, persistentVars(now), volatileVars(now), historyVars(now)])))));
 }
 
 /** AnswerReadByVoters, module RaftComplete, line 84. */
-function AnswerReadByVoters(now: State, after: State, s: Value, read: Value): boolean {
-let servers!: Value;
-  return (R.truth(_End_supplied(319, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(320, R.isIn(_Operand_supplied(read), _Operand_supplied(R.apply(now.reads, s))))) && R.truth(_End_supplied(_Begin_supplied(321), _End_supplied(_Begin_supplied(84), R.forAll(VoterSets(ConfigurationOf(now, s)), (voters) => R.truth(_Element_supplied(R.tuple([voters]), _End_supplied(_Begin_supplied(85), IsMajorityOf(now, voters, s, (servers ??= ConfirmersOf(now, s, read)))))))))) && R.truth(_End_supplied(_Begin_supplied(322), MayAnswer(now, s, read))) && R.truth(_End_supplied(323, Answer(now, after, s, read))));
+function AnswerReadByVoters(now: Value, after: Value, s: Value, read: Value): Value {
+let servers: Value;
+  return (R.truth(_End_supplied(319, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(320, R.isIn(_Operand_supplied(read), _Operand_supplied(R.apply(now.reads, s))))) && R.truth(_End_supplied(_Begin_supplied(321), _End_supplied(_Begin_supplied(84), forAll_8(now, s, read, servers)))) && R.truth(_End_supplied(_Begin_supplied(322), MayAnswer(now, s, read))) && R.truth(_End_supplied(323, Answer(now, after, s, read))));
 }
 
 /** AnswerRead, module RaftReads, line 173. */
-function AnswerRead(now: State, after: State, s: Value, read: Value): boolean {
+function AnswerRead(now: Value, after: Value, s: Value, read: Value): Value {
   return (R.truth(_End_supplied(330, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(331, R.isIn(_Operand_supplied(read), _Operand_supplied(R.apply(now.reads, s))))) && R.truth(_End_supplied(_Begin_supplied(332), IsMajority(ConfirmersOf(now, s, read)))) && R.truth(_End_supplied(_Begin_supplied(333), MayAnswer(now, s, read))) && R.truth(_End_supplied(334, Answer(now, after, s, read))));
 }
 
 /** DoAnswerRead, module RaftComplete, line 91. */
-function DoAnswerRead(now: State, after: State, s: Value, read: Value): boolean {
+function DoAnswerRead(now: Value, after: Value, s: Value, read: Value): Value {
   return (R.truth((R.truth(_End_supplied(_Begin_supplied(315), MembersChange)) ? _End_supplied(316, AnswerReadByVoters(now, after, s, read)) : _End_supplied(317, AnswerRead(now, after, s, read)))) && R.truth(_End_supplied(318, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), now.snapshotIndex))));
 }
 
-const shape_type_from_to_term = R.recordShape(["type","from","to","term"]);
+function exists_4(now: Value, after: Value, e: Value, s: Value): Value {
+  for (let all_4 = R.members(MostDemanding(ReadsNamed(now, e, s))), i_4 = 0; i_4 < all_4.length; i_4++) {
+    const read = all_4.at(i_4);
+    if (DoAnswerRead(now, after, s, read)) return true;
+  }
+  return false;
+}
+
+const shape_from_term_to_type: Value = R.recordShape(["from","term","to","type"]);
+
+/** Send, module Network, line 23. */
+function Send_11(now: Value, after: Value, sent: Value): Value {
+  return _End_supplied(9, R.equal(R.primed(after.messages, "messages'"), R.union(now.messages, sent)));
+}
 
 /** HandleTimeoutNow, module RaftLeadership, line 38. */
-function HandleTimeoutNow(now: State, after: State, s: Value, m: Value): boolean {
+function HandleTimeoutNow(now: Value, after: Value, s: Value, m: Value): Value {
   return (R.truth(_End_supplied(_Begin_supplied(343), CanReceive(now, m))) && R.truth(_End_supplied(344, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("TimeoutNow")))) && R.truth(_End_supplied(345, R.equal(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(s)))) && R.truth(_End_supplied(346, Timeout(now, after, s))));
 }
 
 /** DoHandleTimeoutNow, module RaftComplete, line 101. */
-function DoHandleTimeoutNow(now: State, after: State, s: Value, m: Value): boolean {
+function DoHandleTimeoutNow(now: Value, after: Value, s: Value, m: Value): Value {
   return (R.truth(_End_supplied(341, HandleTimeoutNow(now, after, s, m))) && R.truth(_End_supplied(342, MayEndRole(now, after, s))));
 }
 
 /** StepDown, module RaftLeadership, line 45. */
-function StepDown(now: State, after: State, s: Value): boolean {
-let base!: runtime.FunctionValue, place!: number;
-  return (R.truth(_End_supplied(349, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(350, R.equal(R.primed(after.role, "role'"), (base = R.changeable(now.role), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, "Follower"))))) && R.truth(_End_supplied(351, VolatileStateEndsWithRole(now, after, s))) && R.truth(_End_supplied(352, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(353, R.equal(R.tuple([persistentVars(after), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), historyVars(after)]), R.tuple([persistentVars(now), now.commitIndex, now.lastApplied, historyVars(now)])))));
+function StepDown(now: Value, after: Value, s: Value): Value {
+let base: Value, place: Value;
+  return (R.truth(_End_supplied(349, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(350, R.equal(R.primed(after.role, "role'"), (base = R.changeable(now.role), place = base.domain.position(s), place < 0 ? base : R.replaced(base, place, "Follower"))))) && R.truth(_End_supplied(351, VolatileStateEndsWithRole(now, after, s))) && R.truth(_End_supplied(352, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(353, R.equal(R.tuple([persistentVars(after), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), historyVars(after)]), R.tuple([persistentVars(now), now.commitIndex, now.lastApplied, historyVars(now)])))));
 }
 
 /** DoStepDown, module RaftComplete, line 102. */
-function DoStepDown(now: State, after: State, s: Value): boolean {
+function DoStepDown(now: Value, after: Value, s: Value): Value {
   return (R.truth(_End_supplied(347, StepDown(now, after, s))) && R.truth(_End_supplied(348, MayEndRole(now, after, s))));
 }
 
@@ -1200,24 +1399,32 @@ function ForgottenLatestChangeIsCommitted(_s: Value): Value {
   return _End_supplied(_Begin_supplied(363), true);
 }
 
-const isReplaced_LatestChangeIsCommitted = R.isReplaced(C, "LatestChangeIsCommitted");
+const isReplaced_LatestChangeIsCommitted: Value = R.isReplaced(C, "LatestChangeIsCommitted");
+
+function forAll_9(indexes: Value, last: Value): Value {
+  for (let all = R.members(indexes), i = 0; i < all.length; i++) {
+    const index = all.at(i);
+    if (!R.lessOrEqual(index, last)) return false;
+  }
+  return true;
+}
 
 /** LatestChangeIsCommitted, module RaftMembership, line 120. */
-function LatestChangeIsCommitted(now: State, s: Value): Value {
+function LatestChangeIsCommitted(now: Value, s: Value): Value {
+let entries: Value, entries_2: Value, indexes: Value;
   if (isReplaced_LatestChangeIsCommitted) return ForgottenLatestChangeIsCommitted(s);
-let entries!: Value, entries_3!: Value, indexes!: Value;
-  return _End_supplied(362, R.lessOrEqual(_Operand_supplied((indexes = R.map(R.filter(now.configurations, (each_2) => StandsIn((entries_3 ??= (entries ??= R.apply(now.log, s))), each_2)), (appended_2) => R.field(appended_2, field_index)), (R.equal(indexes, R.EMPTY_SET) ? 0 : R.choose(indexes, (last) => R.forAll(indexes, (index) => R.lessOrEqual(index, last)), "module RaftMembership, line 65, column 35")))), _Operand_supplied(R.apply(now.commitIndex, s))));
+  return _End_supplied(362, R.lessOrEqual(_Operand_supplied((indexes = R.map(R.filter(now.configurations, (each: Value) => StandsIn((entries_2 ??= (entries ??= R.apply(now.log, s))), each)), (appended: Value) => R.field(appended, field_index)), ((indexes.size === 0) ? 0 : R.choose(indexes, (last: Value) => forAll_9(indexes, last), "module RaftMembership, line 65, column 35")))), _Operand_supplied(R.apply(now.commitIndex, s))));
 }
 
 /** EveryChangeIsApplied, module RaftMembership, line 87. */
-function EveryChangeIsApplied(now: State, s: Value): boolean {
+function EveryChangeIsApplied(now: Value, s: Value): Value {
   return (!R.truth(_End_supplied(_Begin_supplied(364), LogsApplied(now, s))) || R.truth(_End_supplied(365, R.equal(_Operand_supplied(UnappliedChanges(now, s)), _Operand_supplied(R.EMPTY_SET)))));
 }
 
 /** NewVotersAlone, module RaftMembership, line 96. */
 function NewVotersAlone(configuration: Value): Value {
-let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
-  return (base_2 = R.changeable((base = R.changeable(configuration), place = R.placeOf(base, "voters"), place < 0 ? base : R.replaced(base, place, R.field(configuration, field_newVoters)))), place_2 = R.placeOf(base_2, "newVoters"), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.EMPTY_SET));
+let base: Value, place: Value, base_2: Value, place_2: Value;
+  return (base_2 = R.changeable((base = R.changeable(configuration), place = base.domain.position("voters"), place < 0 ? base : R.replaced(base, place, R.field(configuration, field_newVoters)))), place_2 = base_2.domain.position("newVoters"), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.EMPTY_SET));
 }
 
 /** ForgottenIsOneVoterApart, module ForgottenMembershipRules, line 26. */
@@ -1225,7 +1432,7 @@ function ForgottenIsOneVoterApart(_voters: Value, _next: Value): Value {
   return _End_supplied(_Begin_supplied(375), true);
 }
 
-const isReplaced_IsOneVoterApart = R.isReplaced(C, "IsOneVoterApart");
+const isReplaced_IsOneVoterApart: Value = R.isReplaced(C, "IsOneVoterApart");
 
 /** IsOneVoterApart, module RaftMembership, line 123. */
 function IsOneVoterApart(voters: Value, next: Value): Value {
@@ -1238,233 +1445,452 @@ function ForgottenOwnTermIsCommitted(_s: Value): Value {
   return _End_supplied(_Begin_supplied(377), true);
 }
 
-const isReplaced_OwnTermIsCommitted = R.isReplaced(C, "OwnTermIsCommitted");
+const isReplaced_OwnTermIsCommitted: Value = R.isReplaced(C, "OwnTermIsCommitted");
 
 /** OwnTermIsCommitted, module RaftMembership, line 129. */
-function OwnTermIsCommitted(now: State, s: Value): Value {
+function OwnTermIsCommitted(now: Value, s: Value): Value {
+let index: Value;
   if (isReplaced_OwnTermIsCommitted) return ForgottenOwnTermIsCommitted(s);
-let index!: Value;
   return _End_supplied(376, R.equal(_Operand_supplied((index = R.apply(now.commitIndex, s), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term)))), _Operand_supplied(R.apply(now.currentTerm, s))));
 }
 
 /** MayFollow, module RaftMembership, line 168. */
-function MayFollow(now: State, s: Value, next: Value): Value {
-let now_!: Value;
+function MayFollow(now: Value, s: Value, next: Value): Value {
+let now_: Value;
   now_ = ConfigurationOf(now, s);
   return (R.truth(_End_supplied(_Begin_supplied(366), IsJoint(now_))) ? _End_supplied(367, R.equal(_Operand_supplied(next), _Operand_supplied(NewVotersAlone(now_)))) : (R.truth(_End_supplied(_Begin_supplied(368), IsJoint(next))) ? _End_supplied(369, R.equal(_Operand_supplied(R.field(next, field_voters)), _Operand_supplied(R.field(now_, field_voters)))) : (R.truth(_End_supplied(370, !R.equal(_Operand_supplied(next), _Operand_supplied(now_)))) && R.truth(_End_supplied(_Begin_supplied(371), IsOneVoterApart(R.field(now_, field_voters), R.field(next, field_voters)))) && (R.truth(_End_supplied(_Begin_supplied(372), LogsApplied(now, s))) || R.truth(_End_supplied(_Begin_supplied(373), OwnTermIsCommitted(now, s)))))));
 }
 
-const shape_index_entry_configuration = R.recordShape(["index","entry","configuration"]);
+const shape_configuration_entry_index: Value = R.recordShape(["configuration","entry","index"]);
 
 /** ConfigurationsAfter, module RaftMembershipHistory, line 28. */
-function ConfigurationsAfter(now: State, s: Value, command: Value, configuration: Value): Value {
-  return R.union(now.configurations, R.setOf([R.record(shape_index_entry_configuration, [R.add(LastIndex(now, s), 1), R.record(shape_term_command, [R.apply(now.currentTerm, s), command]), configuration])]));
+function ConfigurationsAfter(now: Value, s: Value, command: Value, configuration: Value): Value {
+  return R.union(now.configurations, R.setOf([R.record(shape_configuration_entry_index, [configuration, R.record(shape_command_term, [command, R.apply(now.currentTerm, s)]), R.add(LastIndex(now, s), 1)])]));
 }
 
-const field_action = R.fieldName("action");
+const field_action: Value = R.fieldName("action");
 
 /** Take, module TraceActions, line 31. */
-function Take(now: State, after: State, e: Value, s: Value): Value {
-let command!: Value, command_2!: Value, command_3!: Value, base!: runtime.FunctionValue, place!: number, p!: Value, prevLogIndex!: Value, count!: Value, p_2!: Value, prevLogIndex_2!: Value, count_2!: Value, p_3!: Value, prevLogIndex_3!: Value, count_3!: Value, index!: Value, index_2!: Value, index_3!: Value, servers!: Value, index_4!: Value, base_4!: runtime.FunctionValue, place_4!: number, index_5!: Value, index_6!: Value, base_5!: runtime.FunctionValue, place_5!: number, p_4!: Value, p_5!: Value, index_7!: Value, p_6!: Value, p_7!: Value, next_3!: Value, next_4!: Value, command_4!: Value, base_8!: runtime.FunctionValue, place_8!: number;
-  return (R.equal(R.field(e, field_action), "Timeout") ? (DoTimeout(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleRequestVoteRequest") ? (DoHandleRequestVoteRequest(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleRequestVoteResponse") ? (DoHandleRequestVoteResponse(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "BecomeLeader") ? (DoBecomeLeader(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "ClientRequest") ? ((R.truth(_End_supplied(112, (R.truth(_End_supplied(_Begin_supplied(114), TakesCommands(now, s))) && R.truth(_End_supplied(115, (R.truth(_End_supplied(118, R.equal(R.primed(after.log, "log'"), (base = R.changeable(now.log), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.Append(R.valueAt(base, place), R.record(shape_term_command, [R.apply(now.currentTerm, s), (command_3 ??= (command_2 ??= (command ??= R.field(e, field_command))))]))))))) && R.truth(_End_supplied(119, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(120, R.equal(R.tuple([R.primed(after.currentTerm, "currentTerm'"), R.primed(after.votedFor, "votedFor'"), volatileVars(after), historyVars(after)]), R.tuple([now.currentTerm, now.votedFor, volatileVars(now), historyVars(now)])))))))))) && R.truth(_End_supplied(113, KeepsRole(now, after)))) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "AppendNoOp") ? (DoAppendNoOp(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "SendAppendEntries") ? ((prevLogIndex = R.field(e, field_prevLogIndex), (R.truth(_End_supplied(127, (prevLogIndex_2 = prevLogIndex, (R.truth(_End_supplied(129, R.greaterOrEqual(_Operand_supplied(prevLogIndex_2), _Operand_supplied(R.apply(now.snapshotIndex, s))))) && R.truth(_End_supplied(130, (R.truth(_End_supplied(132, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(133, R.isIn(_Operand_supplied((p_3 ??= (p_2 ??= (p ??= R.field(e, field_to))))), _Operand_supplied(Peers(s))))) && R.truth(_End_supplied(134, R.lessOrEqual(_Operand_supplied(R.add((prevLogIndex_3 ??= prevLogIndex_2), (count_3 ??= (count_2 ??= (count ??= R.field(e, field_count)))))), _Operand_supplied(LastIndex(now, s))))) && R.truth(_End_supplied(135, Send(now, after, R.setOf([R.record(shape_type_from_to_term_prevLogIndex_prevLogTerm_entries_leaderCommit, ["AppendEntriesRequest", s, (p_3 ??= (p_2 ??= (p ??= R.field(e, field_to)))), R.apply(now.currentTerm, s), (prevLogIndex_3 ??= prevLogIndex_2), (index = (prevLogIndex_3 ??= prevLogIndex_2), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term))), R.SubSeq(R.apply(now.log, s), R.add((prevLogIndex_3 ??= prevLogIndex_2), 1), R.add((prevLogIndex_3 ??= prevLogIndex_2), (count_3 ??= (count_2 ??= (count ??= R.field(e, field_count)))))), R.apply(now.commitIndex, s)])])))) && R.exists(LoggedNextIndex(now, s, R.apply(R.apply(now.matchIndex, s), (p_3 ??= (p_2 ??= (p ??= R.field(e, field_to)))))), (next) => { let base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number; return R.truth(_End_supplied(136, R.equal(R.primed(after.nextIndex, "nextIndex'"), (base_2 = R.changeable(now.nextIndex), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, (base_3 = R.changeable(R.valueAt(base_2, place_2)), place_3 = R.placeOf(base_3, (p_3 ??= (p_2 ??= (p ??= R.field(e, field_to))))), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, next))))))); }) && R.truth(_End_supplied(137, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.matchIndex, "matchIndex'"), historyVars(after)]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.lastApplied, now.votesGranted, now.matchIndex, historyVars(now)]))))))) && R.truth(_End_supplied(131, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), now.snapshotIndex))))))) && R.truth(_End_supplied(128, R.equal(readVars(after), readVars(now)))))) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleAppendEntriesRequest") ? (DoHandleAppendEntriesRequest(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleAppendEntriesResponse") ? (DoHandleAppendEntriesResponse(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "AdvanceCommitIndex") ? ((R.truth((R.truth(_End_supplied(_Begin_supplied(189), MembersChange)) ? _End_supplied(190, (R.truth(_End_supplied(193, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(194, R.isIn(_Operand_supplied((index_3 ??= (index_2 ??= R.field(e, field_index)))), _Operand_supplied(R.interval(R.add(R.apply(now.commitIndex, s), 1), LastIndex(now, s)))))) && R.truth(_End_supplied(_Begin_supplied(195), _End_supplied(_Begin_supplied(84), R.forAll(VoterSets(ConfigurationOf(now, s)), (voters) => R.truth(_Element_supplied(R.tuple([voters]), _End_supplied(_Begin_supplied(85), IsMajorityOf(now, voters, s, (servers ??= HoldersOf(now, s, (index_3 ??= (index_2 ??= R.field(e, field_index))))))))))))) && R.truth(_End_supplied(_Begin_supplied(196), EntryIsOfThisTerm(now, s, (index_3 ??= (index_2 ??= R.field(e, field_index)))))) && R.truth(_End_supplied(197, (R.truth(_End_supplied(200, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_4 = R.changeable(now.commitIndex), place_4 = R.placeOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, (index_4 ??= (index_3 ??= (index_2 ??= R.field(e, field_index))))))))) && R.truth(_End_supplied(201, R.equal(R.primed(after.committed, "committed'"), CommittedInPlace(now, s, (index_4 ??= (index_3 ??= (index_2 ??= R.field(e, field_index)))))))) && R.truth(_End_supplied(202, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(203, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), R.primed(after.elections, "elections'")]), R.tuple([persistentVars(now), now.role, now.lastApplied, now.votesGranted, now.nextIndex, now.matchIndex, now.elections]))))))))) : _End_supplied(191, (R.truth(_End_supplied(204, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(205, R.isIn(_Operand_supplied((index_5 ??= (index_2 ??= R.field(e, field_index)))), _Operand_supplied(R.interval(R.add(R.apply(now.commitIndex, s), 1), LastIndex(now, s)))))) && R.truth(_End_supplied(_Begin_supplied(206), IsMajority(HoldersOf(now, s, (index_5 ??= (index_2 ??= R.field(e, field_index))))))) && R.truth(_End_supplied(_Begin_supplied(207), EntryIsOfThisTerm(now, s, (index_5 ??= (index_2 ??= R.field(e, field_index)))))) && R.truth(_End_supplied(208, (R.truth(_End_supplied(200, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_5 = R.changeable(now.commitIndex), place_5 = R.placeOf(base_5, s), place_5 < 0 ? base_5 : R.replaced(base_5, place_5, (index_6 ??= (index_5 ??= (index_2 ??= R.field(e, field_index))))))))) && R.truth(_End_supplied(201, R.equal(R.primed(after.committed, "committed'"), CommittedInPlace(now, s, (index_6 ??= (index_5 ??= (index_2 ??= R.field(e, field_index)))))))) && R.truth(_End_supplied(202, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(203, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), R.primed(after.elections, "elections'")]), R.tuple([persistentVars(now), now.role, now.lastApplied, now.votesGranted, now.nextIndex, now.matchIndex, now.elections]))))))))))) && R.truth(_End_supplied(192, KeepsRole(now, after)))) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "Apply") ? (DoApply(now, after, s, R.field(e, field_index)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "Restart") ? (DoRestart(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "CompactLog") ? (DoCompactLog(now, after, s, R.field(e, field_index)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "SendInstallSnapshot") ? ((R.truth(_End_supplied(239, (R.truth(_End_supplied(241, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(242, R.isIn(_Operand_supplied((p_5 ??= (p_4 ??= R.field(e, field_to)))), _Operand_supplied(Peers(s))))) && R.truth(_End_supplied(243, R.greater(_Operand_supplied(R.apply(now.snapshotIndex, s)), _Operand_supplied(0)))) && R.truth(_End_supplied(244, Send(now, after, R.setOf([R.record(shape_type_from_to_term_lastIncludedIndex_lastIncludedTerm_included, ["InstallSnapshotRequest", s, (p_5 ??= (p_4 ??= R.field(e, field_to))), R.apply(now.currentTerm, s), R.apply(now.snapshotIndex, s), (index_7 = R.apply(now.snapshotIndex, s), (R.equal(index_7, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index_7), field_term))), NoEntries(s)])])))) && R.exists(LoggedNextIndex(now, s, R.apply(R.apply(now.matchIndex, s), (p_5 ??= (p_4 ??= R.field(e, field_to))))), (next_2) => { let base_6!: runtime.FunctionValue, place_6!: number, base_7!: runtime.FunctionValue, place_7!: number; return R.truth(_End_supplied(245, R.equal(R.primed(after.nextIndex, "nextIndex'"), (base_6 = R.changeable(now.nextIndex), place_6 = R.placeOf(base_6, s), place_6 < 0 ? base_6 : R.replaced(base_6, place_6, (base_7 = R.changeable(R.valueAt(base_6, place_6)), place_7 = R.placeOf(base_7, (p_5 ??= (p_4 ??= R.field(e, field_to)))), place_7 < 0 ? base_7 : R.replaced(base_7, place_7, next_2))))))); }) && R.truth(_End_supplied(246, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.matchIndex, "matchIndex'"), historyVars(after), R.primed(after.snapshotIndex, "snapshotIndex'")]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.lastApplied, now.votesGranted, now.matchIndex, historyVars(now), now.snapshotIndex]))))))) && R.truth(_End_supplied(240, R.equal(readVars(after), readVars(now))))) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleInstallSnapshotRequest") ? (DoHandleInstallSnapshotRequest(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "ReadRequest") ? (DoReadRequest(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "ConfirmLeadership") ? (DoConfirmLeadership(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleConfirmLeadershipRequest") ? (DoHandleConfirmLeadershipRequest(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleConfirmLeadershipResponse") ? (DoHandleConfirmLeadershipResponse(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "AnswerRead") ? (R.exists(MostDemanding(ReadsNamed(now, e, s)), (read) => DoAnswerRead(now, after, s, read)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "SendTimeoutNow") ? ((R.truth(_End_supplied(335, (R.truth(_End_supplied(337, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(338, R.isIn(_Operand_supplied((p_7 ??= (p_6 ??= R.field(e, field_to)))), _Operand_supplied(Peers(s))))) && R.truth(_End_supplied(339, Send(now, after, R.setOf([R.record(shape_type_from_to_term, ["TimeoutNow", s, (p_7 ??= (p_6 ??= R.field(e, field_to))), R.apply(now.currentTerm, s)])])))) && R.truth(_End_supplied(340, R.equal(R.tuple([persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([persistentVars(now), volatileVars(now), historyVars(now)]))))))) && R.truth(_End_supplied(336, KeepsRole(now, after)))) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleTimeoutNow") ? (DoHandleTimeoutNow(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "StepDown") ? (DoStepDown(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "ChangeConfiguration") ? (((R.truth(_End_supplied(_Begin_supplied(354), MembersChange)) && R.truth(_End_supplied(355, (R.truth(_End_supplied(357, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(_Begin_supplied(358), LatestChangeIsCommitted(now, s))) && R.truth(_End_supplied(_Begin_supplied(359), EveryChangeIsApplied(now, s))) && R.truth(_End_supplied(_Begin_supplied(360), MayFollow(now, s, (next_4 ??= (next_3 ??= R.apply(R.field(e, field_configuration), 1)))))) && R.truth(_End_supplied(361, (R.truth(_End_supplied(118, R.equal(R.primed(after.log, "log'"), (base_8 = R.changeable(now.log), place_8 = R.placeOf(base_8, s), place_8 < 0 ? base_8 : R.replaced(base_8, place_8, R.Append(R.valueAt(base_8, place_8), R.record(shape_term_command, [R.apply(now.currentTerm, s), (command_4 ??= R.field(Event(now), field_command))]))))))) && R.truth(_End_supplied(119, Send(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(120, R.equal(R.tuple([R.primed(after.currentTerm, "currentTerm'"), R.primed(after.votedFor, "votedFor'"), volatileVars(after), historyVars(after)]), R.tuple([now.currentTerm, now.votedFor, volatileVars(now), historyVars(now)]))))))))))) && R.truth(_End_supplied(356, KeepsRole(now, after)))) && R.equal(R.primed(after.configurations, "configurations'"), ConfigurationsAfter(now, s, R.field(e, field_command), R.apply(R.field(e, field_configuration), 1)))) : R.noCase("module TraceActions, line 32, column 3")))))))))))))))))))))))));
+function Take(now: Value, after: Value, e: Value, s: Value): Value {
+let command: Value, command_2: Value, command_3: Value, base: Value, place: Value, p: Value, prevLogIndex: Value, count: Value, p_2: Value, count_2: Value, p_3: Value, count_3: Value, index: Value, index_2: Value, servers: Value, index_3: Value, base_4: Value, place_4: Value, index_4: Value, index_5: Value, base_5: Value, place_5: Value, p_4: Value, p_5: Value, index_6: Value, p_6: Value, p_7: Value, next_3: Value, next_4: Value, command_4: Value, base_8: Value, place_8: Value;
+  return (R.equal(R.field(e, field_action), "Timeout") ? (DoTimeout(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleRequestVoteRequest") ? (DoHandleRequestVoteRequest(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleRequestVoteResponse") ? (DoHandleRequestVoteResponse(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "BecomeLeader") ? (DoBecomeLeader(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "ClientRequest") ? ((R.truth(_End_supplied(112, (R.truth(_End_supplied(_Begin_supplied(114), TakesCommands(now, s))) && R.truth(_End_supplied(115, (R.truth(_End_supplied(118, R.equal(R.primed(after.log, "log'"), (base = R.changeable(now.log), place = base.domain.position(s), place < 0 ? base : R.replaced(base, place, R.Append(base.values[place], R.record(shape_command_term, [(command_3 ??= (command_2 ??= (command ??= R.field(e, field_command)))), R.apply(now.currentTerm, s)]))))))) && R.truth(_End_supplied(119, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(120, R.equal(R.tuple([R.primed(after.currentTerm, "currentTerm'"), R.primed(after.votedFor, "votedFor'"), volatileVars(after), historyVars(after)]), R.tuple([now.currentTerm, now.votedFor, volatileVars(now), historyVars(now)])))))))))) && R.truth(_End_supplied(113, KeepsRole(now, after)))) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "AppendNoOp") ? (DoAppendNoOp(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "SendAppendEntries") ? ((prevLogIndex = R.field(e, field_prevLogIndex), (R.truth(_End_supplied(127, (R.truth(_End_supplied(129, R.greaterOrEqual(_Operand_supplied(prevLogIndex), _Operand_supplied(R.apply(now.snapshotIndex, s))))) && R.truth(_End_supplied(130, (R.truth(_End_supplied(132, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(133, R.isIn(_Operand_supplied((p_3 ??= (p_2 ??= (p ??= R.field(e, field_to))))), _Operand_supplied(Peers(s))))) && R.truth(_End_supplied(134, R.lessOrEqual(_Operand_supplied(R.add(prevLogIndex, (count_3 ??= (count_2 ??= (count ??= R.field(e, field_count)))))), _Operand_supplied(LastIndex(now, s))))) && R.truth(_End_supplied(135, Send_4(now, after, R.setOf([R.record(shape_entries_from_leaderCommit_prevLogIndex_prevLogTerm_term_to_type, [R.SubSeq(R.apply(now.log, s), R.add(prevLogIndex, 1), R.add(prevLogIndex, (count_3 ??= (count_2 ??= (count ??= R.field(e, field_count)))))), s, R.apply(now.commitIndex, s), prevLogIndex, (R.equal(prevLogIndex, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), prevLogIndex), field_term)), R.apply(now.currentTerm, s), (p_3 ??= (p_2 ??= (p ??= R.field(e, field_to)))), "AppendEntriesRequest"])])))) && exists(now, after, e, s, p, p_2, p_3) && R.truth(_End_supplied(137, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.matchIndex, "matchIndex'"), historyVars(after)]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.lastApplied, now.votesGranted, now.matchIndex, historyVars(now)]))))))) && R.truth(_End_supplied(131, R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), now.snapshotIndex)))))) && R.truth(_End_supplied(128, R.equal(readVars(after), readVars(now)))))) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleAppendEntriesRequest") ? (DoHandleAppendEntriesRequest(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleAppendEntriesResponse") ? (DoHandleAppendEntriesResponse(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "AdvanceCommitIndex") ? ((R.truth((R.truth(_End_supplied(_Begin_supplied(189), MembersChange)) ? _End_supplied(190, (R.truth(_End_supplied(193, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(194, R.isIn(_Operand_supplied((index_2 ??= (index ??= R.field(e, field_index)))), _Operand_supplied(R.interval(R.add(R.apply(now.commitIndex, s), 1), LastIndex(now, s)))))) && R.truth(_End_supplied(_Begin_supplied(195), _End_supplied(_Begin_supplied(84), forAll_6(now, e, s, index, index_2, servers)))) && R.truth(_End_supplied(_Begin_supplied(196), EntryIsOfThisTerm(now, s, (index_2 ??= (index ??= R.field(e, field_index)))))) && R.truth(_End_supplied(197, (R.truth(_End_supplied(200, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_4 = R.changeable(now.commitIndex), place_4 = base_4.domain.position(s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, (index_3 ??= (index_2 ??= (index ??= R.field(e, field_index))))))))) && R.truth(_End_supplied(201, R.equal(R.primed(after.committed, "committed'"), CommittedInPlace(now, s, (index_3 ??= (index_2 ??= (index ??= R.field(e, field_index)))))))) && R.truth(_End_supplied(202, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(203, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), R.primed(after.elections, "elections'")]), R.tuple([persistentVars(now), now.role, now.lastApplied, now.votesGranted, now.nextIndex, now.matchIndex, now.elections]))))))))) : _End_supplied(191, (R.truth(_End_supplied(204, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(205, R.isIn(_Operand_supplied((index_4 ??= (index ??= R.field(e, field_index)))), _Operand_supplied(R.interval(R.add(R.apply(now.commitIndex, s), 1), LastIndex(now, s)))))) && R.truth(_End_supplied(_Begin_supplied(206), IsMajority_2(HoldersOf(now, s, (index_4 ??= (index ??= R.field(e, field_index))))))) && R.truth(_End_supplied(_Begin_supplied(207), EntryIsOfThisTerm(now, s, (index_4 ??= (index ??= R.field(e, field_index)))))) && R.truth(_End_supplied(208, (R.truth(_End_supplied(200, R.equal(R.primed(after.commitIndex, "commitIndex'"), (base_5 = R.changeable(now.commitIndex), place_5 = base_5.domain.position(s), place_5 < 0 ? base_5 : R.replaced(base_5, place_5, (index_5 ??= (index_4 ??= (index ??= R.field(e, field_index))))))))) && R.truth(_End_supplied(201, R.equal(R.primed(after.committed, "committed'"), CommittedInPlace(now, s, (index_5 ??= (index_4 ??= (index ??= R.field(e, field_index)))))))) && R.truth(_End_supplied(202, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(203, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.nextIndex, "nextIndex'"), R.primed(after.matchIndex, "matchIndex'"), R.primed(after.elections, "elections'")]), R.tuple([persistentVars(now), now.role, now.lastApplied, now.votesGranted, now.nextIndex, now.matchIndex, now.elections]))))))))))) && R.truth(_End_supplied(192, KeepsRole(now, after)))) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "Apply") ? (DoApply(now, after, s, R.field(e, field_index)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "Restart") ? (DoRestart(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "CompactLog") ? (DoCompactLog(now, after, s, R.field(e, field_index)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "SendInstallSnapshot") ? ((R.truth(_End_supplied(239, (R.truth(_End_supplied(241, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(242, R.isIn(_Operand_supplied((p_5 ??= (p_4 ??= R.field(e, field_to)))), _Operand_supplied(Peers(s))))) && R.truth(_End_supplied(243, R.greater(_Operand_supplied(R.apply(now.snapshotIndex, s)), _Operand_supplied(0)))) && R.truth(_End_supplied(244, Send_7(now, after, R.setOf([R.record(shape_from_included_lastIncludedIndex_lastIncludedTerm_term_to_type, [s, NoEntries(s), R.apply(now.snapshotIndex, s), (index_6 = R.apply(now.snapshotIndex, s), (R.equal(index_6, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index_6), field_term))), R.apply(now.currentTerm, s), (p_5 ??= (p_4 ??= R.field(e, field_to))), "InstallSnapshotRequest"])])))) && exists_3(now, after, e, s, p_4, p_5) && R.truth(_End_supplied(246, R.equal(R.tuple([persistentVars(after), R.primed(after.role, "role'"), R.primed(after.commitIndex, "commitIndex'"), R.primed(after.lastApplied, "lastApplied'"), R.primed(after.votesGranted, "votesGranted'"), R.primed(after.matchIndex, "matchIndex'"), historyVars(after), R.primed(after.snapshotIndex, "snapshotIndex'")]), R.tuple([persistentVars(now), now.role, now.commitIndex, now.lastApplied, now.votesGranted, now.matchIndex, historyVars(now), now.snapshotIndex]))))))) && R.truth(_End_supplied(240, R.equal(readVars(after), readVars(now))))) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleInstallSnapshotRequest") ? (DoHandleInstallSnapshotRequest(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "ReadRequest") ? (DoReadRequest(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "ConfirmLeadership") ? (DoConfirmLeadership(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleConfirmLeadershipRequest") ? (DoHandleConfirmLeadershipRequest(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleConfirmLeadershipResponse") ? (DoHandleConfirmLeadershipResponse(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "AnswerRead") ? (exists_4(now, after, e, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "SendTimeoutNow") ? ((R.truth(_End_supplied(335, (R.truth(_End_supplied(337, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(338, R.isIn(_Operand_supplied((p_7 ??= (p_6 ??= R.field(e, field_to)))), _Operand_supplied(Peers(s))))) && R.truth(_End_supplied(339, Send_11(now, after, R.setOf([R.record(shape_from_term_to_type, [s, R.apply(now.currentTerm, s), (p_7 ??= (p_6 ??= R.field(e, field_to))), "TimeoutNow"])])))) && R.truth(_End_supplied(340, R.equal(R.tuple([persistentVars(after), volatileVars(after), historyVars(after)]), R.tuple([persistentVars(now), volatileVars(now), historyVars(now)]))))))) && R.truth(_End_supplied(336, KeepsRole(now, after)))) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "HandleTimeoutNow") ? (DoHandleTimeoutNow(now, after, s, R.apply(R.field(e, field_received), 1)) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "StepDown") ? (DoStepDown(now, after, s) && R.equal(R.primed(after.configurations, "configurations'"), now.configurations)) : (R.equal(R.field(e, field_action), "ChangeConfiguration") ? (((R.truth(_End_supplied(_Begin_supplied(354), MembersChange)) && R.truth(_End_supplied(355, (R.truth(_End_supplied(357, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(_Begin_supplied(358), LatestChangeIsCommitted(now, s))) && R.truth(_End_supplied(_Begin_supplied(359), EveryChangeIsApplied(now, s))) && R.truth(_End_supplied(_Begin_supplied(360), MayFollow(now, s, (next_4 ??= (next_3 ??= R.apply(R.field(e, field_configuration), 1)))))) && R.truth(_End_supplied(361, (R.truth(_End_supplied(118, R.equal(R.primed(after.log, "log'"), (base_8 = R.changeable(now.log), place_8 = base_8.domain.position(s), place_8 < 0 ? base_8 : R.replaced(base_8, place_8, R.Append(base_8.values[place_8], R.record(shape_command_term, [(command_4 ??= R.field(Event(now), field_command)), R.apply(now.currentTerm, s)]))))))) && R.truth(_End_supplied(119, Send_3(now, after, R.EMPTY_SET))) && R.truth(_End_supplied(120, R.equal(R.tuple([R.primed(after.currentTerm, "currentTerm'"), R.primed(after.votedFor, "votedFor'"), volatileVars(after), historyVars(after)]), R.tuple([now.currentTerm, now.votedFor, volatileVars(now), historyVars(now)]))))))))))) && R.truth(_End_supplied(356, KeepsRole(now, after)))) && R.equal(R.primed(after.configurations, "configurations'"), ConfigurationsAfter(now, s, R.field(e, field_command), R.apply(R.field(e, field_configuration), 1)))) : R.noCase("module TraceActions, line 32, column 3")))))))))))))))))))))))));
 }
 
-const same = R.lazy(() => R.setOf([0]));
+let same_6Value: Value;
+function same_6(): Value {
+  return (same_6Value ??= R.setOf([0]));
+}
+
+let same_5Value: Value;
+function same_5(): Value {
+  return (same_5Value ??= R.difference(R.Nat, same_6()));
+}
 
 /** SnapshotMessageTypeOK, module RaftSnapshots, line 35. */
-function SnapshotMessageTypeOK(m: Value): boolean {
-  return ((R.truth(_End_supplied(378, R.isIn(_Operand_supplied(R.field(m, field_from)), _Operand_supplied(Server)))) && R.truth(_End_supplied(379, R.isIn(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(R.difference(Server, R.setOf([R.field(m, field_from)]))))))) && ((R.truth(_End_supplied(380, R.isIn(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(381, R.isIn(_Operand_supplied(R.field(m, field_lastIncludedIndex)), _Operand_supplied(R.difference(R.Nat, same())))))) && R.truth(_End_supplied(382, R.isIn(_Operand_supplied(R.field(m, field_lastIncludedTerm)), _Operand_supplied(R.interval(0, R.field(m, field_term))))))));
+function SnapshotMessageTypeOK(m: Value): Value {
+  return ((R.truth(_End_supplied(378, R.isIn(_Operand_supplied(R.field(m, field_from)), _Operand_supplied(Server)))) && R.truth(_End_supplied(379, R.isIn(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(R.difference(Server, R.setOf([R.field(m, field_from)]))))))) && ((R.truth(_End_supplied(380, R.isIn(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(381, R.isIn(_Operand_supplied(R.field(m, field_lastIncludedIndex)), _Operand_supplied(same_5()))))) && R.truth(_End_supplied(382, R.isIn(_Operand_supplied(R.field(m, field_lastIncludedTerm)), _Operand_supplied(R.interval(0, R.field(m, field_term))))))));
 }
 
 /** ReadMessageTypeOK, module RaftReads, line 51. */
-function ReadMessageTypeOK(m: Value): boolean {
-  return (((R.truth(_End_supplied(383, R.isIn(_Operand_supplied(R.field(m, field_from)), _Operand_supplied(Server)))) && R.truth(_End_supplied(384, R.isIn(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(R.difference(Server, R.setOf([R.field(m, field_from)]))))))) && R.truth(_End_supplied(385, R.isIn(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.Nat))))) && R.truth(_End_supplied(_Begin_supplied(386), (R.equal(R.field(m, field_type), "ConfirmLeadershipRequest") ? R.isIn(R.field(m, field_round), R.difference(R.Nat, same())) : (R.equal(R.field(m, field_type), "ConfirmLeadershipResponse") ? R.isIn(R.field(m, field_round), R.Nat) : R.noCase("module RaftReads, line 53, column 6"))))));
+function ReadMessageTypeOK(m: Value): Value {
+  return (((R.truth(_End_supplied(383, R.isIn(_Operand_supplied(R.field(m, field_from)), _Operand_supplied(Server)))) && R.truth(_End_supplied(384, R.isIn(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(R.difference(Server, R.setOf([R.field(m, field_from)]))))))) && R.truth(_End_supplied(385, R.isIn(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.Nat))))) && R.truth(_End_supplied(_Begin_supplied(386), (R.equal(R.field(m, field_type), "ConfirmLeadershipRequest") ? same_5().has(R.field(m, field_round)) : (R.equal(R.field(m, field_type), "ConfirmLeadershipResponse") ? R.Nat.has(R.field(m, field_round)) : R.noCase("module RaftReads, line 53, column 6"))))));
 }
 
 /** LeadershipMessageTypeOK, module RaftLeadership, line 27. */
-function LeadershipMessageTypeOK(m: Value): boolean {
+function LeadershipMessageTypeOK(m: Value): Value {
   return ((R.truth(_End_supplied(387, R.isIn(_Operand_supplied(R.field(m, field_from)), _Operand_supplied(Server)))) && R.truth(_End_supplied(388, R.isIn(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(R.difference(Server, R.setOf([R.field(m, field_from)]))))))) && R.truth(_End_supplied(389, R.isIn(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.Nat)))));
 }
 
-const same_3 = R.lazy(() => R.setOf([NoOp]));
+let same_8Value: Value;
+function same_8(): Value {
+  return (same_8Value ??= R.setOf([NoOp]));
+}
 
-const same_2 = R.lazy(() => R.union(Command(), same_3()));
+let same_7Value: Value;
+function same_7(): Value {
+  return (same_7Value ??= R.union(Command(), same_8()));
+}
 
 /** Entry, module Raft, line 87. */
-const Entry = R.lazy(() => R.recordsOf(["term","command"], [R.difference(R.Nat, same()), same_2()]));
+let EntryValue: Value;
+function Entry(): Value {
+  return (EntryValue ??= R.recordsOf(["command","term"], [same_7(), same_5()]));
+}
+
+function forAll_10(entries: Value): Value {
+  for (let index = 1, last = R.Len(entries); index <= last; index++) {
+    if (!R.truth(_Element_supplied(R.tuple([index]), _End_supplied(395, R.isIn(_Operand_supplied(R.apply(entries, index)), _Operand_supplied(Entry())))))) return false;
+  }
+  return true;
+}
 
 /** IsLog, module Raft, line 89. */
 function IsLog(entries: Value): Value {
-  return _End_supplied(_Begin_supplied(394), R.forAllFrom(1, R.Len(entries), (index) => R.truth(_Element_supplied(R.tuple([index]), _End_supplied(395, R.isIn(_Operand_supplied(R.apply(entries, index)), _Operand_supplied(Entry())))))));
+  return _End_supplied(_Begin_supplied(394), forAll_10(entries));
 }
 
 /** MessageTypeOK, module Raft, line 105. */
-function MessageTypeOK(m: Value): boolean {
-  return (R.truth(_End_supplied(390, R.isIn(_Operand_supplied(R.field(m, field_from)), _Operand_supplied(Server)))) && R.truth(_End_supplied(391, R.isIn(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(R.difference(Server, R.setOf([R.field(m, field_from)])))))) && R.truth(_End_supplied(392, R.isIn(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(_Begin_supplied(393), (R.equal(R.field(m, field_type), "RequestVoteRequest") ? (R.isIn(R.field(m, field_lastLogIndex), R.Nat) && R.isInInterval(R.field(m, field_lastLogTerm), 0, R.field(m, field_term))) : (R.equal(R.field(m, field_type), "RequestVoteResponse") ? R.isIn(R.field(m, field_voteGranted), R.BOOLEAN) : (R.equal(R.field(m, field_type), "AppendEntriesRequest") ? ((R.isIn(R.field(m, field_prevLogIndex), R.Nat) && R.isInInterval(R.field(m, field_prevLogTerm), 0, R.field(m, field_term))) && (R.truth(IsLog(R.field(m, field_entries))) && R.isIn(R.field(m, field_leaderCommit), R.Nat))) : (R.equal(R.field(m, field_type), "AppendEntriesResponse") ? (R.truth(R.field(m, field_success)) ? R.isIn(R.field(m, field_matchIndex), R.Nat) : (R.isIn(R.field(m, field_prevLogIndex), R.Nat) && R.isIn(R.field(m, field_lastLogIndex), R.Nat))) : R.noCase("module Raft, line 109, column 6"))))))));
+function MessageTypeOK(m: Value): Value {
+  return (R.truth(_End_supplied(390, R.isIn(_Operand_supplied(R.field(m, field_from)), _Operand_supplied(Server)))) && R.truth(_End_supplied(391, R.isIn(_Operand_supplied(R.field(m, field_to)), _Operand_supplied(R.difference(Server, R.setOf([R.field(m, field_from)])))))) && R.truth(_End_supplied(392, R.isIn(_Operand_supplied(R.field(m, field_term)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(_Begin_supplied(393), (R.equal(R.field(m, field_type), "RequestVoteRequest") ? (R.Nat.has(R.field(m, field_lastLogIndex)) && R.isInInterval(R.field(m, field_lastLogTerm), 0, R.field(m, field_term))) : (R.equal(R.field(m, field_type), "RequestVoteResponse") ? R.BOOLEAN.has(R.field(m, field_voteGranted)) : (R.equal(R.field(m, field_type), "AppendEntriesRequest") ? ((R.Nat.has(R.field(m, field_prevLogIndex)) && R.isInInterval(R.field(m, field_prevLogTerm), 0, R.field(m, field_term))) && (R.truth(IsLog(R.field(m, field_entries))) && R.Nat.has(R.field(m, field_leaderCommit)))) : (R.equal(R.field(m, field_type), "AppendEntriesResponse") ? (R.truth(R.field(m, field_success)) ? R.Nat.has(R.field(m, field_matchIndex)) : (R.Nat.has(R.field(m, field_prevLogIndex)) && R.Nat.has(R.field(m, field_lastLogIndex)))) : R.noCase("module Raft, line 109, column 6"))))))));
 }
 
 /** AnyMessageTypeOK, module TraceActions, line 17. */
-function AnyMessageTypeOK(m: Value): boolean {
+function AnyMessageTypeOK(m: Value): Value {
   return (R.equal(R.field(m, field_type), "InstallSnapshotRequest") ? SnapshotMessageTypeOK(m) : ((R.equal(R.field(m, field_type), "ConfirmLeadershipRequest") || R.equal(R.field(m, field_type), "ConfirmLeadershipResponse")) ? ReadMessageTypeOK(m) : (R.equal(R.field(m, field_type), "TimeoutNow") ? LeadershipMessageTypeOK(m) : MessageTypeOK(m))));
 }
 
-const same_5 = R.lazy(() => R.setOf([Nil]));
+function forAll_11(after: Value): Value {
+  for (let all = R.members(R.primed(after.messages, "messages'")), i = 0; i < all.length; i++) {
+    const m = all.at(i);
+    if (!AnyMessageTypeOK(m)) return false;
+  }
+  return true;
+}
 
-const same_4 = R.lazy(() => R.union(Server, same_5()));
+let same_10Value: Value;
+function same_10(): Value {
+  return (same_10Value ??= R.setOf([Nil]));
+}
 
-const same_6 = R.lazy(() => R.setOf(["Follower", "Candidate", "Leader"]));
+let same_9Value: Value;
+function same_9(): Value {
+  return (same_9Value ??= R.union(Server, same_10()));
+}
+
+let same_11Value: Value;
+function same_11(): Value {
+  return (same_11Value ??= R.setOf(["Follower", "Candidate", "Leader"]));
+}
+
+function forAll_12(now: Value, s: Value): Value {
+  for (let all = R.members(Server), i = 0; i < all.length; i++) {
+    const p = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([p]), _End_supplied(405, R.isIn(_Operand_supplied(R.apply(R.apply(now.nextIndex, s), p)), _Operand_supplied(R.interval(1, R.add(R.Len(R.apply(now.log, s)), 1)))))))) return false;
+  }
+  return true;
+}
+
+function forAll_13(now: Value, s: Value): Value {
+  for (let all_2 = R.members(Server), i_2 = 0; i_2 < all_2.length; i_2++) {
+    const p_2 = all_2.at(i_2);
+    if (!R.truth(_Element_supplied(R.tuple([p_2]), _End_supplied(407, R.isIn(_Operand_supplied(R.apply(R.apply(now.matchIndex, s), p_2)), _Operand_supplied(R.interval(0, R.subtract(R.apply(R.apply(now.nextIndex, s), p_2), 1)))))))) return false;
+  }
+  return true;
+}
 
 /** ServerTypeOKButEntries, module Raft, line 92. */
-function ServerTypeOKButEntries(now: State, s: Value): boolean {
-  return (R.truth(_End_supplied(398, R.isIn(_Operand_supplied(R.apply(now.currentTerm, s)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(399, R.isIn(_Operand_supplied(R.apply(now.votedFor, s)), _Operand_supplied(same_4())))) && R.truth(_End_supplied(400, R.isIn(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied(same_6())))) && R.truth(_End_supplied(401, R.isIn(_Operand_supplied(R.apply(now.commitIndex, s)), _Operand_supplied(R.interval(0, R.Len(R.apply(now.log, s))))))) && R.truth(_End_supplied(402, R.isIn(_Operand_supplied(R.apply(now.lastApplied, s)), _Operand_supplied(R.interval(0, R.apply(now.commitIndex, s)))))) && R.truth(_End_supplied(_Begin_supplied(403), R.isSubset(R.apply(now.votesGranted, s), Server))) && R.truth(_End_supplied(_Begin_supplied(404), R.forAll(Server, (p) => R.truth(_Element_supplied(R.tuple([p]), _End_supplied(405, R.isIn(_Operand_supplied(R.apply(R.apply(now.nextIndex, s), p)), _Operand_supplied(R.interval(1, R.add(R.Len(R.apply(now.log, s)), 1)))))))))) && R.truth(_End_supplied(_Begin_supplied(406), R.forAll(Server, (p_2) => R.truth(_Element_supplied(R.tuple([p_2]), _End_supplied(407, R.isIn(_Operand_supplied(R.apply(R.apply(now.matchIndex, s), p_2)), _Operand_supplied(R.interval(0, R.subtract(R.apply(R.apply(now.nextIndex, s), p_2), 1)))))))))));
+function ServerTypeOKButEntries(now: Value, s: Value): Value {
+  return (R.truth(_End_supplied(398, R.isIn(_Operand_supplied(R.apply(now.currentTerm, s)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(399, R.isIn(_Operand_supplied(R.apply(now.votedFor, s)), _Operand_supplied(same_9())))) && R.truth(_End_supplied(400, R.isIn(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied(same_11())))) && R.truth(_End_supplied(401, R.isIn(_Operand_supplied(R.apply(now.commitIndex, s)), _Operand_supplied(R.interval(0, R.Len(R.apply(now.log, s))))))) && R.truth(_End_supplied(402, R.isIn(_Operand_supplied(R.apply(now.lastApplied, s)), _Operand_supplied(R.interval(0, R.apply(now.commitIndex, s)))))) && R.truth(_End_supplied(_Begin_supplied(403), R.isSubset(R.apply(now.votesGranted, s), Server))) && R.truth(_End_supplied(_Begin_supplied(404), forAll_12(now, s))) && R.truth(_End_supplied(_Begin_supplied(406), forAll_13(now, s))));
 }
 
 /** ServerTypeOK, module Raft, line 103. */
-function ServerTypeOK(now: State, s: Value): boolean {
+function ServerTypeOK(now: Value, s: Value): Value {
   return (R.truth(_End_supplied(_Begin_supplied(396), IsLog(R.apply(now.log, s)))) && R.truth(_End_supplied(_Begin_supplied(397), ServerTypeOKButEntries(now, s))));
 }
 
-const field_leader = R.fieldName("leader");
+function forAll_14(after: Value): Value {
+  for (let all_2 = R.members(Server), i_2 = 0; i_2 < all_2.length; i_2++) {
+    const s = all_2.at(i_2);
+    if (!ServerTypeOK(after, s)) return false;
+  }
+  return true;
+}
+
+const field_leader: Value = R.fieldName("leader");
+
+function forAll_15(now: Value): Value {
+  for (let all = R.members(now.elections), i = 0; i < all.length; i++) {
+    const election = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([election]), (R.truth(_End_supplied(409, R.isIn(_Operand_supplied(R.field(election, field_term)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(410, R.isIn(_Operand_supplied(R.field(election, field_leader)), _Operand_supplied(Server)))))))) return false;
+  }
+  return true;
+}
+
+function forAll_16(now: Value): Value {
+  for (let index = 1, last = R.Len(now.committed); index <= last; index++) {
+    if (!R.truth(_Element_supplied(R.tuple([index]), (R.truth(_End_supplied(412, R.isIn(_Operand_supplied(R.field(R.apply(now.committed, index), field_term)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(413, R.isIn(_Operand_supplied(R.field(R.apply(now.committed, index), field_entry)), _Operand_supplied(Entry())))))))) return false;
+  }
+  return true;
+}
 
 /** HistoryTypeOK, module Raft, line 120. */
-function HistoryTypeOK(now: State): boolean {
-  return (R.truth(_End_supplied(_Begin_supplied(408), R.forAll(now.elections, (election) => R.truth(_Element_supplied(R.tuple([election]), (R.truth(_End_supplied(409, R.isIn(_Operand_supplied(R.field(election, field_term)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(410, R.isIn(_Operand_supplied(R.field(election, field_leader)), _Operand_supplied(Server)))))))))) && R.truth(_End_supplied(_Begin_supplied(411), R.forAllFrom(1, R.Len(now.committed), (index) => R.truth(_Element_supplied(R.tuple([index]), (R.truth(_End_supplied(412, R.isIn(_Operand_supplied(R.field(R.apply(now.committed, index), field_term)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(413, R.isIn(_Operand_supplied(R.field(R.apply(now.committed, index), field_entry)), _Operand_supplied(Entry())))))))))));
+function HistoryTypeOK(now: Value): Value {
+  return (R.truth(_End_supplied(_Begin_supplied(408), forAll_15(now))) && R.truth(_End_supplied(_Begin_supplied(411), forAll_16(now))));
 }
 
 /** SnapshotTypeOKOf, module RaftSnapshots, line 31. */
-function SnapshotTypeOKOf(now: State, s: Value): Value {
+function SnapshotTypeOKOf(now: Value, s: Value): Value {
   return _End_supplied(416, R.isIn(_Operand_supplied(R.apply(now.snapshotIndex, s)), _Operand_supplied(R.interval(0, R.Len(R.apply(now.log, s))))));
 }
 
+function forAll_17(now: Value): Value {
+  for (let all = R.members(Server), i = 0; i < all.length; i++) {
+    const s = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(415), SnapshotTypeOKOf(now, s))))) return false;
+  }
+  return true;
+}
+
 /** SnapshotsTypeOK, module RaftSnapshots, line 33. */
-function SnapshotsTypeOK(now: State): Value {
-  return _End_supplied(_Begin_supplied(414), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(415), SnapshotTypeOKOf(now, s))))));
+function SnapshotsTypeOK(now: Value): Value {
+  return _End_supplied(_Begin_supplied(414), forAll_17(now));
+}
+
+function forAll_18(now: Value, s: Value): Value {
+  for (let all = R.members(Server), i = 0; i < all.length; i++) {
+    const p = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([p]), _End_supplied(424, R.isIn(_Operand_supplied(R.apply(R.apply(now.confirmedRound, s), p)), _Operand_supplied(R.Nat)))))) return false;
+  }
+  return true;
+}
+
+function forAll_19(now: Value, s: Value): Value {
+  for (let all_2 = R.members(R.apply(now.reads, s)), i_2 = 0; i_2 < all_2.length; i_2++) {
+    const read = all_2.at(i_2);
+    if (!R.truth(_Element_supplied(R.tuple([read]), (R.truth(_End_supplied(426, R.isIn(_Operand_supplied(R.field(read, field_round)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(427, R.isIn(_Operand_supplied(R.field(read, field_index)), _Operand_supplied(R.interval(0, R.apply(now.commitIndex, s)))))) && R.truth(_End_supplied(428, R.isIn(_Operand_supplied(R.field(read, field_committedBefore)), _Operand_supplied(R.Nat)))))))) return false;
+  }
+  return true;
 }
 
 /** ReadsTypeOKOf, module RaftReads, line 39. */
-function ReadsTypeOKOf(now: State, s: Value): boolean {
-  return (R.truth(_End_supplied(422, R.isIn(_Operand_supplied(R.apply(now.round, s)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(_Begin_supplied(423), R.forAll(Server, (p) => R.truth(_Element_supplied(R.tuple([p]), _End_supplied(424, R.isIn(_Operand_supplied(R.apply(R.apply(now.confirmedRound, s), p)), _Operand_supplied(R.Nat)))))))) && R.truth(_End_supplied(_Begin_supplied(425), R.forAll(R.apply(now.reads, s), (read) => R.truth(_Element_supplied(R.tuple([read]), (R.truth(_End_supplied(426, R.isIn(_Operand_supplied(R.field(read, field_round)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(427, R.isIn(_Operand_supplied(R.field(read, field_index)), _Operand_supplied(R.interval(0, R.apply(now.commitIndex, s)))))) && R.truth(_End_supplied(428, R.isIn(_Operand_supplied(R.field(read, field_committedBefore)), _Operand_supplied(R.Nat)))))))))));
+function ReadsTypeOKOf(now: Value, s: Value): Value {
+  return (R.truth(_End_supplied(422, R.isIn(_Operand_supplied(R.apply(now.round, s)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(_Begin_supplied(423), forAll_18(now, s))) && R.truth(_End_supplied(_Begin_supplied(425), forAll_19(now, s))));
 }
 
-const field_lastApplied = R.fieldName("lastApplied");
+function forAll_20(now: Value): Value {
+  for (let all = R.members(Server), i = 0; i < all.length; i++) {
+    const s = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(418), ReadsTypeOKOf(now, s))))) return false;
+  }
+  return true;
+}
+
+const field_lastApplied: Value = R.fieldName("lastApplied");
+
+function forAll_21(now: Value): Value {
+  for (let all_2 = R.members(now.answered), i_2 = 0; i_2 < all_2.length; i_2++) {
+    const read = all_2.at(i_2);
+    if (!R.truth(_Element_supplied(R.tuple([read]), (R.truth(_End_supplied(420, R.isIn(_Operand_supplied(R.field(read, field_committedBefore)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(421, R.isIn(_Operand_supplied(R.field(read, field_lastApplied)), _Operand_supplied(R.Nat)))))))) return false;
+  }
+  return true;
+}
 
 /** ReadsTypeOK, module RaftReads, line 47. */
-function ReadsTypeOK(now: State): boolean {
-  return (R.truth(_End_supplied(_Begin_supplied(417), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(418), ReadsTypeOKOf(now, s))))))) && R.truth(_End_supplied(_Begin_supplied(419), R.forAll(now.answered, (read) => R.truth(_Element_supplied(R.tuple([read]), (R.truth(_End_supplied(420, R.isIn(_Operand_supplied(R.field(read, field_committedBefore)), _Operand_supplied(R.Nat)))) && R.truth(_End_supplied(421, R.isIn(_Operand_supplied(R.field(read, field_lastApplied)), _Operand_supplied(R.Nat)))))))))));
+function ReadsTypeOK(now: Value): Value {
+  return (R.truth(_End_supplied(_Begin_supplied(417), forAll_20(now))) && R.truth(_End_supplied(_Begin_supplied(419), forAll_21(now))));
 }
 
 /** Property_TypeOK, module TraceRaft, line 217. */
-function Property_TypeOK(_now: State, after: State): boolean {
-  return (R.forAll(R.primed(after.messages, "messages'"), (m) => AnyMessageTypeOK(m)) && R.forAll(Server, (s) => ServerTypeOK(after, s)) && HistoryTypeOK(after) && R.truth(SnapshotsTypeOK(after)) && ReadsTypeOK(after));
+function Property_TypeOK(_now: Value, after: Value): Value {
+  return (forAll_11(after) && forAll_14(after) && HistoryTypeOK(after) && R.truth(SnapshotsTypeOK(after)) && ReadsTypeOK(after));
+}
+
+function forAll_22(now: Value): Value {
+  for (let all = R.members(Server), i = 0; i < all.length; i++) {
+    const s = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([s]), _End_supplied(430, R.lessOrEqual(_Operand_supplied(R.apply(now.commitIndex, s)), _Operand_supplied(R.Len(R.apply(now.log, s)))))))) return false;
+  }
+  return true;
 }
 
 /** CommitIndexWithinLog, module RaftProperties, line 170. */
-function CommitIndexWithinLog(now: State): Value {
-  return _End_supplied(_Begin_supplied(429), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(430, R.lessOrEqual(_Operand_supplied(R.apply(now.commitIndex, s)), _Operand_supplied(R.Len(R.apply(now.log, s)))))))));
+function CommitIndexWithinLog(now: Value): Value {
+  return _End_supplied(_Begin_supplied(429), forAll_22(now));
 }
 
 /** Property_CommitIndexWithinLog, module TraceRaft, line 222. */
-function Property_CommitIndexWithinLog(_now: State, after: State): Value {
+function Property_CommitIndexWithinLog(_now: Value, after: Value): Value {
   return CommitIndexWithinLog(after);
 }
 
+function forAll_23(now: Value): Value {
+  for (let all = R.members(now.elections), i = 0; i < all.length; i++) {
+    const e = all.at(i);
+    for (let all_2 = R.members(now.elections), i_2 = 0; i_2 < all_2.length; i_2++) {
+      const f = all_2.at(i_2);
+      if (!R.truth(_Element_supplied(R.tuple([e, f]), (!R.truth(_End_supplied(432, R.equal(_Operand_supplied(R.field(e, field_term)), _Operand_supplied(R.field(f, field_term))))) || R.truth(_End_supplied(433, R.equal(_Operand_supplied(e), _Operand_supplied(f)))))))) return false;
+    }
+  }
+  return true;
+}
+
 /** ElectionSafety, module RaftProperties, line 31. */
-function ElectionSafety(now: State): Value {
-  return _End_supplied(_Begin_supplied(431), R.forAll(now.elections, (e) => R.forAll(now.elections, (f) => R.truth(_Element_supplied(R.tuple([e, f]), (!R.truth(_End_supplied(432, R.equal(_Operand_supplied(R.field(e, field_term)), _Operand_supplied(R.field(f, field_term))))) || R.truth(_End_supplied(433, R.equal(_Operand_supplied(e), _Operand_supplied(f))))))))));
+function ElectionSafety(now: Value): Value {
+  return _End_supplied(_Begin_supplied(431), forAll_23(now));
 }
 
 /** Property_ElectionSafety, module TraceRaft, line 225. */
-function Property_ElectionSafety(_now: State, after: State): Value {
+function Property_ElectionSafety(_now: Value, after: Value): Value {
   return ElectionSafety(after);
 }
 
 /** CommonLength, module RaftProperties, line 16. */
-function CommonLength(now: State, i: Value, j: Value): Value {
+function CommonLength(now: Value, i: Value, j: Value): Value {
   return Min(R.Len(R.apply(now.log, i)), R.Len(R.apply(now.log, j)));
 }
 
 /** EntriesMatch, module RaftProperties, line 53. */
-function EntriesMatch(now: State, i: Value, j: Value, index: Value): boolean {
+function EntriesMatch(now: Value, i: Value, j: Value, index: Value): Value {
   return (!R.truth(_End_supplied(439, R.equal(_Operand_supplied(R.field(R.apply(R.apply(now.log, i), index), field_term)), _Operand_supplied(R.field(R.apply(R.apply(now.log, j), index), field_term))))) || (R.truth(_End_supplied(440, R.equal(_Operand_supplied(R.field(R.apply(R.apply(now.log, i), index), field_command)), _Operand_supplied(R.field(R.apply(R.apply(now.log, j), index), field_command))))) && (R.truth(_End_supplied(441, R.equal(_Operand_supplied(index), _Operand_supplied(1)))) || R.truth(_End_supplied(442, R.equal(_Operand_supplied(R.field(R.apply(R.apply(now.log, i), R.subtract(index, 1)), field_term)), _Operand_supplied(R.field(R.apply(R.apply(now.log, j), R.subtract(index, 1)), field_term))))))));
 }
 
+function forAll_24(now: Value, i: Value, j: Value): Value {
+  for (let index = 1, last = CommonLength(now, i, j); index <= last; index++) {
+    if (!R.truth(_Element_supplied(R.tuple([index]), _End_supplied(_Begin_supplied(438), EntriesMatch(now, i, j, index))))) return false;
+  }
+  return true;
+}
+
 /** LogsMatch, module RaftProperties, line 58. */
-function LogsMatch(now: State, i: Value, j: Value): boolean {
-  return (R.truth(_End_supplied(436, R.equal(_Operand_supplied(R.apply(now.log, i)), _Operand_supplied(R.apply(now.log, j))))) || R.truth(_End_supplied(_Begin_supplied(437), R.forAllFrom(1, CommonLength(now, i, j), (index) => R.truth(_Element_supplied(R.tuple([index]), _End_supplied(_Begin_supplied(438), EntriesMatch(now, i, j, index))))))));
+function LogsMatch(now: Value, i: Value, j: Value): Value {
+  return (R.truth(_End_supplied(436, R.equal(_Operand_supplied(R.apply(now.log, i)), _Operand_supplied(R.apply(now.log, j))))) || R.truth(_End_supplied(_Begin_supplied(437), forAll_24(now, i, j))));
+}
+
+function forAll_25(now: Value): Value {
+  for (let all = R.members(Server), i_2 = 0; i_2 < all.length; i_2++) {
+    const i = all.at(i_2);
+    for (let all_2 = R.members(Server), i_3 = 0; i_3 < all_2.length; i_3++) {
+      const j = all_2.at(i_3);
+      if (!R.truth(_Element_supplied(R.tuple([i, j]), _End_supplied(_Begin_supplied(435), LogsMatch(now, i, j))))) return false;
+    }
+  }
+  return true;
 }
 
 /** LogMatching, module RaftProperties, line 61. */
-function LogMatching(now: State): Value {
-  return _End_supplied(_Begin_supplied(434), R.forAll(Server, (i) => R.forAll(Server, (j) => R.truth(_Element_supplied(R.tuple([i, j]), _End_supplied(_Begin_supplied(435), LogsMatch(now, i, j)))))));
+function LogMatching(now: Value): Value {
+  return _End_supplied(_Begin_supplied(434), forAll_25(now));
 }
 
 /** Property_LogMatching, module TraceRaft, line 226. */
-function Property_LogMatching(_now: State, after: State): Value {
+function Property_LogMatching(_now: Value, after: Value): Value {
   return LogMatching(after);
 }
 
 /** HoldsCommitted, module RaftProperties, line 22. */
-function HoldsCommitted(now: State, s: Value, index: Value): boolean {
+function HoldsCommitted(now: Value, s: Value, index: Value): Value {
   return (R.truth(_End_supplied(450, R.lessOrEqual(_Operand_supplied(index), _Operand_supplied(R.Len(R.apply(now.log, s)))))) && R.truth(_End_supplied(451, R.equal(_Operand_supplied(R.apply(R.apply(now.log, s), index)), _Operand_supplied(R.field(R.apply(now.committed, index), field_entry))))));
 }
 
 /** LeaderHolds, module RaftProperties, line 65. */
-function LeaderHolds(now: State, s: Value, index: Value): boolean {
+function LeaderHolds(now: Value, s: Value, index: Value): Value {
   return (!R.truth(_End_supplied(448, R.less(_Operand_supplied(R.field(R.apply(now.committed, index), field_term)), _Operand_supplied(R.apply(now.currentTerm, s))))) || R.truth(_End_supplied(_Begin_supplied(449), HoldsCommitted(now, s, index))));
 }
 
+function forAll_26(now: Value, s: Value): Value {
+  for (let index = 1, last = R.Len(now.committed); index <= last; index++) {
+    if (!R.truth(_Element_supplied(R.tuple([index]), _End_supplied(_Begin_supplied(447), LeaderHolds(now, s, index))))) return false;
+  }
+  return true;
+}
+
 /** LeaderIsComplete, module RaftProperties, line 68. */
-function LeaderIsComplete(now: State, s: Value): boolean {
-  return (!R.truth(_End_supplied(445, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) || R.truth(_End_supplied(_Begin_supplied(446), R.forAllFrom(1, R.Len(now.committed), (index) => R.truth(_Element_supplied(R.tuple([index]), _End_supplied(_Begin_supplied(447), LeaderHolds(now, s, index))))))));
+function LeaderIsComplete(now: Value, s: Value): Value {
+  return (!R.truth(_End_supplied(445, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) || R.truth(_End_supplied(_Begin_supplied(446), forAll_26(now, s))));
+}
+
+function forAll_27(now: Value): Value {
+  for (let all = R.members(Server), i = 0; i < all.length; i++) {
+    const s = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(444), LeaderIsComplete(now, s))))) return false;
+  }
+  return true;
 }
 
 /** LeaderCompleteness, module RaftProperties, line 71. */
-function LeaderCompleteness(now: State): Value {
-  return _End_supplied(_Begin_supplied(443), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(444), LeaderIsComplete(now, s))))));
+function LeaderCompleteness(now: Value): Value {
+  return _End_supplied(_Begin_supplied(443), forAll_27(now));
 }
 
 /** Property_LeaderCompleteness, module TraceRaft, line 227. */
-function Property_LeaderCompleteness(_now: State, after: State): Value {
+function Property_LeaderCompleteness(_now: Value, after: Value): Value {
   return LeaderCompleteness(after);
 }
 
+function forAll_28(now: Value, s: Value): Value {
+  for (let index = 1, last = R.integer(R.apply(now.commitIndex, s), ".."); index <= last; index++) {
+    if (!R.truth(_Element_supplied(R.tuple([index]), _End_supplied(_Begin_supplied(456), HoldsCommitted(now, s, index))))) return false;
+  }
+  return true;
+}
+
 /** ServerIsSafe, module RaftProperties, line 76. */
-function ServerIsSafe(now: State, s: Value): boolean {
-  return (R.truth(_End_supplied(454, R.lessOrEqual(_Operand_supplied(R.apply(now.commitIndex, s)), _Operand_supplied(R.Len(now.committed))))) && R.truth(_End_supplied(_Begin_supplied(455), R.forAllFrom(1, R.apply(now.commitIndex, s), (index) => R.truth(_Element_supplied(R.tuple([index]), _End_supplied(_Begin_supplied(456), HoldsCommitted(now, s, index))))))));
+function ServerIsSafe(now: Value, s: Value): Value {
+  return (R.truth(_End_supplied(454, R.lessOrEqual(_Operand_supplied(R.apply(now.commitIndex, s)), _Operand_supplied(R.Len(now.committed))))) && R.truth(_End_supplied(_Begin_supplied(455), forAll_28(now, s))));
+}
+
+function forAll_29(now: Value): Value {
+  for (let all = R.members(Server), i = 0; i < all.length; i++) {
+    const s = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(453), ServerIsSafe(now, s))))) return false;
+  }
+  return true;
 }
 
 /** StateMachineSafety, module RaftProperties, line 80. */
-function StateMachineSafety(now: State): Value {
-  return _End_supplied(_Begin_supplied(452), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(453), ServerIsSafe(now, s))))));
+function StateMachineSafety(now: Value): Value {
+  return _End_supplied(_Begin_supplied(452), forAll_29(now));
 }
 
 /** Property_StateMachineSafety, module TraceRaft, line 228. */
-function Property_StateMachineSafety(_now: State, after: State): Value {
+function Property_StateMachineSafety(_now: Value, after: Value): Value {
   return StateMachineSafety(after);
 }
 
 /** AppliedIndexes, module RaftProperties, line 82. */
-function AppliedIndexes(now: State, s: Value): Value {
-  return R.interval(1, Min(R.apply(now.lastApplied, s), R.Len(R.apply(now.log, s))));
+function AppliedIndexes(now: Value, s: Value): Value {
+  return R.interval(1, Min_2(R.apply(now.lastApplied, s), R.Len(R.apply(now.log, s))));
+}
+
+function forAll_30(now: Value, s: Value, index: Value): Value {
+  for (let all_3 = R.members(Server), i_3 = 0; i_3 < all_3.length; i_3++) {
+    const p = all_3.at(i_3);
+    if (!R.truth(_Element_supplied(R.tuple([p]), (!R.truth(_End_supplied(460, R.isIn(_Operand_supplied(index), _Operand_supplied(AppliedIndexes(now, p))))) || R.truth(_End_supplied(461, R.equal(_Operand_supplied(R.apply(R.apply(now.log, s), index)), _Operand_supplied(R.apply(R.apply(now.log, p), index))))))))) return false;
+  }
+  return true;
+}
+
+function forAll_31(now: Value, s: Value): Value {
+  for (let all_2 = R.members(AppliedIndexes(now, s)), i_2 = 0; i_2 < all_2.length; i_2++) {
+    const index = all_2.at(i_2);
+    if (!R.truth(_Element_supplied(R.tuple([index]), _End_supplied(_Begin_supplied(459), forAll_30(now, s, index))))) return false;
+  }
+  return true;
+}
+
+function forAll_32(now: Value): Value {
+  for (let all = R.members(Server), i = 0; i < all.length; i++) {
+    const s = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(458), forAll_31(now, s))))) return false;
+  }
+  return true;
 }
 
 /** AppliedEntriesAgree, module RaftProperties, line 86. */
-function AppliedEntriesAgree(now: State): Value {
-  return _End_supplied(_Begin_supplied(457), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(458), R.forAll(AppliedIndexes(now, s), (index) => R.truth(_Element_supplied(R.tuple([index]), _End_supplied(_Begin_supplied(459), R.forAll(Server, (p) => R.truth(_Element_supplied(R.tuple([p]), (!R.truth(_End_supplied(460, R.isIn(_Operand_supplied(index), _Operand_supplied(AppliedIndexes(now, p))))) || R.truth(_End_supplied(461, R.equal(_Operand_supplied(R.apply(R.apply(now.log, s), index)), _Operand_supplied(R.apply(R.apply(now.log, p), index))))))))))))))))));
+function AppliedEntriesAgree(now: Value): Value {
+  return _End_supplied(_Begin_supplied(457), forAll_32(now));
 }
 
 /** Property_AppliedEntriesAgree, module TraceRaft, line 229. */
-function Property_AppliedEntriesAgree(_now: State, after: State): Value {
+function Property_AppliedEntriesAgree(_now: Value, after: Value): Value {
   return AppliedEntriesAgree(after);
 }
 
+function forAll_33(now: Value): Value {
+  for (let all = R.members(Server), i = 0; i < all.length; i++) {
+    const s = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([s]), (!R.truth(_End_supplied(463, !R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Follower")))) || R.truth(_End_supplied(464, R.equal(_Operand_supplied(R.apply(now.votedFor, s)), _Operand_supplied(s)))))))) return false;
+  }
+  return true;
+}
+
 /** LeaderVotedForItself, module RaftProperties, line 113. */
-function LeaderVotedForItself(now: State): Value {
-  return _End_supplied(_Begin_supplied(462), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), (!R.truth(_End_supplied(463, !R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Follower")))) || R.truth(_End_supplied(464, R.equal(_Operand_supplied(R.apply(now.votedFor, s)), _Operand_supplied(s)))))))));
+function LeaderVotedForItself(now: Value): Value {
+  return _End_supplied(_Begin_supplied(462), forAll_33(now));
 }
 
 /** Property_LeaderVotedForItself, module TraceRaft, line 230. */
-function Property_LeaderVotedForItself(_now: State, after: State): Value {
+function Property_LeaderVotedForItself(_now: Value, after: Value): Value {
   return LeaderVotedForItself(after);
 }
 
@@ -1474,192 +1900,373 @@ function IsTrueMajority(servers: Value): Value {
 }
 
 /** EntryIsOnMajority, module RaftProperties, line 131. */
-function EntryIsOnMajority(now: State, index: Value): Value {
-  return _End_supplied(_Begin_supplied(467), IsTrueMajority(R.filter(Server, (s) => HoldsCommitted(now, s, index))));
+function EntryIsOnMajority(now: Value, index: Value): Value {
+  return _End_supplied(_Begin_supplied(467), IsTrueMajority(R.filter(Server, (s: Value) => HoldsCommitted(now, s, index))));
+}
+
+function forAll_34(now: Value): Value {
+  for (let index = 1, last = R.Len(now.committed); index <= last; index++) {
+    if (!R.truth(_Element_supplied(R.tuple([index]), _End_supplied(_Begin_supplied(466), EntryIsOnMajority(now, index))))) return false;
+  }
+  return true;
 }
 
 /** CommittedOnMajority, module RaftProperties, line 133. */
-function CommittedOnMajority(now: State): Value {
-  return _End_supplied(_Begin_supplied(465), R.forAllFrom(1, R.Len(now.committed), (index) => R.truth(_Element_supplied(R.tuple([index]), _End_supplied(_Begin_supplied(466), EntryIsOnMajority(now, index))))));
+function CommittedOnMajority(now: Value): Value {
+  return _End_supplied(_Begin_supplied(465), forAll_34(now));
 }
 
 /** Property_CommittedOnMajority, module TraceRaft, line 231. */
-function Property_CommittedOnMajority(_now: State, after: State): boolean {
+function Property_CommittedOnMajority(_now: Value, after: Value): Value {
   return (R.truth(MembersChange) || R.truth(CommittedOnMajority(after)));
 }
 
+function forAll_35(now: Value): Value {
+  for (let all = R.members(Server), i = 0; i < all.length; i++) {
+    const s = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([s]), _End_supplied(470, R.lessOrEqual(_Operand_supplied(R.apply(now.lastApplied, s)), _Operand_supplied(R.apply(now.commitIndex, s))))))) return false;
+  }
+  return true;
+}
+
 /** AppliedIsCommitted, module RaftProperties, line 166. */
-function AppliedIsCommitted(now: State): Value {
-  return _End_supplied(_Begin_supplied(469), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(470, R.lessOrEqual(_Operand_supplied(R.apply(now.lastApplied, s)), _Operand_supplied(R.apply(now.commitIndex, s))))))));
+function AppliedIsCommitted(now: Value): Value {
+  return _End_supplied(_Begin_supplied(469), forAll_35(now));
 }
 
 /** Property_AppliedIsCommitted, module TraceRaft, line 232. */
-function Property_AppliedIsCommitted(_now: State, after: State): Value {
+function Property_AppliedIsCommitted(_now: Value, after: Value): Value {
   return AppliedIsCommitted(after);
 }
 
+function forAll_36(now: Value, s: Value): Value {
+  for (let all = R.members(Peers(s)), i = 0; i < all.length; i++) {
+    const p = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([p]), (R.truth(_End_supplied(475, R.lessOrEqual(_Operand_supplied(R.apply(R.apply(now.matchIndex, s), p)), _Operand_supplied(R.Len(R.apply(now.log, s)))))) && (!R.truth(_End_supplied(476, R.equal(_Operand_supplied(R.apply(now.currentTerm, p)), _Operand_supplied(R.apply(now.currentTerm, s))))) || (R.truth(_End_supplied(477, R.lessOrEqual(_Operand_supplied(R.apply(R.apply(now.matchIndex, s), p)), _Operand_supplied(R.Len(R.apply(now.log, p)))))) && (R.truth(_End_supplied(478, R.equal(_Operand_supplied(R.apply(R.apply(now.matchIndex, s), p)), _Operand_supplied(0)))) || R.truth(_End_supplied(479, R.equal(_Operand_supplied(R.apply(R.apply(now.log, p), R.apply(R.apply(now.matchIndex, s), p))), _Operand_supplied(R.apply(R.apply(now.log, s), R.apply(R.apply(now.matchIndex, s), p))))))))))))) return false;
+  }
+  return true;
+}
+
 /** MatchIndexIsTrueOf, module RaftProperties, line 179. */
-function MatchIndexIsTrueOf(now: State, s: Value): boolean {
-  return (!R.truth(_End_supplied(473, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) || R.truth(_End_supplied(_Begin_supplied(474), R.forAll(Peers(s), (p) => R.truth(_Element_supplied(R.tuple([p]), (R.truth(_End_supplied(475, R.lessOrEqual(_Operand_supplied(R.apply(R.apply(now.matchIndex, s), p)), _Operand_supplied(R.Len(R.apply(now.log, s)))))) && (!R.truth(_End_supplied(476, R.equal(_Operand_supplied(R.apply(now.currentTerm, p)), _Operand_supplied(R.apply(now.currentTerm, s))))) || (R.truth(_End_supplied(477, R.lessOrEqual(_Operand_supplied(R.apply(R.apply(now.matchIndex, s), p)), _Operand_supplied(R.Len(R.apply(now.log, p)))))) && (R.truth(_End_supplied(478, R.equal(_Operand_supplied(R.apply(R.apply(now.matchIndex, s), p)), _Operand_supplied(0)))) || R.truth(_End_supplied(479, R.equal(_Operand_supplied(R.apply(R.apply(now.log, p), R.apply(R.apply(now.matchIndex, s), p))), _Operand_supplied(R.apply(R.apply(now.log, s), R.apply(R.apply(now.matchIndex, s), p))))))))))))))));
+function MatchIndexIsTrueOf(now: Value, s: Value): Value {
+  return (!R.truth(_End_supplied(473, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) || R.truth(_End_supplied(_Begin_supplied(474), forAll_36(now, s))));
+}
+
+function forAll_37(now: Value): Value {
+  for (let all = R.members(Server), i = 0; i < all.length; i++) {
+    const s = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(472), MatchIndexIsTrueOf(now, s))))) return false;
+  }
+  return true;
 }
 
 /** MatchIndexIsTrue, module RaftProperties, line 188. */
-function MatchIndexIsTrue(now: State): Value {
-  return _End_supplied(_Begin_supplied(471), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(472), MatchIndexIsTrueOf(now, s))))));
+function MatchIndexIsTrue(now: Value): Value {
+  return _End_supplied(_Begin_supplied(471), forAll_37(now));
 }
 
 /** Property_MatchIndexIsTrue, module TraceRaft, line 233. */
-function Property_MatchIndexIsTrue(_now: State, after: State): Value {
+function Property_MatchIndexIsTrue(_now: Value, after: Value): Value {
   return MatchIndexIsTrue(after);
 }
 
+function forAll_38(now: Value, s: Value): Value {
+  for (let all = R.members(Peers(s)), i = 0; i < all.length; i++) {
+    const p = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([p]), (R.truth(_End_supplied(484, R.less(_Operand_supplied(R.apply(R.apply(now.matchIndex, s), p)), _Operand_supplied(R.apply(R.apply(now.nextIndex, s), p))))) && R.truth(_End_supplied(485, R.lessOrEqual(_Operand_supplied(R.apply(R.apply(now.nextIndex, s), p)), _Operand_supplied(R.add(R.Len(R.apply(now.log, s)), 1))))))))) return false;
+  }
+  return true;
+}
+
 /** NextIndexAboveMatchIndexOf, module RaftProperties, line 197. */
-function NextIndexAboveMatchIndexOf(now: State, s: Value): boolean {
-  return (!R.truth(_End_supplied(482, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) || R.truth(_End_supplied(_Begin_supplied(483), R.forAll(Peers(s), (p) => R.truth(_Element_supplied(R.tuple([p]), (R.truth(_End_supplied(484, R.less(_Operand_supplied(R.apply(R.apply(now.matchIndex, s), p)), _Operand_supplied(R.apply(R.apply(now.nextIndex, s), p))))) && R.truth(_End_supplied(485, R.lessOrEqual(_Operand_supplied(R.apply(R.apply(now.nextIndex, s), p)), _Operand_supplied(R.add(R.Len(R.apply(now.log, s)), 1))))))))))));
+function NextIndexAboveMatchIndexOf(now: Value, s: Value): Value {
+  return (!R.truth(_End_supplied(482, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) || R.truth(_End_supplied(_Begin_supplied(483), forAll_38(now, s))));
+}
+
+function forAll_39(now: Value): Value {
+  for (let all = R.members(Server), i = 0; i < all.length; i++) {
+    const s = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(481), NextIndexAboveMatchIndexOf(now, s))))) return false;
+  }
+  return true;
 }
 
 /** NextIndexAboveMatchIndex, module RaftProperties, line 202. */
-function NextIndexAboveMatchIndex(now: State): Value {
-  return _End_supplied(_Begin_supplied(480), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(481), NextIndexAboveMatchIndexOf(now, s))))));
+function NextIndexAboveMatchIndex(now: Value): Value {
+  return _End_supplied(_Begin_supplied(480), forAll_39(now));
 }
 
 /** Property_NextIndexAboveMatchIndex, module TraceRaft, line 234. */
-function Property_NextIndexAboveMatchIndex(_now: State, after: State): Value {
+function Property_NextIndexAboveMatchIndex(_now: Value, after: Value): Value {
   return NextIndexAboveMatchIndex(after);
 }
 
+function forAll_40(now: Value, after: Value): Value {
+  for (let all = R.members(Server), i = 0; i < all.length; i++) {
+    const s = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([s]), (!((R.truth(_End_supplied(487, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(488, R.equal(_Operand_supplied(R.apply(R.primed(after.role, "role'"), s)), _Operand_supplied("Leader"))))) && R.truth(_End_supplied(489, !R.equal(_Operand_supplied(R.apply(R.primed(after.log, "log'"), s)), _Operand_supplied(R.apply(now.log, s)))))) || (R.truth(_End_supplied(490, R.greaterOrEqual(_Operand_supplied(R.Len(R.apply(R.primed(after.log, "log'"), s))), _Operand_supplied(R.Len(R.apply(now.log, s)))))) && R.truth(_End_supplied(491, R.equal(_Operand_supplied(R.SubSeq(R.apply(R.primed(after.log, "log'"), s), 1, R.Len(R.apply(now.log, s)))), _Operand_supplied(R.apply(now.log, s)))))))))) return false;
+  }
+  return true;
+}
+
 /** LeaderAppendOnlyStep, module RaftProperties, line 43. */
-function LeaderAppendOnlyStep(now: State, after: State): Value {
-  return _End_supplied(_Begin_supplied(486), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), (!((R.truth(_End_supplied(487, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(488, R.equal(_Operand_supplied(R.apply(R.primed(after.role, "role'"), s)), _Operand_supplied("Leader"))))) && R.truth(_End_supplied(489, !R.equal(_Operand_supplied(R.apply(R.primed(after.log, "log'"), s)), _Operand_supplied(R.apply(now.log, s)))))) || (R.truth(_End_supplied(490, R.greaterOrEqual(_Operand_supplied(R.Len(R.apply(R.primed(after.log, "log'"), s))), _Operand_supplied(R.Len(R.apply(now.log, s)))))) && R.truth(_End_supplied(491, R.equal(_Operand_supplied(R.SubSeq(R.apply(R.primed(after.log, "log'"), s), 1, R.Len(R.apply(now.log, s)))), _Operand_supplied(R.apply(now.log, s)))))))))));
+function LeaderAppendOnlyStep(now: Value, after: Value): Value {
+  return _End_supplied(_Begin_supplied(486), forAll_40(now, after));
 }
 
 /** Property_LeaderAppendOnly, module TraceRaft, line 235. */
-function Property_LeaderAppendOnly(now: State, after: State): Value {
+function Property_LeaderAppendOnly(now: Value, after: Value): Value {
   return LeaderAppendOnlyStep(now, after);
 }
 
+function forAll_41(now: Value, after: Value): Value {
+  for (let all = R.members(Server), i = 0; i < all.length; i++) {
+    const s = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([s]), (!(R.truth(_End_supplied(493, R.equal(_Operand_supplied(R.apply(R.primed(after.currentTerm, "currentTerm'"), s)), _Operand_supplied(R.apply(now.currentTerm, s))))) && R.truth(_End_supplied(494, !R.equal(_Operand_supplied(R.apply(now.votedFor, s)), _Operand_supplied(Nil))))) || R.truth(_End_supplied(495, R.equal(_Operand_supplied(R.apply(R.primed(after.votedFor, "votedFor'"), s)), _Operand_supplied(R.apply(now.votedFor, s))))))))) return false;
+  }
+  return true;
+}
+
 /** OneVoteATermStep, module RaftProperties, line 96. */
-function OneVoteATermStep(now: State, after: State): Value {
-  return _End_supplied(_Begin_supplied(492), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), (!(R.truth(_End_supplied(493, R.equal(_Operand_supplied(R.apply(R.primed(after.currentTerm, "currentTerm'"), s)), _Operand_supplied(R.apply(now.currentTerm, s))))) && R.truth(_End_supplied(494, !R.equal(_Operand_supplied(R.apply(now.votedFor, s)), _Operand_supplied(Nil))))) || R.truth(_End_supplied(495, R.equal(_Operand_supplied(R.apply(R.primed(after.votedFor, "votedFor'"), s)), _Operand_supplied(R.apply(now.votedFor, s))))))))));
+function OneVoteATermStep(now: Value, after: Value): Value {
+  return _End_supplied(_Begin_supplied(492), forAll_41(now, after));
 }
 
 /** Property_OneVoteATerm, module TraceRaft, line 236. */
-function Property_OneVoteATerm(now: State, after: State): Value {
+function Property_OneVoteATerm(now: Value, after: Value): Value {
   return OneVoteATermStep(now, after);
 }
 
+function forAll_42(now: Value, after: Value): Value {
+  for (let all = R.members(Server), i = 0; i < all.length; i++) {
+    const s = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([s]), _End_supplied(497, R.greaterOrEqual(_Operand_supplied(R.apply(R.primed(after.currentTerm, "currentTerm'"), s)), _Operand_supplied(R.apply(now.currentTerm, s))))))) return false;
+  }
+  return true;
+}
+
 /** TermGrowsStep, module RaftProperties, line 101. */
-function TermGrowsStep(now: State, after: State): Value {
-  return _End_supplied(_Begin_supplied(496), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(497, R.greaterOrEqual(_Operand_supplied(R.apply(R.primed(after.currentTerm, "currentTerm'"), s)), _Operand_supplied(R.apply(now.currentTerm, s))))))));
+function TermGrowsStep(now: Value, after: Value): Value {
+  return _End_supplied(_Begin_supplied(496), forAll_42(now, after));
 }
 
 /** Property_TermGrows, module TraceRaft, line 237. */
-function Property_TermGrows(now: State, after: State): Value {
+function Property_TermGrows(now: Value, after: Value): Value {
   return TermGrowsStep(now, after);
 }
 
+function forAll_43(now: Value, after: Value, s: Value): Value {
+  for (let all_2 = R.members(Server), i_2 = 0; i_2 < all_2.length; i_2++) {
+    const p = all_2.at(i_2);
+    if (!R.truth(_Element_supplied(R.tuple([p]), _End_supplied(500, R.greater(_Operand_supplied(R.apply(R.primed(after.currentTerm, "currentTerm'"), s)), _Operand_supplied(R.apply(now.currentTerm, p))))))) return false;
+  }
+  return true;
+}
+
+function exists_5(now: Value, after: Value, s: Value): Value {
+  for (let all_3 = R.members(Server), i_3 = 0; i_3 < all_3.length; i_3++) {
+    const p_2 = all_3.at(i_3);
+    if (R.equal(R.apply(R.primed(after.currentTerm, "currentTerm'"), s), R.add(R.apply(now.currentTerm, p_2), 1))) return true;
+  }
+  return false;
+}
+
+function forAll_44(now: Value, after: Value): Value {
+  for (let all = R.members(Server), i = 0; i < all.length; i++) {
+    const s = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([s]), (!R.truth(_End_supplied(_Begin_supplied(499), forAll_43(now, after, s))) || (R.truth(_End_supplied(_Begin_supplied(501), exists_5(now, after, s))) && R.truth(_End_supplied(502, R.equal(_Operand_supplied(R.apply(R.primed(after.role, "role'"), s)), _Operand_supplied("Candidate"))))))))) return false;
+  }
+  return true;
+}
+
 /** TermsBeginWithElectionsStep, module RaftProperties, line 106. */
-function TermsBeginWithElectionsStep(now: State, after: State): Value {
-  return _End_supplied(_Begin_supplied(498), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), (!R.truth(_End_supplied(_Begin_supplied(499), R.forAll(Server, (p) => R.truth(_Element_supplied(R.tuple([p]), _End_supplied(500, R.greater(_Operand_supplied(R.apply(R.primed(after.currentTerm, "currentTerm'"), s)), _Operand_supplied(R.apply(now.currentTerm, p))))))))) || (R.truth(_End_supplied(_Begin_supplied(501), R.exists(Server, (p_2) => R.equal(R.apply(R.primed(after.currentTerm, "currentTerm'"), s), R.add(R.apply(now.currentTerm, p_2), 1))))) && R.truth(_End_supplied(502, R.equal(_Operand_supplied(R.apply(R.primed(after.role, "role'"), s)), _Operand_supplied("Candidate"))))))))));
+function TermsBeginWithElectionsStep(now: Value, after: Value): Value {
+  return _End_supplied(_Begin_supplied(498), forAll_44(now, after));
 }
 
 /** Property_TermsBeginWithElections, module TraceRaft, line 238. */
-function Property_TermsBeginWithElections(now: State, after: State): Value {
+function Property_TermsBeginWithElections(now: Value, after: Value): Value {
   return TermsBeginWithElectionsStep(now, after);
 }
 
-const same_7 = R.lazy(() => R.setOf(["RequestVoteRequest", "AppendEntriesRequest", "InstallSnapshotRequest", "ConfirmLeadershipRequest"]));
+let same_12Value: Value;
+function same_12(): Value {
+  return (same_12Value ??= R.setOf(["RequestVoteRequest", "AppendEntriesRequest", "InstallSnapshotRequest", "ConfirmLeadershipRequest"]));
+}
 
 /** AllRequestTypes, module TraceActions, line 11. */
-const AllRequestTypes = R.lazy(() => same_7());
+let AllRequestTypesValue: Value;
+function AllRequestTypes(): Value {
+  return (AllRequestTypesValue ??= same_12());
+}
+
+function forAll_45(now: Value, after: Value): Value {
+  for (let all = R.members(R.difference(R.primed(after.messages, "messages'"), now.messages)), i = 0; i < all.length; i++) {
+    const m = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([m]), (!R.truth(_End_supplied(505, R.isIn(_Operand_supplied(R.field(m, field_type)), _Operand_supplied(AllRequestTypes())))) || R.truth(_End_supplied(506, !R.equal(_Operand_supplied(R.apply(R.primed(after.role, "role'"), R.field(m, field_from))), _Operand_supplied("Follower")))))))) return false;
+  }
+  return true;
+}
 
 /** FollowersIssueNoRequestsStep, module RaftProperties, line 120. */
-function FollowersIssueNoRequestsStep(now: State, after: State): boolean {
-  return (!R.truth(_End_supplied(503, !R.equal(_Operand_supplied(R.primed(after.messages, "messages'")), _Operand_supplied(now.messages)))) || R.truth(_End_supplied(_Begin_supplied(504), R.forAll(R.difference(R.primed(after.messages, "messages'"), now.messages), (m) => R.truth(_Element_supplied(R.tuple([m]), (!R.truth(_End_supplied(505, R.isIn(_Operand_supplied(R.field(m, field_type)), _Operand_supplied(AllRequestTypes())))) || R.truth(_End_supplied(506, !R.equal(_Operand_supplied(R.apply(R.primed(after.role, "role'"), R.field(m, field_from))), _Operand_supplied("Follower")))))))))));
+function FollowersIssueNoRequestsStep(now: Value, after: Value): Value {
+  return (!R.truth(_End_supplied(503, !R.equal(_Operand_supplied(R.primed(after.messages, "messages'")), _Operand_supplied(now.messages)))) || R.truth(_End_supplied(_Begin_supplied(504), forAll_45(now, after))));
 }
 
 /** Property_FollowersIssueNoRequests, module TraceRaft, line 239. */
-function Property_FollowersIssueNoRequests(now: State, after: State): boolean {
+function Property_FollowersIssueNoRequests(now: Value, after: Value): Value {
   return FollowersIssueNoRequestsStep(now, after);
 }
 
+function forAll_46(now: Value, after: Value): Value {
+  for (let all = R.members(Server), i = 0; i < all.length; i++) {
+    const s = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([s]), (!((R.truth(_End_supplied(508, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(509, R.equal(_Operand_supplied(R.apply(R.primed(after.role, "role'"), s)), _Operand_supplied("Leader"))))) && R.truth(_End_supplied(510, R.greater(_Operand_supplied(R.apply(R.primed(after.commitIndex, "commitIndex'"), s)), _Operand_supplied(R.apply(now.commitIndex, s)))))) || R.truth(_End_supplied(511, R.equal(_Operand_supplied(R.field(R.apply(R.apply(R.primed(after.log, "log'"), s), R.apply(R.primed(after.commitIndex, "commitIndex'"), s)), field_term)), _Operand_supplied(R.apply(now.currentTerm, s))))))))) return false;
+  }
+  return true;
+}
+
 /** OnlyOwnTermIsCountedStep, module RaftProperties, line 137. */
-function OnlyOwnTermIsCountedStep(now: State, after: State): Value {
-  return _End_supplied(_Begin_supplied(507), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), (!((R.truth(_End_supplied(508, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(509, R.equal(_Operand_supplied(R.apply(R.primed(after.role, "role'"), s)), _Operand_supplied("Leader"))))) && R.truth(_End_supplied(510, R.greater(_Operand_supplied(R.apply(R.primed(after.commitIndex, "commitIndex'"), s)), _Operand_supplied(R.apply(now.commitIndex, s)))))) || R.truth(_End_supplied(511, R.equal(_Operand_supplied(R.field(R.apply(R.apply(R.primed(after.log, "log'"), s), R.apply(R.primed(after.commitIndex, "commitIndex'"), s)), field_term)), _Operand_supplied(R.apply(now.currentTerm, s))))))))));
+function OnlyOwnTermIsCountedStep(now: Value, after: Value): Value {
+  return _End_supplied(_Begin_supplied(507), forAll_46(now, after));
 }
 
 /** Property_OnlyOwnTermIsCounted, module TraceRaft, line 240. */
-function Property_OnlyOwnTermIsCounted(now: State, after: State): Value {
+function Property_OnlyOwnTermIsCounted(now: Value, after: Value): Value {
   return OnlyOwnTermIsCountedStep(now, after);
 }
 
+function forAll_47(now: Value, after: Value, s: Value): Value {
+  for (let all = R.members(R.difference(R.primed(after.messages, "messages'"), now.messages)), i = 0; i < all.length; i++) {
+    const m = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([m]), _End_supplied(520, !R.equal(_Operand_supplied(R.field(m, field_from)), _Operand_supplied(s)))))) return false;
+  }
+  return true;
+}
+
+function forAll_48(now: Value, after: Value, s: Value): Value {
+  for (let all_2 = R.members(R.difference(now.messages, R.primed(after.messages, "messages'"))), i_2 = 0; i_2 < all_2.length; i_2++) {
+    const m_2 = all_2.at(i_2);
+    if (!R.truth(_Element_supplied(R.tuple([m_2]), (!R.truth(_End_supplied(522, R.isIn(_Operand_supplied(R.field(m_2, field_type)), _Operand_supplied(AllRequestTypes())))) || R.truth(_End_supplied(523, R.equal(_Operand_supplied(R.field(m_2, field_from)), _Operand_supplied(s)))))))) return false;
+  }
+  return true;
+}
+
 /** ExchangesNothing, module RaftProperties, line 145. */
-function ExchangesNothing(now: State, after: State, s: Value): boolean {
-  return (R.truth(_End_supplied(_Begin_supplied(519), R.forAll(R.difference(R.primed(after.messages, "messages'"), now.messages), (m) => R.truth(_Element_supplied(R.tuple([m]), _End_supplied(520, !R.equal(_Operand_supplied(R.field(m, field_from)), _Operand_supplied(s)))))))) && R.truth(_End_supplied(_Begin_supplied(521), R.forAll(R.difference(now.messages, R.primed(after.messages, "messages'")), (m_2) => R.truth(_Element_supplied(R.tuple([m_2]), (!R.truth(_End_supplied(522, R.isIn(_Operand_supplied(R.field(m_2, field_type)), _Operand_supplied(AllRequestTypes())))) || R.truth(_End_supplied(523, R.equal(_Operand_supplied(R.field(m_2, field_from)), _Operand_supplied(s)))))))))));
+function ExchangesNothing(now: Value, after: Value, s: Value): Value {
+  return (R.truth(_End_supplied(_Begin_supplied(519), forAll_47(now, after, s))) && R.truth(_End_supplied(_Begin_supplied(521), forAll_48(now, after, s))));
 }
 
 /** ReturnsToSnapshot, module RaftSnapshots, line 220. */
-function ReturnsToSnapshot(now: State, after: State, s: Value): boolean {
+function ReturnsToSnapshot(now: Value, after: Value, s: Value): Value {
   return (R.truth(_End_supplied(515, R.equal(_Operand_supplied(R.apply(R.primed(after.role, "role'"), s)), _Operand_supplied("Follower")))) && (R.truth(_End_supplied(516, R.equal(_Operand_supplied(R.apply(R.primed(after.commitIndex, "commitIndex'"), s)), _Operand_supplied(R.apply(now.snapshotIndex, s))))) && R.truth(_End_supplied(517, R.equal(_Operand_supplied(R.apply(R.primed(after.lastApplied, "lastApplied'"), s)), _Operand_supplied(R.apply(now.snapshotIndex, s)))))) && R.truth(_End_supplied(_Begin_supplied(518), ExchangesNothing(now, after, s))));
 }
 
+function forAll_49(now: Value, after: Value): Value {
+  for (let all = R.members(Server), i = 0; i < all.length; i++) {
+    const s = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([s]), (R.truth(_End_supplied(513, R.greaterOrEqual(_Operand_supplied(R.apply(R.primed(after.commitIndex, "commitIndex'"), s)), _Operand_supplied(R.apply(now.commitIndex, s))))) || R.truth(_End_supplied(_Begin_supplied(514), ReturnsToSnapshot(now, after, s))))))) return false;
+  }
+  return true;
+}
+
 /** CommitIndexGrowsOrReturnsStep, module RaftSnapshots, line 227. */
-function CommitIndexGrowsOrReturnsStep(now: State, after: State): Value {
-  return _End_supplied(_Begin_supplied(512), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), (R.truth(_End_supplied(513, R.greaterOrEqual(_Operand_supplied(R.apply(R.primed(after.commitIndex, "commitIndex'"), s)), _Operand_supplied(R.apply(now.commitIndex, s))))) || R.truth(_End_supplied(_Begin_supplied(514), ReturnsToSnapshot(now, after, s))))))));
+function CommitIndexGrowsOrReturnsStep(now: Value, after: Value): Value {
+  return _End_supplied(_Begin_supplied(512), forAll_49(now, after));
 }
 
 /** Property_CommitIndexGrows, module TraceRaft, line 241. */
-function Property_CommitIndexGrows(now: State, after: State): Value {
+function Property_CommitIndexGrows(now: Value, after: Value): Value {
   return CommitIndexGrowsOrReturnsStep(now, after);
 }
 
+function forAll_50(now: Value, after: Value): Value {
+  for (let all = R.members(Server), i = 0; i < all.length; i++) {
+    const s = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([s]), (R.truth(_End_supplied(525, R.greaterOrEqual(_Operand_supplied(R.apply(R.primed(after.lastApplied, "lastApplied'"), s)), _Operand_supplied(R.apply(now.lastApplied, s))))) || R.truth(_End_supplied(_Begin_supplied(526), ReturnsToSnapshot(now, after, s))))))) return false;
+  }
+  return true;
+}
+
 /** LastAppliedGrowsOrReturnsStep, module RaftSnapshots, line 230. */
-function LastAppliedGrowsOrReturnsStep(now: State, after: State): Value {
-  return _End_supplied(_Begin_supplied(524), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), (R.truth(_End_supplied(525, R.greaterOrEqual(_Operand_supplied(R.apply(R.primed(after.lastApplied, "lastApplied'"), s)), _Operand_supplied(R.apply(now.lastApplied, s))))) || R.truth(_End_supplied(_Begin_supplied(526), ReturnsToSnapshot(now, after, s))))))));
+function LastAppliedGrowsOrReturnsStep(now: Value, after: Value): Value {
+  return _End_supplied(_Begin_supplied(524), forAll_50(now, after));
 }
 
 /** Property_LastAppliedGrows, module TraceRaft, line 242. */
-function Property_LastAppliedGrows(now: State, after: State): Value {
+function Property_LastAppliedGrows(now: Value, after: Value): Value {
   return LastAppliedGrowsOrReturnsStep(now, after);
 }
 
+function forAll_51(now: Value, after: Value, s: Value): Value {
+  for (let all_2 = R.members(Peers(s)), i_2 = 0; i_2 < all_2.length; i_2++) {
+    const p = all_2.at(i_2);
+    if (!R.truth(_Element_supplied(R.tuple([p]), _End_supplied(531, R.greaterOrEqual(_Operand_supplied(R.apply(R.apply(R.primed(after.matchIndex, "matchIndex'"), s), p)), _Operand_supplied(R.apply(R.apply(now.matchIndex, s), p))))))) return false;
+  }
+  return true;
+}
+
+function forAll_52(now: Value, after: Value): Value {
+  for (let all = R.members(Server), i = 0; i < all.length; i++) {
+    const s = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([s]), (!(R.truth(_End_supplied(528, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(529, R.equal(_Operand_supplied(R.apply(R.primed(after.role, "role'"), s)), _Operand_supplied("Leader"))))) || R.truth(_End_supplied(_Begin_supplied(530), forAll_51(now, after, s))))))) return false;
+  }
+  return true;
+}
+
 /** MatchIndexGrowsStep, module RaftProperties, line 191. */
-function MatchIndexGrowsStep(now: State, after: State): Value {
-  return _End_supplied(_Begin_supplied(527), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), (!(R.truth(_End_supplied(528, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(529, R.equal(_Operand_supplied(R.apply(R.primed(after.role, "role'"), s)), _Operand_supplied("Leader"))))) || R.truth(_End_supplied(_Begin_supplied(530), R.forAll(Peers(s), (p) => R.truth(_Element_supplied(R.tuple([p]), _End_supplied(531, R.greaterOrEqual(_Operand_supplied(R.apply(R.apply(R.primed(after.matchIndex, "matchIndex'"), s), p)), _Operand_supplied(R.apply(R.apply(now.matchIndex, s), p))))))))))))));
+function MatchIndexGrowsStep(now: Value, after: Value): Value {
+  return _End_supplied(_Begin_supplied(527), forAll_52(now, after));
 }
 
 /** Property_MatchIndexGrows, module TraceRaft, line 243. */
-function Property_MatchIndexGrows(now: State, after: State): Value {
+function Property_MatchIndexGrows(now: Value, after: Value): Value {
   return MatchIndexGrowsStep(now, after);
 }
 
 /** SnapshotIsAppliedOf, module RaftSnapshots, line 195. */
-function SnapshotIsAppliedOf(now: State, s: Value): Value {
+function SnapshotIsAppliedOf(now: Value, s: Value): Value {
   return _End_supplied(534, R.lessOrEqual(_Operand_supplied(R.apply(now.snapshotIndex, s)), _Operand_supplied(R.apply(now.lastApplied, s))));
 }
 
+function forAll_53(now: Value): Value {
+  for (let all = R.members(Server), i = 0; i < all.length; i++) {
+    const s = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(533), SnapshotIsAppliedOf(now, s))))) return false;
+  }
+  return true;
+}
+
 /** SnapshotIsApplied, module RaftSnapshots, line 197. */
-function SnapshotIsApplied(now: State): Value {
-  return _End_supplied(_Begin_supplied(532), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(533), SnapshotIsAppliedOf(now, s))))));
+function SnapshotIsApplied(now: Value): Value {
+  return _End_supplied(_Begin_supplied(532), forAll_53(now));
 }
 
 /** Property_SnapshotIsApplied, module TraceRaft, line 244. */
-function Property_SnapshotIsApplied(_now: State, after: State): Value {
+function Property_SnapshotIsApplied(_now: Value, after: Value): Value {
   return SnapshotIsApplied(after);
 }
 
 /** SnapshotIsCommittedOf, module RaftSnapshots, line 214. */
-function SnapshotIsCommittedOf(now: State, s: Value): Value {
+function SnapshotIsCommittedOf(now: Value, s: Value): Value {
   return _End_supplied(537, R.lessOrEqual(_Operand_supplied(R.apply(now.snapshotIndex, s)), _Operand_supplied(R.Len(now.committed))));
 }
 
+function forAll_54(now: Value): Value {
+  for (let all = R.members(Server), i = 0; i < all.length; i++) {
+    const s = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(536), SnapshotIsCommittedOf(now, s))))) return false;
+  }
+  return true;
+}
+
 /** SnapshotIsCommitted, module RaftSnapshots, line 216. */
-function SnapshotIsCommitted(now: State): Value {
-  return _End_supplied(_Begin_supplied(535), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(536), SnapshotIsCommittedOf(now, s))))));
+function SnapshotIsCommitted(now: Value): Value {
+  return _End_supplied(_Begin_supplied(535), forAll_54(now));
 }
 
 /** Property_SnapshotIsCommitted, module TraceRaft, line 245. */
-function Property_SnapshotIsCommitted(_now: State, after: State): Value {
+function Property_SnapshotIsCommitted(_now: Value, after: Value): Value {
   return SnapshotIsCommitted(after);
 }
 
@@ -1668,28 +2275,51 @@ function SaysTermOf(m: Value, index: Value): Value {
   return (R.equal(index, R.field(m, field_prevLogIndex)) ? R.field(m, field_prevLogTerm) : R.field(R.apply(R.field(m, field_entries), R.subtract(index, R.field(m, field_prevLogIndex))), field_term));
 }
 
+function forAll_55(now: Value, m: Value): Value {
+  for (let index = R.integer(Max(1, R.field(m, field_prevLogIndex)), ".."), last = R.integer(Min_3(LastIndexOf(m), R.apply(now.snapshotIndex, R.field(m, field_to))), ".."); index <= last; index++) {
+    if (!R.truth(_Element_supplied(R.tuple([index]), _End_supplied(543, R.equal(_Operand_supplied(SaysTermOf(m, index)), _Operand_supplied(((index === 0) ? 0 : R.field(R.apply(R.apply(now.log, R.field(m, field_to)), index), field_term)))))))) return false;
+  }
+  return true;
+}
+
 /** AgreesWithCompacted, module RaftSnapshots, line 205. */
-function AgreesWithCompacted(now: State, m: Value): boolean {
-  return (!(R.truth(_End_supplied(540, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("AppendEntriesRequest")))) && R.truth(_End_supplied(_Begin_supplied(541), !R.truth(TermIsStale(now, R.field(m, field_to), m))))) || R.truth(_End_supplied(_Begin_supplied(542), R.forAllFrom(Max(1, R.field(m, field_prevLogIndex)), Min(LastIndexOf(m), R.apply(now.snapshotIndex, R.field(m, field_to))), (index) => R.truth(_Element_supplied(R.tuple([index]), _End_supplied(543, R.equal(_Operand_supplied(SaysTermOf(m, index)), _Operand_supplied((R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, R.field(m, field_to)), index), field_term)))))))))));
+function AgreesWithCompacted(now: Value, m: Value): Value {
+  return (!(R.truth(_End_supplied(540, R.equal(_Operand_supplied(R.field(m, field_type)), _Operand_supplied("AppendEntriesRequest")))) && R.truth(_End_supplied(_Begin_supplied(541), !R.truth(TermIsStale(now, R.field(m, field_to), m))))) || R.truth(_End_supplied(_Begin_supplied(542), forAll_55(now, m))));
+}
+
+function forAll_56(now: Value): Value {
+  for (let all = R.members(now.messages), i = 0; i < all.length; i++) {
+    const m = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([m]), _End_supplied(_Begin_supplied(539), AgreesWithCompacted(now, m))))) return false;
+  }
+  return true;
 }
 
 /** CompactedEntriesAgree, module RaftSnapshots, line 210. */
-function CompactedEntriesAgree(now: State): Value {
-  return _End_supplied(_Begin_supplied(538), R.forAll(now.messages, (m) => R.truth(_Element_supplied(R.tuple([m]), _End_supplied(_Begin_supplied(539), AgreesWithCompacted(now, m))))));
+function CompactedEntriesAgree(now: Value): Value {
+  return _End_supplied(_Begin_supplied(538), forAll_56(now));
 }
 
 /** Property_CompactedEntriesAgree, module TraceRaft, line 246. */
-function Property_CompactedEntriesAgree(_now: State, after: State): Value {
+function Property_CompactedEntriesAgree(_now: Value, after: Value): Value {
   return CompactedEntriesAgree(after);
 }
 
+function forAll_57(now: Value, after: Value): Value {
+  for (let all = R.members(Server), i = 0; i < all.length; i++) {
+    const s = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([s]), _End_supplied(545, R.greaterOrEqual(_Operand_supplied(R.apply(R.primed(after.snapshotIndex, "snapshotIndex'"), s)), _Operand_supplied(R.apply(now.snapshotIndex, s))))))) return false;
+  }
+  return true;
+}
+
 /** SnapshotIndexGrowsStep, module RaftSnapshots, line 225. */
-function SnapshotIndexGrowsStep(now: State, after: State): Value {
-  return _End_supplied(_Begin_supplied(544), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(545, R.greaterOrEqual(_Operand_supplied(R.apply(R.primed(after.snapshotIndex, "snapshotIndex'"), s)), _Operand_supplied(R.apply(now.snapshotIndex, s))))))));
+function SnapshotIndexGrowsStep(now: Value, after: Value): Value {
+  return _End_supplied(_Begin_supplied(544), forAll_57(now, after));
 }
 
 /** Property_SnapshotIndexGrows, module TraceRaft, line 247. */
-function Property_SnapshotIndexGrows(now: State, after: State): Value {
+function Property_SnapshotIndexGrows(now: Value, after: Value): Value {
   return SnapshotIndexGrowsStep(now, after);
 }
 
@@ -1698,79 +2328,175 @@ function SeesWhatWasCommitted(read: Value): Value {
   return _End_supplied(548, R.greaterOrEqual(_Operand_supplied(R.field(read, field_lastApplied)), _Operand_supplied(R.field(read, field_committedBefore))));
 }
 
+function forAll_58(now: Value): Value {
+  for (let all = R.members(now.answered), i = 0; i < all.length; i++) {
+    const read = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([read]), _End_supplied(_Begin_supplied(547), SeesWhatWasCommitted(read))))) return false;
+  }
+  return true;
+}
+
 /** ReadsSeeWhatWasCommitted, module RaftReads, line 218. */
-function ReadsSeeWhatWasCommitted(now: State): Value {
-  return _End_supplied(_Begin_supplied(546), R.forAll(now.answered, (read) => R.truth(_Element_supplied(R.tuple([read]), _End_supplied(_Begin_supplied(547), SeesWhatWasCommitted(read))))));
+function ReadsSeeWhatWasCommitted(now: Value): Value {
+  return _End_supplied(_Begin_supplied(546), forAll_58(now));
 }
 
 /** Property_ReadsSeeWhatWasCommitted, module TraceRaft, line 248. */
-function Property_ReadsSeeWhatWasCommitted(_now: State, after: State): Value {
+function Property_ReadsSeeWhatWasCommitted(_now: Value, after: Value): Value {
   return ReadsSeeWhatWasCommitted(after);
 }
 
 /** HasReadsAsLeader, module RaftReads, line 221. */
-function HasReadsAsLeader(now: State, s: Value): boolean {
+function HasReadsAsLeader(now: Value, s: Value): Value {
   return (!R.truth(_End_supplied(551, !R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) || (R.truth(_End_supplied(552, R.equal(_Operand_supplied(R.apply(now.reads, s)), _Operand_supplied(R.EMPTY_SET)))) && R.truth(_End_supplied(553, R.equal(_Operand_supplied(R.apply(now.round, s)), _Operand_supplied(0))))));
 }
 
+function forAll_59(now: Value): Value {
+  for (let all = R.members(Server), i = 0; i < all.length; i++) {
+    const s = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(550), HasReadsAsLeader(now, s))))) return false;
+  }
+  return true;
+}
+
 /** OnlyLeadersHaveReads, module RaftReads, line 223. */
-function OnlyLeadersHaveReads(now: State): Value {
-  return _End_supplied(_Begin_supplied(549), R.forAll(Server, (s) => R.truth(_Element_supplied(R.tuple([s]), _End_supplied(_Begin_supplied(550), HasReadsAsLeader(now, s))))));
+function OnlyLeadersHaveReads(now: Value): Value {
+  return _End_supplied(_Begin_supplied(549), forAll_59(now));
 }
 
 /** Property_OnlyLeadersHaveReads, module TraceRaft, line 249. */
-function Property_OnlyLeadersHaveReads(_now: State, after: State): Value {
+function Property_OnlyLeadersHaveReads(_now: Value, after: Value): Value {
   return OnlyLeadersHaveReads(after);
 }
 
+function forAll_60(indexes: Value, last: Value): Value {
+  for (let all_2 = R.members(indexes), i_2 = 0; i_2 < all_2.length; i_2++) {
+    const index = all_2.at(i_2);
+    if (!R.lessOrEqual(index, last)) return false;
+  }
+  return true;
+}
+
 /** WouldVoteFor, module RaftMembership, line 253. */
-function WouldVoteFor(now: State, p: Value, s: Value): boolean {
-let last!: (x0: Value) => Value;
-  last = (q) => { let index!: number; return R.tuple([(index = R.Len(R.apply(now.log, q)), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, q), index), field_term))), R.Len(R.apply(now.log, q))]); };
+function WouldVoteFor(now: Value, p: Value, s: Value): Value {
+let last: Value;
+  last = (q: Value) => { let index: Value; return R.tuple([(index = R.Len(R.apply(now.log, q)), ((index === 0) ? 0 : R.field(R.apply(R.apply(now.log, q), index), field_term))), R.Len(R.apply(now.log, q))]); };
   return (R.truth(_End_supplied(562, R.greater(_Operand_supplied(R.apply(last(s), 1)), _Operand_supplied(R.apply(last(p), 1))))) || (R.truth(_End_supplied(563, R.equal(_Operand_supplied(R.apply(last(s), 1)), _Operand_supplied(R.apply(last(p), 1))))) && R.truth(_End_supplied(564, R.greaterOrEqual(_Operand_supplied(R.apply(last(s), 2)), _Operand_supplied(R.apply(last(p), 2)))))));
 }
 
 /** CanDecide, module RaftMembership, line 226. */
-function CanDecide(configuration: Value, servers: Value): boolean {
+function CanDecide(configuration: Value, servers: Value): Value {
   return (R.truth(_End_supplied(559, R.greater(_Operand_supplied(R.multiply(2, R.Cardinality(R.intersection(servers, R.field(configuration, field_voters))))), _Operand_supplied(R.Cardinality(R.field(configuration, field_voters)))))) && (!R.truth(_End_supplied(_Begin_supplied(560), IsJoint(configuration))) || R.truth(_End_supplied(561, R.greater(_Operand_supplied(R.multiply(2, R.Cardinality(R.intersection(servers, R.field(configuration, field_newVoters))))), _Operand_supplied(R.Cardinality(R.field(configuration, field_newVoters))))))));
 }
 
+function forAll_61(now: Value, s: Value): Value {
+  for (let index_3 = 1, last_2 = R.Len(now.committed); index_3 <= last_2; index_3++) {
+    if (!R.truth(_Element_supplied(R.tuple([index_3]), _End_supplied(_Begin_supplied(558), HoldsCommitted(now, s, index_3))))) return false;
+  }
+  return true;
+}
+
+function forAll_62(now: Value): Value {
+  for (let all = R.members(Server), i = 0; i < all.length; i++) {
+    const s = all.at(i);
+    let entries: Value, entries_2: Value, entries_3: Value, entries_4: Value, indexes: Value, index_2: Value;
+    if (!R.truth(_Element_supplied(R.tuple([s]), (!(R.truth(_End_supplied(_Begin_supplied(555), AtMostOneChangeIsUnapplied(now, s))) && R.truth(_End_supplied(_Begin_supplied(556), CanDecide((index_2 = (indexes = R.map(R.filter(now.configurations, (each: Value) => StandsIn((entries_4 ??= (entries_3 ??= (entries ??= LogOfMembers(now, s)))), each)), (appended: Value) => R.field(appended, field_index)), ((indexes.size === 0) ? 0 : R.choose(indexes, (last: Value) => forAll_60(indexes, last), "module RaftMembership, line 65, column 35"))), (R.equal(index_2, 0) ? InitialConfiguration() : R.field(R.choose(now.configurations, (appended_2: Value) => (R.equal(R.field(appended_2, field_index), index_2) && R.equal(R.field(appended_2, field_entry), R.apply((entries_2 ??= (entries ??= LogOfMembers(now, s))), index_2))), "module RaftMembershipHistory, line 24, column 9"), field_configuration))), R.filter(Server, (p: Value) => WouldVoteFor(now, p, s)))))) || R.truth(_End_supplied(_Begin_supplied(557), forAll_61(now, s))))))) return false;
+  }
+  return true;
+}
+
 /** CommittedIsDurable, module RaftMembership, line 260. */
-function CommittedIsDurable(now: State): Value {
-  return _End_supplied(_Begin_supplied(554), R.forAll(Server, (s) => { let entries!: Value, entries_2!: Value, entries_3!: Value, entries_5!: Value, indexes!: Value, index_2!: Value; return R.truth(_Element_supplied(R.tuple([s]), (!(R.truth(_End_supplied(_Begin_supplied(555), AtMostOneChangeIsUnapplied(now, s))) && R.truth(_End_supplied(_Begin_supplied(556), CanDecide((index_2 = (indexes = R.map(R.filter(now.configurations, (each_2) => StandsIn((entries_5 ??= (entries_3 ??= (entries ??= LogOfMembers(now, s)))), each_2)), (appended_2) => R.field(appended_2, field_index)), (R.equal(indexes, R.EMPTY_SET) ? 0 : R.choose(indexes, (last) => R.forAll(indexes, (index) => R.lessOrEqual(index, last)), "module RaftMembership, line 65, column 35"))), (R.equal(index_2, 0) ? InitialConfiguration() : R.field(R.choose(now.configurations, (appended_3) => (R.equal(R.field(appended_3, field_index), index_2) && R.equal(R.field(appended_3, field_entry), R.apply((entries_2 ??= (entries ??= LogOfMembers(now, s))), index_2))), "module RaftMembershipHistory, line 24, column 9"), field_configuration))), R.filter(Server, (p) => WouldVoteFor(now, p, s)))))) || R.truth(_End_supplied(_Begin_supplied(557), R.forAllFrom(1, R.Len(now.committed), (index_3) => R.truth(_Element_supplied(R.tuple([index_3]), _End_supplied(_Begin_supplied(558), HoldsCommitted(now, s, index_3)))))))))); }));
+function CommittedIsDurable(now: Value): Value {
+  return _End_supplied(_Begin_supplied(554), forAll_62(now));
 }
 
 /** Property_CommittedIsDurable, module TraceRaft, line 250. */
-function Property_CommittedIsDurable(_now: State, after: State): boolean {
+function Property_CommittedIsDurable(_now: Value, after: Value): Value {
   return (!R.truth(MembersChange) || R.truth(CommittedIsDurable(after)));
 }
 
+function forAll_63(now: Value): Value {
+  for (let all = R.members(Server), i = 0; i < all.length; i++) {
+    const s = all.at(i);
+    let entries: Value;
+    if (!R.truth(_Element_supplied(R.tuple([s]), _End_supplied(566, R.lessOrEqual(_Operand_supplied(R.Cardinality(R.filter(R.map(R.filter(now.configurations, (each: Value) => StandsIn((entries ??= R.apply(now.log, s)), each)), (appended: Value) => R.field(appended, field_index)), (index: Value) => R.greater(index, R.Len(now.committed))))), _Operand_supplied(1)))))) return false;
+  }
+  return true;
+}
+
 /** OneChangeAtATime, module RaftMembership, line 248. */
-function OneChangeAtATime(now: State): Value {
-  return _End_supplied(_Begin_supplied(565), R.forAll(Server, (s) => { let entries!: Value; return R.truth(_Element_supplied(R.tuple([s]), _End_supplied(566, R.lessOrEqual(_Operand_supplied(R.Cardinality(R.filter(R.map(R.filter(now.configurations, (each) => StandsIn((entries ??= R.apply(now.log, s)), each)), (appended) => R.field(appended, field_index)), (index) => R.greater(index, R.Len(now.committed))))), _Operand_supplied(1))))); }));
+function OneChangeAtATime(now: Value): Value {
+  return _End_supplied(_Begin_supplied(565), forAll_63(now));
 }
 
 /** Property_OneChangeAtATime, module TraceRaft, line 251. */
-function Property_OneChangeAtATime(_now: State, after: State): boolean {
+function Property_OneChangeAtATime(_now: Value, after: Value): Value {
   return (!R.truth(MembersChange) || R.truth(OneChangeAtATime(after)));
 }
 
-const same_8 = R.lazy(() => R.subsetsOf(Server));
+let same_13Value: Value;
+function same_13(): Value {
+  return (same_13Value ??= R.subsetsOf(Server));
+}
+
+function forAll_64(now: Value, after: Value, s: Value, one: Value, other: Value): Value {
+  for (let all = R.members(same_13()), i = 0; i < all.length; i++) {
+    const servers = all.at(i);
+    if (!R.truth(_Element_supplied(R.tuple([servers]), _End_supplied(_Begin_supplied(572), !(CanDecide((one ??= ConfigurationOf(now, s)), servers) && CanDecide((other ??= ConfigurationOf(after, s)), R.difference(Server, servers))))))) return false;
+  }
+  return true;
+}
 
 /** MajoritiesMeetAfter, module TraceRaft, line 212. */
-function MajoritiesMeetAfter(now: State, after: State, s: Value): boolean {
-let one!: Value, other!: Value;
-  return (!((R.truth(_End_supplied(567, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(568, R.equal(_Operand_supplied(R.apply(R.primed(after.role, "role'"), s)), _Operand_supplied("Leader"))))) && R.truth(_End_supplied(569, !R.equal(_Operand_supplied(ConfigurationOf(after, s)), _Operand_supplied(ConfigurationOf(now, s)))))) || R.truth(_End_supplied(_Begin_supplied(570), _End_supplied(_Begin_supplied(571), R.forAll(same_8(), (servers) => R.truth(_Element_supplied(R.tuple([servers]), _End_supplied(_Begin_supplied(572), !(CanDecide((one ??= ConfigurationOf(now, s)), servers) && CanDecide((other ??= ConfigurationOf(after, s)), R.difference(Server, servers)))))))))));
+function MajoritiesMeetAfter(now: Value, after: Value, s: Value): Value {
+let one: Value, other: Value;
+  return (!((R.truth(_End_supplied(567, R.equal(_Operand_supplied(R.apply(now.role, s)), _Operand_supplied("Leader")))) && R.truth(_End_supplied(568, R.equal(_Operand_supplied(R.apply(R.primed(after.role, "role'"), s)), _Operand_supplied("Leader"))))) && R.truth(_End_supplied(569, !R.equal(_Operand_supplied(ConfigurationOf(after, s)), _Operand_supplied(ConfigurationOf(now, s)))))) || R.truth(_End_supplied(_Begin_supplied(570), _End_supplied(_Begin_supplied(571), forAll_64(now, after, s, one, other)))));
+}
+
+function forAll_65(now: Value, after: Value): Value {
+  for (let all = R.members(Server), i = 0; i < all.length; i++) {
+    const s = all.at(i);
+    if (!MajoritiesMeetAfter(now, after, s)) return false;
+  }
+  return true;
 }
 
 /** Property_SuccessiveMajoritiesMeet, module TraceRaft, line 252. */
-function Property_SuccessiveMajoritiesMeet(now: State, after: State): boolean {
-  return (!R.truth(MembersChange) || R.forAll(Server, (s) => MajoritiesMeetAfter(now, after, s)));
+function Property_SuccessiveMajoritiesMeet(now: Value, after: Value): Value {
+  return (!R.truth(MembersChange) || forAll_65(now, after));
 }
 
+function configure(constants: Value): Value {
+  Nil = R.constant(constants, "Nil");
+  InitialVoters = R.constant(constants, "InitialVoters");
+  WholeProperties = R.constant(constants, "WholeProperties");
+  Server = R.constant(constants, "Server");
+  MembersChange = R.constant(constants, "MembersChange");
+  NoOp = R.constant(constants, "NoOp");
+  sameValue = undefined;
+  same_2Value = undefined;
+  same_3Value = undefined;
+  InitialConfigurationValue = undefined;
+  same_4Value = undefined;
+  same_6Value = undefined;
+  same_5Value = undefined;
+  same_8Value = undefined;
+  same_7Value = undefined;
+  EntryValue = undefined;
+  same_10Value = undefined;
+  same_9Value = undefined;
+  same_11Value = undefined;
+  same_12Value = undefined;
+  AllRequestTypesValue = undefined;
+  same_13Value = undefined;
+  CommandValue = undefined;
+}
+configure(C);
+
 return {
-  name: "TraceDiagnosis",
-  variables: ["configurations","confirmedRound","lastApplied","round","role","nextIndex","currentTerm","answered","reads","trace","snapshotIndex","votedFor","committed","matchIndex","commitIndex","elections","sent","position","messages","log","votesGranted"],
+  name: "TraceShapes",
+  variables: ["round","role","reads","position","confirmedRound","answered","matchIndex","sent","elections","votedFor","nextIndex","commitIndex","committed","snapshotIndex","messages","trace","lastApplied","currentTerm","log","votesGranted","configurations"],
+  configure,
   blank,
   copy,
   init: null,
@@ -1785,37 +2511,37 @@ return {
   checkDeadlock: true,
   assumptions: [],
   operators: {
-    Take: Take,
-    Property_TypeOK: Property_TypeOK,
-    Property_CommitIndexWithinLog: Property_CommitIndexWithinLog,
-    Property_ElectionSafety: Property_ElectionSafety,
-    Property_LogMatching: Property_LogMatching,
-    Property_LeaderCompleteness: Property_LeaderCompleteness,
-    Property_StateMachineSafety: Property_StateMachineSafety,
-    Property_AppliedEntriesAgree: Property_AppliedEntriesAgree,
-    Property_LeaderVotedForItself: Property_LeaderVotedForItself,
-    Property_CommittedOnMajority: Property_CommittedOnMajority,
-    Property_AppliedIsCommitted: Property_AppliedIsCommitted,
-    Property_MatchIndexIsTrue: Property_MatchIndexIsTrue,
-    Property_NextIndexAboveMatchIndex: Property_NextIndexAboveMatchIndex,
-    Property_LeaderAppendOnly: Property_LeaderAppendOnly,
-    Property_OneVoteATerm: Property_OneVoteATerm,
-    Property_TermGrows: Property_TermGrows,
-    Property_TermsBeginWithElections: Property_TermsBeginWithElections,
-    Property_FollowersIssueNoRequests: Property_FollowersIssueNoRequests,
-    Property_OnlyOwnTermIsCounted: Property_OnlyOwnTermIsCounted,
-    Property_CommitIndexGrows: Property_CommitIndexGrows,
-    Property_LastAppliedGrows: Property_LastAppliedGrows,
-    Property_MatchIndexGrows: Property_MatchIndexGrows,
-    Property_SnapshotIsApplied: Property_SnapshotIsApplied,
-    Property_SnapshotIsCommitted: Property_SnapshotIsCommitted,
-    Property_CompactedEntriesAgree: Property_CompactedEntriesAgree,
-    Property_SnapshotIndexGrows: Property_SnapshotIndexGrows,
-    Property_ReadsSeeWhatWasCommitted: Property_ReadsSeeWhatWasCommitted,
-    Property_OnlyLeadersHaveReads: Property_OnlyLeadersHaveReads,
-    Property_CommittedIsDurable: Property_CommittedIsDurable,
-    Property_OneChangeAtATime: Property_OneChangeAtATime,
-    Property_SuccessiveMajoritiesMeet: Property_SuccessiveMajoritiesMeet,
+    Take: (now: Value, after: Value, $0: Value, $1: Value) => Take(now, after, $0, $1),
+    Property_TypeOK: (now: Value, after: Value) => Property_TypeOK(now, after),
+    Property_CommitIndexWithinLog: (now: Value, after: Value) => Property_CommitIndexWithinLog(now, after),
+    Property_ElectionSafety: (now: Value, after: Value) => Property_ElectionSafety(now, after),
+    Property_LogMatching: (now: Value, after: Value) => Property_LogMatching(now, after),
+    Property_LeaderCompleteness: (now: Value, after: Value) => Property_LeaderCompleteness(now, after),
+    Property_StateMachineSafety: (now: Value, after: Value) => Property_StateMachineSafety(now, after),
+    Property_AppliedEntriesAgree: (now: Value, after: Value) => Property_AppliedEntriesAgree(now, after),
+    Property_LeaderVotedForItself: (now: Value, after: Value) => Property_LeaderVotedForItself(now, after),
+    Property_CommittedOnMajority: (now: Value, after: Value) => Property_CommittedOnMajority(now, after),
+    Property_AppliedIsCommitted: (now: Value, after: Value) => Property_AppliedIsCommitted(now, after),
+    Property_MatchIndexIsTrue: (now: Value, after: Value) => Property_MatchIndexIsTrue(now, after),
+    Property_NextIndexAboveMatchIndex: (now: Value, after: Value) => Property_NextIndexAboveMatchIndex(now, after),
+    Property_LeaderAppendOnly: (now: Value, after: Value) => Property_LeaderAppendOnly(now, after),
+    Property_OneVoteATerm: (now: Value, after: Value) => Property_OneVoteATerm(now, after),
+    Property_TermGrows: (now: Value, after: Value) => Property_TermGrows(now, after),
+    Property_TermsBeginWithElections: (now: Value, after: Value) => Property_TermsBeginWithElections(now, after),
+    Property_FollowersIssueNoRequests: (now: Value, after: Value) => Property_FollowersIssueNoRequests(now, after),
+    Property_OnlyOwnTermIsCounted: (now: Value, after: Value) => Property_OnlyOwnTermIsCounted(now, after),
+    Property_CommitIndexGrows: (now: Value, after: Value) => Property_CommitIndexGrows(now, after),
+    Property_LastAppliedGrows: (now: Value, after: Value) => Property_LastAppliedGrows(now, after),
+    Property_MatchIndexGrows: (now: Value, after: Value) => Property_MatchIndexGrows(now, after),
+    Property_SnapshotIsApplied: (now: Value, after: Value) => Property_SnapshotIsApplied(now, after),
+    Property_SnapshotIsCommitted: (now: Value, after: Value) => Property_SnapshotIsCommitted(now, after),
+    Property_CompactedEntriesAgree: (now: Value, after: Value) => Property_CompactedEntriesAgree(now, after),
+    Property_SnapshotIndexGrows: (now: Value, after: Value) => Property_SnapshotIndexGrows(now, after),
+    Property_ReadsSeeWhatWasCommitted: (now: Value, after: Value) => Property_ReadsSeeWhatWasCommitted(now, after),
+    Property_OnlyLeadersHaveReads: (now: Value, after: Value) => Property_OnlyLeadersHaveReads(now, after),
+    Property_CommittedIsDurable: (now: Value, after: Value) => Property_CommittedIsDurable(now, after),
+    Property_OneChangeAtATime: (now: Value, after: Value) => Property_OneChangeAtATime(now, after),
+    Property_SuccessiveMajoritiesMeet: (now: Value, after: Value) => Property_SuccessiveMajoritiesMeet(now, after),
   },
   conjuncts: [],
   actions: [],

@@ -6,118 +6,163 @@ import * as runtime from "../runtime.ts";
 import type { CompiledSpec, Constants, Foreign } from "../spec.ts";
 
 // V8 takes the fields of an object for constants, but looks up those of a module at each call.
-const R = { ...runtime };
+const R: Value = { ...runtime };
 
-type Value = runtime.Value;
-type State = {
-  elections: Value;
-  campaigned: Value;
-  messages: Value;
-  agreed: Value;
-  matchIndex: Value;
-  log: Value;
-  promised: Value;
-  lastApplied: Value;
-  commitIndex: Value;
-  currentTerm: Value;
-  committed: Value;
-  votesGranted: Value;
-  role: Value;
-  votedFor: Value;
-};
+// The compiler of the spec has checked the types of these values.
+type Value = any;
 
 /** The spec, for constants and for what it leaves to whoever runs it. */
 export function build(C: Constants, H: Foreign): CompiledSpec {
-/** The constants of module SafeSteps. */
-const Dialect = R.constant(C, "Dialect");
-const Start = R.constant(C, "Start");
-const Nil = R.constant(C, "Nil");
-const Command = R.constant(C, "Command");
-const Server = R.constant(C, "Server");
+/** The constants of module SafeShapes. */
+let Dialect: Value;
+let Start: Value;
+let Nil: Value;
+let Command: Value;
+let Server: Value;
 
 /** A state whose variables have no values yet. */
-const blank = (): State => ({ elections: R.UNASSIGNED, campaigned: R.UNASSIGNED, messages: R.UNASSIGNED, agreed: R.UNASSIGNED, matchIndex: R.UNASSIGNED, log: R.UNASSIGNED, promised: R.UNASSIGNED, lastApplied: R.UNASSIGNED, commitIndex: R.UNASSIGNED, currentTerm: R.UNASSIGNED, committed: R.UNASSIGNED, votesGranted: R.UNASSIGNED, role: R.UNASSIGNED, votedFor: R.UNASSIGNED });
-const copy = (from: State): State => ({ elections: from.elections, campaigned: from.campaigned, messages: from.messages, agreed: from.agreed, matchIndex: from.matchIndex, log: from.log, promised: from.promised, lastApplied: from.lastApplied, commitIndex: from.commitIndex, currentTerm: from.currentTerm, committed: from.committed, votesGranted: from.votesGranted, role: from.role, votedFor: from.votedFor });
+const blank = () => ({ elections: R.UNASSIGNED, campaigned: R.UNASSIGNED, messages: R.UNASSIGNED, agreed: R.UNASSIGNED, matchIndex: R.UNASSIGNED, log: R.UNASSIGNED, promised: R.UNASSIGNED, lastApplied: R.UNASSIGNED, commitIndex: R.UNASSIGNED, currentTerm: R.UNASSIGNED, committed: R.UNASSIGNED, votesGranted: R.UNASSIGNED, role: R.UNASSIGNED, votedFor: R.UNASSIGNED });
+const copy = (from: Value) => ({ elections: from.elections, campaigned: from.campaigned, messages: from.messages, agreed: from.agreed, matchIndex: from.matchIndex, log: from.log, promised: from.promised, lastApplied: from.lastApplied, commitIndex: from.commitIndex, currentTerm: from.currentTerm, committed: from.committed, votesGranted: from.votesGranted, role: from.role, votedFor: from.votedFor });
 
-const same = R.lazy(() => R.subsetsOf(Server));
-
-/** Dialects, module SafeRaft, line 109. */
-const Dialects = R.lazy(() => R.recordsOf(["voters","goesByApplied","electionQuorum","commitQuorum"], [same(), R.BOOLEAN, R.Nat, R.Nat]));
-
-const field_voters = R.fieldName("voters");
-
-const field_goesByApplied = R.fieldName("goesByApplied");
-
-const field_electionQuorum = R.fieldName("electionQuorum");
-
-const field_commitQuorum = R.fieldName("commitQuorum");
-
-/** IsDialect, module SafeRaft, line 77. */
-function IsDialect(d: Value): boolean {
-  return (R.isSubset(R.field(d, field_voters), Server) && R.isIn(R.field(d, field_goesByApplied), R.BOOLEAN) && ((R.equal(R.field(d, field_electionQuorum), 0) && R.equal(R.field(d, field_commitQuorum), 0)) || ((R.greater(R.field(d, field_electionQuorum), 0) && R.greater(R.multiply(2, R.field(d, field_electionQuorum)), R.Cardinality(R.field(d, field_voters)))) && (R.greater(R.field(d, field_commitQuorum), 0) && R.greater(R.add(R.field(d, field_electionQuorum), R.field(d, field_commitQuorum)), R.Cardinality(R.field(d, field_voters)))))));
+let sameValue: Value;
+function same(): Value {
+  return (sameValue ??= R.subsetsOf(Server));
 }
 
-const same_3 = R.lazy(() => R.setOf([Nil]));
+/** Dialects, module SafeRaft, line 109. */
+let DialectsValue: Value;
+function Dialects(): Value {
+  return (DialectsValue ??= R.recordsOf(["commitQuorum","electionQuorum","goesByApplied","voters"], [R.Nat, R.Nat, R.BOOLEAN, same()]));
+}
 
-const same_2 = R.lazy(() => R.union(Server, same_3()));
+const field_voters: Value = R.fieldName("voters");
+
+const field_goesByApplied: Value = R.fieldName("goesByApplied");
+
+const field_electionQuorum: Value = R.fieldName("electionQuorum");
+
+const field_commitQuorum: Value = R.fieldName("commitQuorum");
+
+/** IsDialect, module SafeRaft, line 77. */
+function IsDialect(d: Value): Value {
+  return (R.isSubset(R.field(d, field_voters), Server) && R.BOOLEAN.has(R.field(d, field_goesByApplied)) && ((R.equal(R.field(d, field_electionQuorum), 0) && R.equal(R.field(d, field_commitQuorum), 0)) || ((R.greater(R.field(d, field_electionQuorum), 0) && (R.multiply(2, R.field(d, field_electionQuorum)) > R.Cardinality(R.field(d, field_voters)))) && (R.greater(R.field(d, field_commitQuorum), 0) && (R.add(R.field(d, field_electionQuorum), R.field(d, field_commitQuorum)) > R.Cardinality(R.field(d, field_voters)))))));
+}
+
+let same_3Value: Value;
+function same_3(): Value {
+  return (same_3Value ??= R.setOf([Nil]));
+}
+
+let same_2Value: Value;
+function same_2(): Value {
+  return (same_2Value ??= R.union(Server, same_3()));
+}
 
 /** Configuration, module SafeRaft, line 107. */
-const Configuration = R.lazy(() => R.recordsOf(["index","voters","newVoters"], [R.Nat, same(), same()]));
+let ConfigurationValue: Value;
+function Configuration(): Value {
+  return (ConfigurationValue ??= R.recordsOf(["index","newVoters","voters"], [R.Nat, same(), same()]));
+}
 
 /** Entry, module SafeRaft, line 108. */
-const Entry = R.lazy(() => R.recordsOf(["term","command","configuration"], [R.Nat, Command, Configuration()]));
+let EntryValue: Value;
+function Entry(): Value {
+  return (EntryValue ??= R.recordsOf(["command","configuration","term"], [Command, Configuration(), R.Nat]));
+}
 
 /** Starts, module SafeRaft, line 110. */
-const Starts = R.lazy(() => R.recordsOf(["currentTerm","votedFor","log","commitIndex","committed","firstTerm"], [R.functionsOf(Server, R.Nat), R.functionsOf(Server, same_2()), R.functionsOf(Server, R.sequencesOf(Entry())), R.functionsOf(Server, R.Nat), R.sequencesOf(Entry()), R.Nat]));
+let StartsValue: Value;
+function Starts(): Value {
+  return (StartsValue ??= R.recordsOf(["commitIndex","committed","currentTerm","firstTerm","log","votedFor"], [R.functionsOf(Server, R.Nat), R.sequencesOf(Entry()), R.functionsOf(Server, R.Nat), R.Nat, R.functionsOf(Server, R.sequencesOf(Entry())), R.functionsOf(Server, same_2())]));
+}
 
-const field_firstTerm = R.fieldName("firstTerm");
+const field_firstTerm: Value = R.fieldName("firstTerm");
 
-const field_committed = R.fieldName("committed");
+const field_committed: Value = R.fieldName("committed");
 
-const field_configuration = R.fieldName("configuration");
+const field_configuration: Value = R.fieldName("configuration");
 
-const shape_index_voters_newVoters = R.recordShape(["index","voters","newVoters"]);
+const shape_index_newVoters_voters: Value = R.recordShape(["index","newVoters","voters"]);
 
 /** FirstConfiguration, module SafeRaft, line 85. */
 function FirstConfiguration(d: Value): Value {
-  return R.record(shape_index_voters_newVoters, [0, R.field(d, field_voters), R.EMPTY_SET]);
+  return R.record(shape_index_newVoters_voters, [0, R.EMPTY_SET, R.field(d, field_voters)]);
 }
 
-const field_term = R.fieldName("term");
+const field_term: Value = R.fieldName("term");
+
+function forAll(d: Value, start: Value, entries: Value): Value {
+  for (let i = 1, last = R.Len(entries); i <= last; i++) {
+    if (!(R.equal(R.field(R.apply(entries, i), field_configuration), FirstConfiguration(d)) && R.isInInterval(R.field(R.apply(entries, i), field_term), 0, R.field(start, field_firstTerm)) && (!R.equal(R.field(R.apply(entries, i), field_term), R.field(start, field_firstTerm)) || (i <= R.Len(R.field(start, field_committed)))))) return false;
+  }
+  return true;
+}
 
 /** IsStartLog, module SafeRaft, line 89. */
-function IsStartLog(d: Value, start: Value, entries: Value): boolean {
-  return R.forAllFrom(1, R.Len(entries), (i) => (R.equal(R.field(R.apply(entries, i), field_configuration), FirstConfiguration(d)) && R.isInInterval(R.field(R.apply(entries, i), field_term), 0, R.field(start, field_firstTerm)) && (!R.equal(R.field(R.apply(entries, i), field_term), R.field(start, field_firstTerm)) || R.lessOrEqual(i, R.Len(R.field(start, field_committed))))));
+function IsStartLog(d: Value, start: Value, entries: Value): Value {
+  return forAll(d, start, entries);
 }
 
-const field_currentTerm = R.fieldName("currentTerm");
+let servers: Value;
 
-const field_log = R.fieldName("log");
+let serverDomain: Value;
 
-const field_commitIndex = R.fieldName("commitIndex");
+const field_currentTerm: Value = R.fieldName("currentTerm");
+
+const field_log: Value = R.fieldName("log");
+
+const field_commitIndex: Value = R.fieldName("commitIndex");
 
 /** Min, module SafeRaft, line 48. */
 function Min(a: Value, b: Value): Value {
-  return (R.less(a, b) ? a : b);
+  return ((a < b) ? a : b);
+}
+
+function forAll_2(start: Value, s: Value): Value {
+  for (let i = 1, last = R.integer(R.apply(R.field(start, field_commitIndex), servers[s]), ".."); i <= last; i++) {
+    if (!R.equal(R.apply(R.apply(R.field(start, field_log), servers[s]), i), R.apply(R.field(start, field_committed), i))) return false;
+  }
+  return true;
 }
 
 /** TermAt, module SafeRaft, line 52. */
 function TermAt(entries: Value, i: Value): Value {
-  return (R.equal(i, 0) ? 0 : R.field(R.apply(entries, i), field_term));
+  return ((i === 0) ? 0 : R.field(R.apply(entries, i), field_term));
+}
+
+function forAll_3(a: Value, b: Value): Value {
+  for (let i = 1, last = Min(R.Len(a), R.Len(b)); i <= last; i++) {
+    if (!(!R.equal(R.field(R.apply(a, i), field_term), R.field(R.apply(b, i), field_term)) || (R.equal(R.apply(a, i), R.apply(b, i)) && R.equal(TermAt(a, R.subtract(i, 1)), TermAt(b, R.subtract(i, 1)))))) return false;
+  }
+  return true;
 }
 
 /** LogsMatchStepwise, module SafeSteps, line 47. */
-function LogsMatchStepwise(a: Value, b: Value): boolean {
-  return R.forAllFrom(1, Min(R.Len(a), R.Len(b)), (i) => (!R.equal(R.field(R.apply(a, i), field_term), R.field(R.apply(b, i), field_term)) || (R.equal(R.apply(a, i), R.apply(b, i)) && R.equal(TermAt(a, R.subtract(i, 1)), TermAt(b, R.subtract(i, 1))))));
+function LogsMatchStepwise(a: Value, b: Value): Value {
+  return forAll_3(a, b);
+}
+
+function forAll_4(start: Value, s: Value): Value {
+  for (let p = 0; p < servers.length; p++) {
+    if (!LogsMatchStepwise(R.apply(R.field(start, field_log), servers[s]), R.apply(R.field(start, field_log), servers[p]))) return false;
+  }
+  return true;
+}
+
+function forAll_5(d: Value, start: Value): Value {
+  for (let s = 0; s < servers.length; s++) {
+    if (!((R.Nat.has(R.apply(R.field(start, field_currentTerm), servers[s])) && IsStartLog(d, start, R.apply(R.field(start, field_log), servers[s]))) && R.isInInterval(R.apply(R.field(start, field_commitIndex), servers[s]), 0, Min(R.Len(R.apply(R.field(start, field_log), servers[s])), R.Len(R.field(start, field_committed)))) && forAll_2(start, s) && LogsMatchStepwise(R.apply(R.field(start, field_log), servers[s]), R.field(start, field_committed)) && forAll_4(start, s))) return false;
+  }
+  return true;
 }
 
 /** IsStart, module SafeRaft, line 95. */
-function IsStart(d: Value, start: Value): boolean {
-  return ((R.greater(R.field(start, field_firstTerm), 0) && IsStartLog(d, start, R.field(start, field_committed))) && R.forAll(Server, (s) => ((R.isIn(R.apply(R.field(start, field_currentTerm), s), R.Nat) && IsStartLog(d, start, R.apply(R.field(start, field_log), s))) && R.isInInterval(R.apply(R.field(start, field_commitIndex), s), 0, Min(R.Len(R.apply(R.field(start, field_log), s)), R.Len(R.field(start, field_committed)))) && R.forAllFrom(1, R.apply(R.field(start, field_commitIndex), s), (i) => R.equal(R.apply(R.apply(R.field(start, field_log), s), i), R.apply(R.field(start, field_committed), i))) && LogsMatchStepwise(R.apply(R.field(start, field_log), s), R.field(start, field_committed)) && R.forAll(Server, (p) => LogsMatchStepwise(R.apply(R.field(start, field_log), s), R.apply(R.field(start, field_log), p))))));
+function IsStart(d: Value, start: Value): Value {
+  return ((R.greater(R.field(start, field_firstTerm), 0) && IsStartLog(d, start, R.field(start, field_committed))) && forAll_5(d, start));
 }
 
 /** NetworkInit, module Network, line 20: makes states. */
-function NetworkInit_start(now: State, then: () => void): void {
+function NetworkInit_start(now: Value, then: Value): Value {
   {
     const messagesBefore = now.messages;
     const messagesAfter = R.EMPTY_SET;
@@ -129,29 +174,34 @@ function NetworkInit_start(now: State, then: () => void): void {
   }
 }
 
-const StartOf_supplied = R.foreign(H, "StartOf");
+const StartOf_supplied: Value = R.foreign(H, "StartOf");
 
-const field_votedFor = R.fieldName("votedFor");
+const shape_commitIndex_committed_currentTerm_firstTerm_log_votedFor: Value = R.recordShape(["commitIndex","committed","currentTerm","firstTerm","log","votedFor"]);
 
 /** Each, module SafeRaft, line 50. */
 function Each(value: Value): Value {
-  return R.makeFunction(Server, (_s) => value);
+  return R.makeFunction(Server, (_s: Value) => value);
 }
 
-const shape_term_entry = R.recordShape(["term","entry"]);
+/** Each, module SafeRaft, line 50. */
+function Each_2(value: Value): Value {
+  return R.makeFunction(Server, (_s: Value) => value);
+}
+
+const shape_entry_term: Value = R.recordShape(["entry","term"]);
 
 /** StepsInit, module SafeSteps, line 52: makes states. */
-function StepsInit_start(now: State, then: () => void): void {
+function StepsInit_start(now: Value, then: Value): Value {
   NetworkInit_start(now, () => {
-    let value!: Value, value_2!: Value;
+    let value: Value;
     {
       const currentTermBefore = now.currentTerm;
-      const currentTermAfter = R.field(StartOf_supplied(1), field_currentTerm);
+      const currentTermAfter = R.shaped(shape_commitIndex_committed_currentTerm_firstTerm_log_votedFor, StartOf_supplied(1)).values[2];
       if (R.agree(currentTermBefore, currentTermAfter)) {
         now.currentTerm = currentTermAfter;
         {
           const votedForBefore = now.votedFor;
-          const votedForAfter = R.field(StartOf_supplied(1), field_votedFor);
+          const votedForAfter = R.shaped(shape_commitIndex_committed_currentTerm_firstTerm_log_votedFor, StartOf_supplied(1)).values[5];
           if (R.agree(votedForBefore, votedForAfter)) {
             now.votedFor = votedForAfter;
             {
@@ -161,42 +211,42 @@ function StepsInit_start(now: State, then: () => void): void {
                 now.role = roleAfter;
                 {
                   const logBefore = now.log;
-                  const logAfter = R.field(StartOf_supplied(1), field_log);
+                  const logAfter = R.shaped(shape_commitIndex_committed_currentTerm_firstTerm_log_votedFor, StartOf_supplied(1)).values[4];
                   if (R.agree(logBefore, logAfter)) {
                     now.log = logAfter;
                     {
                       const promisedBefore = now.promised;
-                      const promisedAfter = R.makeFunction(Server, (s) => R.Len(R.apply(R.field(StartOf_supplied(1), field_log), s)));
+                      const promisedAfter = R.makeFunction(Server, (s: Value) => R.shaped(shape_commitIndex_committed_currentTerm_firstTerm_log_votedFor, StartOf_supplied(1)).values[4].values[serverDomain.position(s)].domain.size);
                       if (R.agree(promisedBefore, promisedAfter)) {
                         now.promised = promisedAfter;
                         {
                           const agreedBefore = now.agreed;
-                          const agreedAfter = Each(0);
+                          const agreedAfter = Each_2(0);
                           if (R.agree(agreedBefore, agreedAfter)) {
                             now.agreed = agreedAfter;
                             {
                               const commitIndexBefore = now.commitIndex;
-                              const commitIndexAfter = R.field(StartOf_supplied(1), field_commitIndex);
+                              const commitIndexAfter = R.shaped(shape_commitIndex_committed_currentTerm_firstTerm_log_votedFor, StartOf_supplied(1)).values[0];
                               if (R.agree(commitIndexBefore, commitIndexAfter)) {
                                 now.commitIndex = commitIndexAfter;
                                 {
                                   const lastAppliedBefore = now.lastApplied;
-                                  const lastAppliedAfter = Each(0);
+                                  const lastAppliedAfter = Each_2(0);
                                   if (R.agree(lastAppliedBefore, lastAppliedAfter)) {
                                     now.lastApplied = lastAppliedAfter;
                                     {
                                       const campaignedBefore = now.campaigned;
-                                      const campaignedAfter = Each(0);
+                                      const campaignedAfter = Each_2(0);
                                       if (R.agree(campaignedBefore, campaignedAfter)) {
                                         now.campaigned = campaignedAfter;
                                         {
                                           const votesGrantedBefore = now.votesGranted;
-                                          const votesGrantedAfter = R.makeFunction(Server, (_s_2) => (value ??= R.EMPTY_SET));
+                                          const votesGrantedAfter = R.makeFunction(Server, (_s_2: Value) => R.EMPTY_SET);
                                           if (R.agree(votesGrantedBefore, votesGrantedAfter)) {
                                             now.votesGranted = votesGrantedAfter;
                                             {
                                               const matchIndexBefore = now.matchIndex;
-                                              const matchIndexAfter = R.makeFunction(Server, (_s_3) => (value_2 ??= Each(0)));
+                                              const matchIndexAfter = R.makeFunction(Server, (_s_3: Value) => (value ??= Each_2(0)));
                                               if (R.agree(matchIndexBefore, matchIndexAfter)) {
                                                 now.matchIndex = matchIndexAfter;
                                                 {
@@ -206,7 +256,7 @@ function StepsInit_start(now: State, then: () => void): void {
                                                     now.elections = electionsAfter;
                                                     {
                                                       const committedBefore = now.committed;
-                                                      const committedAfter = R.makeFunction(R.interval(1, R.Len(R.field(StartOf_supplied(1), field_committed))), (i) => R.record(shape_term_entry, [0, R.apply(R.field(StartOf_supplied(1), field_committed), i)]));
+                                                      const committedAfter = R.makeFunction(R.interval(1, R.shaped(shape_commitIndex_committed_currentTerm_firstTerm_log_votedFor, StartOf_supplied(1)).values[1].domain.size), (i: Value) => R.record(shape_entry_term, [R.item(R.shaped(shape_commitIndex_committed_currentTerm_firstTerm_log_votedFor, StartOf_supplied(1)).values[1], i), 0]));
                                                       if (R.agree(committedBefore, committedAfter)) {
                                                         now.committed = committedAfter;
                                                         then();
@@ -253,529 +303,282 @@ function StepsInit_start(now: State, then: () => void): void {
 }
 
 /** TermGrows, module SafeRaft, line 129. */
-function TermGrows(now: State, s: Value, t: Value): boolean {
-  return R.greater(t, R.apply(now.currentTerm, s));
+function TermGrows(now: Value, s: Value, t: Value): Value {
+  return (t > now.currentTerm.values[s]);
 }
 
 /** SendToEngine, module SafeSteps, line 37: makes states. */
-function SendToEngine_step(_now: State, after: State, sent: Value, then: () => void): void {
-  {
-    const messagesBefore = after.messages;
-    const messagesAfter = sent;
-    if (R.agree(messagesBefore, messagesAfter)) {
-      after.messages = messagesAfter;
-      then();
-      after.messages = messagesBefore;
-    }
-  }
+function SendToEngine_step(now: Value, after: Value, sent: Value, then: Value): Value {
+  after.messages = sent;
+  then();
+  after.messages = now.messages;
 }
 
 /** RaiseTerm, module SafeRaft, line 255: makes states. */
-function RaiseTerm_step(now: State, after: State, s: Value, t: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number, base_4!: runtime.FunctionValue, place_4!: number, base_5!: runtime.FunctionValue, place_5!: number, base_6!: runtime.FunctionValue, place_6!: number;
+function RaiseTerm_step(now: Value, after: Value, s: Value, t: Value, then: Value): Value {
   R.currentStep.action = "RaiseTerm";
-  if ((TermGrows(now, s, t)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(14, s, t))) {
-    {
-      const currentTermBefore = after.currentTerm;
-      const currentTermAfter = (base = R.changeable(now.currentTerm), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, t));
-      if (R.agree(currentTermBefore, currentTermAfter)) {
-        after.currentTerm = currentTermAfter;
-        {
-          const votedForBefore = after.votedFor;
-          const votedForAfter = (base_2 = R.changeable(now.votedFor), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, Nil));
-          if (R.agree(votedForBefore, votedForAfter)) {
-            after.votedFor = votedForAfter;
-            {
-              const roleBefore = after.role;
-              const roleAfter = (base_3 = R.changeable(now.role), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, "Follower"));
-              if (R.agree(roleBefore, roleAfter)) {
-                after.role = roleAfter;
-                {
-                  const agreedBefore = after.agreed;
-                  const agreedAfter = (base_4 = R.changeable(now.agreed), place_4 = R.placeOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, 0));
-                  if (R.agree(agreedBefore, agreedAfter)) {
-                    after.agreed = agreedAfter;
-                    {
-                      const votesGrantedBefore = after.votesGranted;
-                      const votesGrantedAfter = (base_5 = R.changeable(now.votesGranted), place_5 = R.placeOf(base_5, s), place_5 < 0 ? base_5 : R.replaced(base_5, place_5, R.EMPTY_SET));
-                      if (R.agree(votesGrantedBefore, votesGrantedAfter)) {
-                        after.votesGranted = votesGrantedAfter;
-                        {
-                          const matchIndexBefore = after.matchIndex;
-                          const matchIndexAfter = (base_6 = R.changeable(now.matchIndex), place_6 = R.placeOf(base_6, s), place_6 < 0 ? base_6 : R.replaced(base_6, place_6, Each(0)));
-                          if (R.agree(matchIndexBefore, matchIndexAfter)) {
-                            after.matchIndex = matchIndexAfter;
-                            SendToEngine_step(now, after, R.EMPTY_SET, () => {
-                              {
-                                const campaignedBefore = after.campaigned;
-                                const logBefore = after.log;
-                                const promisedBefore = after.promised;
-                                const commitIndexBefore = after.commitIndex;
-                                const lastAppliedBefore = after.lastApplied;
-                                const electionsBefore = after.elections;
-                                const committedBefore = after.committed;
-                                if (R.agree(campaignedBefore, now.campaigned) && R.agree(logBefore, now.log) && R.agree(promisedBefore, now.promised) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                                  after.campaigned = now.campaigned;
-                                  after.log = now.log;
-                                  after.promised = now.promised;
-                                  after.commitIndex = now.commitIndex;
-                                  after.lastApplied = now.lastApplied;
-                                  after.elections = now.elections;
-                                  after.committed = now.committed;
-                                  then();
-                                  after.campaigned = campaignedBefore;
-                                  after.log = logBefore;
-                                  after.promised = promisedBefore;
-                                  after.commitIndex = commitIndexBefore;
-                                  after.lastApplied = lastAppliedBefore;
-                                  after.elections = electionsBefore;
-                                  after.committed = committedBefore;
-                                }
-                              }
-                            });
-                            after.matchIndex = matchIndexBefore;
-                          }
-                        }
-                        after.votesGranted = votesGrantedBefore;
-                      }
-                    }
-                    after.agreed = agreedBefore;
-                  }
-                }
-                after.role = roleBefore;
-              }
-            }
-            after.votedFor = votedForBefore;
-          }
-        }
-        after.currentTerm = currentTermBefore;
-      }
-    }
+  if ((TermGrows(now, s, t)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(14, servers[s], t))) {
+    after.currentTerm = R.replaced(now.currentTerm, s, t);
+    after.votedFor = R.replaced(now.votedFor, s, Nil);
+    after.role = R.replaced(now.role, s, "Follower");
+    after.agreed = R.replaced(now.agreed, s, 0);
+    after.votesGranted = R.replaced(now.votesGranted, s, R.EMPTY_SET);
+    after.matchIndex = R.replaced(now.matchIndex, s, Each_2(0));
+    SendToEngine_step(now, after, R.EMPTY_SET, then);
+    after.matchIndex = now.matchIndex;
+    after.votesGranted = now.votesGranted;
+    after.agreed = now.agreed;
+    after.role = now.role;
+    after.votedFor = now.votedFor;
+    after.currentTerm = now.currentTerm;
   }
 }
 
+function load(now: Value, after: Value): Value {
+  after.elections = now.elections;
+  after.campaigned = now.campaigned;
+  after.messages = now.messages;
+  after.agreed = now.agreed;
+  after.matchIndex = now.matchIndex;
+  after.log = now.log;
+  after.promised = now.promised;
+  after.lastApplied = now.lastApplied;
+  after.commitIndex = now.commitIndex;
+  after.currentTerm = now.currentTerm;
+  after.committed = now.committed;
+  after.votesGranted = now.votesGranted;
+  after.role = now.role;
+  after.votedFor = now.votedFor;
+  return after;
+}
+
 /** VoteIsFree, module SafeRaft, line 130. */
-function VoteIsFree(now: State, s: Value): boolean {
-  return R.equal(R.apply(now.votedFor, s), Nil);
+function VoteIsFree(now: Value, s: Value): Value {
+  return (now.votedFor.values[s] === Nil);
 }
 
 /** RecordVote, module SafeRaft, line 265: makes states. */
-function RecordVote_step(now: State, after: State, s: Value, p: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
+function RecordVote_step(now: Value, after: Value, s: Value, p: Value, then: Value): Value {
   R.currentStep.action = "RecordVote";
-  if ((VoteIsFree(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(29, s))) {
-    {
-      const votedForBefore = after.votedFor;
-      const votedForAfter = (base = R.changeable(now.votedFor), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, p));
-      if (R.agree(votedForBefore, votedForAfter)) {
-        after.votedFor = votedForAfter;
-        {
-          const votesGrantedBefore = after.votesGranted;
-          const votesGrantedAfter = (base_2 = R.changeable(now.votesGranted), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, (R.equal(p, s) ? R.union(R.valueAt(base_2, place_2), R.setOf([s])) : R.valueAt(base_2, place_2))));
-          if (R.agree(votesGrantedBefore, votesGrantedAfter)) {
-            after.votesGranted = votesGrantedAfter;
-            SendToEngine_step(now, after, R.EMPTY_SET, () => {
-              {
-                const currentTermBefore = after.currentTerm;
-                const campaignedBefore = after.campaigned;
-                const roleBefore = after.role;
-                const logBefore = after.log;
-                const promisedBefore = after.promised;
-                const agreedBefore = after.agreed;
-                const commitIndexBefore = after.commitIndex;
-                const lastAppliedBefore = after.lastApplied;
-                const matchIndexBefore = after.matchIndex;
-                const electionsBefore = after.elections;
-                const committedBefore = after.committed;
-                if (R.agree(currentTermBefore, now.currentTerm) && R.agree(campaignedBefore, now.campaigned) && R.agree(roleBefore, now.role) && R.agree(logBefore, now.log) && R.agree(promisedBefore, now.promised) && R.agree(agreedBefore, now.agreed) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                  after.currentTerm = now.currentTerm;
-                  after.campaigned = now.campaigned;
-                  after.role = now.role;
-                  after.log = now.log;
-                  after.promised = now.promised;
-                  after.agreed = now.agreed;
-                  after.commitIndex = now.commitIndex;
-                  after.lastApplied = now.lastApplied;
-                  after.matchIndex = now.matchIndex;
-                  after.elections = now.elections;
-                  after.committed = now.committed;
-                  then();
-                  after.currentTerm = currentTermBefore;
-                  after.campaigned = campaignedBefore;
-                  after.role = roleBefore;
-                  after.log = logBefore;
-                  after.promised = promisedBefore;
-                  after.agreed = agreedBefore;
-                  after.commitIndex = commitIndexBefore;
-                  after.lastApplied = lastAppliedBefore;
-                  after.matchIndex = matchIndexBefore;
-                  after.elections = electionsBefore;
-                  after.committed = committedBefore;
-                }
-              }
-            });
-            after.votesGranted = votesGrantedBefore;
-          }
-        }
-        after.votedFor = votedForBefore;
-      }
-    }
+  if ((VoteIsFree(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(29, servers[s]))) {
+    after.votedFor = R.replaced(now.votedFor, s, p);
+    after.votesGranted = R.replaced(now.votesGranted, s, ((p === servers[s]) ? R.union(now.votesGranted.values[s], R.setOf([servers[s]])) : now.votesGranted.values[s]));
+    SendToEngine_step(now, after, R.EMPTY_SET, then);
+    after.votesGranted = now.votesGranted;
+    after.votedFor = now.votedFor;
   }
 }
 
 /** CampaignsOnce, module SafeRaft, line 135. */
-function CampaignsOnce(now: State, s: Value): boolean {
-  return R.less(R.apply(now.campaigned, s), R.apply(now.currentTerm, s));
+function CampaignsOnce(now: Value, s: Value): Value {
+  return (now.campaigned.values[s] < now.currentTerm.values[s]);
 }
 
 /** Campaign, module SafeRaft, line 272: makes states. */
-function Campaign_step(now: State, after: State, s: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
+function Campaign_step(now: Value, after: Value, s: Value, then: Value): Value {
   R.currentStep.action = "Campaign";
-  if ((CampaignsOnce(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(43, s))) {
-    {
-      const roleBefore = after.role;
-      const roleAfter = (base = R.changeable(now.role), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, "Candidate"));
-      if (R.agree(roleBefore, roleAfter)) {
-        after.role = roleAfter;
-        {
-          const campaignedBefore = after.campaigned;
-          const campaignedAfter = (base_2 = R.changeable(now.campaigned), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.apply(now.currentTerm, s)));
-          if (R.agree(campaignedBefore, campaignedAfter)) {
-            after.campaigned = campaignedAfter;
-            SendToEngine_step(now, after, R.EMPTY_SET, () => {
-              {
-                const currentTermBefore = after.currentTerm;
-                const votedForBefore = after.votedFor;
-                const logBefore = after.log;
-                const promisedBefore = after.promised;
-                const agreedBefore = after.agreed;
-                const commitIndexBefore = after.commitIndex;
-                const lastAppliedBefore = after.lastApplied;
-                const votesGrantedBefore = after.votesGranted;
-                const matchIndexBefore = after.matchIndex;
-                const electionsBefore = after.elections;
-                const committedBefore = after.committed;
-                if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(logBefore, now.log) && R.agree(promisedBefore, now.promised) && R.agree(agreedBefore, now.agreed) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                  after.currentTerm = now.currentTerm;
-                  after.votedFor = now.votedFor;
-                  after.log = now.log;
-                  after.promised = now.promised;
-                  after.agreed = now.agreed;
-                  after.commitIndex = now.commitIndex;
-                  after.lastApplied = now.lastApplied;
-                  after.votesGranted = now.votesGranted;
-                  after.matchIndex = now.matchIndex;
-                  after.elections = now.elections;
-                  after.committed = now.committed;
-                  then();
-                  after.currentTerm = currentTermBefore;
-                  after.votedFor = votedForBefore;
-                  after.log = logBefore;
-                  after.promised = promisedBefore;
-                  after.agreed = agreedBefore;
-                  after.commitIndex = commitIndexBefore;
-                  after.lastApplied = lastAppliedBefore;
-                  after.votesGranted = votesGrantedBefore;
-                  after.matchIndex = matchIndexBefore;
-                  after.elections = electionsBefore;
-                  after.committed = committedBefore;
-                }
-              }
-            });
-            after.campaigned = campaignedBefore;
-          }
-        }
-        after.role = roleBefore;
-      }
-    }
+  if ((CampaignsOnce(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(43, servers[s]))) {
+    after.role = R.replaced(now.role, s, "Candidate");
+    after.campaigned = R.replaced(now.campaigned, s, now.currentTerm.values[s]);
+    SendToEngine_step(now, after, R.EMPTY_SET, then);
+    after.campaigned = now.campaigned;
+    after.role = now.role;
   }
 }
 
 /** LastIndex, module SafeRaft, line 53. */
-function LastIndex(now: State, s: Value): number {
-  return R.Len(R.apply(now.log, s));
+function LastIndex(now: Value, s: Value): Value {
+  return now.log.values[s].domain.size;
 }
 
 /** LastTerm, module SafeRaft, line 54. */
-function LastTerm(now: State, s: Value): Value {
-let i!: number;
-  return (i = LastIndex(now, s), (R.equal(i, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), i), field_term)));
+function LastTerm(now: Value, s: Value): Value {
+let i: Value;
+  return (i = LastIndex(now, s), ((i === 0) ? 0 : R.item(now.log.values[s], i).values[2]));
 }
 
 /** IsCandidate, module SafeRaft, line 136. */
-function IsCandidate(now: State, s: Value): boolean {
-  return R.equal(R.apply(now.role, s), "Candidate");
+function IsCandidate(now: Value, s: Value): Value {
+  return (now.role.values[s] === "Candidate");
 }
 
-const shape_type_from_to_term_lastLogIndex_lastLogTerm = R.recordShape(["type","from","to","term","lastLogIndex","lastLogTerm"]);
+const shape_from_lastLogIndex_lastLogTerm_term_to_type: Value = R.recordShape(["from","lastLogIndex","lastLogTerm","term","to","type"]);
+
+/** SendToEngine, module SafeSteps, line 37: makes states. */
+function SendToEngine_step_2(now: Value, after: Value, sent: Value, then: Value): Value {
+  after.messages = sent;
+  then();
+  after.messages = now.messages;
+}
 
 /** Tell, module SafeRaft, line 212: makes states. */
-function Tell_step(now: State, after: State, m: Value, then: () => void): void {
-  SendToEngine_step(now, after, R.setOf([m]), () => {
-    {
-      const currentTermBefore = after.currentTerm;
-      const votedForBefore = after.votedFor;
-      const campaignedBefore = after.campaigned;
-      const roleBefore = after.role;
-      const logBefore = after.log;
-      const agreedBefore = after.agreed;
-      const commitIndexBefore = after.commitIndex;
-      const lastAppliedBefore = after.lastApplied;
-      const votesGrantedBefore = after.votesGranted;
-      const matchIndexBefore = after.matchIndex;
-      const electionsBefore = after.elections;
-      const committedBefore = after.committed;
-      if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(campaignedBefore, now.campaigned) && R.agree(roleBefore, now.role) && R.agree(logBefore, now.log) && R.agree(agreedBefore, now.agreed) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-        after.currentTerm = now.currentTerm;
-        after.votedFor = now.votedFor;
-        after.campaigned = now.campaigned;
-        after.role = now.role;
-        after.log = now.log;
-        after.agreed = now.agreed;
-        after.commitIndex = now.commitIndex;
-        after.lastApplied = now.lastApplied;
-        after.votesGranted = now.votesGranted;
-        after.matchIndex = now.matchIndex;
-        after.elections = now.elections;
-        after.committed = now.committed;
-        then();
-        after.currentTerm = currentTermBefore;
-        after.votedFor = votedForBefore;
-        after.campaigned = campaignedBefore;
-        after.role = roleBefore;
-        after.log = logBefore;
-        after.agreed = agreedBefore;
-        after.commitIndex = commitIndexBefore;
-        after.lastApplied = lastAppliedBefore;
-        after.votesGranted = votesGrantedBefore;
-        after.matchIndex = matchIndexBefore;
-        after.elections = electionsBefore;
-        after.committed = committedBefore;
-      }
-    }
-  });
+function Tell_step(now: Value, after: Value, m: Value, then: Value): Value {
+  SendToEngine_step_2(now, after, R.setOf([m]), then);
 }
 
 /** AskForVote, module SafeRaft, line 221: makes states. */
-function AskForVote_step(now: State, after: State, s: Value, p: Value, then: () => void): void {
-  let i!: number, t!: Value;
+function AskForVote_step(now: Value, after: Value, s: Value, p: Value, then: Value): Value {
+  let i: Value, t: Value;
   R.currentStep.action = "AskForVoteWith";
-  if ((IsCandidate(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(57, s))) {
-    if (((R.lessOrEqual((i ??= LastIndex(now, s)), LastIndex(now, s)) && R.lessOrEqual((t ??= LastTerm(now, s)), LastTerm(now, s)))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(58))) {
-      Tell_step(now, after, R.record(shape_type_from_to_term_lastLogIndex_lastLogTerm, ["Ask", s, p, R.apply(now.currentTerm, s), (i ??= LastIndex(now, s)), (t ??= LastTerm(now, s))]), () => {
-        {
-          const promisedBefore = after.promised;
-          if (R.agree(promisedBefore, now.promised)) {
-            after.promised = now.promised;
-            then();
-            after.promised = promisedBefore;
-          }
-        }
-      });
+  if ((IsCandidate(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(57, servers[s]))) {
+    if (((((i ??= LastIndex(now, s)) <= LastIndex(now, s)) && ((t ??= LastTerm(now, s)) <= LastTerm(now, s)))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(58))) {
+      Tell_step(now, after, R.record(shape_from_lastLogIndex_lastLogTerm_term_to_type, [servers[s], (i ??= LastIndex(now, s)), (t ??= LastTerm(now, s)), now.currentTerm.values[s], p, "Ask"]), then);
     }
   }
 }
 
 /** WasHandedOver, module SafeSteps, line 38. */
-function WasHandedOver(_m: Value): boolean {
+function WasHandedOver(_m: Value): Value {
   return true;
 }
 
-const field_to = R.fieldName("to");
+const field_to: Value = R.fieldName("to");
 
-const field_type = R.fieldName("type");
+const field_type: Value = R.fieldName("type");
 
 /** Receives, module SafeRaft, line 61. */
-function Receives(s: Value, m: Value, type: Value): boolean {
-  return ((WasHandedOver(m) && R.equal(R.field(m, field_to), s)) && R.equal(R.field(m, field_type), type));
+function Receives(s: Value, m: Value, type: Value): Value {
+  return ((WasHandedOver(m) && (R.field(m, field_to) === servers[s])) && (R.field(m, field_type) === type));
 }
 
-const field_from = R.fieldName("from");
+const field_from: Value = R.fieldName("from");
 
 /** VoteIsRecorded, module SafeRaft, line 131. */
-function VoteIsRecorded(now: State, s: Value, m: Value): boolean {
-  return (R.equal(R.apply(now.currentTerm, s), R.field(m, field_term)) && R.equal(R.apply(now.votedFor, s), R.field(m, field_from)));
+function VoteIsRecorded(now: Value, s: Value, m: Value): Value {
+  return ((now.currentTerm.values[s] === R.field(m, field_term)) && (now.votedFor.values[s] === R.field(m, field_from)));
 }
 
-const field_lastLogTerm = R.fieldName("lastLogTerm");
+const field_lastLogTerm: Value = R.fieldName("lastLogTerm");
 
-const field_lastLogIndex = R.fieldName("lastLogIndex");
+const field_lastLogIndex: Value = R.fieldName("lastLogIndex");
 
 /** LogIsUpToDate, module SafeRaft, line 132: makes states. */
-function LogIsUpToDate_step(now: State, _after: State, s: Value, m: Value, then: () => void): void {
-  if ((R.greater(R.field(m, field_lastLogTerm), LastTerm(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(74, R.field(m, field_lastLogTerm), LastTerm(now, s)))) {
+function LogIsUpToDate_step(now: Value, _after: Value, s: Value, m: Value, then: Value): Value {
+  if (((R.field(m, field_lastLogTerm) > LastTerm(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(75, R.field(m, field_lastLogTerm), LastTerm(now, s)))) {
     then();
   }
-  if ((R.equal(R.field(m, field_lastLogTerm), LastTerm(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(75, R.field(m, field_lastLogTerm), LastTerm(now, s)))) {
-    if ((R.greaterOrEqual(R.field(m, field_lastLogIndex), LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(76, R.field(m, field_lastLogIndex), LastIndex(now, s)))) {
+  if (((R.field(m, field_lastLogTerm) === LastTerm(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(76, R.field(m, field_lastLogTerm), LastTerm(now, s)))) {
+    if (((R.field(m, field_lastLogIndex) >= LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(77, R.field(m, field_lastLogIndex), LastIndex(now, s)))) {
       then();
     }
   }
 }
 
-const shape_type_from_to_term = R.recordShape(["type","from","to","term"]);
+const shape_from_term_to_type: Value = R.recordShape(["from","term","to","type"]);
+
+/** SendToEngine, module SafeSteps, line 37: makes states. */
+function SendToEngine_step_3(now: Value, after: Value, sent: Value, then: Value): Value {
+  after.messages = sent;
+  then();
+  after.messages = now.messages;
+}
+
+/** Tell, module SafeRaft, line 212: makes states. */
+function Tell_step_2(now: Value, after: Value, m: Value, then: Value): Value {
+  SendToEngine_step_3(now, after, R.setOf([m]), then);
+}
 
 /** GrantVote, module SafeRaft, line 223: makes states. */
-function GrantVote_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
+function GrantVote_step(now: Value, after: Value, s: Value, m: Value, then: Value): Value {
   R.currentStep.action = "GrantVote";
-  if ((Receives(s, m, "Ask")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(72))) {
-    if ((VoteIsRecorded(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(73, s, m))) {
+  if ((Receives(s, m, "Ask")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(73))) {
+    if ((VoteIsRecorded(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(74, servers[s], m))) {
       LogIsUpToDate_step(now, after, s, m, () => {
-        Tell_step(now, after, R.record(shape_type_from_to_term, ["Vote", s, R.field(m, field_from), R.apply(now.currentTerm, s)]), () => {
-          {
-            const promisedBefore = after.promised;
-            if (R.agree(promisedBefore, now.promised)) {
-              after.promised = now.promised;
-              then();
-              after.promised = promisedBefore;
-            }
-          }
-        });
+        Tell_step_2(now, after, R.record(shape_from_term_to_type, [servers[s], now.currentTerm.values[s], R.field(m, field_from), "Vote"]), then);
       });
     }
   }
 }
 
 /** VoteIsOfThisTerm, module SafeRaft, line 134. */
-function VoteIsOfThisTerm(now: State, s: Value, m: Value): boolean {
-  return R.equal(R.field(m, field_term), R.apply(now.currentTerm, s));
+function VoteIsOfThisTerm(now: Value, s: Value, m: Value): Value {
+  return (R.field(m, field_term) === now.currentTerm.values[s]);
 }
 
 /** CountVote, module SafeRaft, line 300: makes states. */
-function CountVote_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number;
+function CountVote_step(now: Value, after: Value, s: Value, m: Value, then: Value): Value {
   R.currentStep.action = "CountVote";
-  if ((Receives(s, m, "Vote")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(78))) {
-    if ((VoteIsOfThisTerm(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(79, s, m))) {
-      {
-        const votesGrantedBefore = after.votesGranted;
-        const votesGrantedAfter = (base = R.changeable(now.votesGranted), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.union(R.valueAt(base, place), R.setOf([R.field(m, field_from)]))));
-        if (R.agree(votesGrantedBefore, votesGrantedAfter)) {
-          after.votesGranted = votesGrantedAfter;
-          SendToEngine_step(now, after, R.EMPTY_SET, () => {
-            {
-              const currentTermBefore = after.currentTerm;
-              const votedForBefore = after.votedFor;
-              const campaignedBefore = after.campaigned;
-              const roleBefore = after.role;
-              const logBefore = after.log;
-              const promisedBefore = after.promised;
-              const agreedBefore = after.agreed;
-              const commitIndexBefore = after.commitIndex;
-              const lastAppliedBefore = after.lastApplied;
-              const matchIndexBefore = after.matchIndex;
-              const electionsBefore = after.elections;
-              const committedBefore = after.committed;
-              if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(campaignedBefore, now.campaigned) && R.agree(roleBefore, now.role) && R.agree(logBefore, now.log) && R.agree(promisedBefore, now.promised) && R.agree(agreedBefore, now.agreed) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                after.currentTerm = now.currentTerm;
-                after.votedFor = now.votedFor;
-                after.campaigned = now.campaigned;
-                after.role = now.role;
-                after.log = now.log;
-                after.promised = now.promised;
-                after.agreed = now.agreed;
-                after.commitIndex = now.commitIndex;
-                after.lastApplied = now.lastApplied;
-                after.matchIndex = now.matchIndex;
-                after.elections = now.elections;
-                after.committed = now.committed;
-                then();
-                after.currentTerm = currentTermBefore;
-                after.votedFor = votedForBefore;
-                after.campaigned = campaignedBefore;
-                after.role = roleBefore;
-                after.log = logBefore;
-                after.promised = promisedBefore;
-                after.agreed = agreedBefore;
-                after.commitIndex = commitIndexBefore;
-                after.lastApplied = lastAppliedBefore;
-                after.matchIndex = matchIndexBefore;
-                after.elections = electionsBefore;
-                after.committed = committedBefore;
-              }
-            }
-          });
-          after.votesGranted = votesGrantedBefore;
-        }
-      }
+  if ((Receives(s, m, "Vote")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(92))) {
+    if ((VoteIsOfThisTerm(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(93, servers[s], m))) {
+      after.votesGranted = R.replaced(now.votesGranted, s, R.union(now.votesGranted.values[s], R.setOf([R.field(m, field_from)])));
+      SendToEngine_step(now, after, R.EMPTY_SET, then);
+      after.votesGranted = now.votesGranted;
     }
   }
 }
 
-const DialectOf_supplied = R.foreign(H, "DialectOf");
+const DialectOf_supplied: Value = R.foreign(H, "DialectOf");
+
+const shape_commitQuorum_electionQuorum_goesByApplied_voters: Value = R.recordShape(["commitQuorum","electionQuorum","goesByApplied","voters"]);
 
 /** GoesByApplied, module SafeRaft, line 123. */
 function GoesByApplied(s: Value): Value {
-  return R.field(DialectOf_supplied(s), field_goesByApplied);
+  return R.shaped(shape_commitQuorum_electionQuorum_goesByApplied_voters, DialectOf_supplied(servers[s])).values[2];
+}
+
+/** FirstConfiguration, module SafeRaft, line 85. */
+function FirstConfiguration_2(d: Value): Value {
+  return R.record(shape_index_newVoters_voters, [0, R.EMPTY_SET, d.values[3]]);
 }
 
 /** ConfigurationAt, module SafeRaft, line 119. */
-function ConfigurationAt(now: State, s: Value, i: Value): Value {
-  return (R.equal(i, 0) ? FirstConfiguration(DialectOf_supplied(s)) : R.field(R.apply(R.apply(now.log, s), i), field_configuration));
+function ConfigurationAt(now: Value, s: Value, i: Value): Value {
+  return ((i === 0) ? FirstConfiguration_2(R.shaped(shape_commitQuorum_electionQuorum_goesByApplied_voters, DialectOf_supplied(servers[s]))) : R.item(now.log.values[s], i).values[1]);
 }
 
 /** Latest, module SafeRaft, line 120. */
-function Latest(now: State, s: Value): Value {
+function Latest(now: Value, s: Value): Value {
   return ConfigurationAt(now, s, LastIndex(now, s));
 }
 
-const field_index = R.fieldName("index");
-
 /** LatestCounts, module SafeRaft, line 196: makes states. */
-function LatestCounts_step(now: State, _after: State, s: Value, then: () => void): void {
-  if (!R.truth(GoesByApplied(s))) {
+function LatestCounts_step(now: Value, _after: Value, s: Value, then: Value): Value {
+  if (!GoesByApplied(s)) {
     then();
   } else {
-    if ((R.lessOrEqual(R.field(Latest(now, s), field_index), R.apply(now.commitIndex, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(94, R.field(Latest(now, s), field_index), R.apply(now.commitIndex, s)))) {
+    if (((Latest(now, s).values[0] <= now.commitIndex.values[s])) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(108, Latest(now, s).values[0], now.commitIndex.values[s]))) {
       then();
     }
   }
 }
 
 /** IsMajority, module SafeRaft, line 189. */
-function IsMajority(servers: Value, voters: Value): boolean {
-  return R.greater(R.multiply(2, R.Cardinality(R.intersection(servers, voters))), R.Cardinality(voters));
+function IsMajority(servers_2: Value, voters: Value): Value {
+  return (R.multiply(2, R.Cardinality(R.intersection(servers_2, voters))) > R.Cardinality(voters));
 }
 
-const field_newVoters = R.fieldName("newVoters");
-
 /** IsJoint, module SafeRaft, line 122. */
-function IsJoint(c: Value): boolean {
-  return !R.equal(R.field(c, field_newVoters), R.EMPTY_SET);
+function IsJoint(c: Value): Value {
+  return !(c.values[1].size === 0);
 }
 
 /** NewVotersAgree, module SafeRaft, line 190: makes states. */
-function NewVotersAgree_step(_now: State, _after: State, servers: Value, c: Value, then: () => void): void {
+function NewVotersAgree_step(_now: Value, _after: Value, servers_2: Value, c: Value, then: Value): Value {
   if (!IsJoint(c)) {
     then();
   } else {
-    if ((IsMajority(servers, R.field(c, field_newVoters))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(96))) {
+    if ((IsMajority(servers_2, c.values[1])) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(110))) {
       then();
     }
   }
 }
 
 /** IsQuorum, module SafeRaft, line 191: makes states. */
-function IsQuorum_step(now: State, after: State, servers: Value, c: Value, size: Value, then: () => void): void {
-  if (R.equal(size, 0)) {
-    if ((IsMajority(servers, R.field(c, field_voters))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(95))) {
-      NewVotersAgree_step(now, after, servers, c, () => {
-        then();
-      });
+function IsQuorum_step(now: Value, after: Value, servers_2: Value, c: Value, size: Value, then: Value): Value {
+  if ((size === 0)) {
+    if ((IsMajority(servers_2, c.values[2])) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(109))) {
+      NewVotersAgree_step(now, after, servers_2, c, then);
     }
   } else {
-    if ((R.greaterOrEqual(R.Cardinality(R.intersection(servers, R.field(c, field_voters))), size)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(97, R.Cardinality(R.intersection(servers, R.field(c, field_voters))), size))) {
+    if (((R.Cardinality(R.intersection(servers_2, c.values[2])) >= size)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(111, R.Cardinality(R.intersection(servers_2, c.values[2])), size))) {
       then();
     }
   }
 }
 
 /** Elects, module SafeRaft, line 201: makes states. */
-function Elects_step(now: State, after: State, s: Value, c: Value, then: () => void): void {
-  IsQuorum_step(now, after, R.apply(now.votesGranted, s), c, R.field(DialectOf_supplied(s), field_electionQuorum), () => {
-    then();
-  });
+function Elects_step(now: Value, after: Value, s: Value, c: Value, then: Value): Value {
+  IsQuorum_step(now, after, now.votesGranted.values[s], c, R.shaped(shape_commitQuorum_electionQuorum_goesByApplied_voters, DialectOf_supplied(servers[s])).values[1], then);
 }
 
 /** PreviousElects, module SafeRaft, line 197. */
@@ -785,120 +588,58 @@ function PreviousElects(s: Value): Value {
 
 /** Max, module SafeRaft, line 49. */
 function Max(a: Value, b: Value): Value {
-  return (R.greater(a, b) ? a : b);
+  return ((a > b) ? a : b);
 }
 
 /** Previous, module SafeRaft, line 121. */
-function Previous(now: State, s: Value): Value {
-  return ConfigurationAt(now, s, R.subtract(Max(R.field(Latest(now, s), field_index), 1), 1));
+function Previous(now: Value, s: Value): Value {
+  return ConfigurationAt(now, s, R.subtract(Max(Latest(now, s).values[0], 1), 1));
 }
 
 /** MayElect, module SafeRaft, line 204: makes states. */
-function MayElect_step(now: State, after: State, s: Value, then: () => void): void {
+function MayElect_step(now: Value, after: Value, s: Value, then: Value): Value {
   LatestCounts_step(now, after, s, () => {
-    Elects_step(now, after, s, Latest(now, s), () => {
-      then();
-    });
+    Elects_step(now, after, s, Latest(now, s), then);
   });
-  if ((R.truth(PreviousElects(s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(98, s))) {
-    Elects_step(now, after, s, Previous(now, s), () => {
-      then();
-    });
+  if ((PreviousElects(s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(112, servers[s]))) {
+    Elects_step(now, after, s, Previous(now, s), then);
   }
 }
 
 /** TermOfElection, module SafeRaft, line 140: makes states. */
-function TermOfElection_step(now: State, _after: State, s: Value, then: () => void): void {
-  if ((R.less(LastTerm(now, s), R.apply(now.currentTerm, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(99, LastTerm(now, s), R.apply(now.currentTerm, s)))) {
+function TermOfElection_step(now: Value, _after: Value, s: Value, then: Value): Value {
+  if (((LastTerm(now, s) < now.currentTerm.values[s])) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(113, LastTerm(now, s), now.currentTerm.values[s]))) {
     then();
   }
-  if ((R.lessOrEqual(LastIndex(now, s), R.Len(R.field(StartOf_supplied(s), field_committed)))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(100, LastIndex(now, s), R.Len(R.field(StartOf_supplied(s), field_committed))))) {
+  if (((LastIndex(now, s) <= R.shaped(shape_commitIndex_committed_currentTerm_firstTerm_log_votedFor, StartOf_supplied(servers[s])).values[1].domain.size)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(114, LastIndex(now, s), R.shaped(shape_commitIndex_committed_currentTerm_firstTerm_log_votedFor, StartOf_supplied(servers[s])).values[1].domain.size))) {
     then();
   }
 }
 
 /** ContinuesStart, module SafeRaft, line 143. */
-function ContinuesStart(now: State, s: Value): boolean {
-let past!: Value, i!: number, i_2!: number, i_3!: number;
-  return (R.greaterOrEqual(R.apply(now.currentTerm, s), R.field(StartOf_supplied(s), field_firstTerm)) && (i = R.Len((past ??= R.field(StartOf_supplied(s), field_committed))), (R.lessOrEqual(i, LastIndex(now, s)) && R.equal((i_2 = i, (R.equal(i_2, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), i_2), field_term))), (i_3 = R.Len((past ??= R.field(StartOf_supplied(s), field_committed))), (R.equal(i_3, 0) ? 0 : R.field(R.apply((past ??= R.field(StartOf_supplied(s), field_committed)), i_3), field_term)))))));
+function ContinuesStart(now: Value, s: Value): Value {
+let past: Value, i: Value, i_2: Value;
+  return ((now.currentTerm.values[s] >= R.shaped(shape_commitIndex_committed_currentTerm_firstTerm_log_votedFor, StartOf_supplied(servers[s])).values[3]) && (i = (past ??= R.shaped(shape_commitIndex_committed_currentTerm_firstTerm_log_votedFor, StartOf_supplied(servers[s])).values[1]).domain.size, ((i <= LastIndex(now, s)) && (((i === 0) ? 0 : R.item(now.log.values[s], i).values[2]) === (i_2 = (past ??= R.shaped(shape_commitIndex_committed_currentTerm_firstTerm_log_votedFor, StartOf_supplied(servers[s])).values[1]).domain.size, ((i_2 === 0) ? 0 : R.item((past ??= R.shaped(shape_commitIndex_committed_currentTerm_firstTerm_log_votedFor, StartOf_supplied(servers[s])).values[1]), i_2).values[2]))))));
 }
 
-const shape_term_leader = R.recordShape(["term","leader"]);
+const shape_leader_term: Value = R.recordShape(["leader","term"]);
 
 /** Lead, module SafeRaft, line 305: makes states. */
-function Lead_step(now: State, after: State, s: Value, then: () => void): void {
+function Lead_step(now: Value, after: Value, s: Value, then: Value): Value {
   R.currentStep.action = "Lead";
-  if ((IsCandidate(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(93, s))) {
+  if ((IsCandidate(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(107, servers[s]))) {
     MayElect_step(now, after, s, () => {
       TermOfElection_step(now, after, s, () => {
-        let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number;
-        if ((ContinuesStart(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(101, s))) {
-          {
-            const roleBefore = after.role;
-            const roleAfter = (base = R.changeable(now.role), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, "Leader"));
-            if (R.agree(roleBefore, roleAfter)) {
-              after.role = roleAfter;
-              {
-                const agreedBefore = after.agreed;
-                const agreedAfter = (base_2 = R.changeable(now.agreed), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, LastIndex(now, s)));
-                if (R.agree(agreedBefore, agreedAfter)) {
-                  after.agreed = agreedAfter;
-                  {
-                    const commitIndexBefore = after.commitIndex;
-                    const commitIndexAfter = (base_3 = R.changeable(now.commitIndex), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, Max(R.valueAt(base_3, place_3), R.Len(R.field(StartOf_supplied(s), field_committed)))));
-                    if (R.agree(commitIndexBefore, commitIndexAfter)) {
-                      after.commitIndex = commitIndexAfter;
-                      {
-                        const electionsBefore = after.elections;
-                        const electionsAfter = R.union(now.elections, R.setOf([R.record(shape_term_leader, [R.apply(now.currentTerm, s), s])]));
-                        if (R.agree(electionsBefore, electionsAfter)) {
-                          after.elections = electionsAfter;
-                          SendToEngine_step(now, after, R.EMPTY_SET, () => {
-                            {
-                              const currentTermBefore = after.currentTerm;
-                              const votedForBefore = after.votedFor;
-                              const campaignedBefore = after.campaigned;
-                              const logBefore = after.log;
-                              const promisedBefore = after.promised;
-                              const lastAppliedBefore = after.lastApplied;
-                              const votesGrantedBefore = after.votesGranted;
-                              const matchIndexBefore = after.matchIndex;
-                              const committedBefore = after.committed;
-                              if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(campaignedBefore, now.campaigned) && R.agree(logBefore, now.log) && R.agree(promisedBefore, now.promised) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(committedBefore, now.committed)) {
-                                after.currentTerm = now.currentTerm;
-                                after.votedFor = now.votedFor;
-                                after.campaigned = now.campaigned;
-                                after.log = now.log;
-                                after.promised = now.promised;
-                                after.lastApplied = now.lastApplied;
-                                after.votesGranted = now.votesGranted;
-                                after.matchIndex = now.matchIndex;
-                                after.committed = now.committed;
-                                then();
-                                after.currentTerm = currentTermBefore;
-                                after.votedFor = votedForBefore;
-                                after.campaigned = campaignedBefore;
-                                after.log = logBefore;
-                                after.promised = promisedBefore;
-                                after.lastApplied = lastAppliedBefore;
-                                after.votesGranted = votesGrantedBefore;
-                                after.matchIndex = matchIndexBefore;
-                                after.committed = committedBefore;
-                              }
-                            }
-                          });
-                          after.elections = electionsBefore;
-                        }
-                      }
-                      after.commitIndex = commitIndexBefore;
-                    }
-                  }
-                  after.agreed = agreedBefore;
-                }
-              }
-              after.role = roleBefore;
-            }
-          }
+        if ((ContinuesStart(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(115, servers[s]))) {
+          after.role = R.replaced(now.role, s, "Leader");
+          after.agreed = R.replaced(now.agreed, s, LastIndex(now, s));
+          after.commitIndex = R.replaced(now.commitIndex, s, Max(now.commitIndex.values[s], R.shaped(shape_commitIndex_committed_currentTerm_firstTerm_log_votedFor, StartOf_supplied(servers[s])).values[1].domain.size));
+          after.elections = R.union(now.elections, R.setOf([R.record(shape_leader_term, [servers[s], now.currentTerm.values[s]])]));
+          SendToEngine_step(now, after, R.EMPTY_SET, then);
+          after.elections = now.elections;
+          after.commitIndex = now.commitIndex;
+          after.agreed = now.agreed;
+          after.role = now.role;
         }
       });
     });
@@ -906,346 +647,135 @@ function Lead_step(now: State, after: State, s: Value, then: () => void): void {
 }
 
 /** ClaimsOwnLog, module SafeRaft, line 137. */
-function ClaimsOwnLog(now: State, s: Value, i: Value, t: Value): boolean {
-  return (R.lessOrEqual(i, LastIndex(now, s)) && R.lessOrEqual(t, LastTerm(now, s)));
+function ClaimsOwnLog(now: Value, s: Value, i: Value, t: Value): Value {
+  return ((i <= LastIndex(now, s)) && (t <= LastTerm(now, s)));
 }
 
 /** AskForVoteWith, module SafeRaft, line 215: makes states. */
-function AskForVoteWith_step(now: State, after: State, s: Value, p: Value, i: Value, t: Value, then: () => void): void {
+function AskForVoteWith_step(now: Value, after: Value, s: Value, p: Value, i: Value, t: Value, then: Value): Value {
   R.currentStep.action = "AskForVoteWith";
-  if ((IsCandidate(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(115, s))) {
-    if ((ClaimsOwnLog(now, s, i, t)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(116, s, i, t))) {
-      Tell_step(now, after, R.record(shape_type_from_to_term_lastLogIndex_lastLogTerm, ["Ask", s, p, R.apply(now.currentTerm, s), i, t]), () => {
-        {
-          const promisedBefore = after.promised;
-          if (R.agree(promisedBefore, now.promised)) {
-            after.promised = now.promised;
-            then();
-            after.promised = promisedBefore;
-          }
-        }
-      });
+  if ((IsCandidate(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(129, servers[s]))) {
+    if ((ClaimsOwnLog(now, s, i, t)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(130, servers[s], i, t))) {
+      Tell_step(now, after, R.record(shape_from_lastLogIndex_lastLogTerm_term_to_type, [servers[s], i, t, now.currentTerm.values[s], p, "Ask"]), then);
     }
   }
 }
 
 /** RequestIsOfThisTerm, module SafeRaft, line 151. */
-function RequestIsOfThisTerm(now: State, s: Value, m: Value): boolean {
-  return R.equal(R.field(m, field_term), R.apply(now.currentTerm, s));
+function RequestIsOfThisTerm(now: Value, s: Value, m: Value): Value {
+  return (R.field(m, field_term) === now.currentTerm.values[s]);
 }
 
 /** ClaimLeader, module SafeSteps, line 22: makes states. */
-function ClaimLeader_step(now: State, after: State, s: Value, m: Value, p: Value, then: () => void): void {
+function ClaimLeader_step(now: Value, _after: Value, s: Value, m: Value, p: Value, then: Value): Value {
   R.currentStep.action = "ClaimLeader";
-  if ((Receives(s, m, "Entries")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(118))) {
-    if ((RequestIsOfThisTerm(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(119, s, m))) {
-      if ((R.equal(R.field(m, field_from), p)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(120, R.field(m, field_from), p))) {
-        {
-          const messagesBefore = after.messages;
-          const currentTermBefore = after.currentTerm;
-          const votedForBefore = after.votedFor;
-          const campaignedBefore = after.campaigned;
-          const roleBefore = after.role;
-          const logBefore = after.log;
-          const promisedBefore = after.promised;
-          const agreedBefore = after.agreed;
-          const commitIndexBefore = after.commitIndex;
-          const lastAppliedBefore = after.lastApplied;
-          const votesGrantedBefore = after.votesGranted;
-          const matchIndexBefore = after.matchIndex;
-          const electionsBefore = after.elections;
-          const committedBefore = after.committed;
-          if (R.agree(messagesBefore, now.messages) && R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(campaignedBefore, now.campaigned) && R.agree(roleBefore, now.role) && R.agree(logBefore, now.log) && R.agree(promisedBefore, now.promised) && R.agree(agreedBefore, now.agreed) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-            after.messages = now.messages;
-            after.currentTerm = now.currentTerm;
-            after.votedFor = now.votedFor;
-            after.campaigned = now.campaigned;
-            after.role = now.role;
-            after.log = now.log;
-            after.promised = now.promised;
-            after.agreed = now.agreed;
-            after.commitIndex = now.commitIndex;
-            after.lastApplied = now.lastApplied;
-            after.votesGranted = now.votesGranted;
-            after.matchIndex = now.matchIndex;
-            after.elections = now.elections;
-            after.committed = now.committed;
-            then();
-            after.messages = messagesBefore;
-            after.currentTerm = currentTermBefore;
-            after.votedFor = votedForBefore;
-            after.campaigned = campaignedBefore;
-            after.role = roleBefore;
-            after.log = logBefore;
-            after.promised = promisedBefore;
-            after.agreed = agreedBefore;
-            after.commitIndex = commitIndexBefore;
-            after.lastApplied = lastAppliedBefore;
-            after.votesGranted = votesGrantedBefore;
-            after.matchIndex = matchIndexBefore;
-            after.elections = electionsBefore;
-            after.committed = committedBefore;
-          }
-        }
+  if ((Receives(s, m, "Entries")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(132))) {
+    if ((RequestIsOfThisTerm(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(133, servers[s], m))) {
+      if (((R.field(m, field_from) === p)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(134, R.field(m, field_from), p))) {
+        then();
       }
     }
   }
 }
 
 /** StepDown, module SafeRaft, line 278: makes states. */
-function StepDown_step(now: State, after: State, s: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number;
+function StepDown_step(now: Value, after: Value, s: Value, then: Value): Value {
   R.currentStep.action = "StepDown";
-  {
-    const roleBefore = after.role;
-    const roleAfter = (base = R.changeable(now.role), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, "Follower"));
-    if (R.agree(roleBefore, roleAfter)) {
-      after.role = roleAfter;
-      SendToEngine_step(now, after, R.EMPTY_SET, () => {
-        {
-          const currentTermBefore = after.currentTerm;
-          const votedForBefore = after.votedFor;
-          const campaignedBefore = after.campaigned;
-          const logBefore = after.log;
-          const promisedBefore = after.promised;
-          const agreedBefore = after.agreed;
-          const commitIndexBefore = after.commitIndex;
-          const lastAppliedBefore = after.lastApplied;
-          const votesGrantedBefore = after.votesGranted;
-          const matchIndexBefore = after.matchIndex;
-          const electionsBefore = after.elections;
-          const committedBefore = after.committed;
-          if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(campaignedBefore, now.campaigned) && R.agree(logBefore, now.log) && R.agree(promisedBefore, now.promised) && R.agree(agreedBefore, now.agreed) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-            after.currentTerm = now.currentTerm;
-            after.votedFor = now.votedFor;
-            after.campaigned = now.campaigned;
-            after.log = now.log;
-            after.promised = now.promised;
-            after.agreed = now.agreed;
-            after.commitIndex = now.commitIndex;
-            after.lastApplied = now.lastApplied;
-            after.votesGranted = now.votesGranted;
-            after.matchIndex = now.matchIndex;
-            after.elections = now.elections;
-            after.committed = now.committed;
-            then();
-            after.currentTerm = currentTermBefore;
-            after.votedFor = votedForBefore;
-            after.campaigned = campaignedBefore;
-            after.log = logBefore;
-            after.promised = promisedBefore;
-            after.agreed = agreedBefore;
-            after.commitIndex = commitIndexBefore;
-            after.lastApplied = lastAppliedBefore;
-            after.votesGranted = votesGrantedBefore;
-            after.matchIndex = matchIndexBefore;
-            after.elections = electionsBefore;
-            after.committed = committedBefore;
-          }
-        }
-      });
-      after.role = roleBefore;
-    }
-  }
+  after.role = R.replaced(now.role, s, "Follower");
+  SendToEngine_step(now, after, R.EMPTY_SET, then);
+  after.role = now.role;
 }
 
 /** TakesCommands, module SafeRaft, line 149. */
-function TakesCommands(now: State, s: Value): boolean {
-  return R.equal(R.apply(now.role, s), "Leader");
+function TakesCommands(now: Value, s: Value): Value {
+  return (now.role.values[s] === "Leader");
 }
 
-const shape_term_command_configuration = R.recordShape(["term","command","configuration"]);
+const shape_command_configuration_term: Value = R.recordShape(["command","configuration","term"]);
 
 /** Propose, module SafeRaft, line 319: makes states. */
-function Propose_step(now: State, after: State, s: Value, command: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
+function Propose_step(now: Value, after: Value, s: Value, command: Value, then: Value): Value {
   R.currentStep.action = "Propose";
-  if ((TakesCommands(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(148, s))) {
-    {
-      const logBefore = after.log;
-      const logAfter = (base = R.changeable(now.log), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.Append(R.valueAt(base, place), R.record(shape_term_command_configuration, [R.apply(now.currentTerm, s), command, Latest(now, s)]))));
-      if (R.agree(logBefore, logAfter)) {
-        after.log = logAfter;
-        {
-          const agreedBefore = after.agreed;
-          const agreedAfter = (base_2 = R.changeable(now.agreed), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.add(LastIndex(now, s), 1)));
-          if (R.agree(agreedBefore, agreedAfter)) {
-            after.agreed = agreedAfter;
-            SendToEngine_step(now, after, R.EMPTY_SET, () => {
-              {
-                const currentTermBefore = after.currentTerm;
-                const votedForBefore = after.votedFor;
-                const campaignedBefore = after.campaigned;
-                const roleBefore = after.role;
-                const promisedBefore = after.promised;
-                const commitIndexBefore = after.commitIndex;
-                const lastAppliedBefore = after.lastApplied;
-                const votesGrantedBefore = after.votesGranted;
-                const matchIndexBefore = after.matchIndex;
-                const electionsBefore = after.elections;
-                const committedBefore = after.committed;
-                if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(campaignedBefore, now.campaigned) && R.agree(roleBefore, now.role) && R.agree(promisedBefore, now.promised) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                  after.currentTerm = now.currentTerm;
-                  after.votedFor = now.votedFor;
-                  after.campaigned = now.campaigned;
-                  after.role = now.role;
-                  after.promised = now.promised;
-                  after.commitIndex = now.commitIndex;
-                  after.lastApplied = now.lastApplied;
-                  after.votesGranted = now.votesGranted;
-                  after.matchIndex = now.matchIndex;
-                  after.elections = now.elections;
-                  after.committed = now.committed;
-                  then();
-                  after.currentTerm = currentTermBefore;
-                  after.votedFor = votedForBefore;
-                  after.campaigned = campaignedBefore;
-                  after.role = roleBefore;
-                  after.promised = promisedBefore;
-                  after.commitIndex = commitIndexBefore;
-                  after.lastApplied = lastAppliedBefore;
-                  after.votesGranted = votesGrantedBefore;
-                  after.matchIndex = matchIndexBefore;
-                  after.elections = electionsBefore;
-                  after.committed = committedBefore;
-                }
-              }
-            });
-            after.agreed = agreedBefore;
-          }
-        }
-        after.log = logBefore;
-      }
-    }
+  if ((TakesCommands(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(162, servers[s]))) {
+    after.log = R.replaced(now.log, s, R.Append(now.log.values[s], R.record(shape_command_configuration_term, [command, Latest(now, s), now.currentTerm.values[s]])));
+    after.agreed = R.replaced(now.agreed, s, R.add(LastIndex(now, s), 1));
+    SendToEngine_step(now, after, R.EMPTY_SET, then);
+    after.agreed = now.agreed;
+    after.log = now.log;
   }
 }
 
 /** UsesMajorities, module SafeRaft, line 176. */
-function UsesMajorities(s: Value): boolean {
-  return R.equal(R.field(DialectOf_supplied(s), field_electionQuorum), 0);
+function UsesMajorities(s: Value): Value {
+  return (R.shaped(shape_commitQuorum_electionQuorum_goesByApplied_voters, DialectOf_supplied(servers[s])).values[1] === 0);
 }
 
 /** LatestChangeIsCommitted, module SafeRaft, line 177. */
-function LatestChangeIsCommitted(now: State, s: Value): boolean {
-  return R.lessOrEqual(R.field(Latest(now, s), field_index), R.apply(now.commitIndex, s));
+function LatestChangeIsCommitted(now: Value, s: Value): Value {
+  return (Latest(now, s).values[0] <= now.commitIndex.values[s]);
 }
 
 /** Successor, module SafeRaft, line 323. */
-function Successor(now: State, s: Value, voters: Value, newVoters: Value): Value {
-  return R.record(shape_index_voters_newVoters, [R.add(LastIndex(now, s), 1), voters, newVoters]);
+function Successor(now: Value, s: Value, voters: Value, newVoters: Value): Value {
+  return R.record(shape_index_newVoters_voters, [R.add(LastIndex(now, s), 1), newVoters, voters]);
 }
 
 /** EndsJointPhase, module SafeRaft, line 181. */
-function EndsJointPhase(now_: Value, next: Value): boolean {
-  return (R.equal(R.field(next, field_voters), R.field(now_, field_newVoters)) && !IsJoint(next));
+function EndsJointPhase(now_: Value, next: Value): Value {
+  return ((next.values[2] === now_.values[1] || R.equal(next.values[2], now_.values[1])) && !IsJoint(next));
 }
 
 /** BeginsJointPhase, module SafeRaft, line 180. */
-function BeginsJointPhase(now_: Value, next: Value): boolean {
-  return R.equal(R.field(next, field_voters), R.field(now_, field_voters));
+function BeginsJointPhase(now_: Value, next: Value): Value {
+  return (next.values[2] === now_.values[2] || R.equal(next.values[2], now_.values[2]));
 }
 
 /** IsOneVoterApart, module SafeRaft, line 178. */
-function IsOneVoterApart(old: Value, new_: Value): boolean {
-  return R.lessOrEqual(R.Cardinality(R.union(R.difference(old, new_), R.difference(new_, old))), 1);
+function IsOneVoterApart(old: Value, new_: Value): Value {
+  return (R.Cardinality(R.union(R.difference(old, new_), R.difference(new_, old))) <= 1);
 }
 
 /** OwnTermIsCommitted, module SafeRaft, line 179: makes states. */
-function OwnTermIsCommitted_step(now: State, _after: State, s: Value, then: () => void): void {
-  let i!: Value, i_2!: Value;
-  if ((R.truth(GoesByApplied(s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(168, s))) {
+function OwnTermIsCommitted_step(now: Value, _after: Value, s: Value, then: Value): Value {
+  if ((GoesByApplied(s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(182, servers[s]))) {
     then();
   }
-  if ((R.equal((i = R.apply(now.commitIndex, s), (R.equal(i, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), i), field_term))), R.apply(now.currentTerm, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(169, (i_2 = R.apply(now.commitIndex, s), (R.equal(i_2, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), i_2), field_term))), R.apply(now.currentTerm, s)))) {
+  if (((((now.commitIndex.values[s] === 0) ? 0 : R.item(now.log.values[s], now.commitIndex.values[s]).values[2]) === now.currentTerm.values[s])) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(183, ((now.commitIndex.values[s] === 0) ? 0 : R.item(now.log.values[s], now.commitIndex.values[s]).values[2]), now.currentTerm.values[s]))) {
     then();
   }
 }
 
 /** MayFollow, module SafeRaft, line 183: makes states. */
-function MayFollow_step(now: State, after: State, s: Value, next: Value, then: () => void): void {
+function MayFollow_step(now: Value, after: Value, s: Value, next: Value, then: Value): Value {
   if (IsJoint(Latest(now, s))) {
-    if ((EndsJointPhase(Latest(now, s), next)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(165))) {
+    if ((EndsJointPhase(Latest(now, s), next)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(179))) {
       then();
     }
   } else {
     if (IsJoint(next)) {
-      if ((BeginsJointPhase(Latest(now, s), next)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(166))) {
+      if ((BeginsJointPhase(Latest(now, s), next)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(180))) {
         then();
       }
     } else {
-      if ((IsOneVoterApart(R.field(Latest(now, s), field_voters), R.field(next, field_voters))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(167))) {
-        OwnTermIsCommitted_step(now, after, s, () => {
-          then();
-        });
+      if ((IsOneVoterApart(Latest(now, s).values[2], next.values[2])) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(181))) {
+        OwnTermIsCommitted_step(now, after, s, then);
       }
     }
   }
 }
 
 /** ChangeConfiguration, module SafeRaft, line 325: makes states. */
-function ChangeConfiguration_step(now: State, after: State, s: Value, command: Value, voters: Value, newVoters: Value, then: () => void): void {
+function ChangeConfiguration_step(now: Value, after: Value, s: Value, command: Value, voters: Value, newVoters: Value, then: Value): Value {
   R.currentStep.action = "ChangeConfiguration";
-  if ((TakesCommands(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(162, s))) {
-    if ((UsesMajorities(s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(163, s))) {
-      if ((LatestChangeIsCommitted(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(164, s))) {
+  if ((TakesCommands(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(176, servers[s]))) {
+    if ((UsesMajorities(s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(177, servers[s]))) {
+      if ((LatestChangeIsCommitted(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(178, servers[s]))) {
         MayFollow_step(now, after, s, Successor(now, s, voters, newVoters), () => {
-          let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
-          {
-            const logBefore = after.log;
-            const logAfter = (base = R.changeable(now.log), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.Append(R.valueAt(base, place), R.record(shape_term_command_configuration, [R.apply(now.currentTerm, s), command, Successor(now, s, voters, newVoters)]))));
-            if (R.agree(logBefore, logAfter)) {
-              after.log = logAfter;
-              {
-                const agreedBefore = after.agreed;
-                const agreedAfter = (base_2 = R.changeable(now.agreed), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.add(LastIndex(now, s), 1)));
-                if (R.agree(agreedBefore, agreedAfter)) {
-                  after.agreed = agreedAfter;
-                  SendToEngine_step(now, after, R.EMPTY_SET, () => {
-                    {
-                      const currentTermBefore = after.currentTerm;
-                      const votedForBefore = after.votedFor;
-                      const campaignedBefore = after.campaigned;
-                      const roleBefore = after.role;
-                      const promisedBefore = after.promised;
-                      const commitIndexBefore = after.commitIndex;
-                      const lastAppliedBefore = after.lastApplied;
-                      const votesGrantedBefore = after.votesGranted;
-                      const matchIndexBefore = after.matchIndex;
-                      const electionsBefore = after.elections;
-                      const committedBefore = after.committed;
-                      if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(campaignedBefore, now.campaigned) && R.agree(roleBefore, now.role) && R.agree(promisedBefore, now.promised) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                        after.currentTerm = now.currentTerm;
-                        after.votedFor = now.votedFor;
-                        after.campaigned = now.campaigned;
-                        after.role = now.role;
-                        after.promised = now.promised;
-                        after.commitIndex = now.commitIndex;
-                        after.lastApplied = now.lastApplied;
-                        after.votesGranted = now.votesGranted;
-                        after.matchIndex = now.matchIndex;
-                        after.elections = now.elections;
-                        after.committed = now.committed;
-                        then();
-                        after.currentTerm = currentTermBefore;
-                        after.votedFor = votedForBefore;
-                        after.campaigned = campaignedBefore;
-                        after.role = roleBefore;
-                        after.promised = promisedBefore;
-                        after.commitIndex = commitIndexBefore;
-                        after.lastApplied = lastAppliedBefore;
-                        after.votesGranted = votesGrantedBefore;
-                        after.matchIndex = matchIndexBefore;
-                        after.elections = electionsBefore;
-                        after.committed = committedBefore;
-                      }
-                    }
-                  });
-                  after.agreed = agreedBefore;
-                }
-              }
-              after.log = logBefore;
-            }
-          }
+          after.log = R.replaced(now.log, s, R.Append(now.log.values[s], R.record(shape_command_configuration_term, [command, Successor(now, s, voters, newVoters), now.currentTerm.values[s]])));
+          after.agreed = R.replaced(now.agreed, s, R.add(LastIndex(now, s), 1));
+          SendToEngine_step(now, after, R.EMPTY_SET, then);
+          after.agreed = now.agreed;
+          after.log = now.log;
         });
       }
     }
@@ -1253,125 +783,79 @@ function ChangeConfiguration_step(now: State, after: State, s: Value, command: V
 }
 
 /** IsLeader, module SafeRaft, line 148. */
-function IsLeader(now: State, s: Value): boolean {
-  return R.equal(R.apply(now.role, s), "Leader");
+function IsLeader(now: Value, s: Value): Value {
+  return (now.role.values[s] === "Leader");
 }
 
 /** IsCommitted, module SafeRaft, line 161. */
-function IsCommitted(now: State, s: Value, i: Value): boolean {
-  return R.lessOrEqual(i, R.apply(now.commitIndex, s));
+function IsCommitted(now: Value, s: Value, i: Value): Value {
+  return (i <= now.commitIndex.values[s]);
 }
 
-const shape_type_from_to_term_prevLogIndex_prevLogTerm_entries_leaderCommit = R.recordShape(["type","from","to","term","prevLogIndex","prevLogTerm","entries","leaderCommit"]);
+const shape_entries_from_leaderCommit_prevLogIndex_prevLogTerm_term_to_type: Value = R.recordShape(["entries","from","leaderCommit","prevLogIndex","prevLogTerm","term","to","type"]);
+
+/** SendToEngine, module SafeSteps, line 37: makes states. */
+function SendToEngine_step_4(now: Value, after: Value, sent: Value, then: Value): Value {
+  after.messages = sent;
+  then();
+  after.messages = now.messages;
+}
+
+/** Tell, module SafeRaft, line 212: makes states. */
+function Tell_step_3(now: Value, after: Value, m: Value, then: Value): Value {
+  SendToEngine_step_4(now, after, R.setOf([m]), then);
+}
 
 /** SendEntries, module SafeRaft, line 229: makes states. */
-function SendEntries_step(now: State, after: State, s: Value, p: Value, prev: Value, last: Value, commit: Value, then: () => void): void {
+function SendEntries_step(now: Value, after: Value, s: Value, p: Value, prev: Value, last: Value, commit: Value, then: Value): Value {
   R.currentStep.action = "SendEntries";
-  if ((IsLeader(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(183, s))) {
-    if ((R.lessOrEqual(prev, last)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(184, prev, last))) {
-      if ((R.lessOrEqual(last, LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(185, last, LastIndex(now, s)))) {
-        if ((IsCommitted(now, s, commit)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(186, s, commit))) {
-          Tell_step(now, after, R.record(shape_type_from_to_term_prevLogIndex_prevLogTerm_entries_leaderCommit, ["Entries", s, p, R.apply(now.currentTerm, s), prev, (R.equal(prev, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), prev), field_term)), R.SubSeq(R.apply(now.log, s), R.add(prev, 1), last), commit]), () => {
-            {
-              const promisedBefore = after.promised;
-              if (R.agree(promisedBefore, now.promised)) {
-                after.promised = now.promised;
-                then();
-                after.promised = promisedBefore;
-              }
-            }
-          });
+  if ((IsLeader(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(197, servers[s]))) {
+    if (((prev <= last)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(198, prev, last))) {
+      if (((last <= LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(199, last, LastIndex(now, s)))) {
+        if ((IsCommitted(now, s, commit)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(200, servers[s], commit))) {
+          Tell_step_3(now, after, R.record(shape_entries_from_leaderCommit_prevLogIndex_prevLogTerm_term_to_type, [R.SubSeq(now.log.values[s], R.add(prev, 1), last), servers[s], commit, prev, ((prev === 0) ? 0 : R.item(now.log.values[s], prev).values[2]), now.currentTerm.values[s], p, "Entries"]), then);
         }
       }
     }
   }
 }
 
-const field_prevLogIndex = R.fieldName("prevLogIndex");
+const field_prevLogIndex: Value = R.fieldName("prevLogIndex");
 
-const field_entries = R.fieldName("entries");
+const field_entries: Value = R.fieldName("entries");
 
 /** LastIndexOf, module SafeRaft, line 64. */
-function LastIndexOf(m: Value): number {
-  return R.add(R.field(m, field_prevLogIndex), R.Len(R.field(m, field_entries)));
+function LastIndexOf(m: Value): Value {
+  return R.add(R.field(m, field_prevLogIndex), R.field(m, field_entries).domain.size);
 }
 
 /** Shows, module SafeRaft, line 65. */
-function Shows(m: Value, i: Value): boolean {
+function Shows(m: Value, i: Value): Value {
   return R.isInInterval(i, R.field(m, field_prevLogIndex), LastIndexOf(m));
 }
 
-const field_prevLogTerm = R.fieldName("prevLogTerm");
+const field_prevLogTerm: Value = R.fieldName("prevLogTerm");
 
 /** TermIn, module SafeRaft, line 66. */
 function TermIn(m: Value, i: Value): Value {
-  return (R.equal(i, R.field(m, field_prevLogIndex)) ? R.field(m, field_prevLogTerm) : R.field(R.apply(R.field(m, field_entries), R.subtract(i, R.field(m, field_prevLogIndex))), field_term));
+  return ((i === R.field(m, field_prevLogIndex)) ? R.field(m, field_prevLogTerm) : R.item(R.field(m, field_entries), R.subtract(i, R.field(m, field_prevLogIndex))).values[2]);
 }
 
 /** Matches, module SafeRaft, line 153. */
-function Matches(now: State, s: Value, m: Value, i: Value): boolean {
-  return (Shows(m, i) && R.equal(TermIn(m, i), (R.equal(i, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), i), field_term))));
+function Matches(now: Value, s: Value, m: Value, i: Value): Value {
+  return (Shows(m, i) && (TermIn(m, i) === ((i === 0) ? 0 : R.item(now.log.values[s], i).values[2])));
 }
 
 /** Agree, module SafeRaft, line 350: makes states. */
-function Agree_step(now: State, after: State, s: Value, m: Value, i: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number;
+function Agree_step(now: Value, after: Value, s: Value, m: Value, i: Value, then: Value): Value {
   R.currentStep.action = "Agree";
-  if ((Receives(s, m, "Entries")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(188))) {
-    if ((RequestIsOfThisTerm(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(189, s, m))) {
-      if ((R.isInInterval(i, 1, LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(190, i, R.interval(1, LastIndex(now, s))))) {
-        if ((Matches(now, s, m, i)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(191, s, m, i))) {
-          {
-            const agreedBefore = after.agreed;
-            const agreedAfter = (base = R.changeable(now.agreed), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, Max(R.valueAt(base, place), i)));
-            if (R.agree(agreedBefore, agreedAfter)) {
-              after.agreed = agreedAfter;
-              SendToEngine_step(now, after, R.EMPTY_SET, () => {
-                {
-                  const currentTermBefore = after.currentTerm;
-                  const votedForBefore = after.votedFor;
-                  const campaignedBefore = after.campaigned;
-                  const roleBefore = after.role;
-                  const logBefore = after.log;
-                  const promisedBefore = after.promised;
-                  const commitIndexBefore = after.commitIndex;
-                  const lastAppliedBefore = after.lastApplied;
-                  const votesGrantedBefore = after.votesGranted;
-                  const matchIndexBefore = after.matchIndex;
-                  const electionsBefore = after.elections;
-                  const committedBefore = after.committed;
-                  if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(campaignedBefore, now.campaigned) && R.agree(roleBefore, now.role) && R.agree(logBefore, now.log) && R.agree(promisedBefore, now.promised) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                    after.currentTerm = now.currentTerm;
-                    after.votedFor = now.votedFor;
-                    after.campaigned = now.campaigned;
-                    after.role = now.role;
-                    after.log = now.log;
-                    after.promised = now.promised;
-                    after.commitIndex = now.commitIndex;
-                    after.lastApplied = now.lastApplied;
-                    after.votesGranted = now.votesGranted;
-                    after.matchIndex = now.matchIndex;
-                    after.elections = now.elections;
-                    after.committed = now.committed;
-                    then();
-                    after.currentTerm = currentTermBefore;
-                    after.votedFor = votedForBefore;
-                    after.campaigned = campaignedBefore;
-                    after.role = roleBefore;
-                    after.log = logBefore;
-                    after.promised = promisedBefore;
-                    after.commitIndex = commitIndexBefore;
-                    after.lastApplied = lastAppliedBefore;
-                    after.votesGranted = votesGrantedBefore;
-                    after.matchIndex = matchIndexBefore;
-                    after.elections = electionsBefore;
-                    after.committed = committedBefore;
-                  }
-                }
-              });
-              after.agreed = agreedBefore;
-            }
-          }
+  if ((Receives(s, m, "Entries")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(215))) {
+    if ((RequestIsOfThisTerm(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(216, servers[s], m))) {
+      if ((R.isInInterval(i, 1, LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(217, i, R.interval(1, LastIndex(now, s))))) {
+        if ((Matches(now, s, m, i)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(218, servers[s], m, i))) {
+          after.agreed = R.replaced(now.agreed, s, Max(now.agreed.values[s], i));
+          SendToEngine_step(now, after, R.EMPTY_SET, then);
+          after.agreed = now.agreed;
         }
       }
     }
@@ -1379,69 +863,20 @@ function Agree_step(now: State, after: State, s: Value, m: Value, i: Value, then
 }
 
 /** Conflicts, module SafeRaft, line 154. */
-function Conflicts(now: State, s: Value, m: Value, i: Value): boolean {
-  return (Shows(m, i) && !R.equal(TermIn(m, i), (R.equal(i, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), i), field_term))));
+function Conflicts(now: Value, s: Value, m: Value, i: Value): Value {
+  return (Shows(m, i) && !(TermIn(m, i) === ((i === 0) ? 0 : R.item(now.log.values[s], i).values[2])));
 }
 
 /** Release, module SafeRaft, line 283: makes states. */
-function Release_step(now: State, after: State, s: Value, m: Value, i: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number;
+function Release_step(now: Value, after: Value, s: Value, m: Value, i: Value, then: Value): Value {
   R.currentStep.action = "Release";
-  if ((Receives(s, m, "Entries")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(205))) {
-    if ((RequestIsOfThisTerm(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(206, s, m))) {
-      if ((R.isInInterval(i, 1, LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(207, i, R.interval(1, LastIndex(now, s))))) {
-        if ((Conflicts(now, s, m, i)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(208, s, m, i))) {
-          {
-            const promisedBefore = after.promised;
-            const promisedAfter = (base = R.changeable(now.promised), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, Min(R.valueAt(base, place), R.subtract(i, 1))));
-            if (R.agree(promisedBefore, promisedAfter)) {
-              after.promised = promisedAfter;
-              SendToEngine_step(now, after, R.EMPTY_SET, () => {
-                {
-                  const currentTermBefore = after.currentTerm;
-                  const votedForBefore = after.votedFor;
-                  const campaignedBefore = after.campaigned;
-                  const roleBefore = after.role;
-                  const logBefore = after.log;
-                  const agreedBefore = after.agreed;
-                  const commitIndexBefore = after.commitIndex;
-                  const lastAppliedBefore = after.lastApplied;
-                  const votesGrantedBefore = after.votesGranted;
-                  const matchIndexBefore = after.matchIndex;
-                  const electionsBefore = after.elections;
-                  const committedBefore = after.committed;
-                  if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(campaignedBefore, now.campaigned) && R.agree(roleBefore, now.role) && R.agree(logBefore, now.log) && R.agree(agreedBefore, now.agreed) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                    after.currentTerm = now.currentTerm;
-                    after.votedFor = now.votedFor;
-                    after.campaigned = now.campaigned;
-                    after.role = now.role;
-                    after.log = now.log;
-                    after.agreed = now.agreed;
-                    after.commitIndex = now.commitIndex;
-                    after.lastApplied = now.lastApplied;
-                    after.votesGranted = now.votesGranted;
-                    after.matchIndex = now.matchIndex;
-                    after.elections = now.elections;
-                    after.committed = now.committed;
-                    then();
-                    after.currentTerm = currentTermBefore;
-                    after.votedFor = votedForBefore;
-                    after.campaigned = campaignedBefore;
-                    after.role = roleBefore;
-                    after.log = logBefore;
-                    after.agreed = agreedBefore;
-                    after.commitIndex = commitIndexBefore;
-                    after.lastApplied = lastAppliedBefore;
-                    after.votesGranted = votesGrantedBefore;
-                    after.matchIndex = matchIndexBefore;
-                    after.elections = electionsBefore;
-                    after.committed = committedBefore;
-                  }
-                }
-              });
-              after.promised = promisedBefore;
-            }
-          }
+  if ((Receives(s, m, "Entries")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(232))) {
+    if ((RequestIsOfThisTerm(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(233, servers[s], m))) {
+      if ((R.isInInterval(i, 1, LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(234, i, R.interval(1, LastIndex(now, s))))) {
+        if ((Conflicts(now, s, m, i)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(235, servers[s], m, i))) {
+          after.promised = R.replaced(now.promised, s, Min(now.promised.values[s], R.subtract(i, 1)));
+          SendToEngine_step(now, after, R.EMPTY_SET, then);
+          after.promised = now.promised;
         }
       }
     }
@@ -1449,163 +884,53 @@ function Release_step(now: State, after: State, s: Value, m: Value, i: Value, th
 }
 
 /** MayBeOverwritten, module SafeRaft, line 150. */
-function MayBeOverwritten(now: State, s: Value): boolean {
-  return R.equal(R.apply(now.role, s), "Follower");
+function MayBeOverwritten(now: Value, s: Value): Value {
+  return (now.role.values[s] === "Follower");
 }
 
 /** KeepsPromise, module SafeRaft, line 156. */
-function KeepsPromise(now: State, s: Value, n: Value): boolean {
-  return R.lessOrEqual(R.apply(now.promised, s), n);
+function KeepsPromise(now: Value, s: Value, n: Value): Value {
+  return (now.promised.values[s] <= n);
 }
 
 /** Drop, module SafeRaft, line 289: makes states. */
-function Drop_step(now: State, after: State, s: Value, n: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number, base_4!: runtime.FunctionValue, place_4!: number;
+function Drop_step(now: Value, after: Value, s: Value, n: Value, then: Value): Value {
   R.currentStep.action = "Drop";
-  if ((R.lessOrEqual(n, LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(222, n, LastIndex(now, s)))) {
-    if ((MayBeOverwritten(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(223, s))) {
-      if ((KeepsPromise(now, s, n)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(224, s, n))) {
-        {
-          const logBefore = after.log;
-          const logAfter = (base = R.changeable(now.log), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.SubSeq(R.valueAt(base, place), 1, n)));
-          if (R.agree(logBefore, logAfter)) {
-            after.log = logAfter;
-            {
-              const agreedBefore = after.agreed;
-              const agreedAfter = (base_2 = R.changeable(now.agreed), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, Min(R.valueAt(base_2, place_2), n)));
-              if (R.agree(agreedBefore, agreedAfter)) {
-                after.agreed = agreedAfter;
-                {
-                  const commitIndexBefore = after.commitIndex;
-                  const commitIndexAfter = (base_3 = R.changeable(now.commitIndex), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, Min(R.valueAt(base_3, place_3), n)));
-                  if (R.agree(commitIndexBefore, commitIndexAfter)) {
-                    after.commitIndex = commitIndexAfter;
-                    {
-                      const lastAppliedBefore = after.lastApplied;
-                      const lastAppliedAfter = (base_4 = R.changeable(now.lastApplied), place_4 = R.placeOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, Min(R.valueAt(base_4, place_4), n)));
-                      if (R.agree(lastAppliedBefore, lastAppliedAfter)) {
-                        after.lastApplied = lastAppliedAfter;
-                        SendToEngine_step(now, after, R.EMPTY_SET, () => {
-                          {
-                            const currentTermBefore = after.currentTerm;
-                            const votedForBefore = after.votedFor;
-                            const campaignedBefore = after.campaigned;
-                            const roleBefore = after.role;
-                            const promisedBefore = after.promised;
-                            const votesGrantedBefore = after.votesGranted;
-                            const matchIndexBefore = after.matchIndex;
-                            const electionsBefore = after.elections;
-                            const committedBefore = after.committed;
-                            if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(campaignedBefore, now.campaigned) && R.agree(roleBefore, now.role) && R.agree(promisedBefore, now.promised) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                              after.currentTerm = now.currentTerm;
-                              after.votedFor = now.votedFor;
-                              after.campaigned = now.campaigned;
-                              after.role = now.role;
-                              after.promised = now.promised;
-                              after.votesGranted = now.votesGranted;
-                              after.matchIndex = now.matchIndex;
-                              after.elections = now.elections;
-                              after.committed = now.committed;
-                              then();
-                              after.currentTerm = currentTermBefore;
-                              after.votedFor = votedForBefore;
-                              after.campaigned = campaignedBefore;
-                              after.role = roleBefore;
-                              after.promised = promisedBefore;
-                              after.votesGranted = votesGrantedBefore;
-                              after.matchIndex = matchIndexBefore;
-                              after.elections = electionsBefore;
-                              after.committed = committedBefore;
-                            }
-                          }
-                        });
-                        after.lastApplied = lastAppliedBefore;
-                      }
-                    }
-                    after.commitIndex = commitIndexBefore;
-                  }
-                }
-                after.agreed = agreedBefore;
-              }
-            }
-            after.log = logBefore;
-          }
-        }
+  if (((n <= LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(249, n, LastIndex(now, s)))) {
+    if ((MayBeOverwritten(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(250, servers[s]))) {
+      if ((KeepsPromise(now, s, n)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(251, servers[s], n))) {
+        after.log = R.replaced(now.log, s, R.SubSeq(now.log.values[s], 1, n));
+        after.agreed = R.replaced(now.agreed, s, Min(now.agreed.values[s], n));
+        after.commitIndex = R.replaced(now.commitIndex, s, Min(now.commitIndex.values[s], n));
+        after.lastApplied = R.replaced(now.lastApplied, s, Min(now.lastApplied.values[s], n));
+        SendToEngine_step(now, after, R.EMPTY_SET, then);
+        after.lastApplied = now.lastApplied;
+        after.commitIndex = now.commitIndex;
+        after.agreed = now.agreed;
+        after.log = now.log;
       }
     }
   }
 }
 
 /** PreviousTermMatches, module SafeRaft, line 155. */
-function PreviousTermMatches(now: State, s: Value, m: Value): boolean {
+function PreviousTermMatches(now: Value, s: Value, m: Value): Value {
   return Matches(now, s, m, LastIndex(now, s));
 }
 
 /** Take, module SafeRaft, line 356: makes states. */
-function Take_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
+function Take_step(now: Value, after: Value, s: Value, m: Value, then: Value): Value {
   R.currentStep.action = "Take";
-  if ((Receives(s, m, "Entries")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(238))) {
-    if ((RequestIsOfThisTerm(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(239, s, m))) {
-      if ((MayBeOverwritten(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(240, s))) {
-        if ((PreviousTermMatches(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(241, s, m))) {
-          if ((R.less(LastIndex(now, s), LastIndexOf(m))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(242, LastIndex(now, s), LastIndexOf(m)))) {
-            {
-              const logBefore = after.log;
-              const logAfter = (base = R.changeable(now.log), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.Append(R.valueAt(base, place), R.apply(R.field(m, field_entries), R.add(LastIndex(now, s), R.subtract(1, R.field(m, field_prevLogIndex)))))));
-              if (R.agree(logBefore, logAfter)) {
-                after.log = logAfter;
-                {
-                  const agreedBefore = after.agreed;
-                  const agreedAfter = (base_2 = R.changeable(now.agreed), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.add(LastIndex(now, s), 1)));
-                  if (R.agree(agreedBefore, agreedAfter)) {
-                    after.agreed = agreedAfter;
-                    SendToEngine_step(now, after, R.EMPTY_SET, () => {
-                      {
-                        const currentTermBefore = after.currentTerm;
-                        const votedForBefore = after.votedFor;
-                        const campaignedBefore = after.campaigned;
-                        const roleBefore = after.role;
-                        const promisedBefore = after.promised;
-                        const commitIndexBefore = after.commitIndex;
-                        const lastAppliedBefore = after.lastApplied;
-                        const votesGrantedBefore = after.votesGranted;
-                        const matchIndexBefore = after.matchIndex;
-                        const electionsBefore = after.elections;
-                        const committedBefore = after.committed;
-                        if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(campaignedBefore, now.campaigned) && R.agree(roleBefore, now.role) && R.agree(promisedBefore, now.promised) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                          after.currentTerm = now.currentTerm;
-                          after.votedFor = now.votedFor;
-                          after.campaigned = now.campaigned;
-                          after.role = now.role;
-                          after.promised = now.promised;
-                          after.commitIndex = now.commitIndex;
-                          after.lastApplied = now.lastApplied;
-                          after.votesGranted = now.votesGranted;
-                          after.matchIndex = now.matchIndex;
-                          after.elections = now.elections;
-                          after.committed = now.committed;
-                          then();
-                          after.currentTerm = currentTermBefore;
-                          after.votedFor = votedForBefore;
-                          after.campaigned = campaignedBefore;
-                          after.role = roleBefore;
-                          after.promised = promisedBefore;
-                          after.commitIndex = commitIndexBefore;
-                          after.lastApplied = lastAppliedBefore;
-                          after.votesGranted = votesGrantedBefore;
-                          after.matchIndex = matchIndexBefore;
-                          after.elections = electionsBefore;
-                          after.committed = committedBefore;
-                        }
-                      }
-                    });
-                    after.agreed = agreedBefore;
-                  }
-                }
-                after.log = logBefore;
-              }
-            }
+  if ((Receives(s, m, "Entries")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(265))) {
+    if ((RequestIsOfThisTerm(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(266, servers[s], m))) {
+      if ((MayBeOverwritten(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(267, servers[s]))) {
+        if ((PreviousTermMatches(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(268, servers[s], m))) {
+          if (((LastIndex(now, s) < LastIndexOf(m))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(269, LastIndex(now, s), LastIndexOf(m)))) {
+            after.log = R.replaced(now.log, s, R.Append(now.log.values[s], R.item(R.field(m, field_entries), R.add(LastIndex(now, s), R.subtract(1, R.field(m, field_prevLogIndex))))));
+            after.agreed = R.replaced(now.agreed, s, R.add(LastIndex(now, s), 1));
+            SendToEngine_step(now, after, R.EMPTY_SET, then);
+            after.agreed = now.agreed;
+            after.log = now.log;
           }
         }
       }
@@ -1614,617 +939,289 @@ function Take_step(now: State, after: State, s: Value, m: Value, then: () => voi
 }
 
 /** AcknowledgedIndex, module SafeRaft, line 157. */
-function AcknowledgedIndex(now: State, s: Value, i: Value): boolean {
-  return R.lessOrEqual(i, Max(R.apply(now.agreed, s), R.apply(now.commitIndex, s)));
+function AcknowledgedIndex(now: Value, s: Value, i: Value): Value {
+  return (i <= Max(now.agreed.values[s], now.commitIndex.values[s]));
 }
 
-const shape_type_from_to_term_matchIndex = R.recordShape(["type","from","to","term","matchIndex"]);
+const shape_from_matchIndex_term_to_type: Value = R.recordShape(["from","matchIndex","term","to","type"]);
+
+/** SendToEngine, module SafeSteps, line 37: makes states. */
+function SendToEngine_step_5(now: Value, after: Value, sent: Value, then: Value): Value {
+  after.messages = sent;
+  then();
+  after.messages = now.messages;
+}
+
+/** Tell, module SafeRaft, line 212: makes states. */
+function Tell_step_4(now: Value, after: Value, m: Value, then: Value): Value {
+  SendToEngine_step_5(now, after, R.setOf([m]), then);
+}
 
 /** Acknowledge, module SafeRaft, line 237: makes states. */
-function Acknowledge_step(now: State, after: State, s: Value, p: Value, i: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number;
+function Acknowledge_step(now: Value, after: Value, s: Value, p: Value, i: Value, then: Value): Value {
   R.currentStep.action = "Acknowledge";
-  if ((AcknowledgedIndex(now, s, i)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(256, s, i))) {
-    {
-      const promisedBefore = after.promised;
-      const promisedAfter = (base = R.changeable(now.promised), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, Max(R.valueAt(base, place), i)));
-      if (R.agree(promisedBefore, promisedAfter)) {
-        after.promised = promisedAfter;
-        Tell_step(now, after, R.record(shape_type_from_to_term_matchIndex, ["Ack", s, p, R.apply(now.currentTerm, s), i]), () => {
-          then();
-        });
-        after.promised = promisedBefore;
-      }
-    }
+  if ((AcknowledgedIndex(now, s, i)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(283, servers[s], i))) {
+    after.promised = R.replaced(now.promised, s, Max(now.promised.values[s], i));
+    Tell_step_4(now, after, R.record(shape_from_matchIndex_term_to_type, [servers[s], i, now.currentTerm.values[s], p, "Ack"]), then);
+    after.promised = now.promised;
   }
 }
 
 /** ResponseIsOfThisTerm, module SafeRaft, line 152. */
-function ResponseIsOfThisTerm(now: State, s: Value, m: Value): boolean {
-  return R.equal(R.field(m, field_term), R.apply(now.currentTerm, s));
+function ResponseIsOfThisTerm(now: Value, s: Value, m: Value): Value {
+  return (R.field(m, field_term) === now.currentTerm.values[s]);
 }
 
-const field_matchIndex = R.fieldName("matchIndex");
+const field_matchIndex: Value = R.fieldName("matchIndex");
 
 /** CountAck, module SafeRaft, line 330: makes states. */
-function CountAck_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
+function CountAck_step(now: Value, after: Value, s: Value, m: Value, then: Value): Value {
+  let base: Value, place: Value;
   R.currentStep.action = "CountAck";
-  if ((Receives(s, m, "Ack")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(258))) {
-    if ((ResponseIsOfThisTerm(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(259, s, m))) {
-      {
-        const matchIndexBefore = after.matchIndex;
-        const matchIndexAfter = (base = R.changeable(now.matchIndex), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, (base_2 = R.changeable(R.valueAt(base, place)), place_2 = R.placeOf(base_2, R.field(m, field_from)), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, Max(R.valueAt(base_2, place_2), R.field(m, field_matchIndex))))));
-        if (R.agree(matchIndexBefore, matchIndexAfter)) {
-          after.matchIndex = matchIndexAfter;
-          SendToEngine_step(now, after, R.EMPTY_SET, () => {
-            {
-              const currentTermBefore = after.currentTerm;
-              const votedForBefore = after.votedFor;
-              const campaignedBefore = after.campaigned;
-              const roleBefore = after.role;
-              const logBefore = after.log;
-              const promisedBefore = after.promised;
-              const agreedBefore = after.agreed;
-              const commitIndexBefore = after.commitIndex;
-              const lastAppliedBefore = after.lastApplied;
-              const votesGrantedBefore = after.votesGranted;
-              const electionsBefore = after.elections;
-              const committedBefore = after.committed;
-              if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(campaignedBefore, now.campaigned) && R.agree(roleBefore, now.role) && R.agree(logBefore, now.log) && R.agree(promisedBefore, now.promised) && R.agree(agreedBefore, now.agreed) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                after.currentTerm = now.currentTerm;
-                after.votedFor = now.votedFor;
-                after.campaigned = now.campaigned;
-                after.role = now.role;
-                after.log = now.log;
-                after.promised = now.promised;
-                after.agreed = now.agreed;
-                after.commitIndex = now.commitIndex;
-                after.lastApplied = now.lastApplied;
-                after.votesGranted = now.votesGranted;
-                after.elections = now.elections;
-                after.committed = now.committed;
-                then();
-                after.currentTerm = currentTermBefore;
-                after.votedFor = votedForBefore;
-                after.campaigned = campaignedBefore;
-                after.role = roleBefore;
-                after.log = logBefore;
-                after.promised = promisedBefore;
-                after.agreed = agreedBefore;
-                after.commitIndex = commitIndexBefore;
-                after.lastApplied = lastAppliedBefore;
-                after.votesGranted = votesGrantedBefore;
-                after.elections = electionsBefore;
-                after.committed = committedBefore;
-              }
-            }
-          });
-          after.matchIndex = matchIndexBefore;
-        }
-      }
+  if ((Receives(s, m, "Ack")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(298))) {
+    if ((ResponseIsOfThisTerm(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(299, servers[s], m))) {
+      after.matchIndex = R.replaced(now.matchIndex, s, (base = R.changeable(now.matchIndex.values[s]), place = base.domain.position(R.field(m, field_from)), place < 0 ? base : R.replaced(base, place, Max(base.values[place], R.field(m, field_matchIndex)))));
+      SendToEngine_step(now, after, R.EMPTY_SET, then);
+      after.matchIndex = now.matchIndex;
     }
   }
 }
 
 /** EntryIsOfThisTerm, module SafeRaft, line 160. */
-function EntryIsOfThisTerm(now: State, s: Value, i: Value): boolean {
-  return R.equal(R.field(R.apply(R.apply(now.log, s), i), field_term), R.apply(now.currentTerm, s));
+function EntryIsOfThisTerm(now: Value, s: Value, i: Value): Value {
+  return (R.item(now.log.values[s], i).values[2] === now.currentTerm.values[s]);
 }
 
 /** HoldersOf, module SafeRaft, line 200. */
-function HoldersOf(now: State, s: Value, i: Value): Value {
-  return R.filter(Server, (p) => R.greaterOrEqual(R.apply(R.apply(now.matchIndex, s), p), i));
+function HoldersOf(now: Value, s: Value, i: Value): Value {
+  return R.filter(Server, (p: Value) => (now.matchIndex.values[s].values[serverDomain.position(p)] >= i));
+}
+
+/** IsMajority, module SafeRaft, line 189. */
+function IsMajority_2(servers_2: Value, voters: Value): Value {
+  return (R.multiply(2, R.Cardinality(R.intersection(servers_2, voters))) > R.Cardinality(voters));
+}
+
+/** NewVotersAgree, module SafeRaft, line 190: makes states. */
+function NewVotersAgree_step_2(_now: Value, _after: Value, servers_2: Value, c: Value, then: Value): Value {
+  if (!IsJoint(c)) {
+    then();
+  } else {
+    if ((IsMajority_2(servers_2, c.values[1])) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(317))) {
+      then();
+    }
+  }
+}
+
+/** IsQuorum, module SafeRaft, line 191: makes states. */
+function IsQuorum_step_2(now: Value, after: Value, servers_2: Value, c: Value, size: Value, then: Value): Value {
+  if ((size === 0)) {
+    if ((IsMajority_2(servers_2, c.values[2])) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(316))) {
+      NewVotersAgree_step_2(now, after, servers_2, c, then);
+    }
+  } else {
+    if (((R.Cardinality(R.intersection(servers_2, c.values[2])) >= size)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(318, R.Cardinality(R.intersection(servers_2, c.values[2])), size))) {
+      then();
+    }
+  }
 }
 
 /** Commits, module SafeRaft, line 202: makes states. */
-function Commits_step(now: State, after: State, s: Value, c: Value, i: Value, then: () => void): void {
-  IsQuorum_step(now, after, HoldersOf(now, s, i), c, R.field(DialectOf_supplied(s), field_commitQuorum), () => {
-    then();
-  });
+function Commits_step(now: Value, after: Value, s: Value, c: Value, i: Value, then: Value): Value {
+  IsQuorum_step_2(now, after, HoldersOf(now, s, i), c, R.shaped(shape_commitQuorum_electionQuorum_goesByApplied_voters, DialectOf_supplied(servers[s])).values[0], then);
 }
 
 /** PreviousCommits, module SafeRaft, line 198: makes states. */
-function PreviousCommits_step(now: State, _after: State, s: Value, i: Value, then: () => void): void {
-  if ((R.truth(GoesByApplied(s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(276, s))) {
+function PreviousCommits_step(now: Value, _after: Value, s: Value, i: Value, then: Value): Value {
+  if ((GoesByApplied(s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(319, servers[s]))) {
     then();
   }
-  if ((R.lessOrEqual(i, R.field(Latest(now, s), field_index))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(277, i, R.field(Latest(now, s), field_index)))) {
+  if (((i <= Latest(now, s).values[0])) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(320, i, Latest(now, s).values[0]))) {
     then();
   }
 }
 
 /** MayCommit, module SafeRaft, line 206: makes states. */
-function MayCommit_step(now: State, after: State, s: Value, i: Value, then: () => void): void {
+function MayCommit_step(now: Value, after: Value, s: Value, i: Value, then: Value): Value {
   LatestCounts_step(now, after, s, () => {
-    Commits_step(now, after, s, Latest(now, s), i, () => {
-      then();
-    });
+    Commits_step(now, after, s, Latest(now, s), i, then);
   });
   PreviousCommits_step(now, after, s, i, () => {
-    Commits_step(now, after, s, Previous(now, s), i, () => {
-      then();
-    });
+    Commits_step(now, after, s, Previous(now, s), i, then);
   });
 }
 
 /** AppendCommitted, module SafeSteps, line 41. */
-function AppendCommitted(now: State, s: Value, index: Value): Value {
-  return (R.lessOrEqual(index, R.Len(now.committed)) ? now.committed : R.concat(now.committed, R.makeFunction(R.interval(1, R.subtract(index, R.Len(now.committed))), (k) => R.record(shape_term_entry, [R.apply(now.currentTerm, s), R.apply(R.apply(now.log, s), R.add(R.Len(now.committed), k))]))));
+function AppendCommitted(now: Value, s: Value, index: Value): Value {
+  return ((index <= now.committed.domain.size) ? now.committed : R.concat(now.committed, R.makeFunction(R.interval(1, R.subtract(index, now.committed.domain.size)), (k: Value) => R.record(shape_entry_term, [R.item(now.log.values[s], R.add(now.committed.domain.size, k)), now.currentTerm.values[s]]))));
 }
 
 /** Commit, module SafeRaft, line 341: makes states. */
-function Commit_step(now: State, after: State, s: Value, i: Value, then: () => void): void {
+function Commit_step(now: Value, after: Value, s: Value, i: Value, then: Value): Value {
   R.currentStep.action = "Commit";
-  if ((IsLeader(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(273, s))) {
-    if ((R.isInInterval(i, R.add(R.apply(now.commitIndex, s), 1), LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(274, i, R.interval(R.add(R.apply(now.commitIndex, s), 1), LastIndex(now, s))))) {
-      if ((EntryIsOfThisTerm(now, s, i)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(275, s, i))) {
+  if ((IsLeader(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(313, servers[s]))) {
+    if ((R.isInInterval(i, R.add(now.commitIndex.values[s], 1), LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(314, i, R.interval(R.add(now.commitIndex.values[s], 1), LastIndex(now, s))))) {
+      if ((EntryIsOfThisTerm(now, s, i)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(315, servers[s], i))) {
         MayCommit_step(now, after, s, i, () => {
-          let base!: runtime.FunctionValue, place!: number;
-          {
-            const commitIndexBefore = after.commitIndex;
-            const commitIndexAfter = (base = R.changeable(now.commitIndex), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, i));
-            if (R.agree(commitIndexBefore, commitIndexAfter)) {
-              after.commitIndex = commitIndexAfter;
-              {
-                const committedBefore = after.committed;
-                const committedAfter = AppendCommitted(now, s, i);
-                if (R.agree(committedBefore, committedAfter)) {
-                  after.committed = committedAfter;
-                  SendToEngine_step(now, after, R.EMPTY_SET, () => {
-                    {
-                      const currentTermBefore = after.currentTerm;
-                      const votedForBefore = after.votedFor;
-                      const campaignedBefore = after.campaigned;
-                      const roleBefore = after.role;
-                      const logBefore = after.log;
-                      const promisedBefore = after.promised;
-                      const agreedBefore = after.agreed;
-                      const lastAppliedBefore = after.lastApplied;
-                      const votesGrantedBefore = after.votesGranted;
-                      const matchIndexBefore = after.matchIndex;
-                      const electionsBefore = after.elections;
-                      if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(campaignedBefore, now.campaigned) && R.agree(roleBefore, now.role) && R.agree(logBefore, now.log) && R.agree(promisedBefore, now.promised) && R.agree(agreedBefore, now.agreed) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections)) {
-                        after.currentTerm = now.currentTerm;
-                        after.votedFor = now.votedFor;
-                        after.campaigned = now.campaigned;
-                        after.role = now.role;
-                        after.log = now.log;
-                        after.promised = now.promised;
-                        after.agreed = now.agreed;
-                        after.lastApplied = now.lastApplied;
-                        after.votesGranted = now.votesGranted;
-                        after.matchIndex = now.matchIndex;
-                        after.elections = now.elections;
-                        then();
-                        after.currentTerm = currentTermBefore;
-                        after.votedFor = votedForBefore;
-                        after.campaigned = campaignedBefore;
-                        after.role = roleBefore;
-                        after.log = logBefore;
-                        after.promised = promisedBefore;
-                        after.agreed = agreedBefore;
-                        after.lastApplied = lastAppliedBefore;
-                        after.votesGranted = votesGrantedBefore;
-                        after.matchIndex = matchIndexBefore;
-                        after.elections = electionsBefore;
-                      }
-                    }
-                  });
-                  after.committed = committedBefore;
-                }
-              }
-              after.commitIndex = commitIndexBefore;
-            }
-          }
+          after.commitIndex = R.replaced(now.commitIndex, s, i);
+          after.committed = AppendCommitted(now, s, i);
+          SendToEngine_step(now, after, R.EMPTY_SET, then);
+          after.committed = now.committed;
+          after.commitIndex = now.commitIndex;
         });
       }
     }
   }
 }
 
-const field_leaderCommit = R.fieldName("leaderCommit");
+const field_leaderCommit: Value = R.fieldName("leaderCommit");
 
 /** CommitIndexWithin, module SafeRaft, line 162. */
-function CommitIndexWithin(now: State, s: Value, m: Value, i: Value): boolean {
-  return (R.lessOrEqual(R.field(m, field_term), R.apply(now.currentTerm, s)) && R.lessOrEqual(i, Min(R.field(m, field_leaderCommit), R.apply(now.agreed, s))));
+function CommitIndexWithin(now: Value, s: Value, m: Value, i: Value): Value {
+  return ((R.field(m, field_term) <= now.currentTerm.values[s]) && (i <= Min(R.field(m, field_leaderCommit), now.agreed.values[s])));
 }
 
 /** RaiseCommitIndex, module SafeRaft, line 361: makes states. */
-function RaiseCommitIndex_step(now: State, after: State, s: Value, i: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number;
-  {
-    const commitIndexBefore = after.commitIndex;
-    const commitIndexAfter = (base = R.changeable(now.commitIndex), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, Max(R.valueAt(base, place), i)));
-    if (R.agree(commitIndexBefore, commitIndexAfter)) {
-      after.commitIndex = commitIndexAfter;
-      SendToEngine_step(now, after, R.EMPTY_SET, () => {
-        {
-          const currentTermBefore = after.currentTerm;
-          const votedForBefore = after.votedFor;
-          const campaignedBefore = after.campaigned;
-          const roleBefore = after.role;
-          const logBefore = after.log;
-          const promisedBefore = after.promised;
-          const agreedBefore = after.agreed;
-          const lastAppliedBefore = after.lastApplied;
-          const votesGrantedBefore = after.votesGranted;
-          const matchIndexBefore = after.matchIndex;
-          const electionsBefore = after.elections;
-          const committedBefore = after.committed;
-          if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(campaignedBefore, now.campaigned) && R.agree(roleBefore, now.role) && R.agree(logBefore, now.log) && R.agree(promisedBefore, now.promised) && R.agree(agreedBefore, now.agreed) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-            after.currentTerm = now.currentTerm;
-            after.votedFor = now.votedFor;
-            after.campaigned = now.campaigned;
-            after.role = now.role;
-            after.log = now.log;
-            after.promised = now.promised;
-            after.agreed = now.agreed;
-            after.lastApplied = now.lastApplied;
-            after.votesGranted = now.votesGranted;
-            after.matchIndex = now.matchIndex;
-            after.elections = now.elections;
-            after.committed = now.committed;
-            then();
-            after.currentTerm = currentTermBefore;
-            after.votedFor = votedForBefore;
-            after.campaigned = campaignedBefore;
-            after.role = roleBefore;
-            after.log = logBefore;
-            after.promised = promisedBefore;
-            after.agreed = agreedBefore;
-            after.lastApplied = lastAppliedBefore;
-            after.votesGranted = votesGrantedBefore;
-            after.matchIndex = matchIndexBefore;
-            after.elections = electionsBefore;
-            after.committed = committedBefore;
-          }
-        }
-      });
-      after.commitIndex = commitIndexBefore;
-    }
-  }
+function RaiseCommitIndex_step(now: Value, after: Value, s: Value, i: Value, then: Value): Value {
+  after.commitIndex = R.replaced(now.commitIndex, s, Max(now.commitIndex.values[s], i));
+  SendToEngine_step(now, after, R.EMPTY_SET, then);
+  after.commitIndex = now.commitIndex;
 }
 
 /** LearnCommit, module SafeRaft, line 365: makes states. */
-function LearnCommit_step(now: State, after: State, s: Value, m: Value, i: Value, then: () => void): void {
+function LearnCommit_step(now: Value, after: Value, s: Value, m: Value, i: Value, then: Value): Value {
   R.currentStep.action = "LearnCommit";
-  if ((Receives(s, m, "Entries")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(291))) {
-    if ((CommitIndexWithin(now, s, m, i)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(292, s, m, i))) {
-      RaiseCommitIndex_step(now, after, s, i, () => {
-        then();
-      });
+  if ((Receives(s, m, "Entries")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(334))) {
+    if ((CommitIndexWithin(now, s, m, i)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(335, servers[s], m, i))) {
+      RaiseCommitIndex_step(now, after, s, i, then);
     }
   }
 }
 
 /** MayApply, module SafeRaft, line 163. */
-function MayApply(now: State, s: Value, i: Value): boolean {
-  return R.lessOrEqual(i, R.apply(now.commitIndex, s));
+function MayApply(now: Value, s: Value, i: Value): Value {
+  return (i <= now.commitIndex.values[s]);
 }
 
 /** Apply, module SafeRaft, line 383: makes states. */
-function Apply_step(now: State, after: State, s: Value, i: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number;
+function Apply_step(now: Value, after: Value, s: Value, i: Value, then: Value): Value {
   R.currentStep.action = "Apply";
-  if ((MayApply(now, s, i)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(306, s, i))) {
-    {
-      const lastAppliedBefore = after.lastApplied;
-      const lastAppliedAfter = (base = R.changeable(now.lastApplied), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, i));
-      if (R.agree(lastAppliedBefore, lastAppliedAfter)) {
-        after.lastApplied = lastAppliedAfter;
-        SendToEngine_step(now, after, R.EMPTY_SET, () => {
-          {
-            const currentTermBefore = after.currentTerm;
-            const votedForBefore = after.votedFor;
-            const campaignedBefore = after.campaigned;
-            const roleBefore = after.role;
-            const logBefore = after.log;
-            const promisedBefore = after.promised;
-            const agreedBefore = after.agreed;
-            const commitIndexBefore = after.commitIndex;
-            const votesGrantedBefore = after.votesGranted;
-            const matchIndexBefore = after.matchIndex;
-            const electionsBefore = after.elections;
-            const committedBefore = after.committed;
-            if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(campaignedBefore, now.campaigned) && R.agree(roleBefore, now.role) && R.agree(logBefore, now.log) && R.agree(promisedBefore, now.promised) && R.agree(agreedBefore, now.agreed) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-              after.currentTerm = now.currentTerm;
-              after.votedFor = now.votedFor;
-              after.campaigned = now.campaigned;
-              after.role = now.role;
-              after.log = now.log;
-              after.promised = now.promised;
-              after.agreed = now.agreed;
-              after.commitIndex = now.commitIndex;
-              after.votesGranted = now.votesGranted;
-              after.matchIndex = now.matchIndex;
-              after.elections = now.elections;
-              after.committed = now.committed;
-              then();
-              after.currentTerm = currentTermBefore;
-              after.votedFor = votedForBefore;
-              after.campaigned = campaignedBefore;
-              after.role = roleBefore;
-              after.log = logBefore;
-              after.promised = promisedBefore;
-              after.agreed = agreedBefore;
-              after.commitIndex = commitIndexBefore;
-              after.votesGranted = votesGrantedBefore;
-              after.matchIndex = matchIndexBefore;
-              after.elections = electionsBefore;
-              after.committed = committedBefore;
-            }
-          }
-        });
-        after.lastApplied = lastAppliedBefore;
-      }
-    }
+  if ((MayApply(now, s, i)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(349, servers[s], i))) {
+    after.lastApplied = R.replaced(now.lastApplied, s, i);
+    SendToEngine_step(now, after, R.EMPTY_SET, then);
+    after.lastApplied = now.lastApplied;
   }
 }
 
 /** LastAppliedGrows, module SafeSteps, line 15. */
-function LastAppliedGrows(now: State, s: Value, i: Value): boolean {
-  return R.lessOrEqual(R.apply(now.lastApplied, s), i);
+function LastAppliedGrows(now: Value, s: Value, i: Value): Value {
+  return (now.lastApplied.values[s] <= i);
 }
 
 /** Apply, module SafeRaft, line 383: makes states. */
-function Apply_step_2(now: State, after: State, s: Value, i: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number;
-  if ((MayApply(now, s, i)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(321, s, i))) {
-    {
-      const lastAppliedBefore = after.lastApplied;
-      const lastAppliedAfter = (base = R.changeable(now.lastApplied), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, i));
-      if (R.agree(lastAppliedBefore, lastAppliedAfter)) {
-        after.lastApplied = lastAppliedAfter;
-        SendToEngine_step(now, after, R.EMPTY_SET, () => {
-          {
-            const currentTermBefore = after.currentTerm;
-            const votedForBefore = after.votedFor;
-            const campaignedBefore = after.campaigned;
-            const roleBefore = after.role;
-            const logBefore = after.log;
-            const promisedBefore = after.promised;
-            const agreedBefore = after.agreed;
-            const commitIndexBefore = after.commitIndex;
-            const votesGrantedBefore = after.votesGranted;
-            const matchIndexBefore = after.matchIndex;
-            const electionsBefore = after.elections;
-            const committedBefore = after.committed;
-            if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(campaignedBefore, now.campaigned) && R.agree(roleBefore, now.role) && R.agree(logBefore, now.log) && R.agree(promisedBefore, now.promised) && R.agree(agreedBefore, now.agreed) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-              after.currentTerm = now.currentTerm;
-              after.votedFor = now.votedFor;
-              after.campaigned = now.campaigned;
-              after.role = now.role;
-              after.log = now.log;
-              after.promised = now.promised;
-              after.agreed = now.agreed;
-              after.commitIndex = now.commitIndex;
-              after.votesGranted = now.votesGranted;
-              after.matchIndex = now.matchIndex;
-              after.elections = now.elections;
-              after.committed = now.committed;
-              then();
-              after.currentTerm = currentTermBefore;
-              after.votedFor = votedForBefore;
-              after.campaigned = campaignedBefore;
-              after.role = roleBefore;
-              after.log = logBefore;
-              after.promised = promisedBefore;
-              after.agreed = agreedBefore;
-              after.commitIndex = commitIndexBefore;
-              after.votesGranted = votesGrantedBefore;
-              after.matchIndex = matchIndexBefore;
-              after.elections = electionsBefore;
-              after.committed = committedBefore;
-            }
-          }
-        });
-        after.lastApplied = lastAppliedBefore;
-      }
-    }
+function Apply_step_2(now: Value, after: Value, s: Value, i: Value, then: Value): Value {
+  if ((MayApply(now, s, i)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(364, servers[s], i))) {
+    after.lastApplied = R.replaced(now.lastApplied, s, i);
+    SendToEngine_step(now, after, R.EMPTY_SET, then);
+    after.lastApplied = now.lastApplied;
   }
 }
 
 /** ApplyMore, module SafeSteps, line 25: makes states. */
-function ApplyMore_step(now: State, after: State, s: Value, i: Value, then: () => void): void {
+function ApplyMore_step(now: Value, after: Value, s: Value, i: Value, then: Value): Value {
   R.currentStep.action = "ApplyMore";
-  if ((LastAppliedGrows(now, s, i)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(320, s, i))) {
-    Apply_step_2(now, after, s, i, () => {
-      then();
-    });
+  if ((LastAppliedGrows(now, s, i)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(363, servers[s], i))) {
+    Apply_step_2(now, after, s, i, then);
   }
 }
 
-const shape_type_from_to_term_commit_commitTerm_entries = R.recordShape(["type","from","to","term","commit","commitTerm","entries"]);
+const shape_commit_commitTerm_entries_from_term_to_type: Value = R.recordShape(["commit","commitTerm","entries","from","term","to","type"]);
+
+/** SendToEngine, module SafeSteps, line 37: makes states. */
+function SendToEngine_step_6(now: Value, after: Value, sent: Value, then: Value): Value {
+  after.messages = sent;
+  then();
+  after.messages = now.messages;
+}
+
+/** Tell, module SafeRaft, line 212: makes states. */
+function Tell_step_5(now: Value, after: Value, m: Value, then: Value): Value {
+  SendToEngine_step_6(now, after, R.setOf([m]), then);
+}
 
 /** SendSnapshot, module SafeRaft, line 243: makes states. */
-function SendSnapshot_step(now: State, after: State, s: Value, p: Value, i: Value, done: Value, then: () => void): void {
+function SendSnapshot_step(now: Value, after: Value, s: Value, p: Value, i: Value, done: Value, then: Value): Value {
   R.currentStep.action = "SendSnapshot";
-  if ((R.greater(i, 0)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(335, i, 0))) {
-    if ((IsCommitted(now, s, i)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(336, s, i))) {
-      Tell_step(now, after, R.record(shape_type_from_to_term_commit_commitTerm_entries, ["Commit", s, p, R.apply(now.currentTerm, s), i, R.field(R.apply(R.apply(now.log, s), i), field_term), R.SubSeq(R.apply(now.log, s), 1, (R.truth(done) ? i : 0))]), () => {
-        {
-          const promisedBefore = after.promised;
-          if (R.agree(promisedBefore, now.promised)) {
-            after.promised = now.promised;
-            then();
-            after.promised = promisedBefore;
-          }
-        }
-      });
+  if (((i > 0)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(378, i, 0))) {
+    if ((IsCommitted(now, s, i)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(379, servers[s], i))) {
+      Tell_step_5(now, after, R.record(shape_commit_commitTerm_entries_from_term_to_type, [i, R.item(now.log.values[s], i).values[2], R.SubSeq(now.log.values[s], 1, (done ? i : 0)), servers[s], now.currentTerm.values[s], p, "Commit"]), then);
     }
   }
 }
 
-const field_commit = R.fieldName("commit");
+const field_commit: Value = R.fieldName("commit");
 
 /** CommitIsNotAhead, module SafeRaft, line 173: makes states. */
-function CommitIsNotAhead_step(now: State, _after: State, s: Value, m: Value, then: () => void): void {
-  if ((R.lessOrEqual(R.field(m, field_term), R.apply(now.currentTerm, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(339, R.field(m, field_term), R.apply(now.currentTerm, s)))) {
+function CommitIsNotAhead_step(now: Value, _after: Value, s: Value, m: Value, then: Value): Value {
+  if (((R.field(m, field_term) <= now.currentTerm.values[s])) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(395, R.field(m, field_term), now.currentTerm.values[s]))) {
     then();
   }
-  if ((R.lessOrEqual(R.field(R.apply(now.committed, R.field(m, field_commit)), field_term), R.apply(now.currentTerm, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(340, R.field(R.apply(now.committed, R.field(m, field_commit)), field_term), R.apply(now.currentTerm, s)))) {
+  if (((R.item(now.committed, R.field(m, field_commit)).values[1] <= now.currentTerm.values[s])) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(396, R.item(now.committed, R.field(m, field_commit)).values[1], now.currentTerm.values[s]))) {
     then();
   }
 }
 
-const field_commitTerm = R.fieldName("commitTerm");
+const field_commitTerm: Value = R.fieldName("commitTerm");
 
 /** SnapshotMatchesLog, module SafeRaft, line 166. */
-function SnapshotMatchesLog(now: State, s: Value, m: Value): boolean {
-let i!: Value, i_2!: Value;
-  return (i = R.field(m, field_commit), (R.lessOrEqual(i, LastIndex(now, s)) && R.equal((i_2 = i, (R.equal(i_2, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), i_2), field_term))), R.field(m, field_commitTerm))));
+function SnapshotMatchesLog(now: Value, s: Value, m: Value): Value {
+let i: Value;
+  return (i = R.field(m, field_commit), ((i <= LastIndex(now, s)) && (((i === 0) ? 0 : R.item(now.log.values[s], i).values[2]) === R.field(m, field_commitTerm))));
 }
 
 /** MatchCommit, module SafeRaft, line 368: makes states. */
-function MatchCommit_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
+function MatchCommit_step(now: Value, after: Value, s: Value, m: Value, then: Value): Value {
   R.currentStep.action = "MatchCommit";
-  if ((Receives(s, m, "Commit")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(338))) {
+  if ((Receives(s, m, "Commit")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(394))) {
     CommitIsNotAhead_step(now, after, s, m, () => {
-      let i!: Value, base!: runtime.FunctionValue, place!: number;
-      if ((SnapshotMatchesLog(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(341, s, m))) {
-        {
-          const commitIndexBefore = after.commitIndex;
-          const commitIndexAfter = (base = R.changeable(now.commitIndex), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, Max(R.valueAt(base, place), (i ??= R.field(m, field_commit)))));
-          if (R.agree(commitIndexBefore, commitIndexAfter)) {
-            after.commitIndex = commitIndexAfter;
-            SendToEngine_step(now, after, R.EMPTY_SET, () => {
-              {
-                const currentTermBefore = after.currentTerm;
-                const votedForBefore = after.votedFor;
-                const campaignedBefore = after.campaigned;
-                const roleBefore = after.role;
-                const logBefore = after.log;
-                const promisedBefore = after.promised;
-                const agreedBefore = after.agreed;
-                const lastAppliedBefore = after.lastApplied;
-                const votesGrantedBefore = after.votesGranted;
-                const matchIndexBefore = after.matchIndex;
-                const electionsBefore = after.elections;
-                const committedBefore = after.committed;
-                if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(campaignedBefore, now.campaigned) && R.agree(roleBefore, now.role) && R.agree(logBefore, now.log) && R.agree(promisedBefore, now.promised) && R.agree(agreedBefore, now.agreed) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                  after.currentTerm = now.currentTerm;
-                  after.votedFor = now.votedFor;
-                  after.campaigned = now.campaigned;
-                  after.role = now.role;
-                  after.log = now.log;
-                  after.promised = now.promised;
-                  after.agreed = now.agreed;
-                  after.lastApplied = now.lastApplied;
-                  after.votesGranted = now.votesGranted;
-                  after.matchIndex = now.matchIndex;
-                  after.elections = now.elections;
-                  after.committed = now.committed;
-                  then();
-                  after.currentTerm = currentTermBefore;
-                  after.votedFor = votedForBefore;
-                  after.campaigned = campaignedBefore;
-                  after.role = roleBefore;
-                  after.log = logBefore;
-                  after.promised = promisedBefore;
-                  after.agreed = agreedBefore;
-                  after.lastApplied = lastAppliedBefore;
-                  after.votesGranted = votesGrantedBefore;
-                  after.matchIndex = matchIndexBefore;
-                  after.elections = electionsBefore;
-                  after.committed = committedBefore;
-                }
-              }
-            });
-            after.commitIndex = commitIndexBefore;
-          }
-        }
+      let i: Value;
+      if ((SnapshotMatchesLog(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(397, servers[s], m))) {
+        after.commitIndex = R.replaced(now.commitIndex, s, Max(now.commitIndex.values[s], (i ??= R.field(m, field_commit))));
+        SendToEngine_step(now, after, R.EMPTY_SET, then);
+        after.commitIndex = now.commitIndex;
       }
     });
   }
 }
 
 /** SnapshotIsComplete, module SafeRaft, line 168. */
-function SnapshotIsComplete(m: Value): boolean {
-  return R.equal(R.Len(R.field(m, field_entries)), R.field(m, field_commit));
+function SnapshotIsComplete(m: Value): Value {
+  return (R.field(m, field_entries).domain.size === R.field(m, field_commit));
 }
 
 /** SnapshotIsNews, module SafeRaft, line 167. */
-function SnapshotIsNews(now: State, s: Value, m: Value): boolean {
-let i!: Value, i_2!: Value;
-  return !(i = R.field(m, field_commit), (R.lessOrEqual(i, LastIndex(now, s)) && R.equal((i_2 = i, (R.equal(i_2, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), i_2), field_term))), R.field(m, field_commitTerm))));
+function SnapshotIsNews(now: Value, s: Value, m: Value): Value {
+let i: Value;
+  return !(i = R.field(m, field_commit), ((i <= LastIndex(now, s)) && (((i === 0) ? 0 : R.item(now.log.values[s], i).values[2]) === R.field(m, field_commitTerm))));
 }
 
 /** InstallSnapshot, module SafeRaft, line 373: makes states. */
-function InstallSnapshot_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
+function InstallSnapshot_step(now: Value, after: Value, s: Value, m: Value, then: Value): Value {
   R.currentStep.action = "InstallSnapshot";
-  if ((Receives(s, m, "Commit")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(355))) {
+  if ((Receives(s, m, "Commit")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(411))) {
     CommitIsNotAhead_step(now, after, s, m, () => {
-      let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number, base_4!: runtime.FunctionValue, place_4!: number;
-      if ((MayBeOverwritten(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(356, s))) {
-        if ((SnapshotIsComplete(m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(357, m))) {
-          if ((SnapshotIsNews(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(358, s, m))) {
-            {
-              const logBefore = after.log;
-              const logAfter = (base = R.changeable(now.log), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.field(m, field_entries)));
-              if (R.agree(logBefore, logAfter)) {
-                after.log = logAfter;
-                {
-                  const commitIndexBefore = after.commitIndex;
-                  const commitIndexAfter = (base_2 = R.changeable(now.commitIndex), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.field(m, field_commit)));
-                  if (R.agree(commitIndexBefore, commitIndexAfter)) {
-                    after.commitIndex = commitIndexAfter;
-                    {
-                      const promisedBefore = after.promised;
-                      const promisedAfter = (base_3 = R.changeable(now.promised), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, Min(R.valueAt(base_3, place_3), R.field(m, field_commit))));
-                      if (R.agree(promisedBefore, promisedAfter)) {
-                        after.promised = promisedAfter;
-                        {
-                          const agreedBefore = after.agreed;
-                          const agreedAfter = (base_4 = R.changeable(now.agreed), place_4 = R.placeOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, Min(R.valueAt(base_4, place_4), R.field(m, field_commit))));
-                          if (R.agree(agreedBefore, agreedAfter)) {
-                            after.agreed = agreedAfter;
-                            SendToEngine_step(now, after, R.EMPTY_SET, () => {
-                              {
-                                const currentTermBefore = after.currentTerm;
-                                const votedForBefore = after.votedFor;
-                                const campaignedBefore = after.campaigned;
-                                const roleBefore = after.role;
-                                const lastAppliedBefore = after.lastApplied;
-                                const votesGrantedBefore = after.votesGranted;
-                                const matchIndexBefore = after.matchIndex;
-                                const electionsBefore = after.elections;
-                                const committedBefore = after.committed;
-                                if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(campaignedBefore, now.campaigned) && R.agree(roleBefore, now.role) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                                  after.currentTerm = now.currentTerm;
-                                  after.votedFor = now.votedFor;
-                                  after.campaigned = now.campaigned;
-                                  after.role = now.role;
-                                  after.lastApplied = now.lastApplied;
-                                  after.votesGranted = now.votesGranted;
-                                  after.matchIndex = now.matchIndex;
-                                  after.elections = now.elections;
-                                  after.committed = now.committed;
-                                  then();
-                                  after.currentTerm = currentTermBefore;
-                                  after.votedFor = votedForBefore;
-                                  after.campaigned = campaignedBefore;
-                                  after.role = roleBefore;
-                                  after.lastApplied = lastAppliedBefore;
-                                  after.votesGranted = votesGrantedBefore;
-                                  after.matchIndex = matchIndexBefore;
-                                  after.elections = electionsBefore;
-                                  after.committed = committedBefore;
-                                }
-                              }
-                            });
-                            after.agreed = agreedBefore;
-                          }
-                        }
-                        after.promised = promisedBefore;
-                      }
-                    }
-                    after.commitIndex = commitIndexBefore;
-                  }
-                }
-                after.log = logBefore;
-              }
-            }
+      if ((MayBeOverwritten(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(412, servers[s]))) {
+        if ((SnapshotIsComplete(m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(413, m))) {
+          if ((SnapshotIsNews(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(414, servers[s], m))) {
+            after.log = R.replaced(now.log, s, R.field(m, field_entries));
+            after.commitIndex = R.replaced(now.commitIndex, s, R.field(m, field_commit));
+            after.promised = R.replaced(now.promised, s, Min(now.promised.values[s], R.field(m, field_commit)));
+            after.agreed = R.replaced(now.agreed, s, Min(now.agreed.values[s], R.field(m, field_commit)));
+            SendToEngine_step(now, after, R.EMPTY_SET, then);
+            after.agreed = now.agreed;
+            after.promised = now.promised;
+            after.commitIndex = now.commitIndex;
+            after.log = now.log;
           }
         }
       }
@@ -2233,242 +1230,131 @@ function InstallSnapshot_step(now: State, after: State, s: Value, m: Value, then
 }
 
 /** LoadSnapshot, module SafeSteps, line 28: makes states. */
-function LoadSnapshot_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
+function LoadSnapshot_step(now: Value, after: Value, s: Value, m: Value, then: Value): Value {
   R.currentStep.action = "LoadSnapshot";
-  if ((Receives(s, m, "Commit")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(372))) {
-    if ((SnapshotIsComplete(m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(373, m))) {
-      Apply_step_2(now, after, s, R.field(m, field_commit), () => {
-        then();
-      });
+  if ((Receives(s, m, "Commit")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(428))) {
+    if ((SnapshotIsComplete(m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(429, m))) {
+      Apply_step_2(now, after, s, R.field(m, field_commit), then);
     }
   }
 }
 
 /** ClaimCommit, module SafeSteps, line 17: makes states. */
-function ClaimCommit_step(now: State, after: State, s: Value, i: Value, then: () => void): void {
+function ClaimCommit_step(now: Value, _after: Value, s: Value, i: Value, then: Value): Value {
   R.currentStep.action = "ClaimCommit";
-  if ((IsCommitted(now, s, i)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(374, s, i))) {
-    {
-      const messagesBefore = after.messages;
-      const currentTermBefore = after.currentTerm;
-      const votedForBefore = after.votedFor;
-      const campaignedBefore = after.campaigned;
-      const roleBefore = after.role;
-      const logBefore = after.log;
-      const promisedBefore = after.promised;
-      const agreedBefore = after.agreed;
-      const commitIndexBefore = after.commitIndex;
-      const lastAppliedBefore = after.lastApplied;
-      const votesGrantedBefore = after.votesGranted;
-      const matchIndexBefore = after.matchIndex;
-      const electionsBefore = after.elections;
-      const committedBefore = after.committed;
-      if (R.agree(messagesBefore, now.messages) && R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(campaignedBefore, now.campaigned) && R.agree(roleBefore, now.role) && R.agree(logBefore, now.log) && R.agree(promisedBefore, now.promised) && R.agree(agreedBefore, now.agreed) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-        after.messages = now.messages;
-        after.currentTerm = now.currentTerm;
-        after.votedFor = now.votedFor;
-        after.campaigned = now.campaigned;
-        after.role = now.role;
-        after.log = now.log;
-        after.promised = now.promised;
-        after.agreed = now.agreed;
-        after.commitIndex = now.commitIndex;
-        after.lastApplied = now.lastApplied;
-        after.votesGranted = now.votesGranted;
-        after.matchIndex = now.matchIndex;
-        after.elections = now.elections;
-        after.committed = now.committed;
-        then();
-        after.messages = messagesBefore;
-        after.currentTerm = currentTermBefore;
-        after.votedFor = votedForBefore;
-        after.campaigned = campaignedBefore;
-        after.role = roleBefore;
-        after.log = logBefore;
-        after.promised = promisedBefore;
-        after.agreed = agreedBefore;
-        after.commitIndex = commitIndexBefore;
-        after.lastApplied = lastAppliedBefore;
-        after.votesGranted = votesGrantedBefore;
-        after.matchIndex = matchIndexBefore;
-        after.elections = electionsBefore;
-        after.committed = committedBefore;
-      }
-    }
+  if ((IsCommitted(now, s, i)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(430, servers[s], i))) {
+    then();
   }
 }
 
 /** MatchIndexIsTrue, module SafeSteps, line 13. */
-function MatchIndexIsTrue(now: State, s: Value, p: Value, i: Value): boolean {
-  return R.lessOrEqual(i, R.apply(R.apply(now.matchIndex, s), p));
+function MatchIndexIsTrue(now: Value, s: Value, p: Value, i: Value): Value {
+  return (i <= R.apply(now.matchIndex.values[s], p));
 }
 
 /** ClaimMatch, module SafeSteps, line 18: makes states. */
-function ClaimMatch_step(now: State, after: State, s: Value, p: Value, i: Value, then: () => void): void {
+function ClaimMatch_step(now: Value, _after: Value, s: Value, p: Value, i: Value, then: Value): Value {
   R.currentStep.action = "ClaimMatch";
-  if ((MatchIndexIsTrue(now, s, p, i)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(389, s, p, i))) {
-    {
-      const messagesBefore = after.messages;
-      const currentTermBefore = after.currentTerm;
-      const votedForBefore = after.votedFor;
-      const campaignedBefore = after.campaigned;
-      const roleBefore = after.role;
-      const logBefore = after.log;
-      const promisedBefore = after.promised;
-      const agreedBefore = after.agreed;
-      const commitIndexBefore = after.commitIndex;
-      const lastAppliedBefore = after.lastApplied;
-      const votesGrantedBefore = after.votesGranted;
-      const matchIndexBefore = after.matchIndex;
-      const electionsBefore = after.elections;
-      const committedBefore = after.committed;
-      if (R.agree(messagesBefore, now.messages) && R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(campaignedBefore, now.campaigned) && R.agree(roleBefore, now.role) && R.agree(logBefore, now.log) && R.agree(promisedBefore, now.promised) && R.agree(agreedBefore, now.agreed) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-        after.messages = now.messages;
-        after.currentTerm = now.currentTerm;
-        after.votedFor = now.votedFor;
-        after.campaigned = now.campaigned;
-        after.role = now.role;
-        after.log = now.log;
-        after.promised = now.promised;
-        after.agreed = now.agreed;
-        after.commitIndex = now.commitIndex;
-        after.lastApplied = now.lastApplied;
-        after.votesGranted = now.votesGranted;
-        after.matchIndex = now.matchIndex;
-        after.elections = now.elections;
-        after.committed = now.committed;
-        then();
-        after.messages = messagesBefore;
-        after.currentTerm = currentTermBefore;
-        after.votedFor = votedForBefore;
-        after.campaigned = campaignedBefore;
-        after.role = roleBefore;
-        after.log = logBefore;
-        after.promised = promisedBefore;
-        after.agreed = agreedBefore;
-        after.commitIndex = commitIndexBefore;
-        after.lastApplied = lastAppliedBefore;
-        after.votesGranted = votesGrantedBefore;
-        after.matchIndex = matchIndexBefore;
-        after.elections = electionsBefore;
-        after.committed = committedBefore;
-      }
-    }
+  if ((MatchIndexIsTrue(now, s, p, i)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(445, servers[s], p, i))) {
+    then();
   }
 }
 
 /** VoteIsGranted, module SafeSteps, line 14. */
-function VoteIsGranted(now: State, s: Value, p: Value): boolean {
-  return R.isIn(p, R.apply(now.votesGranted, s));
+function VoteIsGranted(now: Value, s: Value, p: Value): Value {
+  return now.votesGranted.values[s].has(p);
 }
 
 /** ClaimVote, module SafeSteps, line 19: makes states. */
-function ClaimVote_step(now: State, after: State, s: Value, p: Value, then: () => void): void {
+function ClaimVote_step(now: Value, _after: Value, s: Value, p: Value, then: Value): Value {
   R.currentStep.action = "ClaimVote";
-  if ((VoteIsGranted(now, s, p)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(404, s, p))) {
-    {
-      const messagesBefore = after.messages;
-      const currentTermBefore = after.currentTerm;
-      const votedForBefore = after.votedFor;
-      const campaignedBefore = after.campaigned;
-      const roleBefore = after.role;
-      const logBefore = after.log;
-      const promisedBefore = after.promised;
-      const agreedBefore = after.agreed;
-      const commitIndexBefore = after.commitIndex;
-      const lastAppliedBefore = after.lastApplied;
-      const votesGrantedBefore = after.votesGranted;
-      const matchIndexBefore = after.matchIndex;
-      const electionsBefore = after.elections;
-      const committedBefore = after.committed;
-      if (R.agree(messagesBefore, now.messages) && R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(campaignedBefore, now.campaigned) && R.agree(roleBefore, now.role) && R.agree(logBefore, now.log) && R.agree(promisedBefore, now.promised) && R.agree(agreedBefore, now.agreed) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-        after.messages = now.messages;
-        after.currentTerm = now.currentTerm;
-        after.votedFor = now.votedFor;
-        after.campaigned = now.campaigned;
-        after.role = now.role;
-        after.log = now.log;
-        after.promised = now.promised;
-        after.agreed = now.agreed;
-        after.commitIndex = now.commitIndex;
-        after.lastApplied = now.lastApplied;
-        after.votesGranted = now.votesGranted;
-        after.matchIndex = now.matchIndex;
-        after.elections = now.elections;
-        after.committed = now.committed;
-        then();
-        after.messages = messagesBefore;
-        after.currentTerm = currentTermBefore;
-        after.votedFor = votedForBefore;
-        after.campaigned = campaignedBefore;
-        after.role = roleBefore;
-        after.log = logBefore;
-        after.promised = promisedBefore;
-        after.agreed = agreedBefore;
-        after.commitIndex = commitIndexBefore;
-        after.lastApplied = lastAppliedBefore;
-        after.votesGranted = votesGrantedBefore;
-        after.matchIndex = matchIndexBefore;
-        after.elections = electionsBefore;
-        after.committed = committedBefore;
-      }
-    }
+  if ((VoteIsGranted(now, s, p)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(460, servers[s], p))) {
+    then();
   }
 }
 
 /** NewVotersAgree, module SafeRaft, line 190. */
-function NewVotersAgree(servers: Value, c: Value): boolean {
-  return (!IsJoint(c) || IsMajority(servers, R.field(c, field_newVoters)));
+function NewVotersAgree(servers_2: Value, c: Value): Value {
+  return (!IsJoint(c) || IsMajority_2(servers_2, c.values[1]));
 }
 
 /** IsQuorum, module SafeRaft, line 191. */
-function IsQuorum(servers: Value, c: Value, size: Value): boolean {
-  return (R.equal(size, 0) ? (IsMajority(servers, R.field(c, field_voters)) && NewVotersAgree(servers, c)) : R.greaterOrEqual(R.Cardinality(R.intersection(servers, R.field(c, field_voters))), size));
+function IsQuorum(servers_2: Value, c: Value, size: Value): Value {
+  return ((size === 0) ? (IsMajority_2(servers_2, c.values[2]) && NewVotersAgree(servers_2, c)) : (R.Cardinality(R.intersection(servers_2, c.values[2])) >= size));
 }
 
 /** LatestCommits, module SafeSteps, line 31. */
-function LatestCommits(now: State, s: Value, i: Value): boolean {
-  return IsQuorum(R.union(HoldersOf(now, s, i), R.setOf([s])), Latest(now, s), R.field(DialectOf_supplied(s), field_commitQuorum));
+function LatestCommits(now: Value, s: Value, i: Value): Value {
+  return IsQuorum(R.union(HoldersOf(now, s, i), R.setOf([servers[s]])), Latest(now, s), R.shaped(shape_commitQuorum_electionQuorum_goesByApplied_voters, DialectOf_supplied(servers[s])).values[0]);
 }
 
 /** LatestCounts, module SafeRaft, line 196. */
-function LatestCounts(now: State, s: Value): boolean {
-  return (!R.truth(GoesByApplied(s)) || R.lessOrEqual(R.field(Latest(now, s), field_index), R.apply(now.commitIndex, s)));
+function LatestCounts(now: Value, s: Value): Value {
+  return (!GoesByApplied(s) || (Latest(now, s).values[0] <= now.commitIndex.values[s]));
+}
+
+/** NewVotersAgree, module SafeRaft, line 190. */
+function NewVotersAgree_2(servers_2: Value, c: Value): Value {
+  return (!IsJoint(c) || IsMajority(servers_2, c.values[1]));
+}
+
+/** IsQuorum, module SafeRaft, line 191. */
+function IsQuorum_2(servers_2: Value, c: Value, size: Value): Value {
+  return ((size === 0) ? (IsMajority(servers_2, c.values[2]) && NewVotersAgree_2(servers_2, c)) : (R.Cardinality(R.intersection(servers_2, c.values[2])) >= size));
 }
 
 /** Elects, module SafeRaft, line 201. */
-function Elects(now: State, s: Value, c: Value): boolean {
-  return IsQuorum(R.apply(now.votesGranted, s), c, R.field(DialectOf_supplied(s), field_electionQuorum));
+function Elects(now: Value, s: Value, c: Value): Value {
+  return IsQuorum_2(now.votesGranted.values[s], c, R.shaped(shape_commitQuorum_electionQuorum_goesByApplied_voters, DialectOf_supplied(servers[s])).values[1]);
 }
 
 /** MayElect, module SafeRaft, line 204. */
-function MayElect(now: State, s: Value): boolean {
-  return ((LatestCounts(now, s) && Elects(now, s, Latest(now, s))) || (R.truth(PreviousElects(s)) && Elects(now, s, Previous(now, s))));
+function MayElect(now: Value, s: Value): Value {
+  return ((LatestCounts(now, s) && Elects(now, s, Latest(now, s))) || (PreviousElects(s) && Elects(now, s, Previous(now, s))));
 }
 
 /** Commits, module SafeRaft, line 202. */
-function Commits(now: State, s: Value, c: Value, i: Value): boolean {
-  return IsQuorum(HoldersOf(now, s, i), c, R.field(DialectOf_supplied(s), field_commitQuorum));
+function Commits(now: Value, s: Value, c: Value, i: Value): Value {
+  return IsQuorum(HoldersOf(now, s, i), c, R.shaped(shape_commitQuorum_electionQuorum_goesByApplied_voters, DialectOf_supplied(servers[s])).values[0]);
 }
 
 /** PreviousCommits, module SafeRaft, line 198. */
-function PreviousCommits(now: State, s: Value, i: Value): boolean {
-  return (R.truth(GoesByApplied(s)) || R.lessOrEqual(i, R.field(Latest(now, s), field_index)));
+function PreviousCommits(now: Value, s: Value, i: Value): Value {
+  return (GoesByApplied(s) || (i <= Latest(now, s).values[0]));
 }
 
 /** MayCommit, module SafeRaft, line 206. */
-function MayCommit(now: State, s: Value, i: Value): boolean {
+function MayCommit(now: Value, s: Value, i: Value): Value {
   return ((LatestCounts(now, s) && Commits(now, s, Latest(now, s), i)) || (PreviousCommits(now, s, i) && Commits(now, s, Previous(now, s), i)));
 }
 
 /** LogIsUpToDate, module SafeRaft, line 132. */
-function LogIsUpToDate(now: State, s: Value, m: Value): boolean {
-  return (R.greater(R.field(m, field_lastLogTerm), LastTerm(now, s)) || (R.equal(R.field(m, field_lastLogTerm), LastTerm(now, s)) && R.greaterOrEqual(R.field(m, field_lastLogIndex), LastIndex(now, s))));
+function LogIsUpToDate(now: Value, s: Value, m: Value): Value {
+  return ((R.field(m, field_lastLogTerm) > LastTerm(now, s)) || ((R.field(m, field_lastLogTerm) === LastTerm(now, s)) && (R.field(m, field_lastLogIndex) >= LastIndex(now, s))));
 }
 
+function configure(constants: Value): Value {
+  Dialect = R.constant(constants, "Dialect");
+  Start = R.constant(constants, "Start");
+  Nil = R.constant(constants, "Nil");
+  Command = R.constant(constants, "Command");
+  Server = R.constant(constants, "Server");
+  sameValue = undefined;
+  DialectsValue = undefined;
+  same_3Value = undefined;
+  same_2Value = undefined;
+  ConfigurationValue = undefined;
+  EntryValue = undefined;
+  StartsValue = undefined;
+  servers = R.elements(Server);
+  serverDomain = R.domainOfSet(Server);
+}
+configure(C);
+
 return {
-  name: "SafeSteps",
+  name: "SafeShapes",
   variables: ["elections","campaigned","messages","agreed","matchIndex","log","promised","lastApplied","commitIndex","currentTerm","committed","votesGranted","role","votedFor"],
+  configure,
   blank,
   copy,
   init: null,
@@ -2483,51 +1369,51 @@ return {
   checkDeadlock: true,
   assumptions: [
     () => R.IsFiniteSet(Server),
-    () => !R.isIn(Nil, Server),
-    () => (R.isIn(Dialect, Dialects()) && IsDialect(Dialect)),
-    () => (R.isIn(Start, Starts()) && IsStart(Dialect, Start)),
+    () => !Server.has(Nil),
+    () => (Dialects().has(Dialect) && IsDialect(Dialect)),
+    () => (Starts().has(Start) && IsStart(Dialect, Start)),
     () => R.isSubset(Command, R.Nat),
   ],
   operators: {
-    StepsInit: StepsInit_start,
-    RaiseTerm: RaiseTerm_step,
-    RecordVote: RecordVote_step,
-    Campaign: Campaign_step,
-    AskForVote: AskForVote_step,
-    GrantVote: GrantVote_step,
-    CountVote: CountVote_step,
-    Lead: Lead_step,
-    AskForVoteWith: AskForVoteWith_step,
-    ClaimLeader: ClaimLeader_step,
-    StepDown: StepDown_step,
-    Propose: Propose_step,
-    ChangeConfiguration: ChangeConfiguration_step,
-    SendEntries: SendEntries_step,
-    Agree: Agree_step,
-    Release: Release_step,
-    Drop: Drop_step,
-    Take: Take_step,
-    Acknowledge: Acknowledge_step,
-    CountAck: CountAck_step,
-    Commit: Commit_step,
-    LearnCommit: LearnCommit_step,
-    Apply: Apply_step,
-    ApplyMore: ApplyMore_step,
-    SendSnapshot: SendSnapshot_step,
-    MatchCommit: MatchCommit_step,
-    InstallSnapshot: InstallSnapshot_step,
-    LoadSnapshot: LoadSnapshot_step,
-    ClaimCommit: ClaimCommit_step,
-    ClaimMatch: ClaimMatch_step,
-    ClaimVote: ClaimVote_step,
-    IsDialect: IsDialect,
-    IsStart: IsStart,
-    LatestCommits: LatestCommits,
-    MayElect: MayElect,
-    MayCommit: MayCommit,
-    LogIsUpToDate: LogIsUpToDate,
+    StepsInit: (now: Value, then: Value) => StepsInit_start(now, then),
+    RaiseTerm: (now: Value, after: Value, $0: Value, $1: Value, then: Value) => RaiseTerm_step(now, load(now, after), R.positionIn(serverDomain, $0), $1, then),
+    RecordVote: (now: Value, after: Value, $0: Value, $1: Value, then: Value) => RecordVote_step(now, load(now, after), R.positionIn(serverDomain, $0), $1, then),
+    Campaign: (now: Value, after: Value, $0: Value, then: Value) => Campaign_step(now, load(now, after), R.positionIn(serverDomain, $0), then),
+    AskForVote: (now: Value, after: Value, $0: Value, $1: Value, then: Value) => AskForVote_step(now, load(now, after), R.positionIn(serverDomain, $0), $1, then),
+    GrantVote: (now: Value, after: Value, $0: Value, $1: Value, then: Value) => GrantVote_step(now, load(now, after), R.positionIn(serverDomain, $0), $1, then),
+    CountVote: (now: Value, after: Value, $0: Value, $1: Value, then: Value) => CountVote_step(now, load(now, after), R.positionIn(serverDomain, $0), $1, then),
+    Lead: (now: Value, after: Value, $0: Value, then: Value) => Lead_step(now, load(now, after), R.positionIn(serverDomain, $0), then),
+    AskForVoteWith: (now: Value, after: Value, $0: Value, $1: Value, $2: Value, $3: Value, then: Value) => AskForVoteWith_step(now, load(now, after), R.positionIn(serverDomain, $0), $1, $2, $3, then),
+    ClaimLeader: (now: Value, after: Value, $0: Value, $1: Value, $2: Value, then: Value) => ClaimLeader_step(now, load(now, after), R.positionIn(serverDomain, $0), $1, $2, then),
+    StepDown: (now: Value, after: Value, $0: Value, then: Value) => StepDown_step(now, load(now, after), R.positionIn(serverDomain, $0), then),
+    Propose: (now: Value, after: Value, $0: Value, $1: Value, then: Value) => Propose_step(now, load(now, after), R.positionIn(serverDomain, $0), $1, then),
+    ChangeConfiguration: (now: Value, after: Value, $0: Value, $1: Value, $2: Value, $3: Value, then: Value) => ChangeConfiguration_step(now, load(now, after), R.positionIn(serverDomain, $0), $1, $2, $3, then),
+    SendEntries: (now: Value, after: Value, $0: Value, $1: Value, $2: Value, $3: Value, $4: Value, then: Value) => SendEntries_step(now, load(now, after), R.positionIn(serverDomain, $0), $1, $2, $3, $4, then),
+    Agree: (now: Value, after: Value, $0: Value, $1: Value, $2: Value, then: Value) => Agree_step(now, load(now, after), R.positionIn(serverDomain, $0), $1, $2, then),
+    Release: (now: Value, after: Value, $0: Value, $1: Value, $2: Value, then: Value) => Release_step(now, load(now, after), R.positionIn(serverDomain, $0), $1, $2, then),
+    Drop: (now: Value, after: Value, $0: Value, $1: Value, then: Value) => Drop_step(now, load(now, after), R.positionIn(serverDomain, $0), $1, then),
+    Take: (now: Value, after: Value, $0: Value, $1: Value, then: Value) => Take_step(now, load(now, after), R.positionIn(serverDomain, $0), $1, then),
+    Acknowledge: (now: Value, after: Value, $0: Value, $1: Value, $2: Value, then: Value) => Acknowledge_step(now, load(now, after), R.positionIn(serverDomain, $0), $1, $2, then),
+    CountAck: (now: Value, after: Value, $0: Value, $1: Value, then: Value) => CountAck_step(now, load(now, after), R.positionIn(serverDomain, $0), $1, then),
+    Commit: (now: Value, after: Value, $0: Value, $1: Value, then: Value) => Commit_step(now, load(now, after), R.positionIn(serverDomain, $0), $1, then),
+    LearnCommit: (now: Value, after: Value, $0: Value, $1: Value, $2: Value, then: Value) => LearnCommit_step(now, load(now, after), R.positionIn(serverDomain, $0), $1, $2, then),
+    Apply: (now: Value, after: Value, $0: Value, $1: Value, then: Value) => Apply_step(now, load(now, after), R.positionIn(serverDomain, $0), $1, then),
+    ApplyMore: (now: Value, after: Value, $0: Value, $1: Value, then: Value) => ApplyMore_step(now, load(now, after), R.positionIn(serverDomain, $0), $1, then),
+    SendSnapshot: (now: Value, after: Value, $0: Value, $1: Value, $2: Value, $3: Value, then: Value) => SendSnapshot_step(now, load(now, after), R.positionIn(serverDomain, $0), $1, $2, $3, then),
+    MatchCommit: (now: Value, after: Value, $0: Value, $1: Value, then: Value) => MatchCommit_step(now, load(now, after), R.positionIn(serverDomain, $0), $1, then),
+    InstallSnapshot: (now: Value, after: Value, $0: Value, $1: Value, then: Value) => InstallSnapshot_step(now, load(now, after), R.positionIn(serverDomain, $0), $1, then),
+    LoadSnapshot: (now: Value, after: Value, $0: Value, $1: Value, then: Value) => LoadSnapshot_step(now, load(now, after), R.positionIn(serverDomain, $0), $1, then),
+    ClaimCommit: (now: Value, after: Value, $0: Value, $1: Value, then: Value) => ClaimCommit_step(now, load(now, after), R.positionIn(serverDomain, $0), $1, then),
+    ClaimMatch: (now: Value, after: Value, $0: Value, $1: Value, $2: Value, then: Value) => ClaimMatch_step(now, load(now, after), R.positionIn(serverDomain, $0), $1, $2, then),
+    ClaimVote: (now: Value, after: Value, $0: Value, $1: Value, then: Value) => ClaimVote_step(now, load(now, after), R.positionIn(serverDomain, $0), $1, then),
+    IsDialect: ($0: Value) => IsDialect($0),
+    IsStart: ($0: Value, $1: Value) => IsStart($0, $1),
+    LatestCommits: (now: Value, $0: Value, $1: Value) => LatestCommits(now, R.positionIn(serverDomain, $0), $1),
+    MayElect: (now: Value, $0: Value) => MayElect(now, R.positionIn(serverDomain, $0)),
+    MayCommit: (now: Value, $0: Value, $1: Value) => MayCommit(now, R.positionIn(serverDomain, $0), $1),
+    LogIsUpToDate: (now: Value, $0: Value, $1: Value) => LogIsUpToDate(now, R.positionIn(serverDomain, $0), $1),
   },
-  conjuncts: [{"place":"module Network, line 20, column 16","name":"messages","kind":"variable","text":"messages = {}"},{"place":"module SafeRaft, line 391, column 6","name":"currentTerm","kind":"variable","text":"currentTerm = start.currentTerm /\\ votedFor = start.votedFor /\\ role = Each(Follower)"},{"place":"module SafeRaft, line 391, column 41","name":"votedFor","kind":"variable","text":"votedFor = start.votedFor /\\ role = Each(Follower)"},{"place":"module SafeRaft, line 391, column 70","name":"role","kind":"variable","text":"role = Each(Follower)"},{"place":"module SafeRaft, line 392, column 6","name":"log","kind":"variable","text":"log = start.log /\\ promised = [s \\in Server |-> Len(start.log[s])] /\\ agreed = Each(0)"},{"place":"module SafeRaft, line 392, column 25","name":"promised","kind":"variable","text":"promised = [s \\in Server |-> Len(start.log[s])] /\\ agreed = Each(0)"},{"place":"module SafeRaft, line 392, column 76","name":"agreed","kind":"variable","text":"agreed = Each(0)"},{"place":"module SafeRaft, line 393, column 6","name":"commitIndex","kind":"variable","text":"commitIndex = start.commitIndex /\\ lastApplied = Each(0)"},{"place":"module SafeRaft, line 393, column 41","name":"lastApplied","kind":"variable","text":"lastApplied = Each(0)"},{"place":"module SafeRaft, line 394, column 6","name":"campaigned","kind":"variable","text":"campaigned = Each(0) /\\ votesGranted = Each({}) /\\ matchIndex = Each(Each(0))"},{"place":"module SafeRaft, line 394, column 30","name":"votesGranted","kind":"variable","text":"votesGranted = Each({}) /\\ matchIndex = Each(Each(0))"},{"place":"module SafeRaft, line 394, column 57","name":"matchIndex","kind":"variable","text":"matchIndex = Each(Each(0))"},{"place":"module SafeRaft, line 395, column 6","name":"elections","kind":"variable","text":"elections = {}"},{"place":"module SafeRaft, line 396, column 6","name":"committed","kind":"variable","text":"committed = [i \\in 1 .. Len(start.committed) |-> [term |-> 0, entry |-> start.committed[i]]]"},{"place":"module SafeRaft, line 256, column 6","name":"TermGrows","kind":"guard","text":"TermGrows(s, t)","operands":["s","t"]},{"place":"module SafeRaft, line 257, column 6","name":"currentTerm","kind":"variable","text":"currentTerm'  = [currentTerm EXCEPT ![s] = t]"},{"place":"module SafeRaft, line 258, column 6","name":"votedFor","kind":"variable","text":"votedFor'     = [votedFor EXCEPT ![s] = Nil]"},{"place":"module SafeRaft, line 259, column 6","name":"role","kind":"variable","text":"role'         = [role EXCEPT ![s] = Follower]"},{"place":"module SafeRaft, line 260, column 6","name":"agreed","kind":"variable","text":"agreed'       = [agreed EXCEPT ![s] = 0]"},{"place":"module SafeRaft, line 261, column 6","name":"votesGranted","kind":"variable","text":"votesGranted' = [votesGranted EXCEPT ![s] = {}]"},{"place":"module SafeRaft, line 262, column 6","name":"matchIndex","kind":"variable","text":"matchIndex'   = [matchIndex EXCEPT ![s] = Each(0)]"},{"place":"module SafeSteps, line 37, column 23","name":"messages","kind":"variable","text":"messages' = sent"},{"place":"module SafeRaft, line 263, column 28","name":"campaigned","kind":"variable","text":"<<campaigned, log, promised, marks, history>>"},{"place":"module SafeRaft, line 263, column 28","name":"log","kind":"variable","text":"<<campaigned, log, promised, marks, history>>"},{"place":"module SafeRaft, line 263, column 28","name":"promised","kind":"variable","text":"<<campaigned, log, promised, marks, history>>"},{"place":"module SafeRaft, line 263, column 28","name":"commitIndex","kind":"variable","text":"<<campaigned, log, promised, marks, history>>"},{"place":"module SafeRaft, line 263, column 28","name":"lastApplied","kind":"variable","text":"<<campaigned, log, promised, marks, history>>"},{"place":"module SafeRaft, line 263, column 28","name":"elections","kind":"variable","text":"<<campaigned, log, promised, marks, history>>"},{"place":"module SafeRaft, line 263, column 28","name":"committed","kind":"variable","text":"<<campaigned, log, promised, marks, history>>"},{"place":"module SafeRaft, line 266, column 6","name":"VoteIsFree","kind":"guard","text":"VoteIsFree(s)","operands":["s"]},{"place":"module SafeRaft, line 267, column 6","name":"votedFor","kind":"variable","text":"votedFor'     = [votedFor EXCEPT ![s] = p]"},{"place":"module SafeRaft, line 268, column 6","name":"votesGranted","kind":"variable","text":"votesGranted' = [votesGranted EXCEPT ![s] = IF p = s THEN @ \\cup {s} ELSE @]"},{"place":"module SafeRaft, line 269, column 28","name":"currentTerm","kind":"variable","text":"<<currentTerm, campaigned, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 269, column 28","name":"campaigned","kind":"variable","text":"<<currentTerm, campaigned, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 269, column 28","name":"role","kind":"variable","text":"<<currentTerm, campaigned, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 269, column 28","name":"log","kind":"variable","text":"<<currentTerm, campaigned, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 269, column 28","name":"promised","kind":"variable","text":"<<currentTerm, campaigned, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 269, column 28","name":"agreed","kind":"variable","text":"<<currentTerm, campaigned, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 269, column 28","name":"commitIndex","kind":"variable","text":"<<currentTerm, campaigned, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 269, column 28","name":"lastApplied","kind":"variable","text":"<<currentTerm, campaigned, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 269, column 28","name":"matchIndex","kind":"variable","text":"<<currentTerm, campaigned, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 269, column 28","name":"elections","kind":"variable","text":"<<currentTerm, campaigned, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 269, column 28","name":"committed","kind":"variable","text":"<<currentTerm, campaigned, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 273, column 6","name":"CampaignsOnce","kind":"guard","text":"CampaignsOnce(s)","operands":["s"]},{"place":"module SafeRaft, line 274, column 6","name":"role","kind":"variable","text":"role'       = [role EXCEPT ![s] = Candidate]"},{"place":"module SafeRaft, line 275, column 6","name":"campaigned","kind":"variable","text":"campaigned' = [campaigned EXCEPT ![s] = currentTerm[s]]"},{"place":"module SafeRaft, line 276, column 28","name":"currentTerm","kind":"variable","text":"<<currentTerm, votedFor, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 276, column 28","name":"votedFor","kind":"variable","text":"<<currentTerm, votedFor, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 276, column 28","name":"log","kind":"variable","text":"<<currentTerm, votedFor, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 276, column 28","name":"promised","kind":"variable","text":"<<currentTerm, votedFor, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 276, column 28","name":"agreed","kind":"variable","text":"<<currentTerm, votedFor, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 276, column 28","name":"commitIndex","kind":"variable","text":"<<currentTerm, votedFor, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 276, column 28","name":"lastApplied","kind":"variable","text":"<<currentTerm, votedFor, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 276, column 28","name":"votesGranted","kind":"variable","text":"<<currentTerm, votedFor, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 276, column 28","name":"matchIndex","kind":"variable","text":"<<currentTerm, votedFor, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 276, column 28","name":"elections","kind":"variable","text":"<<currentTerm, votedFor, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 276, column 28","name":"committed","kind":"variable","text":"<<currentTerm, votedFor, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 216, column 6","name":"IsCandidate","kind":"guard","text":"IsCandidate(s) /\\ ClaimsOwnLog(s, i, t)","operands":["s"]},{"place":"module SafeRaft, line 216, column 24","name":"ClaimsOwnLog","kind":"guard","text":"ClaimsOwnLog(s, i, t)"},{"place":"module SafeRaft, line 212, column 35","name":"currentTerm","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"votedFor","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"campaigned","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"role","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"log","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"agreed","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"commitIndex","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"lastApplied","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"votesGranted","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"matchIndex","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"elections","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"committed","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 219, column 16","name":"promised","kind":"variable","text":"promised"},{"place":"module SafeRaft, line 224, column 6","name":"Receives","kind":"guard","text":"Receives(s, m, \"Ask\") /\\ VoteIsRecorded(s, m) /\\ LogIsUpToDate(s, m)"},{"place":"module SafeRaft, line 224, column 31","name":"VoteIsRecorded","kind":"guard","text":"VoteIsRecorded(s, m) /\\ LogIsUpToDate(s, m)","operands":["s","m"]},{"place":"module SafeRaft, line 132, column 30","name":"","kind":"guard","text":"m.lastLogTerm > LastTerm(s)","comparison":">"},{"place":"module SafeRaft, line 133, column 30","name":"","kind":"guard","text":"m.lastLogTerm = LastTerm(s) /\\ m.lastLogIndex >= LastIndex(s)","comparison":"="},{"place":"module SafeRaft, line 133, column 61","name":"","kind":"guard","text":"m.lastLogIndex >= LastIndex(s)","comparison":"\\geq"},{"place":"module SafeRaft, line 226, column 16","name":"promised","kind":"variable","text":"promised"},{"place":"module SafeRaft, line 301, column 6","name":"Receives","kind":"guard","text":"Receives(s, m, \"Vote\") /\\ VoteIsOfThisTerm(s, m)"},{"place":"module SafeRaft, line 301, column 32","name":"VoteIsOfThisTerm","kind":"guard","text":"VoteIsOfThisTerm(s, m)","operands":["s","m"]},{"place":"module SafeRaft, line 302, column 6","name":"votesGranted","kind":"variable","text":"votesGranted' = [votesGranted EXCEPT ![s] = @ \\cup {m.from}]"},{"place":"module SafeRaft, line 303, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 303, column 28","name":"votedFor","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 303, column 28","name":"campaigned","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 303, column 28","name":"role","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 303, column 28","name":"log","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 303, column 28","name":"promised","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 303, column 28","name":"agreed","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 303, column 28","name":"commitIndex","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 303, column 28","name":"lastApplied","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 303, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 303, column 28","name":"elections","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 303, column 28","name":"committed","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 306, column 6","name":"IsCandidate","kind":"guard","text":"IsCandidate(s) /\\ MayElect(s) /\\ TermOfElection(s) /\\ ContinuesStart(s)","operands":["s"]},{"place":"module SafeRaft, line 196, column 46","name":"","kind":"guard","text":"Latest(s).index <= commitIndex[s]","comparison":"\\leq"},{"place":"module SafeRaft, line 191, column 49","name":"IsMajority","kind":"guard","text":"IsMajority(servers, c.voters) /\\ NewVotersAgree(servers, c)"},{"place":"module SafeRaft, line 190, column 46","name":"IsMajority","kind":"guard","text":"IsMajority(servers, c.newVoters)"},{"place":"module SafeRaft, line 192, column 37","name":"","kind":"guard","text":"Cardinality(servers \\cap c.voters) >= size","comparison":"\\geq"},{"place":"module SafeRaft, line 205, column 23","name":"PreviousElects","kind":"guard","text":"PreviousElects(s) /\\ Elects(s, Previous(s))","operands":["s"]},{"place":"module SafeRaft, line 140, column 22","name":"","kind":"guard","text":"LastTerm(s) < currentTerm[s] \\/ LastIndex(s) <= Len(StartOf(s).committed)","comparison":"<"},{"place":"module SafeRaft, line 140, column 54","name":"","kind":"guard","text":"LastIndex(s) <= Len(StartOf(s).committed)","comparison":"\\leq"},{"place":"module SafeRaft, line 306, column 60","name":"ContinuesStart","kind":"guard","text":"ContinuesStart(s)","operands":["s"]},{"place":"module SafeRaft, line 307, column 6","name":"role","kind":"variable","text":"role'        = [role EXCEPT ![s] = Leader]"},{"place":"module SafeRaft, line 308, column 6","name":"agreed","kind":"variable","text":"agreed'      = [agreed EXCEPT ![s] = LastIndex(s)]"},{"place":"module SafeRaft, line 309, column 6","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = Max(@, Len(StartOf(s).committed))]"},{"place":"module SafeRaft, line 310, column 6","name":"elections","kind":"variable","text":"elections'   = elections \\cup {[term |-> currentTerm[s], leader |-> s]}"},{"place":"module SafeRaft, line 311, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, log, promised, lastApplied, counts, committed>>"},{"place":"module SafeRaft, line 311, column 28","name":"votedFor","kind":"variable","text":"<<ballot, log, promised, lastApplied, counts, committed>>"},{"place":"module SafeRaft, line 311, column 28","name":"campaigned","kind":"variable","text":"<<ballot, log, promised, lastApplied, counts, committed>>"},{"place":"module SafeRaft, line 311, column 28","name":"log","kind":"variable","text":"<<ballot, log, promised, lastApplied, counts, committed>>"},{"place":"module SafeRaft, line 311, column 28","name":"promised","kind":"variable","text":"<<ballot, log, promised, lastApplied, counts, committed>>"},{"place":"module SafeRaft, line 311, column 28","name":"lastApplied","kind":"variable","text":"<<ballot, log, promised, lastApplied, counts, committed>>"},{"place":"module SafeRaft, line 311, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, log, promised, lastApplied, counts, committed>>"},{"place":"module SafeRaft, line 311, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, log, promised, lastApplied, counts, committed>>"},{"place":"module SafeRaft, line 311, column 28","name":"committed","kind":"variable","text":"<<ballot, log, promised, lastApplied, counts, committed>>"},{"place":"module SafeRaft, line 216, column 6","name":"IsCandidate","kind":"guard","text":"IsCandidate(s) /\\ ClaimsOwnLog(s, i, t)","operands":["s"]},{"place":"module SafeRaft, line 216, column 24","name":"ClaimsOwnLog","kind":"guard","text":"ClaimsOwnLog(s, i, t)","operands":["s","i","t"]},{"place":"module SafeRaft, line 219, column 16","name":"promised","kind":"variable","text":"promised"},{"place":"module SafeSteps, line 22, column 25","name":"Receives","kind":"guard","text":"Receives(s, m, \"Entries\") /\\ RequestIsOfThisTerm(s, m) /\\ m.from = p /\\ UNCHANGED vars"},{"place":"module SafeSteps, line 22, column 54","name":"RequestIsOfThisTerm","kind":"guard","text":"RequestIsOfThisTerm(s, m) /\\ m.from = p /\\ UNCHANGED vars","operands":["s","m"]},{"place":"module SafeSteps, line 22, column 83","name":"","kind":"guard","text":"m.from = p /\\ UNCHANGED vars","comparison":"="},{"place":"module SafeSteps, line 22, column 107","name":"messages","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 22, column 107","name":"currentTerm","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 22, column 107","name":"votedFor","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 22, column 107","name":"campaigned","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 22, column 107","name":"role","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 22, column 107","name":"log","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 22, column 107","name":"promised","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 22, column 107","name":"agreed","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 22, column 107","name":"commitIndex","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 22, column 107","name":"lastApplied","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 22, column 107","name":"votesGranted","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 22, column 107","name":"matchIndex","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 22, column 107","name":"elections","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 22, column 107","name":"committed","kind":"variable","text":"vars"},{"place":"module SafeRaft, line 279, column 6","name":"role","kind":"variable","text":"role' = [role EXCEPT ![s] = Follower]"},{"place":"module SafeRaft, line 280, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 280, column 28","name":"votedFor","kind":"variable","text":"<<ballot, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 280, column 28","name":"campaigned","kind":"variable","text":"<<ballot, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 280, column 28","name":"log","kind":"variable","text":"<<ballot, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 280, column 28","name":"promised","kind":"variable","text":"<<ballot, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 280, column 28","name":"agreed","kind":"variable","text":"<<ballot, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 280, column 28","name":"commitIndex","kind":"variable","text":"<<ballot, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 280, column 28","name":"lastApplied","kind":"variable","text":"<<ballot, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 280, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 280, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 280, column 28","name":"elections","kind":"variable","text":"<<ballot, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 280, column 28","name":"committed","kind":"variable","text":"<<ballot, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 320, column 6","name":"TakesCommands","kind":"guard","text":"TakesCommands(s)","operands":["s"]},{"place":"module SafeRaft, line 314, column 6","name":"log","kind":"variable","text":"log'    = [log EXCEPT ![s] = Append(@, entry)]"},{"place":"module SafeRaft, line 315, column 6","name":"agreed","kind":"variable","text":"agreed' = [agreed EXCEPT ![s] = LastIndex(s) + 1]"},{"place":"module SafeRaft, line 316, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"votedFor","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"campaigned","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"role","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"promised","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"commitIndex","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"lastApplied","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"elections","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"committed","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 326, column 6","name":"TakesCommands","kind":"guard","text":"TakesCommands(s) /\\ UsesMajorities(s) /\\ LatestChangeIsCommitted(s)","operands":["s"]},{"place":"module SafeRaft, line 326, column 26","name":"UsesMajorities","kind":"guard","text":"UsesMajorities(s) /\\ LatestChangeIsCommitted(s)","operands":["s"]},{"place":"module SafeRaft, line 326, column 47","name":"LatestChangeIsCommitted","kind":"guard","text":"LatestChangeIsCommitted(s)","operands":["s"]},{"place":"module SafeRaft, line 184, column 30","name":"EndsJointPhase","kind":"guard","text":"EndsJointPhase(Latest(s), next)"},{"place":"module SafeRaft, line 185, column 30","name":"BeginsJointPhase","kind":"guard","text":"BeginsJointPhase(Latest(s), next)"},{"place":"module SafeRaft, line 186, column 8","name":"IsOneVoterApart","kind":"guard","text":"IsOneVoterApart(Latest(s).voters, next.voters) /\\ OwnTermIsCommitted(s)"},{"place":"module SafeRaft, line 179, column 31","name":"GoesByApplied","kind":"guard","text":"GoesByApplied(s) \\/ TermAt(log[s], commitIndex[s]) = currentTerm[s]","operands":["s"]},{"place":"module SafeRaft, line 179, column 51","name":"","kind":"guard","text":"TermAt(log[s], commitIndex[s]) = currentTerm[s]","comparison":"="},{"place":"module SafeRaft, line 314, column 6","name":"log","kind":"variable","text":"log'    = [log EXCEPT ![s] = Append(@, entry)]"},{"place":"module SafeRaft, line 315, column 6","name":"agreed","kind":"variable","text":"agreed' = [agreed EXCEPT ![s] = LastIndex(s) + 1]"},{"place":"module SafeRaft, line 316, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"votedFor","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"campaigned","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"role","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"promised","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"commitIndex","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"lastApplied","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"elections","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"committed","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 230, column 6","name":"IsLeader","kind":"guard","text":"IsLeader(s) /\\ prev <= last /\\ last <= LastIndex(s) /\\ IsCommitted(s, commit)","operands":["s"]},{"place":"module SafeRaft, line 230, column 21","name":"","kind":"guard","text":"prev <= last /\\ last <= LastIndex(s) /\\ IsCommitted(s, commit)","comparison":"\\leq"},{"place":"module SafeRaft, line 230, column 37","name":"","kind":"guard","text":"last <= LastIndex(s) /\\ IsCommitted(s, commit)","comparison":"\\leq"},{"place":"module SafeRaft, line 230, column 61","name":"IsCommitted","kind":"guard","text":"IsCommitted(s, commit)","operands":["s","commit"]},{"place":"module SafeRaft, line 234, column 16","name":"promised","kind":"variable","text":"promised"},{"place":"module SafeRaft, line 351, column 6","name":"Receives","kind":"guard","text":"Receives(s, m, \"Entries\") /\\ RequestIsOfThisTerm(s, m) /\\ i \\in 1 .. LastIndex(s) /\\ Matches(s, m, i)"},{"place":"module SafeRaft, line 351, column 35","name":"RequestIsOfThisTerm","kind":"guard","text":"RequestIsOfThisTerm(s, m) /\\ i \\in 1 .. LastIndex(s) /\\ Matches(s, m, i)","operands":["s","m"]},{"place":"module SafeRaft, line 351, column 64","name":"","kind":"guard","text":"i \\in 1 .. LastIndex(s) /\\ Matches(s, m, i)","comparison":"\\in"},{"place":"module SafeRaft, line 351, column 91","name":"Matches","kind":"guard","text":"Matches(s, m, i)","operands":["s","m","i"]},{"place":"module SafeRaft, line 352, column 6","name":"agreed","kind":"variable","text":"agreed' = [agreed EXCEPT ![s] = Max(@, i)]"},{"place":"module SafeRaft, line 353, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, role, log, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 353, column 28","name":"votedFor","kind":"variable","text":"<<ballot, role, log, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 353, column 28","name":"campaigned","kind":"variable","text":"<<ballot, role, log, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 353, column 28","name":"role","kind":"variable","text":"<<ballot, role, log, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 353, column 28","name":"log","kind":"variable","text":"<<ballot, role, log, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 353, column 28","name":"promised","kind":"variable","text":"<<ballot, role, log, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 353, column 28","name":"commitIndex","kind":"variable","text":"<<ballot, role, log, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 353, column 28","name":"lastApplied","kind":"variable","text":"<<ballot, role, log, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 353, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, role, log, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 353, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, role, log, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 353, column 28","name":"elections","kind":"variable","text":"<<ballot, role, log, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 353, column 28","name":"committed","kind":"variable","text":"<<ballot, role, log, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 284, column 6","name":"Receives","kind":"guard","text":"Receives(s, m, \"Entries\") /\\ RequestIsOfThisTerm(s, m) /\\ i \\in 1 .. LastIndex(s) /\\ Conflicts(s, m, i)"},{"place":"module SafeRaft, line 284, column 35","name":"RequestIsOfThisTerm","kind":"guard","text":"RequestIsOfThisTerm(s, m) /\\ i \\in 1 .. LastIndex(s) /\\ Conflicts(s, m, i)","operands":["s","m"]},{"place":"module SafeRaft, line 284, column 64","name":"","kind":"guard","text":"i \\in 1 .. LastIndex(s) /\\ Conflicts(s, m, i)","comparison":"\\in"},{"place":"module SafeRaft, line 284, column 91","name":"Conflicts","kind":"guard","text":"Conflicts(s, m, i)","operands":["s","m","i"]},{"place":"module SafeRaft, line 285, column 6","name":"promised","kind":"variable","text":"promised' = [promised EXCEPT ![s] = Min(@, i - 1)]"},{"place":"module SafeRaft, line 286, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 286, column 28","name":"votedFor","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 286, column 28","name":"campaigned","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 286, column 28","name":"role","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 286, column 28","name":"log","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 286, column 28","name":"agreed","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 286, column 28","name":"commitIndex","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 286, column 28","name":"lastApplied","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 286, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 286, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 286, column 28","name":"elections","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 286, column 28","name":"committed","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 290, column 6","name":"","kind":"guard","text":"n <= LastIndex(s) /\\ MayBeOverwritten(s) /\\ KeepsPromise(s, n)","comparison":"\\leq"},{"place":"module SafeRaft, line 290, column 27","name":"MayBeOverwritten","kind":"guard","text":"MayBeOverwritten(s) /\\ KeepsPromise(s, n)","operands":["s"]},{"place":"module SafeRaft, line 290, column 50","name":"KeepsPromise","kind":"guard","text":"KeepsPromise(s, n)","operands":["s","n"]},{"place":"module SafeRaft, line 291, column 6","name":"log","kind":"variable","text":"log'         = [log EXCEPT ![s] = SubSeq(@, 1, n)]"},{"place":"module SafeRaft, line 292, column 6","name":"agreed","kind":"variable","text":"agreed'      = [agreed EXCEPT ![s] = Min(@, n)]"},{"place":"module SafeRaft, line 293, column 6","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = Min(@, n)]"},{"place":"module SafeRaft, line 294, column 6","name":"lastApplied","kind":"variable","text":"lastApplied' = [lastApplied EXCEPT ![s] = Min(@, n)]"},{"place":"module SafeRaft, line 295, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, role, promised, counts, history>>"},{"place":"module SafeRaft, line 295, column 28","name":"votedFor","kind":"variable","text":"<<ballot, role, promised, counts, history>>"},{"place":"module SafeRaft, line 295, column 28","name":"campaigned","kind":"variable","text":"<<ballot, role, promised, counts, history>>"},{"place":"module SafeRaft, line 295, column 28","name":"role","kind":"variable","text":"<<ballot, role, promised, counts, history>>"},{"place":"module SafeRaft, line 295, column 28","name":"promised","kind":"variable","text":"<<ballot, role, promised, counts, history>>"},{"place":"module SafeRaft, line 295, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, role, promised, counts, history>>"},{"place":"module SafeRaft, line 295, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, role, promised, counts, history>>"},{"place":"module SafeRaft, line 295, column 28","name":"elections","kind":"variable","text":"<<ballot, role, promised, counts, history>>"},{"place":"module SafeRaft, line 295, column 28","name":"committed","kind":"variable","text":"<<ballot, role, promised, counts, history>>"},{"place":"module SafeRaft, line 357, column 6","name":"Receives","kind":"guard","text":"Receives(s, m, \"Entries\") /\\ RequestIsOfThisTerm(s, m) /\\ MayBeOverwritten(s)"},{"place":"module SafeRaft, line 357, column 35","name":"RequestIsOfThisTerm","kind":"guard","text":"RequestIsOfThisTerm(s, m) /\\ MayBeOverwritten(s)","operands":["s","m"]},{"place":"module SafeRaft, line 357, column 64","name":"MayBeOverwritten","kind":"guard","text":"MayBeOverwritten(s)","operands":["s"]},{"place":"module SafeRaft, line 358, column 6","name":"PreviousTermMatches","kind":"guard","text":"PreviousTermMatches(s, m) /\\ LastIndex(s) < LastIndexOf(m)","operands":["s","m"]},{"place":"module SafeRaft, line 358, column 35","name":"","kind":"guard","text":"LastIndex(s) < LastIndexOf(m)","comparison":"<"},{"place":"module SafeRaft, line 314, column 6","name":"log","kind":"variable","text":"log'    = [log EXCEPT ![s] = Append(@, entry)]"},{"place":"module SafeRaft, line 315, column 6","name":"agreed","kind":"variable","text":"agreed' = [agreed EXCEPT ![s] = LastIndex(s) + 1]"},{"place":"module SafeRaft, line 316, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"votedFor","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"campaigned","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"role","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"promised","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"commitIndex","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"lastApplied","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"elections","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"committed","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 238, column 6","name":"AcknowledgedIndex","kind":"guard","text":"AcknowledgedIndex(s, i)","operands":["s","i"]},{"place":"module SafeRaft, line 239, column 6","name":"promised","kind":"variable","text":"promised' = [promised EXCEPT ![s] = Max(@, i)]"},{"place":"module SafeRaft, line 331, column 6","name":"Receives","kind":"guard","text":"Receives(s, m, \"Ack\") /\\ ResponseIsOfThisTerm(s, m)"},{"place":"module SafeRaft, line 331, column 31","name":"ResponseIsOfThisTerm","kind":"guard","text":"ResponseIsOfThisTerm(s, m)","operands":["s","m"]},{"place":"module SafeRaft, line 332, column 6","name":"matchIndex","kind":"variable","text":"matchIndex' = [matchIndex EXCEPT ![s][m.from] = Max(@, m.matchIndex)]"},{"place":"module SafeRaft, line 333, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, votesGranted, history>>"},{"place":"module SafeRaft, line 333, column 28","name":"votedFor","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, votesGranted, history>>"},{"place":"module SafeRaft, line 333, column 28","name":"campaigned","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, votesGranted, history>>"},{"place":"module SafeRaft, line 333, column 28","name":"role","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, votesGranted, history>>"},{"place":"module SafeRaft, line 333, column 28","name":"log","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, votesGranted, history>>"},{"place":"module SafeRaft, line 333, column 28","name":"promised","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, votesGranted, history>>"},{"place":"module SafeRaft, line 333, column 28","name":"agreed","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, votesGranted, history>>"},{"place":"module SafeRaft, line 333, column 28","name":"commitIndex","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, votesGranted, history>>"},{"place":"module SafeRaft, line 333, column 28","name":"lastApplied","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, votesGranted, history>>"},{"place":"module SafeRaft, line 333, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, votesGranted, history>>"},{"place":"module SafeRaft, line 333, column 28","name":"elections","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, votesGranted, history>>"},{"place":"module SafeRaft, line 333, column 28","name":"committed","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, votesGranted, history>>"},{"place":"module SafeRaft, line 342, column 6","name":"IsLeader","kind":"guard","text":"IsLeader(s) /\\ i \\in (commitIndex[s] + 1) .. LastIndex(s) /\\ EntryIsOfThisTerm(s, i) /\\ MayCommit(s, i)","operands":["s"]},{"place":"module SafeRaft, line 342, column 21","name":"","kind":"guard","text":"i \\in (commitIndex[s] + 1) .. LastIndex(s) /\\ EntryIsOfThisTerm(s, i) /\\ MayCommit(s, i)","comparison":"\\in"},{"place":"module SafeRaft, line 342, column 67","name":"EntryIsOfThisTerm","kind":"guard","text":"EntryIsOfThisTerm(s, i) /\\ MayCommit(s, i)","operands":["s","i"]},{"place":"module SafeRaft, line 198, column 26","name":"GoesByApplied","kind":"guard","text":"GoesByApplied(s) \\/ i <= Latest(s).index","operands":["s"]},{"place":"module SafeRaft, line 198, column 46","name":"","kind":"guard","text":"i <= Latest(s).index","comparison":"\\leq"},{"place":"module SafeRaft, line 343, column 6","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = i]"},{"place":"module SafeRaft, line 344, column 6","name":"committed","kind":"variable","text":"committed'   = CommittedAfter(s, i)"},{"place":"module SafeRaft, line 345, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, elections>>"},{"place":"module SafeRaft, line 345, column 28","name":"votedFor","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, elections>>"},{"place":"module SafeRaft, line 345, column 28","name":"campaigned","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, elections>>"},{"place":"module SafeRaft, line 345, column 28","name":"role","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, elections>>"},{"place":"module SafeRaft, line 345, column 28","name":"log","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, elections>>"},{"place":"module SafeRaft, line 345, column 28","name":"promised","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, elections>>"},{"place":"module SafeRaft, line 345, column 28","name":"agreed","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, elections>>"},{"place":"module SafeRaft, line 345, column 28","name":"lastApplied","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, elections>>"},{"place":"module SafeRaft, line 345, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, elections>>"},{"place":"module SafeRaft, line 345, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, elections>>"},{"place":"module SafeRaft, line 345, column 28","name":"elections","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, elections>>"},{"place":"module SafeRaft, line 365, column 25","name":"Receives","kind":"guard","text":"Receives(s, m, \"Entries\") /\\ CommitIndexWithin(s, m, i) /\\ RaiseCommitIndex(s, i)"},{"place":"module SafeRaft, line 365, column 54","name":"CommitIndexWithin","kind":"guard","text":"CommitIndexWithin(s, m, i) /\\ RaiseCommitIndex(s, i)","operands":["s","m","i"]},{"place":"module SafeRaft, line 362, column 6","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = Max(@, i)]"},{"place":"module SafeRaft, line 363, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"votedFor","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"campaigned","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"role","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"log","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"promised","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"agreed","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"lastApplied","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"elections","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"committed","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 384, column 6","name":"MayApply","kind":"guard","text":"MayApply(s, i)","operands":["s","i"]},{"place":"module SafeRaft, line 385, column 6","name":"lastApplied","kind":"variable","text":"lastApplied' = [lastApplied EXCEPT ![s] = i]"},{"place":"module SafeRaft, line 386, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"votedFor","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"campaigned","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"role","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"log","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"promised","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"agreed","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"commitIndex","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"elections","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"committed","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeSteps, line 25, column 20","name":"LastAppliedGrows","kind":"guard","text":"LastAppliedGrows(s, i) /\\ Apply(s, i)","operands":["s","i"]},{"place":"module SafeRaft, line 384, column 6","name":"MayApply","kind":"guard","text":"MayApply(s, i)","operands":["s","i"]},{"place":"module SafeRaft, line 385, column 6","name":"lastApplied","kind":"variable","text":"lastApplied' = [lastApplied EXCEPT ![s] = i]"},{"place":"module SafeRaft, line 386, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"votedFor","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"campaigned","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"role","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"log","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"promised","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"agreed","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"commitIndex","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"elections","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"committed","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 244, column 6","name":"","kind":"guard","text":"i > 0 /\\ IsCommitted(s, i)","comparison":">"},{"place":"module SafeRaft, line 244, column 15","name":"IsCommitted","kind":"guard","text":"IsCommitted(s, i)","operands":["s","i"]},{"place":"module SafeRaft, line 247, column 16","name":"promised","kind":"variable","text":"promised"},{"place":"module SafeRaft, line 369, column 6","name":"Receives","kind":"guard","text":"Receives(s, m, \"Commit\") /\\ CommitIsNotAhead(s, m) /\\ SnapshotMatchesLog(s, m)"},{"place":"module SafeRaft, line 173, column 27","name":"","kind":"guard","text":"m.term <= currentTerm[s] \\/ committed[m.commit].term <= currentTerm[s]","comparison":"\\leq"},{"place":"module SafeRaft, line 173, column 55","name":"","kind":"guard","text":"committed[m.commit].term <= currentTerm[s]","comparison":"\\leq"},{"place":"module SafeRaft, line 369, column 60","name":"SnapshotMatchesLog","kind":"guard","text":"SnapshotMatchesLog(s, m)","operands":["s","m"]},{"place":"module SafeRaft, line 362, column 6","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = Max(@, i)]"},{"place":"module SafeRaft, line 363, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"votedFor","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"campaigned","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"role","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"log","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"promised","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"agreed","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"lastApplied","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"elections","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"committed","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 374, column 6","name":"Receives","kind":"guard","text":"Receives(s, m, \"Commit\") /\\ CommitIsNotAhead(s, m) /\\ MayBeOverwritten(s)"},{"place":"module SafeRaft, line 374, column 60","name":"MayBeOverwritten","kind":"guard","text":"MayBeOverwritten(s)","operands":["s"]},{"place":"module SafeRaft, line 375, column 6","name":"SnapshotIsComplete","kind":"guard","text":"SnapshotIsComplete(m) /\\ SnapshotIsNews(s, m)","operands":["m"]},{"place":"module SafeRaft, line 375, column 31","name":"SnapshotIsNews","kind":"guard","text":"SnapshotIsNews(s, m)","operands":["s","m"]},{"place":"module SafeRaft, line 376, column 6","name":"log","kind":"variable","text":"log'         = [log EXCEPT ![s] = m.entries]"},{"place":"module SafeRaft, line 377, column 6","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = m.commit]"},{"place":"module SafeRaft, line 378, column 6","name":"promised","kind":"variable","text":"promised'    = [promised EXCEPT ![s] = Min(@, m.commit)]"},{"place":"module SafeRaft, line 379, column 6","name":"agreed","kind":"variable","text":"agreed'      = [agreed EXCEPT ![s] = Min(@, m.commit)]"},{"place":"module SafeRaft, line 380, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, role, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 380, column 28","name":"votedFor","kind":"variable","text":"<<ballot, role, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 380, column 28","name":"campaigned","kind":"variable","text":"<<ballot, role, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 380, column 28","name":"role","kind":"variable","text":"<<ballot, role, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 380, column 28","name":"lastApplied","kind":"variable","text":"<<ballot, role, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 380, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, role, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 380, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, role, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 380, column 28","name":"elections","kind":"variable","text":"<<ballot, role, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 380, column 28","name":"committed","kind":"variable","text":"<<ballot, role, lastApplied, counts, history>>"},{"place":"module SafeSteps, line 28, column 23","name":"Receives","kind":"guard","text":"Receives(s, m, \"Commit\") /\\ SnapshotIsComplete(m) /\\ Apply(s, m.commit)"},{"place":"module SafeSteps, line 28, column 51","name":"SnapshotIsComplete","kind":"guard","text":"SnapshotIsComplete(m) /\\ Apply(s, m.commit)","operands":["m"]},{"place":"module SafeSteps, line 17, column 24","name":"IsCommitted","kind":"guard","text":"IsCommitted(s, i) /\\ UNCHANGED vars","operands":["s","i"]},{"place":"module SafeSteps, line 17, column 55","name":"messages","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 17, column 55","name":"currentTerm","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 17, column 55","name":"votedFor","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 17, column 55","name":"campaigned","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 17, column 55","name":"role","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 17, column 55","name":"log","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 17, column 55","name":"promised","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 17, column 55","name":"agreed","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 17, column 55","name":"commitIndex","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 17, column 55","name":"lastApplied","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 17, column 55","name":"votesGranted","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 17, column 55","name":"matchIndex","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 17, column 55","name":"elections","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 17, column 55","name":"committed","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 18, column 24","name":"MatchIndexIsTrue","kind":"guard","text":"MatchIndexIsTrue(s, p, i) /\\ UNCHANGED vars","operands":["s","p","i"]},{"place":"module SafeSteps, line 18, column 63","name":"messages","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 18, column 63","name":"currentTerm","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 18, column 63","name":"votedFor","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 18, column 63","name":"campaigned","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 18, column 63","name":"role","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 18, column 63","name":"log","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 18, column 63","name":"promised","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 18, column 63","name":"agreed","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 18, column 63","name":"commitIndex","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 18, column 63","name":"lastApplied","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 18, column 63","name":"votesGranted","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 18, column 63","name":"matchIndex","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 18, column 63","name":"elections","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 18, column 63","name":"committed","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 19, column 24","name":"VoteIsGranted","kind":"guard","text":"VoteIsGranted(s, p) /\\ UNCHANGED vars","operands":["s","p"]},{"place":"module SafeSteps, line 19, column 57","name":"messages","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 19, column 57","name":"currentTerm","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 19, column 57","name":"votedFor","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 19, column 57","name":"campaigned","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 19, column 57","name":"role","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 19, column 57","name":"log","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 19, column 57","name":"promised","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 19, column 57","name":"agreed","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 19, column 57","name":"commitIndex","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 19, column 57","name":"lastApplied","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 19, column 57","name":"votesGranted","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 19, column 57","name":"matchIndex","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 19, column 57","name":"elections","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 19, column 57","name":"committed","kind":"variable","text":"vars"}],
+  conjuncts: [{"place":"module Network, line 20, column 16","name":"messages","kind":"variable","text":"messages = {}"},{"place":"module SafeRaft, line 391, column 6","name":"currentTerm","kind":"variable","text":"currentTerm = start.currentTerm /\\ votedFor = start.votedFor /\\ role = Each(Follower)"},{"place":"module SafeRaft, line 391, column 41","name":"votedFor","kind":"variable","text":"votedFor = start.votedFor /\\ role = Each(Follower)"},{"place":"module SafeRaft, line 391, column 70","name":"role","kind":"variable","text":"role = Each(Follower)"},{"place":"module SafeRaft, line 392, column 6","name":"log","kind":"variable","text":"log = start.log /\\ promised = [s \\in Server |-> Len(start.log[s])] /\\ agreed = Each(0)"},{"place":"module SafeRaft, line 392, column 25","name":"promised","kind":"variable","text":"promised = [s \\in Server |-> Len(start.log[s])] /\\ agreed = Each(0)"},{"place":"module SafeRaft, line 392, column 76","name":"agreed","kind":"variable","text":"agreed = Each(0)"},{"place":"module SafeRaft, line 393, column 6","name":"commitIndex","kind":"variable","text":"commitIndex = start.commitIndex /\\ lastApplied = Each(0)"},{"place":"module SafeRaft, line 393, column 41","name":"lastApplied","kind":"variable","text":"lastApplied = Each(0)"},{"place":"module SafeRaft, line 394, column 6","name":"campaigned","kind":"variable","text":"campaigned = Each(0) /\\ votesGranted = Each({}) /\\ matchIndex = Each(Each(0))"},{"place":"module SafeRaft, line 394, column 30","name":"votesGranted","kind":"variable","text":"votesGranted = Each({}) /\\ matchIndex = Each(Each(0))"},{"place":"module SafeRaft, line 394, column 57","name":"matchIndex","kind":"variable","text":"matchIndex = Each(Each(0))"},{"place":"module SafeRaft, line 395, column 6","name":"elections","kind":"variable","text":"elections = {}"},{"place":"module SafeRaft, line 396, column 6","name":"committed","kind":"variable","text":"committed = [i \\in 1 .. Len(start.committed) |-> [term |-> 0, entry |-> start.committed[i]]]"},{"place":"module SafeRaft, line 256, column 6","name":"TermGrows","kind":"guard","text":"TermGrows(s, t)","operands":["s","t"]},{"place":"module SafeRaft, line 257, column 6","name":"currentTerm","kind":"variable","text":"currentTerm'  = [currentTerm EXCEPT ![s] = t]"},{"place":"module SafeRaft, line 258, column 6","name":"votedFor","kind":"variable","text":"votedFor'     = [votedFor EXCEPT ![s] = Nil]"},{"place":"module SafeRaft, line 259, column 6","name":"role","kind":"variable","text":"role'         = [role EXCEPT ![s] = Follower]"},{"place":"module SafeRaft, line 260, column 6","name":"agreed","kind":"variable","text":"agreed'       = [agreed EXCEPT ![s] = 0]"},{"place":"module SafeRaft, line 261, column 6","name":"votesGranted","kind":"variable","text":"votesGranted' = [votesGranted EXCEPT ![s] = {}]"},{"place":"module SafeRaft, line 262, column 6","name":"matchIndex","kind":"variable","text":"matchIndex'   = [matchIndex EXCEPT ![s] = Each(0)]"},{"place":"module SafeSteps, line 37, column 23","name":"messages","kind":"variable","text":"messages' = sent"},{"place":"module SafeRaft, line 263, column 28","name":"campaigned","kind":"variable","text":"<<campaigned, log, promised, marks, history>>"},{"place":"module SafeRaft, line 263, column 28","name":"log","kind":"variable","text":"<<campaigned, log, promised, marks, history>>"},{"place":"module SafeRaft, line 263, column 28","name":"promised","kind":"variable","text":"<<campaigned, log, promised, marks, history>>"},{"place":"module SafeRaft, line 263, column 28","name":"commitIndex","kind":"variable","text":"<<campaigned, log, promised, marks, history>>"},{"place":"module SafeRaft, line 263, column 28","name":"lastApplied","kind":"variable","text":"<<campaigned, log, promised, marks, history>>"},{"place":"module SafeRaft, line 263, column 28","name":"elections","kind":"variable","text":"<<campaigned, log, promised, marks, history>>"},{"place":"module SafeRaft, line 263, column 28","name":"committed","kind":"variable","text":"<<campaigned, log, promised, marks, history>>"},{"place":"module SafeRaft, line 266, column 6","name":"VoteIsFree","kind":"guard","text":"VoteIsFree(s)","operands":["s"]},{"place":"module SafeRaft, line 267, column 6","name":"votedFor","kind":"variable","text":"votedFor'     = [votedFor EXCEPT ![s] = p]"},{"place":"module SafeRaft, line 268, column 6","name":"votesGranted","kind":"variable","text":"votesGranted' = [votesGranted EXCEPT ![s] = IF p = s THEN @ \\cup {s} ELSE @]"},{"place":"module SafeRaft, line 269, column 28","name":"currentTerm","kind":"variable","text":"<<currentTerm, campaigned, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 269, column 28","name":"campaigned","kind":"variable","text":"<<currentTerm, campaigned, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 269, column 28","name":"role","kind":"variable","text":"<<currentTerm, campaigned, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 269, column 28","name":"log","kind":"variable","text":"<<currentTerm, campaigned, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 269, column 28","name":"promised","kind":"variable","text":"<<currentTerm, campaigned, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 269, column 28","name":"agreed","kind":"variable","text":"<<currentTerm, campaigned, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 269, column 28","name":"commitIndex","kind":"variable","text":"<<currentTerm, campaigned, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 269, column 28","name":"lastApplied","kind":"variable","text":"<<currentTerm, campaigned, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 269, column 28","name":"matchIndex","kind":"variable","text":"<<currentTerm, campaigned, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 269, column 28","name":"elections","kind":"variable","text":"<<currentTerm, campaigned, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 269, column 28","name":"committed","kind":"variable","text":"<<currentTerm, campaigned, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 273, column 6","name":"CampaignsOnce","kind":"guard","text":"CampaignsOnce(s)","operands":["s"]},{"place":"module SafeRaft, line 274, column 6","name":"role","kind":"variable","text":"role'       = [role EXCEPT ![s] = Candidate]"},{"place":"module SafeRaft, line 275, column 6","name":"campaigned","kind":"variable","text":"campaigned' = [campaigned EXCEPT ![s] = currentTerm[s]]"},{"place":"module SafeRaft, line 276, column 28","name":"currentTerm","kind":"variable","text":"<<currentTerm, votedFor, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 276, column 28","name":"votedFor","kind":"variable","text":"<<currentTerm, votedFor, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 276, column 28","name":"log","kind":"variable","text":"<<currentTerm, votedFor, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 276, column 28","name":"promised","kind":"variable","text":"<<currentTerm, votedFor, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 276, column 28","name":"agreed","kind":"variable","text":"<<currentTerm, votedFor, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 276, column 28","name":"commitIndex","kind":"variable","text":"<<currentTerm, votedFor, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 276, column 28","name":"lastApplied","kind":"variable","text":"<<currentTerm, votedFor, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 276, column 28","name":"votesGranted","kind":"variable","text":"<<currentTerm, votedFor, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 276, column 28","name":"matchIndex","kind":"variable","text":"<<currentTerm, votedFor, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 276, column 28","name":"elections","kind":"variable","text":"<<currentTerm, votedFor, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 276, column 28","name":"committed","kind":"variable","text":"<<currentTerm, votedFor, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 216, column 6","name":"IsCandidate","kind":"guard","text":"IsCandidate(s) /\\ ClaimsOwnLog(s, i, t)","operands":["s"]},{"place":"module SafeRaft, line 216, column 24","name":"ClaimsOwnLog","kind":"guard","text":"ClaimsOwnLog(s, i, t)"},{"place":"module SafeSteps, line 37, column 23","name":"messages","kind":"variable","text":"messages' = sent"},{"place":"module SafeRaft, line 212, column 35","name":"currentTerm","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"votedFor","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"campaigned","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"role","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"log","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"agreed","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"commitIndex","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"lastApplied","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"votesGranted","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"matchIndex","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"elections","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"committed","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 219, column 16","name":"promised","kind":"variable","text":"promised"},{"place":"module SafeRaft, line 224, column 6","name":"Receives","kind":"guard","text":"Receives(s, m, \"Ask\") /\\ VoteIsRecorded(s, m) /\\ LogIsUpToDate(s, m)"},{"place":"module SafeRaft, line 224, column 31","name":"VoteIsRecorded","kind":"guard","text":"VoteIsRecorded(s, m) /\\ LogIsUpToDate(s, m)","operands":["s","m"]},{"place":"module SafeRaft, line 132, column 30","name":"","kind":"guard","text":"m.lastLogTerm > LastTerm(s)","comparison":">"},{"place":"module SafeRaft, line 133, column 30","name":"","kind":"guard","text":"m.lastLogTerm = LastTerm(s) /\\ m.lastLogIndex >= LastIndex(s)","comparison":"="},{"place":"module SafeRaft, line 133, column 61","name":"","kind":"guard","text":"m.lastLogIndex >= LastIndex(s)","comparison":"\\geq"},{"place":"module SafeSteps, line 37, column 23","name":"messages","kind":"variable","text":"messages' = sent"},{"place":"module SafeRaft, line 212, column 35","name":"currentTerm","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"votedFor","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"campaigned","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"role","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"log","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"agreed","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"commitIndex","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"lastApplied","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"votesGranted","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"matchIndex","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"elections","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"committed","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 226, column 16","name":"promised","kind":"variable","text":"promised"},{"place":"module SafeRaft, line 301, column 6","name":"Receives","kind":"guard","text":"Receives(s, m, \"Vote\") /\\ VoteIsOfThisTerm(s, m)"},{"place":"module SafeRaft, line 301, column 32","name":"VoteIsOfThisTerm","kind":"guard","text":"VoteIsOfThisTerm(s, m)","operands":["s","m"]},{"place":"module SafeRaft, line 302, column 6","name":"votesGranted","kind":"variable","text":"votesGranted' = [votesGranted EXCEPT ![s] = @ \\cup {m.from}]"},{"place":"module SafeRaft, line 303, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 303, column 28","name":"votedFor","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 303, column 28","name":"campaigned","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 303, column 28","name":"role","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 303, column 28","name":"log","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 303, column 28","name":"promised","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 303, column 28","name":"agreed","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 303, column 28","name":"commitIndex","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 303, column 28","name":"lastApplied","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 303, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 303, column 28","name":"elections","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 303, column 28","name":"committed","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, matchIndex, history>>"},{"place":"module SafeRaft, line 306, column 6","name":"IsCandidate","kind":"guard","text":"IsCandidate(s) /\\ MayElect(s) /\\ TermOfElection(s) /\\ ContinuesStart(s)","operands":["s"]},{"place":"module SafeRaft, line 196, column 46","name":"","kind":"guard","text":"Latest(s).index <= commitIndex[s]","comparison":"\\leq"},{"place":"module SafeRaft, line 191, column 49","name":"IsMajority","kind":"guard","text":"IsMajority(servers, c.voters) /\\ NewVotersAgree(servers, c)"},{"place":"module SafeRaft, line 190, column 46","name":"IsMajority","kind":"guard","text":"IsMajority(servers, c.newVoters)"},{"place":"module SafeRaft, line 192, column 37","name":"","kind":"guard","text":"Cardinality(servers \\cap c.voters) >= size","comparison":"\\geq"},{"place":"module SafeRaft, line 205, column 23","name":"PreviousElects","kind":"guard","text":"PreviousElects(s) /\\ Elects(s, Previous(s))","operands":["s"]},{"place":"module SafeRaft, line 140, column 22","name":"","kind":"guard","text":"LastTerm(s) < currentTerm[s] \\/ LastIndex(s) <= Len(StartOf(s).committed)","comparison":"<"},{"place":"module SafeRaft, line 140, column 54","name":"","kind":"guard","text":"LastIndex(s) <= Len(StartOf(s).committed)","comparison":"\\leq"},{"place":"module SafeRaft, line 306, column 60","name":"ContinuesStart","kind":"guard","text":"ContinuesStart(s)","operands":["s"]},{"place":"module SafeRaft, line 307, column 6","name":"role","kind":"variable","text":"role'        = [role EXCEPT ![s] = Leader]"},{"place":"module SafeRaft, line 308, column 6","name":"agreed","kind":"variable","text":"agreed'      = [agreed EXCEPT ![s] = LastIndex(s)]"},{"place":"module SafeRaft, line 309, column 6","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = Max(@, Len(StartOf(s).committed))]"},{"place":"module SafeRaft, line 310, column 6","name":"elections","kind":"variable","text":"elections'   = elections \\cup {[term |-> currentTerm[s], leader |-> s]}"},{"place":"module SafeRaft, line 311, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, log, promised, lastApplied, counts, committed>>"},{"place":"module SafeRaft, line 311, column 28","name":"votedFor","kind":"variable","text":"<<ballot, log, promised, lastApplied, counts, committed>>"},{"place":"module SafeRaft, line 311, column 28","name":"campaigned","kind":"variable","text":"<<ballot, log, promised, lastApplied, counts, committed>>"},{"place":"module SafeRaft, line 311, column 28","name":"log","kind":"variable","text":"<<ballot, log, promised, lastApplied, counts, committed>>"},{"place":"module SafeRaft, line 311, column 28","name":"promised","kind":"variable","text":"<<ballot, log, promised, lastApplied, counts, committed>>"},{"place":"module SafeRaft, line 311, column 28","name":"lastApplied","kind":"variable","text":"<<ballot, log, promised, lastApplied, counts, committed>>"},{"place":"module SafeRaft, line 311, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, log, promised, lastApplied, counts, committed>>"},{"place":"module SafeRaft, line 311, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, log, promised, lastApplied, counts, committed>>"},{"place":"module SafeRaft, line 311, column 28","name":"committed","kind":"variable","text":"<<ballot, log, promised, lastApplied, counts, committed>>"},{"place":"module SafeRaft, line 216, column 6","name":"IsCandidate","kind":"guard","text":"IsCandidate(s) /\\ ClaimsOwnLog(s, i, t)","operands":["s"]},{"place":"module SafeRaft, line 216, column 24","name":"ClaimsOwnLog","kind":"guard","text":"ClaimsOwnLog(s, i, t)","operands":["s","i","t"]},{"place":"module SafeRaft, line 219, column 16","name":"promised","kind":"variable","text":"promised"},{"place":"module SafeSteps, line 22, column 25","name":"Receives","kind":"guard","text":"Receives(s, m, \"Entries\") /\\ RequestIsOfThisTerm(s, m) /\\ m.from = p /\\ UNCHANGED vars"},{"place":"module SafeSteps, line 22, column 54","name":"RequestIsOfThisTerm","kind":"guard","text":"RequestIsOfThisTerm(s, m) /\\ m.from = p /\\ UNCHANGED vars","operands":["s","m"]},{"place":"module SafeSteps, line 22, column 83","name":"","kind":"guard","text":"m.from = p /\\ UNCHANGED vars","comparison":"="},{"place":"module SafeSteps, line 22, column 107","name":"messages","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 22, column 107","name":"currentTerm","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 22, column 107","name":"votedFor","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 22, column 107","name":"campaigned","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 22, column 107","name":"role","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 22, column 107","name":"log","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 22, column 107","name":"promised","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 22, column 107","name":"agreed","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 22, column 107","name":"commitIndex","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 22, column 107","name":"lastApplied","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 22, column 107","name":"votesGranted","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 22, column 107","name":"matchIndex","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 22, column 107","name":"elections","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 22, column 107","name":"committed","kind":"variable","text":"vars"},{"place":"module SafeRaft, line 279, column 6","name":"role","kind":"variable","text":"role' = [role EXCEPT ![s] = Follower]"},{"place":"module SafeRaft, line 280, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 280, column 28","name":"votedFor","kind":"variable","text":"<<ballot, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 280, column 28","name":"campaigned","kind":"variable","text":"<<ballot, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 280, column 28","name":"log","kind":"variable","text":"<<ballot, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 280, column 28","name":"promised","kind":"variable","text":"<<ballot, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 280, column 28","name":"agreed","kind":"variable","text":"<<ballot, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 280, column 28","name":"commitIndex","kind":"variable","text":"<<ballot, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 280, column 28","name":"lastApplied","kind":"variable","text":"<<ballot, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 280, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 280, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 280, column 28","name":"elections","kind":"variable","text":"<<ballot, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 280, column 28","name":"committed","kind":"variable","text":"<<ballot, log, promised, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 320, column 6","name":"TakesCommands","kind":"guard","text":"TakesCommands(s)","operands":["s"]},{"place":"module SafeRaft, line 314, column 6","name":"log","kind":"variable","text":"log'    = [log EXCEPT ![s] = Append(@, entry)]"},{"place":"module SafeRaft, line 315, column 6","name":"agreed","kind":"variable","text":"agreed' = [agreed EXCEPT ![s] = LastIndex(s) + 1]"},{"place":"module SafeRaft, line 316, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"votedFor","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"campaigned","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"role","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"promised","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"commitIndex","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"lastApplied","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"elections","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"committed","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 326, column 6","name":"TakesCommands","kind":"guard","text":"TakesCommands(s) /\\ UsesMajorities(s) /\\ LatestChangeIsCommitted(s)","operands":["s"]},{"place":"module SafeRaft, line 326, column 26","name":"UsesMajorities","kind":"guard","text":"UsesMajorities(s) /\\ LatestChangeIsCommitted(s)","operands":["s"]},{"place":"module SafeRaft, line 326, column 47","name":"LatestChangeIsCommitted","kind":"guard","text":"LatestChangeIsCommitted(s)","operands":["s"]},{"place":"module SafeRaft, line 184, column 30","name":"EndsJointPhase","kind":"guard","text":"EndsJointPhase(Latest(s), next)"},{"place":"module SafeRaft, line 185, column 30","name":"BeginsJointPhase","kind":"guard","text":"BeginsJointPhase(Latest(s), next)"},{"place":"module SafeRaft, line 186, column 8","name":"IsOneVoterApart","kind":"guard","text":"IsOneVoterApart(Latest(s).voters, next.voters) /\\ OwnTermIsCommitted(s)"},{"place":"module SafeRaft, line 179, column 31","name":"GoesByApplied","kind":"guard","text":"GoesByApplied(s) \\/ TermAt(log[s], commitIndex[s]) = currentTerm[s]","operands":["s"]},{"place":"module SafeRaft, line 179, column 51","name":"","kind":"guard","text":"TermAt(log[s], commitIndex[s]) = currentTerm[s]","comparison":"="},{"place":"module SafeRaft, line 314, column 6","name":"log","kind":"variable","text":"log'    = [log EXCEPT ![s] = Append(@, entry)]"},{"place":"module SafeRaft, line 315, column 6","name":"agreed","kind":"variable","text":"agreed' = [agreed EXCEPT ![s] = LastIndex(s) + 1]"},{"place":"module SafeRaft, line 316, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"votedFor","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"campaigned","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"role","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"promised","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"commitIndex","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"lastApplied","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"elections","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"committed","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 230, column 6","name":"IsLeader","kind":"guard","text":"IsLeader(s) /\\ prev <= last /\\ last <= LastIndex(s) /\\ IsCommitted(s, commit)","operands":["s"]},{"place":"module SafeRaft, line 230, column 21","name":"","kind":"guard","text":"prev <= last /\\ last <= LastIndex(s) /\\ IsCommitted(s, commit)","comparison":"\\leq"},{"place":"module SafeRaft, line 230, column 37","name":"","kind":"guard","text":"last <= LastIndex(s) /\\ IsCommitted(s, commit)","comparison":"\\leq"},{"place":"module SafeRaft, line 230, column 61","name":"IsCommitted","kind":"guard","text":"IsCommitted(s, commit)","operands":["s","commit"]},{"place":"module SafeSteps, line 37, column 23","name":"messages","kind":"variable","text":"messages' = sent"},{"place":"module SafeRaft, line 212, column 35","name":"currentTerm","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"votedFor","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"campaigned","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"role","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"log","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"agreed","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"commitIndex","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"lastApplied","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"votesGranted","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"matchIndex","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"elections","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"committed","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 234, column 16","name":"promised","kind":"variable","text":"promised"},{"place":"module SafeRaft, line 351, column 6","name":"Receives","kind":"guard","text":"Receives(s, m, \"Entries\") /\\ RequestIsOfThisTerm(s, m) /\\ i \\in 1 .. LastIndex(s) /\\ Matches(s, m, i)"},{"place":"module SafeRaft, line 351, column 35","name":"RequestIsOfThisTerm","kind":"guard","text":"RequestIsOfThisTerm(s, m) /\\ i \\in 1 .. LastIndex(s) /\\ Matches(s, m, i)","operands":["s","m"]},{"place":"module SafeRaft, line 351, column 64","name":"","kind":"guard","text":"i \\in 1 .. LastIndex(s) /\\ Matches(s, m, i)","comparison":"\\in"},{"place":"module SafeRaft, line 351, column 91","name":"Matches","kind":"guard","text":"Matches(s, m, i)","operands":["s","m","i"]},{"place":"module SafeRaft, line 352, column 6","name":"agreed","kind":"variable","text":"agreed' = [agreed EXCEPT ![s] = Max(@, i)]"},{"place":"module SafeRaft, line 353, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, role, log, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 353, column 28","name":"votedFor","kind":"variable","text":"<<ballot, role, log, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 353, column 28","name":"campaigned","kind":"variable","text":"<<ballot, role, log, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 353, column 28","name":"role","kind":"variable","text":"<<ballot, role, log, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 353, column 28","name":"log","kind":"variable","text":"<<ballot, role, log, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 353, column 28","name":"promised","kind":"variable","text":"<<ballot, role, log, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 353, column 28","name":"commitIndex","kind":"variable","text":"<<ballot, role, log, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 353, column 28","name":"lastApplied","kind":"variable","text":"<<ballot, role, log, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 353, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, role, log, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 353, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, role, log, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 353, column 28","name":"elections","kind":"variable","text":"<<ballot, role, log, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 353, column 28","name":"committed","kind":"variable","text":"<<ballot, role, log, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 284, column 6","name":"Receives","kind":"guard","text":"Receives(s, m, \"Entries\") /\\ RequestIsOfThisTerm(s, m) /\\ i \\in 1 .. LastIndex(s) /\\ Conflicts(s, m, i)"},{"place":"module SafeRaft, line 284, column 35","name":"RequestIsOfThisTerm","kind":"guard","text":"RequestIsOfThisTerm(s, m) /\\ i \\in 1 .. LastIndex(s) /\\ Conflicts(s, m, i)","operands":["s","m"]},{"place":"module SafeRaft, line 284, column 64","name":"","kind":"guard","text":"i \\in 1 .. LastIndex(s) /\\ Conflicts(s, m, i)","comparison":"\\in"},{"place":"module SafeRaft, line 284, column 91","name":"Conflicts","kind":"guard","text":"Conflicts(s, m, i)","operands":["s","m","i"]},{"place":"module SafeRaft, line 285, column 6","name":"promised","kind":"variable","text":"promised' = [promised EXCEPT ![s] = Min(@, i - 1)]"},{"place":"module SafeRaft, line 286, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 286, column 28","name":"votedFor","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 286, column 28","name":"campaigned","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 286, column 28","name":"role","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 286, column 28","name":"log","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 286, column 28","name":"agreed","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 286, column 28","name":"commitIndex","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 286, column 28","name":"lastApplied","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 286, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 286, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 286, column 28","name":"elections","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 286, column 28","name":"committed","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 290, column 6","name":"","kind":"guard","text":"n <= LastIndex(s) /\\ MayBeOverwritten(s) /\\ KeepsPromise(s, n)","comparison":"\\leq"},{"place":"module SafeRaft, line 290, column 27","name":"MayBeOverwritten","kind":"guard","text":"MayBeOverwritten(s) /\\ KeepsPromise(s, n)","operands":["s"]},{"place":"module SafeRaft, line 290, column 50","name":"KeepsPromise","kind":"guard","text":"KeepsPromise(s, n)","operands":["s","n"]},{"place":"module SafeRaft, line 291, column 6","name":"log","kind":"variable","text":"log'         = [log EXCEPT ![s] = SubSeq(@, 1, n)]"},{"place":"module SafeRaft, line 292, column 6","name":"agreed","kind":"variable","text":"agreed'      = [agreed EXCEPT ![s] = Min(@, n)]"},{"place":"module SafeRaft, line 293, column 6","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = Min(@, n)]"},{"place":"module SafeRaft, line 294, column 6","name":"lastApplied","kind":"variable","text":"lastApplied' = [lastApplied EXCEPT ![s] = Min(@, n)]"},{"place":"module SafeRaft, line 295, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, role, promised, counts, history>>"},{"place":"module SafeRaft, line 295, column 28","name":"votedFor","kind":"variable","text":"<<ballot, role, promised, counts, history>>"},{"place":"module SafeRaft, line 295, column 28","name":"campaigned","kind":"variable","text":"<<ballot, role, promised, counts, history>>"},{"place":"module SafeRaft, line 295, column 28","name":"role","kind":"variable","text":"<<ballot, role, promised, counts, history>>"},{"place":"module SafeRaft, line 295, column 28","name":"promised","kind":"variable","text":"<<ballot, role, promised, counts, history>>"},{"place":"module SafeRaft, line 295, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, role, promised, counts, history>>"},{"place":"module SafeRaft, line 295, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, role, promised, counts, history>>"},{"place":"module SafeRaft, line 295, column 28","name":"elections","kind":"variable","text":"<<ballot, role, promised, counts, history>>"},{"place":"module SafeRaft, line 295, column 28","name":"committed","kind":"variable","text":"<<ballot, role, promised, counts, history>>"},{"place":"module SafeRaft, line 357, column 6","name":"Receives","kind":"guard","text":"Receives(s, m, \"Entries\") /\\ RequestIsOfThisTerm(s, m) /\\ MayBeOverwritten(s)"},{"place":"module SafeRaft, line 357, column 35","name":"RequestIsOfThisTerm","kind":"guard","text":"RequestIsOfThisTerm(s, m) /\\ MayBeOverwritten(s)","operands":["s","m"]},{"place":"module SafeRaft, line 357, column 64","name":"MayBeOverwritten","kind":"guard","text":"MayBeOverwritten(s)","operands":["s"]},{"place":"module SafeRaft, line 358, column 6","name":"PreviousTermMatches","kind":"guard","text":"PreviousTermMatches(s, m) /\\ LastIndex(s) < LastIndexOf(m)","operands":["s","m"]},{"place":"module SafeRaft, line 358, column 35","name":"","kind":"guard","text":"LastIndex(s) < LastIndexOf(m)","comparison":"<"},{"place":"module SafeRaft, line 314, column 6","name":"log","kind":"variable","text":"log'    = [log EXCEPT ![s] = Append(@, entry)]"},{"place":"module SafeRaft, line 315, column 6","name":"agreed","kind":"variable","text":"agreed' = [agreed EXCEPT ![s] = LastIndex(s) + 1]"},{"place":"module SafeRaft, line 316, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"votedFor","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"campaigned","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"role","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"promised","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"commitIndex","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"lastApplied","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"elections","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 316, column 28","name":"committed","kind":"variable","text":"<<ballot, role, promised, marks, counts, history>>"},{"place":"module SafeRaft, line 238, column 6","name":"AcknowledgedIndex","kind":"guard","text":"AcknowledgedIndex(s, i)","operands":["s","i"]},{"place":"module SafeRaft, line 239, column 6","name":"promised","kind":"variable","text":"promised' = [promised EXCEPT ![s] = Max(@, i)]"},{"place":"module SafeSteps, line 37, column 23","name":"messages","kind":"variable","text":"messages' = sent"},{"place":"module SafeRaft, line 212, column 35","name":"currentTerm","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"votedFor","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"campaigned","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"role","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"log","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"agreed","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"commitIndex","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"lastApplied","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"votesGranted","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"matchIndex","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"elections","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"committed","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 331, column 6","name":"Receives","kind":"guard","text":"Receives(s, m, \"Ack\") /\\ ResponseIsOfThisTerm(s, m)"},{"place":"module SafeRaft, line 331, column 31","name":"ResponseIsOfThisTerm","kind":"guard","text":"ResponseIsOfThisTerm(s, m)","operands":["s","m"]},{"place":"module SafeRaft, line 332, column 6","name":"matchIndex","kind":"variable","text":"matchIndex' = [matchIndex EXCEPT ![s][m.from] = Max(@, m.matchIndex)]"},{"place":"module SafeRaft, line 333, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, votesGranted, history>>"},{"place":"module SafeRaft, line 333, column 28","name":"votedFor","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, votesGranted, history>>"},{"place":"module SafeRaft, line 333, column 28","name":"campaigned","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, votesGranted, history>>"},{"place":"module SafeRaft, line 333, column 28","name":"role","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, votesGranted, history>>"},{"place":"module SafeRaft, line 333, column 28","name":"log","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, votesGranted, history>>"},{"place":"module SafeRaft, line 333, column 28","name":"promised","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, votesGranted, history>>"},{"place":"module SafeRaft, line 333, column 28","name":"agreed","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, votesGranted, history>>"},{"place":"module SafeRaft, line 333, column 28","name":"commitIndex","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, votesGranted, history>>"},{"place":"module SafeRaft, line 333, column 28","name":"lastApplied","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, votesGranted, history>>"},{"place":"module SafeRaft, line 333, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, votesGranted, history>>"},{"place":"module SafeRaft, line 333, column 28","name":"elections","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, votesGranted, history>>"},{"place":"module SafeRaft, line 333, column 28","name":"committed","kind":"variable","text":"<<ballot, role, log, promised, agreed, marks, votesGranted, history>>"},{"place":"module SafeRaft, line 342, column 6","name":"IsLeader","kind":"guard","text":"IsLeader(s) /\\ i \\in (commitIndex[s] + 1) .. LastIndex(s) /\\ EntryIsOfThisTerm(s, i) /\\ MayCommit(s, i)","operands":["s"]},{"place":"module SafeRaft, line 342, column 21","name":"","kind":"guard","text":"i \\in (commitIndex[s] + 1) .. LastIndex(s) /\\ EntryIsOfThisTerm(s, i) /\\ MayCommit(s, i)","comparison":"\\in"},{"place":"module SafeRaft, line 342, column 67","name":"EntryIsOfThisTerm","kind":"guard","text":"EntryIsOfThisTerm(s, i) /\\ MayCommit(s, i)","operands":["s","i"]},{"place":"module SafeRaft, line 191, column 49","name":"IsMajority","kind":"guard","text":"IsMajority(servers, c.voters) /\\ NewVotersAgree(servers, c)"},{"place":"module SafeRaft, line 190, column 46","name":"IsMajority","kind":"guard","text":"IsMajority(servers, c.newVoters)"},{"place":"module SafeRaft, line 192, column 37","name":"","kind":"guard","text":"Cardinality(servers \\cap c.voters) >= size","comparison":"\\geq"},{"place":"module SafeRaft, line 198, column 26","name":"GoesByApplied","kind":"guard","text":"GoesByApplied(s) \\/ i <= Latest(s).index","operands":["s"]},{"place":"module SafeRaft, line 198, column 46","name":"","kind":"guard","text":"i <= Latest(s).index","comparison":"\\leq"},{"place":"module SafeRaft, line 343, column 6","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = i]"},{"place":"module SafeRaft, line 344, column 6","name":"committed","kind":"variable","text":"committed'   = CommittedAfter(s, i)"},{"place":"module SafeRaft, line 345, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, elections>>"},{"place":"module SafeRaft, line 345, column 28","name":"votedFor","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, elections>>"},{"place":"module SafeRaft, line 345, column 28","name":"campaigned","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, elections>>"},{"place":"module SafeRaft, line 345, column 28","name":"role","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, elections>>"},{"place":"module SafeRaft, line 345, column 28","name":"log","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, elections>>"},{"place":"module SafeRaft, line 345, column 28","name":"promised","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, elections>>"},{"place":"module SafeRaft, line 345, column 28","name":"agreed","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, elections>>"},{"place":"module SafeRaft, line 345, column 28","name":"lastApplied","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, elections>>"},{"place":"module SafeRaft, line 345, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, elections>>"},{"place":"module SafeRaft, line 345, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, elections>>"},{"place":"module SafeRaft, line 345, column 28","name":"elections","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, elections>>"},{"place":"module SafeRaft, line 365, column 25","name":"Receives","kind":"guard","text":"Receives(s, m, \"Entries\") /\\ CommitIndexWithin(s, m, i) /\\ RaiseCommitIndex(s, i)"},{"place":"module SafeRaft, line 365, column 54","name":"CommitIndexWithin","kind":"guard","text":"CommitIndexWithin(s, m, i) /\\ RaiseCommitIndex(s, i)","operands":["s","m","i"]},{"place":"module SafeRaft, line 362, column 6","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = Max(@, i)]"},{"place":"module SafeRaft, line 363, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"votedFor","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"campaigned","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"role","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"log","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"promised","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"agreed","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"lastApplied","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"elections","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"committed","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 384, column 6","name":"MayApply","kind":"guard","text":"MayApply(s, i)","operands":["s","i"]},{"place":"module SafeRaft, line 385, column 6","name":"lastApplied","kind":"variable","text":"lastApplied' = [lastApplied EXCEPT ![s] = i]"},{"place":"module SafeRaft, line 386, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"votedFor","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"campaigned","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"role","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"log","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"promised","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"agreed","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"commitIndex","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"elections","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"committed","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeSteps, line 25, column 20","name":"LastAppliedGrows","kind":"guard","text":"LastAppliedGrows(s, i) /\\ Apply(s, i)","operands":["s","i"]},{"place":"module SafeRaft, line 384, column 6","name":"MayApply","kind":"guard","text":"MayApply(s, i)","operands":["s","i"]},{"place":"module SafeRaft, line 385, column 6","name":"lastApplied","kind":"variable","text":"lastApplied' = [lastApplied EXCEPT ![s] = i]"},{"place":"module SafeRaft, line 386, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"votedFor","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"campaigned","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"role","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"log","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"promised","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"agreed","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"commitIndex","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"elections","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 386, column 28","name":"committed","kind":"variable","text":"<<ballot, role, log, promised, agreed, commitIndex, counts, history>>"},{"place":"module SafeRaft, line 244, column 6","name":"","kind":"guard","text":"i > 0 /\\ IsCommitted(s, i)","comparison":">"},{"place":"module SafeRaft, line 244, column 15","name":"IsCommitted","kind":"guard","text":"IsCommitted(s, i)","operands":["s","i"]},{"place":"module SafeSteps, line 37, column 23","name":"messages","kind":"variable","text":"messages' = sent"},{"place":"module SafeRaft, line 212, column 35","name":"currentTerm","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"votedFor","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"campaigned","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"role","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"log","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"agreed","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"commitIndex","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"lastApplied","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"votesGranted","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"matchIndex","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"elections","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 212, column 35","name":"committed","kind":"variable","text":"<<ballot, role, log, agreed, marks, counts, history>>"},{"place":"module SafeRaft, line 247, column 16","name":"promised","kind":"variable","text":"promised"},{"place":"module SafeRaft, line 369, column 6","name":"Receives","kind":"guard","text":"Receives(s, m, \"Commit\") /\\ CommitIsNotAhead(s, m) /\\ SnapshotMatchesLog(s, m)"},{"place":"module SafeRaft, line 173, column 27","name":"","kind":"guard","text":"m.term <= currentTerm[s] \\/ committed[m.commit].term <= currentTerm[s]","comparison":"\\leq"},{"place":"module SafeRaft, line 173, column 55","name":"","kind":"guard","text":"committed[m.commit].term <= currentTerm[s]","comparison":"\\leq"},{"place":"module SafeRaft, line 369, column 60","name":"SnapshotMatchesLog","kind":"guard","text":"SnapshotMatchesLog(s, m)","operands":["s","m"]},{"place":"module SafeRaft, line 362, column 6","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = Max(@, i)]"},{"place":"module SafeRaft, line 363, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"votedFor","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"campaigned","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"role","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"log","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"promised","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"agreed","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"lastApplied","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"elections","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 363, column 28","name":"committed","kind":"variable","text":"<<ballot, role, log, promised, agreed, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 374, column 6","name":"Receives","kind":"guard","text":"Receives(s, m, \"Commit\") /\\ CommitIsNotAhead(s, m) /\\ MayBeOverwritten(s)"},{"place":"module SafeRaft, line 374, column 60","name":"MayBeOverwritten","kind":"guard","text":"MayBeOverwritten(s)","operands":["s"]},{"place":"module SafeRaft, line 375, column 6","name":"SnapshotIsComplete","kind":"guard","text":"SnapshotIsComplete(m) /\\ SnapshotIsNews(s, m)","operands":["m"]},{"place":"module SafeRaft, line 375, column 31","name":"SnapshotIsNews","kind":"guard","text":"SnapshotIsNews(s, m)","operands":["s","m"]},{"place":"module SafeRaft, line 376, column 6","name":"log","kind":"variable","text":"log'         = [log EXCEPT ![s] = m.entries]"},{"place":"module SafeRaft, line 377, column 6","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = m.commit]"},{"place":"module SafeRaft, line 378, column 6","name":"promised","kind":"variable","text":"promised'    = [promised EXCEPT ![s] = Min(@, m.commit)]"},{"place":"module SafeRaft, line 379, column 6","name":"agreed","kind":"variable","text":"agreed'      = [agreed EXCEPT ![s] = Min(@, m.commit)]"},{"place":"module SafeRaft, line 380, column 28","name":"currentTerm","kind":"variable","text":"<<ballot, role, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 380, column 28","name":"votedFor","kind":"variable","text":"<<ballot, role, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 380, column 28","name":"campaigned","kind":"variable","text":"<<ballot, role, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 380, column 28","name":"role","kind":"variable","text":"<<ballot, role, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 380, column 28","name":"lastApplied","kind":"variable","text":"<<ballot, role, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 380, column 28","name":"votesGranted","kind":"variable","text":"<<ballot, role, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 380, column 28","name":"matchIndex","kind":"variable","text":"<<ballot, role, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 380, column 28","name":"elections","kind":"variable","text":"<<ballot, role, lastApplied, counts, history>>"},{"place":"module SafeRaft, line 380, column 28","name":"committed","kind":"variable","text":"<<ballot, role, lastApplied, counts, history>>"},{"place":"module SafeSteps, line 28, column 23","name":"Receives","kind":"guard","text":"Receives(s, m, \"Commit\") /\\ SnapshotIsComplete(m) /\\ Apply(s, m.commit)"},{"place":"module SafeSteps, line 28, column 51","name":"SnapshotIsComplete","kind":"guard","text":"SnapshotIsComplete(m) /\\ Apply(s, m.commit)","operands":["m"]},{"place":"module SafeSteps, line 17, column 24","name":"IsCommitted","kind":"guard","text":"IsCommitted(s, i) /\\ UNCHANGED vars","operands":["s","i"]},{"place":"module SafeSteps, line 17, column 55","name":"messages","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 17, column 55","name":"currentTerm","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 17, column 55","name":"votedFor","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 17, column 55","name":"campaigned","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 17, column 55","name":"role","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 17, column 55","name":"log","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 17, column 55","name":"promised","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 17, column 55","name":"agreed","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 17, column 55","name":"commitIndex","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 17, column 55","name":"lastApplied","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 17, column 55","name":"votesGranted","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 17, column 55","name":"matchIndex","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 17, column 55","name":"elections","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 17, column 55","name":"committed","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 18, column 24","name":"MatchIndexIsTrue","kind":"guard","text":"MatchIndexIsTrue(s, p, i) /\\ UNCHANGED vars","operands":["s","p","i"]},{"place":"module SafeSteps, line 18, column 63","name":"messages","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 18, column 63","name":"currentTerm","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 18, column 63","name":"votedFor","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 18, column 63","name":"campaigned","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 18, column 63","name":"role","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 18, column 63","name":"log","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 18, column 63","name":"promised","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 18, column 63","name":"agreed","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 18, column 63","name":"commitIndex","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 18, column 63","name":"lastApplied","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 18, column 63","name":"votesGranted","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 18, column 63","name":"matchIndex","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 18, column 63","name":"elections","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 18, column 63","name":"committed","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 19, column 24","name":"VoteIsGranted","kind":"guard","text":"VoteIsGranted(s, p) /\\ UNCHANGED vars","operands":["s","p"]},{"place":"module SafeSteps, line 19, column 57","name":"messages","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 19, column 57","name":"currentTerm","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 19, column 57","name":"votedFor","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 19, column 57","name":"campaigned","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 19, column 57","name":"role","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 19, column 57","name":"log","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 19, column 57","name":"promised","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 19, column 57","name":"agreed","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 19, column 57","name":"commitIndex","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 19, column 57","name":"lastApplied","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 19, column 57","name":"votesGranted","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 19, column 57","name":"matchIndex","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 19, column 57","name":"elections","kind":"variable","text":"vars"},{"place":"module SafeSteps, line 19, column 57","name":"committed","kind":"variable","text":"vars"}],
   actions: ["RaiseTerm","RecordVote","Campaign","AskForVoteWith","GrantVote","CountVote","Lead","ClaimLeader","StepDown","Propose","ChangeConfiguration","SendEntries","Agree","Release","Drop","Take","Acknowledge","CountAck","Commit","LearnCommit","Apply","ApplyMore","SendSnapshot","MatchCommit","InstallSnapshot","LoadSnapshot","ClaimCommit","ClaimMatch","ClaimVote"],
   places: {"RaiseTerm":"module SafeRaft, line 255, column 1","RecordVote":"module SafeRaft, line 265, column 1","Campaign":"module SafeRaft, line 272, column 1","AskForVoteWith":"module SafeRaft, line 215, column 1","GrantVote":"module SafeRaft, line 223, column 1","CountVote":"module SafeRaft, line 300, column 1","Lead":"module SafeRaft, line 305, column 1","ClaimLeader":"module SafeSteps, line 22, column 1","StepDown":"module SafeRaft, line 278, column 1","Propose":"module SafeRaft, line 319, column 1","ChangeConfiguration":"module SafeRaft, line 325, column 1","SendEntries":"module SafeRaft, line 229, column 1","Agree":"module SafeRaft, line 350, column 1","Release":"module SafeRaft, line 283, column 1","Drop":"module SafeRaft, line 289, column 1","Take":"module SafeRaft, line 356, column 1","Acknowledge":"module SafeRaft, line 237, column 1","CountAck":"module SafeRaft, line 330, column 1","Commit":"module SafeRaft, line 341, column 1","LearnCommit":"module SafeRaft, line 365, column 1","Apply":"module SafeRaft, line 383, column 1","ApplyMore":"module SafeSteps, line 25, column 1","SendSnapshot":"module SafeRaft, line 243, column 1","MatchCommit":"module SafeRaft, line 368, column 1","InstallSnapshot":"module SafeRaft, line 373, column 1","LoadSnapshot":"module SafeSteps, line 28, column 1","ClaimCommit":"module SafeSteps, line 17, column 1","ClaimMatch":"module SafeSteps, line 18, column 1","ClaimVote":"module SafeSteps, line 19, column 1"},
 };

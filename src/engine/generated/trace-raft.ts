@@ -6,59 +6,52 @@ import * as runtime from "../runtime.ts";
 import type { CompiledSpec, Constants, Foreign } from "../spec.ts";
 
 // V8 takes the fields of an object for constants, but looks up those of a module at each call.
-const R = { ...runtime };
+const R: Value = { ...runtime };
 
-type Value = runtime.Value;
-type State = {
-  configurations: Value;
-  confirmedRound: Value;
-  lastApplied: Value;
-  round: Value;
-  role: Value;
-  nextIndex: Value;
-  currentTerm: Value;
-  answered: Value;
-  reads: Value;
-  trace: Value;
-  snapshotIndex: Value;
-  votedFor: Value;
-  committed: Value;
-  matchIndex: Value;
-  commitIndex: Value;
-  elections: Value;
-  sent: Value;
-  position: Value;
-  messages: Value;
-  log: Value;
-  votesGranted: Value;
-};
+// The compiler of the spec has checked the types of these values.
+type Value = any;
 
 /** The spec, for constants and for what it leaves to whoever runs it. */
 export function build(C: Constants, H: Foreign): CompiledSpec {
-/** The constants of module TraceDiagnosis. */
-const NoOp = R.constant(C, "NoOp");
-const MembersChange = R.constant(C, "MembersChange");
-const Nil = R.constant(C, "Nil");
-const Server = R.constant(C, "Server");
-const InitialVoters = R.constant(C, "InitialVoters");
-const WholeProperties = R.constant(C, "WholeProperties");
-const Command = R.lazy(() => R.difference(R.Nat, same_5()));
+/** The constants of module TraceShapes. */
+let Nil: Value;
+let InitialVoters: Value;
+let WholeProperties: Value;
+let Server: Value;
+let MembersChange: Value;
+let NoOp: Value;
+let CommandValue: Value;
+function Command(): Value {
+  return (CommandValue ??= same_25());
+}
 
 /** A state whose variables have no values yet. */
-const blank = (): State => ({ configurations: R.UNASSIGNED, confirmedRound: R.UNASSIGNED, lastApplied: R.UNASSIGNED, round: R.UNASSIGNED, role: R.UNASSIGNED, nextIndex: R.UNASSIGNED, currentTerm: R.UNASSIGNED, answered: R.UNASSIGNED, reads: R.UNASSIGNED, trace: R.UNASSIGNED, snapshotIndex: R.UNASSIGNED, votedFor: R.UNASSIGNED, committed: R.UNASSIGNED, matchIndex: R.UNASSIGNED, commitIndex: R.UNASSIGNED, elections: R.UNASSIGNED, sent: R.UNASSIGNED, position: R.UNASSIGNED, messages: R.UNASSIGNED, log: R.UNASSIGNED, votesGranted: R.UNASSIGNED });
-const copy = (from: State): State => ({ configurations: from.configurations, confirmedRound: from.confirmedRound, lastApplied: from.lastApplied, round: from.round, role: from.role, nextIndex: from.nextIndex, currentTerm: from.currentTerm, answered: from.answered, reads: from.reads, trace: from.trace, snapshotIndex: from.snapshotIndex, votedFor: from.votedFor, committed: from.committed, matchIndex: from.matchIndex, commitIndex: from.commitIndex, elections: from.elections, sent: from.sent, position: from.position, messages: from.messages, log: from.log, votesGranted: from.votesGranted });
+const blank = () => ({ round: R.UNASSIGNED, role: R.UNASSIGNED, reads: R.UNASSIGNED, position: R.UNASSIGNED, confirmedRound: R.UNASSIGNED, answered: R.UNASSIGNED, matchIndex: R.UNASSIGNED, sent: R.UNASSIGNED, elections: R.UNASSIGNED, votedFor: R.UNASSIGNED, nextIndex: R.UNASSIGNED, commitIndex: R.UNASSIGNED, committed: R.UNASSIGNED, snapshotIndex: R.UNASSIGNED, messages: R.UNASSIGNED, trace: R.UNASSIGNED, lastApplied: R.UNASSIGNED, currentTerm: R.UNASSIGNED, log: R.UNASSIGNED, votesGranted: R.UNASSIGNED, configurations: R.UNASSIGNED });
+const copy = (from: Value) => ({ round: from.round, role: from.role, reads: from.reads, position: from.position, confirmedRound: from.confirmedRound, answered: from.answered, matchIndex: from.matchIndex, sent: from.sent, elections: from.elections, votedFor: from.votedFor, nextIndex: from.nextIndex, commitIndex: from.commitIndex, committed: from.committed, snapshotIndex: from.snapshotIndex, messages: from.messages, trace: from.trace, lastApplied: from.lastApplied, currentTerm: from.currentTerm, log: from.log, votesGranted: from.votesGranted, configurations: from.configurations });
 
-const same_2 = R.lazy(() => R.subsetsOf(Server));
+let same_2Value: Value;
+function same_2(): Value {
+  return (same_2Value ??= R.subsetsOf(Server));
+}
 
-const same_3 = R.lazy(() => R.setOf([R.EMPTY_SET]));
+let same_3Value: Value;
+function same_3(): Value {
+  return (same_3Value ??= R.setOf([R.EMPTY_SET]));
+}
 
-const same = R.lazy(() => R.difference(same_2(), same_3()));
+let sameValue: Value;
+function same(): Value {
+  return (sameValue ??= R.difference(same_2(), same_3()));
+}
 
 /** NoCommands, module TraceOperators, line 93. */
-const NoCommands = R.lazy(() => R.EMPTY_SET);
+let NoCommandsValue: Value;
+function NoCommands(): Value {
+  return (NoCommandsValue ??= R.EMPTY_SET);
+}
 
 /** NetworkInit, module Network, line 20: makes states. */
-function NetworkInit_start(now: State, then: () => void): void {
+function NetworkInit_start(now: Value, then: Value): Value {
   {
     const messagesBefore = now.messages;
     const messagesAfter = R.EMPTY_SET;
@@ -70,52 +63,107 @@ function NetworkInit_start(now: State, then: () => void): void {
   }
 }
 
+let same_4Value: Value;
+function same_4(): Value {
+  return (same_4Value ??= R.makeFunction(Server, (_s: Value) => 0));
+}
+
+let same_5Value: Value;
+function same_5(): Value {
+  return (same_5Value ??= R.makeFunction(Server, (_s: Value) => Nil));
+}
+
+let same_6Value: Value;
+function same_6(): Value {
+  return (same_6Value ??= R.makeFunction(Server, (_s: Value) => R.EMPTY_TUPLE));
+}
+
+let same_7Value: Value;
+function same_7(): Value {
+  return (same_7Value ??= R.makeFunction(Server, (_s: Value) => "Follower"));
+}
+
+let same_8Value: Value;
+function same_8(): Value {
+  return (same_8Value ??= R.makeFunction(Server, (_s: Value) => 0));
+}
+
+let same_9Value: Value;
+function same_9(): Value {
+  return (same_9Value ??= R.makeFunction(Server, (_s: Value) => 0));
+}
+
+let same_10Value: Value;
+function same_10(): Value {
+  return (same_10Value ??= R.makeFunction(Server, (_s: Value) => R.EMPTY_SET));
+}
+
+let same_12Value: Value;
+function same_12(): Value {
+  return (same_12Value ??= R.makeFunction(Server, (_p: Value) => 1));
+}
+
+let same_11Value: Value;
+function same_11(): Value {
+  return (same_11Value ??= R.makeFunction(Server, (_s: Value) => same_12()));
+}
+
+let same_14Value: Value;
+function same_14(): Value {
+  return (same_14Value ??= R.makeFunction(Server, (_p: Value) => 0));
+}
+
+let same_13Value: Value;
+function same_13(): Value {
+  return (same_13Value ??= R.makeFunction(Server, (_s: Value) => same_14()));
+}
+
 /** Init, module Raft, line 275: makes states. */
-function Init_start(now: State, then: () => void): void {
+function Init_start(now: Value, then: Value): Value {
   NetworkInit_start(now, () => {
     {
       const currentTermBefore = now.currentTerm;
-      const currentTermAfter = R.makeFunction(Server, (_s) => 0);
+      const currentTermAfter = same_4();
       if (R.agree(currentTermBefore, currentTermAfter)) {
         now.currentTerm = currentTermAfter;
         {
           const votedForBefore = now.votedFor;
-          const votedForAfter = R.makeFunction(Server, (_s_2) => Nil);
+          const votedForAfter = same_5();
           if (R.agree(votedForBefore, votedForAfter)) {
             now.votedFor = votedForAfter;
             {
               const logBefore = now.log;
-              const logAfter = R.makeFunction(Server, (_s_3) => R.EMPTY_TUPLE);
+              const logAfter = same_6();
               if (R.agree(logBefore, logAfter)) {
                 now.log = logAfter;
                 {
                   const roleBefore = now.role;
-                  const roleAfter = R.makeFunction(Server, (_s_4) => "Follower");
+                  const roleAfter = same_7();
                   if (R.agree(roleBefore, roleAfter)) {
                     now.role = roleAfter;
                     {
                       const commitIndexBefore = now.commitIndex;
-                      const commitIndexAfter = R.makeFunction(Server, (_s_5) => 0);
+                      const commitIndexAfter = same_8();
                       if (R.agree(commitIndexBefore, commitIndexAfter)) {
                         now.commitIndex = commitIndexAfter;
                         {
                           const lastAppliedBefore = now.lastApplied;
-                          const lastAppliedAfter = R.makeFunction(Server, (_s_6) => 0);
+                          const lastAppliedAfter = same_9();
                           if (R.agree(lastAppliedBefore, lastAppliedAfter)) {
                             now.lastApplied = lastAppliedAfter;
                             {
                               const votesGrantedBefore = now.votesGranted;
-                              const votesGrantedAfter = R.makeFunction(Server, (_s_7) => R.EMPTY_SET);
+                              const votesGrantedAfter = same_10();
                               if (R.agree(votesGrantedBefore, votesGrantedAfter)) {
                                 now.votesGranted = votesGrantedAfter;
                                 {
                                   const nextIndexBefore = now.nextIndex;
-                                  const nextIndexAfter = R.makeFunction(Server, (_s_8) => R.makeFunction(Server, (_p) => 1));
+                                  const nextIndexAfter = same_11();
                                   if (R.agree(nextIndexBefore, nextIndexAfter)) {
                                     now.nextIndex = nextIndexAfter;
                                     {
                                       const matchIndexBefore = now.matchIndex;
-                                      const matchIndexAfter = R.makeFunction(Server, (_s_9) => R.makeFunction(Server, (_p_2) => 0));
+                                      const matchIndexAfter = same_13();
                                       if (R.agree(matchIndexBefore, matchIndexAfter)) {
                                         now.matchIndex = matchIndexAfter;
                                         {
@@ -165,11 +213,16 @@ function Init_start(now: State, then: () => void): void {
   });
 }
 
+let same_15Value: Value;
+function same_15(): Value {
+  return (same_15Value ??= R.makeFunction(Server, (_s: Value) => 0));
+}
+
 /** SnapshotsInit, module RaftSnapshots, line 65: makes states. */
-function SnapshotsInit_start(now: State, then: () => void): void {
+function SnapshotsInit_start(now: Value, then: Value): Value {
   {
     const snapshotIndexBefore = now.snapshotIndex;
-    const snapshotIndexAfter = R.makeFunction(Server, (_s) => 0);
+    const snapshotIndexAfter = same_15();
     if (R.agree(snapshotIndexBefore, snapshotIndexAfter)) {
       now.snapshotIndex = snapshotIndexAfter;
       then();
@@ -178,21 +231,41 @@ function SnapshotsInit_start(now: State, then: () => void): void {
   }
 }
 
+let same_16Value: Value;
+function same_16(): Value {
+  return (same_16Value ??= R.makeFunction(Server, (_s: Value) => 0));
+}
+
+let same_18Value: Value;
+function same_18(): Value {
+  return (same_18Value ??= R.makeFunction(Server, (_p: Value) => 0));
+}
+
+let same_17Value: Value;
+function same_17(): Value {
+  return (same_17Value ??= R.makeFunction(Server, (_s: Value) => same_18()));
+}
+
+let same_19Value: Value;
+function same_19(): Value {
+  return (same_19Value ??= R.makeFunction(Server, (_s: Value) => R.EMPTY_SET));
+}
+
 /** ReadsInit, module RaftReads, line 84: makes states. */
-function ReadsInit_start(now: State, then: () => void): void {
+function ReadsInit_start(now: Value, then: Value): Value {
   {
     const roundBefore = now.round;
-    const roundAfter = R.makeFunction(Server, (_s) => 0);
+    const roundAfter = same_16();
     if (R.agree(roundBefore, roundAfter)) {
       now.round = roundAfter;
       {
         const confirmedRoundBefore = now.confirmedRound;
-        const confirmedRoundAfter = R.makeFunction(Server, (_s_2) => R.makeFunction(Server, (_p) => 0));
+        const confirmedRoundAfter = same_17();
         if (R.agree(confirmedRoundBefore, confirmedRoundAfter)) {
           now.confirmedRound = confirmedRoundAfter;
           {
             const readsBefore = now.reads;
-            const readsAfter = R.makeFunction(Server, (_s_3) => R.EMPTY_SET);
+            const readsAfter = same_19();
             if (R.agree(readsBefore, readsAfter)) {
               now.reads = readsAfter;
               {
@@ -216,18 +289,16 @@ function ReadsInit_start(now: State, then: () => void): void {
 }
 
 /** CompleteInit, module RaftComplete, line 122: makes states. */
-function CompleteInit_start(now: State, then: () => void): void {
+function CompleteInit_start(now: Value, then: Value): Value {
   Init_start(now, () => {
     SnapshotsInit_start(now, () => {
-      ReadsInit_start(now, () => {
-        then();
-      });
+      ReadsInit_start(now, then);
     });
   });
 }
 
 /** HistoryInit, module RaftMembershipHistory, line 12: makes states. */
-function HistoryInit_start(now: State, then: () => void): void {
+function HistoryInit_start(now: Value, then: Value): Value {
   {
     const configurationsBefore = now.configurations;
     const configurationsAfter = R.EMPTY_SET;
@@ -240,134 +311,156 @@ function HistoryInit_start(now: State, then: () => void): void {
 }
 
 /** ProtocolInit, module TraceRaft, line 464: makes states. */
-function ProtocolInit_start(now: State, then: () => void): void {
+function ProtocolInit_start(now: Value, then: Value): Value {
   CompleteInit_start(now, () => {
-    HistoryInit_start(now, () => {
-      then();
-    });
+    HistoryInit_start(now, then);
   });
 }
 
-const field_configuration = R.fieldName("configuration");
+const shape_action_applied_command_commitIndex_configuration_confirmedRound_count_currentTerm: Value = R.recordShape(["action","applied","command","commitIndex","configuration","confirmedRound","count","currentTerm","index","isLast","kept","lastApplied","log","matchIndex","nextIndex","notSent","prevLogIndex","readRound","received","role","round","sent","server","snapshotIndex","to","votedFor","votesGranted"]);
+
+let servers: Value;
+
+let serverDomain: Value;
 
 /** ForgottenLatestChangeIsCommitted, module ForgottenMembershipRules, line 23. */
-function ForgottenLatestChangeIsCommitted(_s: Value): boolean {
+function ForgottenLatestChangeIsCommitted(_s: Value): Value {
   return true;
 }
 
-const isReplaced_LatestChangeIsCommitted = R.isReplaced(C, "LatestChangeIsCommitted");
-
-const field_index = R.fieldName("index");
-
-const field_entry = R.fieldName("entry");
+const isReplaced_LatestChangeIsCommitted: Value = R.isReplaced(C, "LatestChangeIsCommitted");
 
 /** StandsIn, module RaftMembershipHistory, line 16. */
-function StandsIn(entries: Value, appended: Value): boolean {
-  return (R.lessOrEqual(R.field(appended, field_index), R.Len(entries)) && R.equal(R.apply(entries, R.field(appended, field_index)), R.field(appended, field_entry)));
+function StandsIn(entries: Value, appended: Value): Value {
+  return ((appended.values[2] <= entries.domain.size) && R.equal(R.item(entries, appended.values[2]), appended.values[1]));
+}
+
+/** KnownConfigurationIndexes, module RaftMembershipHistory, line 19. */
+function KnownConfigurationIndexes(now: Value, entries: Value): Value {
+  return R.map(R.filter(now.configurations, (each: Value) => StandsIn(entries, each)), (appended: Value) => appended.values[2]);
+}
+
+function forAll(indexes: Value, last: Value): Value {
+  for (let all = R.members(indexes), i = 0; i < all.length; i++) {
+    const index = all.at(i);
+    if (!(index <= last)) return false;
+  }
+  return true;
 }
 
 /** LatestChangeIsCommitted, module RaftMembership, line 120. */
-function LatestChangeIsCommitted(now: State, s: Value): boolean {
-  if (isReplaced_LatestChangeIsCommitted) return ForgottenLatestChangeIsCommitted(s) as boolean;
-let entries!: Value, entries_3!: Value, indexes!: Value;
-  return R.lessOrEqual((indexes = R.map(R.filter(now.configurations, (each_2) => StandsIn((entries_3 ??= (entries ??= R.apply(now.log, s))), each_2)), (appended_2) => R.field(appended_2, field_index)), (R.equal(indexes, R.EMPTY_SET) ? 0 : R.choose(indexes, (last) => R.forAll(indexes, (index) => R.lessOrEqual(index, last)), "module RaftMembership, line 65, column 35"))), R.apply(now.commitIndex, s));
+function LatestChangeIsCommitted(now: Value, s: Value): Value {
+let indexes: Value;
+  if (isReplaced_LatestChangeIsCommitted) return ForgottenLatestChangeIsCommitted(s);
+  return ((indexes = KnownConfigurationIndexes(now, now.log.values[s]), ((indexes.size === 0) ? 0 : R.choose(indexes, (last: Value) => forAll(indexes, last), "module RaftMembership, line 65, column 35"))) <= now.commitIndex.values[s]);
 }
 
-const LoggedVariables_supplied = R.foreign(H, "LoggedVariables");
+const LoggedVariables_supplied: Value = R.foreign(H, "LoggedVariables");
 
 /** LogsApplied, module TraceOperators, line 96. */
-function LogsApplied(now: State, s: Value): boolean {
-  return R.isIn("appliedConfiguration", LoggedVariables_supplied(now.trace, s));
+function LogsApplied(now: Value, s: Value): Value {
+  return LoggedVariables_supplied(now.trace, servers[s]).has("appliedConfiguration");
 }
 
 /** LogOfMembers, module RaftMembership, line 77. */
-function LogOfMembers(now: State, s: Value): Value {
-  return (LogsApplied(now, s) ? R.SubSeq(R.apply(now.log, s), 1, R.apply(now.lastApplied, s)) : R.apply(now.log, s));
+function LogOfMembers(now: Value, s: Value): Value {
+  return (LogsApplied(now, s) ? R.SubSeq(now.log.values[s], 1, now.lastApplied.values[s]) : now.log.values[s]);
 }
 
 /** UnappliedChanges, module RaftMembership, line 80. */
-function UnappliedChanges(now: State, s: Value): Value {
-let entries!: Value;
-  return R.filter(R.map(R.filter(now.configurations, (each) => StandsIn((entries ??= R.apply(now.log, s)), each)), (appended) => R.field(appended, field_index)), (index) => R.greater(index, R.Len(LogOfMembers(now, s))));
+function UnappliedChanges(now: Value, s: Value): Value {
+  return R.filter(R.map(R.filter(now.configurations, (each: Value) => StandsIn(now.log.values[s], each)), (appended: Value) => appended.values[2]), (index: Value) => (index > LogOfMembers(now, s).domain.size));
 }
 
 /** EveryChangeIsApplied, module RaftMembership, line 87: makes states. */
-function EveryChangeIsApplied_step(now: State, _after: State, s: Value, then: () => void): void {
+function EveryChangeIsApplied_step(now: Value, _after: Value, s: Value, then: Value): Value {
   if (!LogsApplied(now, s)) {
     then();
   } else {
-    if ((R.equal(UnappliedChanges(now, s), R.EMPTY_SET)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(21, UnappliedChanges(now, s), R.EMPTY_SET))) {
+    if (((UnappliedChanges(now, s).size === 0)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(21, UnappliedChanges(now, s), R.EMPTY_SET))) {
       then();
     }
   }
 }
 
-const shape_voters_newVoters_learners = R.recordShape(["voters","newVoters","learners"]);
+const shape_learners_newVoters_voters: Value = R.recordShape(["learners","newVoters","voters"]);
 
 /** InitialConfiguration, module RaftMembership, line 44. */
-const InitialConfiguration = R.lazy(() => R.record(shape_voters_newVoters_learners, [InitialVoters, R.EMPTY_SET, R.EMPTY_SET]));
+let InitialConfigurationValue: Value;
+function InitialConfiguration(): Value {
+  return (InitialConfigurationValue ??= R.record(shape_learners_newVoters_voters, [R.EMPTY_SET, R.EMPTY_SET, InitialVoters]));
+}
 
-const field_term = R.fieldName("term");
+function forAll_2(now: Value, last: Value): Value {
+  for (let all = R.members(now.configurations), i = 0; i < all.length; i++) {
+    const each = all.at(i);
+    if (!((each.values[1].values[1] < last.values[1].values[1]) || ((each.values[1].values[1] === last.values[1].values[1]) && (each.values[2] <= last.values[2])))) return false;
+  }
+  return true;
+}
 
 /** ForgottenConfigurationOf, module RaftMembershipHistory, line 35. */
-function ForgottenConfigurationOf(now: State, _s: Value): Value {
-  return (R.equal(now.configurations, R.EMPTY_SET) ? InitialConfiguration() : R.field(R.choose(now.configurations, (last) => R.forAll(now.configurations, (each) => (R.less(R.field(R.field(each, field_entry), field_term), R.field(R.field(last, field_entry), field_term)) || (R.equal(R.field(R.field(each, field_entry), field_term), R.field(R.field(last, field_entry), field_term)) && R.lessOrEqual(R.field(each, field_index), R.field(last, field_index))))), "module RaftMembershipHistory, line 37, column 9"), field_configuration));
+function ForgottenConfigurationOf(now: Value, _s: Value): Value {
+  return ((now.configurations.size === 0) ? InitialConfiguration() : R.choose(now.configurations, (last: Value) => forAll_2(now, last), "module RaftMembershipHistory, line 37, column 9").values[0]);
 }
 
-const isReplaced_ConfigurationOf = R.isReplaced(C, "ConfigurationOf");
+const isReplaced_ConfigurationOf: Value = R.isReplaced(C, "ConfigurationOf");
+
+function forAll_3(indexes: Value, last: Value): Value {
+  for (let all = R.members(indexes), i = 0; i < all.length; i++) {
+    const index = all.at(i);
+    if (!(index <= last)) return false;
+  }
+  return true;
+}
 
 /** ConfigurationOf, module RaftMembership, line 106. */
-function ConfigurationOf(now: State, s: Value): Value {
+function ConfigurationOf(now: Value, s: Value): Value {
+let entries: Value, entries_2: Value, entries_3: Value, entries_4: Value, indexes: Value, index_2: Value;
   if (isReplaced_ConfigurationOf) return ForgottenConfigurationOf(now, s);
-let entries!: Value, entries_2!: Value, entries_3!: Value, entries_5!: Value, indexes!: Value, index_2!: Value;
-  return (index_2 = (indexes = R.map(R.filter(now.configurations, (each_2) => StandsIn((entries_5 ??= (entries_3 ??= (entries ??= LogOfMembers(now, s)))), each_2)), (appended_2) => R.field(appended_2, field_index)), (R.equal(indexes, R.EMPTY_SET) ? 0 : R.choose(indexes, (last) => R.forAll(indexes, (index) => R.lessOrEqual(index, last)), "module RaftMembership, line 65, column 35"))), (R.equal(index_2, 0) ? InitialConfiguration() : R.field(R.choose(now.configurations, (appended_3) => (R.equal(R.field(appended_3, field_index), index_2) && R.equal(R.field(appended_3, field_entry), R.apply((entries_2 ??= (entries ??= LogOfMembers(now, s))), index_2))), "module RaftMembershipHistory, line 24, column 9"), field_configuration)));
+  return (index_2 = (indexes = R.map(R.filter(now.configurations, (each: Value) => StandsIn((entries_4 ??= (entries_3 ??= (entries ??= LogOfMembers(now, s)))), each)), (appended: Value) => appended.values[2]), ((indexes.size === 0) ? 0 : R.choose(indexes, (last: Value) => forAll_3(indexes, last), "module RaftMembership, line 65, column 35"))), ((index_2 === 0) ? InitialConfiguration() : R.choose(now.configurations, (appended_2: Value) => ((appended_2.values[2] === index_2) && R.equal(appended_2.values[1], R.item((entries_2 ??= (entries ??= LogOfMembers(now, s))), index_2))), "module RaftMembershipHistory, line 24, column 9").values[0]));
 }
 
-const field_newVoters = R.fieldName("newVoters");
-
 /** IsJoint, module RaftMembership, line 93. */
-function IsJoint(configuration: Value): boolean {
-  return !R.equal(R.field(configuration, field_newVoters), R.EMPTY_SET);
+function IsJoint(configuration: Value): Value {
+  return !(configuration.values[1].size === 0);
 }
 
 /** NewVotersAlone, module RaftMembership, line 96. */
 function NewVotersAlone(configuration: Value): Value {
-let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
-  return (base_2 = R.changeable((base = R.changeable(configuration), place = R.placeOf(base, "voters"), place < 0 ? base : R.replaced(base, place, R.field(configuration, field_newVoters)))), place_2 = R.placeOf(base_2, "newVoters"), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.EMPTY_SET));
+let base: Value, place: Value, base_2: Value, place_2: Value;
+  return (base_2 = R.changeable((base = R.changeable(configuration), place = base.domain.position("voters"), place < 0 ? base : R.replaced(base, place, configuration.values[1]))), place_2 = base_2.domain.position("newVoters"), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.EMPTY_SET));
 }
 
-const field_voters = R.fieldName("voters");
-
 /** ForgottenIsOneVoterApart, module ForgottenMembershipRules, line 26. */
-function ForgottenIsOneVoterApart(_voters: Value, _next: Value): boolean {
+function ForgottenIsOneVoterApart(_voters: Value, _next: Value): Value {
   return true;
 }
 
-const isReplaced_IsOneVoterApart = R.isReplaced(C, "IsOneVoterApart");
+const isReplaced_IsOneVoterApart: Value = R.isReplaced(C, "IsOneVoterApart");
 
 /** IsOneVoterApart, module RaftMembership, line 123. */
-function IsOneVoterApart(voters: Value, next: Value): boolean {
-  if (isReplaced_IsOneVoterApart) return ForgottenIsOneVoterApart(voters, next) as boolean;
-  return R.lessOrEqual(R.Cardinality(R.union(R.difference(voters, next), R.difference(next, voters))), 1);
+function IsOneVoterApart(voters: Value, next: Value): Value {
+  if (isReplaced_IsOneVoterApart) return ForgottenIsOneVoterApart(voters, next);
+  return (R.Cardinality(R.union(R.difference(voters, next), R.difference(next, voters))) <= 1);
 }
 
 /** ForgottenOwnTermIsCommitted, module ForgottenMembershipRules, line 29. */
-function ForgottenOwnTermIsCommitted(_s: Value): boolean {
+function ForgottenOwnTermIsCommitted(_s: Value): Value {
   return true;
 }
 
-const isReplaced_OwnTermIsCommitted = R.isReplaced(C, "OwnTermIsCommitted");
+const isReplaced_OwnTermIsCommitted: Value = R.isReplaced(C, "OwnTermIsCommitted");
 
 /** OwnTermIsCommitted, module RaftMembership, line 129. */
-function OwnTermIsCommitted(now: State, s: Value): boolean {
-  if (isReplaced_OwnTermIsCommitted) return ForgottenOwnTermIsCommitted(s) as boolean;
-let index!: Value;
-  return R.equal((index = R.apply(now.commitIndex, s), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term))), R.apply(now.currentTerm, s));
+function OwnTermIsCommitted(now: Value, s: Value): Value {
+  if (isReplaced_OwnTermIsCommitted) return ForgottenOwnTermIsCommitted(s);
+  return (((now.commitIndex.values[s] === 0) ? 0 : R.item(now.log.values[s], now.commitIndex.values[s]).values[1]) === now.currentTerm.values[s]);
 }
 
 /** MayFollow, module RaftMembership, line 168: makes states. */
-function MayFollow_step(now: State, _after: State, s: Value, next: Value, then: () => void): void {
-  let now_!: Value;
+function MayFollow_step(now: Value, _after: Value, s: Value, next: Value, then: Value): Value {
+  let now_: Value;
   now_ = ConfigurationOf(now, s);
   if (IsJoint(now_)) {
     if ((R.equal(next, NewVotersAlone(now_))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(22, next, NewVotersAlone(now_)))) {
@@ -375,16 +468,16 @@ function MayFollow_step(now: State, _after: State, s: Value, next: Value, then: 
     }
   } else {
     if (IsJoint(next)) {
-      if ((R.equal(R.field(next, field_voters), R.field(now_, field_voters))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(23, R.field(next, field_voters), R.field(now_, field_voters)))) {
+      if (((next.values[2] === now_.values[2] || R.equal(next.values[2], now_.values[2]))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(23, next.values[2], now_.values[2]))) {
         then();
       }
     } else {
-      if ((!R.equal(next, now_)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(24, next, now_))) {
-        if ((IsOneVoterApart(R.field(now_, field_voters), R.field(next, field_voters))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(25))) {
-          if ((LogsApplied(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(26, s))) {
+      if ((!(next === now_ || R.equal(next, now_))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(24, next, now_))) {
+        if ((IsOneVoterApart(now_.values[2], next.values[2])) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(25))) {
+          if ((LogsApplied(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(26, servers[s]))) {
             then();
           }
-          if ((OwnTermIsCommitted(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(27, s))) {
+          if ((OwnTermIsCommitted(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(27, servers[s]))) {
             then();
           }
         }
@@ -393,383 +486,228 @@ function MayFollow_step(now: State, _after: State, s: Value, next: Value, then: 
   }
 }
 
-const EventAt_supplied = R.foreign(H, "EventAt");
+const EventAt_supplied: Value = R.foreign(H, "EventAt");
 
 /** Event, module TraceOperators, line 20. */
-function Event(now: State): Value {
-  return EventAt_supplied(now.trace, R.add(now.position, 1));
+function Event(now: Value): Value {
+  return R.shaped(shape_action_applied_command_commitIndex_configuration_confirmedRound_count_currentTerm, EventAt_supplied(now.trace, R.add(now.position, 1)));
 }
 
-const field_command = R.fieldName("command");
-
-const shape_term_command = R.recordShape(["term","command"]);
-
-const field_isLast = R.fieldName("isLast");
-
-const field_received = R.fieldName("received");
-
-const field_kept = R.fieldName("kept");
+const shape_command_term: Value = R.recordShape(["command","term"]);
 
 /** SendAndForget, module TraceOperators, line 32: makes states. */
-function SendAndForget_step(now: State, after: State, new_: Value, then: () => void): void {
-  let e!: Value, forgotten!: Value;
-  {
-    const sentBefore = after.sent;
-    const sentAfter = new_;
-    if (R.agree(sentBefore, sentAfter)) {
-      after.sent = sentAfter;
-      {
-        const messagesBefore = after.messages;
-        const messagesAfter = ((R.truth(R.field((e ??= Event(now)), field_isLast)) || !R.equal(R.field((e ??= Event(now)), field_kept), R.EMPTY_SET)) ? R.union(R.difference(now.messages, (forgotten ??= (R.truth(R.field((e ??= Event(now)), field_isLast)) ? R.setOf([R.apply(R.field((e ??= Event(now)), field_received), 1)]) : R.EMPTY_SET))), R.intersection(new_, R.field((e ??= Event(now)), field_kept))) : now.messages);
-        if (R.agree(messagesBefore, messagesAfter)) {
-          after.messages = messagesAfter;
-          then();
-          after.messages = messagesBefore;
-        }
-      }
-      after.sent = sentBefore;
-    }
-  }
+function SendAndForget_step(now: Value, after: Value, new_: Value, then: Value): Value {
+  let e: Value, forgotten: Value;
+  after.sent = new_;
+  after.messages = (((e ??= Event(now)).values[9] || !((e ??= Event(now)).values[10].size === 0)) ? R.union(R.difference(now.messages, (forgotten ??= ((e ??= Event(now)).values[9] ? R.setOf([R.item((e ??= Event(now)).values[18], 1)]) : R.EMPTY_SET))), R.intersection(new_, (e ??= Event(now)).values[10])) : now.messages);
+  then();
+  after.messages = now.messages;
+  after.sent = now.sent;
 }
 
 /** KeepsRole, module RaftComplete, line 22: makes states. */
-function KeepsRole_step(now: State, after: State, then: () => void): void {
-  {
-    const snapshotIndexBefore = after.snapshotIndex;
-    const roundBefore = after.round;
-    const confirmedRoundBefore = after.confirmedRound;
-    const readsBefore = after.reads;
-    const answeredBefore = after.answered;
-    if (R.agree(snapshotIndexBefore, now.snapshotIndex) && R.agree(roundBefore, now.round) && R.agree(confirmedRoundBefore, now.confirmedRound) && R.agree(readsBefore, now.reads) && R.agree(answeredBefore, now.answered)) {
-      after.snapshotIndex = now.snapshotIndex;
-      after.round = now.round;
-      after.confirmedRound = now.confirmedRound;
-      after.reads = now.reads;
-      after.answered = now.answered;
-      then();
-      after.snapshotIndex = snapshotIndexBefore;
-      after.round = roundBefore;
-      after.confirmedRound = confirmedRoundBefore;
-      after.reads = readsBefore;
-      after.answered = answeredBefore;
-    }
-  }
+function KeepsRole_step(_now: Value, _after: Value, then: Value): Value {
+  then();
 }
 
 /** LastIndex, module Raft, line 141. */
-function LastIndex(now: State, s: Value): number {
-  return R.Len(R.apply(now.log, s));
+function LastIndex(now: Value, s: Value): Value {
+  return now.log.values[s].domain.size;
 }
 
-const shape_index_entry_configuration = R.recordShape(["index","entry","configuration"]);
+const shape_configuration_entry_index: Value = R.recordShape(["configuration","entry","index"]);
 
 /** ConfigurationsAfter, module RaftMembershipHistory, line 28. */
-function ConfigurationsAfter(now: State, s: Value, command: Value, configuration: Value): Value {
-  return R.union(now.configurations, R.setOf([R.record(shape_index_entry_configuration, [R.add(LastIndex(now, s), 1), R.record(shape_term_command, [R.apply(now.currentTerm, s), command]), configuration])]));
+function ConfigurationsAfter(now: Value, s: Value, command: Value, configuration: Value): Value {
+  return R.union(now.configurations, R.setOf([R.record(shape_configuration_entry_index, [configuration, R.record(shape_command_term, [command, now.currentTerm.values[s]]), R.add(LastIndex(now, s), 1)])]));
 }
 
-const field_action = R.fieldName("action");
+let same_20Value: Value;
+function same_20(): Value {
+  return (same_20Value ??= R.makeFunction(Server, (_p: Value) => 1));
+}
+
+let same_21Value: Value;
+function same_21(): Value {
+  return (same_21Value ??= R.makeFunction(Server, (_p: Value) => 0));
+}
 
 /** VolatileStateEndsWithRole, module Raft, line 291: makes states. */
-function VolatileStateEndsWithRole_step(now: State, after: State, s: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number;
-  {
-    const votesGrantedBefore = after.votesGranted;
-    const votesGrantedAfter = (R.equal(R.apply(R.primed(after.role, "role'"), s), "Candidate") ? now.votesGranted : (base = R.changeable(now.votesGranted), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.EMPTY_SET)));
-    if (R.agree(votesGrantedBefore, votesGrantedAfter)) {
-      after.votesGranted = votesGrantedAfter;
-      {
-        const nextIndexBefore = after.nextIndex;
-        const nextIndexAfter = (R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader") ? now.nextIndex : (base_2 = R.changeable(now.nextIndex), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.makeFunction(Server, (_p) => 1))));
-        if (R.agree(nextIndexBefore, nextIndexAfter)) {
-          after.nextIndex = nextIndexAfter;
-          {
-            const matchIndexBefore = after.matchIndex;
-            const matchIndexAfter = (R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader") ? now.matchIndex : (base_3 = R.changeable(now.matchIndex), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, R.makeFunction(Server, (_p_2) => 0))));
-            if (R.agree(matchIndexBefore, matchIndexAfter)) {
-              after.matchIndex = matchIndexAfter;
-              then();
-              after.matchIndex = matchIndexBefore;
-            }
-          }
-          after.nextIndex = nextIndexBefore;
-        }
-      }
-      after.votesGranted = votesGrantedBefore;
-    }
-  }
+function VolatileStateEndsWithRole_step(now: Value, after: Value, s: Value, then: Value): Value {
+  after.votesGranted = ((after.role.values[s] === "Candidate") ? now.votesGranted : R.replaced(now.votesGranted, s, R.EMPTY_SET));
+  after.nextIndex = ((after.role.values[s] === "Leader") ? now.nextIndex : R.replaced(now.nextIndex, s, same_20()));
+  after.matchIndex = ((after.role.values[s] === "Leader") ? now.matchIndex : R.replaced(now.matchIndex, s, same_21()));
+  then();
+  after.matchIndex = now.matchIndex;
+  after.nextIndex = now.nextIndex;
+  after.votesGranted = now.votesGranted;
 }
 
 /** StepDown, module RaftLeadership, line 45: makes states. */
-function StepDown_step(now: State, after: State, s: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number;
-  if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(47, R.apply(now.role, s), "Leader"))) {
-    {
-      const roleBefore = after.role;
-      const roleAfter = (base = R.changeable(now.role), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, "Follower"));
-      if (R.agree(roleBefore, roleAfter)) {
-        after.role = roleAfter;
-        VolatileStateEndsWithRole_step(now, after, s, () => {
-          SendAndForget_step(now, after, R.EMPTY_SET, () => {
-            {
-              const currentTermBefore = after.currentTerm;
-              const votedForBefore = after.votedFor;
-              const logBefore = after.log;
-              const commitIndexBefore = after.commitIndex;
-              const lastAppliedBefore = after.lastApplied;
-              const electionsBefore = after.elections;
-              const committedBefore = after.committed;
-              if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(logBefore, now.log) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                after.currentTerm = now.currentTerm;
-                after.votedFor = now.votedFor;
-                after.log = now.log;
-                after.commitIndex = now.commitIndex;
-                after.lastApplied = now.lastApplied;
-                after.elections = now.elections;
-                after.committed = now.committed;
-                then();
-                after.currentTerm = currentTermBefore;
-                after.votedFor = votedForBefore;
-                after.log = logBefore;
-                after.commitIndex = commitIndexBefore;
-                after.lastApplied = lastAppliedBefore;
-                after.elections = electionsBefore;
-                after.committed = committedBefore;
-              }
-            }
-          });
-        });
-        after.role = roleBefore;
-      }
-    }
+function StepDown_step(now: Value, after: Value, s: Value, then: Value): Value {
+  if (((now.role.values[s] === "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(47, now.role.values[s], "Leader"))) {
+    after.role = R.replaced(now.role, s, "Follower");
+    VolatileStateEndsWithRole_step(now, after, s, () => {
+      SendAndForget_step(now, after, R.EMPTY_SET, then);
+    });
+    after.role = now.role;
   }
 }
 
+let same_22Value: Value;
+function same_22(): Value {
+  return (same_22Value ??= R.makeFunction(Server, (_p: Value) => 0));
+}
+
 /** ReadsEndWithRole, module RaftReads, line 92: makes states. */
-function ReadsEndWithRole_step(now: State, after: State, s: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number;
-  if ((R.equal(R.apply(now.role, s), "Leader") && !R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader"))) {
-    {
-      const roundBefore = after.round;
-      const roundAfter = (base = R.changeable(now.round), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, 0));
-      if (R.agree(roundBefore, roundAfter)) {
-        after.round = roundAfter;
-        {
-          const confirmedRoundBefore = after.confirmedRound;
-          const confirmedRoundAfter = (base_2 = R.changeable(now.confirmedRound), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.makeFunction(Server, (_p) => 0)));
-          if (R.agree(confirmedRoundBefore, confirmedRoundAfter)) {
-            after.confirmedRound = confirmedRoundAfter;
-            {
-              const readsBefore = after.reads;
-              const readsAfter = (base_3 = R.changeable(now.reads), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, R.EMPTY_SET));
-              if (R.agree(readsBefore, readsAfter)) {
-                after.reads = readsAfter;
-                {
-                  const answeredBefore = after.answered;
-                  if (R.agree(answeredBefore, now.answered)) {
-                    after.answered = now.answered;
-                    then();
-                    after.answered = answeredBefore;
-                  }
-                }
-                after.reads = readsBefore;
-              }
-            }
-            after.confirmedRound = confirmedRoundBefore;
-          }
-        }
-        after.round = roundBefore;
-      }
-    }
+function ReadsEndWithRole_step(now: Value, after: Value, s: Value, then: Value): Value {
+  if (((now.role.values[s] === "Leader") && !(after.role.values[s] === "Leader"))) {
+    after.round = R.replaced(now.round, s, 0);
+    after.confirmedRound = R.replaced(now.confirmedRound, s, same_22());
+    after.reads = R.replaced(now.reads, s, R.EMPTY_SET);
+    then();
+    after.reads = now.reads;
+    after.confirmedRound = now.confirmedRound;
+    after.round = now.round;
   } else {
-    {
-      const roundBefore_2 = after.round;
-      const confirmedRoundBefore_2 = after.confirmedRound;
-      const readsBefore_2 = after.reads;
-      const answeredBefore_2 = after.answered;
-      if (R.agree(roundBefore_2, now.round) && R.agree(confirmedRoundBefore_2, now.confirmedRound) && R.agree(readsBefore_2, now.reads) && R.agree(answeredBefore_2, now.answered)) {
-        after.round = now.round;
-        after.confirmedRound = now.confirmedRound;
-        after.reads = now.reads;
-        after.answered = now.answered;
-        then();
-        after.round = roundBefore_2;
-        after.confirmedRound = confirmedRoundBefore_2;
-        after.reads = readsBefore_2;
-        after.answered = answeredBefore_2;
-      }
-    }
+    then();
   }
 }
 
 /** MayEndRole, module RaftComplete, line 23: makes states. */
-function MayEndRole_step(now: State, after: State, s: Value, then: () => void): void {
-  ReadsEndWithRole_step(now, after, s, () => {
-    {
-      const snapshotIndexBefore = after.snapshotIndex;
-      if (R.agree(snapshotIndexBefore, now.snapshotIndex)) {
-        after.snapshotIndex = now.snapshotIndex;
-        then();
-        after.snapshotIndex = snapshotIndexBefore;
-      }
-    }
-  });
+function MayEndRole_step(now: Value, after: Value, s: Value, then: Value): Value {
+  ReadsEndWithRole_step(now, after, s, then);
 }
 
 /** DoStepDown, module RaftComplete, line 102: makes states. */
-function DoStepDown_step(now: State, after: State, s: Value, then: () => void): void {
+function DoStepDown_step(now: Value, after: Value, s: Value, then: Value): Value {
   StepDown_step(now, after, s, () => {
-    MayEndRole_step(now, after, s, () => {
-      then();
-    });
+    MayEndRole_step(now, after, s, then);
   });
 }
 
 /** CanReceive, module Network, line 26. */
-function CanReceive(now: State, m: Value): boolean {
-  return R.isIn(m, now.messages);
+function CanReceive(now: Value, m: Value): Value {
+  return now.messages.has(m);
 }
 
-const field_type = R.fieldName("type");
+const field_type: Value = R.fieldName("type");
 
-const field_to = R.fieldName("to");
+const field_to: Value = R.fieldName("to");
 
 /** Max, module Raft, line 136. */
 function Max(a: Value, b: Value): Value {
-  return (R.greater(a, b) ? a : b);
+  return ((a > b) ? a : b);
 }
 
 /** ForgottenTermOfElection, module ForgottenRules, line 28. */
-function ForgottenTermOfElection(now: State, s: Value): Value {
-  return Max(1, R.apply(now.currentTerm, s));
+function ForgottenTermOfElection(now: Value, s: Value): Value {
+  return Max(1, now.currentTerm.values[s]);
 }
 
-const isReplaced_TermOfElection = R.isReplaced(C, "TermOfElection");
+const isReplaced_TermOfElection: Value = R.isReplaced(C, "TermOfElection");
 
 /** TermOfElection, module Raft, line 178. */
-function TermOfElection(now: State, s: Value): number {
-  if (isReplaced_TermOfElection) return ForgottenTermOfElection(now, s) as number;
-  return R.add(R.apply(now.currentTerm, s), 1);
+function TermOfElection(now: Value, s: Value): Value {
+  if (isReplaced_TermOfElection) return ForgottenTermOfElection(now, s);
+  return R.add(now.currentTerm.values[s], 1);
 }
+
+let allBut: Value;
 
 /** Peers, module Raft, line 144. */
 function Peers(s: Value): Value {
-  return R.difference(Server, R.setOf([s]));
+  return allBut[s];
 }
 
 /** LastTerm, module Raft, line 142. */
-function LastTerm(now: State, s: Value): Value {
-let index!: number;
-  return (index = LastIndex(now, s), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term)));
+function LastTerm(now: Value, s: Value): Value {
+let index: Value;
+  return (index = LastIndex(now, s), ((index === 0) ? 0 : R.item(now.log.values[s], index).values[1]));
 }
 
-const shape_type_from_to_term_lastLogIndex_lastLogTerm = R.recordShape(["type","from","to","term","lastLogIndex","lastLogTerm"]);
+const shape_from_lastLogIndex_lastLogTerm_term_to_type: Value = R.recordShape(["from","lastLogIndex","lastLogTerm","term","to","type"]);
+
+/** SendAndForget, module TraceOperators, line 32: makes states. */
+function SendAndForget_step_2(now: Value, after: Value, new_: Value, then: Value): Value {
+  let e: Value, forgotten: Value;
+  after.sent = new_;
+  after.messages = (((e ??= Event(now)).values[9] || !((e ??= Event(now)).values[10].size === 0)) ? R.union(R.difference(now.messages, (forgotten ??= ((e ??= Event(now)).values[9] ? R.setOf([R.item((e ??= Event(now)).values[18], 1)]) : R.EMPTY_SET))), R.intersection(new_, (e ??= Event(now)).values[10])) : now.messages);
+  then();
+  after.messages = now.messages;
+  after.sent = now.sent;
+}
 
 /** Timeout, module Raft, line 331: makes states. */
-function Timeout_step(now: State, after: State, s: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number, base_4!: runtime.FunctionValue, place_4!: number;
-  if ((!R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(72, R.apply(now.role, s), "Leader"))) {
-    {
-      const currentTermBefore = after.currentTerm;
-      const currentTermAfter = (base = R.changeable(now.currentTerm), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, TermOfElection(now, s)));
-      if (R.agree(currentTermBefore, currentTermAfter)) {
-        after.currentTerm = currentTermAfter;
-        {
-          const votedForBefore = after.votedFor;
-          const votedForAfter = (base_2 = R.changeable(now.votedFor), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, s));
-          if (R.agree(votedForBefore, votedForAfter)) {
-            after.votedFor = votedForAfter;
-            {
-              const roleBefore = after.role;
-              const roleAfter = (base_3 = R.changeable(now.role), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, "Candidate"));
-              if (R.agree(roleBefore, roleAfter)) {
-                after.role = roleAfter;
-                {
-                  const votesGrantedBefore = after.votesGranted;
-                  const votesGrantedAfter = (base_4 = R.changeable(now.votesGranted), place_4 = R.placeOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, R.setOf([s])));
-                  if (R.agree(votesGrantedBefore, votesGrantedAfter)) {
-                    after.votesGranted = votesGrantedAfter;
-                    SendAndForget_step(now, after, R.map(Peers(s), (p) => R.record(shape_type_from_to_term_lastLogIndex_lastLogTerm, ["RequestVoteRequest", s, p, TermOfElection(now, s), LastIndex(now, s), LastTerm(now, s)])), () => {
-                      {
-                        const logBefore = after.log;
-                        const commitIndexBefore = after.commitIndex;
-                        const lastAppliedBefore = after.lastApplied;
-                        const nextIndexBefore = after.nextIndex;
-                        const matchIndexBefore = after.matchIndex;
-                        const electionsBefore = after.elections;
-                        const committedBefore = after.committed;
-                        if (R.agree(logBefore, now.log) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(nextIndexBefore, now.nextIndex) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                          after.log = now.log;
-                          after.commitIndex = now.commitIndex;
-                          after.lastApplied = now.lastApplied;
-                          after.nextIndex = now.nextIndex;
-                          after.matchIndex = now.matchIndex;
-                          after.elections = now.elections;
-                          after.committed = now.committed;
-                          then();
-                          after.log = logBefore;
-                          after.commitIndex = commitIndexBefore;
-                          after.lastApplied = lastAppliedBefore;
-                          after.nextIndex = nextIndexBefore;
-                          after.matchIndex = matchIndexBefore;
-                          after.elections = electionsBefore;
-                          after.committed = committedBefore;
-                        }
-                      }
-                    });
-                    after.votesGranted = votesGrantedBefore;
-                  }
-                }
-                after.role = roleBefore;
-              }
-            }
-            after.votedFor = votedForBefore;
-          }
-        }
-        after.currentTerm = currentTermBefore;
-      }
-    }
+function Timeout_step(now: Value, after: Value, s: Value, then: Value): Value {
+  if ((!(now.role.values[s] === "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(72, now.role.values[s], "Leader"))) {
+    after.currentTerm = R.replaced(now.currentTerm, s, TermOfElection(now, s));
+    after.votedFor = R.replaced(now.votedFor, s, servers[s]);
+    after.role = R.replaced(now.role, s, "Candidate");
+    after.votesGranted = R.replaced(now.votesGranted, s, R.setOf([servers[s]]));
+    SendAndForget_step_2(now, after, R.map(Peers(s), (p: Value) => R.record(shape_from_lastLogIndex_lastLogTerm_term_to_type, [servers[s], LastIndex(now, s), LastTerm(now, s), TermOfElection(now, s), p, "RequestVoteRequest"])), then);
+    after.votesGranted = now.votesGranted;
+    after.role = now.role;
+    after.votedFor = now.votedFor;
+    after.currentTerm = now.currentTerm;
   }
 }
 
 /** HandleTimeoutNow, module RaftLeadership, line 38: makes states. */
-function HandleTimeoutNow_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
+function HandleTimeoutNow_step(now: Value, after: Value, s: Value, m: Value, then: Value): Value {
   if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(69, m))) {
-    if ((R.equal(R.field(m, field_type), "TimeoutNow")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(70, R.field(m, field_type), "TimeoutNow"))) {
-      if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(71, R.field(m, field_to), s))) {
-        Timeout_step(now, after, s, () => {
-          then();
-        });
+    if (((R.field(m, field_type) === "TimeoutNow")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(70, R.field(m, field_type), "TimeoutNow"))) {
+      if (((R.field(m, field_to) === servers[s])) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(71, R.field(m, field_to), servers[s]))) {
+        Timeout_step(now, after, s, then);
       }
     }
   }
 }
 
 /** DoHandleTimeoutNow, module RaftComplete, line 101: makes states. */
-function DoHandleTimeoutNow_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
+function DoHandleTimeoutNow_step(now: Value, after: Value, s: Value, m: Value, then: Value): Value {
   HandleTimeoutNow_step(now, after, s, m, () => {
-    MayEndRole_step(now, after, s, () => {
-      then();
-    });
+    MayEndRole_step(now, after, s, then);
   });
 }
 
-const shape_type_from_to_term = R.recordShape(["type","from","to","term"]);
+const shape_from_term_to_type: Value = R.recordShape(["from","term","to","type"]);
 
-const field_round = R.fieldName("round");
-
-const field_readRound = R.fieldName("readRound");
-
-/** ReadsNamed, module TraceOperators, line 117. */
-function ReadsNamed(now: State, e: Value, s: Value): Value {
-  return R.filter(R.apply(now.reads, s), (read) => (R.equal(R.field(read, field_round), R.field(e, field_readRound)) && R.equal(R.field(read, field_index), R.field(e, field_index))));
+/** SendAndForget, module TraceOperators, line 32: makes states. */
+function SendAndForget_step_3(now: Value, after: Value, new_: Value, then: Value): Value {
+  let e: Value, forgotten: Value;
+  after.sent = new_;
+  after.messages = (((e ??= Event(now)).values[9] || !((e ??= Event(now)).values[10].size === 0)) ? R.union(R.difference(now.messages, (forgotten ??= ((e ??= Event(now)).values[9] ? R.setOf([R.item((e ??= Event(now)).values[18], 1)]) : R.EMPTY_SET))), R.intersection(new_, (e ??= Event(now)).values[10])) : now.messages);
+  then();
+  after.messages = now.messages;
+  after.sent = now.sent;
 }
 
-const field_committedBefore = R.fieldName("committedBefore");
+/** SendTimeoutNow, module RaftLeadership, line 31: makes states. */
+function SendTimeoutNow_step(now: Value, after: Value, s: Value, p: Value, then: Value): Value {
+  if (((now.role.values[s] === "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(87, now.role.values[s], "Leader"))) {
+    if ((Peers(s).has(p)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(88, p, Peers(s)))) {
+      SendAndForget_step_3(now, after, R.setOf([R.record(shape_from_term_to_type, [servers[s], now.currentTerm.values[s], p, "TimeoutNow"])]), then);
+    }
+  }
+}
+
+/** ReadsNamed, module TraceOperators, line 117. */
+function ReadsNamed(now: Value, e: Value, s: Value): Value {
+  return R.filter(now.reads.values[s], (read: Value) => ((read.values[2] === e.values[17]) && (read.values[1] === e.values[8])));
+}
+
+function forAll_4(some: Value, read: Value): Value {
+  for (let all = R.members(some), i = 0; i < all.length; i++) {
+    const other = all.at(i);
+    if (!(other.values[0] <= read.values[0])) return false;
+  }
+  return true;
+}
 
 /** MostDemanding, module TraceOperators, line 119. */
 function MostDemanding(some: Value): Value {
-  return R.filter(some, (read) => R.forAll(some, (other) => R.lessOrEqual(R.field(other, field_committedBefore), R.field(read, field_committedBefore))));
+  return R.filter(some, (read: Value) => forAll_4(some, read));
 }
 
 /** ForgottenConfirmersOf, module ForgottenReadRules, line 23. */
@@ -777,159 +715,105 @@ function ForgottenConfirmersOf(_s: Value, _read: Value): Value {
   return Server;
 }
 
-const isReplaced_ConfirmersOf = R.isReplaced(C, "ConfirmersOf");
+const isReplaced_ConfirmersOf: Value = R.isReplaced(C, "ConfirmersOf");
 
 /** ConfirmersOf, module RaftReads, line 74. */
-function ConfirmersOf(now: State, s: Value, read: Value): Value {
+function ConfirmersOf(now: Value, s: Value, read: Value): Value {
   if (isReplaced_ConfirmersOf) return ForgottenConfirmersOf(s, read);
-  return R.union(R.setOf([s]), R.filter(Peers(s), (p) => R.greaterOrEqual(R.apply(R.apply(now.confirmedRound, s), p), R.field(read, field_round))));
+  return R.union(R.setOf([servers[s]]), R.filter(Peers(s), (p: Value) => (now.confirmedRound.values[s].values[serverDomain.position(p)] >= read.values[2])));
 }
 
 /** ForgottenVoterSets, module ForgottenMembershipRules, line 14. */
 function ForgottenVoterSets(configuration: Value): Value {
-  return R.setOf([R.union(R.field(configuration, field_voters), R.field(configuration, field_newVoters))]);
+  return R.setOf([R.union(configuration.values[2], configuration.values[1])]);
 }
 
-const isReplaced_VoterSets = R.isReplaced(C, "VoterSets");
+const isReplaced_VoterSets: Value = R.isReplaced(C, "VoterSets");
 
 /** VoterSets, module RaftMembership, line 109. */
 function VoterSets(configuration: Value): Value {
   if (isReplaced_VoterSets) return ForgottenVoterSets(configuration);
-  return (IsJoint(configuration) ? R.setOf([R.field(configuration, field_voters), R.field(configuration, field_newVoters)]) : R.setOf([R.field(configuration, field_voters)]));
+  return (IsJoint(configuration) ? R.setOf([configuration.values[2], configuration.values[1]]) : R.setOf([configuration.values[2]]));
 }
 
 /** ForgottenCountsItself, module ForgottenMembershipRules, line 20. */
-function ForgottenCountsItself(_s: Value, _voters: Value): boolean {
+function ForgottenCountsItself(_s: Value, _voters: Value): Value {
   return true;
 }
 
-const isReplaced_CountsItself = R.isReplaced(C, "CountsItself");
+const isReplaced_CountsItself: Value = R.isReplaced(C, "CountsItself");
 
 /** CountsItself, module RaftMembership, line 117. */
-function CountsItself(s: Value, voters: Value): boolean {
-  if (isReplaced_CountsItself) return ForgottenCountsItself(s, voters) as boolean;
-  return R.isIn(s, voters);
+function CountsItself(s: Value, voters: Value): Value {
+  if (isReplaced_CountsItself) return ForgottenCountsItself(s, voters);
+  return voters.has(servers[s]);
 }
-
-const field_learners = R.fieldName("learners");
 
 /** ForgottenCountsPeer, module ForgottenMembershipRules, line 17. */
-function ForgottenCountsPeer(now: State, s: Value, p: Value, voters: Value): boolean {
-  return R.isIn(p, R.union(voters, R.field(ConfigurationOf(now, s), field_learners)));
+function ForgottenCountsPeer(now: Value, s: Value, p: Value, voters: Value): Value {
+  return R.union(voters, ConfigurationOf(now, s).values[0]).has(servers[p]);
 }
 
-const isReplaced_CountsPeer = R.isReplaced(C, "CountsPeer");
+const isReplaced_CountsPeer: Value = R.isReplaced(C, "CountsPeer");
 
 /** CountsPeer, module RaftMembership, line 114. */
-function CountsPeer(now: State, s: Value, p: Value, voters: Value): boolean {
-  if (isReplaced_CountsPeer) return ForgottenCountsPeer(now, s, p, voters) as boolean;
-  return R.isIn(p, voters);
+function CountsPeer(now: Value, s: Value, p: Value, voters: Value): Value {
+  if (isReplaced_CountsPeer) return ForgottenCountsPeer(now, s, p, voters);
+  return voters.has(servers[p]);
 }
 
 /** IsMajorityOf, module RaftMembership, line 137. */
-function IsMajorityOf(now: State, voters: Value, s: Value, servers: Value): boolean {
-let counted!: Value;
-  counted = R.filter(servers, (p_2) => (R.equal(p_2, s) ? CountsItself(s, voters) : CountsPeer(now, s, p_2, voters)));
-  return R.greater(R.multiply(2, R.Cardinality(counted)), R.Cardinality(voters));
+function IsMajorityOf(now: Value, voters: Value, s: Value, servers_2: Value): Value {
+let counted: Value;
+  counted = R.filter(servers_2, (p: Value) => ((p === servers[s]) ? CountsItself(s, voters) : CountsPeer(now, s, serverDomain.position(p), voters)));
+  return (R.multiply(2, R.Cardinality(counted)) > R.Cardinality(voters));
 }
 
-/** ForgottenMayAnswer, module ForgottenReadRules, line 26. */
-function ForgottenMayAnswer(_s: Value, _read: Value): boolean {
+function forAll_5(now: Value, s: Value, read: Value, servers_2: Value): Value {
+  for (let all = R.members(VoterSets(ConfigurationOf(now, s))), i = 0; i < all.length; i++) {
+    const voters = all.at(i);
+    if (!IsMajorityOf(now, voters, s, (servers_2 ??= ConfirmersOf(now, s, read)))) return false;
+  }
   return true;
 }
 
-const isReplaced_MayAnswer = R.isReplaced(C, "MayAnswer");
-
-/** MayAnswer, module RaftReads, line 77. */
-function MayAnswer(now: State, s: Value, read: Value): boolean {
-  if (isReplaced_MayAnswer) return ForgottenMayAnswer(s, read) as boolean;
-  return R.greaterOrEqual(R.apply(now.lastApplied, s), R.field(read, field_index));
+/** ForgottenMayAnswer, module ForgottenReadRules, line 26. */
+function ForgottenMayAnswer(_s: Value, _read: Value): Value {
+  return true;
 }
 
-const shape_committedBefore_lastApplied = R.recordShape(["committedBefore","lastApplied"]);
+const isReplaced_MayAnswer: Value = R.isReplaced(C, "MayAnswer");
+
+/** MayAnswer, module RaftReads, line 77. */
+function MayAnswer(now: Value, s: Value, read: Value): Value {
+  if (isReplaced_MayAnswer) return ForgottenMayAnswer(s, read);
+  return (now.lastApplied.values[s] >= read.values[1]);
+}
+
+const shape_committedBefore_lastApplied: Value = R.recordShape(["committedBefore","lastApplied"]);
 
 /** LatestAnswer, module TraceOperators, line 67. */
-function LatestAnswer(now: State, s: Value, read: Value): Value {
-  return R.setOf([R.record(shape_committedBefore_lastApplied, [R.field(read, field_committedBefore), R.apply(now.lastApplied, s)])]);
+function LatestAnswer(now: Value, s: Value, read: Value): Value {
+  return R.setOf([R.record(shape_committedBefore_lastApplied, [read.values[0], now.lastApplied.values[s]])]);
 }
 
 /** Answer, module RaftReads, line 166: makes states. */
-function Answer_step(now: State, after: State, s: Value, read: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number;
-  {
-    const readsBefore = after.reads;
-    const readsAfter = (base = R.changeable(now.reads), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.difference(R.valueAt(base, place), R.setOf([read]))));
-    if (R.agree(readsBefore, readsAfter)) {
-      after.reads = readsAfter;
-      {
-        const answeredBefore = after.answered;
-        const answeredAfter = LatestAnswer(now, s, read);
-        if (R.agree(answeredBefore, answeredAfter)) {
-          after.answered = answeredAfter;
-          SendAndForget_step(now, after, R.EMPTY_SET, () => {
-            {
-              const roundBefore = after.round;
-              const confirmedRoundBefore = after.confirmedRound;
-              const currentTermBefore = after.currentTerm;
-              const votedForBefore = after.votedFor;
-              const logBefore = after.log;
-              const roleBefore = after.role;
-              const commitIndexBefore = after.commitIndex;
-              const lastAppliedBefore = after.lastApplied;
-              const votesGrantedBefore = after.votesGranted;
-              const nextIndexBefore = after.nextIndex;
-              const matchIndexBefore = after.matchIndex;
-              const electionsBefore = after.elections;
-              const committedBefore = after.committed;
-              if (R.agree(roundBefore, now.round) && R.agree(confirmedRoundBefore, now.confirmedRound) && R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(logBefore, now.log) && R.agree(roleBefore, now.role) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(nextIndexBefore, now.nextIndex) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                after.round = now.round;
-                after.confirmedRound = now.confirmedRound;
-                after.currentTerm = now.currentTerm;
-                after.votedFor = now.votedFor;
-                after.log = now.log;
-                after.role = now.role;
-                after.commitIndex = now.commitIndex;
-                after.lastApplied = now.lastApplied;
-                after.votesGranted = now.votesGranted;
-                after.nextIndex = now.nextIndex;
-                after.matchIndex = now.matchIndex;
-                after.elections = now.elections;
-                after.committed = now.committed;
-                then();
-                after.round = roundBefore;
-                after.confirmedRound = confirmedRoundBefore;
-                after.currentTerm = currentTermBefore;
-                after.votedFor = votedForBefore;
-                after.log = logBefore;
-                after.role = roleBefore;
-                after.commitIndex = commitIndexBefore;
-                after.lastApplied = lastAppliedBefore;
-                after.votesGranted = votesGrantedBefore;
-                after.nextIndex = nextIndexBefore;
-                after.matchIndex = matchIndexBefore;
-                after.elections = electionsBefore;
-                after.committed = committedBefore;
-              }
-            }
-          });
-          after.answered = answeredBefore;
-        }
-      }
-      after.reads = readsBefore;
-    }
-  }
+function Answer_step(now: Value, after: Value, s: Value, read: Value, then: Value): Value {
+  after.reads = R.replaced(now.reads, s, R.difference(now.reads.values[s], R.setOf([read])));
+  after.answered = LatestAnswer(now, s, read);
+  SendAndForget_step(now, after, R.EMPTY_SET, then);
+  after.answered = now.answered;
+  after.reads = now.reads;
 }
 
 /** AnswerReadByVoters, module RaftComplete, line 84: makes states. */
-function AnswerReadByVoters_step(now: State, after: State, s: Value, read: Value, then: () => void): void {
-  let servers!: Value;
-  if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(100, R.apply(now.role, s), "Leader"))) {
-    if ((R.isIn(read, R.apply(now.reads, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(101, read, R.apply(now.reads, s)))) {
-      if ((R.forAll(VoterSets(ConfigurationOf(now, s)), (voters) => IsMajorityOf(now, voters, s, (servers ??= ConfirmersOf(now, s, read))))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(102))) {
-        if ((MayAnswer(now, s, read)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(103, s, read))) {
-          Answer_step(now, after, s, read, () => {
-            then();
-          });
+function AnswerReadByVoters_step(now: Value, after: Value, s: Value, read: Value, then: Value): Value {
+  let servers_2: Value;
+  if (((now.role.values[s] === "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(104, now.role.values[s], "Leader"))) {
+    if ((now.reads.values[s].has(read)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(105, read, now.reads.values[s]))) {
+      if ((forAll_5(now, s, read, servers_2)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(106))) {
+        if ((MayAnswer(now, s, read)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(107, servers[s], read))) {
+          Answer_step(now, after, s, read, then);
         }
       }
     }
@@ -937,27 +821,25 @@ function AnswerReadByVoters_step(now: State, after: State, s: Value, read: Value
 }
 
 /** ForgottenIsMajority, module ForgottenRules, line 40. */
-function ForgottenIsMajority(servers: Value): boolean {
-  return R.greaterOrEqual(R.Cardinality(servers), R.divide(R.Cardinality(Server), 2));
+function ForgottenIsMajority(servers_2: Value): Value {
+  return (R.Cardinality(servers_2) >= R.divide(R.Cardinality(Server), 2));
 }
 
-const isReplaced_IsMajority = R.isReplaced(C, "IsMajority");
+const isReplaced_IsMajority: Value = R.isReplaced(C, "IsMajority");
 
 /** IsMajority, module Raft, line 190. */
-function IsMajority(servers: Value): boolean {
-  if (isReplaced_IsMajority) return ForgottenIsMajority(servers) as boolean;
-  return R.greater(R.multiply(2, R.Cardinality(servers)), R.Cardinality(Server));
+function IsMajority(servers_2: Value): Value {
+  if (isReplaced_IsMajority) return ForgottenIsMajority(servers_2);
+  return (R.multiply(2, R.Cardinality(servers_2)) > R.Cardinality(Server));
 }
 
 /** AnswerRead, module RaftReads, line 173: makes states. */
-function AnswerRead_step(now: State, after: State, s: Value, read: Value, then: () => void): void {
-  if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(119, R.apply(now.role, s), "Leader"))) {
-    if ((R.isIn(read, R.apply(now.reads, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(120, read, R.apply(now.reads, s)))) {
-      if ((IsMajority(ConfirmersOf(now, s, read))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(121))) {
-        if ((MayAnswer(now, s, read)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(122, s, read))) {
-          Answer_step(now, after, s, read, () => {
-            then();
-          });
+function AnswerRead_step(now: Value, after: Value, s: Value, read: Value, then: Value): Value {
+  if (((now.role.values[s] === "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(123, now.role.values[s], "Leader"))) {
+    if ((now.reads.values[s].has(read)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(124, read, now.reads.values[s]))) {
+      if ((IsMajority(ConfirmersOf(now, s, read))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(125))) {
+        if ((MayAnswer(now, s, read)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(126, servers[s], read))) {
+          Answer_step(now, after, s, read, then);
         }
       }
     }
@@ -965,287 +847,122 @@ function AnswerRead_step(now: State, after: State, s: Value, read: Value, then: 
 }
 
 /** DoAnswerRead, module RaftComplete, line 91: makes states. */
-function DoAnswerRead_step(now: State, after: State, s: Value, read: Value, then: () => void): void {
-  {
-    const following = () => {
-      {
-        const snapshotIndexBefore = after.snapshotIndex;
-        if (R.agree(snapshotIndexBefore, now.snapshotIndex)) {
-          after.snapshotIndex = now.snapshotIndex;
-          then();
-          after.snapshotIndex = snapshotIndexBefore;
-        }
-      }
-    };
-    if (R.truth(MembersChange)) {
-      AnswerReadByVoters_step(now, after, s, read, () => {
-        following();
-      });
-    } else {
-      AnswerRead_step(now, after, s, read, () => {
-        following();
-      });
-    }
+function DoAnswerRead_step(now: Value, after: Value, s: Value, read: Value, then: Value): Value {
+  if (MembersChange) {
+    AnswerReadByVoters_step(now, after, s, read, then);
+  } else {
+    AnswerRead_step(now, after, s, read, then);
   }
 }
 
 /** ForgottenTermIsLarger, module ForgottenRules, line 14. */
-function ForgottenTermIsLarger(_s: Value, _m: Value): boolean {
+function ForgottenTermIsLarger(_s: Value, _m: Value): Value {
   return false;
 }
 
-const isReplaced_TermIsLarger = R.isReplaced(C, "TermIsLarger");
+const isReplaced_TermIsLarger: Value = R.isReplaced(C, "TermIsLarger");
+
+const field_term: Value = R.fieldName("term");
 
 /** TermIsLarger, module Raft, line 164. */
-function TermIsLarger(now: State, s: Value, m: Value): boolean {
-  if (isReplaced_TermIsLarger) return ForgottenTermIsLarger(s, m) as boolean;
-  return R.greater(R.field(m, field_term), R.apply(now.currentTerm, s));
+function TermIsLarger(now: Value, s: Value, m: Value): Value {
+  if (isReplaced_TermIsLarger) return ForgottenTermIsLarger(s, m);
+  return (R.field(m, field_term) > now.currentTerm.values[s]);
 }
 
 /** TermAfter, module Raft, line 300. */
-function TermAfter(now: State, s: Value, m: Value): Value {
-  return (TermIsLarger(now, s, m) ? R.field(m, field_term) : R.apply(now.currentTerm, s));
+function TermAfter(now: Value, s: Value, m: Value): Value {
+  return (TermIsLarger(now, s, m) ? R.field(m, field_term) : now.currentTerm.values[s]);
 }
 
 /** ForgottenVoteInLargerTerm, module ForgottenRules, line 20. */
-function ForgottenVoteInLargerTerm(now: State, s: Value): Value {
-  return R.apply(now.votedFor, s);
+function ForgottenVoteInLargerTerm(now: Value, s: Value): Value {
+  return now.votedFor.values[s];
 }
 
-const isReplaced_VoteInLargerTerm = R.isReplaced(C, "VoteInLargerTerm");
+const isReplaced_VoteInLargerTerm: Value = R.isReplaced(C, "VoteInLargerTerm");
 
 /** VoteInLargerTerm, module Raft, line 170. */
-function VoteInLargerTerm(now: State, s: Value): Value {
+function VoteInLargerTerm(now: Value, s: Value): Value {
   if (isReplaced_VoteInLargerTerm) return ForgottenVoteInLargerTerm(now, s);
   return Nil;
 }
 
 /** VoteAfter, module Raft, line 301. */
-function VoteAfter(now: State, s: Value, m: Value): Value {
-  return (TermIsLarger(now, s, m) ? VoteInLargerTerm(now, s) : R.apply(now.votedFor, s));
+function VoteAfter(now: Value, s: Value, m: Value): Value {
+  return (TermIsLarger(now, s, m) ? VoteInLargerTerm(now, s) : now.votedFor.values[s]);
 }
 
 /** ForgottenRoleInLargerTerm, module ForgottenRules, line 17. */
-function ForgottenRoleInLargerTerm(now: State, s: Value): Value {
-  return R.apply(now.role, s);
+function ForgottenRoleInLargerTerm(now: Value, s: Value): Value {
+  return now.role.values[s];
 }
 
-const isReplaced_RoleInLargerTerm = R.isReplaced(C, "RoleInLargerTerm");
+const isReplaced_RoleInLargerTerm: Value = R.isReplaced(C, "RoleInLargerTerm");
 
 /** RoleInLargerTerm, module Raft, line 167. */
-function RoleInLargerTerm(now: State, s: Value): Value {
+function RoleInLargerTerm(now: Value, s: Value): Value {
   if (isReplaced_RoleInLargerTerm) return ForgottenRoleInLargerTerm(now, s);
   return "Follower";
 }
 
 /** RoleAfter, module Raft, line 302. */
-function RoleAfter(now: State, s: Value, m: Value): Value {
-  return (TermIsLarger(now, s, m) ? RoleInLargerTerm(now, s) : R.apply(now.role, s));
+function RoleAfter(now: Value, s: Value, m: Value): Value {
+  return (TermIsLarger(now, s, m) ? RoleInLargerTerm(now, s) : now.role.values[s]);
 }
 
 /** AdoptTerm, module Raft, line 305: makes states. */
-function AdoptTerm_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number;
-  {
-    const currentTermBefore = after.currentTerm;
-    const currentTermAfter = (base = R.changeable(now.currentTerm), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, TermAfter(now, s, m)));
-    if (R.agree(currentTermBefore, currentTermAfter)) {
-      after.currentTerm = currentTermAfter;
-      {
-        const votedForBefore = after.votedFor;
-        const votedForAfter = (base_2 = R.changeable(now.votedFor), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, VoteAfter(now, s, m)));
-        if (R.agree(votedForBefore, votedForAfter)) {
-          after.votedFor = votedForAfter;
-          {
-            const roleBefore = after.role;
-            const roleAfter = (base_3 = R.changeable(now.role), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, RoleAfter(now, s, m)));
-            if (R.agree(roleBefore, roleAfter)) {
-              after.role = roleAfter;
-              VolatileStateEndsWithRole_step(now, after, s, () => {
-                SendAndForget_step(now, after, R.EMPTY_SET, () => {
-                  {
-                    const logBefore = after.log;
-                    const commitIndexBefore = after.commitIndex;
-                    const lastAppliedBefore = after.lastApplied;
-                    const electionsBefore = after.elections;
-                    const committedBefore = after.committed;
-                    if (R.agree(logBefore, now.log) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                      after.log = now.log;
-                      after.commitIndex = now.commitIndex;
-                      after.lastApplied = now.lastApplied;
-                      after.elections = now.elections;
-                      after.committed = now.committed;
-                      then();
-                      after.log = logBefore;
-                      after.commitIndex = commitIndexBefore;
-                      after.lastApplied = lastAppliedBefore;
-                      after.elections = electionsBefore;
-                      after.committed = committedBefore;
-                    }
-                  }
-                });
-              });
-              after.role = roleBefore;
-            }
-          }
-          after.votedFor = votedForBefore;
-        }
-      }
-      after.currentTerm = currentTermBefore;
-    }
-  }
+function AdoptTerm_step(now: Value, after: Value, s: Value, m: Value, then: Value): Value {
+  after.currentTerm = R.replaced(now.currentTerm, s, TermAfter(now, s, m));
+  after.votedFor = R.replaced(now.votedFor, s, VoteAfter(now, s, m));
+  after.role = R.replaced(now.role, s, RoleAfter(now, s, m));
+  VolatileStateEndsWithRole_step(now, after, s, () => {
+    SendAndForget_step(now, after, R.EMPTY_SET, then);
+  });
+  after.role = now.role;
+  after.votedFor = now.votedFor;
+  after.currentTerm = now.currentTerm;
 }
 
 /** ForgottenConfirmationIsOfThisTerm, module ForgottenReadRules, line 20. */
-function ForgottenConfirmationIsOfThisTerm(_s: Value, _m: Value): boolean {
+function ForgottenConfirmationIsOfThisTerm(_s: Value, _m: Value): Value {
   return true;
 }
 
-const isReplaced_ConfirmationIsOfThisTerm = R.isReplaced(C, "ConfirmationIsOfThisTerm");
+const isReplaced_ConfirmationIsOfThisTerm: Value = R.isReplaced(C, "ConfirmationIsOfThisTerm");
 
 /** ConfirmationIsOfThisTerm, module RaftReads, line 71. */
-function ConfirmationIsOfThisTerm(now: State, s: Value, m: Value): boolean {
-  if (isReplaced_ConfirmationIsOfThisTerm) return ForgottenConfirmationIsOfThisTerm(s, m) as boolean;
-  return R.equal(R.field(m, field_term), R.apply(now.currentTerm, s));
+function ConfirmationIsOfThisTerm(now: Value, s: Value, m: Value): Value {
+  if (isReplaced_ConfirmationIsOfThisTerm) return ForgottenConfirmationIsOfThisTerm(s, m);
+  return (R.field(m, field_term) === now.currentTerm.values[s]);
 }
 
-const field_from = R.fieldName("from");
+const field_from: Value = R.fieldName("from");
+
+const field_round: Value = R.fieldName("round");
 
 /** Ignore, module Raft, line 322: makes states. */
-function Ignore_step(now: State, after: State, then: () => void): void {
-  SendAndForget_step(now, after, R.EMPTY_SET, () => {
-    {
-      const currentTermBefore = after.currentTerm;
-      const votedForBefore = after.votedFor;
-      const logBefore = after.log;
-      const roleBefore = after.role;
-      const commitIndexBefore = after.commitIndex;
-      const lastAppliedBefore = after.lastApplied;
-      const votesGrantedBefore = after.votesGranted;
-      const nextIndexBefore = after.nextIndex;
-      const matchIndexBefore = after.matchIndex;
-      const electionsBefore = after.elections;
-      const committedBefore = after.committed;
-      if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(logBefore, now.log) && R.agree(roleBefore, now.role) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(nextIndexBefore, now.nextIndex) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-        after.currentTerm = now.currentTerm;
-        after.votedFor = now.votedFor;
-        after.log = now.log;
-        after.role = now.role;
-        after.commitIndex = now.commitIndex;
-        after.lastApplied = now.lastApplied;
-        after.votesGranted = now.votesGranted;
-        after.nextIndex = now.nextIndex;
-        after.matchIndex = now.matchIndex;
-        after.elections = now.elections;
-        after.committed = now.committed;
-        then();
-        after.currentTerm = currentTermBefore;
-        after.votedFor = votedForBefore;
-        after.log = logBefore;
-        after.role = roleBefore;
-        after.commitIndex = commitIndexBefore;
-        after.lastApplied = lastAppliedBefore;
-        after.votesGranted = votesGrantedBefore;
-        after.nextIndex = nextIndexBefore;
-        after.matchIndex = matchIndexBefore;
-        after.elections = electionsBefore;
-        after.committed = committedBefore;
-      }
-    }
-  });
+function Ignore_step(now: Value, after: Value, then: Value): Value {
+  SendAndForget_step(now, after, R.EMPTY_SET, then);
 }
 
 /** HandleConfirmLeadershipResponse, module RaftReads, line 149: makes states. */
-function HandleConfirmLeadershipResponse_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
-  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(124, m))) {
-    if ((R.equal(R.field(m, field_type), "ConfirmLeadershipResponse")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(125, R.field(m, field_type), "ConfirmLeadershipResponse"))) {
-      if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(126, R.field(m, field_to), s))) {
+function HandleConfirmLeadershipResponse_step(now: Value, after: Value, s: Value, m: Value, then: Value): Value {
+  let base: Value, place: Value;
+  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(128, m))) {
+    if (((R.field(m, field_type) === "ConfirmLeadershipResponse")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(129, R.field(m, field_type), "ConfirmLeadershipResponse"))) {
+      if (((R.field(m, field_to) === servers[s])) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(130, R.field(m, field_to), servers[s]))) {
         if (TermIsLarger(now, s, m)) {
           AdoptTerm_step(now, after, s, m, () => {
-            ReadsEndWithRole_step(now, after, s, () => {
-              then();
-            });
+            ReadsEndWithRole_step(now, after, s, then);
           });
         } else {
-          if ((R.equal(R.apply(now.role, s), "Leader") && ConfirmationIsOfThisTerm(now, s, m))) {
-            {
-              const confirmedRoundBefore = after.confirmedRound;
-              const confirmedRoundAfter = (base = R.changeable(now.confirmedRound), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, (base_2 = R.changeable(R.valueAt(base, place)), place_2 = R.placeOf(base_2, R.field(m, field_from)), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, Max(R.valueAt(base_2, place_2), R.field(m, field_round))))));
-              if (R.agree(confirmedRoundBefore, confirmedRoundAfter)) {
-                after.confirmedRound = confirmedRoundAfter;
-                SendAndForget_step(now, after, R.EMPTY_SET, () => {
-                  {
-                    const roundBefore = after.round;
-                    const readsBefore = after.reads;
-                    const answeredBefore = after.answered;
-                    const currentTermBefore = after.currentTerm;
-                    const votedForBefore = after.votedFor;
-                    const logBefore = after.log;
-                    const roleBefore = after.role;
-                    const commitIndexBefore = after.commitIndex;
-                    const lastAppliedBefore = after.lastApplied;
-                    const votesGrantedBefore = after.votesGranted;
-                    const nextIndexBefore = after.nextIndex;
-                    const matchIndexBefore = after.matchIndex;
-                    const electionsBefore = after.elections;
-                    const committedBefore = after.committed;
-                    if (R.agree(roundBefore, now.round) && R.agree(readsBefore, now.reads) && R.agree(answeredBefore, now.answered) && R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(logBefore, now.log) && R.agree(roleBefore, now.role) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(nextIndexBefore, now.nextIndex) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                      after.round = now.round;
-                      after.reads = now.reads;
-                      after.answered = now.answered;
-                      after.currentTerm = now.currentTerm;
-                      after.votedFor = now.votedFor;
-                      after.log = now.log;
-                      after.role = now.role;
-                      after.commitIndex = now.commitIndex;
-                      after.lastApplied = now.lastApplied;
-                      after.votesGranted = now.votesGranted;
-                      after.nextIndex = now.nextIndex;
-                      after.matchIndex = now.matchIndex;
-                      after.elections = now.elections;
-                      after.committed = now.committed;
-                      then();
-                      after.round = roundBefore;
-                      after.reads = readsBefore;
-                      after.answered = answeredBefore;
-                      after.currentTerm = currentTermBefore;
-                      after.votedFor = votedForBefore;
-                      after.log = logBefore;
-                      after.role = roleBefore;
-                      after.commitIndex = commitIndexBefore;
-                      after.lastApplied = lastAppliedBefore;
-                      after.votesGranted = votesGrantedBefore;
-                      after.nextIndex = nextIndexBefore;
-                      after.matchIndex = matchIndexBefore;
-                      after.elections = electionsBefore;
-                      after.committed = committedBefore;
-                    }
-                  }
-                });
-                after.confirmedRound = confirmedRoundBefore;
-              }
-            }
+          if (((now.role.values[s] === "Leader") && ConfirmationIsOfThisTerm(now, s, m))) {
+            after.confirmedRound = R.replaced(now.confirmedRound, s, (base = R.changeable(now.confirmedRound.values[s]), place = base.domain.position(R.field(m, field_from)), place < 0 ? base : R.replaced(base, place, Max(base.values[place], R.field(m, field_round)))));
+            SendAndForget_step(now, after, R.EMPTY_SET, then);
+            after.confirmedRound = now.confirmedRound;
           } else {
-            Ignore_step(now, after, () => {
-              {
-                const roundBefore_2 = after.round;
-                const confirmedRoundBefore_2 = after.confirmedRound;
-                const readsBefore_2 = after.reads;
-                const answeredBefore_2 = after.answered;
-                if (R.agree(roundBefore_2, now.round) && R.agree(confirmedRoundBefore_2, now.confirmedRound) && R.agree(readsBefore_2, now.reads) && R.agree(answeredBefore_2, now.answered)) {
-                  after.round = now.round;
-                  after.confirmedRound = now.confirmedRound;
-                  after.reads = now.reads;
-                  after.answered = now.answered;
-                  then();
-                  after.round = roundBefore_2;
-                  after.confirmedRound = confirmedRoundBefore_2;
-                  after.reads = readsBefore_2;
-                  after.answered = answeredBefore_2;
-                }
-              }
-            });
+            Ignore_step(now, after, then);
           }
         }
       }
@@ -1254,127 +971,86 @@ function HandleConfirmLeadershipResponse_step(now: State, after: State, s: Value
 }
 
 /** DoHandleConfirmLeadershipResponse, module RaftComplete, line 80: makes states. */
-function DoHandleConfirmLeadershipResponse_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
-  HandleConfirmLeadershipResponse_step(now, after, s, m, () => {
-    {
-      const snapshotIndexBefore = after.snapshotIndex;
-      if (R.agree(snapshotIndexBefore, now.snapshotIndex)) {
-        after.snapshotIndex = now.snapshotIndex;
-        then();
-        after.snapshotIndex = snapshotIndexBefore;
-      }
-    }
-  });
+function DoHandleConfirmLeadershipResponse_step(now: Value, after: Value, s: Value, m: Value, then: Value): Value {
+  HandleConfirmLeadershipResponse_step(now, after, s, m, then);
 }
 
 /** ForgottenMayBeOverwritten, module ForgottenRules, line 51. */
-function ForgottenMayBeOverwritten(_s: Value, _m: Value): boolean {
+function ForgottenMayBeOverwritten(_s: Value, _m: Value): Value {
   return true;
 }
 
-const isReplaced_MayBeOverwritten = R.isReplaced(C, "MayBeOverwritten");
+const isReplaced_MayBeOverwritten: Value = R.isReplaced(C, "MayBeOverwritten");
 
 /** MayBeOverwritten, module Raft, line 201. */
-function MayBeOverwritten(now: State, s: Value, m: Value): boolean {
-  if (isReplaced_MayBeOverwritten) return ForgottenMayBeOverwritten(s, m) as boolean;
-  return (!R.equal(R.apply(now.role, s), "Leader") || !R.equal(R.field(m, field_term), R.apply(now.currentTerm, s)));
+function MayBeOverwritten(now: Value, s: Value, m: Value): Value {
+  if (isReplaced_MayBeOverwritten) return ForgottenMayBeOverwritten(s, m);
+  return (!(now.role.values[s] === "Leader") || !(R.field(m, field_term) === now.currentTerm.values[s]));
 }
 
 /** ForgottenTermIsStale, module ForgottenRules, line 23. */
-function ForgottenTermIsStale(_s: Value, _m: Value): boolean {
+function ForgottenTermIsStale(_s: Value, _m: Value): Value {
   return false;
 }
 
-const isReplaced_TermIsStale = R.isReplaced(C, "TermIsStale");
+const isReplaced_TermIsStale: Value = R.isReplaced(C, "TermIsStale");
 
 /** TermIsStale, module Raft, line 173. */
-function TermIsStale(now: State, s: Value, m: Value): boolean {
-  if (isReplaced_TermIsStale) return ForgottenTermIsStale(s, m) as boolean;
-  return R.less(R.field(m, field_term), R.apply(now.currentTerm, s));
+function TermIsStale(now: Value, s: Value, m: Value): Value {
+  if (isReplaced_TermIsStale) return ForgottenTermIsStale(s, m);
+  return (R.field(m, field_term) < now.currentTerm.values[s]);
 }
 
 /** ForgottenRoleUnderLeader, module ForgottenRules, line 43. */
-function ForgottenRoleUnderLeader(now: State, s: Value, m: Value): Value {
+function ForgottenRoleUnderLeader(now: Value, s: Value, m: Value): Value {
   return RoleAfter(now, s, m);
 }
 
-const isReplaced_RoleUnderLeader = R.isReplaced(C, "RoleUnderLeader");
+const isReplaced_RoleUnderLeader: Value = R.isReplaced(C, "RoleUnderLeader");
 
 /** RoleUnderLeader, module Raft, line 193. */
-function RoleUnderLeader(now: State, s: Value, m: Value): Value {
+function RoleUnderLeader(now: Value, s: Value, m: Value): Value {
   if (isReplaced_RoleUnderLeader) return ForgottenRoleUnderLeader(now, s, m);
   return "Follower";
 }
 
 /** HearLeader, module Raft, line 315: makes states. */
-function HearLeader_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number;
-  {
-    const currentTermBefore = after.currentTerm;
-    const currentTermAfter = (base = R.changeable(now.currentTerm), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, TermAfter(now, s, m)));
-    if (R.agree(currentTermBefore, currentTermAfter)) {
-      after.currentTerm = currentTermAfter;
-      {
-        const votedForBefore = after.votedFor;
-        const votedForAfter = (base_2 = R.changeable(now.votedFor), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, VoteAfter(now, s, m)));
-        if (R.agree(votedForBefore, votedForAfter)) {
-          after.votedFor = votedForAfter;
-          {
-            const roleBefore = after.role;
-            const roleAfter = (base_3 = R.changeable(now.role), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, (TermIsStale(now, s, m) ? R.valueAt(base_3, place_3) : RoleUnderLeader(now, s, m))));
-            if (R.agree(roleBefore, roleAfter)) {
-              after.role = roleAfter;
-              VolatileStateEndsWithRole_step(now, after, s, () => {
-                then();
-              });
-              after.role = roleBefore;
-            }
-          }
-          after.votedFor = votedForBefore;
-        }
-      }
-      after.currentTerm = currentTermBefore;
-    }
-  }
+function HearLeader_step(now: Value, after: Value, s: Value, m: Value, then: Value): Value {
+  after.currentTerm = R.replaced(now.currentTerm, s, TermAfter(now, s, m));
+  after.votedFor = R.replaced(now.votedFor, s, VoteAfter(now, s, m));
+  after.role = R.replaced(now.role, s, (TermIsStale(now, s, m) ? now.role.values[s] : RoleUnderLeader(now, s, m)));
+  VolatileStateEndsWithRole_step(now, after, s, then);
+  after.role = now.role;
+  after.votedFor = now.votedFor;
+  after.currentTerm = now.currentTerm;
 }
 
 /** RoundConfirmed, module RaftReads, line 130. */
-function RoundConfirmed(now: State, s: Value, m: Value): Value {
+function RoundConfirmed(now: Value, s: Value, m: Value): Value {
   return (TermIsStale(now, s, m) ? 0 : R.field(m, field_round));
 }
 
-const shape_type_from_to_term_round = R.recordShape(["type","from","to","term","round"]);
+const shape_from_round_term_to_type: Value = R.recordShape(["from","round","term","to","type"]);
+
+/** SendAndForget, module TraceOperators, line 32: makes states. */
+function SendAndForget_step_4(now: Value, after: Value, new_: Value, then: Value): Value {
+  let e: Value, forgotten: Value;
+  after.sent = new_;
+  after.messages = (((e ??= Event(now)).values[9] || !((e ??= Event(now)).values[10].size === 0)) ? R.union(R.difference(now.messages, (forgotten ??= ((e ??= Event(now)).values[9] ? R.setOf([R.item((e ??= Event(now)).values[18], 1)]) : R.EMPTY_SET))), R.intersection(new_, (e ??= Event(now)).values[10])) : now.messages);
+  then();
+  after.messages = now.messages;
+  after.sent = now.sent;
+}
 
 /** HandleConfirmLeadershipRequest, module RaftReads, line 134: makes states. */
-function HandleConfirmLeadershipRequest_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
-  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(167, m))) {
-    if ((R.equal(R.field(m, field_type), "ConfirmLeadershipRequest")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(168, R.field(m, field_type), "ConfirmLeadershipRequest"))) {
-      if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(169, R.field(m, field_to), s))) {
-        if ((MayBeOverwritten(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(170, s, m))) {
+function HandleConfirmLeadershipRequest_step(now: Value, after: Value, s: Value, m: Value, then: Value): Value {
+  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(171, m))) {
+    if (((R.field(m, field_type) === "ConfirmLeadershipRequest")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(172, R.field(m, field_type), "ConfirmLeadershipRequest"))) {
+      if (((R.field(m, field_to) === servers[s])) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(173, R.field(m, field_to), servers[s]))) {
+        if ((MayBeOverwritten(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(174, servers[s], m))) {
           HearLeader_step(now, after, s, m, () => {
-            SendAndForget_step(now, after, R.setOf([R.record(shape_type_from_to_term_round, ["ConfirmLeadershipResponse", s, R.field(m, field_from), TermAfter(now, s, m), RoundConfirmed(now, s, m)])]), () => {
-              ReadsEndWithRole_step(now, after, s, () => {
-                {
-                  const logBefore = after.log;
-                  const commitIndexBefore = after.commitIndex;
-                  const lastAppliedBefore = after.lastApplied;
-                  const electionsBefore = after.elections;
-                  const committedBefore = after.committed;
-                  if (R.agree(logBefore, now.log) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                    after.log = now.log;
-                    after.commitIndex = now.commitIndex;
-                    after.lastApplied = now.lastApplied;
-                    after.elections = now.elections;
-                    after.committed = now.committed;
-                    then();
-                    after.log = logBefore;
-                    after.commitIndex = commitIndexBefore;
-                    after.lastApplied = lastAppliedBefore;
-                    after.elections = electionsBefore;
-                    after.committed = committedBefore;
-                  }
-                }
-              });
+            SendAndForget_step_4(now, after, R.setOf([R.record(shape_from_round_term_to_type, [servers[s], RoundConfirmed(now, s, m), TermAfter(now, s, m), R.field(m, field_from), "ConfirmLeadershipResponse"])]), () => {
+              ReadsEndWithRole_step(now, after, s, then);
             });
           });
         }
@@ -1384,901 +1060,187 @@ function HandleConfirmLeadershipRequest_step(now: State, after: State, s: Value,
 }
 
 /** DoHandleConfirmLeadershipRequest, module RaftComplete, line 77: makes states. */
-function DoHandleConfirmLeadershipRequest_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
-  HandleConfirmLeadershipRequest_step(now, after, s, m, () => {
-    {
-      const snapshotIndexBefore = after.snapshotIndex;
-      if (R.agree(snapshotIndexBefore, now.snapshotIndex)) {
-        after.snapshotIndex = now.snapshotIndex;
-        then();
-        after.snapshotIndex = snapshotIndexBefore;
-      }
-    }
-  });
+function DoHandleConfirmLeadershipRequest_step(now: Value, after: Value, s: Value, m: Value, then: Value): Value {
+  HandleConfirmLeadershipRequest_step(now, after, s, m, then);
+}
+
+/** SendAndForget, module TraceOperators, line 32: makes states. */
+function SendAndForget_step_5(now: Value, after: Value, new_: Value, then: Value): Value {
+  let e: Value, forgotten: Value;
+  after.sent = new_;
+  after.messages = (((e ??= Event(now)).values[9] || !((e ??= Event(now)).values[10].size === 0)) ? R.union(R.difference(now.messages, (forgotten ??= ((e ??= Event(now)).values[9] ? R.setOf([R.item((e ??= Event(now)).values[18], 1)]) : R.EMPTY_SET))), R.intersection(new_, (e ??= Event(now)).values[10])) : now.messages);
+  then();
+  after.messages = now.messages;
+  after.sent = now.sent;
 }
 
 /** ConfirmLeadership, module RaftReads, line 117: makes states. */
-function ConfirmLeadership_step(now: State, after: State, s: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number;
-  if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(181, R.apply(now.role, s), "Leader"))) {
-    {
-      const roundBefore = after.round;
-      const roundAfter = (base = R.changeable(now.round), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.add(R.valueAt(base, place), 1)));
-      if (R.agree(roundBefore, roundAfter)) {
-        after.round = roundAfter;
-        SendAndForget_step(now, after, R.map(Peers(s), (p) => R.record(shape_type_from_to_term_round, ["ConfirmLeadershipRequest", s, p, R.apply(now.currentTerm, s), R.add(R.apply(now.round, s), 1)])), () => {
-          {
-            const confirmedRoundBefore = after.confirmedRound;
-            const readsBefore = after.reads;
-            const answeredBefore = after.answered;
-            const currentTermBefore = after.currentTerm;
-            const votedForBefore = after.votedFor;
-            const logBefore = after.log;
-            const roleBefore = after.role;
-            const commitIndexBefore = after.commitIndex;
-            const lastAppliedBefore = after.lastApplied;
-            const votesGrantedBefore = after.votesGranted;
-            const nextIndexBefore = after.nextIndex;
-            const matchIndexBefore = after.matchIndex;
-            const electionsBefore = after.elections;
-            const committedBefore = after.committed;
-            if (R.agree(confirmedRoundBefore, now.confirmedRound) && R.agree(readsBefore, now.reads) && R.agree(answeredBefore, now.answered) && R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(logBefore, now.log) && R.agree(roleBefore, now.role) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(nextIndexBefore, now.nextIndex) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-              after.confirmedRound = now.confirmedRound;
-              after.reads = now.reads;
-              after.answered = now.answered;
-              after.currentTerm = now.currentTerm;
-              after.votedFor = now.votedFor;
-              after.log = now.log;
-              after.role = now.role;
-              after.commitIndex = now.commitIndex;
-              after.lastApplied = now.lastApplied;
-              after.votesGranted = now.votesGranted;
-              after.nextIndex = now.nextIndex;
-              after.matchIndex = now.matchIndex;
-              after.elections = now.elections;
-              after.committed = now.committed;
-              then();
-              after.confirmedRound = confirmedRoundBefore;
-              after.reads = readsBefore;
-              after.answered = answeredBefore;
-              after.currentTerm = currentTermBefore;
-              after.votedFor = votedForBefore;
-              after.log = logBefore;
-              after.role = roleBefore;
-              after.commitIndex = commitIndexBefore;
-              after.lastApplied = lastAppliedBefore;
-              after.votesGranted = votesGrantedBefore;
-              after.nextIndex = nextIndexBefore;
-              after.matchIndex = matchIndexBefore;
-              after.elections = electionsBefore;
-              after.committed = committedBefore;
-            }
-          }
-        });
-        after.round = roundBefore;
-      }
-    }
+function ConfirmLeadership_step(now: Value, after: Value, s: Value, then: Value): Value {
+  if (((now.role.values[s] === "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(187, now.role.values[s], "Leader"))) {
+    after.round = R.replaced(now.round, s, R.add(now.round.values[s], 1));
+    SendAndForget_step_5(now, after, R.map(Peers(s), (p: Value) => R.record(shape_from_round_term_to_type, [servers[s], R.add(now.round.values[s], 1), now.currentTerm.values[s], p, "ConfirmLeadershipRequest"])), then);
+    after.round = now.round;
   }
 }
 
 /** DoConfirmLeadership, module RaftComplete, line 75: makes states. */
-function DoConfirmLeadership_step(now: State, after: State, s: Value, then: () => void): void {
-  ConfirmLeadership_step(now, after, s, () => {
-    {
-      const snapshotIndexBefore = after.snapshotIndex;
-      if (R.agree(snapshotIndexBefore, now.snapshotIndex)) {
-        after.snapshotIndex = now.snapshotIndex;
-        then();
-        after.snapshotIndex = snapshotIndexBefore;
-      }
-    }
-  });
+function DoConfirmLeadership_step(now: Value, after: Value, s: Value, then: Value): Value {
+  ConfirmLeadership_step(now, after, s, then);
 }
 
 /** ForgottenHasCommittedInTerm, module ForgottenReadRules, line 11. */
-function ForgottenHasCommittedInTerm(_s: Value): boolean {
+function ForgottenHasCommittedInTerm(_s: Value): Value {
   return true;
 }
 
-const isReplaced_HasCommittedInTerm = R.isReplaced(C, "HasCommittedInTerm");
+const isReplaced_HasCommittedInTerm: Value = R.isReplaced(C, "HasCommittedInTerm");
 
 /** HasCommittedInTerm, module RaftReads, line 62. */
-function HasCommittedInTerm(now: State, s: Value): boolean {
-  if (isReplaced_HasCommittedInTerm) return ForgottenHasCommittedInTerm(s) as boolean;
-let index!: Value;
-  return R.equal((index = R.apply(now.commitIndex, s), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term))), R.apply(now.currentTerm, s));
+function HasCommittedInTerm(now: Value, s: Value): Value {
+  if (isReplaced_HasCommittedInTerm) return ForgottenHasCommittedInTerm(s);
+  return (((now.commitIndex.values[s] === 0) ? 0 : R.item(now.log.values[s], now.commitIndex.values[s]).values[1]) === now.currentTerm.values[s]);
 }
 
 /** ForgottenRoundOfRead, module ForgottenReadRules, line 14. */
-function ForgottenRoundOfRead(now: State, s: Value): Value {
-  return Max(1, R.apply(now.round, s));
+function ForgottenRoundOfRead(now: Value, s: Value): Value {
+  return Max(1, now.round.values[s]);
 }
 
-const isReplaced_RoundOfRead = R.isReplaced(C, "RoundOfRead");
+const isReplaced_RoundOfRead: Value = R.isReplaced(C, "RoundOfRead");
 
 /** RoundOfRead, module RaftReads, line 65. */
-function RoundOfRead(now: State, s: Value): number {
-  if (isReplaced_RoundOfRead) return ForgottenRoundOfRead(now, s) as number;
-  return R.add(R.apply(now.round, s), 1);
+function RoundOfRead(now: Value, s: Value): Value {
+  if (isReplaced_RoundOfRead) return ForgottenRoundOfRead(now, s);
+  return R.add(now.round.values[s], 1);
 }
 
 /** ForgottenIndexOfRead, module ForgottenReadRules, line 17. */
-function ForgottenIndexOfRead(now: State, s: Value): Value {
-  return R.apply(now.lastApplied, s);
+function ForgottenIndexOfRead(now: Value, s: Value): Value {
+  return now.lastApplied.values[s];
 }
 
-const isReplaced_IndexOfRead = R.isReplaced(C, "IndexOfRead");
+const isReplaced_IndexOfRead: Value = R.isReplaced(C, "IndexOfRead");
 
 /** IndexOfRead, module RaftReads, line 68. */
-function IndexOfRead(now: State, s: Value): Value {
+function IndexOfRead(now: Value, s: Value): Value {
   if (isReplaced_IndexOfRead) return ForgottenIndexOfRead(now, s);
-  return R.apply(now.commitIndex, s);
+  return now.commitIndex.values[s];
 }
 
-const shape_round_index_committedBefore = R.recordShape(["round","index","committedBefore"]);
+const shape_committedBefore_index_round: Value = R.recordShape(["committedBefore","index","round"]);
 
 /** ReadRequest, module RaftReads, line 106: makes states. */
-function ReadRequest_step(now: State, after: State, s: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number;
-  if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(199, R.apply(now.role, s), "Leader"))) {
-    if ((HasCommittedInTerm(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(200, s))) {
-      {
-        const readsBefore = after.reads;
-        const readsAfter = (base = R.changeable(now.reads), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.union(R.valueAt(base, place), R.setOf([R.record(shape_round_index_committedBefore, [RoundOfRead(now, s), IndexOfRead(now, s), R.Len(now.committed)])]))));
-        if (R.agree(readsBefore, readsAfter)) {
-          after.reads = readsAfter;
-          SendAndForget_step(now, after, R.EMPTY_SET, () => {
-            {
-              const roundBefore = after.round;
-              const confirmedRoundBefore = after.confirmedRound;
-              const answeredBefore = after.answered;
-              const currentTermBefore = after.currentTerm;
-              const votedForBefore = after.votedFor;
-              const logBefore = after.log;
-              const roleBefore = after.role;
-              const commitIndexBefore = after.commitIndex;
-              const lastAppliedBefore = after.lastApplied;
-              const votesGrantedBefore = after.votesGranted;
-              const nextIndexBefore = after.nextIndex;
-              const matchIndexBefore = after.matchIndex;
-              const electionsBefore = after.elections;
-              const committedBefore = after.committed;
-              if (R.agree(roundBefore, now.round) && R.agree(confirmedRoundBefore, now.confirmedRound) && R.agree(answeredBefore, now.answered) && R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(logBefore, now.log) && R.agree(roleBefore, now.role) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(nextIndexBefore, now.nextIndex) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                after.round = now.round;
-                after.confirmedRound = now.confirmedRound;
-                after.answered = now.answered;
-                after.currentTerm = now.currentTerm;
-                after.votedFor = now.votedFor;
-                after.log = now.log;
-                after.role = now.role;
-                after.commitIndex = now.commitIndex;
-                after.lastApplied = now.lastApplied;
-                after.votesGranted = now.votesGranted;
-                after.nextIndex = now.nextIndex;
-                after.matchIndex = now.matchIndex;
-                after.elections = now.elections;
-                after.committed = now.committed;
-                then();
-                after.round = roundBefore;
-                after.confirmedRound = confirmedRoundBefore;
-                after.answered = answeredBefore;
-                after.currentTerm = currentTermBefore;
-                after.votedFor = votedForBefore;
-                after.log = logBefore;
-                after.role = roleBefore;
-                after.commitIndex = commitIndexBefore;
-                after.lastApplied = lastAppliedBefore;
-                after.votesGranted = votesGrantedBefore;
-                after.nextIndex = nextIndexBefore;
-                after.matchIndex = matchIndexBefore;
-                after.elections = electionsBefore;
-                after.committed = committedBefore;
-              }
-            }
-          });
-          after.reads = readsBefore;
-        }
-      }
+function ReadRequest_step(now: Value, after: Value, s: Value, then: Value): Value {
+  if (((now.role.values[s] === "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(207, now.role.values[s], "Leader"))) {
+    if ((HasCommittedInTerm(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(208, servers[s]))) {
+      after.reads = R.replaced(now.reads, s, R.union(now.reads.values[s], R.setOf([R.record(shape_committedBefore_index_round, [now.committed.domain.size, IndexOfRead(now, s), RoundOfRead(now, s)])])));
+      SendAndForget_step(now, after, R.EMPTY_SET, then);
+      after.reads = now.reads;
     }
   }
 }
 
 /** DoReadRequest, module RaftComplete, line 74: makes states. */
-function DoReadRequest_step(now: State, after: State, s: Value, then: () => void): void {
-  ReadRequest_step(now, after, s, () => {
-    {
-      const snapshotIndexBefore = after.snapshotIndex;
-      if (R.agree(snapshotIndexBefore, now.snapshotIndex)) {
-        after.snapshotIndex = now.snapshotIndex;
-        then();
-        after.snapshotIndex = snapshotIndexBefore;
-      }
-    }
-  });
+function DoReadRequest_step(now: Value, after: Value, s: Value, then: Value): Value {
+  ReadRequest_step(now, after, s, then);
 }
 
 /** ForgottenSnapshotIsNews, module ForgottenSnapshotRules, line 14. */
-function ForgottenSnapshotIsNews(_s: Value, _m: Value): boolean {
+function ForgottenSnapshotIsNews(_s: Value, _m: Value): Value {
   return true;
 }
 
-const isReplaced_SnapshotIsNews = R.isReplaced(C, "SnapshotIsNews");
+const isReplaced_SnapshotIsNews: Value = R.isReplaced(C, "SnapshotIsNews");
 
-const field_lastIncludedIndex = R.fieldName("lastIncludedIndex");
+const field_lastIncludedIndex: Value = R.fieldName("lastIncludedIndex");
 
 /** SnapshotIsNews, module RaftSnapshots, line 49. */
-function SnapshotIsNews(now: State, s: Value, m: Value): boolean {
-  if (isReplaced_SnapshotIsNews) return ForgottenSnapshotIsNews(s, m) as boolean;
-  return R.greater(R.field(m, field_lastIncludedIndex), R.apply(now.commitIndex, s));
+function SnapshotIsNews(now: Value, s: Value, m: Value): Value {
+  if (isReplaced_SnapshotIsNews) return ForgottenSnapshotIsNews(s, m);
+  return (R.field(m, field_lastIncludedIndex) > now.commitIndex.values[s]);
 }
 
-const shape_type_from_to_term_success_matchIndex = R.recordShape(["type","from","to","term","success","matchIndex"]);
+const shape_from_matchIndex_success_term_to_type: Value = R.recordShape(["from","matchIndex","success","term","to","type"]);
+
+/** SendAndForget, module TraceOperators, line 32: makes states. */
+function SendAndForget_step_6(now: Value, after: Value, new_: Value, then: Value): Value {
+  let e: Value, forgotten: Value;
+  after.sent = new_;
+  after.messages = (((e ??= Event(now)).values[9] || !((e ??= Event(now)).values[10].size === 0)) ? R.union(R.difference(now.messages, (forgotten ??= ((e ??= Event(now)).values[9] ? R.setOf([R.item((e ??= Event(now)).values[18], 1)]) : R.EMPTY_SET))), R.intersection(new_, (e ??= Event(now)).values[10])) : now.messages);
+  then();
+  after.messages = now.messages;
+  after.sent = now.sent;
+}
 
 /** ForgottenSnapshotMatchesLog, module ForgottenSnapshotRules, line 17. */
-function ForgottenSnapshotMatchesLog(_s: Value, _m: Value): boolean {
+function ForgottenSnapshotMatchesLog(_s: Value, _m: Value): Value {
   return false;
 }
 
-const isReplaced_SnapshotMatchesLog = R.isReplaced(C, "SnapshotMatchesLog");
+const isReplaced_SnapshotMatchesLog: Value = R.isReplaced(C, "SnapshotMatchesLog");
 
-const field_lastIncludedTerm = R.fieldName("lastIncludedTerm");
+const field_lastIncludedTerm: Value = R.fieldName("lastIncludedTerm");
 
 /** SnapshotMatchesLog, module RaftSnapshots, line 53. */
-function SnapshotMatchesLog(now: State, s: Value, m: Value): boolean {
-  if (isReplaced_SnapshotMatchesLog) return ForgottenSnapshotMatchesLog(s, m) as boolean;
-let index!: Value;
-  return (R.lessOrEqual(R.field(m, field_lastIncludedIndex), LastIndex(now, s)) && R.equal((index = R.field(m, field_lastIncludedIndex), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term))), R.field(m, field_lastIncludedTerm)));
+function SnapshotMatchesLog(now: Value, s: Value, m: Value): Value {
+let index: Value;
+  if (isReplaced_SnapshotMatchesLog) return ForgottenSnapshotMatchesLog(s, m);
+  return ((R.field(m, field_lastIncludedIndex) <= LastIndex(now, s)) && ((index = R.field(m, field_lastIncludedIndex), ((index === 0) ? 0 : R.item(now.log.values[s], index).values[1])) === R.field(m, field_lastIncludedTerm)));
 }
 
 /** CommittedEntries, module TraceOperators, line 44. */
-function CommittedEntries(now: State, m: Value): Value {
-  return R.makeFunction(R.interval(1, R.field(m, field_lastIncludedIndex)), (index) => R.field(R.apply(now.committed, index), field_entry));
+function CommittedEntries(now: Value, m: Value): Value {
+  return R.makeFunction(R.interval(1, R.field(m, field_lastIncludedIndex)), (index: Value) => R.item(now.committed, index).values[0]);
 }
 
-const shape_type_from_to_term_success_prevLogIndex_lastLogIndex = R.recordShape(["type","from","to","term","success","prevLogIndex","lastLogIndex"]);
+const shape_from_lastLogIndex_prevLogIndex_success_term_to_type: Value = R.recordShape(["from","lastLogIndex","prevLogIndex","success","term","to","type"]);
+
+/** SendAndForget, module TraceOperators, line 32: makes states. */
+function SendAndForget_step_7(now: Value, after: Value, new_: Value, then: Value): Value {
+  let e: Value, forgotten: Value;
+  after.sent = new_;
+  after.messages = (((e ??= Event(now)).values[9] || !((e ??= Event(now)).values[10].size === 0)) ? R.union(R.difference(now.messages, (forgotten ??= ((e ??= Event(now)).values[9] ? R.setOf([R.item((e ??= Event(now)).values[18], 1)]) : R.EMPTY_SET))), R.intersection(new_, (e ??= Event(now)).values[10])) : now.messages);
+  then();
+  after.messages = now.messages;
+  after.sent = now.sent;
+}
 
 /** HandleInstallSnapshotRequest, module RaftSnapshots, line 108: makes states. */
-function HandleInstallSnapshotRequest_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number, base_4!: runtime.FunctionValue, place_4!: number, base_5!: runtime.FunctionValue, place_5!: number;
-  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(218, m))) {
-    if ((R.equal(R.field(m, field_type), "InstallSnapshotRequest")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(219, R.field(m, field_type), "InstallSnapshotRequest"))) {
-      if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(220, R.field(m, field_to), s))) {
-        if ((MayBeOverwritten(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(221, s, m))) {
-          {
-            const following = () => {
-              HearLeader_step(now, after, s, m, () => {
-                {
-                  const electionsBefore = after.elections;
-                  const committedBefore = after.committed;
-                  if (R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                    after.elections = now.elections;
-                    after.committed = now.committed;
-                    then();
-                    after.elections = electionsBefore;
-                    after.committed = committedBefore;
-                  }
-                }
-              });
-            };
-            if (!TermIsStale(now, s, m)) {
-              {
-                const following_2 = () => {
-                  SendAndForget_step(now, after, R.setOf([R.record(shape_type_from_to_term_success_matchIndex, ["AppendEntriesResponse", s, R.field(m, field_from), TermAfter(now, s, m), true, R.field(m, field_lastIncludedIndex)])]), () => {
-                    following();
-                  });
-                };
-                if (!SnapshotIsNews(now, s, m)) {
-                  {
-                    const logBefore = after.log;
-                    const commitIndexBefore = after.commitIndex;
-                    const lastAppliedBefore = after.lastApplied;
-                    const snapshotIndexBefore = after.snapshotIndex;
-                    if (R.agree(logBefore, now.log) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(snapshotIndexBefore, now.snapshotIndex)) {
-                      after.log = now.log;
-                      after.commitIndex = now.commitIndex;
-                      after.lastApplied = now.lastApplied;
-                      after.snapshotIndex = now.snapshotIndex;
-                      following_2();
-                      after.log = logBefore;
-                      after.commitIndex = commitIndexBefore;
-                      after.lastApplied = lastAppliedBefore;
-                      after.snapshotIndex = snapshotIndexBefore;
-                    }
-                  }
-                } else {
-                  if (SnapshotMatchesLog(now, s, m)) {
-                    {
-                      const commitIndexBefore_2 = after.commitIndex;
-                      const commitIndexAfter = (base = R.changeable(now.commitIndex), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.field(m, field_lastIncludedIndex)));
-                      if (R.agree(commitIndexBefore_2, commitIndexAfter)) {
-                        after.commitIndex = commitIndexAfter;
-                        {
-                          const logBefore_2 = after.log;
-                          const lastAppliedBefore_2 = after.lastApplied;
-                          const snapshotIndexBefore_2 = after.snapshotIndex;
-                          if (R.agree(logBefore_2, now.log) && R.agree(lastAppliedBefore_2, now.lastApplied) && R.agree(snapshotIndexBefore_2, now.snapshotIndex)) {
-                            after.log = now.log;
-                            after.lastApplied = now.lastApplied;
-                            after.snapshotIndex = now.snapshotIndex;
-                            following_2();
-                            after.log = logBefore_2;
-                            after.lastApplied = lastAppliedBefore_2;
-                            after.snapshotIndex = snapshotIndexBefore_2;
-                          }
-                        }
-                        after.commitIndex = commitIndexBefore_2;
-                      }
-                    }
-                  } else {
-                    {
-                      const logBefore_3 = after.log;
-                      const logAfter = (base_2 = R.changeable(now.log), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, CommittedEntries(now, m)));
-                      if (R.agree(logBefore_3, logAfter)) {
-                        after.log = logAfter;
-                        {
-                          const commitIndexBefore_3 = after.commitIndex;
-                          const commitIndexAfter_2 = (base_3 = R.changeable(now.commitIndex), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, R.field(m, field_lastIncludedIndex)));
-                          if (R.agree(commitIndexBefore_3, commitIndexAfter_2)) {
-                            after.commitIndex = commitIndexAfter_2;
-                            {
-                              const lastAppliedBefore_3 = after.lastApplied;
-                              const lastAppliedAfter = (base_4 = R.changeable(now.lastApplied), place_4 = R.placeOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, R.field(m, field_lastIncludedIndex)));
-                              if (R.agree(lastAppliedBefore_3, lastAppliedAfter)) {
-                                after.lastApplied = lastAppliedAfter;
-                                {
-                                  const snapshotIndexBefore_3 = after.snapshotIndex;
-                                  const snapshotIndexAfter = (base_5 = R.changeable(now.snapshotIndex), place_5 = R.placeOf(base_5, s), place_5 < 0 ? base_5 : R.replaced(base_5, place_5, R.field(m, field_lastIncludedIndex)));
-                                  if (R.agree(snapshotIndexBefore_3, snapshotIndexAfter)) {
-                                    after.snapshotIndex = snapshotIndexAfter;
-                                    following_2();
-                                    after.snapshotIndex = snapshotIndexBefore_3;
-                                  }
-                                }
-                                after.lastApplied = lastAppliedBefore_3;
-                              }
-                            }
-                            after.commitIndex = commitIndexBefore_3;
-                          }
-                        }
-                        after.log = logBefore_3;
-                      }
-                    }
-                  }
-                }
-              }
-            } else {
-              {
-                const logBefore_4 = after.log;
-                const commitIndexBefore_4 = after.commitIndex;
-                const lastAppliedBefore_4 = after.lastApplied;
-                const snapshotIndexBefore_4 = after.snapshotIndex;
-                if (R.agree(logBefore_4, now.log) && R.agree(commitIndexBefore_4, now.commitIndex) && R.agree(lastAppliedBefore_4, now.lastApplied) && R.agree(snapshotIndexBefore_4, now.snapshotIndex)) {
-                  after.log = now.log;
+function HandleInstallSnapshotRequest_step(now: Value, after: Value, s: Value, m: Value, then: Value): Value {
+  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(226, m))) {
+    if (((R.field(m, field_type) === "InstallSnapshotRequest")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(227, R.field(m, field_type), "InstallSnapshotRequest"))) {
+      if (((R.field(m, field_to) === servers[s])) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(228, R.field(m, field_to), servers[s]))) {
+        if ((MayBeOverwritten(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(229, servers[s], m))) {
+          if (!TermIsStale(now, s, m)) {
+            {
+              const following = () => {
+                SendAndForget_step_6(now, after, R.setOf([R.record(shape_from_matchIndex_success_term_to_type, [servers[s], R.field(m, field_lastIncludedIndex), true, TermAfter(now, s, m), R.field(m, field_from), "AppendEntriesResponse"])]), () => {
+                  HearLeader_step(now, after, s, m, then);
+                });
+              };
+              if (!SnapshotIsNews(now, s, m)) {
+                following();
+              } else {
+                if (SnapshotMatchesLog(now, s, m)) {
+                  after.commitIndex = R.replaced(now.commitIndex, s, R.field(m, field_lastIncludedIndex));
+                  following();
                   after.commitIndex = now.commitIndex;
-                  after.lastApplied = now.lastApplied;
+                } else {
+                  after.log = R.replaced(now.log, s, CommittedEntries(now, m));
+                  after.commitIndex = R.replaced(now.commitIndex, s, R.field(m, field_lastIncludedIndex));
+                  after.lastApplied = R.replaced(now.lastApplied, s, R.field(m, field_lastIncludedIndex));
+                  after.snapshotIndex = R.replaced(now.snapshotIndex, s, R.field(m, field_lastIncludedIndex));
+                  following();
                   after.snapshotIndex = now.snapshotIndex;
-                  SendAndForget_step(now, after, R.setOf([R.record(shape_type_from_to_term_success_prevLogIndex_lastLogIndex, ["AppendEntriesResponse", s, R.field(m, field_from), TermAfter(now, s, m), false, R.field(m, field_lastIncludedIndex), LastIndex(now, s)])]), () => {
-                    following();
-                  });
-                  after.log = logBefore_4;
-                  after.commitIndex = commitIndexBefore_4;
-                  after.lastApplied = lastAppliedBefore_4;
-                  after.snapshotIndex = snapshotIndexBefore_4;
+                  after.lastApplied = now.lastApplied;
+                  after.commitIndex = now.commitIndex;
+                  after.log = now.log;
                 }
-              }
-            }
-          }
-        }
-      }
-    }
-  }
-}
-
-/** DoHandleInstallSnapshotRequest, module RaftComplete, line 67: makes states. */
-function DoHandleInstallSnapshotRequest_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
-  HandleInstallSnapshotRequest_step(now, after, s, m, () => {
-    ReadsEndWithRole_step(now, after, s, () => {
-      then();
-    });
-  });
-}
-
-/** NoEntries, module TraceOperators, line 43. */
-function NoEntries(_s: Value): Value {
-  return R.EMPTY_TUPLE;
-}
-
-const shape_type_from_to_term_lastIncludedIndex_lastIncludedTerm_included = R.recordShape(["type","from","to","term","lastIncludedIndex","lastIncludedTerm","included"]);
-
-/** PeerOf, module TraceOperators, line 71. */
-function PeerOf(e: Value): Value {
-  return (R.equal(R.field(e, field_received), R.EMPTY_TUPLE) ? R.field(e, field_to) : R.field(R.apply(R.field(e, field_received), 1), field_from));
-}
-
-const field_nextIndex = R.fieldName("nextIndex");
-
-/** LoggedNextIndexOf, module TraceOperators, line 74. */
-function LoggedNextIndexOf(now: State, e: Value, s: Value, peer: Value): Value {
-  return ((!R.equal(R.field(e, field_nextIndex), R.EMPTY_TUPLE) && R.isIn(peer, R.domain(R.apply(R.field(e, field_nextIndex), 1)))) ? R.apply(R.apply(R.field(e, field_nextIndex), 1), peer) : R.apply(R.apply(now.nextIndex, s), peer));
-}
-
-/** LoggedNextIndex, module TraceOperators, line 86. */
-function LoggedNextIndex(now: State, s: Value, match: Value): Value {
-let next!: Value;
-  return (R.isIn("nextIndex", LoggedVariables_supplied(now.trace, s)) ? ((!R.lessOrEqual(match, LastIndex(now, s)) || R.isInInterval((next ??= LoggedNextIndexOf(now, Event(now), s, PeerOf(Event(now)))), R.add(match, 1), R.add(LastIndex(now, s), 1))) ? R.setOf([(next ??= LoggedNextIndexOf(now, Event(now), s, PeerOf(Event(now))))]) : R.EMPTY_SET) : R.setOf([R.add(match, 1)]));
-}
-
-/** ForgottenMayCompact, module ForgottenSnapshotRules, line 11. */
-function ForgottenMayCompact(_s: Value, _index: Value): boolean {
-  return true;
-}
-
-const isReplaced_MayCompact = R.isReplaced(C, "MayCompact");
-
-/** MayCompact, module RaftSnapshots, line 45. */
-function MayCompact(now: State, s: Value, index: Value): boolean {
-  if (isReplaced_MayCompact) return ForgottenMayCompact(s, index) as boolean;
-  return R.lessOrEqual(index, R.apply(now.lastApplied, s));
-}
-
-/** CompactLog, module RaftSnapshots, line 68: makes states. */
-function CompactLog_step(now: State, after: State, s: Value, index: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number;
-  if ((R.isInInterval(index, R.add(R.apply(now.snapshotIndex, s), 1), LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(261, index, R.interval(R.add(R.apply(now.snapshotIndex, s), 1), LastIndex(now, s))))) {
-    if ((MayCompact(now, s, index)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(262, s, index))) {
-      {
-        const snapshotIndexBefore = after.snapshotIndex;
-        const snapshotIndexAfter = (base = R.changeable(now.snapshotIndex), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, index));
-        if (R.agree(snapshotIndexBefore, snapshotIndexAfter)) {
-          after.snapshotIndex = snapshotIndexAfter;
-          SendAndForget_step(now, after, R.EMPTY_SET, () => {
-            {
-              const currentTermBefore = after.currentTerm;
-              const votedForBefore = after.votedFor;
-              const logBefore = after.log;
-              const roleBefore = after.role;
-              const commitIndexBefore = after.commitIndex;
-              const lastAppliedBefore = after.lastApplied;
-              const votesGrantedBefore = after.votesGranted;
-              const nextIndexBefore = after.nextIndex;
-              const matchIndexBefore = after.matchIndex;
-              const electionsBefore = after.elections;
-              const committedBefore = after.committed;
-              if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(logBefore, now.log) && R.agree(roleBefore, now.role) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(nextIndexBefore, now.nextIndex) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                after.currentTerm = now.currentTerm;
-                after.votedFor = now.votedFor;
-                after.log = now.log;
-                after.role = now.role;
-                after.commitIndex = now.commitIndex;
-                after.lastApplied = now.lastApplied;
-                after.votesGranted = now.votesGranted;
-                after.nextIndex = now.nextIndex;
-                after.matchIndex = now.matchIndex;
-                after.elections = now.elections;
-                after.committed = now.committed;
-                then();
-                after.currentTerm = currentTermBefore;
-                after.votedFor = votedForBefore;
-                after.log = logBefore;
-                after.role = roleBefore;
-                after.commitIndex = commitIndexBefore;
-                after.lastApplied = lastAppliedBefore;
-                after.votesGranted = votesGrantedBefore;
-                after.nextIndex = nextIndexBefore;
-                after.matchIndex = matchIndexBefore;
-                after.elections = electionsBefore;
-                after.committed = committedBefore;
-              }
-            }
-          });
-          after.snapshotIndex = snapshotIndexBefore;
-        }
-      }
-    }
-  }
-}
-
-/** DoCompactLog, module RaftComplete, line 64: makes states. */
-function DoCompactLog_step(now: State, after: State, s: Value, index: Value, then: () => void): void {
-  CompactLog_step(now, after, s, index, () => {
-    {
-      const roundBefore = after.round;
-      const confirmedRoundBefore = after.confirmedRound;
-      const readsBefore = after.reads;
-      const answeredBefore = after.answered;
-      if (R.agree(roundBefore, now.round) && R.agree(confirmedRoundBefore, now.confirmedRound) && R.agree(readsBefore, now.reads) && R.agree(answeredBefore, now.answered)) {
-        after.round = now.round;
-        after.confirmedRound = now.confirmedRound;
-        after.reads = now.reads;
-        after.answered = now.answered;
-        then();
-        after.round = roundBefore;
-        after.confirmedRound = confirmedRoundBefore;
-        after.reads = readsBefore;
-        after.answered = answeredBefore;
-      }
-    }
-  });
-}
-
-/** ForgottenRecoveredCurrentTerm, module ForgottenRules, line 112. */
-function ForgottenRecoveredCurrentTerm(_s: Value): number {
-  return 0;
-}
-
-const isReplaced_RecoveredCurrentTerm = R.isReplaced(C, "RecoveredCurrentTerm");
-
-/** RecoveredCurrentTerm, module Raft, line 266. */
-function RecoveredCurrentTerm(now: State, s: Value): Value {
-  if (isReplaced_RecoveredCurrentTerm) return ForgottenRecoveredCurrentTerm(s);
-  return R.apply(now.currentTerm, s);
-}
-
-/** ForgottenRecoveredVotedFor, module ForgottenRules, line 115. */
-function ForgottenRecoveredVotedFor(_s: Value): Value {
-  return Nil;
-}
-
-const isReplaced_RecoveredVotedFor = R.isReplaced(C, "RecoveredVotedFor");
-
-/** RecoveredVotedFor, module Raft, line 267. */
-function RecoveredVotedFor(now: State, s: Value): Value {
-  if (isReplaced_RecoveredVotedFor) return ForgottenRecoveredVotedFor(s);
-  return R.apply(now.votedFor, s);
-}
-
-/** ForgottenRecoveredSnapshotIndex, module ForgottenSnapshotRules, line 20. */
-function ForgottenRecoveredSnapshotIndex(_s: Value): number {
-  return 0;
-}
-
-const isReplaced_RecoveredSnapshotIndex = R.isReplaced(C, "RecoveredSnapshotIndex");
-
-/** RecoveredSnapshotIndex, module RaftSnapshots, line 58. */
-function RecoveredSnapshotIndex(now: State, s: Value): Value {
-  if (isReplaced_RecoveredSnapshotIndex) return ForgottenRecoveredSnapshotIndex(s);
-  return R.apply(now.snapshotIndex, s);
-}
-
-/** ForgottenRecoveredLog, module ForgottenRules, line 118. */
-function ForgottenRecoveredLog(now: State, s: Value): Value {
-  return R.SubSeq(R.apply(now.log, s), 1, R.subtract(LastIndex(now, s), 1));
-}
-
-const isReplaced_RecoveredLog = R.isReplaced(C, "RecoveredLog");
-
-/** RecoveredLog, module Raft, line 268. */
-function RecoveredLog(now: State, s: Value): Value {
-  if (isReplaced_RecoveredLog) return ForgottenRecoveredLog(now, s);
-  return R.apply(now.log, s);
-}
-
-/** LogOnStorage, module RaftSnapshots, line 141. */
-function LogOnStorage(now: State, s: Value): Value {
-  return (R.equal(RecoveredSnapshotIndex(now, s), R.apply(now.snapshotIndex, s)) ? RecoveredLog(now, s) : R.EMPTY_TUPLE);
-}
-
-/** RestartFromSnapshot, module RaftSnapshots, line 145: makes states. */
-function RestartFromSnapshot_step(now: State, after: State, s: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number, base_4!: runtime.FunctionValue, place_4!: number, base_5!: runtime.FunctionValue, place_5!: number, base_6!: runtime.FunctionValue, place_6!: number, base_7!: runtime.FunctionValue, place_7!: number;
-  {
-    const currentTermBefore = after.currentTerm;
-    const currentTermAfter = (base = R.changeable(now.currentTerm), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, RecoveredCurrentTerm(now, s)));
-    if (R.agree(currentTermBefore, currentTermAfter)) {
-      after.currentTerm = currentTermAfter;
-      {
-        const votedForBefore = after.votedFor;
-        const votedForAfter = (base_2 = R.changeable(now.votedFor), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, RecoveredVotedFor(now, s)));
-        if (R.agree(votedForBefore, votedForAfter)) {
-          after.votedFor = votedForAfter;
-          {
-            const logBefore = after.log;
-            const logAfter = (base_3 = R.changeable(now.log), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, LogOnStorage(now, s)));
-            if (R.agree(logBefore, logAfter)) {
-              after.log = logAfter;
-              {
-                const snapshotIndexBefore = after.snapshotIndex;
-                const snapshotIndexAfter = (base_4 = R.changeable(now.snapshotIndex), place_4 = R.placeOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, RecoveredSnapshotIndex(now, s)));
-                if (R.agree(snapshotIndexBefore, snapshotIndexAfter)) {
-                  after.snapshotIndex = snapshotIndexAfter;
-                  {
-                    const roleBefore = after.role;
-                    const roleAfter = (base_5 = R.changeable(now.role), place_5 = R.placeOf(base_5, s), place_5 < 0 ? base_5 : R.replaced(base_5, place_5, "Follower"));
-                    if (R.agree(roleBefore, roleAfter)) {
-                      after.role = roleAfter;
-                      {
-                        const commitIndexBefore = after.commitIndex;
-                        const commitIndexAfter = (base_6 = R.changeable(now.commitIndex), place_6 = R.placeOf(base_6, s), place_6 < 0 ? base_6 : R.replaced(base_6, place_6, RecoveredSnapshotIndex(now, s)));
-                        if (R.agree(commitIndexBefore, commitIndexAfter)) {
-                          after.commitIndex = commitIndexAfter;
-                          {
-                            const lastAppliedBefore = after.lastApplied;
-                            const lastAppliedAfter = (base_7 = R.changeable(now.lastApplied), place_7 = R.placeOf(base_7, s), place_7 < 0 ? base_7 : R.replaced(base_7, place_7, RecoveredSnapshotIndex(now, s)));
-                            if (R.agree(lastAppliedBefore, lastAppliedAfter)) {
-                              after.lastApplied = lastAppliedAfter;
-                              VolatileStateEndsWithRole_step(now, after, s, () => {
-                                SendAndForget_step(now, after, R.EMPTY_SET, () => {
-                                  {
-                                    const electionsBefore = after.elections;
-                                    const committedBefore = after.committed;
-                                    if (R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                                      after.elections = now.elections;
-                                      after.committed = now.committed;
-                                      then();
-                                      after.elections = electionsBefore;
-                                      after.committed = committedBefore;
-                                    }
-                                  }
-                                });
-                              });
-                              after.lastApplied = lastAppliedBefore;
-                            }
-                          }
-                          after.commitIndex = commitIndexBefore;
-                        }
-                      }
-                      after.role = roleBefore;
-                    }
-                  }
-                  after.snapshotIndex = snapshotIndexBefore;
-                }
-              }
-              after.log = logBefore;
-            }
-          }
-          after.votedFor = votedForBefore;
-        }
-      }
-      after.currentTerm = currentTermBefore;
-    }
-  }
-}
-
-/** DoRestart, module RaftComplete, line 63: makes states. */
-function DoRestart_step(now: State, after: State, s: Value, then: () => void): void {
-  RestartFromSnapshot_step(now, after, s, () => {
-    ReadsEndWithRole_step(now, after, s, () => {
-      then();
-    });
-  });
-}
-
-/** ForgottenMayApply, module ForgottenRules, line 96. */
-function ForgottenMayApply(_s: Value, _index: Value): boolean {
-  return true;
-}
-
-const isReplaced_MayApply = R.isReplaced(C, "MayApply");
-
-/** MayApply, module Raft, line 249. */
-function MayApply(now: State, s: Value, index: Value): boolean {
-  if (isReplaced_MayApply) return ForgottenMayApply(s, index) as boolean;
-  return R.lessOrEqual(index, R.apply(now.commitIndex, s));
-}
-
-/** Apply, module Raft, line 519: makes states. */
-function Apply_step(now: State, after: State, s: Value, index: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number;
-  if ((R.isInInterval(index, R.add(R.apply(now.lastApplied, s), 1), LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(290, index, R.interval(R.add(R.apply(now.lastApplied, s), 1), LastIndex(now, s))))) {
-    if ((MayApply(now, s, index)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(291, s, index))) {
-      {
-        const lastAppliedBefore = after.lastApplied;
-        const lastAppliedAfter = (base = R.changeable(now.lastApplied), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, index));
-        if (R.agree(lastAppliedBefore, lastAppliedAfter)) {
-          after.lastApplied = lastAppliedAfter;
-          SendAndForget_step(now, after, R.EMPTY_SET, () => {
-            {
-              const currentTermBefore = after.currentTerm;
-              const votedForBefore = after.votedFor;
-              const logBefore = after.log;
-              const roleBefore = after.role;
-              const commitIndexBefore = after.commitIndex;
-              const votesGrantedBefore = after.votesGranted;
-              const nextIndexBefore = after.nextIndex;
-              const matchIndexBefore = after.matchIndex;
-              const electionsBefore = after.elections;
-              const committedBefore = after.committed;
-              if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(logBefore, now.log) && R.agree(roleBefore, now.role) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(nextIndexBefore, now.nextIndex) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                after.currentTerm = now.currentTerm;
-                after.votedFor = now.votedFor;
-                after.log = now.log;
-                after.role = now.role;
-                after.commitIndex = now.commitIndex;
-                after.votesGranted = now.votesGranted;
-                after.nextIndex = now.nextIndex;
-                after.matchIndex = now.matchIndex;
-                after.elections = now.elections;
-                after.committed = now.committed;
-                then();
-                after.currentTerm = currentTermBefore;
-                after.votedFor = votedForBefore;
-                after.log = logBefore;
-                after.role = roleBefore;
-                after.commitIndex = commitIndexBefore;
-                after.votesGranted = votesGrantedBefore;
-                after.nextIndex = nextIndexBefore;
-                after.matchIndex = matchIndexBefore;
-                after.elections = electionsBefore;
-                after.committed = committedBefore;
-              }
-            }
-          });
-          after.lastApplied = lastAppliedBefore;
-        }
-      }
-    }
-  }
-}
-
-/** DoApply, module RaftComplete, line 56: makes states. */
-function DoApply_step(now: State, after: State, s: Value, index: Value, then: () => void): void {
-  Apply_step(now, after, s, index, () => {
-    KeepsRole_step(now, after, () => {
-      then();
-    });
-  });
-}
-
-/** ForgottenHoldersOf, module ForgottenRules, line 83. */
-function ForgottenHoldersOf(now: State, s: Value, index: Value): Value {
-  return R.union(R.setOf([s]), R.filter(Peers(s), (p) => R.greaterOrEqual(R.apply(R.apply(now.matchIndex, s), p), R.subtract(index, 1))));
-}
-
-const isReplaced_HoldersOf = R.isReplaced(C, "HoldersOf");
-
-/** HoldersOf, module Raft, line 237. */
-function HoldersOf(now: State, s: Value, index: Value): Value {
-  if (isReplaced_HoldersOf) return ForgottenHoldersOf(now, s, index);
-  return R.union(R.setOf([s]), R.filter(Peers(s), (p) => R.greaterOrEqual(R.apply(R.apply(now.matchIndex, s), p), index)));
-}
-
-/** ForgottenEntryIsOfThisTerm, module ForgottenRules, line 87. */
-function ForgottenEntryIsOfThisTerm(_s: Value, _index: Value): boolean {
-  return true;
-}
-
-const isReplaced_EntryIsOfThisTerm = R.isReplaced(C, "EntryIsOfThisTerm");
-
-/** EntryIsOfThisTerm, module Raft, line 240. */
-function EntryIsOfThisTerm(now: State, s: Value, index: Value): boolean {
-  if (isReplaced_EntryIsOfThisTerm) return ForgottenEntryIsOfThisTerm(s, index) as boolean;
-  return R.equal((R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term)), R.apply(now.currentTerm, s));
-}
-
-/** Min, module Raft, line 135. */
-function Min(a: Value, b: Value): Value {
-  return (R.less(a, b) ? a : b);
-}
-
-const shape_term_entry = R.recordShape(["term","entry"]);
-
-/** CommittedInPlace, module TraceOperators, line 55. */
-function CommittedInPlace(now: State, s: Value, index: Value): Value {
-let known!: number, isInPlace!: boolean, lowered!: Value;
-  known = R.Len(now.committed);
-  isInPlace = (R.equal(known, 0) || R.lessOrEqual(R.field(R.apply(now.committed, Min(known, index)), field_term), R.apply(now.currentTerm, s)));
-  lowered = ((isInPlace && !R.truth(WholeProperties)) ? now.committed : R.makeFunction(R.interval(1, known), (i_2) => { let base_2!: runtime.FunctionValue, place_2!: number; return (R.lessOrEqual(i_2, index) ? (base_2 = R.changeable(R.apply(now.committed, i_2)), place_2 = R.placeOf(base_2, "term"), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, Min(R.valueAt(base_2, place_2), R.apply(now.currentTerm, s)))) : R.apply(now.committed, i_2)); }));
-  return R.concat(lowered, R.makeFunction(R.interval(1, R.subtract(index, known)), (i_3) => R.record(shape_term_entry, [R.apply(now.currentTerm, s), R.apply(R.apply(now.log, s), R.add(known, i_3))])));
-}
-
-/** ForgottenResponseIsOfThisTerm, module ForgottenRules, line 69. */
-function ForgottenResponseIsOfThisTerm(_s: Value, _m: Value): boolean {
-  return true;
-}
-
-const isReplaced_ResponseIsOfThisTerm = R.isReplaced(C, "ResponseIsOfThisTerm");
-
-/** ResponseIsOfThisTerm, module Raft, line 223. */
-function ResponseIsOfThisTerm(now: State, s: Value, m: Value): boolean {
-  if (isReplaced_ResponseIsOfThisTerm) return ForgottenResponseIsOfThisTerm(s, m) as boolean;
-  return R.equal(R.field(m, field_term), R.apply(now.currentTerm, s));
-}
-
-/** ForgottenIsAcknowledgement, module ForgottenRules, line 72. */
-function ForgottenIsAcknowledgement(_m: Value): boolean {
-  return true;
-}
-
-const isReplaced_IsAcknowledgement = R.isReplaced(C, "IsAcknowledgement");
-
-const field_success = R.fieldName("success");
-
-/** IsAcknowledgement, module Raft, line 226. */
-function IsAcknowledgement(m: Value): Value {
-  if (isReplaced_IsAcknowledgement) return ForgottenIsAcknowledgement(m);
-  return R.field(m, field_success);
-}
-
-const field_matchIndex = R.fieldName("matchIndex");
-
-/** ForgottenMatchIndexAfter, module ForgottenRules, line 75. */
-function ForgottenMatchIndexAfter(_s: Value, m: Value): Value {
-  return R.field(m, field_matchIndex);
-}
-
-const isReplaced_MatchIndexAfter = R.isReplaced(C, "MatchIndexAfter");
-
-const field_prevLogIndex = R.fieldName("prevLogIndex");
-
-/** IndexAnswered, module Raft, line 150. */
-function IndexAnswered(m: Value): Value {
-  return (R.truth(R.field(m, field_success)) ? R.field(m, field_matchIndex) : R.field(m, field_prevLogIndex));
-}
-
-/** MatchIndexAfter, module Raft, line 229. */
-function MatchIndexAfter(now: State, s: Value, m: Value): Value {
-  if (isReplaced_MatchIndexAfter) return ForgottenMatchIndexAfter(s, m);
-  return Max(R.apply(R.apply(now.matchIndex, s), R.field(m, field_from)), IndexAnswered(m));
-}
-
-/** HandleAppendEntriesResponse, module Raft, line 473: makes states. */
-function HandleAppendEntriesResponse_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
-  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(335, m))) {
-    if ((R.equal(R.field(m, field_type), "AppendEntriesResponse")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(336, R.field(m, field_type), "AppendEntriesResponse"))) {
-      if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(337, R.field(m, field_to), s))) {
-        if (TermIsLarger(now, s, m)) {
-          AdoptTerm_step(now, after, s, m, () => {
-            then();
-          });
-        } else {
-          if ((R.equal(R.apply(now.role, s), "Leader") && ResponseIsOfThisTerm(now, s, m))) {
-            {
-              const matchIndexBefore = after.matchIndex;
-              const matchIndexAfter = (base = R.changeable(now.matchIndex), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, (base_2 = R.changeable(R.valueAt(base, place)), place_2 = R.placeOf(base_2, R.field(m, field_from)), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, (R.truth(IsAcknowledgement(m)) ? MatchIndexAfter(now, s, m) : R.apply(R.apply(now.matchIndex, s), R.field(m, field_from)))))));
-              if (R.agree(matchIndexBefore, matchIndexAfter)) {
-                after.matchIndex = matchIndexAfter;
-                for (const next of R.enumerated(LoggedNextIndex(now, s, (R.truth(IsAcknowledgement(m)) ? MatchIndexAfter(now, s, m) : R.apply(R.apply(now.matchIndex, s), R.field(m, field_from)))))) {
-                  let base_3!: runtime.FunctionValue, place_3!: number, base_4!: runtime.FunctionValue, place_4!: number;
-                  {
-                    const nextIndexBefore = after.nextIndex;
-                    const nextIndexAfter = (base_3 = R.changeable(now.nextIndex), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, (base_4 = R.changeable(R.valueAt(base_3, place_3)), place_4 = R.placeOf(base_4, R.field(m, field_from)), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, next))));
-                    if (R.agree(nextIndexBefore, nextIndexAfter)) {
-                      after.nextIndex = nextIndexAfter;
-                      SendAndForget_step(now, after, R.EMPTY_SET, () => {
-                        {
-                          const currentTermBefore = after.currentTerm;
-                          const votedForBefore = after.votedFor;
-                          const logBefore = after.log;
-                          const roleBefore = after.role;
-                          const commitIndexBefore = after.commitIndex;
-                          const lastAppliedBefore = after.lastApplied;
-                          const votesGrantedBefore = after.votesGranted;
-                          const electionsBefore = after.elections;
-                          const committedBefore = after.committed;
-                          if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(logBefore, now.log) && R.agree(roleBefore, now.role) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                            after.currentTerm = now.currentTerm;
-                            after.votedFor = now.votedFor;
-                            after.log = now.log;
-                            after.role = now.role;
-                            after.commitIndex = now.commitIndex;
-                            after.lastApplied = now.lastApplied;
-                            after.votesGranted = now.votesGranted;
-                            after.elections = now.elections;
-                            after.committed = now.committed;
-                            then();
-                            after.currentTerm = currentTermBefore;
-                            after.votedFor = votedForBefore;
-                            after.log = logBefore;
-                            after.role = roleBefore;
-                            after.commitIndex = commitIndexBefore;
-                            after.lastApplied = lastAppliedBefore;
-                            after.votesGranted = votesGrantedBefore;
-                            after.elections = electionsBefore;
-                            after.committed = committedBefore;
-                          }
-                        }
-                      });
-                      after.nextIndex = nextIndexBefore;
-                    }
-                  }
-                }
-                after.matchIndex = matchIndexBefore;
               }
             }
           } else {
-            Ignore_step(now, after, () => {
-              then();
+            SendAndForget_step_7(now, after, R.setOf([R.record(shape_from_lastLogIndex_prevLogIndex_success_term_to_type, [servers[s], LastIndex(now, s), R.field(m, field_lastIncludedIndex), false, TermAfter(now, s, m), R.field(m, field_from), "AppendEntriesResponse"])]), () => {
+              HearLeader_step(now, after, s, m, then);
             });
           }
         }
@@ -2287,100 +1249,471 @@ function HandleAppendEntriesResponse_step(now: State, after: State, s: Value, m:
   }
 }
 
+/** DoHandleInstallSnapshotRequest, module RaftComplete, line 67: makes states. */
+function DoHandleInstallSnapshotRequest_step(now: Value, after: Value, s: Value, m: Value, then: Value): Value {
+  HandleInstallSnapshotRequest_step(now, after, s, m, () => {
+    ReadsEndWithRole_step(now, after, s, then);
+  });
+}
+
+/** NoEntries, module TraceOperators, line 43. */
+function NoEntries(_s: Value): Value {
+  return R.EMPTY_TUPLE;
+}
+
+const shape_from_included_lastIncludedIndex_lastIncludedTerm_term_to_type: Value = R.recordShape(["from","included","lastIncludedIndex","lastIncludedTerm","term","to","type"]);
+
+/** SendAndForget, module TraceOperators, line 32: makes states. */
+function SendAndForget_step_8(now: Value, after: Value, new_: Value, then: Value): Value {
+  let e: Value, forgotten: Value;
+  after.sent = new_;
+  after.messages = (((e ??= Event(now)).values[9] || !((e ??= Event(now)).values[10].size === 0)) ? R.union(R.difference(now.messages, (forgotten ??= ((e ??= Event(now)).values[9] ? R.setOf([R.item((e ??= Event(now)).values[18], 1)]) : R.EMPTY_SET))), R.intersection(new_, (e ??= Event(now)).values[10])) : now.messages);
+  then();
+  after.messages = now.messages;
+  after.sent = now.sent;
+}
+
+/** PeerOf, module TraceOperators, line 71. */
+function PeerOf(e: Value): Value {
+  return ((e.values[18].domain.size === 0) ? e.values[24] : R.field(R.item(e.values[18], 1), field_from));
+}
+
+/** LoggedNextIndexOf, module TraceOperators, line 74. */
+function LoggedNextIndexOf(now: Value, e: Value, s: Value, peer: Value): Value {
+  return ((!(e.values[14].domain.size === 0) && R.isIn(peer, R.domain(R.item(e.values[14], 1)))) ? R.apply(R.item(e.values[14], 1), peer) : R.apply(now.nextIndex.values[s], peer));
+}
+
+/** LoggedNextIndex, module TraceOperators, line 86. */
+function LoggedNextIndex(now: Value, s: Value, match: Value): Value {
+let next: Value;
+  return (LoggedVariables_supplied(now.trace, servers[s]).has("nextIndex") ? ((!(match <= LastIndex(now, s)) || R.isInInterval((next ??= LoggedNextIndexOf(now, Event(now), s, PeerOf(Event(now)))), R.add(match, 1), R.add(LastIndex(now, s), 1))) ? R.setOf([(next ??= LoggedNextIndexOf(now, Event(now), s, PeerOf(Event(now))))]) : R.EMPTY_SET) : R.setOf([R.add(match, 1)]));
+}
+
+/** SendInstallSnapshot, module RaftSnapshots, line 89: makes states. */
+function SendInstallSnapshot_step(now: Value, after: Value, s: Value, p: Value, then: Value): Value {
+  if (((now.role.values[s] === "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(253, now.role.values[s], "Leader"))) {
+    if ((Peers(s).has(p)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(254, p, Peers(s)))) {
+      if (((now.snapshotIndex.values[s] > 0)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(255, now.snapshotIndex.values[s], 0))) {
+        SendAndForget_step_8(now, after, R.setOf([R.record(shape_from_included_lastIncludedIndex_lastIncludedTerm_term_to_type, [servers[s], NoEntries(s), now.snapshotIndex.values[s], ((now.snapshotIndex.values[s] === 0) ? 0 : R.item(now.log.values[s], now.snapshotIndex.values[s]).values[1]), now.currentTerm.values[s], p, "InstallSnapshotRequest"])]), () => {
+          for (const next of R.enumerated(LoggedNextIndex(now, s, R.apply(now.matchIndex.values[s], p)))) {
+            let base: Value, place: Value;
+            after.nextIndex = R.replaced(now.nextIndex, s, (base = R.changeable(now.nextIndex.values[s]), place = base.domain.position(p), place < 0 ? base : R.replaced(base, place, next)));
+            then();
+            after.nextIndex = now.nextIndex;
+          }
+        });
+      }
+    }
+  }
+}
+
+/** ForgottenMayCompact, module ForgottenSnapshotRules, line 11. */
+function ForgottenMayCompact(_s: Value, _index: Value): Value {
+  return true;
+}
+
+const isReplaced_MayCompact: Value = R.isReplaced(C, "MayCompact");
+
+/** MayCompact, module RaftSnapshots, line 45. */
+function MayCompact(now: Value, s: Value, index: Value): Value {
+  if (isReplaced_MayCompact) return ForgottenMayCompact(s, index);
+  return (index <= now.lastApplied.values[s]);
+}
+
+/** CompactLog, module RaftSnapshots, line 68: makes states. */
+function CompactLog_step(now: Value, after: Value, s: Value, index: Value, then: Value): Value {
+  if ((R.isInInterval(index, R.add(now.snapshotIndex.values[s], 1), LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(275, index, R.interval(R.add(now.snapshotIndex.values[s], 1), LastIndex(now, s))))) {
+    if ((MayCompact(now, s, index)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(276, servers[s], index))) {
+      after.snapshotIndex = R.replaced(now.snapshotIndex, s, index);
+      SendAndForget_step(now, after, R.EMPTY_SET, then);
+      after.snapshotIndex = now.snapshotIndex;
+    }
+  }
+}
+
+/** DoCompactLog, module RaftComplete, line 64: makes states. */
+function DoCompactLog_step(now: Value, after: Value, s: Value, index: Value, then: Value): Value {
+  CompactLog_step(now, after, s, index, then);
+}
+
+/** ForgottenRecoveredCurrentTerm, module ForgottenRules, line 112. */
+function ForgottenRecoveredCurrentTerm(_s: Value): Value {
+  return 0;
+}
+
+const isReplaced_RecoveredCurrentTerm: Value = R.isReplaced(C, "RecoveredCurrentTerm");
+
+/** RecoveredCurrentTerm, module Raft, line 266. */
+function RecoveredCurrentTerm(now: Value, s: Value): Value {
+  if (isReplaced_RecoveredCurrentTerm) return ForgottenRecoveredCurrentTerm(s);
+  return now.currentTerm.values[s];
+}
+
+/** ForgottenRecoveredVotedFor, module ForgottenRules, line 115. */
+function ForgottenRecoveredVotedFor(_s: Value): Value {
+  return Nil;
+}
+
+const isReplaced_RecoveredVotedFor: Value = R.isReplaced(C, "RecoveredVotedFor");
+
+/** RecoveredVotedFor, module Raft, line 267. */
+function RecoveredVotedFor(now: Value, s: Value): Value {
+  if (isReplaced_RecoveredVotedFor) return ForgottenRecoveredVotedFor(s);
+  return now.votedFor.values[s];
+}
+
+/** ForgottenRecoveredSnapshotIndex, module ForgottenSnapshotRules, line 20. */
+function ForgottenRecoveredSnapshotIndex(_s: Value): Value {
+  return 0;
+}
+
+const isReplaced_RecoveredSnapshotIndex: Value = R.isReplaced(C, "RecoveredSnapshotIndex");
+
+/** RecoveredSnapshotIndex, module RaftSnapshots, line 58. */
+function RecoveredSnapshotIndex(now: Value, s: Value): Value {
+  if (isReplaced_RecoveredSnapshotIndex) return ForgottenRecoveredSnapshotIndex(s);
+  return now.snapshotIndex.values[s];
+}
+
+/** ForgottenRecoveredLog, module ForgottenRules, line 118. */
+function ForgottenRecoveredLog(now: Value, s: Value): Value {
+  return R.SubSeq(now.log.values[s], 1, R.subtract(LastIndex(now, s), 1));
+}
+
+const isReplaced_RecoveredLog: Value = R.isReplaced(C, "RecoveredLog");
+
+/** RecoveredLog, module Raft, line 268. */
+function RecoveredLog(now: Value, s: Value): Value {
+  if (isReplaced_RecoveredLog) return ForgottenRecoveredLog(now, s);
+  return now.log.values[s];
+}
+
+/** LogOnStorage, module RaftSnapshots, line 141. */
+function LogOnStorage(now: Value, s: Value): Value {
+  return ((RecoveredSnapshotIndex(now, s) === now.snapshotIndex.values[s]) ? RecoveredLog(now, s) : R.EMPTY_TUPLE);
+}
+
+/** RestartFromSnapshot, module RaftSnapshots, line 145: makes states. */
+function RestartFromSnapshot_step(now: Value, after: Value, s: Value, then: Value): Value {
+  after.currentTerm = R.replaced(now.currentTerm, s, RecoveredCurrentTerm(now, s));
+  after.votedFor = R.replaced(now.votedFor, s, RecoveredVotedFor(now, s));
+  after.log = R.replaced(now.log, s, LogOnStorage(now, s));
+  after.snapshotIndex = R.replaced(now.snapshotIndex, s, RecoveredSnapshotIndex(now, s));
+  after.role = R.replaced(now.role, s, "Follower");
+  after.commitIndex = R.replaced(now.commitIndex, s, RecoveredSnapshotIndex(now, s));
+  after.lastApplied = R.replaced(now.lastApplied, s, RecoveredSnapshotIndex(now, s));
+  VolatileStateEndsWithRole_step(now, after, s, () => {
+    SendAndForget_step(now, after, R.EMPTY_SET, then);
+  });
+  after.lastApplied = now.lastApplied;
+  after.commitIndex = now.commitIndex;
+  after.role = now.role;
+  after.snapshotIndex = now.snapshotIndex;
+  after.log = now.log;
+  after.votedFor = now.votedFor;
+  after.currentTerm = now.currentTerm;
+}
+
+/** DoRestart, module RaftComplete, line 63: makes states. */
+function DoRestart_step(now: Value, after: Value, s: Value, then: Value): Value {
+  RestartFromSnapshot_step(now, after, s, () => {
+    ReadsEndWithRole_step(now, after, s, then);
+  });
+}
+
+/** ForgottenMayApply, module ForgottenRules, line 96. */
+function ForgottenMayApply(_s: Value, _index: Value): Value {
+  return true;
+}
+
+const isReplaced_MayApply: Value = R.isReplaced(C, "MayApply");
+
+/** MayApply, module Raft, line 249. */
+function MayApply(now: Value, s: Value, index: Value): Value {
+  if (isReplaced_MayApply) return ForgottenMayApply(s, index);
+  return (index <= now.commitIndex.values[s]);
+}
+
+/** Apply, module Raft, line 519: makes states. */
+function Apply_step(now: Value, after: Value, s: Value, index: Value, then: Value): Value {
+  if ((R.isInInterval(index, R.add(now.lastApplied.values[s], 1), LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(304, index, R.interval(R.add(now.lastApplied.values[s], 1), LastIndex(now, s))))) {
+    if ((MayApply(now, s, index)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(305, servers[s], index))) {
+      after.lastApplied = R.replaced(now.lastApplied, s, index);
+      SendAndForget_step(now, after, R.EMPTY_SET, then);
+      after.lastApplied = now.lastApplied;
+    }
+  }
+}
+
+/** DoApply, module RaftComplete, line 56: makes states. */
+function DoApply_step(now: Value, after: Value, s: Value, index: Value, then: Value): Value {
+  Apply_step(now, after, s, index, () => {
+    KeepsRole_step(now, after, then);
+  });
+}
+
+/** ForgottenHoldersOf, module ForgottenRules, line 83. */
+function ForgottenHoldersOf(now: Value, s: Value, index: Value): Value {
+  return R.union(R.setOf([servers[s]]), R.filter(Peers(s), (p: Value) => (now.matchIndex.values[s].values[serverDomain.position(p)] >= R.subtract(index, 1))));
+}
+
+const isReplaced_HoldersOf: Value = R.isReplaced(C, "HoldersOf");
+
+/** HoldersOf, module Raft, line 237. */
+function HoldersOf(now: Value, s: Value, index: Value): Value {
+  if (isReplaced_HoldersOf) return ForgottenHoldersOf(now, s, index);
+  return R.union(R.setOf([servers[s]]), R.filter(Peers(s), (p: Value) => (now.matchIndex.values[s].values[serverDomain.position(p)] >= index)));
+}
+
+function forAll_6(now: Value, s: Value, index: Value, servers_2: Value): Value {
+  for (let all = R.members(VoterSets(ConfigurationOf(now, s))), i = 0; i < all.length; i++) {
+    const voters = all.at(i);
+    if (!IsMajorityOf(now, voters, s, (servers_2 ??= HoldersOf(now, s, index)))) return false;
+  }
+  return true;
+}
+
+/** ForgottenEntryIsOfThisTerm, module ForgottenRules, line 87. */
+function ForgottenEntryIsOfThisTerm(_s: Value, _index: Value): Value {
+  return true;
+}
+
+const isReplaced_EntryIsOfThisTerm: Value = R.isReplaced(C, "EntryIsOfThisTerm");
+
+/** EntryIsOfThisTerm, module Raft, line 240. */
+function EntryIsOfThisTerm(now: Value, s: Value, index: Value): Value {
+  if (isReplaced_EntryIsOfThisTerm) return ForgottenEntryIsOfThisTerm(s, index);
+  return (((index === 0) ? 0 : R.item(now.log.values[s], index).values[1]) === now.currentTerm.values[s]);
+}
+
+/** Min, module Raft, line 135. */
+function Min(a: Value, b: Value): Value {
+  return ((a < b) ? a : b);
+}
+
+const shape_entry_term: Value = R.recordShape(["entry","term"]);
+
+/** CommittedInPlace, module TraceOperators, line 55. */
+function CommittedInPlace(now: Value, s: Value, index: Value): Value {
+let isInPlace: Value, lowered: Value;
+  isInPlace = ((now.committed.domain.size === 0) || (R.item(now.committed, Min(now.committed.domain.size, index)).values[1] <= now.currentTerm.values[s]));
+  lowered = ((isInPlace && !WholeProperties) ? now.committed : R.makeFunction(R.interval(1, now.committed.domain.size), (i: Value) => { let base: Value, place: Value; return ((i <= index) ? (base = R.changeable(R.item(now.committed, i)), place = base.domain.position("term"), place < 0 ? base : R.replaced(base, place, Min(base.values[place], now.currentTerm.values[s]))) : R.item(now.committed, i)); }));
+  return R.concat(lowered, R.makeFunction(R.interval(1, R.subtract(index, now.committed.domain.size)), (i_2: Value) => R.record(shape_entry_term, [R.item(now.log.values[s], R.add(now.committed.domain.size, i_2)), now.currentTerm.values[s]])));
+}
+
+/** Commit, module Raft, line 503: makes states. */
+function Commit_step(now: Value, after: Value, s: Value, index: Value, then: Value): Value {
+  after.commitIndex = R.replaced(now.commitIndex, s, index);
+  after.committed = CommittedInPlace(now, s, index);
+  SendAndForget_step(now, after, R.EMPTY_SET, then);
+  after.committed = now.committed;
+  after.commitIndex = now.commitIndex;
+}
+
+/** AdvanceCommitIndexByVoters, module RaftMembership, line 154: makes states. */
+function AdvanceCommitIndexByVoters_step(now: Value, after: Value, s: Value, index: Value, then: Value): Value {
+  let servers_2: Value;
+  if (((now.role.values[s] === "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(319, now.role.values[s], "Leader"))) {
+    if ((R.isInInterval(index, R.add(now.commitIndex.values[s], 1), LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(320, index, R.interval(R.add(now.commitIndex.values[s], 1), LastIndex(now, s))))) {
+      if ((forAll_6(now, s, index, servers_2)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(321))) {
+        if ((EntryIsOfThisTerm(now, s, index)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(322, servers[s], index))) {
+          Commit_step(now, after, s, index, then);
+        }
+      }
+    }
+  }
+}
+
+/** AdvanceCommitIndex, module Raft, line 511: makes states. */
+function AdvanceCommitIndex_step(now: Value, after: Value, s: Value, index: Value, then: Value): Value {
+  if (((now.role.values[s] === "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(334, now.role.values[s], "Leader"))) {
+    if ((R.isInInterval(index, R.add(now.commitIndex.values[s], 1), LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(335, index, R.interval(R.add(now.commitIndex.values[s], 1), LastIndex(now, s))))) {
+      if ((IsMajority(HoldersOf(now, s, index))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(336))) {
+        if ((EntryIsOfThisTerm(now, s, index)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(337, servers[s], index))) {
+          Commit_step(now, after, s, index, then);
+        }
+      }
+    }
+  }
+}
+
+/** ForgottenResponseIsOfThisTerm, module ForgottenRules, line 69. */
+function ForgottenResponseIsOfThisTerm(_s: Value, _m: Value): Value {
+  return true;
+}
+
+const isReplaced_ResponseIsOfThisTerm: Value = R.isReplaced(C, "ResponseIsOfThisTerm");
+
+/** ResponseIsOfThisTerm, module Raft, line 223. */
+function ResponseIsOfThisTerm(now: Value, s: Value, m: Value): Value {
+  if (isReplaced_ResponseIsOfThisTerm) return ForgottenResponseIsOfThisTerm(s, m);
+  return (R.field(m, field_term) === now.currentTerm.values[s]);
+}
+
+/** ForgottenIsAcknowledgement, module ForgottenRules, line 72. */
+function ForgottenIsAcknowledgement(_m: Value): Value {
+  return true;
+}
+
+const isReplaced_IsAcknowledgement: Value = R.isReplaced(C, "IsAcknowledgement");
+
+const field_success: Value = R.fieldName("success");
+
+/** IsAcknowledgement, module Raft, line 226. */
+function IsAcknowledgement(m: Value): Value {
+  if (isReplaced_IsAcknowledgement) return ForgottenIsAcknowledgement(m);
+  return R.field(m, field_success);
+}
+
+const field_matchIndex: Value = R.fieldName("matchIndex");
+
+/** ForgottenMatchIndexAfter, module ForgottenRules, line 75. */
+function ForgottenMatchIndexAfter(_s: Value, m: Value): Value {
+  return R.field(m, field_matchIndex);
+}
+
+const isReplaced_MatchIndexAfter: Value = R.isReplaced(C, "MatchIndexAfter");
+
+const field_prevLogIndex: Value = R.fieldName("prevLogIndex");
+
+/** IndexAnswered, module Raft, line 150. */
+function IndexAnswered(m: Value): Value {
+  return (R.field(m, field_success) ? R.field(m, field_matchIndex) : R.field(m, field_prevLogIndex));
+}
+
+/** MatchIndexAfter, module Raft, line 229. */
+function MatchIndexAfter(now: Value, s: Value, m: Value): Value {
+  if (isReplaced_MatchIndexAfter) return ForgottenMatchIndexAfter(s, m);
+  return Max(R.apply(now.matchIndex.values[s], R.field(m, field_from)), IndexAnswered(m));
+}
+
+/** HandleAppendEntriesResponse, module Raft, line 473: makes states. */
+function HandleAppendEntriesResponse_step(now: Value, after: Value, s: Value, m: Value, then: Value): Value {
+  let base: Value, place: Value;
+  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(338, m))) {
+    if (((R.field(m, field_type) === "AppendEntriesResponse")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(339, R.field(m, field_type), "AppendEntriesResponse"))) {
+      if (((R.field(m, field_to) === servers[s])) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(340, R.field(m, field_to), servers[s]))) {
+        if (TermIsLarger(now, s, m)) {
+          AdoptTerm_step(now, after, s, m, then);
+        } else {
+          if (((now.role.values[s] === "Leader") && ResponseIsOfThisTerm(now, s, m))) {
+            after.matchIndex = R.replaced(now.matchIndex, s, (base = R.changeable(now.matchIndex.values[s]), place = base.domain.position(R.field(m, field_from)), place < 0 ? base : R.replaced(base, place, (IsAcknowledgement(m) ? MatchIndexAfter(now, s, m) : R.apply(now.matchIndex.values[s], R.field(m, field_from))))));
+            for (const next of R.enumerated(LoggedNextIndex(now, s, (IsAcknowledgement(m) ? MatchIndexAfter(now, s, m) : R.apply(now.matchIndex.values[s], R.field(m, field_from)))))) {
+              let base_2: Value, place_2: Value;
+              after.nextIndex = R.replaced(now.nextIndex, s, (base_2 = R.changeable(now.nextIndex.values[s]), place_2 = base_2.domain.position(R.field(m, field_from)), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, next)));
+              SendAndForget_step(now, after, R.EMPTY_SET, then);
+              after.nextIndex = now.nextIndex;
+            }
+            after.matchIndex = now.matchIndex;
+          } else {
+            Ignore_step(now, after, then);
+          }
+        }
+      }
+    }
+  }
+}
+
 /** DoHandleAppendEntriesResponse, module RaftComplete, line 50: makes states. */
-function DoHandleAppendEntriesResponse_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
+function DoHandleAppendEntriesResponse_step(now: Value, after: Value, s: Value, m: Value, then: Value): Value {
   HandleAppendEntriesResponse_step(now, after, s, m, () => {
-    MayEndRole_step(now, after, s, () => {
-      then();
-    });
+    MayEndRole_step(now, after, s, then);
   });
 }
 
 /** ForgottenPreviousEntryExists, module ForgottenRules, line 54. */
-function ForgottenPreviousEntryExists(_s: Value, _m: Value): boolean {
+function ForgottenPreviousEntryExists(_s: Value, _m: Value): Value {
   return true;
 }
 
-const isReplaced_PreviousEntryExists = R.isReplaced(C, "PreviousEntryExists");
+const isReplaced_PreviousEntryExists: Value = R.isReplaced(C, "PreviousEntryExists");
 
 /** PreviousEntryExists, module Raft, line 204. */
-function PreviousEntryExists(now: State, s: Value, m: Value): boolean {
-  if (isReplaced_PreviousEntryExists) return ForgottenPreviousEntryExists(s, m) as boolean;
-  return R.lessOrEqual(R.field(m, field_prevLogIndex), LastIndex(now, s));
+function PreviousEntryExists(now: Value, s: Value, m: Value): Value {
+  if (isReplaced_PreviousEntryExists) return ForgottenPreviousEntryExists(s, m);
+  return (R.field(m, field_prevLogIndex) <= LastIndex(now, s));
 }
 
 /** ForgottenPreviousTermMatches, module ForgottenRules, line 57. */
-function ForgottenPreviousTermMatches(_s: Value, _m: Value): boolean {
+function ForgottenPreviousTermMatches(_s: Value, _m: Value): Value {
   return true;
 }
 
-const isReplaced_PreviousTermMatches = R.isReplaced(C, "PreviousTermMatches");
+const isReplaced_PreviousTermMatches: Value = R.isReplaced(C, "PreviousTermMatches");
 
-const field_prevLogTerm = R.fieldName("prevLogTerm");
+const field_prevLogTerm: Value = R.fieldName("prevLogTerm");
 
 /** PreviousTermMatches, module Raft, line 207. */
-function PreviousTermMatches(now: State, s: Value, m: Value): boolean {
-  if (isReplaced_PreviousTermMatches) return ForgottenPreviousTermMatches(s, m) as boolean;
-let index!: Value;
-  return (!R.lessOrEqual(R.field(m, field_prevLogIndex), LastIndex(now, s)) || R.equal((index = R.field(m, field_prevLogIndex), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term))), R.field(m, field_prevLogTerm)));
+function PreviousTermMatches(now: Value, s: Value, m: Value): Value {
+let index: Value;
+  if (isReplaced_PreviousTermMatches) return ForgottenPreviousTermMatches(s, m);
+  return (!(R.field(m, field_prevLogIndex) <= LastIndex(now, s)) || ((index = R.field(m, field_prevLogIndex), ((index === 0) ? 0 : R.item(now.log.values[s], index).values[1])) === R.field(m, field_prevLogTerm)));
 }
 
 /** ForgottenEntriesAgree, module ForgottenRules, line 60. */
-function ForgottenEntriesAgree(_s: Value, _m: Value): boolean {
+function ForgottenEntriesAgree(_s: Value, _m: Value): Value {
   return false;
 }
 
-const isReplaced_EntriesAgree = R.isReplaced(C, "EntriesAgree");
+const isReplaced_EntriesAgree: Value = R.isReplaced(C, "EntriesAgree");
 
-const field_entries = R.fieldName("entries");
+const field_entries: Value = R.fieldName("entries");
 
 /** LastIndexOf, module Raft, line 147. */
-function LastIndexOf(m: Value): number {
-  return R.add(R.field(m, field_prevLogIndex), R.Len(R.field(m, field_entries)));
+function LastIndexOf(m: Value): Value {
+  return R.add(R.field(m, field_prevLogIndex), R.field(m, field_entries).domain.size);
 }
 
 /** OverlapWith, module Raft, line 153. */
-function OverlapWith(now: State, s: Value, m: Value): Value {
+function OverlapWith(now: Value, s: Value, m: Value): Value {
   return R.interval(R.add(R.field(m, field_prevLogIndex), 1), Min(LastIndex(now, s), LastIndexOf(m)));
 }
 
+function forAll_7(now: Value, s: Value, m: Value): Value {
+  for (let all = R.members(OverlapWith(now, s, m)), i = 0; i < all.length; i++) {
+    const index = all.at(i);
+    if (!(((index === 0) ? 0 : R.item(now.log.values[s], index).values[1]) === R.item(R.field(m, field_entries), R.subtract(index, R.field(m, field_prevLogIndex))).values[1])) return false;
+  }
+  return true;
+}
+
 /** EntriesAgree, module Raft, line 212. */
-function EntriesAgree(now: State, s: Value, m: Value): boolean {
-  if (isReplaced_EntriesAgree) return ForgottenEntriesAgree(s, m) as boolean;
-  return R.forAll(OverlapWith(now, s, m), (index) => R.equal((R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term)), R.field(R.apply(R.field(m, field_entries), R.subtract(index, R.field(m, field_prevLogIndex))), field_term)));
+function EntriesAgree(now: Value, s: Value, m: Value): Value {
+  if (isReplaced_EntriesAgree) return ForgottenEntriesAgree(s, m);
+  return forAll_7(now, s, m);
 }
 
 /** ForgottenLogBeforeConflict, module ForgottenRules, line 63. */
-function ForgottenLogBeforeConflict(now: State, s: Value, _m: Value): Value {
-  return R.apply(now.log, s);
+function ForgottenLogBeforeConflict(now: Value, s: Value, _m: Value): Value {
+  return now.log.values[s];
 }
 
-const isReplaced_LogBeforeConflict = R.isReplaced(C, "LogBeforeConflict");
+const isReplaced_LogBeforeConflict: Value = R.isReplaced(C, "LogBeforeConflict");
 
 /** LogBeforeConflict, module Raft, line 217. */
-function LogBeforeConflict(now: State, s: Value, m: Value): Value {
+function LogBeforeConflict(now: Value, s: Value, m: Value): Value {
   if (isReplaced_LogBeforeConflict) return ForgottenLogBeforeConflict(now, s, m);
-  return R.SubSeq(R.apply(now.log, s), 1, R.field(m, field_prevLogIndex));
+  return R.SubSeq(now.log.values[s], 1, R.field(m, field_prevLogIndex));
 }
 
 /** LogAfter, module Raft, line 437. */
-function LogAfter(now: State, s: Value, m: Value): Value {
-let kept!: Value;
-  kept = (EntriesAgree(now, s, m) ? R.apply(now.log, s) : LogBeforeConflict(now, s, m));
-  return R.concat(kept, R.SubSeq(R.field(m, field_entries), Max(1, R.add(R.subtract(R.Len(kept), R.field(m, field_prevLogIndex)), 1)), R.Len(R.field(m, field_entries))));
+function LogAfter(now: Value, s: Value, m: Value): Value {
+let kept: Value;
+  kept = (EntriesAgree(now, s, m) ? now.log.values[s] : LogBeforeConflict(now, s, m));
+  return R.concat(kept, R.SubSeq(R.field(m, field_entries), Max(1, R.add(R.subtract(kept.domain.size, R.field(m, field_prevLogIndex)), 1)), R.field(m, field_entries).domain.size));
 }
 
-const field_leaderCommit = R.fieldName("leaderCommit");
+const field_leaderCommit: Value = R.fieldName("leaderCommit");
 
 /** ForgottenCommitIndexWithin, module ForgottenRules, line 90. */
-function ForgottenCommitIndexWithin(now: State, s: Value, m: Value): Value {
-  return Min(R.field(m, field_leaderCommit), R.Len(LogAfter(now, s, m)));
+function ForgottenCommitIndexWithin(now: Value, s: Value, m: Value): Value {
+  return Min(R.field(m, field_leaderCommit), LogAfter(now, s, m).domain.size);
 }
 
-const isReplaced_CommitIndexWithin = R.isReplaced(C, "CommitIndexWithin");
+const isReplaced_CommitIndexWithin: Value = R.isReplaced(C, "CommitIndexWithin");
 
 /** CommitIndexWithin, module Raft, line 243. */
-function CommitIndexWithin(now: State, s: Value, m: Value): Value {
+function CommitIndexWithin(now: Value, s: Value, m: Value): Value {
   if (isReplaced_CommitIndexWithin) return ForgottenCommitIndexWithin(now, s, m);
   return Min(R.field(m, field_leaderCommit), LastIndexOf(m));
 }
@@ -2390,88 +1723,45 @@ function ForgottenCommitIndexAfter(_s: Value, index: Value): Value {
   return index;
 }
 
-const isReplaced_CommitIndexAfter = R.isReplaced(C, "CommitIndexAfter");
+const isReplaced_CommitIndexAfter: Value = R.isReplaced(C, "CommitIndexAfter");
 
 /** CommitIndexAfter, module Raft, line 246. */
-function CommitIndexAfter(now: State, s: Value, index: Value): Value {
+function CommitIndexAfter(now: Value, s: Value, index: Value): Value {
   if (isReplaced_CommitIndexAfter) return ForgottenCommitIndexAfter(s, index);
-  return Max(R.apply(now.commitIndex, s), index);
+  return Max(now.commitIndex.values[s], index);
 }
 
 /** ForgottenAcknowledgedIndex, module ForgottenRules, line 66. */
-function ForgottenAcknowledgedIndex(now: State, s: Value, m: Value): number {
-  return R.Len(LogAfter(now, s, m));
+function ForgottenAcknowledgedIndex(now: Value, s: Value, m: Value): Value {
+  return LogAfter(now, s, m).domain.size;
 }
 
-const isReplaced_AcknowledgedIndex = R.isReplaced(C, "AcknowledgedIndex");
+const isReplaced_AcknowledgedIndex: Value = R.isReplaced(C, "AcknowledgedIndex");
 
 /** AcknowledgedIndex, module Raft, line 220. */
-function AcknowledgedIndex(now: State, s: Value, m: Value): number {
-  if (isReplaced_AcknowledgedIndex) return ForgottenAcknowledgedIndex(now, s, m) as number;
+function AcknowledgedIndex(now: Value, s: Value, m: Value): Value {
+  if (isReplaced_AcknowledgedIndex) return ForgottenAcknowledgedIndex(now, s, m);
   return LastIndexOf(m);
 }
 
 /** HandleAppendEntriesRequest, module Raft, line 442: makes states. */
-function HandleAppendEntriesRequest_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number;
-  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(350, m))) {
-    if ((R.equal(R.field(m, field_type), "AppendEntriesRequest")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(351, R.field(m, field_type), "AppendEntriesRequest"))) {
-      if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(352, R.field(m, field_to), s))) {
-        if ((MayBeOverwritten(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(353, s, m))) {
-          {
-            const following = () => {
-              HearLeader_step(now, after, s, m, () => {
-                {
-                  const lastAppliedBefore = after.lastApplied;
-                  const electionsBefore = after.elections;
-                  const committedBefore = after.committed;
-                  if (R.agree(lastAppliedBefore, now.lastApplied) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                    after.lastApplied = now.lastApplied;
-                    after.elections = now.elections;
-                    after.committed = now.committed;
-                    then();
-                    after.lastApplied = lastAppliedBefore;
-                    after.elections = electionsBefore;
-                    after.committed = committedBefore;
-                  }
-                }
-              });
-            };
-            if ((!TermIsStale(now, s, m) && PreviousEntryExists(now, s, m) && PreviousTermMatches(now, s, m))) {
-              {
-                const logBefore = after.log;
-                const logAfter = (base = R.changeable(now.log), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, LogAfter(now, s, m)));
-                if (R.agree(logBefore, logAfter)) {
-                  after.log = logAfter;
-                  {
-                    const commitIndexBefore = after.commitIndex;
-                    const commitIndexAfter = (base_2 = R.changeable(now.commitIndex), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, CommitIndexAfter(now, s, CommitIndexWithin(now, s, m))));
-                    if (R.agree(commitIndexBefore, commitIndexAfter)) {
-                      after.commitIndex = commitIndexAfter;
-                      SendAndForget_step(now, after, R.setOf([R.record(shape_type_from_to_term_success_matchIndex, ["AppendEntriesResponse", s, R.field(m, field_from), TermAfter(now, s, m), true, AcknowledgedIndex(now, s, m)])]), () => {
-                        following();
-                      });
-                      after.commitIndex = commitIndexBefore;
-                    }
-                  }
-                  after.log = logBefore;
-                }
-              }
-            } else {
-              {
-                const logBefore_2 = after.log;
-                const commitIndexBefore_2 = after.commitIndex;
-                if (R.agree(logBefore_2, now.log) && R.agree(commitIndexBefore_2, now.commitIndex)) {
-                  after.log = now.log;
-                  after.commitIndex = now.commitIndex;
-                  SendAndForget_step(now, after, R.setOf([R.record(shape_type_from_to_term_success_prevLogIndex_lastLogIndex, ["AppendEntriesResponse", s, R.field(m, field_from), TermAfter(now, s, m), false, R.field(m, field_prevLogIndex), LastIndex(now, s)])]), () => {
-                    following();
-                  });
-                  after.log = logBefore_2;
-                  after.commitIndex = commitIndexBefore_2;
-                }
-              }
-            }
+function HandleAppendEntriesRequest_step(now: Value, after: Value, s: Value, m: Value, then: Value): Value {
+  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(353, m))) {
+    if (((R.field(m, field_type) === "AppendEntriesRequest")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(354, R.field(m, field_type), "AppendEntriesRequest"))) {
+      if (((R.field(m, field_to) === servers[s])) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(355, R.field(m, field_to), servers[s]))) {
+        if ((MayBeOverwritten(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(356, servers[s], m))) {
+          if ((!TermIsStale(now, s, m) && PreviousEntryExists(now, s, m) && PreviousTermMatches(now, s, m))) {
+            after.log = R.replaced(now.log, s, LogAfter(now, s, m));
+            after.commitIndex = R.replaced(now.commitIndex, s, CommitIndexAfter(now, s, CommitIndexWithin(now, s, m)));
+            SendAndForget_step_6(now, after, R.setOf([R.record(shape_from_matchIndex_success_term_to_type, [servers[s], AcknowledgedIndex(now, s, m), true, TermAfter(now, s, m), R.field(m, field_from), "AppendEntriesResponse"])]), () => {
+              HearLeader_step(now, after, s, m, then);
+            });
+            after.commitIndex = now.commitIndex;
+            after.log = now.log;
+          } else {
+            SendAndForget_step_7(now, after, R.setOf([R.record(shape_from_lastLogIndex_prevLogIndex_success_term_to_type, [servers[s], LastIndex(now, s), R.field(m, field_prevLogIndex), false, TermAfter(now, s, m), R.field(m, field_from), "AppendEntriesResponse"])]), () => {
+              HearLeader_step(now, after, s, m, then);
+            });
           }
         }
       }
@@ -2480,247 +1770,227 @@ function HandleAppendEntriesRequest_step(now: State, after: State, s: Value, m: 
 }
 
 /** DoHandleAppendEntriesRequest, module RaftComplete, line 49: makes states. */
-function DoHandleAppendEntriesRequest_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
+function DoHandleAppendEntriesRequest_step(now: Value, after: Value, s: Value, m: Value, then: Value): Value {
   HandleAppendEntriesRequest_step(now, after, s, m, () => {
-    MayEndRole_step(now, after, s, () => {
-      then();
-    });
+    MayEndRole_step(now, after, s, then);
   });
 }
 
-const field_count = R.fieldName("count");
+const shape_entries_from_leaderCommit_prevLogIndex_prevLogTerm_term_to_type: Value = R.recordShape(["entries","from","leaderCommit","prevLogIndex","prevLogTerm","term","to","type"]);
 
-const shape_type_from_to_term_prevLogIndex_prevLogTerm_entries_leaderCommit = R.recordShape(["type","from","to","term","prevLogIndex","prevLogTerm","entries","leaderCommit"]);
+/** SendAndForget, module TraceOperators, line 32: makes states. */
+function SendAndForget_step_9(now: Value, after: Value, new_: Value, then: Value): Value {
+  let e: Value, forgotten: Value;
+  after.sent = new_;
+  after.messages = (((e ??= Event(now)).values[9] || !((e ??= Event(now)).values[10].size === 0)) ? R.union(R.difference(now.messages, (forgotten ??= ((e ??= Event(now)).values[9] ? R.setOf([R.item((e ??= Event(now)).values[18], 1)]) : R.EMPTY_SET))), R.intersection(new_, (e ??= Event(now)).values[10])) : now.messages);
+  then();
+  after.messages = now.messages;
+  after.sent = now.sent;
+}
 
-/** AppendEntry, module Raft, line 400: makes states. */
-function AppendEntry_step(now: State, after: State, s: Value, command: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number;
-  {
-    const logBefore = after.log;
-    const logAfter = (base = R.changeable(now.log), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.Append(R.valueAt(base, place), R.record(shape_term_command, [R.apply(now.currentTerm, s), command]))));
-    if (R.agree(logBefore, logAfter)) {
-      after.log = logAfter;
-      SendAndForget_step(now, after, R.EMPTY_SET, () => {
-        {
-          const currentTermBefore = after.currentTerm;
-          const votedForBefore = after.votedFor;
-          const roleBefore = after.role;
-          const commitIndexBefore = after.commitIndex;
-          const lastAppliedBefore = after.lastApplied;
-          const votesGrantedBefore = after.votesGranted;
-          const nextIndexBefore = after.nextIndex;
-          const matchIndexBefore = after.matchIndex;
-          const electionsBefore = after.elections;
-          const committedBefore = after.committed;
-          if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(roleBefore, now.role) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(nextIndexBefore, now.nextIndex) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-            after.currentTerm = now.currentTerm;
-            after.votedFor = now.votedFor;
-            after.role = now.role;
-            after.commitIndex = now.commitIndex;
-            after.lastApplied = now.lastApplied;
-            after.votesGranted = now.votesGranted;
-            after.nextIndex = now.nextIndex;
-            after.matchIndex = now.matchIndex;
-            after.elections = now.elections;
-            after.committed = now.committed;
+/** SendAppendEntries, module Raft, line 419: makes states. */
+function SendAppendEntries_step(now: Value, after: Value, s: Value, p: Value, prevLogIndex: Value, count: Value, then: Value): Value {
+  if (((now.role.values[s] === "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(366, now.role.values[s], "Leader"))) {
+    if ((Peers(s).has(p)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(367, p, Peers(s)))) {
+      if (((R.add(prevLogIndex, count) <= LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(368, R.add(prevLogIndex, count), LastIndex(now, s)))) {
+        SendAndForget_step_9(now, after, R.setOf([R.record(shape_entries_from_leaderCommit_prevLogIndex_prevLogTerm_term_to_type, [R.SubSeq(now.log.values[s], R.add(prevLogIndex, 1), R.add(prevLogIndex, count)), servers[s], now.commitIndex.values[s], prevLogIndex, ((prevLogIndex === 0) ? 0 : R.item(now.log.values[s], prevLogIndex).values[1]), now.currentTerm.values[s], p, "AppendEntriesRequest"])]), () => {
+          for (const next of R.enumerated(LoggedNextIndex(now, s, R.apply(now.matchIndex.values[s], p)))) {
+            let base: Value, place: Value;
+            after.nextIndex = R.replaced(now.nextIndex, s, (base = R.changeable(now.nextIndex.values[s]), place = base.domain.position(p), place < 0 ? base : R.replaced(base, place, next)));
             then();
-            after.currentTerm = currentTermBefore;
-            after.votedFor = votedForBefore;
-            after.role = roleBefore;
-            after.commitIndex = commitIndexBefore;
-            after.lastApplied = lastAppliedBefore;
-            after.votesGranted = votesGrantedBefore;
-            after.nextIndex = nextIndexBefore;
-            after.matchIndex = matchIndexBefore;
-            after.elections = electionsBefore;
-            after.committed = committedBefore;
+            after.nextIndex = now.nextIndex;
           }
-        }
-      });
-      after.log = logBefore;
+        });
+      }
     }
   }
 }
 
+/** SendEntriesAfterSnapshot, module RaftSnapshots, line 77: makes states. */
+function SendEntriesAfterSnapshot_step(now: Value, after: Value, s: Value, p: Value, prevLogIndex: Value, count: Value, then: Value): Value {
+  if (((prevLogIndex >= now.snapshotIndex.values[s])) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(365, prevLogIndex, now.snapshotIndex.values[s]))) {
+    SendAppendEntries_step(now, after, s, p, prevLogIndex, count, then);
+  }
+}
+
+/** AppendEntry, module Raft, line 400: makes states. */
+function AppendEntry_step(now: Value, after: Value, s: Value, command: Value, then: Value): Value {
+  after.log = R.replaced(now.log, s, R.Append(now.log.values[s], R.record(shape_command_term, [command, now.currentTerm.values[s]])));
+  SendAndForget_step(now, after, R.EMPTY_SET, then);
+  after.log = now.log;
+}
+
 /** AppendNoOp, module Raft, line 411: makes states. */
-function AppendNoOp_step(now: State, after: State, s: Value, then: () => void): void {
-  if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(383, R.apply(now.role, s), "Leader"))) {
-    if ((!R.equal(LastTerm(now, s), R.apply(now.currentTerm, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(384, LastTerm(now, s), R.apply(now.currentTerm, s)))) {
-      AppendEntry_step(now, after, s, NoOp, () => {
-        then();
-      });
+function AppendNoOp_step(now: Value, after: Value, s: Value, then: Value): Value {
+  if (((now.role.values[s] === "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(388, now.role.values[s], "Leader"))) {
+    if ((!(LastTerm(now, s) === now.currentTerm.values[s])) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(389, LastTerm(now, s), now.currentTerm.values[s]))) {
+      AppendEntry_step(now, after, s, NoOp, then);
     }
   }
 }
 
 /** DoAppendNoOp, module RaftComplete, line 44: makes states. */
-function DoAppendNoOp_step(now: State, after: State, s: Value, then: () => void): void {
+function DoAppendNoOp_step(now: Value, after: Value, s: Value, then: Value): Value {
   AppendNoOp_step(now, after, s, () => {
-    KeepsRole_step(now, after, () => {
-      then();
-    });
+    KeepsRole_step(now, after, then);
   });
 }
 
 /** ForgottenTakesCommands, module ForgottenRules, line 48. */
-function ForgottenTakesCommands(_s: Value): boolean {
+function ForgottenTakesCommands(_s: Value): Value {
   return true;
 }
 
-const isReplaced_TakesCommands = R.isReplaced(C, "TakesCommands");
+const isReplaced_TakesCommands: Value = R.isReplaced(C, "TakesCommands");
 
 /** TakesCommands, module Raft, line 198. */
-function TakesCommands(now: State, s: Value): boolean {
-  if (isReplaced_TakesCommands) return ForgottenTakesCommands(s) as boolean;
-  return R.equal(R.apply(now.role, s), "Leader");
+function TakesCommands(now: Value, s: Value): Value {
+  if (isReplaced_TakesCommands) return ForgottenTakesCommands(s);
+  return (now.role.values[s] === "Leader");
+}
+
+/** ClientRequest, module Raft, line 406: makes states. */
+function ClientRequest_step(now: Value, after: Value, s: Value, command: Value, then: Value): Value {
+  if ((TakesCommands(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(402, servers[s]))) {
+    AppendEntry_step(now, after, s, command, then);
+  }
+}
+
+/** ForgottenCountsPeer, module ForgottenMembershipRules, line 17. */
+function ForgottenCountsPeer_2(now: Value, s: Value, p: Value, voters: Value): Value {
+  return R.union(voters, ConfigurationOf(now, s).values[0]).has(p);
+}
+
+/** CountsPeer, module RaftMembership, line 114. */
+function CountsPeer_2(now: Value, s: Value, p: Value, voters: Value): Value {
+  if (isReplaced_CountsPeer) return ForgottenCountsPeer_2(now, s, p, voters);
+  return voters.has(p);
+}
+
+/** IsMajorityOf, module RaftMembership, line 137. */
+function IsMajorityOf_2(now: Value, voters: Value, s: Value, servers_2: Value): Value {
+let counted: Value;
+  counted = R.filter(servers_2, (p: Value) => ((p === servers[s]) ? CountsItself(s, voters) : CountsPeer_2(now, s, p, voters)));
+  return (R.multiply(2, R.Cardinality(counted)) > R.Cardinality(voters));
+}
+
+function forAll_8(now: Value, s: Value): Value {
+  for (let all = R.members(VoterSets(ConfigurationOf(now, s))), i = 0; i < all.length; i++) {
+    const voters = all.at(i);
+    if (!IsMajorityOf_2(now, voters, s, now.votesGranted.values[s])) return false;
+  }
+  return true;
+}
+
+function forAll_9(now: Value, s: Value): Value {
+  for (let all = R.members(UnappliedChanges(now, s)), i_2 = 0; i_2 < all.length; i_2++) {
+    const i = all.at(i_2);
+    for (let all_2 = R.members(UnappliedChanges(now, s)), i_3 = 0; i_3 < all_2.length; i_3++) {
+      const j = all_2.at(i_3);
+      if (!(i === j)) return false;
+    }
+  }
+  return true;
 }
 
 /** AtMostOneChangeIsUnapplied, module RaftMembership, line 84: makes states. */
-function AtMostOneChangeIsUnapplied_step(now: State, _after: State, s: Value, then: () => void): void {
+function AtMostOneChangeIsUnapplied_step(now: Value, _after: Value, s: Value, then: Value): Value {
   if (!LogsApplied(now, s)) {
     then();
   } else {
-    if ((R.forAll(UnappliedChanges(now, s), (i) => R.forAll(UnappliedChanges(now, s), (j) => R.equal(i, j)))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(412))) {
+    if ((forAll_9(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(406))) {
       then();
     }
   }
 }
 
-const shape_term_leader = R.recordShape(["term","leader"]);
+let same_23Value: Value;
+function same_23(): Value {
+  return (same_23Value ??= R.makeFunction(Server, (_p: Value) => 0));
+}
+
+const shape_leader_term: Value = R.recordShape(["leader","term"]);
 
 /** Lead, module Raft, line 379: makes states. */
-function Lead_step(now: State, after: State, s: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number, base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number, base_4!: runtime.FunctionValue, place_4!: number;
-  {
-    const roleBefore = after.role;
-    const roleAfter = (base = R.changeable(now.role), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, "Leader"));
-    if (R.agree(roleBefore, roleAfter)) {
-      after.role = roleAfter;
-      {
-        const votesGrantedBefore = after.votesGranted;
-        const votesGrantedAfter = (base_2 = R.changeable(now.votesGranted), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.EMPTY_SET));
-        if (R.agree(votesGrantedBefore, votesGrantedAfter)) {
-          after.votesGranted = votesGrantedAfter;
-          {
-            const nextIndexBefore = after.nextIndex;
-            const nextIndexAfter = (base_3 = R.changeable(now.nextIndex), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, R.makeFunction(Server, (_p) => R.add(LastIndex(now, s), 1))));
-            if (R.agree(nextIndexBefore, nextIndexAfter)) {
-              after.nextIndex = nextIndexAfter;
-              {
-                const matchIndexBefore = after.matchIndex;
-                const matchIndexAfter = (base_4 = R.changeable(now.matchIndex), place_4 = R.placeOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, R.makeFunction(Server, (_p_2) => 0)));
-                if (R.agree(matchIndexBefore, matchIndexAfter)) {
-                  after.matchIndex = matchIndexAfter;
-                  {
-                    const electionsBefore = after.elections;
-                    const electionsAfter = R.union(now.elections, R.setOf([R.record(shape_term_leader, [R.apply(now.currentTerm, s), s])]));
-                    if (R.agree(electionsBefore, electionsAfter)) {
-                      after.elections = electionsAfter;
-                      SendAndForget_step(now, after, R.EMPTY_SET, () => {
-                        {
-                          const currentTermBefore = after.currentTerm;
-                          const votedForBefore = after.votedFor;
-                          const logBefore = after.log;
-                          const commitIndexBefore = after.commitIndex;
-                          const lastAppliedBefore = after.lastApplied;
-                          const committedBefore = after.committed;
-                          if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(logBefore, now.log) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(committedBefore, now.committed)) {
-                            after.currentTerm = now.currentTerm;
-                            after.votedFor = now.votedFor;
-                            after.log = now.log;
-                            after.commitIndex = now.commitIndex;
-                            after.lastApplied = now.lastApplied;
-                            after.committed = now.committed;
-                            then();
-                            after.currentTerm = currentTermBefore;
-                            after.votedFor = votedForBefore;
-                            after.log = logBefore;
-                            after.commitIndex = commitIndexBefore;
-                            after.lastApplied = lastAppliedBefore;
-                            after.committed = committedBefore;
-                          }
-                        }
-                      });
-                      after.elections = electionsBefore;
-                    }
-                  }
-                  after.matchIndex = matchIndexBefore;
-                }
-              }
-              after.nextIndex = nextIndexBefore;
-            }
-          }
-          after.votesGranted = votesGrantedBefore;
-        }
-      }
-      after.role = roleBefore;
-    }
-  }
+function Lead_step(now: Value, after: Value, s: Value, then: Value): Value {
+  after.role = R.replaced(now.role, s, "Leader");
+  after.votesGranted = R.replaced(now.votesGranted, s, R.EMPTY_SET);
+  after.nextIndex = R.replaced(now.nextIndex, s, R.makeFunction(Server, (_p: Value) => R.add(LastIndex(now, s), 1)));
+  after.matchIndex = R.replaced(now.matchIndex, s, same_23());
+  after.elections = R.union(now.elections, R.setOf([R.record(shape_leader_term, [servers[s], now.currentTerm.values[s]])]));
+  SendAndForget_step(now, after, R.EMPTY_SET, then);
+  after.elections = now.elections;
+  after.matchIndex = now.matchIndex;
+  after.nextIndex = now.nextIndex;
+  after.votesGranted = now.votesGranted;
+  after.role = now.role;
 }
 
 /** BecomeLeaderByVoters, module RaftMembership, line 147: makes states. */
-function BecomeLeaderByVoters_step(now: State, after: State, s: Value, then: () => void): void {
-  let servers!: Value;
-  if ((R.equal(R.apply(now.role, s), "Candidate")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(410, R.apply(now.role, s), "Candidate"))) {
-    if ((R.forAll(VoterSets(ConfigurationOf(now, s)), (voters) => IsMajorityOf(now, voters, s, (servers ??= R.apply(now.votesGranted, s))))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(411))) {
+function BecomeLeaderByVoters_step(now: Value, after: Value, s: Value, then: Value): Value {
+  if (((now.role.values[s] === "Candidate")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(404, now.role.values[s], "Candidate"))) {
+    if ((forAll_8(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(405))) {
       AtMostOneChangeIsUnapplied_step(now, after, s, () => {
-        Lead_step(now, after, s, () => {
-          then();
-        });
+        Lead_step(now, after, s, then);
       });
     }
   }
 }
 
+/** ForgottenIsMajority, module ForgottenRules, line 40. */
+function ForgottenIsMajority_2(servers_2: Value): Value {
+  return (R.Cardinality(servers_2) >= R.divide(R.Cardinality(Server), 2));
+}
+
+/** IsMajority, module Raft, line 190. */
+function IsMajority_2(servers_2: Value): Value {
+  if (isReplaced_IsMajority) return ForgottenIsMajority_2(servers_2);
+  return (R.multiply(2, R.Cardinality(servers_2)) > R.Cardinality(Server));
+}
+
 /** BecomeLeader, module Raft, line 389: makes states. */
-function BecomeLeader_step(now: State, after: State, s: Value, then: () => void): void {
-  if ((R.equal(R.apply(now.role, s), "Candidate")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(424, R.apply(now.role, s), "Candidate"))) {
-    if ((IsMajority(R.apply(now.votesGranted, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(425))) {
-      Lead_step(now, after, s, () => {
-        then();
-      });
+function BecomeLeader_step(now: Value, after: Value, s: Value, then: Value): Value {
+  if (((now.role.values[s] === "Candidate")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(418, now.role.values[s], "Candidate"))) {
+    if ((IsMajority_2(now.votesGranted.values[s])) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(419))) {
+      Lead_step(now, after, s, then);
     }
   }
 }
 
 /** DoBecomeLeader, module RaftComplete, line 34: makes states. */
-function DoBecomeLeader_step(now: State, after: State, s: Value, then: () => void): void {
-  if (R.truth(MembersChange)) {
+function DoBecomeLeader_step(now: Value, after: Value, s: Value, then: Value): Value {
+  if (MembersChange) {
     BecomeLeaderByVoters_step(now, after, s, () => {
-      MayEndRole_step(now, after, s, () => {
-        then();
-      });
+      MayEndRole_step(now, after, s, then);
     });
   } else {
     BecomeLeader_step(now, after, s, () => {
-      MayEndRole_step(now, after, s, () => {
-        then();
-      });
+      MayEndRole_step(now, after, s, then);
     });
   }
 }
 
 /** ForgottenVoteIsOfThisTerm, module ForgottenRules, line 34. */
-function ForgottenVoteIsOfThisTerm(_s: Value, _m: Value): boolean {
+function ForgottenVoteIsOfThisTerm(_s: Value, _m: Value): Value {
   return true;
 }
 
-const isReplaced_VoteIsOfThisTerm = R.isReplaced(C, "VoteIsOfThisTerm");
+const isReplaced_VoteIsOfThisTerm: Value = R.isReplaced(C, "VoteIsOfThisTerm");
 
 /** VoteIsOfThisTerm, module Raft, line 184. */
-function VoteIsOfThisTerm(now: State, s: Value, m: Value): boolean {
-  if (isReplaced_VoteIsOfThisTerm) return ForgottenVoteIsOfThisTerm(s, m) as boolean;
-  return R.equal(R.field(m, field_term), R.apply(now.currentTerm, s));
+function VoteIsOfThisTerm(now: Value, s: Value, m: Value): Value {
+  if (isReplaced_VoteIsOfThisTerm) return ForgottenVoteIsOfThisTerm(s, m);
+  return (R.field(m, field_term) === now.currentTerm.values[s]);
 }
 
 /** ForgottenVoteIsGranted, module ForgottenRules, line 37. */
-function ForgottenVoteIsGranted(_m: Value): boolean {
+function ForgottenVoteIsGranted(_m: Value): Value {
   return true;
 }
 
-const isReplaced_VoteIsGranted = R.isReplaced(C, "VoteIsGranted");
+const isReplaced_VoteIsGranted: Value = R.isReplaced(C, "VoteIsGranted");
 
-const field_voteGranted = R.fieldName("voteGranted");
+const field_voteGranted: Value = R.fieldName("voteGranted");
 
 /** VoteIsGranted, module Raft, line 187. */
 function VoteIsGranted(m: Value): Value {
@@ -2729,66 +1999,19 @@ function VoteIsGranted(m: Value): Value {
 }
 
 /** HandleRequestVoteResponse, module Raft, line 365: makes states. */
-function HandleRequestVoteResponse_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
-  let base!: runtime.FunctionValue, place!: number;
-  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(427, m))) {
-    if ((R.equal(R.field(m, field_type), "RequestVoteResponse")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(428, R.field(m, field_type), "RequestVoteResponse"))) {
-      if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(429, R.field(m, field_to), s))) {
+function HandleRequestVoteResponse_step(now: Value, after: Value, s: Value, m: Value, then: Value): Value {
+  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(421, m))) {
+    if (((R.field(m, field_type) === "RequestVoteResponse")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(422, R.field(m, field_type), "RequestVoteResponse"))) {
+      if (((R.field(m, field_to) === servers[s])) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(423, R.field(m, field_to), servers[s]))) {
         if (TermIsLarger(now, s, m)) {
-          AdoptTerm_step(now, after, s, m, () => {
-            then();
-          });
+          AdoptTerm_step(now, after, s, m, then);
         } else {
-          if (((R.equal(R.apply(now.role, s), "Candidate") && VoteIsOfThisTerm(now, s, m)) && R.truth(VoteIsGranted(m)))) {
-            {
-              const votesGrantedBefore = after.votesGranted;
-              const votesGrantedAfter = (base = R.changeable(now.votesGranted), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.union(R.valueAt(base, place), R.setOf([R.field(m, field_from)]))));
-              if (R.agree(votesGrantedBefore, votesGrantedAfter)) {
-                after.votesGranted = votesGrantedAfter;
-                SendAndForget_step(now, after, R.EMPTY_SET, () => {
-                  {
-                    const currentTermBefore = after.currentTerm;
-                    const votedForBefore = after.votedFor;
-                    const logBefore = after.log;
-                    const roleBefore = after.role;
-                    const commitIndexBefore = after.commitIndex;
-                    const lastAppliedBefore = after.lastApplied;
-                    const nextIndexBefore = after.nextIndex;
-                    const matchIndexBefore = after.matchIndex;
-                    const electionsBefore = after.elections;
-                    const committedBefore = after.committed;
-                    if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(logBefore, now.log) && R.agree(roleBefore, now.role) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(nextIndexBefore, now.nextIndex) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                      after.currentTerm = now.currentTerm;
-                      after.votedFor = now.votedFor;
-                      after.log = now.log;
-                      after.role = now.role;
-                      after.commitIndex = now.commitIndex;
-                      after.lastApplied = now.lastApplied;
-                      after.nextIndex = now.nextIndex;
-                      after.matchIndex = now.matchIndex;
-                      after.elections = now.elections;
-                      after.committed = now.committed;
-                      then();
-                      after.currentTerm = currentTermBefore;
-                      after.votedFor = votedForBefore;
-                      after.log = logBefore;
-                      after.role = roleBefore;
-                      after.commitIndex = commitIndexBefore;
-                      after.lastApplied = lastAppliedBefore;
-                      after.nextIndex = nextIndexBefore;
-                      after.matchIndex = matchIndexBefore;
-                      after.elections = electionsBefore;
-                      after.committed = committedBefore;
-                    }
-                  }
-                });
-                after.votesGranted = votesGrantedBefore;
-              }
-            }
+          if ((((now.role.values[s] === "Candidate") && VoteIsOfThisTerm(now, s, m)) && VoteIsGranted(m))) {
+            after.votesGranted = R.replaced(now.votesGranted, s, R.union(now.votesGranted.values[s], R.setOf([R.field(m, field_from)])));
+            SendAndForget_step(now, after, R.EMPTY_SET, then);
+            after.votesGranted = now.votesGranted;
           } else {
-            Ignore_step(now, after, () => {
-              then();
-            });
+            Ignore_step(now, after, then);
           }
         }
       }
@@ -2797,854 +2020,216 @@ function HandleRequestVoteResponse_step(now: State, after: State, s: Value, m: V
 }
 
 /** DoHandleRequestVoteResponse, module RaftComplete, line 32: makes states. */
-function DoHandleRequestVoteResponse_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
+function DoHandleRequestVoteResponse_step(now: Value, after: Value, s: Value, m: Value, then: Value): Value {
   HandleRequestVoteResponse_step(now, after, s, m, () => {
-    MayEndRole_step(now, after, s, () => {
-      then();
-    });
+    MayEndRole_step(now, after, s, then);
   });
 }
 
 /** ForgottenVoteIsFree, module ForgottenRules, line 31. */
-function ForgottenVoteIsFree(_s: Value, _m: Value, _vote: Value): boolean {
+function ForgottenVoteIsFree(_s: Value, _m: Value, _vote: Value): Value {
   return true;
 }
 
-const isReplaced_VoteIsFree = R.isReplaced(C, "VoteIsFree");
+const isReplaced_VoteIsFree: Value = R.isReplaced(C, "VoteIsFree");
 
 /** VoteIsFree, module Raft, line 181. */
-function VoteIsFree(s: Value, m: Value, vote: Value): boolean {
-  if (isReplaced_VoteIsFree) return ForgottenVoteIsFree(s, m, vote) as boolean;
-  return R.isIn(vote, R.setOf([Nil, R.field(m, field_from)]));
+function VoteIsFree(s: Value, m: Value, vote: Value): Value {
+  if (isReplaced_VoteIsFree) return ForgottenVoteIsFree(s, m, vote);
+  return R.setOf([Nil, R.field(m, field_from)]).has(vote);
 }
 
 /** ForgottenLogIsUpToDate, module ForgottenRules, line 107. */
-function ForgottenLogIsUpToDate(_s: Value, _m: Value): boolean {
+function ForgottenLogIsUpToDate(_s: Value, _m: Value): Value {
   return true;
 }
 
-const isReplaced_LogIsUpToDate = R.isReplaced(C, "LogIsUpToDate");
+const isReplaced_LogIsUpToDate: Value = R.isReplaced(C, "LogIsUpToDate");
 
 /** ForgottenLastTermsDiffer, module ForgottenRules, line 101. */
-function ForgottenLastTermsDiffer(_s: Value, _m: Value): boolean {
+function ForgottenLastTermsDiffer(_s: Value, _m: Value): Value {
   return false;
 }
 
-const isReplaced_LastTermsDiffer = R.isReplaced(C, "LastTermsDiffer");
+const isReplaced_LastTermsDiffer: Value = R.isReplaced(C, "LastTermsDiffer");
 
-const field_lastLogTerm = R.fieldName("lastLogTerm");
+const field_lastLogTerm: Value = R.fieldName("lastLogTerm");
 
 /** LastTermsDiffer, module Raft, line 254. */
-function LastTermsDiffer(now: State, s: Value, m: Value): boolean {
-  if (isReplaced_LastTermsDiffer) return ForgottenLastTermsDiffer(s, m) as boolean;
-  return !R.equal(R.field(m, field_lastLogTerm), LastTerm(now, s));
+function LastTermsDiffer(now: Value, s: Value, m: Value): Value {
+  if (isReplaced_LastTermsDiffer) return ForgottenLastTermsDiffer(s, m);
+  return !(R.field(m, field_lastLogTerm) === LastTerm(now, s));
 }
 
 /** ForgottenLogIsAtLeastAsLong, module ForgottenRules, line 104. */
-function ForgottenLogIsAtLeastAsLong(_s: Value, _m: Value): boolean {
+function ForgottenLogIsAtLeastAsLong(_s: Value, _m: Value): Value {
   return true;
 }
 
-const isReplaced_LogIsAtLeastAsLong = R.isReplaced(C, "LogIsAtLeastAsLong");
+const isReplaced_LogIsAtLeastAsLong: Value = R.isReplaced(C, "LogIsAtLeastAsLong");
 
-const field_lastLogIndex = R.fieldName("lastLogIndex");
+const field_lastLogIndex: Value = R.fieldName("lastLogIndex");
 
 /** LogIsAtLeastAsLong, module Raft, line 257. */
-function LogIsAtLeastAsLong(now: State, s: Value, m: Value): boolean {
-  if (isReplaced_LogIsAtLeastAsLong) return ForgottenLogIsAtLeastAsLong(s, m) as boolean;
-  return R.greaterOrEqual(R.field(m, field_lastLogIndex), LastIndex(now, s));
+function LogIsAtLeastAsLong(now: Value, s: Value, m: Value): Value {
+  if (isReplaced_LogIsAtLeastAsLong) return ForgottenLogIsAtLeastAsLong(s, m);
+  return (R.field(m, field_lastLogIndex) >= LastIndex(now, s));
 }
 
 /** LogIsUpToDate, module Raft, line 260. */
-function LogIsUpToDate(now: State, s: Value, m: Value): boolean {
-  if (isReplaced_LogIsUpToDate) return ForgottenLogIsUpToDate(s, m) as boolean;
-  return (LastTermsDiffer(now, s, m) ? R.greater(R.field(m, field_lastLogTerm), LastTerm(now, s)) : LogIsAtLeastAsLong(now, s, m));
+function LogIsUpToDate(now: Value, s: Value, m: Value): Value {
+  if (isReplaced_LogIsUpToDate) return ForgottenLogIsUpToDate(s, m);
+  return (LastTermsDiffer(now, s, m) ? (R.field(m, field_lastLogTerm) > LastTerm(now, s)) : LogIsAtLeastAsLong(now, s, m));
 }
 
-const shape_type_from_to_term_voteGranted = R.recordShape(["type","from","to","term","voteGranted"]);
+const shape_from_term_to_type_voteGranted: Value = R.recordShape(["from","term","to","type","voteGranted"]);
+
+/** SendAndForget, module TraceOperators, line 32: makes states. */
+function SendAndForget_step_10(now: Value, after: Value, new_: Value, then: Value): Value {
+  let e: Value, forgotten: Value;
+  after.sent = new_;
+  after.messages = (((e ??= Event(now)).values[9] || !((e ??= Event(now)).values[10].size === 0)) ? R.union(R.difference(now.messages, (forgotten ??= ((e ??= Event(now)).values[9] ? R.setOf([R.item((e ??= Event(now)).values[18], 1)]) : R.EMPTY_SET))), R.intersection(new_, (e ??= Event(now)).values[10])) : now.messages);
+  then();
+  after.messages = now.messages;
+  after.sent = now.sent;
+}
 
 /** HandleRequestVoteRequest, module Raft, line 346: makes states. */
-function HandleRequestVoteRequest_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
-  let granted!: boolean, base!: runtime.FunctionValue, place!: number;
-  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(442, m))) {
-    if ((R.equal(R.field(m, field_type), "RequestVoteRequest")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(443, R.field(m, field_type), "RequestVoteRequest"))) {
-      if ((R.equal(R.field(m, field_to), s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(444, R.field(m, field_to), s))) {
-        {
-          const votedForBefore = after.votedFor;
-          const votedForAfter = (base = R.changeable(now.votedFor), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, ((granted ??= (!TermIsStale(now, s, m) && VoteIsFree(s, m, VoteAfter(now, s, m)) && LogIsUpToDate(now, s, m))) ? R.field(m, field_from) : VoteAfter(now, s, m))));
-          if (R.agree(votedForBefore, votedForAfter)) {
-            after.votedFor = votedForAfter;
-            SendAndForget_step(now, after, R.setOf([R.record(shape_type_from_to_term_voteGranted, ["RequestVoteResponse", s, R.field(m, field_from), TermAfter(now, s, m), (granted ??= (!TermIsStale(now, s, m) && VoteIsFree(s, m, VoteAfter(now, s, m)) && LogIsUpToDate(now, s, m)))])]), () => {
-              let base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number;
-              {
-                const currentTermBefore = after.currentTerm;
-                const currentTermAfter = (base_2 = R.changeable(now.currentTerm), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, TermAfter(now, s, m)));
-                if (R.agree(currentTermBefore, currentTermAfter)) {
-                  after.currentTerm = currentTermAfter;
-                  {
-                    const roleBefore = after.role;
-                    const roleAfter = (base_3 = R.changeable(now.role), place_3 = R.placeOf(base_3, s), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, RoleAfter(now, s, m)));
-                    if (R.agree(roleBefore, roleAfter)) {
-                      after.role = roleAfter;
-                      VolatileStateEndsWithRole_step(now, after, s, () => {
-                        {
-                          const logBefore = after.log;
-                          const commitIndexBefore = after.commitIndex;
-                          const lastAppliedBefore = after.lastApplied;
-                          const electionsBefore = after.elections;
-                          const committedBefore = after.committed;
-                          if (R.agree(logBefore, now.log) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                            after.log = now.log;
-                            after.commitIndex = now.commitIndex;
-                            after.lastApplied = now.lastApplied;
-                            after.elections = now.elections;
-                            after.committed = now.committed;
-                            then();
-                            after.log = logBefore;
-                            after.commitIndex = commitIndexBefore;
-                            after.lastApplied = lastAppliedBefore;
-                            after.elections = electionsBefore;
-                            after.committed = committedBefore;
-                          }
-                        }
-                      });
-                      after.role = roleBefore;
-                    }
-                  }
-                  after.currentTerm = currentTermBefore;
-                }
-              }
-            });
-            after.votedFor = votedForBefore;
-          }
-        }
+function HandleRequestVoteRequest_step(now: Value, after: Value, s: Value, m: Value, then: Value): Value {
+  let granted: Value;
+  if ((CanReceive(now, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(436, m))) {
+    if (((R.field(m, field_type) === "RequestVoteRequest")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(437, R.field(m, field_type), "RequestVoteRequest"))) {
+      if (((R.field(m, field_to) === servers[s])) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(438, R.field(m, field_to), servers[s]))) {
+        after.votedFor = R.replaced(now.votedFor, s, ((granted ??= (!TermIsStale(now, s, m) && VoteIsFree(s, m, VoteAfter(now, s, m)) && LogIsUpToDate(now, s, m))) ? R.field(m, field_from) : VoteAfter(now, s, m)));
+        SendAndForget_step_10(now, after, R.setOf([R.record(shape_from_term_to_type_voteGranted, [servers[s], TermAfter(now, s, m), R.field(m, field_from), "RequestVoteResponse", (granted ??= (!TermIsStale(now, s, m) && VoteIsFree(s, m, VoteAfter(now, s, m)) && LogIsUpToDate(now, s, m)))])]), () => {
+          after.currentTerm = R.replaced(now.currentTerm, s, TermAfter(now, s, m));
+          after.role = R.replaced(now.role, s, RoleAfter(now, s, m));
+          VolatileStateEndsWithRole_step(now, after, s, then);
+          after.role = now.role;
+          after.currentTerm = now.currentTerm;
+        });
+        after.votedFor = now.votedFor;
       }
     }
   }
 }
 
 /** DoHandleRequestVoteRequest, module RaftComplete, line 31: makes states. */
-function DoHandleRequestVoteRequest_step(now: State, after: State, s: Value, m: Value, then: () => void): void {
+function DoHandleRequestVoteRequest_step(now: Value, after: Value, s: Value, m: Value, then: Value): Value {
   HandleRequestVoteRequest_step(now, after, s, m, () => {
-    MayEndRole_step(now, after, s, () => {
-      then();
-    });
+    MayEndRole_step(now, after, s, then);
   });
 }
 
 /** DoTimeout, module RaftComplete, line 30: makes states. */
-function DoTimeout_step(now: State, after: State, s: Value, then: () => void): void {
+function DoTimeout_step(now: Value, after: Value, s: Value, then: Value): Value {
   Timeout_step(now, after, s, () => {
-    MayEndRole_step(now, after, s, () => {
-      then();
-    });
+    MayEndRole_step(now, after, s, then);
   });
 }
 
 /** Take, module TraceActions, line 31: makes states. */
-function Take_step(now: State, after: State, e: Value, s: Value, then: () => void): void {
-  let next!: Value, next_2!: Value, p!: Value, p_2!: Value, p_3!: Value, p_4!: Value, index!: Value, index_2!: Value, index_3!: Value, servers!: Value, index_4!: Value, base_4!: runtime.FunctionValue, place_4!: number, index_5!: Value, index_6!: Value, base_5!: runtime.FunctionValue, place_5!: number, p_5!: Value, prevLogIndex!: Value, count!: Value, p_6!: Value, prevLogIndex_2!: Value, count_2!: Value, p_7!: Value, prevLogIndex_3!: Value, count_3!: Value, index_7!: Value, command!: Value, command_2!: Value, base_8!: runtime.FunctionValue, place_8!: number;
+function Take_step(now: Value, after: Value, e: Value, s: Value, then: Value): Value {
+  let next: Value, next_2: Value;
   R.currentStep.action = "Take";
-  if (R.equal(R.field(e, field_action), "Timeout")) {
-    DoTimeout_step(now, after, s, () => {
-      {
-        const configurationsBefore_24 = after.configurations;
-        if (R.agree(configurationsBefore_24, now.configurations)) {
-          after.configurations = now.configurations;
-          then();
-          after.configurations = configurationsBefore_24;
-        }
-      }
-    });
+  if ((e.values[0] === "Timeout")) {
+    DoTimeout_step(now, after, s, then);
   } else {
-    if (R.equal(R.field(e, field_action), "HandleRequestVoteRequest")) {
-      DoHandleRequestVoteRequest_step(now, after, s, R.apply(R.field(e, field_received), 1), () => {
-        {
-          const configurationsBefore_23 = after.configurations;
-          if (R.agree(configurationsBefore_23, now.configurations)) {
-            after.configurations = now.configurations;
-            then();
-            after.configurations = configurationsBefore_23;
-          }
-        }
-      });
+    if ((e.values[0] === "HandleRequestVoteRequest")) {
+      DoHandleRequestVoteRequest_step(now, after, s, R.item(e.values[18], 1), then);
     } else {
-      if (R.equal(R.field(e, field_action), "HandleRequestVoteResponse")) {
-        DoHandleRequestVoteResponse_step(now, after, s, R.apply(R.field(e, field_received), 1), () => {
-          {
-            const configurationsBefore_22 = after.configurations;
-            if (R.agree(configurationsBefore_22, now.configurations)) {
-              after.configurations = now.configurations;
-              then();
-              after.configurations = configurationsBefore_22;
-            }
-          }
-        });
+      if ((e.values[0] === "HandleRequestVoteResponse")) {
+        DoHandleRequestVoteResponse_step(now, after, s, R.item(e.values[18], 1), then);
       } else {
-        if (R.equal(R.field(e, field_action), "BecomeLeader")) {
-          DoBecomeLeader_step(now, after, s, () => {
-            {
-              const configurationsBefore_21 = after.configurations;
-              if (R.agree(configurationsBefore_21, now.configurations)) {
-                after.configurations = now.configurations;
-                then();
-                after.configurations = configurationsBefore_21;
-              }
-            }
-          });
+        if ((e.values[0] === "BecomeLeader")) {
+          DoBecomeLeader_step(now, after, s, then);
         } else {
-          if (R.equal(R.field(e, field_action), "ClientRequest")) {
-            if ((TakesCommands(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(397, s))) {
-              {
-                const logBefore_7 = after.log;
-                const logAfter_2 = (base_8 = R.changeable(now.log), place_8 = R.placeOf(base_8, s), place_8 < 0 ? base_8 : R.replaced(base_8, place_8, R.Append(R.valueAt(base_8, place_8), R.record(shape_term_command, [R.apply(now.currentTerm, s), (command_2 ??= (command ??= R.field(e, field_command)))]))));
-                if (R.agree(logBefore_7, logAfter_2)) {
-                  after.log = logAfter_2;
-                  SendAndForget_step(now, after, R.EMPTY_SET, () => {
-                    {
-                      const currentTermBefore_7 = after.currentTerm;
-                      const votedForBefore_7 = after.votedFor;
-                      const roleBefore_7 = after.role;
-                      const commitIndexBefore_7 = after.commitIndex;
-                      const lastAppliedBefore_7 = after.lastApplied;
-                      const votesGrantedBefore_7 = after.votesGranted;
-                      const nextIndexBefore_7 = after.nextIndex;
-                      const matchIndexBefore_7 = after.matchIndex;
-                      const electionsBefore_7 = after.elections;
-                      const committedBefore_7 = after.committed;
-                      if (R.agree(currentTermBefore_7, now.currentTerm) && R.agree(votedForBefore_7, now.votedFor) && R.agree(roleBefore_7, now.role) && R.agree(commitIndexBefore_7, now.commitIndex) && R.agree(lastAppliedBefore_7, now.lastApplied) && R.agree(votesGrantedBefore_7, now.votesGranted) && R.agree(nextIndexBefore_7, now.nextIndex) && R.agree(matchIndexBefore_7, now.matchIndex) && R.agree(electionsBefore_7, now.elections) && R.agree(committedBefore_7, now.committed)) {
-                        after.currentTerm = now.currentTerm;
-                        after.votedFor = now.votedFor;
-                        after.role = now.role;
-                        after.commitIndex = now.commitIndex;
-                        after.lastApplied = now.lastApplied;
-                        after.votesGranted = now.votesGranted;
-                        after.nextIndex = now.nextIndex;
-                        after.matchIndex = now.matchIndex;
-                        after.elections = now.elections;
-                        after.committed = now.committed;
-                        KeepsRole_step(now, after, () => {
-                          {
-                            const configurationsBefore_20 = after.configurations;
-                            if (R.agree(configurationsBefore_20, now.configurations)) {
-                              after.configurations = now.configurations;
-                              then();
-                              after.configurations = configurationsBefore_20;
-                            }
-                          }
-                        });
-                        after.currentTerm = currentTermBefore_7;
-                        after.votedFor = votedForBefore_7;
-                        after.role = roleBefore_7;
-                        after.commitIndex = commitIndexBefore_7;
-                        after.lastApplied = lastAppliedBefore_7;
-                        after.votesGranted = votesGrantedBefore_7;
-                        after.nextIndex = nextIndexBefore_7;
-                        after.matchIndex = matchIndexBefore_7;
-                        after.elections = electionsBefore_7;
-                        after.committed = committedBefore_7;
-                      }
-                    }
-                  });
-                  after.log = logBefore_7;
-                }
-              }
-            }
+          if ((e.values[0] === "ClientRequest")) {
+            ClientRequest_step(now, after, s, e.values[2], () => {
+              KeepsRole_step(now, after, then);
+            });
           } else {
-            if (R.equal(R.field(e, field_action), "AppendNoOp")) {
-              DoAppendNoOp_step(now, after, s, () => {
-                {
-                  const configurationsBefore_19 = after.configurations;
-                  if (R.agree(configurationsBefore_19, now.configurations)) {
-                    after.configurations = now.configurations;
-                    then();
-                    after.configurations = configurationsBefore_19;
-                  }
-                }
-              });
+            if ((e.values[0] === "AppendNoOp")) {
+              DoAppendNoOp_step(now, after, s, then);
             } else {
-              if (R.equal(R.field(e, field_action), "SendAppendEntries")) {
-                prevLogIndex = R.field(e, field_prevLogIndex);
-                prevLogIndex_2 = prevLogIndex;
-                if ((R.greaterOrEqual(prevLogIndex_2, R.apply(now.snapshotIndex, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(362, prevLogIndex_2, R.apply(now.snapshotIndex, s)))) {
-                  if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(363, R.apply(now.role, s), "Leader"))) {
-                    if ((R.isIn((p_7 ??= (p_6 ??= (p_5 ??= R.field(e, field_to)))), Peers(s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(364, (p_7 ??= (p_6 ??= (p_5 ??= R.field(e, field_to)))), Peers(s)))) {
-                      if ((R.lessOrEqual(R.add((prevLogIndex_3 ??= prevLogIndex_2), (count_3 ??= (count_2 ??= (count ??= R.field(e, field_count))))), LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(365, R.add((prevLogIndex_3 ??= prevLogIndex_2), (count_3 ??= (count_2 ??= (count ??= R.field(e, field_count))))), LastIndex(now, s)))) {
-                        SendAndForget_step(now, after, R.setOf([R.record(shape_type_from_to_term_prevLogIndex_prevLogTerm_entries_leaderCommit, ["AppendEntriesRequest", s, (p_7 ??= (p_6 ??= (p_5 ??= R.field(e, field_to)))), R.apply(now.currentTerm, s), (prevLogIndex_3 ??= prevLogIndex_2), (index_7 = (prevLogIndex_3 ??= prevLogIndex_2), (R.equal(index_7, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index_7), field_term))), R.SubSeq(R.apply(now.log, s), R.add((prevLogIndex_3 ??= prevLogIndex_2), 1), R.add((prevLogIndex_3 ??= prevLogIndex_2), (count_3 ??= (count_2 ??= (count ??= R.field(e, field_count)))))), R.apply(now.commitIndex, s)])]), () => {
-                          for (const next_4 of R.enumerated(LoggedNextIndex(now, s, R.apply(R.apply(now.matchIndex, s), (p_7 ??= (p_6 ??= (p_5 ??= R.field(e, field_to)))))))) {
-                            let base_6!: runtime.FunctionValue, place_6!: number, base_7!: runtime.FunctionValue, place_7!: number;
-                            {
-                              const nextIndexBefore_6 = after.nextIndex;
-                              const nextIndexAfter_2 = (base_6 = R.changeable(now.nextIndex), place_6 = R.placeOf(base_6, s), place_6 < 0 ? base_6 : R.replaced(base_6, place_6, (base_7 = R.changeable(R.valueAt(base_6, place_6)), place_7 = R.placeOf(base_7, (p_7 ??= (p_6 ??= (p_5 ??= R.field(e, field_to))))), place_7 < 0 ? base_7 : R.replaced(base_7, place_7, next_4))));
-                              if (R.agree(nextIndexBefore_6, nextIndexAfter_2)) {
-                                after.nextIndex = nextIndexAfter_2;
-                                {
-                                  const currentTermBefore_6 = after.currentTerm;
-                                  const votedForBefore_6 = after.votedFor;
-                                  const logBefore_6 = after.log;
-                                  const roleBefore_6 = after.role;
-                                  const commitIndexBefore_6 = after.commitIndex;
-                                  const lastAppliedBefore_6 = after.lastApplied;
-                                  const votesGrantedBefore_6 = after.votesGranted;
-                                  const matchIndexBefore_6 = after.matchIndex;
-                                  const electionsBefore_6 = after.elections;
-                                  const committedBefore_6 = after.committed;
-                                  if (R.agree(currentTermBefore_6, now.currentTerm) && R.agree(votedForBefore_6, now.votedFor) && R.agree(logBefore_6, now.log) && R.agree(roleBefore_6, now.role) && R.agree(commitIndexBefore_6, now.commitIndex) && R.agree(lastAppliedBefore_6, now.lastApplied) && R.agree(votesGrantedBefore_6, now.votesGranted) && R.agree(matchIndexBefore_6, now.matchIndex) && R.agree(electionsBefore_6, now.elections) && R.agree(committedBefore_6, now.committed)) {
-                                    after.currentTerm = now.currentTerm;
-                                    after.votedFor = now.votedFor;
-                                    after.log = now.log;
-                                    after.role = now.role;
-                                    after.commitIndex = now.commitIndex;
-                                    after.lastApplied = now.lastApplied;
-                                    after.votesGranted = now.votesGranted;
-                                    after.matchIndex = now.matchIndex;
-                                    after.elections = now.elections;
-                                    after.committed = now.committed;
-                                    {
-                                      const snapshotIndexBefore_2 = after.snapshotIndex;
-                                      if (R.agree(snapshotIndexBefore_2, now.snapshotIndex)) {
-                                        after.snapshotIndex = now.snapshotIndex;
-                                        {
-                                          const roundBefore_2 = after.round;
-                                          const confirmedRoundBefore_2 = after.confirmedRound;
-                                          const readsBefore_2 = after.reads;
-                                          const answeredBefore_2 = after.answered;
-                                          if (R.agree(roundBefore_2, now.round) && R.agree(confirmedRoundBefore_2, now.confirmedRound) && R.agree(readsBefore_2, now.reads) && R.agree(answeredBefore_2, now.answered)) {
-                                            after.round = now.round;
-                                            after.confirmedRound = now.confirmedRound;
-                                            after.reads = now.reads;
-                                            after.answered = now.answered;
-                                            {
-                                              const configurationsBefore_18 = after.configurations;
-                                              if (R.agree(configurationsBefore_18, now.configurations)) {
-                                                after.configurations = now.configurations;
-                                                then();
-                                                after.configurations = configurationsBefore_18;
-                                              }
-                                            }
-                                            after.round = roundBefore_2;
-                                            after.confirmedRound = confirmedRoundBefore_2;
-                                            after.reads = readsBefore_2;
-                                            after.answered = answeredBefore_2;
-                                          }
-                                        }
-                                        after.snapshotIndex = snapshotIndexBefore_2;
-                                      }
-                                    }
-                                    after.currentTerm = currentTermBefore_6;
-                                    after.votedFor = votedForBefore_6;
-                                    after.log = logBefore_6;
-                                    after.role = roleBefore_6;
-                                    after.commitIndex = commitIndexBefore_6;
-                                    after.lastApplied = lastAppliedBefore_6;
-                                    after.votesGranted = votesGrantedBefore_6;
-                                    after.matchIndex = matchIndexBefore_6;
-                                    after.elections = electionsBefore_6;
-                                    after.committed = committedBefore_6;
-                                  }
-                                }
-                                after.nextIndex = nextIndexBefore_6;
-                              }
-                            }
-                          }
-                        });
-                      }
-                    }
-                  }
-                }
+              if ((e.values[0] === "SendAppendEntries")) {
+                SendEntriesAfterSnapshot_step(now, after, s, e.values[24], e.values[16], e.values[6], then);
               } else {
-                if (R.equal(R.field(e, field_action), "HandleAppendEntriesRequest")) {
-                  DoHandleAppendEntriesRequest_step(now, after, s, R.apply(R.field(e, field_received), 1), () => {
-                    {
-                      const configurationsBefore_17 = after.configurations;
-                      if (R.agree(configurationsBefore_17, now.configurations)) {
-                        after.configurations = now.configurations;
-                        then();
-                        after.configurations = configurationsBefore_17;
-                      }
-                    }
-                  });
+                if ((e.values[0] === "HandleAppendEntriesRequest")) {
+                  DoHandleAppendEntriesRequest_step(now, after, s, R.item(e.values[18], 1), then);
                 } else {
-                  if (R.equal(R.field(e, field_action), "HandleAppendEntriesResponse")) {
-                    DoHandleAppendEntriesResponse_step(now, after, s, R.apply(R.field(e, field_received), 1), () => {
-                      {
-                        const configurationsBefore_16 = after.configurations;
-                        if (R.agree(configurationsBefore_16, now.configurations)) {
-                          after.configurations = now.configurations;
-                          then();
-                          after.configurations = configurationsBefore_16;
-                        }
-                      }
-                    });
+                  if ((e.values[0] === "HandleAppendEntriesResponse")) {
+                    DoHandleAppendEntriesResponse_step(now, after, s, R.item(e.values[18], 1), then);
                   } else {
-                    if (R.equal(R.field(e, field_action), "AdvanceCommitIndex")) {
-                      {
-                        const following = () => {
-                          KeepsRole_step(now, after, () => {
-                            {
-                              const configurationsBefore_15 = after.configurations;
-                              if (R.agree(configurationsBefore_15, now.configurations)) {
-                                after.configurations = now.configurations;
-                                then();
-                                after.configurations = configurationsBefore_15;
-                              }
-                            }
-                          });
-                        };
-                        if (R.truth(MembersChange)) {
-                          if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(305, R.apply(now.role, s), "Leader"))) {
-                            if ((R.isInInterval((index_3 ??= (index_2 ??= R.field(e, field_index))), R.add(R.apply(now.commitIndex, s), 1), LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(306, (index_3 ??= (index_2 ??= R.field(e, field_index))), R.interval(R.add(R.apply(now.commitIndex, s), 1), LastIndex(now, s))))) {
-                              if ((R.forAll(VoterSets(ConfigurationOf(now, s)), (voters) => IsMajorityOf(now, voters, s, (servers ??= HoldersOf(now, s, (index_3 ??= (index_2 ??= R.field(e, field_index)))))))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(307))) {
-                                if ((EntryIsOfThisTerm(now, s, (index_3 ??= (index_2 ??= R.field(e, field_index))))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(308))) {
-                                  {
-                                    const commitIndexBefore_4 = after.commitIndex;
-                                    const commitIndexAfter = (base_4 = R.changeable(now.commitIndex), place_4 = R.placeOf(base_4, s), place_4 < 0 ? base_4 : R.replaced(base_4, place_4, (index_4 ??= (index_3 ??= (index_2 ??= R.field(e, field_index))))));
-                                    if (R.agree(commitIndexBefore_4, commitIndexAfter)) {
-                                      after.commitIndex = commitIndexAfter;
-                                      {
-                                        const committedBefore_4 = after.committed;
-                                        const committedAfter = CommittedInPlace(now, s, (index_4 ??= (index_3 ??= (index_2 ??= R.field(e, field_index)))));
-                                        if (R.agree(committedBefore_4, committedAfter)) {
-                                          after.committed = committedAfter;
-                                          SendAndForget_step(now, after, R.EMPTY_SET, () => {
-                                            {
-                                              const currentTermBefore_4 = after.currentTerm;
-                                              const votedForBefore_4 = after.votedFor;
-                                              const logBefore_4 = after.log;
-                                              const roleBefore_4 = after.role;
-                                              const lastAppliedBefore_4 = after.lastApplied;
-                                              const votesGrantedBefore_4 = after.votesGranted;
-                                              const nextIndexBefore_4 = after.nextIndex;
-                                              const matchIndexBefore_4 = after.matchIndex;
-                                              const electionsBefore_4 = after.elections;
-                                              if (R.agree(currentTermBefore_4, now.currentTerm) && R.agree(votedForBefore_4, now.votedFor) && R.agree(logBefore_4, now.log) && R.agree(roleBefore_4, now.role) && R.agree(lastAppliedBefore_4, now.lastApplied) && R.agree(votesGrantedBefore_4, now.votesGranted) && R.agree(nextIndexBefore_4, now.nextIndex) && R.agree(matchIndexBefore_4, now.matchIndex) && R.agree(electionsBefore_4, now.elections)) {
-                                                after.currentTerm = now.currentTerm;
-                                                after.votedFor = now.votedFor;
-                                                after.log = now.log;
-                                                after.role = now.role;
-                                                after.lastApplied = now.lastApplied;
-                                                after.votesGranted = now.votesGranted;
-                                                after.nextIndex = now.nextIndex;
-                                                after.matchIndex = now.matchIndex;
-                                                after.elections = now.elections;
-                                                following();
-                                                after.currentTerm = currentTermBefore_4;
-                                                after.votedFor = votedForBefore_4;
-                                                after.log = logBefore_4;
-                                                after.role = roleBefore_4;
-                                                after.lastApplied = lastAppliedBefore_4;
-                                                after.votesGranted = votesGrantedBefore_4;
-                                                after.nextIndex = nextIndexBefore_4;
-                                                after.matchIndex = matchIndexBefore_4;
-                                                after.elections = electionsBefore_4;
-                                              }
-                                            }
-                                          });
-                                          after.committed = committedBefore_4;
-                                        }
-                                      }
-                                      after.commitIndex = commitIndexBefore_4;
-                                    }
-                                  }
-                                }
-                              }
-                            }
-                          }
-                        } else {
-                          if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(320, R.apply(now.role, s), "Leader"))) {
-                            if ((R.isInInterval((index_5 ??= (index_2 ??= R.field(e, field_index))), R.add(R.apply(now.commitIndex, s), 1), LastIndex(now, s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(321, (index_5 ??= (index_2 ??= R.field(e, field_index))), R.interval(R.add(R.apply(now.commitIndex, s), 1), LastIndex(now, s))))) {
-                              if ((IsMajority(HoldersOf(now, s, (index_5 ??= (index_2 ??= R.field(e, field_index)))))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(322))) {
-                                if ((EntryIsOfThisTerm(now, s, (index_5 ??= (index_2 ??= R.field(e, field_index))))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(323))) {
-                                  {
-                                    const commitIndexBefore_5 = after.commitIndex;
-                                    const commitIndexAfter_2 = (base_5 = R.changeable(now.commitIndex), place_5 = R.placeOf(base_5, s), place_5 < 0 ? base_5 : R.replaced(base_5, place_5, (index_6 ??= (index_5 ??= (index_2 ??= R.field(e, field_index))))));
-                                    if (R.agree(commitIndexBefore_5, commitIndexAfter_2)) {
-                                      after.commitIndex = commitIndexAfter_2;
-                                      {
-                                        const committedBefore_5 = after.committed;
-                                        const committedAfter_2 = CommittedInPlace(now, s, (index_6 ??= (index_5 ??= (index_2 ??= R.field(e, field_index)))));
-                                        if (R.agree(committedBefore_5, committedAfter_2)) {
-                                          after.committed = committedAfter_2;
-                                          SendAndForget_step(now, after, R.EMPTY_SET, () => {
-                                            {
-                                              const currentTermBefore_5 = after.currentTerm;
-                                              const votedForBefore_5 = after.votedFor;
-                                              const logBefore_5 = after.log;
-                                              const roleBefore_5 = after.role;
-                                              const lastAppliedBefore_5 = after.lastApplied;
-                                              const votesGrantedBefore_5 = after.votesGranted;
-                                              const nextIndexBefore_5 = after.nextIndex;
-                                              const matchIndexBefore_5 = after.matchIndex;
-                                              const electionsBefore_5 = after.elections;
-                                              if (R.agree(currentTermBefore_5, now.currentTerm) && R.agree(votedForBefore_5, now.votedFor) && R.agree(logBefore_5, now.log) && R.agree(roleBefore_5, now.role) && R.agree(lastAppliedBefore_5, now.lastApplied) && R.agree(votesGrantedBefore_5, now.votesGranted) && R.agree(nextIndexBefore_5, now.nextIndex) && R.agree(matchIndexBefore_5, now.matchIndex) && R.agree(electionsBefore_5, now.elections)) {
-                                                after.currentTerm = now.currentTerm;
-                                                after.votedFor = now.votedFor;
-                                                after.log = now.log;
-                                                after.role = now.role;
-                                                after.lastApplied = now.lastApplied;
-                                                after.votesGranted = now.votesGranted;
-                                                after.nextIndex = now.nextIndex;
-                                                after.matchIndex = now.matchIndex;
-                                                after.elections = now.elections;
-                                                following();
-                                                after.currentTerm = currentTermBefore_5;
-                                                after.votedFor = votedForBefore_5;
-                                                after.log = logBefore_5;
-                                                after.role = roleBefore_5;
-                                                after.lastApplied = lastAppliedBefore_5;
-                                                after.votesGranted = votesGrantedBefore_5;
-                                                after.nextIndex = nextIndexBefore_5;
-                                                after.matchIndex = matchIndexBefore_5;
-                                                after.elections = electionsBefore_5;
-                                              }
-                                            }
-                                          });
-                                          after.committed = committedBefore_5;
-                                        }
-                                      }
-                                      after.commitIndex = commitIndexBefore_5;
-                                    }
-                                  }
-                                }
-                              }
-                            }
-                          }
-                        }
-                      }
-                    } else {
-                      if (R.equal(R.field(e, field_action), "Apply")) {
-                        DoApply_step(now, after, s, R.field(e, field_index), () => {
-                          {
-                            const configurationsBefore_14 = after.configurations;
-                            if (R.agree(configurationsBefore_14, now.configurations)) {
-                              after.configurations = now.configurations;
-                              then();
-                              after.configurations = configurationsBefore_14;
-                            }
-                          }
+                    if ((e.values[0] === "AdvanceCommitIndex")) {
+                      if (MembersChange) {
+                        AdvanceCommitIndexByVoters_step(now, after, s, e.values[8], () => {
+                          KeepsRole_step(now, after, then);
                         });
                       } else {
-                        if (R.equal(R.field(e, field_action), "Restart")) {
-                          DoRestart_step(now, after, s, () => {
-                            {
-                              const configurationsBefore_13 = after.configurations;
-                              if (R.agree(configurationsBefore_13, now.configurations)) {
-                                after.configurations = now.configurations;
-                                then();
-                                after.configurations = configurationsBefore_13;
-                              }
-                            }
-                          });
+                        AdvanceCommitIndex_step(now, after, s, e.values[8], () => {
+                          KeepsRole_step(now, after, then);
+                        });
+                      }
+                    } else {
+                      if ((e.values[0] === "Apply")) {
+                        DoApply_step(now, after, s, e.values[8], then);
+                      } else {
+                        if ((e.values[0] === "Restart")) {
+                          DoRestart_step(now, after, s, then);
                         } else {
-                          if (R.equal(R.field(e, field_action), "CompactLog")) {
-                            DoCompactLog_step(now, after, s, R.field(e, field_index), () => {
-                              {
-                                const configurationsBefore_12 = after.configurations;
-                                if (R.agree(configurationsBefore_12, now.configurations)) {
-                                  after.configurations = now.configurations;
-                                  then();
-                                  after.configurations = configurationsBefore_12;
-                                }
-                              }
-                            });
+                          if ((e.values[0] === "CompactLog")) {
+                            DoCompactLog_step(now, after, s, e.values[8], then);
                           } else {
-                            if (R.equal(R.field(e, field_action), "SendInstallSnapshot")) {
-                              if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(241, R.apply(now.role, s), "Leader"))) {
-                                if ((R.isIn((p_4 ??= (p_3 ??= R.field(e, field_to))), Peers(s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(242, (p_4 ??= (p_3 ??= R.field(e, field_to))), Peers(s)))) {
-                                  if ((R.greater(R.apply(now.snapshotIndex, s), 0)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(243, R.apply(now.snapshotIndex, s), 0))) {
-                                    SendAndForget_step(now, after, R.setOf([R.record(shape_type_from_to_term_lastIncludedIndex_lastIncludedTerm_included, ["InstallSnapshotRequest", s, (p_4 ??= (p_3 ??= R.field(e, field_to))), R.apply(now.currentTerm, s), R.apply(now.snapshotIndex, s), (index = R.apply(now.snapshotIndex, s), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index), field_term))), NoEntries(s)])]), () => {
-                                      for (const next_3 of R.enumerated(LoggedNextIndex(now, s, R.apply(R.apply(now.matchIndex, s), (p_4 ??= (p_3 ??= R.field(e, field_to))))))) {
-                                        let base_2!: runtime.FunctionValue, place_2!: number, base_3!: runtime.FunctionValue, place_3!: number;
-                                        {
-                                          const nextIndexBefore_3 = after.nextIndex;
-                                          const nextIndexAfter = (base_2 = R.changeable(now.nextIndex), place_2 = R.placeOf(base_2, s), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, (base_3 = R.changeable(R.valueAt(base_2, place_2)), place_3 = R.placeOf(base_3, (p_4 ??= (p_3 ??= R.field(e, field_to)))), place_3 < 0 ? base_3 : R.replaced(base_3, place_3, next_3))));
-                                          if (R.agree(nextIndexBefore_3, nextIndexAfter)) {
-                                            after.nextIndex = nextIndexAfter;
-                                            {
-                                              const currentTermBefore_3 = after.currentTerm;
-                                              const votedForBefore_3 = after.votedFor;
-                                              const logBefore_3 = after.log;
-                                              const roleBefore_3 = after.role;
-                                              const commitIndexBefore_3 = after.commitIndex;
-                                              const lastAppliedBefore_3 = after.lastApplied;
-                                              const votesGrantedBefore_3 = after.votesGranted;
-                                              const matchIndexBefore_3 = after.matchIndex;
-                                              const electionsBefore_3 = after.elections;
-                                              const committedBefore_3 = after.committed;
-                                              const snapshotIndexBefore = after.snapshotIndex;
-                                              if (R.agree(currentTermBefore_3, now.currentTerm) && R.agree(votedForBefore_3, now.votedFor) && R.agree(logBefore_3, now.log) && R.agree(roleBefore_3, now.role) && R.agree(commitIndexBefore_3, now.commitIndex) && R.agree(lastAppliedBefore_3, now.lastApplied) && R.agree(votesGrantedBefore_3, now.votesGranted) && R.agree(matchIndexBefore_3, now.matchIndex) && R.agree(electionsBefore_3, now.elections) && R.agree(committedBefore_3, now.committed) && R.agree(snapshotIndexBefore, now.snapshotIndex)) {
-                                                after.currentTerm = now.currentTerm;
-                                                after.votedFor = now.votedFor;
-                                                after.log = now.log;
-                                                after.role = now.role;
-                                                after.commitIndex = now.commitIndex;
-                                                after.lastApplied = now.lastApplied;
-                                                after.votesGranted = now.votesGranted;
-                                                after.matchIndex = now.matchIndex;
-                                                after.elections = now.elections;
-                                                after.committed = now.committed;
-                                                after.snapshotIndex = now.snapshotIndex;
-                                                {
-                                                  const roundBefore = after.round;
-                                                  const confirmedRoundBefore = after.confirmedRound;
-                                                  const readsBefore = after.reads;
-                                                  const answeredBefore = after.answered;
-                                                  if (R.agree(roundBefore, now.round) && R.agree(confirmedRoundBefore, now.confirmedRound) && R.agree(readsBefore, now.reads) && R.agree(answeredBefore, now.answered)) {
-                                                    after.round = now.round;
-                                                    after.confirmedRound = now.confirmedRound;
-                                                    after.reads = now.reads;
-                                                    after.answered = now.answered;
-                                                    {
-                                                      const configurationsBefore_11 = after.configurations;
-                                                      if (R.agree(configurationsBefore_11, now.configurations)) {
-                                                        after.configurations = now.configurations;
-                                                        then();
-                                                        after.configurations = configurationsBefore_11;
-                                                      }
-                                                    }
-                                                    after.round = roundBefore;
-                                                    after.confirmedRound = confirmedRoundBefore;
-                                                    after.reads = readsBefore;
-                                                    after.answered = answeredBefore;
-                                                  }
-                                                }
-                                                after.currentTerm = currentTermBefore_3;
-                                                after.votedFor = votedForBefore_3;
-                                                after.log = logBefore_3;
-                                                after.role = roleBefore_3;
-                                                after.commitIndex = commitIndexBefore_3;
-                                                after.lastApplied = lastAppliedBefore_3;
-                                                after.votesGranted = votesGrantedBefore_3;
-                                                after.matchIndex = matchIndexBefore_3;
-                                                after.elections = electionsBefore_3;
-                                                after.committed = committedBefore_3;
-                                                after.snapshotIndex = snapshotIndexBefore;
-                                              }
-                                            }
-                                            after.nextIndex = nextIndexBefore_3;
-                                          }
-                                        }
-                                      }
-                                    });
-                                  }
-                                }
-                              }
+                            if ((e.values[0] === "SendInstallSnapshot")) {
+                              SendInstallSnapshot_step(now, after, s, e.values[24], then);
                             } else {
-                              if (R.equal(R.field(e, field_action), "HandleInstallSnapshotRequest")) {
-                                DoHandleInstallSnapshotRequest_step(now, after, s, R.apply(R.field(e, field_received), 1), () => {
-                                  {
-                                    const configurationsBefore_10 = after.configurations;
-                                    if (R.agree(configurationsBefore_10, now.configurations)) {
-                                      after.configurations = now.configurations;
-                                      then();
-                                      after.configurations = configurationsBefore_10;
-                                    }
-                                  }
-                                });
+                              if ((e.values[0] === "HandleInstallSnapshotRequest")) {
+                                DoHandleInstallSnapshotRequest_step(now, after, s, R.item(e.values[18], 1), then);
                               } else {
-                                if (R.equal(R.field(e, field_action), "ReadRequest")) {
-                                  DoReadRequest_step(now, after, s, () => {
-                                    {
-                                      const configurationsBefore_9 = after.configurations;
-                                      if (R.agree(configurationsBefore_9, now.configurations)) {
-                                        after.configurations = now.configurations;
-                                        then();
-                                        after.configurations = configurationsBefore_9;
-                                      }
-                                    }
-                                  });
+                                if ((e.values[0] === "ReadRequest")) {
+                                  DoReadRequest_step(now, after, s, then);
                                 } else {
-                                  if (R.equal(R.field(e, field_action), "ConfirmLeadership")) {
-                                    DoConfirmLeadership_step(now, after, s, () => {
-                                      {
-                                        const configurationsBefore_8 = after.configurations;
-                                        if (R.agree(configurationsBefore_8, now.configurations)) {
-                                          after.configurations = now.configurations;
-                                          then();
-                                          after.configurations = configurationsBefore_8;
-                                        }
-                                      }
-                                    });
+                                  if ((e.values[0] === "ConfirmLeadership")) {
+                                    DoConfirmLeadership_step(now, after, s, then);
                                   } else {
-                                    if (R.equal(R.field(e, field_action), "HandleConfirmLeadershipRequest")) {
-                                      DoHandleConfirmLeadershipRequest_step(now, after, s, R.apply(R.field(e, field_received), 1), () => {
-                                        {
-                                          const configurationsBefore_7 = after.configurations;
-                                          if (R.agree(configurationsBefore_7, now.configurations)) {
-                                            after.configurations = now.configurations;
-                                            then();
-                                            after.configurations = configurationsBefore_7;
-                                          }
-                                        }
-                                      });
+                                    if ((e.values[0] === "HandleConfirmLeadershipRequest")) {
+                                      DoHandleConfirmLeadershipRequest_step(now, after, s, R.item(e.values[18], 1), then);
                                     } else {
-                                      if (R.equal(R.field(e, field_action), "HandleConfirmLeadershipResponse")) {
-                                        DoHandleConfirmLeadershipResponse_step(now, after, s, R.apply(R.field(e, field_received), 1), () => {
-                                          {
-                                            const configurationsBefore_6 = after.configurations;
-                                            if (R.agree(configurationsBefore_6, now.configurations)) {
-                                              after.configurations = now.configurations;
-                                              then();
-                                              after.configurations = configurationsBefore_6;
-                                            }
-                                          }
-                                        });
+                                      if ((e.values[0] === "HandleConfirmLeadershipResponse")) {
+                                        DoHandleConfirmLeadershipResponse_step(now, after, s, R.item(e.values[18], 1), then);
                                       } else {
-                                        if (R.equal(R.field(e, field_action), "AnswerRead")) {
+                                        if ((e.values[0] === "AnswerRead")) {
                                           for (const read of R.enumerated(MostDemanding(ReadsNamed(now, e, s)))) {
-                                            DoAnswerRead_step(now, after, s, read, () => {
-                                              {
-                                                const configurationsBefore_5 = after.configurations;
-                                                if (R.agree(configurationsBefore_5, now.configurations)) {
-                                                  after.configurations = now.configurations;
-                                                  then();
-                                                  after.configurations = configurationsBefore_5;
-                                                }
-                                              }
-                                            });
+                                            DoAnswerRead_step(now, after, s, read, then);
                                           }
                                         } else {
-                                          if (R.equal(R.field(e, field_action), "SendTimeoutNow")) {
-                                            if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(85, R.apply(now.role, s), "Leader"))) {
-                                              if ((R.isIn((p_2 ??= (p ??= R.field(e, field_to))), Peers(s))) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(86, (p_2 ??= (p ??= R.field(e, field_to))), Peers(s)))) {
-                                                SendAndForget_step(now, after, R.setOf([R.record(shape_type_from_to_term, ["TimeoutNow", s, (p_2 ??= (p ??= R.field(e, field_to))), R.apply(now.currentTerm, s)])]), () => {
-                                                  {
-                                                    const currentTermBefore_2 = after.currentTerm;
-                                                    const votedForBefore_2 = after.votedFor;
-                                                    const logBefore_2 = after.log;
-                                                    const roleBefore_2 = after.role;
-                                                    const commitIndexBefore_2 = after.commitIndex;
-                                                    const lastAppliedBefore_2 = after.lastApplied;
-                                                    const votesGrantedBefore_2 = after.votesGranted;
-                                                    const nextIndexBefore_2 = after.nextIndex;
-                                                    const matchIndexBefore_2 = after.matchIndex;
-                                                    const electionsBefore_2 = after.elections;
-                                                    const committedBefore_2 = after.committed;
-                                                    if (R.agree(currentTermBefore_2, now.currentTerm) && R.agree(votedForBefore_2, now.votedFor) && R.agree(logBefore_2, now.log) && R.agree(roleBefore_2, now.role) && R.agree(commitIndexBefore_2, now.commitIndex) && R.agree(lastAppliedBefore_2, now.lastApplied) && R.agree(votesGrantedBefore_2, now.votesGranted) && R.agree(nextIndexBefore_2, now.nextIndex) && R.agree(matchIndexBefore_2, now.matchIndex) && R.agree(electionsBefore_2, now.elections) && R.agree(committedBefore_2, now.committed)) {
-                                                      after.currentTerm = now.currentTerm;
-                                                      after.votedFor = now.votedFor;
-                                                      after.log = now.log;
-                                                      after.role = now.role;
-                                                      after.commitIndex = now.commitIndex;
-                                                      after.lastApplied = now.lastApplied;
-                                                      after.votesGranted = now.votesGranted;
-                                                      after.nextIndex = now.nextIndex;
-                                                      after.matchIndex = now.matchIndex;
-                                                      after.elections = now.elections;
-                                                      after.committed = now.committed;
-                                                      KeepsRole_step(now, after, () => {
-                                                        {
-                                                          const configurationsBefore_4 = after.configurations;
-                                                          if (R.agree(configurationsBefore_4, now.configurations)) {
-                                                            after.configurations = now.configurations;
-                                                            then();
-                                                            after.configurations = configurationsBefore_4;
-                                                          }
-                                                        }
-                                                      });
-                                                      after.currentTerm = currentTermBefore_2;
-                                                      after.votedFor = votedForBefore_2;
-                                                      after.log = logBefore_2;
-                                                      after.role = roleBefore_2;
-                                                      after.commitIndex = commitIndexBefore_2;
-                                                      after.lastApplied = lastAppliedBefore_2;
-                                                      after.votesGranted = votesGrantedBefore_2;
-                                                      after.nextIndex = nextIndexBefore_2;
-                                                      after.matchIndex = matchIndexBefore_2;
-                                                      after.elections = electionsBefore_2;
-                                                      after.committed = committedBefore_2;
-                                                    }
-                                                  }
-                                                });
-                                              }
-                                            }
+                                          if ((e.values[0] === "SendTimeoutNow")) {
+                                            SendTimeoutNow_step(now, after, s, e.values[24], () => {
+                                              KeepsRole_step(now, after, then);
+                                            });
                                           } else {
-                                            if (R.equal(R.field(e, field_action), "HandleTimeoutNow")) {
-                                              DoHandleTimeoutNow_step(now, after, s, R.apply(R.field(e, field_received), 1), () => {
-                                                {
-                                                  const configurationsBefore_3 = after.configurations;
-                                                  if (R.agree(configurationsBefore_3, now.configurations)) {
-                                                    after.configurations = now.configurations;
-                                                    then();
-                                                    after.configurations = configurationsBefore_3;
-                                                  }
-                                                }
-                                              });
+                                            if ((e.values[0] === "HandleTimeoutNow")) {
+                                              DoHandleTimeoutNow_step(now, after, s, R.item(e.values[18], 1), then);
                                             } else {
-                                              if (R.equal(R.field(e, field_action), "StepDown")) {
-                                                DoStepDown_step(now, after, s, () => {
-                                                  {
-                                                    const configurationsBefore_2 = after.configurations;
-                                                    if (R.agree(configurationsBefore_2, now.configurations)) {
-                                                      after.configurations = now.configurations;
-                                                      then();
-                                                      after.configurations = configurationsBefore_2;
-                                                    }
-                                                  }
-                                                });
+                                              if ((e.values[0] === "StepDown")) {
+                                                DoStepDown_step(now, after, s, then);
                                               } else {
-                                                if (R.equal(R.field(e, field_action), "ChangeConfiguration")) {
-                                                  if ((R.truth(MembersChange)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(18))) {
-                                                    if ((R.equal(R.apply(now.role, s), "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(19, R.apply(now.role, s), "Leader"))) {
-                                                      if ((LatestChangeIsCommitted(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(20, s))) {
+                                                if ((e.values[0] === "ChangeConfiguration")) {
+                                                  if ((MembersChange) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(18))) {
+                                                    if (((now.role.values[s] === "Leader")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(19, now.role.values[s], "Leader"))) {
+                                                      if ((LatestChangeIsCommitted(now, s)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(20, servers[s]))) {
                                                         EveryChangeIsApplied_step(now, after, s, () => {
-                                                          MayFollow_step(now, after, s, (next_2 ??= (next ??= R.apply(R.field(e, field_configuration), 1))), () => {
-                                                            let base!: runtime.FunctionValue, place!: number;
-                                                            {
-                                                              const logBefore = after.log;
-                                                              const logAfter = (base = R.changeable(now.log), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, R.Append(R.valueAt(base, place), R.record(shape_term_command, [R.apply(now.currentTerm, s), R.field(Event(now), field_command)]))));
-                                                              if (R.agree(logBefore, logAfter)) {
-                                                                after.log = logAfter;
-                                                                SendAndForget_step(now, after, R.EMPTY_SET, () => {
-                                                                  {
-                                                                    const currentTermBefore = after.currentTerm;
-                                                                    const votedForBefore = after.votedFor;
-                                                                    const roleBefore = after.role;
-                                                                    const commitIndexBefore = after.commitIndex;
-                                                                    const lastAppliedBefore = after.lastApplied;
-                                                                    const votesGrantedBefore = after.votesGranted;
-                                                                    const nextIndexBefore = after.nextIndex;
-                                                                    const matchIndexBefore = after.matchIndex;
-                                                                    const electionsBefore = after.elections;
-                                                                    const committedBefore = after.committed;
-                                                                    if (R.agree(currentTermBefore, now.currentTerm) && R.agree(votedForBefore, now.votedFor) && R.agree(roleBefore, now.role) && R.agree(commitIndexBefore, now.commitIndex) && R.agree(lastAppliedBefore, now.lastApplied) && R.agree(votesGrantedBefore, now.votesGranted) && R.agree(nextIndexBefore, now.nextIndex) && R.agree(matchIndexBefore, now.matchIndex) && R.agree(electionsBefore, now.elections) && R.agree(committedBefore, now.committed)) {
-                                                                      after.currentTerm = now.currentTerm;
-                                                                      after.votedFor = now.votedFor;
-                                                                      after.role = now.role;
-                                                                      after.commitIndex = now.commitIndex;
-                                                                      after.lastApplied = now.lastApplied;
-                                                                      after.votesGranted = now.votesGranted;
-                                                                      after.nextIndex = now.nextIndex;
-                                                                      after.matchIndex = now.matchIndex;
-                                                                      after.elections = now.elections;
-                                                                      after.committed = now.committed;
-                                                                      KeepsRole_step(now, after, () => {
-                                                                        {
-                                                                          const configurationsBefore = after.configurations;
-                                                                          const configurationsAfter = ConfigurationsAfter(now, s, R.field(e, field_command), R.apply(R.field(e, field_configuration), 1));
-                                                                          if (R.agree(configurationsBefore, configurationsAfter)) {
-                                                                            after.configurations = configurationsAfter;
-                                                                            then();
-                                                                            after.configurations = configurationsBefore;
-                                                                          }
-                                                                        }
-                                                                      });
-                                                                      after.currentTerm = currentTermBefore;
-                                                                      after.votedFor = votedForBefore;
-                                                                      after.role = roleBefore;
-                                                                      after.commitIndex = commitIndexBefore;
-                                                                      after.lastApplied = lastAppliedBefore;
-                                                                      after.votesGranted = votesGrantedBefore;
-                                                                      after.nextIndex = nextIndexBefore;
-                                                                      after.matchIndex = matchIndexBefore;
-                                                                      after.elections = electionsBefore;
-                                                                      after.committed = committedBefore;
-                                                                    }
-                                                                  }
-                                                                });
-                                                                after.log = logBefore;
-                                                              }
-                                                            }
+                                                          MayFollow_step(now, after, s, (next_2 ??= (next ??= R.item(e.values[4], 1))), () => {
+                                                            after.log = R.replaced(now.log, s, R.Append(now.log.values[s], R.record(shape_command_term, [Event(now).values[2], now.currentTerm.values[s]])));
+                                                            SendAndForget_step(now, after, R.EMPTY_SET, () => {
+                                                              KeepsRole_step(now, after, () => {
+                                                                after.configurations = ConfigurationsAfter(now, s, e.values[2], R.item(e.values[4], 1));
+                                                                then();
+                                                                after.configurations = now.configurations;
+                                                              });
+                                                            });
+                                                            after.log = now.log;
                                                           });
                                                         });
                                                       }
@@ -3678,630 +2263,1604 @@ function Take_step(now: State, after: State, e: Value, s: Value, then: () => voi
   }
 }
 
-const same_4 = R.lazy(() => R.setOf(["Timeout", "HandleTimeoutNow", "ConfirmLeadership"]));
+function load(now: Value, after: Value): Value {
+  after.round = now.round;
+  after.role = now.role;
+  after.reads = now.reads;
+  after.position = now.position;
+  after.confirmedRound = now.confirmedRound;
+  after.answered = now.answered;
+  after.matchIndex = now.matchIndex;
+  after.sent = now.sent;
+  after.elections = now.elections;
+  after.votedFor = now.votedFor;
+  after.nextIndex = now.nextIndex;
+  after.commitIndex = now.commitIndex;
+  after.committed = now.committed;
+  after.snapshotIndex = now.snapshotIndex;
+  after.messages = now.messages;
+  after.trace = now.trace;
+  after.lastApplied = now.lastApplied;
+  after.currentTerm = now.currentTerm;
+  after.log = now.log;
+  after.votesGranted = now.votesGranted;
+  after.configurations = now.configurations;
+  return after;
+}
 
-const field_sent = R.fieldName("sent");
+let same_24Value: Value;
+function same_24(): Value {
+  return (same_24Value ??= R.setOf(["Timeout", "HandleTimeoutNow", "ConfirmLeadership"]));
+}
 
 /** KnownPeers, module TraceOperators, line 165. */
-function KnownPeers(now: State, s: Value): Value {
-let now_!: Value;
-  return (!R.truth(MembersChange) ? Peers(s) : (now_ = ConfigurationOf(now, s), R.difference(R.union(R.union(R.field(now_, field_voters), R.field(now_, field_newVoters)), R.field(now_, field_learners)), R.setOf([s]))));
+function KnownPeers(now: Value, s: Value): Value {
+let now_: Value;
+  return (!MembersChange ? Peers(s) : (now_ = ConfigurationOf(now, s), R.difference(R.union(R.union(now_.values[2], now_.values[1]), now_.values[0]), R.setOf([servers[s]]))));
 }
 
 /** SentToKnown, module TraceOperators, line 172. */
-function SentToKnown(now: State, after: State, e: Value, s: Value): Value {
-let logged!: () => Value;
-  return ((!R.truth(MembersChange) || !R.isIn(R.field(e, field_action), same_4())) ? R.primed(after.sent, "sent'") : (logged = R.lazy(() => R.map(R.field(e, field_sent), (m_2) => R.field(m_2, field_to))), R.filter(R.primed(after.sent, "sent'"), (m_3) => R.isIn(R.field(m_3, field_to), R.union(KnownPeers(now, s), logged())))));
+function SentToKnown(now: Value, after: Value, e: Value, s: Value): Value {
+let logged: Value;
+  return ((!MembersChange || !same_24().has(e.values[0])) ? after.sent : (logged = R.lazy(() => R.map(e.values[21], (m: Value) => R.field(m, field_to))), R.filter(after.sent, (m_2: Value) => R.union(KnownPeers(now, s), logged()).has(R.field(m_2, field_to)))));
 }
 
-const field_currentTerm = R.fieldName("currentTerm");
+/** After, module TraceOperators, line 128. */
+function After(change: Value, former: Value): Value {
+  return ((change.domain.size === 0) ? former : R.item(change, 1));
+}
 
-const field_votedFor = R.fieldName("votedFor");
+/** After, module TraceOperators, line 128. */
+function After_2(change: Value, former: Value): Value {
+  return ((change.domain.size === 0) ? former : R.item(change, 1));
+}
 
-const field_log = R.fieldName("log");
+const shape_index_round: Value = R.recordShape(["index","round"]);
 
-const field_snapshotIndex = R.fieldName("snapshotIndex");
+const shape_command: Value = R.recordShape(["command"]);
 
-const field_role = R.fieldName("role");
+/** After, module TraceOperators, line 128. */
+function After_3(change: Value, former: Value): Value {
+  return ((change.domain.size === 0) ? former : R.item(change, 1));
+}
 
-const field_commitIndex = R.fieldName("commitIndex");
+/** ForPeers, module TraceOperators, line 135. */
+function ForPeers(values: Value, peers: Value): Value {
+  return R.makeFunction(peers, (p: Value) => R.apply(values, p));
+}
 
-const field_lastApplied = R.fieldName("lastApplied");
-
-const shape_round_index = R.recordShape(["round","index"]);
-
-const field_applied = R.fieldName("applied");
-
-const shape_command = R.recordShape(["command"]);
-
-const field_votesGranted = R.fieldName("votesGranted");
-
-const field_confirmedRound = R.fieldName("confirmedRound");
+/** AfterForPeers, module TraceOperators, line 131. */
+function AfterForPeers(change: Value, former: Value, peers: Value): Value {
+  return R.makeFunction(peers, (p: Value) => ((!(change.domain.size === 0) && R.isIn(p, R.domain(R.item(change, 1)))) ? R.apply(R.item(change, 1), p) : R.apply(former, p)));
+}
 
 /** Differences, module TraceRaft, line 198. */
-function Differences(now: State, after: State, e: Value, s: Value): Value {
-let chosen!: Value[], logged!: Value, part!: Value, part_2!: Value, logged_2!: Value, change!: Value, former!: Value, expected!: Value, part_3!: Value, change_2!: Value, part_4!: Value, logged_3!: Value, change_3!: Value, former_2!: Value, expected_2!: Value, part_5!: Value, change_4!: Value, part_6!: Value, logged_4!: Value, part_7!: Value, change_5!: Value, former_3!: Value, expected_3!: Value, included!: () => Value, part_8!: Value, logged_5!: Value, change_7!: Value, former_4!: Value, expected_4!: Value, part_9!: Value, change_8!: Value, part_10!: Value, logged_6!: Value, change_9!: Value, former_5!: Value, expected_5!: Value, part_11!: Value, change_10!: Value, part_12!: Value, logged_7!: Value, change_11!: Value, former_6!: Value, expected_6!: Value, part_13!: Value, change_12!: Value, part_14!: Value, logged_8!: Value, change_13!: Value, former_7!: Value, expected_7!: Value, part_15!: Value, change_14!: Value, part_16!: Value, part_17!: Value, part_18!: Value, part_19!: Value, part_20!: Value, logged_9!: Value, change_15!: Value, former_8!: Value, expected_8!: Value, part_21!: Value, change_16!: Value, part_22!: Value, logged_10!: Value, change_17!: Value, former_9!: Value, expected_9!: Value, peers!: Value, values!: Value, peers_2!: Value, part_23!: Value, change_18!: Value, former_10!: Value, peers_3!: Value, part_24!: Value, logged_11!: Value, change_19!: Value, former_11!: Value, expected_10!: Value, peers_4!: Value, values_2!: Value, peers_5!: Value, part_25!: Value, change_20!: Value, former_12!: Value, peers_6!: Value, part_26!: Value, logged_12!: Value, change_21!: Value, former_13!: Value, expected_11!: Value, part_27!: Value, change_22!: Value, part_28!: Value, logged_13!: Value, change_23!: Value, former_14!: Value, expected_12!: Value, peers_7!: Value, values_3!: Value, peers_8!: Value, part_29!: Value, change_24!: Value, former_15!: Value, peers_9!: Value, part_30!: Value;
-  return (chosen = [], (part = SentToKnown(now, after, e, s), part_2 = R.field(e, field_sent), !R.equal(part, part_2) && chosen.push(R.tuple(["sent", part, part_2]))), change = R.field(e, field_currentTerm), (R.equal(change, R.EMPTY_TUPLE) && R.equal((expected ??= R.apply(R.primed(after.currentTerm, "currentTerm'"), s)), (former ??= R.apply(now.currentTerm, s)))) ? null : (R.isIn("currentTerm", (logged_2 ??= (logged ??= LoggedVariables_supplied(now.trace, s)))) ? ((part_3 = (expected ??= R.apply(R.primed(after.currentTerm, "currentTerm'"), s)), part_4 = (change_2 = change, (R.equal(change_2, R.EMPTY_TUPLE) ? (former ??= R.apply(now.currentTerm, s)) : R.apply(change_2, 1))), !R.equal(part_3, part_4) && chosen.push(R.tuple(["currentTerm", part_3, part_4])))) : null), change_3 = R.field(e, field_votedFor), (R.equal(change_3, R.EMPTY_TUPLE) && R.equal((expected_2 ??= R.apply(R.primed(after.votedFor, "votedFor'"), s)), (former_2 ??= R.apply(now.votedFor, s)))) ? null : (R.isIn("votedFor", (logged_3 ??= (logged ??= LoggedVariables_supplied(now.trace, s)))) ? ((part_5 = (expected_2 ??= R.apply(R.primed(after.votedFor, "votedFor'"), s)), part_6 = (change_4 = change_3, (R.equal(change_4, R.EMPTY_TUPLE) ? (former_2 ??= R.apply(now.votedFor, s)) : R.apply(change_4, 1))), !R.equal(part_5, part_6) && chosen.push(R.tuple(["votedFor", part_5, part_6])))) : null), (R.equal(R.field(e, field_log), R.EMPTY_TUPLE) && R.equal(R.apply(R.primed(after.log, "log'"), s), R.apply(now.log, s))) ? null : (R.isIn("log", (logged_4 ??= (logged ??= LoggedVariables_supplied(now.trace, s)))) ? ((part_7 = R.apply(R.primed(after.log, "log'"), s), part_8 = (change_5 = R.field(e, field_log), included = R.lazy(() => { let change_6!: Value; return (change_6 = R.field(e, field_snapshotIndex), (R.equal(change_6, R.EMPTY_TUPLE) ? R.apply(now.snapshotIndex, s) : R.apply(change_6, 1))); }), (R.equal(change_5, R.EMPTY_TUPLE) ? (former_3 ??= R.apply(now.log, s)) : (((R.greater(included(), 0) && R.equal(R.apply(change_5, 1), R.add(included(), 1))) && R.greaterOrEqual(R.Len((expected_3 ??= R.apply(R.primed(after.log, "log'"), s))), included())) ? R.concat(R.SubSeq((expected_3 ??= R.apply(R.primed(after.log, "log'"), s)), 1, included()), R.apply(change_5, 2)) : (R.greater(R.apply(change_5, 1), R.add(R.Len((former_3 ??= R.apply(now.log, s))), 1)) ? R.concat(R.Append((former_3 ??= R.apply(now.log, s)), R.record(shape_term_command, [0, NoOp])), R.apply(change_5, 2)) : R.concat(R.SubSeq((former_3 ??= R.apply(now.log, s)), 1, R.subtract(R.apply(change_5, 1), 1)), R.apply(change_5, 2)))))), !R.equal(part_7, part_8) && chosen.push(R.tuple(["log", part_7, part_8])))) : null), change_7 = R.field(e, field_role), (R.equal(change_7, R.EMPTY_TUPLE) && R.equal((expected_4 ??= R.apply(R.primed(after.role, "role'"), s)), (former_4 ??= R.apply(now.role, s)))) ? null : (R.isIn("role", (logged_5 ??= (logged ??= LoggedVariables_supplied(now.trace, s)))) ? ((part_9 = (expected_4 ??= R.apply(R.primed(after.role, "role'"), s)), part_10 = (change_8 = change_7, (R.equal(change_8, R.EMPTY_TUPLE) ? (former_4 ??= R.apply(now.role, s)) : R.apply(change_8, 1))), !R.equal(part_9, part_10) && chosen.push(R.tuple(["role", part_9, part_10])))) : null), change_9 = R.field(e, field_commitIndex), (R.equal(change_9, R.EMPTY_TUPLE) && R.equal((expected_5 ??= R.apply(R.primed(after.commitIndex, "commitIndex'"), s)), (former_5 ??= R.apply(now.commitIndex, s)))) ? null : (R.isIn("commitIndex", (logged_6 ??= (logged ??= LoggedVariables_supplied(now.trace, s)))) ? ((part_11 = (expected_5 ??= R.apply(R.primed(after.commitIndex, "commitIndex'"), s)), part_12 = (change_10 = change_9, (R.equal(change_10, R.EMPTY_TUPLE) ? (former_5 ??= R.apply(now.commitIndex, s)) : R.apply(change_10, 1))), !R.equal(part_11, part_12) && chosen.push(R.tuple(["commitIndex", part_11, part_12])))) : null), change_11 = R.field(e, field_lastApplied), (R.equal(change_11, R.EMPTY_TUPLE) && R.equal((expected_6 ??= R.apply(R.primed(after.lastApplied, "lastApplied'"), s)), (former_6 ??= R.apply(now.lastApplied, s)))) ? null : (R.isIn("lastApplied", (logged_7 ??= (logged ??= LoggedVariables_supplied(now.trace, s)))) ? ((part_13 = (expected_6 ??= R.apply(R.primed(after.lastApplied, "lastApplied'"), s)), part_14 = (change_12 = change_11, (R.equal(change_12, R.EMPTY_TUPLE) ? (former_6 ??= R.apply(now.lastApplied, s)) : R.apply(change_12, 1))), !R.equal(part_13, part_14) && chosen.push(R.tuple(["lastApplied", part_13, part_14])))) : null), change_13 = R.field(e, field_snapshotIndex), (R.equal(change_13, R.EMPTY_TUPLE) && R.equal((expected_7 ??= R.apply(R.primed(after.snapshotIndex, "snapshotIndex'"), s)), (former_7 ??= R.apply(now.snapshotIndex, s)))) ? null : (R.isIn("snapshotIndex", (logged_8 ??= (logged ??= LoggedVariables_supplied(now.trace, s)))) ? ((part_15 = (expected_7 ??= R.apply(R.primed(after.snapshotIndex, "snapshotIndex'"), s)), part_16 = (change_14 = change_13, (R.equal(change_14, R.EMPTY_TUPLE) ? (former_7 ??= R.apply(now.snapshotIndex, s)) : R.apply(change_14, 1))), !R.equal(part_15, part_16) && chosen.push(R.tuple(["snapshotIndex", part_15, part_16])))) : null), (R.equal(R.field(e, field_action), "ReadRequest") && R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader")) ? ((part_17 = R.record(shape_round_index, [RoundOfRead(now, s), IndexOfRead(now, s)]), part_18 = R.record(shape_round_index, [R.field(e, field_readRound), R.field(e, field_index)]), !R.equal(part_17, part_18) && chosen.push(R.tuple(["read", part_17, part_18])))) : null, R.equal(R.field(e, field_applied), R.EMPTY_TUPLE) ? null : ((part_19 = R.makeFunction(R.interval(1, R.subtract(R.apply(R.primed(after.lastApplied, "lastApplied'"), s), R.apply(now.lastApplied, s))), (i) => R.record(shape_command, [R.field(R.apply(R.apply(now.log, s), R.add(R.apply(now.lastApplied, s), i)), field_command)])), part_20 = R.apply(R.field(e, field_applied), 1), !R.equal(part_19, part_20) && chosen.push(R.tuple(["applied", part_19, part_20])))), R.equal(R.apply(R.primed(after.role, "role'"), s), "Candidate") ? (change_15 = R.field(e, field_votesGranted), (R.equal(change_15, R.EMPTY_TUPLE) && R.equal((expected_8 ??= R.apply(R.primed(after.votesGranted, "votesGranted'"), s)), (former_8 ??= R.apply(now.votesGranted, s)))) ? null : (R.isIn("votesGranted", (logged_9 ??= (logged ??= LoggedVariables_supplied(now.trace, s)))) ? ((part_21 = (expected_8 ??= R.apply(R.primed(after.votesGranted, "votesGranted'"), s)), part_22 = (change_16 = change_15, (R.equal(change_16, R.EMPTY_TUPLE) ? (former_8 ??= R.apply(now.votesGranted, s)) : R.apply(change_16, 1))), !R.equal(part_21, part_22) && chosen.push(R.tuple(["votesGranted", part_21, part_22])))) : null)) : (R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader") ? (change_17 = R.field(e, field_nextIndex), (R.equal(change_17, R.EMPTY_TUPLE) && R.equal((expected_9 ??= R.apply(R.primed(after.nextIndex, "nextIndex'"), s)), (former_9 ??= R.apply(now.nextIndex, s)))) ? null : (R.isIn("nextIndex", (logged_10 ??= (logged ??= LoggedVariables_supplied(now.trace, s)))) ? ((part_23 = (peers_2 = (peers ??= KnownPeers(after, s)), R.makeFunction(peers_2, (p) => R.apply((values ??= (expected_9 ??= R.apply(R.primed(after.nextIndex, "nextIndex'"), s))), p))), part_24 = (peers_3 = (peers ??= KnownPeers(after, s)), R.makeFunction(peers_3, (p_2) => ((!R.equal((change_18 ??= change_17), R.EMPTY_TUPLE) && R.isIn(p_2, R.domain(R.apply((change_18 ??= change_17), 1)))) ? R.apply(R.apply((change_18 ??= change_17), 1), p_2) : R.apply((former_10 ??= (former_9 ??= R.apply(now.nextIndex, s))), p_2)))), !R.equal(part_23, part_24) && chosen.push(R.tuple(["nextIndex", part_23, part_24])))) : null), change_19 = R.field(e, field_matchIndex), (R.equal(change_19, R.EMPTY_TUPLE) && R.equal((expected_10 ??= R.apply(R.primed(after.matchIndex, "matchIndex'"), s)), (former_11 ??= R.apply(now.matchIndex, s)))) ? null : (R.isIn("matchIndex", (logged_11 ??= (logged ??= LoggedVariables_supplied(now.trace, s)))) ? ((part_25 = (peers_5 = (peers_4 ??= KnownPeers(after, s)), R.makeFunction(peers_5, (p_3) => R.apply((values_2 ??= (expected_10 ??= R.apply(R.primed(after.matchIndex, "matchIndex'"), s))), p_3))), part_26 = (peers_6 = (peers_4 ??= KnownPeers(after, s)), R.makeFunction(peers_6, (p_4) => ((!R.equal((change_20 ??= change_19), R.EMPTY_TUPLE) && R.isIn(p_4, R.domain(R.apply((change_20 ??= change_19), 1)))) ? R.apply(R.apply((change_20 ??= change_19), 1), p_4) : R.apply((former_12 ??= (former_11 ??= R.apply(now.matchIndex, s))), p_4)))), !R.equal(part_25, part_26) && chosen.push(R.tuple(["matchIndex", part_25, part_26])))) : null), change_21 = R.field(e, field_round), (R.equal(change_21, R.EMPTY_TUPLE) && R.equal((expected_11 ??= R.apply(R.primed(after.round, "round'"), s)), (former_13 ??= R.apply(now.round, s)))) ? null : (R.isIn("round", (logged_12 ??= (logged ??= LoggedVariables_supplied(now.trace, s)))) ? ((part_27 = (expected_11 ??= R.apply(R.primed(after.round, "round'"), s)), part_28 = (change_22 = change_21, (R.equal(change_22, R.EMPTY_TUPLE) ? (former_13 ??= R.apply(now.round, s)) : R.apply(change_22, 1))), !R.equal(part_27, part_28) && chosen.push(R.tuple(["round", part_27, part_28])))) : null), change_23 = R.field(e, field_confirmedRound), (R.equal(change_23, R.EMPTY_TUPLE) && R.equal((expected_12 ??= R.apply(R.primed(after.confirmedRound, "confirmedRound'"), s)), (former_14 ??= R.apply(now.confirmedRound, s)))) ? null : (R.isIn("confirmedRound", (logged_13 ??= (logged ??= LoggedVariables_supplied(now.trace, s)))) ? ((part_29 = (peers_8 = (peers_7 ??= KnownPeers(after, s)), R.makeFunction(peers_8, (p_5) => R.apply((values_3 ??= (expected_12 ??= R.apply(R.primed(after.confirmedRound, "confirmedRound'"), s))), p_5))), part_30 = (peers_9 = (peers_7 ??= KnownPeers(after, s)), R.makeFunction(peers_9, (p_6) => ((!R.equal((change_24 ??= change_23), R.EMPTY_TUPLE) && R.isIn(p_6, R.domain(R.apply((change_24 ??= change_23), 1)))) ? R.apply(R.apply((change_24 ??= change_23), 1), p_6) : R.apply((former_15 ??= (former_14 ??= R.apply(now.confirmedRound, s))), p_6)))), !R.equal(part_29, part_30) && chosen.push(R.tuple(["confirmedRound", part_29, part_30])))) : null)) : null), R.tuple(chosen));
+function Differences(now: Value, after: Value, e: Value, s: Value): Value {
+let chosen: Value, logged: Value, part: Value, logged_2: Value, part_2: Value, logged_3: Value, part_3: Value, logged_4: Value, included: Value, part_4: Value, logged_5: Value, part_5: Value, logged_6: Value, part_6: Value, logged_7: Value, part_7: Value, logged_8: Value, part_8: Value, part_9: Value, part_10: Value, part_11: Value, part_12: Value, logged_9: Value, part_13: Value, logged_10: Value, peers: Value, part_14: Value, part_15: Value, logged_11: Value, peers_2: Value, part_16: Value, part_17: Value, logged_12: Value, part_18: Value, logged_13: Value, peers_3: Value, part_19: Value, part_20: Value;
+  return (chosen = [], (part = SentToKnown(now, after, e, s), !(part === e.values[21] || R.equal(part, e.values[21])) && chosen.push(R.tuple(["sent", part, e.values[21]]))), ((e.values[7].domain.size === 0) && (after.currentTerm.values[s] === now.currentTerm.values[s])) ? null : ((logged_2 ??= (logged ??= LoggedVariables_supplied(now.trace, servers[s]))).has("currentTerm") ? ((part_2 = After(e.values[7], now.currentTerm.values[s]), !(after.currentTerm.values[s] === part_2) && chosen.push(R.tuple(["currentTerm", after.currentTerm.values[s], part_2])))) : null), ((e.values[25].domain.size === 0) && (after.votedFor.values[s] === now.votedFor.values[s])) ? null : ((logged_3 ??= (logged ??= LoggedVariables_supplied(now.trace, servers[s]))).has("votedFor") ? ((part_3 = After_2(e.values[25], now.votedFor.values[s]), !(after.votedFor.values[s] === part_3) && chosen.push(R.tuple(["votedFor", after.votedFor.values[s], part_3])))) : null), ((e.values[12].domain.size === 0) && (after.log.values[s] === now.log.values[s] || R.equal(after.log.values[s], now.log.values[s]))) ? null : ((logged_4 ??= (logged ??= LoggedVariables_supplied(now.trace, servers[s]))).has("log") ? ((part_4 = ((e.values[12].domain.size === 0) ? now.log.values[s] : (((((included ??= ((e.values[23].domain.size === 0) ? now.snapshotIndex.values[s] : R.item(e.values[23], 1))) > 0) && R.equal(R.item(e.values[12], 1), R.add((included ??= ((e.values[23].domain.size === 0) ? now.snapshotIndex.values[s] : R.item(e.values[23], 1))), 1))) && (after.log.values[s].domain.size >= (included ??= ((e.values[23].domain.size === 0) ? now.snapshotIndex.values[s] : R.item(e.values[23], 1))))) ? R.concat(R.SubSeq(after.log.values[s], 1, (included ??= ((e.values[23].domain.size === 0) ? now.snapshotIndex.values[s] : R.item(e.values[23], 1)))), R.item(e.values[12], 2)) : (R.greater(R.item(e.values[12], 1), R.add(now.log.values[s].domain.size, 1)) ? R.concat(R.Append(now.log.values[s], R.record(shape_command_term, [NoOp, 0])), R.item(e.values[12], 2)) : R.concat(R.SubSeq(now.log.values[s], 1, R.subtract(R.item(e.values[12], 1), 1)), R.item(e.values[12], 2))))), !(after.log.values[s] === part_4 || R.equal(after.log.values[s], part_4)) && chosen.push(R.tuple(["log", after.log.values[s], part_4])))) : null), ((e.values[19].domain.size === 0) && (after.role.values[s] === now.role.values[s])) ? null : ((logged_5 ??= (logged ??= LoggedVariables_supplied(now.trace, servers[s]))).has("role") ? ((part_5 = After_2(e.values[19], now.role.values[s]), !(after.role.values[s] === part_5) && chosen.push(R.tuple(["role", after.role.values[s], part_5])))) : null), ((e.values[3].domain.size === 0) && (after.commitIndex.values[s] === now.commitIndex.values[s])) ? null : ((logged_6 ??= (logged ??= LoggedVariables_supplied(now.trace, servers[s]))).has("commitIndex") ? ((part_6 = After(e.values[3], now.commitIndex.values[s]), !(after.commitIndex.values[s] === part_6) && chosen.push(R.tuple(["commitIndex", after.commitIndex.values[s], part_6])))) : null), ((e.values[11].domain.size === 0) && (after.lastApplied.values[s] === now.lastApplied.values[s])) ? null : ((logged_7 ??= (logged ??= LoggedVariables_supplied(now.trace, servers[s]))).has("lastApplied") ? ((part_7 = After(e.values[11], now.lastApplied.values[s]), !(after.lastApplied.values[s] === part_7) && chosen.push(R.tuple(["lastApplied", after.lastApplied.values[s], part_7])))) : null), ((e.values[23].domain.size === 0) && (after.snapshotIndex.values[s] === now.snapshotIndex.values[s])) ? null : ((logged_8 ??= (logged ??= LoggedVariables_supplied(now.trace, servers[s]))).has("snapshotIndex") ? ((part_8 = After(e.values[23], now.snapshotIndex.values[s]), !(after.snapshotIndex.values[s] === part_8) && chosen.push(R.tuple(["snapshotIndex", after.snapshotIndex.values[s], part_8])))) : null), ((e.values[0] === "ReadRequest") && (after.role.values[s] === "Leader")) ? ((part_9 = R.record(shape_index_round, [IndexOfRead(now, s), RoundOfRead(now, s)]), part_10 = R.record(shape_index_round, [e.values[8], e.values[17]]), !(part_9 === part_10 || R.equal(part_9, part_10)) && chosen.push(R.tuple(["read", part_9, part_10])))) : null, (e.values[1].domain.size === 0) ? null : ((part_11 = R.makeFunction(R.interval(1, R.subtract(after.lastApplied.values[s], now.lastApplied.values[s])), (i: Value) => R.record(shape_command, [R.item(now.log.values[s], R.add(now.lastApplied.values[s], i)).values[0]])), part_12 = R.item(e.values[1], 1), !(part_11 === part_12 || R.equal(part_11, part_12)) && chosen.push(R.tuple(["applied", part_11, part_12])))), (after.role.values[s] === "Candidate") ? (((e.values[26].domain.size === 0) && (after.votesGranted.values[s] === now.votesGranted.values[s] || R.equal(after.votesGranted.values[s], now.votesGranted.values[s]))) ? null : ((logged_9 ??= (logged ??= LoggedVariables_supplied(now.trace, servers[s]))).has("votesGranted") ? ((part_13 = After_3(e.values[26], now.votesGranted.values[s]), !(after.votesGranted.values[s] === part_13 || R.equal(after.votesGranted.values[s], part_13)) && chosen.push(R.tuple(["votesGranted", after.votesGranted.values[s], part_13])))) : null)) : ((after.role.values[s] === "Leader") ? (((e.values[14].domain.size === 0) && (after.nextIndex.values[s] === now.nextIndex.values[s] || R.equal(after.nextIndex.values[s], now.nextIndex.values[s]))) ? null : ((logged_10 ??= (logged ??= LoggedVariables_supplied(now.trace, servers[s]))).has("nextIndex") ? ((part_14 = ForPeers(after.nextIndex.values[s], (peers ??= KnownPeers(after, s))), part_15 = AfterForPeers(e.values[14], now.nextIndex.values[s], (peers ??= KnownPeers(after, s))), !R.equal(part_14, part_15) && chosen.push(R.tuple(["nextIndex", part_14, part_15])))) : null), ((e.values[13].domain.size === 0) && (after.matchIndex.values[s] === now.matchIndex.values[s] || R.equal(after.matchIndex.values[s], now.matchIndex.values[s]))) ? null : ((logged_11 ??= (logged ??= LoggedVariables_supplied(now.trace, servers[s]))).has("matchIndex") ? ((part_16 = ForPeers(after.matchIndex.values[s], (peers_2 ??= KnownPeers(after, s))), part_17 = AfterForPeers(e.values[13], now.matchIndex.values[s], (peers_2 ??= KnownPeers(after, s))), !R.equal(part_16, part_17) && chosen.push(R.tuple(["matchIndex", part_16, part_17])))) : null), ((e.values[20].domain.size === 0) && (after.round.values[s] === now.round.values[s])) ? null : ((logged_12 ??= (logged ??= LoggedVariables_supplied(now.trace, servers[s]))).has("round") ? ((part_18 = After(e.values[20], now.round.values[s]), !(after.round.values[s] === part_18) && chosen.push(R.tuple(["round", after.round.values[s], part_18])))) : null), ((e.values[5].domain.size === 0) && (after.confirmedRound.values[s] === now.confirmedRound.values[s] || R.equal(after.confirmedRound.values[s], now.confirmedRound.values[s]))) ? null : ((logged_13 ??= (logged ??= LoggedVariables_supplied(now.trace, servers[s]))).has("confirmedRound") ? ((part_19 = ForPeers(after.confirmedRound.values[s], (peers_3 ??= KnownPeers(after, s))), part_20 = AfterForPeers(e.values[5], now.confirmedRound.values[s], (peers_3 ??= KnownPeers(after, s))), !R.equal(part_19, part_20) && chosen.push(R.tuple(["confirmedRound", part_19, part_20])))) : null)) : null), R.tuple(chosen));
 }
 
-const same_5 = R.lazy(() => R.setOf([0]));
+let same_26Value: Value;
+function same_26(): Value {
+  return (same_26Value ??= R.setOf([0]));
+}
+
+let same_25Value: Value;
+function same_25(): Value {
+  return (same_25Value ??= R.difference(R.Nat, same_26()));
+}
 
 /** SnapshotMessageTypeOK, module RaftSnapshots, line 35. */
-function SnapshotMessageTypeOK(m: Value): boolean {
-  return ((R.isIn(R.field(m, field_from), Server) && R.isIn(R.field(m, field_to), R.difference(Server, R.setOf([R.field(m, field_from)])))) && ((R.isIn(R.field(m, field_term), R.Nat) && R.isIn(R.field(m, field_lastIncludedIndex), R.difference(R.Nat, same_5()))) && R.isInInterval(R.field(m, field_lastIncludedTerm), 0, R.field(m, field_term))));
+function SnapshotMessageTypeOK(m: Value): Value {
+  return ((Server.has(R.field(m, field_from)) && R.difference(Server, R.setOf([R.field(m, field_from)])).has(R.field(m, field_to))) && (((R.field(m, field_term) >= 0) && same_25().has(R.field(m, field_lastIncludedIndex))) && R.isInInterval(R.field(m, field_lastIncludedTerm), 0, R.field(m, field_term))));
 }
 
 /** ReadMessageTypeOK, module RaftReads, line 51. */
-function ReadMessageTypeOK(m: Value): boolean {
-  return (((R.isIn(R.field(m, field_from), Server) && R.isIn(R.field(m, field_to), R.difference(Server, R.setOf([R.field(m, field_from)])))) && R.isIn(R.field(m, field_term), R.Nat)) && (R.equal(R.field(m, field_type), "ConfirmLeadershipRequest") ? R.isIn(R.field(m, field_round), R.difference(R.Nat, same_5())) : (R.equal(R.field(m, field_type), "ConfirmLeadershipResponse") ? R.isIn(R.field(m, field_round), R.Nat) : R.noCase("module RaftReads, line 53, column 6"))));
+function ReadMessageTypeOK(m: Value): Value {
+  return (((Server.has(R.field(m, field_from)) && R.difference(Server, R.setOf([R.field(m, field_from)])).has(R.field(m, field_to))) && (R.field(m, field_term) >= 0)) && ((R.field(m, field_type) === "ConfirmLeadershipRequest") ? same_25().has(R.field(m, field_round)) : ((R.field(m, field_type) === "ConfirmLeadershipResponse") ? (R.field(m, field_round) >= 0) : R.noCase("module RaftReads, line 53, column 6"))));
 }
 
 /** LeadershipMessageTypeOK, module RaftLeadership, line 27. */
-function LeadershipMessageTypeOK(m: Value): boolean {
-  return ((R.isIn(R.field(m, field_from), Server) && R.isIn(R.field(m, field_to), R.difference(Server, R.setOf([R.field(m, field_from)])))) && R.isIn(R.field(m, field_term), R.Nat));
+function LeadershipMessageTypeOK(m: Value): Value {
+  return ((Server.has(R.field(m, field_from)) && R.difference(Server, R.setOf([R.field(m, field_from)])).has(R.field(m, field_to))) && (R.field(m, field_term) >= 0));
 }
 
-const same_7 = R.lazy(() => R.setOf([NoOp]));
+let same_28Value: Value;
+function same_28(): Value {
+  return (same_28Value ??= R.setOf([NoOp]));
+}
 
-const same_6 = R.lazy(() => R.union(Command(), same_7()));
+let same_27Value: Value;
+function same_27(): Value {
+  return (same_27Value ??= R.union(Command(), same_28()));
+}
 
 /** Entry, module Raft, line 87. */
-const Entry = R.lazy(() => R.recordsOf(["term","command"], [R.difference(R.Nat, same_5()), same_6()]));
+let EntryValue: Value;
+function Entry(): Value {
+  return (EntryValue ??= R.recordsOf(["command","term"], [same_27(), same_25()]));
+}
+
+function forAll_10(entries: Value): Value {
+  for (let index = 1, last = entries.domain.size; index <= last; index++) {
+    if (!Entry().has(R.item(entries, index))) return false;
+  }
+  return true;
+}
 
 /** IsLog, module Raft, line 89. */
-function IsLog(entries: Value): boolean {
-  return R.forAllFrom(1, R.Len(entries), (index) => R.isIn(R.apply(entries, index), Entry()));
+function IsLog(entries: Value): Value {
+  return forAll_10(entries);
 }
 
 /** MessageTypeOK, module Raft, line 105. */
-function MessageTypeOK(m: Value): boolean {
-  return (R.isIn(R.field(m, field_from), Server) && R.isIn(R.field(m, field_to), R.difference(Server, R.setOf([R.field(m, field_from)]))) && R.isIn(R.field(m, field_term), R.Nat) && (R.equal(R.field(m, field_type), "RequestVoteRequest") ? (R.isIn(R.field(m, field_lastLogIndex), R.Nat) && R.isInInterval(R.field(m, field_lastLogTerm), 0, R.field(m, field_term))) : (R.equal(R.field(m, field_type), "RequestVoteResponse") ? R.isIn(R.field(m, field_voteGranted), R.BOOLEAN) : (R.equal(R.field(m, field_type), "AppendEntriesRequest") ? ((R.isIn(R.field(m, field_prevLogIndex), R.Nat) && R.isInInterval(R.field(m, field_prevLogTerm), 0, R.field(m, field_term))) && (IsLog(R.field(m, field_entries)) && R.isIn(R.field(m, field_leaderCommit), R.Nat))) : (R.equal(R.field(m, field_type), "AppendEntriesResponse") ? (R.truth(R.field(m, field_success)) ? R.isIn(R.field(m, field_matchIndex), R.Nat) : (R.isIn(R.field(m, field_prevLogIndex), R.Nat) && R.isIn(R.field(m, field_lastLogIndex), R.Nat))) : R.noCase("module Raft, line 109, column 6"))))));
+function MessageTypeOK(m: Value): Value {
+  return (Server.has(R.field(m, field_from)) && R.difference(Server, R.setOf([R.field(m, field_from)])).has(R.field(m, field_to)) && (R.field(m, field_term) >= 0) && ((R.field(m, field_type) === "RequestVoteRequest") ? ((R.field(m, field_lastLogIndex) >= 0) && R.isInInterval(R.field(m, field_lastLogTerm), 0, R.field(m, field_term))) : ((R.field(m, field_type) === "RequestVoteResponse") ? R.BOOLEAN.has(R.field(m, field_voteGranted)) : ((R.field(m, field_type) === "AppendEntriesRequest") ? (((R.field(m, field_prevLogIndex) >= 0) && R.isInInterval(R.field(m, field_prevLogTerm), 0, R.field(m, field_term))) && (IsLog(R.field(m, field_entries)) && (R.field(m, field_leaderCommit) >= 0))) : ((R.field(m, field_type) === "AppendEntriesResponse") ? (R.field(m, field_success) ? (R.field(m, field_matchIndex) >= 0) : ((R.field(m, field_prevLogIndex) >= 0) && (R.field(m, field_lastLogIndex) >= 0))) : R.noCase("module Raft, line 109, column 6"))))));
 }
 
 /** AnyMessageTypeOK, module TraceActions, line 17. */
-function AnyMessageTypeOK(m: Value): boolean {
-  return (R.equal(R.field(m, field_type), "InstallSnapshotRequest") ? SnapshotMessageTypeOK(m) : ((R.equal(R.field(m, field_type), "ConfirmLeadershipRequest") || R.equal(R.field(m, field_type), "ConfirmLeadershipResponse")) ? ReadMessageTypeOK(m) : (R.equal(R.field(m, field_type), "TimeoutNow") ? LeadershipMessageTypeOK(m) : MessageTypeOK(m))));
+function AnyMessageTypeOK(m: Value): Value {
+  return ((R.field(m, field_type) === "InstallSnapshotRequest") ? SnapshotMessageTypeOK(m) : (((R.field(m, field_type) === "ConfirmLeadershipRequest") || (R.field(m, field_type) === "ConfirmLeadershipResponse")) ? ReadMessageTypeOK(m) : ((R.field(m, field_type) === "TimeoutNow") ? LeadershipMessageTypeOK(m) : MessageTypeOK(m))));
 }
 
-const same_9 = R.lazy(() => R.setOf([Nil]));
+function forAll_11(after: Value): Value {
+  for (let all = R.members(after.messages), i = 0; i < all.length; i++) {
+    const m = all.at(i);
+    if (!AnyMessageTypeOK(m)) return false;
+  }
+  return true;
+}
 
-const same_8 = R.lazy(() => R.union(Server, same_9()));
+let same_30Value: Value;
+function same_30(): Value {
+  return (same_30Value ??= R.setOf([Nil]));
+}
 
-const same_10 = R.lazy(() => R.setOf(["Follower", "Candidate", "Leader"]));
+let same_29Value: Value;
+function same_29(): Value {
+  return (same_29Value ??= R.union(Server, same_30()));
+}
+
+let same_31Value: Value;
+function same_31(): Value {
+  return (same_31Value ??= R.setOf(["Follower", "Candidate", "Leader"]));
+}
+
+function forAll_12(now: Value, s: Value): Value {
+  for (let p = 0; p < servers.length; p++) {
+    if (!R.isInInterval(now.nextIndex.values[s].values[p], 1, R.add(now.log.values[s].domain.size, 1))) return false;
+  }
+  return true;
+}
+
+function forAll_13(now: Value, s: Value): Value {
+  for (let p_2 = 0; p_2 < servers.length; p_2++) {
+    if (!R.isInInterval(now.matchIndex.values[s].values[p_2], 0, R.subtract(now.nextIndex.values[s].values[p_2], 1))) return false;
+  }
+  return true;
+}
 
 /** ServerTypeOKButEntries, module Raft, line 92. */
-function ServerTypeOKButEntries(now: State, s: Value): boolean {
-  return (R.isIn(R.apply(now.currentTerm, s), R.Nat) && R.isIn(R.apply(now.votedFor, s), same_8()) && R.isIn(R.apply(now.role, s), same_10()) && R.isInInterval(R.apply(now.commitIndex, s), 0, R.Len(R.apply(now.log, s))) && R.isInInterval(R.apply(now.lastApplied, s), 0, R.apply(now.commitIndex, s)) && R.isSubset(R.apply(now.votesGranted, s), Server) && R.forAll(Server, (p) => R.isInInterval(R.apply(R.apply(now.nextIndex, s), p), 1, R.add(R.Len(R.apply(now.log, s)), 1))) && R.forAll(Server, (p_2) => R.isInInterval(R.apply(R.apply(now.matchIndex, s), p_2), 0, R.subtract(R.apply(R.apply(now.nextIndex, s), p_2), 1))));
+function ServerTypeOKButEntries(now: Value, s: Value): Value {
+  return ((now.currentTerm.values[s] >= 0) && same_29().has(now.votedFor.values[s]) && same_31().has(now.role.values[s]) && (now.commitIndex.values[s] >= 0 && now.commitIndex.values[s] <= now.log.values[s].domain.size) && (now.lastApplied.values[s] >= 0 && now.lastApplied.values[s] <= now.commitIndex.values[s]) && R.isSubset(now.votesGranted.values[s], Server) && forAll_12(now, s) && forAll_13(now, s));
 }
 
 /** ServerTypeOK, module Raft, line 103. */
-function ServerTypeOK(now: State, s: Value): boolean {
-  return (IsLog(R.apply(now.log, s)) && ServerTypeOKButEntries(now, s));
+function ServerTypeOK(now: Value, s: Value): Value {
+  return (IsLog(now.log.values[s]) && ServerTypeOKButEntries(now, s));
 }
 
-const field_leader = R.fieldName("leader");
+function forAll_14(after: Value): Value {
+  for (let s = 0; s < servers.length; s++) {
+    if (!ServerTypeOK(after, s)) return false;
+  }
+  return true;
+}
+
+function forAll_15(now: Value): Value {
+  for (let all = R.members(now.elections), i = 0; i < all.length; i++) {
+    const election = all.at(i);
+    if (!((election.values[1] >= 0) && Server.has(election.values[0]))) return false;
+  }
+  return true;
+}
+
+function forAll_16(now: Value): Value {
+  for (let index = 1, last = now.committed.domain.size; index <= last; index++) {
+    if (!((R.item(now.committed, index).values[1] >= 0) && Entry().has(R.item(now.committed, index).values[0]))) return false;
+  }
+  return true;
+}
 
 /** HistoryTypeOK, module Raft, line 120. */
-function HistoryTypeOK(now: State): boolean {
-  return (R.forAll(now.elections, (election) => (R.isIn(R.field(election, field_term), R.Nat) && R.isIn(R.field(election, field_leader), Server))) && R.forAllFrom(1, R.Len(now.committed), (index) => (R.isIn(R.field(R.apply(now.committed, index), field_term), R.Nat) && R.isIn(R.field(R.apply(now.committed, index), field_entry), Entry()))));
+function HistoryTypeOK(now: Value): Value {
+  return (forAll_15(now) && forAll_16(now));
 }
 
 /** SnapshotTypeOKOf, module RaftSnapshots, line 31. */
-function SnapshotTypeOKOf(now: State, s: Value): boolean {
-  return R.isInInterval(R.apply(now.snapshotIndex, s), 0, R.Len(R.apply(now.log, s)));
+function SnapshotTypeOKOf(now: Value, s: Value): Value {
+  return (now.snapshotIndex.values[s] >= 0 && now.snapshotIndex.values[s] <= now.log.values[s].domain.size);
+}
+
+function forAll_17(now: Value): Value {
+  for (let s = 0; s < servers.length; s++) {
+    if (!SnapshotTypeOKOf(now, s)) return false;
+  }
+  return true;
 }
 
 /** SnapshotsTypeOK, module RaftSnapshots, line 33. */
-function SnapshotsTypeOK(now: State): boolean {
-  return R.forAll(Server, (s) => SnapshotTypeOKOf(now, s));
+function SnapshotsTypeOK(now: Value): Value {
+  return forAll_17(now);
+}
+
+function forAll_18(now: Value, s: Value): Value {
+  for (let p = 0; p < servers.length; p++) {
+    if (!(now.confirmedRound.values[s].values[p] >= 0)) return false;
+  }
+  return true;
+}
+
+function forAll_19(now: Value, s: Value): Value {
+  for (let all = R.members(now.reads.values[s]), i = 0; i < all.length; i++) {
+    const read = all.at(i);
+    if (!((read.values[2] >= 0) && (read.values[1] >= 0 && read.values[1] <= now.commitIndex.values[s]) && (read.values[0] >= 0))) return false;
+  }
+  return true;
 }
 
 /** ReadsTypeOKOf, module RaftReads, line 39. */
-function ReadsTypeOKOf(now: State, s: Value): boolean {
-  return (R.isIn(R.apply(now.round, s), R.Nat) && R.forAll(Server, (p) => R.isIn(R.apply(R.apply(now.confirmedRound, s), p), R.Nat)) && R.forAll(R.apply(now.reads, s), (read) => (R.isIn(R.field(read, field_round), R.Nat) && R.isInInterval(R.field(read, field_index), 0, R.apply(now.commitIndex, s)) && R.isIn(R.field(read, field_committedBefore), R.Nat))));
+function ReadsTypeOKOf(now: Value, s: Value): Value {
+  return ((now.round.values[s] >= 0) && forAll_18(now, s) && forAll_19(now, s));
+}
+
+function forAll_20(now: Value): Value {
+  for (let s = 0; s < servers.length; s++) {
+    if (!ReadsTypeOKOf(now, s)) return false;
+  }
+  return true;
+}
+
+function forAll_21(now: Value): Value {
+  for (let all = R.members(now.answered), i = 0; i < all.length; i++) {
+    const read = all.at(i);
+    if (!((read.values[0] >= 0) && (read.values[1] >= 0))) return false;
+  }
+  return true;
 }
 
 /** ReadsTypeOK, module RaftReads, line 47. */
-function ReadsTypeOK(now: State): boolean {
-  return (R.forAll(Server, (s) => ReadsTypeOKOf(now, s)) && R.forAll(now.answered, (read) => (R.isIn(R.field(read, field_committedBefore), R.Nat) && R.isIn(R.field(read, field_lastApplied), R.Nat))));
+function ReadsTypeOK(now: Value): Value {
+  return (forAll_20(now) && forAll_21(now));
+}
+
+function forAll_22(now: Value): Value {
+  for (let s = 0; s < servers.length; s++) {
+    if (!(now.commitIndex.values[s] <= now.log.values[s].domain.size)) return false;
+  }
+  return true;
 }
 
 /** CommitIndexWithinLog, module RaftProperties, line 170. */
-function CommitIndexWithinLog(now: State): boolean {
-  return R.forAll(Server, (s) => R.lessOrEqual(R.apply(now.commitIndex, s), R.Len(R.apply(now.log, s))));
+function CommitIndexWithinLog(now: Value): Value {
+  return forAll_22(now);
+}
+
+function forAll_23(now: Value): Value {
+  for (let all = R.members(now.elections), i = 0; i < all.length; i++) {
+    const e = all.at(i);
+    for (let all_2 = R.members(now.elections), i_2 = 0; i_2 < all_2.length; i_2++) {
+      const f = all_2.at(i_2);
+      if (!(!(e.values[1] === f.values[1]) || (e === f || R.equal(e, f)))) return false;
+    }
+  }
+  return true;
 }
 
 /** ElectionSafety, module RaftProperties, line 31. */
-function ElectionSafety(now: State): boolean {
-  return R.forAll(now.elections, (e) => R.forAll(now.elections, (f) => (!R.equal(R.field(e, field_term), R.field(f, field_term)) || R.equal(e, f))));
+function ElectionSafety(now: Value): Value {
+  return forAll_23(now);
 }
 
 /** CommonLength, module RaftProperties, line 16. */
-function CommonLength(now: State, i: Value, j: Value): Value {
-  return Min(R.Len(R.apply(now.log, i)), R.Len(R.apply(now.log, j)));
+function CommonLength(now: Value, i: Value, j: Value): Value {
+  return Min(now.log.values[i].domain.size, now.log.values[j].domain.size);
 }
 
 /** EntriesMatch, module RaftProperties, line 53. */
-function EntriesMatch(now: State, i: Value, j: Value, index: Value): boolean {
-  return (!R.equal(R.field(R.apply(R.apply(now.log, i), index), field_term), R.field(R.apply(R.apply(now.log, j), index), field_term)) || (R.equal(R.field(R.apply(R.apply(now.log, i), index), field_command), R.field(R.apply(R.apply(now.log, j), index), field_command)) && (R.equal(index, 1) || R.equal(R.field(R.apply(R.apply(now.log, i), R.subtract(index, 1)), field_term), R.field(R.apply(R.apply(now.log, j), R.subtract(index, 1)), field_term)))));
+function EntriesMatch(now: Value, i: Value, j: Value, index: Value): Value {
+  return (!(R.item(now.log.values[i], index).values[1] === R.item(now.log.values[j], index).values[1]) || ((R.item(now.log.values[i], index).values[0] === R.item(now.log.values[j], index).values[0]) && ((index === 1) || (R.item(now.log.values[i], R.subtract(index, 1)).values[1] === R.item(now.log.values[j], R.subtract(index, 1)).values[1]))));
+}
+
+function forAll_24(now: Value, i: Value, j: Value): Value {
+  for (let index = 1, last = CommonLength(now, i, j); index <= last; index++) {
+    if (!EntriesMatch(now, i, j, index)) return false;
+  }
+  return true;
 }
 
 /** LogsMatch, module RaftProperties, line 58. */
-function LogsMatch(now: State, i: Value, j: Value): boolean {
-  return (R.equal(R.apply(now.log, i), R.apply(now.log, j)) || R.forAllFrom(1, CommonLength(now, i, j), (index) => EntriesMatch(now, i, j, index)));
+function LogsMatch(now: Value, i: Value, j: Value): Value {
+  return ((now.log.values[i] === now.log.values[j] || R.equal(now.log.values[i], now.log.values[j])) || forAll_24(now, i, j));
+}
+
+function forAll_25(now: Value): Value {
+  for (let i = 0; i < servers.length; i++) {
+    for (let j = 0; j < servers.length; j++) {
+      if (!LogsMatch(now, i, j)) return false;
+    }
+  }
+  return true;
 }
 
 /** LogMatching, module RaftProperties, line 61. */
-function LogMatching(now: State): boolean {
-  return R.forAll(Server, (i) => R.forAll(Server, (j) => LogsMatch(now, i, j)));
+function LogMatching(now: Value): Value {
+  return forAll_25(now);
 }
 
 /** HoldsCommitted, module RaftProperties, line 22. */
-function HoldsCommitted(now: State, s: Value, index: Value): boolean {
-  return (R.lessOrEqual(index, R.Len(R.apply(now.log, s))) && R.equal(R.apply(R.apply(now.log, s), index), R.field(R.apply(now.committed, index), field_entry)));
+function HoldsCommitted(now: Value, s: Value, index: Value): Value {
+  return ((index <= now.log.values[s].domain.size) && R.equal(R.item(now.log.values[s], index), R.item(now.committed, index).values[0]));
 }
 
 /** LeaderHolds, module RaftProperties, line 65. */
-function LeaderHolds(now: State, s: Value, index: Value): boolean {
-  return (!R.less(R.field(R.apply(now.committed, index), field_term), R.apply(now.currentTerm, s)) || HoldsCommitted(now, s, index));
+function LeaderHolds(now: Value, s: Value, index: Value): Value {
+  return (!(R.item(now.committed, index).values[1] < now.currentTerm.values[s]) || HoldsCommitted(now, s, index));
+}
+
+function forAll_26(now: Value, s: Value): Value {
+  for (let index = 1, last = now.committed.domain.size; index <= last; index++) {
+    if (!LeaderHolds(now, s, index)) return false;
+  }
+  return true;
 }
 
 /** LeaderIsComplete, module RaftProperties, line 68. */
-function LeaderIsComplete(now: State, s: Value): boolean {
-  return (!R.equal(R.apply(now.role, s), "Leader") || R.forAllFrom(1, R.Len(now.committed), (index) => LeaderHolds(now, s, index)));
+function LeaderIsComplete(now: Value, s: Value): Value {
+  return (!(now.role.values[s] === "Leader") || forAll_26(now, s));
+}
+
+function forAll_27(now: Value): Value {
+  for (let s = 0; s < servers.length; s++) {
+    if (!LeaderIsComplete(now, s)) return false;
+  }
+  return true;
 }
 
 /** LeaderCompleteness, module RaftProperties, line 71. */
-function LeaderCompleteness(now: State): boolean {
-  return R.forAll(Server, (s) => LeaderIsComplete(now, s));
+function LeaderCompleteness(now: Value): Value {
+  return forAll_27(now);
+}
+
+function forAll_28(now: Value, s: Value): Value {
+  for (let index = 1, last = now.commitIndex.values[s]; index <= last; index++) {
+    if (!HoldsCommitted(now, s, index)) return false;
+  }
+  return true;
 }
 
 /** ServerIsSafe, module RaftProperties, line 76. */
-function ServerIsSafe(now: State, s: Value): boolean {
-  return (R.lessOrEqual(R.apply(now.commitIndex, s), R.Len(now.committed)) && R.forAllFrom(1, R.apply(now.commitIndex, s), (index) => HoldsCommitted(now, s, index)));
+function ServerIsSafe(now: Value, s: Value): Value {
+  return ((now.commitIndex.values[s] <= now.committed.domain.size) && forAll_28(now, s));
+}
+
+function forAll_29(now: Value): Value {
+  for (let s = 0; s < servers.length; s++) {
+    if (!ServerIsSafe(now, s)) return false;
+  }
+  return true;
 }
 
 /** StateMachineSafety, module RaftProperties, line 80. */
-function StateMachineSafety(now: State): boolean {
-  return R.forAll(Server, (s) => ServerIsSafe(now, s));
+function StateMachineSafety(now: Value): Value {
+  return forAll_29(now);
 }
 
 /** AppliedIndexes, module RaftProperties, line 82. */
-function AppliedIndexes(now: State, s: Value): Value {
-  return R.interval(1, Min(R.apply(now.lastApplied, s), R.Len(R.apply(now.log, s))));
+function AppliedIndexes(now: Value, s: Value): Value {
+  return R.interval(1, Min(now.lastApplied.values[s], now.log.values[s].domain.size));
+}
+
+function forAll_30(now: Value, s: Value, index: Value): Value {
+  for (let p = 0; p < servers.length; p++) {
+    if (!(!AppliedIndexes(now, p).has(index) || R.equal(R.item(now.log.values[s], index), R.item(now.log.values[p], index)))) return false;
+  }
+  return true;
+}
+
+function forAll_31(now: Value, s: Value): Value {
+  for (let all = R.members(AppliedIndexes(now, s)), i = 0; i < all.length; i++) {
+    const index = all.at(i);
+    if (!forAll_30(now, s, index)) return false;
+  }
+  return true;
+}
+
+function forAll_32(now: Value): Value {
+  for (let s = 0; s < servers.length; s++) {
+    if (!forAll_31(now, s)) return false;
+  }
+  return true;
 }
 
 /** AppliedEntriesAgree, module RaftProperties, line 86. */
-function AppliedEntriesAgree(now: State): boolean {
-  return R.forAll(Server, (s) => R.forAll(AppliedIndexes(now, s), (index) => R.forAll(Server, (p) => (!R.isIn(index, AppliedIndexes(now, p)) || R.equal(R.apply(R.apply(now.log, s), index), R.apply(R.apply(now.log, p), index))))));
+function AppliedEntriesAgree(now: Value): Value {
+  return forAll_32(now);
+}
+
+function forAll_33(now: Value): Value {
+  for (let s = 0; s < servers.length; s++) {
+    if (!(!!(now.role.values[s] === "Follower") || (now.votedFor.values[s] === servers[s]))) return false;
+  }
+  return true;
 }
 
 /** LeaderVotedForItself, module RaftProperties, line 113. */
-function LeaderVotedForItself(now: State): boolean {
-  return R.forAll(Server, (s) => (!!R.equal(R.apply(now.role, s), "Follower") || R.equal(R.apply(now.votedFor, s), s)));
+function LeaderVotedForItself(now: Value): Value {
+  return forAll_33(now);
 }
 
 /** IsTrueMajority, module RaftProperties, line 19. */
-function IsTrueMajority(servers: Value): boolean {
-  return R.greater(R.multiply(2, R.Cardinality(servers)), R.Cardinality(Server));
+function IsTrueMajority(servers_2: Value): Value {
+  return (R.multiply(2, R.Cardinality(servers_2)) > R.Cardinality(Server));
 }
 
 /** EntryIsOnMajority, module RaftProperties, line 131. */
-function EntryIsOnMajority(now: State, index: Value): boolean {
-  return IsTrueMajority(R.filter(Server, (s) => HoldsCommitted(now, s, index)));
+function EntryIsOnMajority(now: Value, index: Value): Value {
+  return IsTrueMajority(R.filter(Server, (s: Value) => HoldsCommitted(now, serverDomain.position(s), index)));
+}
+
+function forAll_34(now: Value): Value {
+  for (let index = 1, last = now.committed.domain.size; index <= last; index++) {
+    if (!EntryIsOnMajority(now, index)) return false;
+  }
+  return true;
 }
 
 /** CommittedOnMajority, module RaftProperties, line 133. */
-function CommittedOnMajority(now: State): boolean {
-  return R.forAllFrom(1, R.Len(now.committed), (index) => EntryIsOnMajority(now, index));
+function CommittedOnMajority(now: Value): Value {
+  return forAll_34(now);
+}
+
+function forAll_35(now: Value): Value {
+  for (let s = 0; s < servers.length; s++) {
+    if (!(now.lastApplied.values[s] <= now.commitIndex.values[s])) return false;
+  }
+  return true;
 }
 
 /** AppliedIsCommitted, module RaftProperties, line 166. */
-function AppliedIsCommitted(now: State): boolean {
-  return R.forAll(Server, (s) => R.lessOrEqual(R.apply(now.lastApplied, s), R.apply(now.commitIndex, s)));
+function AppliedIsCommitted(now: Value): Value {
+  return forAll_35(now);
+}
+
+function forAll_36(now: Value, s: Value): Value {
+  for (let all = R.members(Peers(s)), i = 0; i < all.length; i++) {
+    const p = serverDomain.position(all.at(i));
+    if (!((now.matchIndex.values[s].values[p] <= now.log.values[s].domain.size) && (!(now.currentTerm.values[p] === now.currentTerm.values[s]) || ((now.matchIndex.values[s].values[p] <= now.log.values[p].domain.size) && ((now.matchIndex.values[s].values[p] === 0) || R.equal(R.item(now.log.values[p], now.matchIndex.values[s].values[p]), R.item(now.log.values[s], now.matchIndex.values[s].values[p]))))))) return false;
+  }
+  return true;
 }
 
 /** MatchIndexIsTrueOf, module RaftProperties, line 179. */
-function MatchIndexIsTrueOf(now: State, s: Value): boolean {
-  return (!R.equal(R.apply(now.role, s), "Leader") || R.forAll(Peers(s), (p) => (R.lessOrEqual(R.apply(R.apply(now.matchIndex, s), p), R.Len(R.apply(now.log, s))) && (!R.equal(R.apply(now.currentTerm, p), R.apply(now.currentTerm, s)) || (R.lessOrEqual(R.apply(R.apply(now.matchIndex, s), p), R.Len(R.apply(now.log, p))) && (R.equal(R.apply(R.apply(now.matchIndex, s), p), 0) || R.equal(R.apply(R.apply(now.log, p), R.apply(R.apply(now.matchIndex, s), p)), R.apply(R.apply(now.log, s), R.apply(R.apply(now.matchIndex, s), p)))))))));
+function MatchIndexIsTrueOf(now: Value, s: Value): Value {
+  return (!(now.role.values[s] === "Leader") || forAll_36(now, s));
+}
+
+function forAll_37(now: Value): Value {
+  for (let s = 0; s < servers.length; s++) {
+    if (!MatchIndexIsTrueOf(now, s)) return false;
+  }
+  return true;
 }
 
 /** MatchIndexIsTrue, module RaftProperties, line 188. */
-function MatchIndexIsTrue(now: State): boolean {
-  return R.forAll(Server, (s) => MatchIndexIsTrueOf(now, s));
+function MatchIndexIsTrue(now: Value): Value {
+  return forAll_37(now);
+}
+
+function forAll_38(now: Value, s: Value): Value {
+  for (let all = R.members(Peers(s)), i = 0; i < all.length; i++) {
+    const p = serverDomain.position(all.at(i));
+    if (!((now.matchIndex.values[s].values[p] < now.nextIndex.values[s].values[p]) && (now.nextIndex.values[s].values[p] <= R.add(now.log.values[s].domain.size, 1)))) return false;
+  }
+  return true;
 }
 
 /** NextIndexAboveMatchIndexOf, module RaftProperties, line 197. */
-function NextIndexAboveMatchIndexOf(now: State, s: Value): boolean {
-  return (!R.equal(R.apply(now.role, s), "Leader") || R.forAll(Peers(s), (p) => (R.less(R.apply(R.apply(now.matchIndex, s), p), R.apply(R.apply(now.nextIndex, s), p)) && R.lessOrEqual(R.apply(R.apply(now.nextIndex, s), p), R.add(R.Len(R.apply(now.log, s)), 1)))));
+function NextIndexAboveMatchIndexOf(now: Value, s: Value): Value {
+  return (!(now.role.values[s] === "Leader") || forAll_38(now, s));
+}
+
+function forAll_39(now: Value): Value {
+  for (let s = 0; s < servers.length; s++) {
+    if (!NextIndexAboveMatchIndexOf(now, s)) return false;
+  }
+  return true;
 }
 
 /** NextIndexAboveMatchIndex, module RaftProperties, line 202. */
-function NextIndexAboveMatchIndex(now: State): boolean {
-  return R.forAll(Server, (s) => NextIndexAboveMatchIndexOf(now, s));
+function NextIndexAboveMatchIndex(now: Value): Value {
+  return forAll_39(now);
+}
+
+function forAll_40(now: Value, after: Value): Value {
+  for (let s = 0; s < servers.length; s++) {
+    if (!(!(((now.role.values[s] === "Leader") && (after.role.values[s] === "Leader")) && !(after.log.values[s] === now.log.values[s] || R.equal(after.log.values[s], now.log.values[s]))) || ((after.log.values[s].domain.size >= now.log.values[s].domain.size) && R.equal(R.SubSeq(after.log.values[s], 1, now.log.values[s].domain.size), now.log.values[s])))) return false;
+  }
+  return true;
 }
 
 /** LeaderAppendOnlyStep, module RaftProperties, line 43. */
-function LeaderAppendOnlyStep(now: State, after: State): boolean {
-  return R.forAll(Server, (s) => (!((R.equal(R.apply(now.role, s), "Leader") && R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader")) && !R.equal(R.apply(R.primed(after.log, "log'"), s), R.apply(now.log, s))) || (R.greaterOrEqual(R.Len(R.apply(R.primed(after.log, "log'"), s)), R.Len(R.apply(now.log, s))) && R.equal(R.SubSeq(R.apply(R.primed(after.log, "log'"), s), 1, R.Len(R.apply(now.log, s))), R.apply(now.log, s)))));
+function LeaderAppendOnlyStep(now: Value, after: Value): Value {
+  return forAll_40(now, after);
+}
+
+function forAll_41(now: Value, after: Value): Value {
+  for (let s = 0; s < servers.length; s++) {
+    if (!(!((after.currentTerm.values[s] === now.currentTerm.values[s]) && !(now.votedFor.values[s] === Nil)) || (after.votedFor.values[s] === now.votedFor.values[s]))) return false;
+  }
+  return true;
 }
 
 /** OneVoteATermStep, module RaftProperties, line 96. */
-function OneVoteATermStep(now: State, after: State): boolean {
-  return R.forAll(Server, (s) => (!(R.equal(R.apply(R.primed(after.currentTerm, "currentTerm'"), s), R.apply(now.currentTerm, s)) && !R.equal(R.apply(now.votedFor, s), Nil)) || R.equal(R.apply(R.primed(after.votedFor, "votedFor'"), s), R.apply(now.votedFor, s))));
+function OneVoteATermStep(now: Value, after: Value): Value {
+  return forAll_41(now, after);
+}
+
+function forAll_42(now: Value, after: Value): Value {
+  for (let s = 0; s < servers.length; s++) {
+    if (!(after.currentTerm.values[s] >= now.currentTerm.values[s])) return false;
+  }
+  return true;
 }
 
 /** TermGrowsStep, module RaftProperties, line 101. */
-function TermGrowsStep(now: State, after: State): boolean {
-  return R.forAll(Server, (s) => R.greaterOrEqual(R.apply(R.primed(after.currentTerm, "currentTerm'"), s), R.apply(now.currentTerm, s)));
+function TermGrowsStep(now: Value, after: Value): Value {
+  return forAll_42(now, after);
+}
+
+function forAll_43(now: Value, after: Value, s: Value): Value {
+  for (let p = 0; p < servers.length; p++) {
+    if (!(after.currentTerm.values[s] > now.currentTerm.values[p])) return false;
+  }
+  return true;
+}
+
+function exists(now: Value, after: Value, s: Value): Value {
+  for (let p_2 = 0; p_2 < servers.length; p_2++) {
+    if ((after.currentTerm.values[s] === R.add(now.currentTerm.values[p_2], 1))) return true;
+  }
+  return false;
+}
+
+function forAll_44(now: Value, after: Value): Value {
+  for (let s = 0; s < servers.length; s++) {
+    if (!(!forAll_43(now, after, s) || (exists(now, after, s) && (after.role.values[s] === "Candidate")))) return false;
+  }
+  return true;
 }
 
 /** TermsBeginWithElectionsStep, module RaftProperties, line 106. */
-function TermsBeginWithElectionsStep(now: State, after: State): boolean {
-  return R.forAll(Server, (s) => (!R.forAll(Server, (p) => R.greater(R.apply(R.primed(after.currentTerm, "currentTerm'"), s), R.apply(now.currentTerm, p))) || (R.exists(Server, (p_2) => R.equal(R.apply(R.primed(after.currentTerm, "currentTerm'"), s), R.add(R.apply(now.currentTerm, p_2), 1))) && R.equal(R.apply(R.primed(after.role, "role'"), s), "Candidate"))));
+function TermsBeginWithElectionsStep(now: Value, after: Value): Value {
+  return forAll_44(now, after);
 }
 
-const same_11 = R.lazy(() => R.setOf(["RequestVoteRequest", "AppendEntriesRequest", "InstallSnapshotRequest", "ConfirmLeadershipRequest"]));
+let same_32Value: Value;
+function same_32(): Value {
+  return (same_32Value ??= R.setOf(["RequestVoteRequest", "AppendEntriesRequest", "InstallSnapshotRequest", "ConfirmLeadershipRequest"]));
+}
 
 /** AllRequestTypes, module TraceActions, line 11. */
-const AllRequestTypes = R.lazy(() => same_11());
+let AllRequestTypesValue: Value;
+function AllRequestTypes(): Value {
+  return (AllRequestTypesValue ??= same_32());
+}
+
+function forAll_45(now: Value, after: Value): Value {
+  for (let all = R.members(R.difference(after.messages, now.messages)), i = 0; i < all.length; i++) {
+    const m = all.at(i);
+    if (!(!AllRequestTypes().has(R.field(m, field_type)) || !(R.apply(after.role, R.field(m, field_from)) === "Follower"))) return false;
+  }
+  return true;
+}
 
 /** FollowersIssueNoRequestsStep, module RaftProperties, line 120. */
-function FollowersIssueNoRequestsStep(now: State, after: State): boolean {
-  return (!!R.equal(R.primed(after.messages, "messages'"), now.messages) || R.forAll(R.difference(R.primed(after.messages, "messages'"), now.messages), (m) => (!R.isIn(R.field(m, field_type), AllRequestTypes()) || !R.equal(R.apply(R.primed(after.role, "role'"), R.field(m, field_from)), "Follower"))));
+function FollowersIssueNoRequestsStep(now: Value, after: Value): Value {
+  return (!!(after.messages === now.messages || R.equal(after.messages, now.messages)) || forAll_45(now, after));
+}
+
+function forAll_46(now: Value, after: Value): Value {
+  for (let s = 0; s < servers.length; s++) {
+    if (!(!(((now.role.values[s] === "Leader") && (after.role.values[s] === "Leader")) && (after.commitIndex.values[s] > now.commitIndex.values[s])) || (R.item(after.log.values[s], after.commitIndex.values[s]).values[1] === now.currentTerm.values[s]))) return false;
+  }
+  return true;
 }
 
 /** OnlyOwnTermIsCountedStep, module RaftProperties, line 137. */
-function OnlyOwnTermIsCountedStep(now: State, after: State): boolean {
-  return R.forAll(Server, (s) => (!((R.equal(R.apply(now.role, s), "Leader") && R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader")) && R.greater(R.apply(R.primed(after.commitIndex, "commitIndex'"), s), R.apply(now.commitIndex, s))) || R.equal(R.field(R.apply(R.apply(R.primed(after.log, "log'"), s), R.apply(R.primed(after.commitIndex, "commitIndex'"), s)), field_term), R.apply(now.currentTerm, s))));
+function OnlyOwnTermIsCountedStep(now: Value, after: Value): Value {
+  return forAll_46(now, after);
+}
+
+function forAll_47(now: Value, after: Value, s: Value): Value {
+  for (let all = R.members(R.difference(after.messages, now.messages)), i = 0; i < all.length; i++) {
+    const m = all.at(i);
+    if (!!(R.field(m, field_from) === servers[s])) return false;
+  }
+  return true;
+}
+
+function forAll_48(now: Value, after: Value, s: Value): Value {
+  for (let all_2 = R.members(R.difference(now.messages, after.messages)), i_2 = 0; i_2 < all_2.length; i_2++) {
+    const m_2 = all_2.at(i_2);
+    if (!(!AllRequestTypes().has(R.field(m_2, field_type)) || (R.field(m_2, field_from) === servers[s]))) return false;
+  }
+  return true;
 }
 
 /** ExchangesNothing, module RaftProperties, line 145. */
-function ExchangesNothing(now: State, after: State, s: Value): boolean {
-  return (R.forAll(R.difference(R.primed(after.messages, "messages'"), now.messages), (m) => !R.equal(R.field(m, field_from), s)) && R.forAll(R.difference(now.messages, R.primed(after.messages, "messages'")), (m_2) => (!R.isIn(R.field(m_2, field_type), AllRequestTypes()) || R.equal(R.field(m_2, field_from), s))));
+function ExchangesNothing(now: Value, after: Value, s: Value): Value {
+  return (forAll_47(now, after, s) && forAll_48(now, after, s));
 }
 
 /** ReturnsToSnapshot, module RaftSnapshots, line 220. */
-function ReturnsToSnapshot(now: State, after: State, s: Value): boolean {
-  return (R.equal(R.apply(R.primed(after.role, "role'"), s), "Follower") && (R.equal(R.apply(R.primed(after.commitIndex, "commitIndex'"), s), R.apply(now.snapshotIndex, s)) && R.equal(R.apply(R.primed(after.lastApplied, "lastApplied'"), s), R.apply(now.snapshotIndex, s))) && ExchangesNothing(now, after, s));
+function ReturnsToSnapshot(now: Value, after: Value, s: Value): Value {
+  return ((after.role.values[s] === "Follower") && ((after.commitIndex.values[s] === now.snapshotIndex.values[s]) && (after.lastApplied.values[s] === now.snapshotIndex.values[s])) && ExchangesNothing(now, after, s));
+}
+
+function forAll_49(now: Value, after: Value): Value {
+  for (let s = 0; s < servers.length; s++) {
+    if (!((after.commitIndex.values[s] >= now.commitIndex.values[s]) || ReturnsToSnapshot(now, after, s))) return false;
+  }
+  return true;
 }
 
 /** CommitIndexGrowsOrReturnsStep, module RaftSnapshots, line 227. */
-function CommitIndexGrowsOrReturnsStep(now: State, after: State): boolean {
-  return R.forAll(Server, (s) => (R.greaterOrEqual(R.apply(R.primed(after.commitIndex, "commitIndex'"), s), R.apply(now.commitIndex, s)) || ReturnsToSnapshot(now, after, s)));
+function CommitIndexGrowsOrReturnsStep(now: Value, after: Value): Value {
+  return forAll_49(now, after);
+}
+
+function forAll_50(now: Value, after: Value): Value {
+  for (let s = 0; s < servers.length; s++) {
+    if (!((after.lastApplied.values[s] >= now.lastApplied.values[s]) || ReturnsToSnapshot(now, after, s))) return false;
+  }
+  return true;
 }
 
 /** LastAppliedGrowsOrReturnsStep, module RaftSnapshots, line 230. */
-function LastAppliedGrowsOrReturnsStep(now: State, after: State): boolean {
-  return R.forAll(Server, (s) => (R.greaterOrEqual(R.apply(R.primed(after.lastApplied, "lastApplied'"), s), R.apply(now.lastApplied, s)) || ReturnsToSnapshot(now, after, s)));
+function LastAppliedGrowsOrReturnsStep(now: Value, after: Value): Value {
+  return forAll_50(now, after);
+}
+
+function forAll_51(now: Value, after: Value, s: Value): Value {
+  for (let all = R.members(Peers(s)), i = 0; i < all.length; i++) {
+    const p = serverDomain.position(all.at(i));
+    if (!(after.matchIndex.values[s].values[p] >= now.matchIndex.values[s].values[p])) return false;
+  }
+  return true;
+}
+
+function forAll_52(now: Value, after: Value): Value {
+  for (let s = 0; s < servers.length; s++) {
+    if (!(!((now.role.values[s] === "Leader") && (after.role.values[s] === "Leader")) || forAll_51(now, after, s))) return false;
+  }
+  return true;
 }
 
 /** MatchIndexGrowsStep, module RaftProperties, line 191. */
-function MatchIndexGrowsStep(now: State, after: State): boolean {
-  return R.forAll(Server, (s) => (!(R.equal(R.apply(now.role, s), "Leader") && R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader")) || R.forAll(Peers(s), (p) => R.greaterOrEqual(R.apply(R.apply(R.primed(after.matchIndex, "matchIndex'"), s), p), R.apply(R.apply(now.matchIndex, s), p)))));
+function MatchIndexGrowsStep(now: Value, after: Value): Value {
+  return forAll_52(now, after);
 }
 
 /** SnapshotIsAppliedOf, module RaftSnapshots, line 195. */
-function SnapshotIsAppliedOf(now: State, s: Value): boolean {
-  return R.lessOrEqual(R.apply(now.snapshotIndex, s), R.apply(now.lastApplied, s));
+function SnapshotIsAppliedOf(now: Value, s: Value): Value {
+  return (now.snapshotIndex.values[s] <= now.lastApplied.values[s]);
+}
+
+function forAll_53(now: Value): Value {
+  for (let s = 0; s < servers.length; s++) {
+    if (!SnapshotIsAppliedOf(now, s)) return false;
+  }
+  return true;
 }
 
 /** SnapshotIsApplied, module RaftSnapshots, line 197. */
-function SnapshotIsApplied(now: State): boolean {
-  return R.forAll(Server, (s) => SnapshotIsAppliedOf(now, s));
+function SnapshotIsApplied(now: Value): Value {
+  return forAll_53(now);
 }
 
 /** SnapshotIsCommittedOf, module RaftSnapshots, line 214. */
-function SnapshotIsCommittedOf(now: State, s: Value): boolean {
-  return R.lessOrEqual(R.apply(now.snapshotIndex, s), R.Len(now.committed));
+function SnapshotIsCommittedOf(now: Value, s: Value): Value {
+  return (now.snapshotIndex.values[s] <= now.committed.domain.size);
+}
+
+function forAll_54(now: Value): Value {
+  for (let s = 0; s < servers.length; s++) {
+    if (!SnapshotIsCommittedOf(now, s)) return false;
+  }
+  return true;
 }
 
 /** SnapshotIsCommitted, module RaftSnapshots, line 216. */
-function SnapshotIsCommitted(now: State): boolean {
-  return R.forAll(Server, (s) => SnapshotIsCommittedOf(now, s));
+function SnapshotIsCommitted(now: Value): Value {
+  return forAll_54(now);
+}
+
+/** ForgottenTermIsStale, module ForgottenRules, line 23. */
+function ForgottenTermIsStale_2(_s: Value, _m: Value): Value {
+  return false;
+}
+
+/** TermIsStale, module Raft, line 173. */
+function TermIsStale_2(now: Value, s: Value, m: Value): Value {
+  if (isReplaced_TermIsStale) return ForgottenTermIsStale_2(s, m);
+  return (R.field(m, field_term) < R.apply(now.currentTerm, s));
 }
 
 /** SaysTermOf, module RaftSnapshots, line 200. */
 function SaysTermOf(m: Value, index: Value): Value {
-  return (R.equal(index, R.field(m, field_prevLogIndex)) ? R.field(m, field_prevLogTerm) : R.field(R.apply(R.field(m, field_entries), R.subtract(index, R.field(m, field_prevLogIndex))), field_term));
+  return ((index === R.field(m, field_prevLogIndex)) ? R.field(m, field_prevLogTerm) : R.item(R.field(m, field_entries), R.subtract(index, R.field(m, field_prevLogIndex))).values[1]);
+}
+
+function forAll_55(now: Value, m: Value): Value {
+  for (let index = Max(1, R.field(m, field_prevLogIndex)), last = Min(LastIndexOf(m), R.apply(now.snapshotIndex, R.field(m, field_to))); index <= last; index++) {
+    if (!(SaysTermOf(m, index) === ((index === 0) ? 0 : R.item(R.apply(now.log, R.field(m, field_to)), index).values[1]))) return false;
+  }
+  return true;
 }
 
 /** AgreesWithCompacted, module RaftSnapshots, line 205. */
-function AgreesWithCompacted(now: State, m: Value): boolean {
-  return (!(R.equal(R.field(m, field_type), "AppendEntriesRequest") && !TermIsStale(now, R.field(m, field_to), m)) || R.forAllFrom(Max(1, R.field(m, field_prevLogIndex)), Min(LastIndexOf(m), R.apply(now.snapshotIndex, R.field(m, field_to))), (index) => R.equal(SaysTermOf(m, index), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, R.field(m, field_to)), index), field_term)))));
+function AgreesWithCompacted(now: Value, m: Value): Value {
+  return (!((R.field(m, field_type) === "AppendEntriesRequest") && !TermIsStale_2(now, R.field(m, field_to), m)) || forAll_55(now, m));
+}
+
+function forAll_56(now: Value): Value {
+  for (let all = R.members(now.messages), i = 0; i < all.length; i++) {
+    const m = all.at(i);
+    if (!AgreesWithCompacted(now, m)) return false;
+  }
+  return true;
 }
 
 /** CompactedEntriesAgree, module RaftSnapshots, line 210. */
-function CompactedEntriesAgree(now: State): boolean {
-  return R.forAll(now.messages, (m) => AgreesWithCompacted(now, m));
+function CompactedEntriesAgree(now: Value): Value {
+  return forAll_56(now);
+}
+
+function forAll_57(now: Value, after: Value): Value {
+  for (let s = 0; s < servers.length; s++) {
+    if (!(after.snapshotIndex.values[s] >= now.snapshotIndex.values[s])) return false;
+  }
+  return true;
 }
 
 /** SnapshotIndexGrowsStep, module RaftSnapshots, line 225. */
-function SnapshotIndexGrowsStep(now: State, after: State): boolean {
-  return R.forAll(Server, (s) => R.greaterOrEqual(R.apply(R.primed(after.snapshotIndex, "snapshotIndex'"), s), R.apply(now.snapshotIndex, s)));
+function SnapshotIndexGrowsStep(now: Value, after: Value): Value {
+  return forAll_57(now, after);
 }
 
 /** SeesWhatWasCommitted, module RaftReads, line 216. */
-function SeesWhatWasCommitted(read: Value): boolean {
-  return R.greaterOrEqual(R.field(read, field_lastApplied), R.field(read, field_committedBefore));
+function SeesWhatWasCommitted(read: Value): Value {
+  return (read.values[1] >= read.values[0]);
+}
+
+function forAll_58(now: Value): Value {
+  for (let all = R.members(now.answered), i = 0; i < all.length; i++) {
+    const read = all.at(i);
+    if (!SeesWhatWasCommitted(read)) return false;
+  }
+  return true;
 }
 
 /** ReadsSeeWhatWasCommitted, module RaftReads, line 218. */
-function ReadsSeeWhatWasCommitted(now: State): boolean {
-  return R.forAll(now.answered, (read) => SeesWhatWasCommitted(read));
+function ReadsSeeWhatWasCommitted(now: Value): Value {
+  return forAll_58(now);
 }
 
 /** HasReadsAsLeader, module RaftReads, line 221. */
-function HasReadsAsLeader(now: State, s: Value): boolean {
-  return (!!R.equal(R.apply(now.role, s), "Leader") || (R.equal(R.apply(now.reads, s), R.EMPTY_SET) && R.equal(R.apply(now.round, s), 0)));
+function HasReadsAsLeader(now: Value, s: Value): Value {
+  return (!!(now.role.values[s] === "Leader") || ((now.reads.values[s].size === 0) && (now.round.values[s] === 0)));
+}
+
+function forAll_59(now: Value): Value {
+  for (let s = 0; s < servers.length; s++) {
+    if (!HasReadsAsLeader(now, s)) return false;
+  }
+  return true;
 }
 
 /** OnlyLeadersHaveReads, module RaftReads, line 223. */
-function OnlyLeadersHaveReads(now: State): boolean {
-  return R.forAll(Server, (s) => HasReadsAsLeader(now, s));
+function OnlyLeadersHaveReads(now: Value): Value {
+  return forAll_59(now);
+}
+
+function forAll_60(now: Value, s: Value): Value {
+  for (let all = R.members(UnappliedChanges(now, s)), i_2 = 0; i_2 < all.length; i_2++) {
+    const i = all.at(i_2);
+    for (let all_2 = R.members(UnappliedChanges(now, s)), i_3 = 0; i_3 < all_2.length; i_3++) {
+      const j = all_2.at(i_3);
+      if (!(i === j)) return false;
+    }
+  }
+  return true;
 }
 
 /** AtMostOneChangeIsUnapplied, module RaftMembership, line 84. */
-function AtMostOneChangeIsUnapplied(now: State, s: Value): boolean {
-  return (!LogsApplied(now, s) || R.forAll(UnappliedChanges(now, s), (i) => R.forAll(UnappliedChanges(now, s), (j) => R.equal(i, j))));
+function AtMostOneChangeIsUnapplied(now: Value, s: Value): Value {
+  return (!LogsApplied(now, s) || forAll_60(now, s));
+}
+
+function forAll_61(indexes: Value, last: Value): Value {
+  for (let all = R.members(indexes), i = 0; i < all.length; i++) {
+    const index = all.at(i);
+    if (!(index <= last)) return false;
+  }
+  return true;
 }
 
 /** WouldVoteFor, module RaftMembership, line 253. */
-function WouldVoteFor(now: State, p: Value, s: Value): boolean {
-let last!: (x0: Value) => Value;
-  last = (q) => { let index!: number; return R.tuple([(index = R.Len(R.apply(now.log, q)), (R.equal(index, 0) ? 0 : R.field(R.apply(R.apply(now.log, q), index), field_term))), R.Len(R.apply(now.log, q))]); };
-  return (R.greater(R.apply(last(s), 1), R.apply(last(p), 1)) || (R.equal(R.apply(last(s), 1), R.apply(last(p), 1)) && R.greaterOrEqual(R.apply(last(s), 2), R.apply(last(p), 2))));
+function WouldVoteFor(now: Value, p: Value, s: Value): Value {
+let last: Value;
+  last = (q: Value) => { let index: Value; return R.tuple([(index = R.apply(now.log, q).domain.size, ((index === 0) ? 0 : R.item(R.apply(now.log, q), index).values[1])), R.apply(now.log, q).domain.size]); };
+  return (R.greater(R.apply(last(servers[s]), 1), R.apply(last(servers[p]), 1)) || (R.equal(R.apply(last(servers[s]), 1), R.apply(last(servers[p]), 1)) && R.greaterOrEqual(R.apply(last(servers[s]), 2), R.apply(last(servers[p]), 2))));
 }
 
 /** CanDecide, module RaftMembership, line 226. */
-function CanDecide(configuration: Value, servers: Value): boolean {
-  return (R.greater(R.multiply(2, R.Cardinality(R.intersection(servers, R.field(configuration, field_voters)))), R.Cardinality(R.field(configuration, field_voters))) && (!IsJoint(configuration) || R.greater(R.multiply(2, R.Cardinality(R.intersection(servers, R.field(configuration, field_newVoters)))), R.Cardinality(R.field(configuration, field_newVoters)))));
+function CanDecide(configuration: Value, servers_2: Value): Value {
+  return ((R.multiply(2, R.Cardinality(R.intersection(servers_2, configuration.values[2]))) > R.Cardinality(configuration.values[2])) && (!IsJoint(configuration) || (R.multiply(2, R.Cardinality(R.intersection(servers_2, configuration.values[1]))) > R.Cardinality(configuration.values[1]))));
+}
+
+function forAll_62(now: Value, s: Value): Value {
+  for (let index_3 = 1, last_2 = now.committed.domain.size; index_3 <= last_2; index_3++) {
+    if (!HoldsCommitted(now, s, index_3)) return false;
+  }
+  return true;
+}
+
+function forAll_63(now: Value): Value {
+  for (let s = 0; s < servers.length; s++) {
+    let entries: Value, entries_2: Value, entries_3: Value, entries_4: Value, indexes: Value, index_2: Value;
+    if (!(!(AtMostOneChangeIsUnapplied(now, s) && CanDecide((index_2 = (indexes = R.map(R.filter(now.configurations, (each: Value) => StandsIn((entries_4 ??= (entries_3 ??= (entries ??= LogOfMembers(now, s)))), each)), (appended: Value) => appended.values[2]), ((indexes.size === 0) ? 0 : R.choose(indexes, (last: Value) => forAll_61(indexes, last), "module RaftMembership, line 65, column 35"))), ((index_2 === 0) ? InitialConfiguration() : R.choose(now.configurations, (appended_2: Value) => ((appended_2.values[2] === index_2) && R.equal(appended_2.values[1], R.item((entries_2 ??= (entries ??= LogOfMembers(now, s))), index_2))), "module RaftMembershipHistory, line 24, column 9").values[0])), R.filter(Server, (p: Value) => WouldVoteFor(now, serverDomain.position(p), s)))) || forAll_62(now, s))) return false;
+  }
+  return true;
 }
 
 /** CommittedIsDurable, module RaftMembership, line 260. */
-function CommittedIsDurable(now: State): boolean {
-  return R.forAll(Server, (s) => { let entries!: Value, entries_2!: Value, entries_3!: Value, entries_5!: Value, indexes!: Value, index_2!: Value; return (!(AtMostOneChangeIsUnapplied(now, s) && CanDecide((index_2 = (indexes = R.map(R.filter(now.configurations, (each_2) => StandsIn((entries_5 ??= (entries_3 ??= (entries ??= LogOfMembers(now, s)))), each_2)), (appended_2) => R.field(appended_2, field_index)), (R.equal(indexes, R.EMPTY_SET) ? 0 : R.choose(indexes, (last) => R.forAll(indexes, (index) => R.lessOrEqual(index, last)), "module RaftMembership, line 65, column 35"))), (R.equal(index_2, 0) ? InitialConfiguration() : R.field(R.choose(now.configurations, (appended_3) => (R.equal(R.field(appended_3, field_index), index_2) && R.equal(R.field(appended_3, field_entry), R.apply((entries_2 ??= (entries ??= LogOfMembers(now, s))), index_2))), "module RaftMembershipHistory, line 24, column 9"), field_configuration))), R.filter(Server, (p) => WouldVoteFor(now, p, s)))) || R.forAllFrom(1, R.Len(now.committed), (index_3) => HoldsCommitted(now, s, index_3))); });
+function CommittedIsDurable(now: Value): Value {
+  return forAll_63(now);
+}
+
+function forAll_64(now: Value): Value {
+  for (let s = 0; s < servers.length; s++) {
+    if (!(R.Cardinality(R.filter(R.map(R.filter(now.configurations, (each: Value) => StandsIn(now.log.values[s], each)), (appended: Value) => appended.values[2]), (index: Value) => (index > now.committed.domain.size))) <= 1)) return false;
+  }
+  return true;
 }
 
 /** OneChangeAtATime, module RaftMembership, line 248. */
-function OneChangeAtATime(now: State): boolean {
-  return R.forAll(Server, (s) => { let entries!: Value; return R.lessOrEqual(R.Cardinality(R.filter(R.map(R.filter(now.configurations, (each) => StandsIn((entries ??= R.apply(now.log, s)), each)), (appended) => R.field(appended, field_index)), (index) => R.greater(index, R.Len(now.committed)))), 1); });
+function OneChangeAtATime(now: Value): Value {
+  return forAll_64(now);
+}
+
+function forAll_65(now: Value, after: Value, s: Value, one: Value, other: Value): Value {
+  for (let all = R.members(same_2()), i = 0; i < all.length; i++) {
+    const servers_2 = all.at(i);
+    if (!!(CanDecide((one ??= ConfigurationOf(now, s)), servers_2) && CanDecide((other ??= ConfigurationOf(after, s)), R.difference(Server, servers_2)))) return false;
+  }
+  return true;
 }
 
 /** MajoritiesMeetAfter, module TraceRaft, line 212. */
-function MajoritiesMeetAfter(now: State, after: State, s: Value): boolean {
-let one!: Value, other!: Value;
-  return (!((R.equal(R.apply(now.role, s), "Leader") && R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader")) && !R.equal(ConfigurationOf(after, s), ConfigurationOf(now, s))) || R.forAll(same_2(), (servers) => !(CanDecide((one ??= ConfigurationOf(now, s)), servers) && CanDecide((other ??= ConfigurationOf(after, s)), R.difference(Server, servers)))));
+function MajoritiesMeetAfter(now: Value, after: Value, s: Value): Value {
+let one: Value, other: Value;
+  return (!(((now.role.values[s] === "Leader") && (after.role.values[s] === "Leader")) && !R.equal(ConfigurationOf(after, s), ConfigurationOf(now, s))) || forAll_65(now, after, s, one, other));
+}
+
+function forAll_66(now: Value, after: Value): Value {
+  for (let s_2 = 0; s_2 < servers.length; s_2++) {
+    if (!MajoritiesMeetAfter(now, after, s_2)) return false;
+  }
+  return true;
 }
 
 /** WholeBroken, module TraceRaft, line 422. */
-function WholeBroken(now: State, after: State): Value {
-let chosen_2!: Value[], part_3!: boolean, part_4!: boolean, failing!: Value, chosen_3!: Value[], part_5!: boolean, part_6!: boolean, part_7!: boolean, part_8!: boolean, part_9!: boolean, part_10!: boolean, part_11!: boolean, part_12!: boolean, part_13!: boolean, part_14!: boolean, part_15!: boolean, part_16!: boolean, part_17!: boolean, part_18!: boolean, part_19!: boolean, part_20!: boolean, part_21!: boolean, part_22!: boolean, part_23!: boolean, part_24!: boolean, part_25!: boolean, part_26!: boolean, part_27!: boolean, part_28!: boolean, part_29!: boolean, part_30!: boolean, part_31!: boolean, part_32!: boolean;
-  return (failing = (chosen_2 = [], (part_3 = (R.forAll(R.primed(after.messages, "messages'"), (m_2) => AnyMessageTypeOK(m_2)) && R.forAll(Server, (s_2) => ServerTypeOK(after, s_2)) && HistoryTypeOK(after) && SnapshotsTypeOK(after) && ReadsTypeOK(after)), !part_3 && chosen_2.push(R.tuple(["TypeOK", part_3]))), (part_4 = CommitIndexWithinLog(after), !part_4 && chosen_2.push(R.tuple(["CommitIndexWithinLog", part_4]))), R.tuple(chosen_2)), (!R.equal(failing, R.EMPTY_TUPLE) ? failing : (chosen_3 = [], (part_5 = ElectionSafety(after), !part_5 && chosen_3.push(R.tuple(["ElectionSafety", part_5]))), (part_6 = LogMatching(after), !part_6 && chosen_3.push(R.tuple(["LogMatching", part_6]))), (part_7 = LeaderCompleteness(after), !part_7 && chosen_3.push(R.tuple(["LeaderCompleteness", part_7]))), (part_8 = StateMachineSafety(after), !part_8 && chosen_3.push(R.tuple(["StateMachineSafety", part_8]))), (part_9 = AppliedEntriesAgree(after), !part_9 && chosen_3.push(R.tuple(["AppliedEntriesAgree", part_9]))), (part_10 = LeaderVotedForItself(after), !part_10 && chosen_3.push(R.tuple(["LeaderVotedForItself", part_10]))), (part_11 = (R.truth(MembersChange) || CommittedOnMajority(after)), !part_11 && chosen_3.push(R.tuple(["CommittedOnMajority", part_11]))), (part_12 = AppliedIsCommitted(after), !part_12 && chosen_3.push(R.tuple(["AppliedIsCommitted", part_12]))), (part_13 = MatchIndexIsTrue(after), !part_13 && chosen_3.push(R.tuple(["MatchIndexIsTrue", part_13]))), (part_14 = NextIndexAboveMatchIndex(after), !part_14 && chosen_3.push(R.tuple(["NextIndexAboveMatchIndex", part_14]))), (part_15 = LeaderAppendOnlyStep(now, after), !part_15 && chosen_3.push(R.tuple(["LeaderAppendOnly", part_15]))), (part_16 = OneVoteATermStep(now, after), !part_16 && chosen_3.push(R.tuple(["OneVoteATerm", part_16]))), (part_17 = TermGrowsStep(now, after), !part_17 && chosen_3.push(R.tuple(["TermGrows", part_17]))), (part_18 = TermsBeginWithElectionsStep(now, after), !part_18 && chosen_3.push(R.tuple(["TermsBeginWithElections", part_18]))), (part_19 = FollowersIssueNoRequestsStep(now, after), !part_19 && chosen_3.push(R.tuple(["FollowersIssueNoRequests", part_19]))), (part_20 = OnlyOwnTermIsCountedStep(now, after), !part_20 && chosen_3.push(R.tuple(["OnlyOwnTermIsCounted", part_20]))), (part_21 = CommitIndexGrowsOrReturnsStep(now, after), !part_21 && chosen_3.push(R.tuple(["CommitIndexGrows", part_21]))), (part_22 = LastAppliedGrowsOrReturnsStep(now, after), !part_22 && chosen_3.push(R.tuple(["LastAppliedGrows", part_22]))), (part_23 = MatchIndexGrowsStep(now, after), !part_23 && chosen_3.push(R.tuple(["MatchIndexGrows", part_23]))), (part_24 = SnapshotIsApplied(after), !part_24 && chosen_3.push(R.tuple(["SnapshotIsApplied", part_24]))), (part_25 = SnapshotIsCommitted(after), !part_25 && chosen_3.push(R.tuple(["SnapshotIsCommitted", part_25]))), (part_26 = CompactedEntriesAgree(after), !part_26 && chosen_3.push(R.tuple(["CompactedEntriesAgree", part_26]))), (part_27 = SnapshotIndexGrowsStep(now, after), !part_27 && chosen_3.push(R.tuple(["SnapshotIndexGrows", part_27]))), (part_28 = ReadsSeeWhatWasCommitted(after), !part_28 && chosen_3.push(R.tuple(["ReadsSeeWhatWasCommitted", part_28]))), (part_29 = OnlyLeadersHaveReads(after), !part_29 && chosen_3.push(R.tuple(["OnlyLeadersHaveReads", part_29]))), (part_30 = (!R.truth(MembersChange) || CommittedIsDurable(after)), !part_30 && chosen_3.push(R.tuple(["CommittedIsDurable", part_30]))), (part_31 = (!R.truth(MembersChange) || OneChangeAtATime(after)), !part_31 && chosen_3.push(R.tuple(["OneChangeAtATime", part_31]))), (part_32 = (!R.truth(MembersChange) || R.forAll(Server, (s_3) => MajoritiesMeetAfter(now, after, s_3))), !part_32 && chosen_3.push(R.tuple(["SuccessiveMajoritiesMeet", part_32]))), R.tuple(chosen_3))));
+function WholeBroken(now: Value, after: Value): Value {
+let chosen: Value, part: Value, part_2: Value, failing: Value, chosen_2: Value, part_3: Value, part_4: Value, part_5: Value, part_6: Value, part_7: Value, part_8: Value, part_9: Value, part_10: Value, part_11: Value, part_12: Value, part_13: Value, part_14: Value, part_15: Value, part_16: Value, part_17: Value, part_18: Value, part_19: Value, part_20: Value, part_21: Value, part_22: Value, part_23: Value, part_24: Value, part_25: Value, part_26: Value, part_27: Value, part_28: Value, part_29: Value, part_30: Value;
+  return (failing = (chosen = [], (part = (forAll_11(after) && forAll_14(after) && HistoryTypeOK(after) && SnapshotsTypeOK(after) && ReadsTypeOK(after)), !part && chosen.push(R.tuple(["TypeOK", part]))), (part_2 = CommitIndexWithinLog(after), !part_2 && chosen.push(R.tuple(["CommitIndexWithinLog", part_2]))), R.tuple(chosen)), (!(failing.domain.size === 0) ? failing : (chosen_2 = [], (part_3 = ElectionSafety(after), !part_3 && chosen_2.push(R.tuple(["ElectionSafety", part_3]))), (part_4 = LogMatching(after), !part_4 && chosen_2.push(R.tuple(["LogMatching", part_4]))), (part_5 = LeaderCompleteness(after), !part_5 && chosen_2.push(R.tuple(["LeaderCompleteness", part_5]))), (part_6 = StateMachineSafety(after), !part_6 && chosen_2.push(R.tuple(["StateMachineSafety", part_6]))), (part_7 = AppliedEntriesAgree(after), !part_7 && chosen_2.push(R.tuple(["AppliedEntriesAgree", part_7]))), (part_8 = LeaderVotedForItself(after), !part_8 && chosen_2.push(R.tuple(["LeaderVotedForItself", part_8]))), (part_9 = (MembersChange || CommittedOnMajority(after)), !part_9 && chosen_2.push(R.tuple(["CommittedOnMajority", part_9]))), (part_10 = AppliedIsCommitted(after), !part_10 && chosen_2.push(R.tuple(["AppliedIsCommitted", part_10]))), (part_11 = MatchIndexIsTrue(after), !part_11 && chosen_2.push(R.tuple(["MatchIndexIsTrue", part_11]))), (part_12 = NextIndexAboveMatchIndex(after), !part_12 && chosen_2.push(R.tuple(["NextIndexAboveMatchIndex", part_12]))), (part_13 = LeaderAppendOnlyStep(now, after), !part_13 && chosen_2.push(R.tuple(["LeaderAppendOnly", part_13]))), (part_14 = OneVoteATermStep(now, after), !part_14 && chosen_2.push(R.tuple(["OneVoteATerm", part_14]))), (part_15 = TermGrowsStep(now, after), !part_15 && chosen_2.push(R.tuple(["TermGrows", part_15]))), (part_16 = TermsBeginWithElectionsStep(now, after), !part_16 && chosen_2.push(R.tuple(["TermsBeginWithElections", part_16]))), (part_17 = FollowersIssueNoRequestsStep(now, after), !part_17 && chosen_2.push(R.tuple(["FollowersIssueNoRequests", part_17]))), (part_18 = OnlyOwnTermIsCountedStep(now, after), !part_18 && chosen_2.push(R.tuple(["OnlyOwnTermIsCounted", part_18]))), (part_19 = CommitIndexGrowsOrReturnsStep(now, after), !part_19 && chosen_2.push(R.tuple(["CommitIndexGrows", part_19]))), (part_20 = LastAppliedGrowsOrReturnsStep(now, after), !part_20 && chosen_2.push(R.tuple(["LastAppliedGrows", part_20]))), (part_21 = MatchIndexGrowsStep(now, after), !part_21 && chosen_2.push(R.tuple(["MatchIndexGrows", part_21]))), (part_22 = SnapshotIsApplied(after), !part_22 && chosen_2.push(R.tuple(["SnapshotIsApplied", part_22]))), (part_23 = SnapshotIsCommitted(after), !part_23 && chosen_2.push(R.tuple(["SnapshotIsCommitted", part_23]))), (part_24 = CompactedEntriesAgree(after), !part_24 && chosen_2.push(R.tuple(["CompactedEntriesAgree", part_24]))), (part_25 = SnapshotIndexGrowsStep(now, after), !part_25 && chosen_2.push(R.tuple(["SnapshotIndexGrows", part_25]))), (part_26 = ReadsSeeWhatWasCommitted(after), !part_26 && chosen_2.push(R.tuple(["ReadsSeeWhatWasCommitted", part_26]))), (part_27 = OnlyLeadersHaveReads(after), !part_27 && chosen_2.push(R.tuple(["OnlyLeadersHaveReads", part_27]))), (part_28 = (!MembersChange || CommittedIsDurable(after)), !part_28 && chosen_2.push(R.tuple(["CommittedIsDurable", part_28]))), (part_29 = (!MembersChange || OneChangeAtATime(after)), !part_29 && chosen_2.push(R.tuple(["OneChangeAtATime", part_29]))), (part_30 = (!MembersChange || forAll_66(now, after)), !part_30 && chosen_2.push(R.tuple(["SuccessiveMajoritiesMeet", part_30]))), R.tuple(chosen_2))));
+}
+
+function forAll_67(after: Value): Value {
+  for (let all = R.members(after.sent), i = 0; i < all.length; i++) {
+    const m = all.at(i);
+    if (!AnyMessageTypeOK(m)) return false;
+  }
+  return true;
 }
 
 /** ServersAreAsBefore, module TraceRaft, line 271. */
-function ServersAreAsBefore(now: State, after: State): boolean {
-  return ((((R.equal(R.primed(after.currentTerm, "currentTerm'"), now.currentTerm) && R.equal(R.primed(after.votedFor, "votedFor'"), now.votedFor)) && R.equal(R.primed(after.log, "log'"), now.log)) && R.equal(R.primed(after.role, "role'"), now.role)) && ((R.equal(R.primed(after.commitIndex, "commitIndex'"), now.commitIndex) && R.equal(R.primed(after.lastApplied, "lastApplied'"), now.lastApplied)) && R.equal(R.primed(after.votesGranted, "votesGranted'"), now.votesGranted)) && ((R.equal(R.primed(after.nextIndex, "nextIndex'"), now.nextIndex) && R.equal(R.primed(after.matchIndex, "matchIndex'"), now.matchIndex)) && R.equal(R.primed(after.snapshotIndex, "snapshotIndex'"), now.snapshotIndex)) && (R.equal(R.primed(after.elections, "elections'"), now.elections) && R.equal(R.primed(after.committed, "committed'"), now.committed)));
+function ServersAreAsBefore(now: Value, after: Value): Value {
+  return (((((after.currentTerm === now.currentTerm || R.equal(after.currentTerm, now.currentTerm)) && (after.votedFor === now.votedFor || R.equal(after.votedFor, now.votedFor))) && (after.log === now.log || R.equal(after.log, now.log))) && (after.role === now.role || R.equal(after.role, now.role))) && (((after.commitIndex === now.commitIndex || R.equal(after.commitIndex, now.commitIndex)) && (after.lastApplied === now.lastApplied || R.equal(after.lastApplied, now.lastApplied))) && (after.votesGranted === now.votesGranted || R.equal(after.votesGranted, now.votesGranted))) && (((after.nextIndex === now.nextIndex || R.equal(after.nextIndex, now.nextIndex)) && (after.matchIndex === now.matchIndex || R.equal(after.matchIndex, now.matchIndex))) && (after.snapshotIndex === now.snapshotIndex || R.equal(after.snapshotIndex, now.snapshotIndex))) && ((after.elections === now.elections || R.equal(after.elections, now.elections)) && (after.committed === now.committed || R.equal(after.committed, now.committed))));
 }
 
 /** CommonPrefix, module TraceRaft, line 257. */
-function CommonPrefix(a: () => Value, b: () => Value, low: Value, high: Value): Value {
-let middle!: number;
+function CommonPrefix(a: Value, b: Value, low: Value, high: Value): Value {
+let middle: Value;
   return (R.equal(low, high) ? low : (middle = R.divide(R.add(R.add(low, high), 1), 2), (R.equal(R.SubSeq(a(), 1, middle), R.SubSeq(b(), 1, middle)) ? CommonPrefix(R.lazy(() => a()), R.lazy(() => b()), middle, high) : CommonPrefix(R.lazy(() => a()), R.lazy(() => b()), low, R.subtract(middle, 1)))));
 }
 
 /** FirstDifference, module TraceRaft, line 265. */
-function FirstDifference(old: Value, new_: Value): number {
-  return ((R.lessOrEqual(R.Len(old), R.Len(new_)) && R.equal(R.SubSeq(new_, 1, R.Len(old)), old)) ? R.add(R.Len(old), 1) : R.add(1, CommonPrefix(R.lazy(() => old), R.lazy(() => new_), 0, Min(R.Len(old), R.Len(new_)))));
+function FirstDifference(old: Value, new_: Value): Value {
+  return (((old.domain.size <= new_.domain.size) && R.equal(R.SubSeq(new_, 1, old.domain.size), old)) ? R.add(old.domain.size, 1) : R.add(1, CommonPrefix(R.lazy(() => old), R.lazy(() => new_), 0, Min(old.domain.size, new_.domain.size))));
+}
+
+function forAll_68(now: Value, after: Value, s: Value): Value {
+  for (let index = FirstDifference(now.log.values[s], after.log.values[s]), last = after.log.values[s].domain.size; index <= last; index++) {
+    if (!Entry().has(R.item(after.log.values[s], index))) return false;
+  }
+  return true;
+}
+
+function forAll_69(now: Value, after: Value): Value {
+  for (let all_2 = R.members(R.difference(after.elections, now.elections)), i_2 = 0; i_2 < all_2.length; i_2++) {
+    const election = all_2.at(i_2);
+    if (!((election.values[1] >= 0) && Server.has(election.values[0]))) return false;
+  }
+  return true;
+}
+
+/** FirstDifference, module TraceRaft, line 265. */
+function FirstDifference_2(old: Value, new_: Value): Value {
+  return (((old.domain.size <= new_.domain.size) && R.equal(R.SubSeq(new_, 1, old.domain.size), old)) ? R.add(old.domain.size, 1) : R.add(1, CommonPrefix(R.lazy(() => old), R.lazy(() => new_), 0, Min(old.domain.size, new_.domain.size))));
+}
+
+function forAll_70(now: Value, after: Value): Value {
+  for (let index_2 = FirstDifference_2(now.committed, after.committed), last_2 = after.committed.domain.size; index_2 <= last_2; index_2++) {
+    if (!((R.item(after.committed, index_2).values[1] >= 0) && Entry().has(R.item(after.committed, index_2).values[0]))) return false;
+  }
+  return true;
+}
+
+function exists_2(after: Value): Value {
+  for (let all = R.members(after.sent), i = 0; i < all.length; i++) {
+    const m = all.at(i);
+    if (AllRequestTypes().has(R.field(m, field_type))) return true;
+  }
+  return false;
 }
 
 /** IssuesRequestAsFollower, module TraceRaft, line 297. */
-function IssuesRequestAsFollower(_now: State, after: State, s: Value): boolean {
-  return (R.equal(R.apply(R.primed(after.role, "role'"), s), "Follower") && R.exists(R.primed(after.sent, "sent'"), (m) => R.isIn(R.field(m, field_type), AllRequestTypes())));
+function IssuesRequestAsFollower(_now: Value, after: Value, s: Value): Value {
+  return ((after.role.values[s] === "Follower") && exists_2(after));
+}
+
+function forAll_71(after: Value, e: Value): Value {
+  for (let p = 0; p < servers.length; p++) {
+    if (!(!after.elections.has(R.record(shape_leader_term, [servers[p], e.values[1]])) || (servers[p] === e.values[0]))) return false;
+  }
+  return true;
+}
+
+function forAll_72(now: Value, after: Value): Value {
+  for (let all_3 = R.members(R.difference(after.elections, now.elections)), i_3 = 0; i_3 < all_3.length; i_3++) {
+    const e = all_3.at(i_3);
+    if (!forAll_71(after, e)) return false;
+  }
+  return true;
+}
+
+function forAll_73(now: Value, after: Value, s: Value, logChanged: Value, logFrom: Value, p_2: Value): Value {
+  for (let index_3 = (logFrom ??= (logChanged ? FirstDifference(now.log.values[s], after.log.values[s]) : R.add(now.log.values[s].domain.size, 1))), last_3 = CommonLength(after, s, p_2); index_3 <= last_3; index_3++) {
+    if (!EntriesMatch(after, s, p_2, index_3)) return false;
+  }
+  return true;
+}
+
+function forAll_74(now: Value, after: Value, s: Value, logChanged: Value, logFrom: Value): Value {
+  for (let all_4 = R.members(Peers(s)), i_4 = 0; i_4 < all_4.length; i_4++) {
+    const p_2 = serverDomain.position(all_4.at(i_4));
+    if (!forAll_73(now, after, s, logChanged, logFrom, p_2)) return false;
+  }
+  return true;
+}
+
+function forAll_75(now: Value, after: Value, s: Value, logChanged: Value, logFrom: Value): Value {
+  for (let index_4 = (logFrom ??= (logChanged ? FirstDifference(now.log.values[s], after.log.values[s]) : R.add(now.log.values[s].domain.size, 1))), last_4 = after.committed.domain.size; index_4 <= last_4; index_4++) {
+    if (!LeaderHolds(after, s, index_4)) return false;
+  }
+  return true;
+}
+
+function forAll_76(now: Value, after: Value, committedChanged: Value, committedFrom: Value, leader: Value): Value {
+  for (let index_5 = (committedFrom ??= ((committedChanged ??= !(after.committed === now.committed || R.equal(after.committed, now.committed))) ? FirstDifference_2(now.committed, after.committed) : R.add(now.committed.domain.size, 1))), last_5 = after.committed.domain.size; index_5 <= last_5; index_5++) {
+    if (!LeaderHolds(after, leader, index_5)) return false;
+  }
+  return true;
+}
+
+function forAll_77(now: Value, after: Value, committedChanged: Value, committedFrom: Value): Value {
+  for (let leader = 0; leader < servers.length; leader++) {
+    if (!(!(after.role.values[leader] === "Leader") || forAll_76(now, after, committedChanged, committedFrom, leader))) return false;
+  }
+  return true;
+}
+
+function forAll_78(now: Value, after: Value, s: Value, logChanged: Value, logFrom: Value): Value {
+  for (let index_6 = Min((logFrom ??= (logChanged ? FirstDifference(now.log.values[s], after.log.values[s]) : R.add(now.log.values[s].domain.size, 1))), R.add(now.commitIndex.values[s], 1)), last_6 = after.commitIndex.values[s]; index_6 <= last_6; index_6++) {
+    if (!HoldsCommitted(after, s, index_6)) return false;
+  }
+  return true;
+}
+
+function forAll_79(now: Value, after: Value, committedChanged: Value, committedFrom: Value, p_3: Value): Value {
+  for (let index_7 = (committedFrom ??= ((committedChanged ??= !(after.committed === now.committed || R.equal(after.committed, now.committed))) ? FirstDifference_2(now.committed, after.committed) : R.add(now.committed.domain.size, 1))), last_7 = after.commitIndex.values[p_3]; index_7 <= last_7; index_7++) {
+    if (!HoldsCommitted(after, p_3, index_7)) return false;
+  }
+  return true;
+}
+
+function forAll_80(now: Value, after: Value, committedChanged: Value, committedFrom: Value): Value {
+  for (let p_3 = 0; p_3 < servers.length; p_3++) {
+    if (!((after.commitIndex.values[p_3] <= after.committed.domain.size) && forAll_79(now, after, committedChanged, committedFrom, p_3))) return false;
+  }
+  return true;
+}
+
+function forAll_81(now: Value, after: Value, s: Value, logChanged: Value, logFrom: Value, p_4: Value): Value {
+  for (let index_8 = Min((logFrom ??= (logChanged ? FirstDifference(now.log.values[s], after.log.values[s]) : R.add(now.log.values[s].domain.size, 1))), R.add(now.lastApplied.values[s], 1)), last_8 = Min(CommonLength(after, s, p_4), Min(after.lastApplied.values[s], after.lastApplied.values[p_4])); index_8 <= last_8; index_8++) {
+    if (!R.equal(R.item(after.log.values[s], index_8), R.item(after.log.values[p_4], index_8))) return false;
+  }
+  return true;
+}
+
+function forAll_82(now: Value, after: Value, s: Value, logChanged: Value, logFrom: Value): Value {
+  for (let all_5 = R.members(Peers(s)), i_5 = 0; i_5 < all_5.length; i_5++) {
+    const p_4 = serverDomain.position(all_5.at(i_5));
+    if (!forAll_81(now, after, s, logChanged, logFrom, p_4)) return false;
+  }
+  return true;
+}
+
+function forAll_83(now: Value, after: Value, s: Value, logChanged: Value, committedChanged: Value, logFrom: Value, committedFrom: Value): Value {
+  for (let index_9 = Min((logFrom ??= (logChanged ? FirstDifference(now.log.values[s], after.log.values[s]) : R.add(now.log.values[s].domain.size, 1))), (committedFrom ??= ((committedChanged ??= !(after.committed === now.committed || R.equal(after.committed, now.committed))) ? FirstDifference_2(now.committed, after.committed) : R.add(now.committed.domain.size, 1)))), last_9 = after.committed.domain.size; index_9 <= last_9; index_9++) {
+    if (!EntryIsOnMajority(after, index_9)) return false;
+  }
+  return true;
+}
+
+function forAll_84(after: Value, s: Value): Value {
+  for (let all_6 = R.members(Peers(s)), i_6 = 0; i_6 < all_6.length; i_6++) {
+    const leader_2 = serverDomain.position(all_6.at(i_6));
+    if (!MatchIndexIsTrueOf(after, leader_2)) return false;
+  }
+  return true;
+}
+
+function exists_3(now: Value, after: Value): Value {
+  for (let all = R.members(after.sent), i = 0; i < all.length; i++) {
+    const m = all.at(i);
+    if ((R.apply(now.snapshotIndex, R.field(m, field_to)) > 0)) return true;
+  }
+  return false;
 }
 
 /** ConcernsSnapshotsOrReads, module TraceRaft, line 371. */
-function ConcernsSnapshotsOrReads(now: State, after: State, s: Value): boolean {
-  return ((R.greater(R.apply(now.snapshotIndex, s), 0) || R.greater(R.apply(R.primed(after.snapshotIndex, "snapshotIndex'"), s), 0)) || ((!R.equal(R.apply(R.primed(after.reads, "reads'"), s), R.EMPTY_SET) || R.greater(R.apply(R.primed(after.round, "round'"), s), 0)) || !R.equal(R.primed(after.answered, "answered'"), now.answered)) || R.exists(R.primed(after.sent, "sent'"), (m) => R.greater(R.apply(now.snapshotIndex, R.field(m, field_to)), 0)));
+function ConcernsSnapshotsOrReads(now: Value, after: Value, s: Value): Value {
+  return (((now.snapshotIndex.values[s] > 0) || (after.snapshotIndex.values[s] > 0)) || ((!(after.reads.values[s].size === 0) || (after.round.values[s] > 0)) || !(after.answered === now.answered || R.equal(after.answered, now.answered))) || exists_3(now, after));
+}
+
+function forAll_85(after: Value, s: Value): Value {
+  for (let all_7 = R.members(after.messages), i_7 = 0; i_7 < all_7.length; i_7++) {
+    const m_2 = all_7.at(i_7);
+    if (!(!(R.field(m_2, field_to) === servers[s]) || AgreesWithCompacted(after, m_2))) return false;
+  }
+  return true;
+}
+
+function forAll_86(after: Value): Value {
+  for (let all_8 = R.members(after.sent), i_8 = 0; i_8 < all_8.length; i_8++) {
+    const m_3 = all_8.at(i_8);
+    if (!(!((R.field(m_3, field_type) === "AppendEntriesRequest") && after.messages.has(m_3)) || AgreesWithCompacted(after, m_3))) return false;
+  }
+  return true;
+}
+
+function forAll_87(after: Value): Value {
+  for (let all_9 = R.members(after.answered), i_9 = 0; i_9 < all_9.length; i_9++) {
+    const read = all_9.at(i_9);
+    if (!SeesWhatWasCommitted(read)) return false;
+  }
+  return true;
+}
+
+function forAll_88(now: Value): Value {
+  for (let s = 0; s < servers.length; s++) {
+    if (!(HoldsCommitted(now, s, now.committed.domain.size) || !AtMostOneChangeIsUnapplied(now, s) || !CanDecide(ConfigurationOf(now, s), R.filter(Server, (p: Value) => WouldVoteFor(now, serverDomain.position(p), s))))) return false;
+  }
+  return true;
 }
 
 /** LastCommittedIsDurable, module TraceRaft, line 396. */
-function LastCommittedIsDurable(now: State): boolean {
-  return (!!R.equal(now.committed, R.EMPTY_TUPLE) || R.forAll(Server, (s) => (HoldsCommitted(now, s, R.Len(now.committed)) || !AtMostOneChangeIsUnapplied(now, s) || !CanDecide(ConfigurationOf(now, s), R.filter(Server, (p) => WouldVoteFor(now, p, s))))));
+function LastCommittedIsDurable(now: Value): Value {
+  return (!!(now.committed.domain.size === 0) || forAll_88(now));
 }
 
 /** IncrementalBroken, module TraceRaft, line 423. */
-function IncrementalBroken(now: State, after: State, s: Value): Value {
-let chosen_2!: Value[], part_3!: boolean, part_4!: boolean, failing!: Value, chosen_3!: Value[], termChanged!: boolean, voteChanged!: boolean, roleChanged!: boolean, commitChanged!: boolean, appliedChanged!: boolean, matchChanged!: boolean, logChanged!: boolean, committedChanged!: boolean, logFrom!: number, committedFrom!: number, part_5!: boolean, part_6!: boolean, part_7!: boolean, part_8!: boolean, part_9!: boolean, part_10!: boolean, part_11!: boolean, part_12!: boolean, part_13!: boolean, part_14!: boolean, part_15!: boolean, part_16!: boolean, part_17!: boolean, part_18!: boolean, part_19!: boolean, part_20!: boolean, part_21!: boolean, part_22!: boolean, part_23!: boolean, snapshotChanged!: boolean, isToldOtherwise!: boolean, part_24!: boolean, part_25!: boolean, part_26!: boolean, part_27!: boolean, part_28!: boolean, part_29!: boolean, logChanged_2!: boolean, part_30!: boolean, part_31!: boolean, part_32!: boolean;
-  return (failing = (chosen_2 = [], (part_3 = (R.forAll(R.primed(after.sent, "sent'"), (m_2) => AnyMessageTypeOK(m_2)) && (!!ServersAreAsBefore(now, after) || (ServerTypeOKButEntries(after, s) && SnapshotTypeOKOf(after, s))) && (!(((!R.equal(R.primed(after.reads, "reads'"), now.reads) || !R.equal(R.primed(after.round, "round'"), now.round)) || !R.equal(R.primed(after.confirmedRound, "confirmedRound'"), now.confirmedRound)) || R.less(R.apply(R.primed(after.commitIndex, "commitIndex'"), s), R.apply(now.commitIndex, s))) || ReadsTypeOKOf(after, s)) && (!!R.equal(R.apply(R.primed(after.log, "log'"), s), R.apply(now.log, s)) || R.forAllFrom(FirstDifference(R.apply(now.log, s), R.apply(R.primed(after.log, "log'"), s)), R.Len(R.apply(R.primed(after.log, "log'"), s)), (index_3) => R.isIn(R.apply(R.apply(R.primed(after.log, "log'"), s), index_3), Entry()))) && (!!R.equal(R.primed(after.elections, "elections'"), now.elections) || R.forAll(R.difference(R.primed(after.elections, "elections'"), now.elections), (election_2) => (R.isIn(R.field(election_2, field_term), R.Nat) && R.isIn(R.field(election_2, field_leader), Server)))) && (!!R.equal(R.primed(after.committed, "committed'"), now.committed) || R.forAllFrom(FirstDifference(now.committed, R.primed(after.committed, "committed'")), R.Len(R.primed(after.committed, "committed'")), (index_4) => (R.isIn(R.field(R.apply(R.primed(after.committed, "committed'"), index_4), field_term), R.Nat) && R.isIn(R.field(R.apply(R.primed(after.committed, "committed'"), index_4), field_entry), Entry()))))), !part_3 && chosen_2.push(R.tuple(["TypeOK", part_3]))), (part_4 = (!(!R.equal(R.primed(after.commitIndex, "commitIndex'"), now.commitIndex) || !R.equal(R.primed(after.log, "log'"), now.log)) || CommitIndexWithinLog(after)), !part_4 && chosen_2.push(R.tuple(["CommitIndexWithinLog", part_4]))), R.tuple(chosen_2)), (!R.equal(failing, R.EMPTY_TUPLE) ? failing : (chosen_3 = [], (ServersAreAsBefore(now, after) && !IssuesRequestAsFollower(now, after, s)) ? null : (termChanged = !R.equal(R.apply(R.primed(after.currentTerm, "currentTerm'"), s), R.apply(now.currentTerm, s)), voteChanged = !R.equal(R.apply(R.primed(after.votedFor, "votedFor'"), s), R.apply(now.votedFor, s)), roleChanged = !R.equal(R.apply(R.primed(after.role, "role'"), s), R.apply(now.role, s)), commitChanged = !R.equal(R.apply(R.primed(after.commitIndex, "commitIndex'"), s), R.apply(now.commitIndex, s)), appliedChanged = !R.equal(R.apply(R.primed(after.lastApplied, "lastApplied'"), s), R.apply(now.lastApplied, s)), matchChanged = !R.equal(R.apply(R.primed(after.matchIndex, "matchIndex'"), s), R.apply(now.matchIndex, s)), logChanged = !R.equal(R.apply(R.primed(after.log, "log'"), s), R.apply(now.log, s)), (part_5 = (!!R.equal(R.primed(after.elections, "elections'"), now.elections) || R.forAll(R.difference(R.primed(after.elections, "elections'"), now.elections), (e) => R.forAll(Server, (p) => (!R.isIn(R.record(shape_term_leader, [R.field(e, field_term), p]), R.primed(after.elections, "elections'")) || R.equal(p, R.field(e, field_leader)))))), !part_5 && chosen_3.push(R.tuple(["ElectionSafety", part_5]))), (part_6 = (!logChanged || R.forAll(Peers(s), (p_2) => R.forAllFrom((logFrom ??= (logChanged ? FirstDifference(R.apply(now.log, s), R.apply(R.primed(after.log, "log'"), s)) : R.add(R.Len(R.apply(now.log, s)), 1))), CommonLength(after, s, p_2), (index_5) => EntriesMatch(after, s, p_2, index_5)))), !part_6 && chosen_3.push(R.tuple(["LogMatching", part_6]))), (part_7 = (((roleChanged || termChanged) ? LeaderIsComplete(after, s) : (!(logChanged && R.equal(R.apply(R.primed(after.role, "role'"), s), "Leader")) || R.forAllFrom((logFrom ??= (logChanged ? FirstDifference(R.apply(now.log, s), R.apply(R.primed(after.log, "log'"), s)) : R.add(R.Len(R.apply(now.log, s)), 1))), R.Len(R.primed(after.committed, "committed'")), (index_6) => LeaderHolds(after, s, index_6)))) && (!(committedChanged ??= !R.equal(R.primed(after.committed, "committed'"), now.committed)) || R.forAll(Server, (leader) => (!R.equal(R.apply(R.primed(after.role, "role'"), leader), "Leader") || R.forAllFrom((committedFrom ??= ((committedChanged ??= !R.equal(R.primed(after.committed, "committed'"), now.committed)) ? FirstDifference(now.committed, R.primed(after.committed, "committed'")) : R.add(R.Len(now.committed), 1))), R.Len(R.primed(after.committed, "committed'")), (index_7) => LeaderHolds(after, leader, index_7)))))), !part_7 && chosen_3.push(R.tuple(["LeaderCompleteness", part_7]))), (part_8 = ((!commitChanged || R.lessOrEqual(R.apply(R.primed(after.commitIndex, "commitIndex'"), s), R.Len(R.primed(after.committed, "committed'")))) && (!(commitChanged || logChanged) || R.forAllFrom(Min((logFrom ??= (logChanged ? FirstDifference(R.apply(now.log, s), R.apply(R.primed(after.log, "log'"), s)) : R.add(R.Len(R.apply(now.log, s)), 1))), R.add(R.apply(now.commitIndex, s), 1)), R.apply(R.primed(after.commitIndex, "commitIndex'"), s), (index_8) => HoldsCommitted(after, s, index_8))) && (!(committedChanged ??= !R.equal(R.primed(after.committed, "committed'"), now.committed)) || R.forAll(Server, (p_3) => (R.lessOrEqual(R.apply(R.primed(after.commitIndex, "commitIndex'"), p_3), R.Len(R.primed(after.committed, "committed'"))) && R.forAllFrom((committedFrom ??= ((committedChanged ??= !R.equal(R.primed(after.committed, "committed'"), now.committed)) ? FirstDifference(now.committed, R.primed(after.committed, "committed'")) : R.add(R.Len(now.committed), 1))), R.apply(R.primed(after.commitIndex, "commitIndex'"), p_3), (index_9) => HoldsCommitted(after, p_3, index_9)))))), !part_8 && chosen_3.push(R.tuple(["StateMachineSafety", part_8]))), (part_9 = (!(appliedChanged || logChanged) || R.forAll(Peers(s), (p_4) => R.forAllFrom(Min((logFrom ??= (logChanged ? FirstDifference(R.apply(now.log, s), R.apply(R.primed(after.log, "log'"), s)) : R.add(R.Len(R.apply(now.log, s)), 1))), R.add(R.apply(now.lastApplied, s), 1)), Min(CommonLength(after, s, p_4), Min(R.apply(R.primed(after.lastApplied, "lastApplied'"), s), R.apply(R.primed(after.lastApplied, "lastApplied'"), p_4))), (index_10) => R.equal(R.apply(R.apply(R.primed(after.log, "log'"), s), index_10), R.apply(R.apply(R.primed(after.log, "log'"), p_4), index_10))))), !part_9 && chosen_3.push(R.tuple(["AppliedEntriesAgree", part_9]))), (part_10 = (!(roleChanged || voteChanged) || LeaderVotedForItself(after)), !part_10 && chosen_3.push(R.tuple(["LeaderVotedForItself", part_10]))), (part_11 = (!(!R.truth(MembersChange) && (logChanged || (committedChanged ??= !R.equal(R.primed(after.committed, "committed'"), now.committed)))) || R.forAllFrom(Min((logFrom ??= (logChanged ? FirstDifference(R.apply(now.log, s), R.apply(R.primed(after.log, "log'"), s)) : R.add(R.Len(R.apply(now.log, s)), 1))), (committedFrom ??= ((committedChanged ??= !R.equal(R.primed(after.committed, "committed'"), now.committed)) ? FirstDifference(now.committed, R.primed(after.committed, "committed'")) : R.add(R.Len(now.committed), 1)))), R.Len(R.primed(after.committed, "committed'")), (index_11) => EntryIsOnMajority(after, index_11))), !part_11 && chosen_3.push(R.tuple(["CommittedOnMajority", part_11]))), (part_12 = (!(commitChanged || appliedChanged) || AppliedIsCommitted(after)), !part_12 && chosen_3.push(R.tuple(["AppliedIsCommitted", part_12]))), (part_13 = ((!(((logChanged || termChanged) || roleChanged) || matchChanged) || MatchIndexIsTrueOf(after, s)) && (!(logChanged || termChanged) || R.forAll(Peers(s), (leader_2) => MatchIndexIsTrueOf(after, leader_2)))), !part_13 && chosen_3.push(R.tuple(["MatchIndexIsTrue", part_13]))), (part_14 = (!(((logChanged || roleChanged) || matchChanged) || !R.equal(R.primed(after.nextIndex, "nextIndex'"), now.nextIndex)) || NextIndexAboveMatchIndexOf(after, s)), !part_14 && chosen_3.push(R.tuple(["NextIndexAboveMatchIndex", part_14]))), (part_15 = (!logChanged || LeaderAppendOnlyStep(now, after)), !part_15 && chosen_3.push(R.tuple(["LeaderAppendOnly", part_15]))), (part_16 = (!voteChanged || OneVoteATermStep(now, after)), !part_16 && chosen_3.push(R.tuple(["OneVoteATerm", part_16]))), (part_17 = (!termChanged || TermGrowsStep(now, after)), !part_17 && chosen_3.push(R.tuple(["TermGrows", part_17]))), (part_18 = (!termChanged || TermsBeginWithElectionsStep(now, after)), !part_18 && chosen_3.push(R.tuple(["TermsBeginWithElections", part_18]))), (part_19 = (!IssuesRequestAsFollower(now, after, s) || FollowersIssueNoRequestsStep(now, after)), !part_19 && chosen_3.push(R.tuple(["FollowersIssueNoRequests", part_19]))), (part_20 = (!commitChanged || OnlyOwnTermIsCountedStep(now, after)), !part_20 && chosen_3.push(R.tuple(["OnlyOwnTermIsCounted", part_20]))), (part_21 = (!commitChanged || CommitIndexGrowsOrReturnsStep(now, after)), !part_21 && chosen_3.push(R.tuple(["CommitIndexGrows", part_21]))), (part_22 = (!appliedChanged || LastAppliedGrowsOrReturnsStep(now, after)), !part_22 && chosen_3.push(R.tuple(["LastAppliedGrows", part_22]))), (part_23 = (!matchChanged || MatchIndexGrowsStep(now, after)), !part_23 && chosen_3.push(R.tuple(["MatchIndexGrows", part_23])))), ConcernsSnapshotsOrReads(now, after, s) ? (snapshotChanged = !R.equal(R.apply(R.primed(after.snapshotIndex, "snapshotIndex'"), s), R.apply(now.snapshotIndex, s)), isToldOtherwise = (snapshotChanged || R.less(R.apply(R.primed(after.currentTerm, "currentTerm'"), s), R.apply(now.currentTerm, s)) || (!R.equal(R.apply(R.primed(after.log, "log'"), s), R.apply(now.log, s)) && R.lessOrEqual(FirstDifference(R.apply(now.log, s), R.apply(R.primed(after.log, "log'"), s)), R.apply(R.primed(after.snapshotIndex, "snapshotIndex'"), s)))), (part_24 = SnapshotIsAppliedOf(after, s), !part_24 && chosen_3.push(R.tuple(["SnapshotIsApplied", part_24]))), (part_25 = (!snapshotChanged || SnapshotIsCommittedOf(after, s)), !part_25 && chosen_3.push(R.tuple(["SnapshotIsCommitted", part_25]))), (part_26 = ((!isToldOtherwise || R.forAll(R.primed(after.messages, "messages'"), (m_3) => (!R.equal(R.field(m_3, field_to), s) || AgreesWithCompacted(after, m_3)))) && R.forAll(R.primed(after.sent, "sent'"), (m_4) => (!(R.equal(R.field(m_4, field_type), "AppendEntriesRequest") && R.isIn(m_4, R.primed(after.messages, "messages'"))) || AgreesWithCompacted(after, m_4)))), !part_26 && chosen_3.push(R.tuple(["CompactedEntriesAgree", part_26]))), (part_27 = (!snapshotChanged || SnapshotIndexGrowsStep(now, after)), !part_27 && chosen_3.push(R.tuple(["SnapshotIndexGrows", part_27]))), (part_28 = R.forAll(R.primed(after.answered, "answered'"), (read) => SeesWhatWasCommitted(read)), !part_28 && chosen_3.push(R.tuple(["ReadsSeeWhatWasCommitted", part_28]))), (part_29 = HasReadsAsLeader(after, s), !part_29 && chosen_3.push(R.tuple(["OnlyLeadersHaveReads", part_29])))) : null, R.truth(MembersChange) ? (logChanged_2 = !R.equal(R.apply(R.primed(after.log, "log'"), s), R.apply(now.log, s)), (part_30 = (!((logChanged_2 || !R.equal(R.primed(after.committed, "committed'"), now.committed)) || (LogsApplied(now, s) && !R.equal(R.apply(R.primed(after.lastApplied, "lastApplied'"), s), R.apply(now.lastApplied, s)))) || LastCommittedIsDurable(after)), !part_30 && chosen_3.push(R.tuple(["CommittedIsDurable", part_30]))), (part_31 = (!logChanged_2 || OneChangeAtATime(after)), !part_31 && chosen_3.push(R.tuple(["OneChangeAtATime", part_31]))), (part_32 = (!(!R.equal(R.primed(after.configurations, "configurations'"), now.configurations) || (LogsApplied(now, s) && !R.equal(R.apply(R.primed(after.lastApplied, "lastApplied'"), s), R.apply(now.lastApplied, s)))) || MajoritiesMeetAfter(now, after, s)), !part_32 && chosen_3.push(R.tuple(["SuccessiveMajoritiesMeet", part_32])))) : null, R.tuple(chosen_3))));
+function IncrementalBroken(now: Value, after: Value, s: Value): Value {
+let chosen: Value, part: Value, part_2: Value, failing: Value, chosen_2: Value, termChanged: Value, voteChanged: Value, roleChanged: Value, commitChanged: Value, appliedChanged: Value, matchChanged: Value, logChanged: Value, committedChanged: Value, logFrom: Value, committedFrom: Value, part_3: Value, part_4: Value, part_5: Value, part_6: Value, part_7: Value, part_8: Value, part_9: Value, part_10: Value, part_11: Value, part_12: Value, part_13: Value, part_14: Value, part_15: Value, part_16: Value, part_17: Value, part_18: Value, part_19: Value, part_20: Value, part_21: Value, snapshotChanged: Value, isToldOtherwise: Value, part_22: Value, part_23: Value, part_24: Value, part_25: Value, part_26: Value, part_27: Value, logChanged_2: Value, part_28: Value, part_29: Value, part_30: Value;
+  return (failing = (chosen = [], (part = (forAll_67(after) && (!!ServersAreAsBefore(now, after) || (ServerTypeOKButEntries(after, s) && SnapshotTypeOKOf(after, s))) && (!(((!(after.reads === now.reads || R.equal(after.reads, now.reads)) || !(after.round === now.round || R.equal(after.round, now.round))) || !(after.confirmedRound === now.confirmedRound || R.equal(after.confirmedRound, now.confirmedRound))) || (after.commitIndex.values[s] < now.commitIndex.values[s])) || ReadsTypeOKOf(after, s)) && (!!(after.log.values[s] === now.log.values[s] || R.equal(after.log.values[s], now.log.values[s])) || forAll_68(now, after, s)) && (!!(after.elections === now.elections || R.equal(after.elections, now.elections)) || forAll_69(now, after)) && (!!(after.committed === now.committed || R.equal(after.committed, now.committed)) || forAll_70(now, after))), !part && chosen.push(R.tuple(["TypeOK", part]))), (part_2 = (!(!(after.commitIndex === now.commitIndex || R.equal(after.commitIndex, now.commitIndex)) || !(after.log === now.log || R.equal(after.log, now.log))) || CommitIndexWithinLog(after)), !part_2 && chosen.push(R.tuple(["CommitIndexWithinLog", part_2]))), R.tuple(chosen)), (!(failing.domain.size === 0) ? failing : (chosen_2 = [], (ServersAreAsBefore(now, after) && !IssuesRequestAsFollower(now, after, s)) ? null : (termChanged = !(after.currentTerm.values[s] === now.currentTerm.values[s]), voteChanged = !(after.votedFor.values[s] === now.votedFor.values[s]), roleChanged = !(after.role.values[s] === now.role.values[s]), commitChanged = !(after.commitIndex.values[s] === now.commitIndex.values[s]), appliedChanged = !(after.lastApplied.values[s] === now.lastApplied.values[s]), matchChanged = !(after.matchIndex.values[s] === now.matchIndex.values[s] || R.equal(after.matchIndex.values[s], now.matchIndex.values[s])), logChanged = !(after.log.values[s] === now.log.values[s] || R.equal(after.log.values[s], now.log.values[s])), (part_3 = (!!(after.elections === now.elections || R.equal(after.elections, now.elections)) || forAll_72(now, after)), !part_3 && chosen_2.push(R.tuple(["ElectionSafety", part_3]))), (part_4 = (!logChanged || forAll_74(now, after, s, logChanged, logFrom)), !part_4 && chosen_2.push(R.tuple(["LogMatching", part_4]))), (part_5 = (((roleChanged || termChanged) ? LeaderIsComplete(after, s) : (!(logChanged && (after.role.values[s] === "Leader")) || forAll_75(now, after, s, logChanged, logFrom))) && (!(committedChanged ??= !(after.committed === now.committed || R.equal(after.committed, now.committed))) || forAll_77(now, after, committedChanged, committedFrom))), !part_5 && chosen_2.push(R.tuple(["LeaderCompleteness", part_5]))), (part_6 = ((!commitChanged || (after.commitIndex.values[s] <= after.committed.domain.size)) && (!(commitChanged || logChanged) || forAll_78(now, after, s, logChanged, logFrom)) && (!(committedChanged ??= !(after.committed === now.committed || R.equal(after.committed, now.committed))) || forAll_80(now, after, committedChanged, committedFrom))), !part_6 && chosen_2.push(R.tuple(["StateMachineSafety", part_6]))), (part_7 = (!(appliedChanged || logChanged) || forAll_82(now, after, s, logChanged, logFrom)), !part_7 && chosen_2.push(R.tuple(["AppliedEntriesAgree", part_7]))), (part_8 = (!(roleChanged || voteChanged) || LeaderVotedForItself(after)), !part_8 && chosen_2.push(R.tuple(["LeaderVotedForItself", part_8]))), (part_9 = (!(!MembersChange && (logChanged || (committedChanged ??= !(after.committed === now.committed || R.equal(after.committed, now.committed))))) || forAll_83(now, after, s, logChanged, committedChanged, logFrom, committedFrom)), !part_9 && chosen_2.push(R.tuple(["CommittedOnMajority", part_9]))), (part_10 = (!(commitChanged || appliedChanged) || AppliedIsCommitted(after)), !part_10 && chosen_2.push(R.tuple(["AppliedIsCommitted", part_10]))), (part_11 = ((!(((logChanged || termChanged) || roleChanged) || matchChanged) || MatchIndexIsTrueOf(after, s)) && (!(logChanged || termChanged) || forAll_84(after, s))), !part_11 && chosen_2.push(R.tuple(["MatchIndexIsTrue", part_11]))), (part_12 = (!(((logChanged || roleChanged) || matchChanged) || !(after.nextIndex === now.nextIndex || R.equal(after.nextIndex, now.nextIndex))) || NextIndexAboveMatchIndexOf(after, s)), !part_12 && chosen_2.push(R.tuple(["NextIndexAboveMatchIndex", part_12]))), (part_13 = (!logChanged || LeaderAppendOnlyStep(now, after)), !part_13 && chosen_2.push(R.tuple(["LeaderAppendOnly", part_13]))), (part_14 = (!voteChanged || OneVoteATermStep(now, after)), !part_14 && chosen_2.push(R.tuple(["OneVoteATerm", part_14]))), (part_15 = (!termChanged || TermGrowsStep(now, after)), !part_15 && chosen_2.push(R.tuple(["TermGrows", part_15]))), (part_16 = (!termChanged || TermsBeginWithElectionsStep(now, after)), !part_16 && chosen_2.push(R.tuple(["TermsBeginWithElections", part_16]))), (part_17 = (!IssuesRequestAsFollower(now, after, s) || FollowersIssueNoRequestsStep(now, after)), !part_17 && chosen_2.push(R.tuple(["FollowersIssueNoRequests", part_17]))), (part_18 = (!commitChanged || OnlyOwnTermIsCountedStep(now, after)), !part_18 && chosen_2.push(R.tuple(["OnlyOwnTermIsCounted", part_18]))), (part_19 = (!commitChanged || CommitIndexGrowsOrReturnsStep(now, after)), !part_19 && chosen_2.push(R.tuple(["CommitIndexGrows", part_19]))), (part_20 = (!appliedChanged || LastAppliedGrowsOrReturnsStep(now, after)), !part_20 && chosen_2.push(R.tuple(["LastAppliedGrows", part_20]))), (part_21 = (!matchChanged || MatchIndexGrowsStep(now, after)), !part_21 && chosen_2.push(R.tuple(["MatchIndexGrows", part_21])))), ConcernsSnapshotsOrReads(now, after, s) ? (snapshotChanged = !(after.snapshotIndex.values[s] === now.snapshotIndex.values[s]), isToldOtherwise = (snapshotChanged || (after.currentTerm.values[s] < now.currentTerm.values[s]) || (!(after.log.values[s] === now.log.values[s] || R.equal(after.log.values[s], now.log.values[s])) && (FirstDifference(now.log.values[s], after.log.values[s]) <= after.snapshotIndex.values[s]))), (part_22 = SnapshotIsAppliedOf(after, s), !part_22 && chosen_2.push(R.tuple(["SnapshotIsApplied", part_22]))), (part_23 = (!snapshotChanged || SnapshotIsCommittedOf(after, s)), !part_23 && chosen_2.push(R.tuple(["SnapshotIsCommitted", part_23]))), (part_24 = ((!isToldOtherwise || forAll_85(after, s)) && forAll_86(after)), !part_24 && chosen_2.push(R.tuple(["CompactedEntriesAgree", part_24]))), (part_25 = (!snapshotChanged || SnapshotIndexGrowsStep(now, after)), !part_25 && chosen_2.push(R.tuple(["SnapshotIndexGrows", part_25]))), (part_26 = forAll_87(after), !part_26 && chosen_2.push(R.tuple(["ReadsSeeWhatWasCommitted", part_26]))), (part_27 = HasReadsAsLeader(after, s), !part_27 && chosen_2.push(R.tuple(["OnlyLeadersHaveReads", part_27])))) : null, MembersChange ? (logChanged_2 = !(after.log.values[s] === now.log.values[s] || R.equal(after.log.values[s], now.log.values[s])), (part_28 = (!((logChanged_2 || !(after.committed === now.committed || R.equal(after.committed, now.committed))) || (LogsApplied(now, s) && !(after.lastApplied.values[s] === now.lastApplied.values[s]))) || LastCommittedIsDurable(after)), !part_28 && chosen_2.push(R.tuple(["CommittedIsDurable", part_28]))), (part_29 = (!logChanged_2 || OneChangeAtATime(after)), !part_29 && chosen_2.push(R.tuple(["OneChangeAtATime", part_29]))), (part_30 = (!(!(after.configurations === now.configurations || R.equal(after.configurations, now.configurations)) || (LogsApplied(now, s) && !(after.lastApplied.values[s] === now.lastApplied.values[s]))) || MajoritiesMeetAfter(now, after, s)), !part_30 && chosen_2.push(R.tuple(["SuccessiveMajoritiesMeet", part_30])))) : null, R.tuple(chosen_2))));
 }
 
 /** Broken, module TraceRaft, line 430. */
-function Broken(now: State, after: State, s: Value): Value {
-  return (R.truth(WholeProperties) ? WholeBroken(now, after) : IncrementalBroken(now, after, s));
+function Broken(now: Value, after: Value, s: Value): Value {
+  return (WholeProperties ? WholeBroken(now, after) : IncrementalBroken(now, after, s));
+}
+
+function forAll_89(now: Value, after: Value): Value {
+  for (let s = 0; s < servers.length; s++) {
+    if (!MajoritiesMeetAfter(now, after, s)) return false;
+  }
+  return true;
 }
 
 /** BrokenBesidesTypes, module TraceDiagnosis, line 12. */
-function BrokenBesidesTypes(now: State, after: State): Value {
-let chosen!: Value[], part!: boolean, part_2!: boolean, part_3!: boolean, part_4!: boolean, part_5!: boolean, part_6!: boolean, part_7!: boolean, part_8!: boolean, part_9!: boolean, part_10!: boolean, part_11!: boolean, part_12!: boolean, part_13!: boolean, part_14!: boolean, part_15!: boolean, part_16!: boolean, part_17!: boolean, part_18!: boolean, part_19!: boolean, part_20!: boolean, part_21!: boolean, part_22!: boolean, part_23!: boolean, part_24!: boolean, part_25!: boolean, part_26!: boolean, part_27!: boolean, part_28!: boolean;
-  return (chosen = [], (part = ElectionSafety(after), !part && chosen.push(R.tuple(["ElectionSafety", part]))), (part_2 = LogMatching(after), !part_2 && chosen.push(R.tuple(["LogMatching", part_2]))), (part_3 = LeaderCompleteness(after), !part_3 && chosen.push(R.tuple(["LeaderCompleteness", part_3]))), (part_4 = StateMachineSafety(after), !part_4 && chosen.push(R.tuple(["StateMachineSafety", part_4]))), (part_5 = AppliedEntriesAgree(after), !part_5 && chosen.push(R.tuple(["AppliedEntriesAgree", part_5]))), (part_6 = LeaderVotedForItself(after), !part_6 && chosen.push(R.tuple(["LeaderVotedForItself", part_6]))), (part_7 = (R.truth(MembersChange) || CommittedOnMajority(after)), !part_7 && chosen.push(R.tuple(["CommittedOnMajority", part_7]))), (part_8 = AppliedIsCommitted(after), !part_8 && chosen.push(R.tuple(["AppliedIsCommitted", part_8]))), (part_9 = MatchIndexIsTrue(after), !part_9 && chosen.push(R.tuple(["MatchIndexIsTrue", part_9]))), (part_10 = NextIndexAboveMatchIndex(after), !part_10 && chosen.push(R.tuple(["NextIndexAboveMatchIndex", part_10]))), (part_11 = LeaderAppendOnlyStep(now, after), !part_11 && chosen.push(R.tuple(["LeaderAppendOnly", part_11]))), (part_12 = OneVoteATermStep(now, after), !part_12 && chosen.push(R.tuple(["OneVoteATerm", part_12]))), (part_13 = TermGrowsStep(now, after), !part_13 && chosen.push(R.tuple(["TermGrows", part_13]))), (part_14 = TermsBeginWithElectionsStep(now, after), !part_14 && chosen.push(R.tuple(["TermsBeginWithElections", part_14]))), (part_15 = FollowersIssueNoRequestsStep(now, after), !part_15 && chosen.push(R.tuple(["FollowersIssueNoRequests", part_15]))), (part_16 = OnlyOwnTermIsCountedStep(now, after), !part_16 && chosen.push(R.tuple(["OnlyOwnTermIsCounted", part_16]))), (part_17 = CommitIndexGrowsOrReturnsStep(now, after), !part_17 && chosen.push(R.tuple(["CommitIndexGrows", part_17]))), (part_18 = LastAppliedGrowsOrReturnsStep(now, after), !part_18 && chosen.push(R.tuple(["LastAppliedGrows", part_18]))), (part_19 = MatchIndexGrowsStep(now, after), !part_19 && chosen.push(R.tuple(["MatchIndexGrows", part_19]))), (part_20 = SnapshotIsApplied(after), !part_20 && chosen.push(R.tuple(["SnapshotIsApplied", part_20]))), (part_21 = SnapshotIsCommitted(after), !part_21 && chosen.push(R.tuple(["SnapshotIsCommitted", part_21]))), (part_22 = CompactedEntriesAgree(after), !part_22 && chosen.push(R.tuple(["CompactedEntriesAgree", part_22]))), (part_23 = SnapshotIndexGrowsStep(now, after), !part_23 && chosen.push(R.tuple(["SnapshotIndexGrows", part_23]))), (part_24 = ReadsSeeWhatWasCommitted(after), !part_24 && chosen.push(R.tuple(["ReadsSeeWhatWasCommitted", part_24]))), (part_25 = OnlyLeadersHaveReads(after), !part_25 && chosen.push(R.tuple(["OnlyLeadersHaveReads", part_25]))), (part_26 = (!R.truth(MembersChange) || CommittedIsDurable(after)), !part_26 && chosen.push(R.tuple(["CommittedIsDurable", part_26]))), (part_27 = (!R.truth(MembersChange) || OneChangeAtATime(after)), !part_27 && chosen.push(R.tuple(["OneChangeAtATime", part_27]))), (part_28 = (!R.truth(MembersChange) || R.forAll(Server, (s) => MajoritiesMeetAfter(now, after, s))), !part_28 && chosen.push(R.tuple(["SuccessiveMajoritiesMeet", part_28]))), R.tuple(chosen));
+function BrokenBesidesTypes(now: Value, after: Value): Value {
+let chosen: Value, part: Value, part_2: Value, part_3: Value, part_4: Value, part_5: Value, part_6: Value, part_7: Value, part_8: Value, part_9: Value, part_10: Value, part_11: Value, part_12: Value, part_13: Value, part_14: Value, part_15: Value, part_16: Value, part_17: Value, part_18: Value, part_19: Value, part_20: Value, part_21: Value, part_22: Value, part_23: Value, part_24: Value, part_25: Value, part_26: Value, part_27: Value, part_28: Value;
+  return (chosen = [], (part = ElectionSafety(after), !part && chosen.push(R.tuple(["ElectionSafety", part]))), (part_2 = LogMatching(after), !part_2 && chosen.push(R.tuple(["LogMatching", part_2]))), (part_3 = LeaderCompleteness(after), !part_3 && chosen.push(R.tuple(["LeaderCompleteness", part_3]))), (part_4 = StateMachineSafety(after), !part_4 && chosen.push(R.tuple(["StateMachineSafety", part_4]))), (part_5 = AppliedEntriesAgree(after), !part_5 && chosen.push(R.tuple(["AppliedEntriesAgree", part_5]))), (part_6 = LeaderVotedForItself(after), !part_6 && chosen.push(R.tuple(["LeaderVotedForItself", part_6]))), (part_7 = (MembersChange || CommittedOnMajority(after)), !part_7 && chosen.push(R.tuple(["CommittedOnMajority", part_7]))), (part_8 = AppliedIsCommitted(after), !part_8 && chosen.push(R.tuple(["AppliedIsCommitted", part_8]))), (part_9 = MatchIndexIsTrue(after), !part_9 && chosen.push(R.tuple(["MatchIndexIsTrue", part_9]))), (part_10 = NextIndexAboveMatchIndex(after), !part_10 && chosen.push(R.tuple(["NextIndexAboveMatchIndex", part_10]))), (part_11 = LeaderAppendOnlyStep(now, after), !part_11 && chosen.push(R.tuple(["LeaderAppendOnly", part_11]))), (part_12 = OneVoteATermStep(now, after), !part_12 && chosen.push(R.tuple(["OneVoteATerm", part_12]))), (part_13 = TermGrowsStep(now, after), !part_13 && chosen.push(R.tuple(["TermGrows", part_13]))), (part_14 = TermsBeginWithElectionsStep(now, after), !part_14 && chosen.push(R.tuple(["TermsBeginWithElections", part_14]))), (part_15 = FollowersIssueNoRequestsStep(now, after), !part_15 && chosen.push(R.tuple(["FollowersIssueNoRequests", part_15]))), (part_16 = OnlyOwnTermIsCountedStep(now, after), !part_16 && chosen.push(R.tuple(["OnlyOwnTermIsCounted", part_16]))), (part_17 = CommitIndexGrowsOrReturnsStep(now, after), !part_17 && chosen.push(R.tuple(["CommitIndexGrows", part_17]))), (part_18 = LastAppliedGrowsOrReturnsStep(now, after), !part_18 && chosen.push(R.tuple(["LastAppliedGrows", part_18]))), (part_19 = MatchIndexGrowsStep(now, after), !part_19 && chosen.push(R.tuple(["MatchIndexGrows", part_19]))), (part_20 = SnapshotIsApplied(after), !part_20 && chosen.push(R.tuple(["SnapshotIsApplied", part_20]))), (part_21 = SnapshotIsCommitted(after), !part_21 && chosen.push(R.tuple(["SnapshotIsCommitted", part_21]))), (part_22 = CompactedEntriesAgree(after), !part_22 && chosen.push(R.tuple(["CompactedEntriesAgree", part_22]))), (part_23 = SnapshotIndexGrowsStep(now, after), !part_23 && chosen.push(R.tuple(["SnapshotIndexGrows", part_23]))), (part_24 = ReadsSeeWhatWasCommitted(after), !part_24 && chosen.push(R.tuple(["ReadsSeeWhatWasCommitted", part_24]))), (part_25 = OnlyLeadersHaveReads(after), !part_25 && chosen.push(R.tuple(["OnlyLeadersHaveReads", part_25]))), (part_26 = (!MembersChange || CommittedIsDurable(after)), !part_26 && chosen.push(R.tuple(["CommittedIsDurable", part_26]))), (part_27 = (!MembersChange || OneChangeAtATime(after)), !part_27 && chosen.push(R.tuple(["OneChangeAtATime", part_27]))), (part_28 = (!MembersChange || forAll_89(now, after)), !part_28 && chosen.push(R.tuple(["SuccessiveMajoritiesMeet", part_28]))), R.tuple(chosen));
 }
 
-const same_12 = R.lazy(() => R.tuple(["Follower", "Candidate"]));
+let same_33Value: Value;
+function same_33(): Value {
+  return (same_33Value ??= R.tuple(["Follower", "Candidate"]));
+}
 
 /** MayTimeOutGuards, module TraceRaft, line 50. */
-function MayTimeOutGuards(now: State, s: Value): Value {
-  return R.tuple([R.tuple(["role", !R.equal(R.apply(now.role, s), "Leader"), same_12(), R.apply(now.role, s)])]);
+function MayTimeOutGuards(now: Value, s: Value): Value {
+  return R.tuple([R.tuple(["role", !(now.role.values[s] === "Leader"), same_33(), now.role.values[s]])]);
 }
 
 /** ReceiptGuards, module TraceRaft, line 38. */
-function ReceiptGuards(now: State, s: Value, m: Value, type: Value): Value {
-  return R.tuple([R.tuple(["CanReceive", CanReceive(now, m), "", ""]), R.tuple(["type", R.equal(R.field(m, field_type), type), type, R.field(m, field_type)]), R.tuple(["to", R.equal(R.field(m, field_to), s), s, R.field(m, field_to)])]);
+function ReceiptGuards(now: Value, s: Value, m: Value, type: Value): Value {
+  return R.tuple([R.tuple(["CanReceive", CanReceive(now, m), "", ""]), R.tuple(["type", (R.field(m, field_type) === type), type, R.field(m, field_type)]), R.tuple(["to", (R.field(m, field_to) === servers[s]), servers[s], R.field(m, field_to)])]);
 }
 
 /** RoleGuard, module TraceRaft, line 24. */
-function RoleGuard(now: State, s: Value, wanted: Value): Value {
-  return R.tuple(["role", R.equal(R.apply(now.role, s), wanted), wanted, R.apply(now.role, s)]);
+function RoleGuard(now: Value, s: Value, wanted: Value): Value {
+  return R.tuple(["role", (now.role.values[s] === wanted), wanted, now.role.values[s]]);
+}
+
+function forAll_90(now: Value, s: Value, servers_2: Value): Value {
+  for (let all = R.members(VoterSets(ConfigurationOf(now, s))), i = 0; i < all.length; i++) {
+    const voters = all.at(i);
+    if (!IsMajorityOf_2(now, voters, s, servers_2)) return false;
+  }
+  return true;
 }
 
 /** AreEnoughFor, module RaftMembership, line 143. */
-function AreEnoughFor(now: State, s: Value, servers: Value): boolean {
-  return R.forAll(VoterSets(ConfigurationOf(now, s)), (voters) => IsMajorityOf(now, voters, s, servers));
+function AreEnoughFor(now: Value, s: Value, servers_2: Value): Value {
+  return forAll_90(now, s, servers_2);
 }
 
 /** MajorityGuard, module TraceRaft, line 27. */
-function MajorityGuard(now: State, rule: Value, s: Value, servers: Value): Value {
-  return (R.truth(MembersChange) ? R.tuple(["VoterSets", AreEnoughFor(now, s, servers), VoterSets(ConfigurationOf(now, s)), servers]) : R.tuple([rule, IsMajority(servers), Server, servers]));
+function MajorityGuard(now: Value, rule: Value, s: Value, servers_2: Value): Value {
+  return (MembersChange ? R.tuple(["VoterSets", AreEnoughFor(now, s, servers_2), VoterSets(ConfigurationOf(now, s)), servers_2]) : R.tuple([rule, IsMajority_2(servers_2), Server, servers_2]));
 }
 
 /** MatchAfterResponse, module TraceRaft, line 52. */
-function MatchAfterResponse(now: State, s: Value, m: Value): Value {
-  return (R.truth(IsAcknowledgement(m)) ? MatchIndexAfter(now, s, m) : R.apply(R.apply(now.matchIndex, s), R.field(m, field_from)));
+function MatchAfterResponse(now: Value, s: Value, m: Value): Value {
+  return (IsAcknowledgement(m) ? MatchIndexAfter(now, s, m) : R.apply(now.matchIndex.values[s], R.field(m, field_from)));
 }
 
 /** IndexGuard, module TraceRaft, line 35. */
-function IndexGuard(now: State, first: Value, index: Value, s: Value): Value {
+function IndexGuard(now: Value, first: Value, index: Value, s: Value): Value {
   return R.tuple(["index", R.isInInterval(index, first, LastIndex(now, s)), R.tuple([first, LastIndex(now, s)]), index]);
 }
 
+function forAll_91(now: Value, s: Value, servers_2: Value): Value {
+  for (let all = R.members(VoterSets(ConfigurationOf(now, s))), i = 0; i < all.length; i++) {
+    const voters = all.at(i);
+    if (!IsMajorityOf(now, voters, s, servers_2)) return false;
+  }
+  return true;
+}
+
+/** AreEnoughFor, module RaftMembership, line 143. */
+function AreEnoughFor_2(now: Value, s: Value, servers_2: Value): Value {
+  return forAll_91(now, s, servers_2);
+}
+
+/** MajorityGuard, module TraceRaft, line 27. */
+function MajorityGuard_2(now: Value, rule: Value, s: Value, servers_2: Value): Value {
+  return (MembersChange ? R.tuple(["VoterSets", AreEnoughFor_2(now, s, servers_2), VoterSets(ConfigurationOf(now, s)), servers_2]) : R.tuple([rule, IsMajority(servers_2), Server, servers_2]));
+}
+
+/** ForgottenMayAnswer, module ForgottenReadRules, line 26. */
+function ForgottenMayAnswer_2(_s: Value, _read: Value): Value {
+  return true;
+}
+
+/** MayAnswer, module RaftReads, line 77. */
+function MayAnswer_2(now: Value, s: Value, read: Value): Value {
+  if (isReplaced_MayAnswer) return ForgottenMayAnswer_2(s, read);
+  return (now.lastApplied.values[s] >= read.values[0]);
+}
+
+function forAll_92(indexes: Value, last: Value): Value {
+  for (let all = R.members(indexes), i = 0; i < all.length; i++) {
+    const index = all.at(i);
+    if (!(index <= last)) return false;
+  }
+  return true;
+}
+
 /** EveryChangeIsApplied, module RaftMembership, line 87. */
-function EveryChangeIsApplied(now: State, s: Value): boolean {
-  return (!LogsApplied(now, s) || R.equal(UnappliedChanges(now, s), R.EMPTY_SET));
+function EveryChangeIsApplied(now: Value, s: Value): Value {
+  return (!LogsApplied(now, s) || (UnappliedChanges(now, s).size === 0));
 }
 
 /** MayFollow, module RaftMembership, line 168. */
-function MayFollow(now: State, s: Value, next: Value): boolean {
-let now_!: Value;
+function MayFollow(now: Value, s: Value, next: Value): Value {
+let now_: Value;
   now_ = ConfigurationOf(now, s);
-  return (IsJoint(now_) ? R.equal(next, NewVotersAlone(now_)) : (IsJoint(next) ? R.equal(R.field(next, field_voters), R.field(now_, field_voters)) : (!R.equal(next, now_) && IsOneVoterApart(R.field(now_, field_voters), R.field(next, field_voters)) && (LogsApplied(now, s) || OwnTermIsCommitted(now, s)))));
+  return (IsJoint(now_) ? R.equal(next, NewVotersAlone(now_)) : (IsJoint(next) ? (next.values[2] === now_.values[2] || R.equal(next.values[2], now_.values[2])) : (!(next === now_ || R.equal(next, now_)) && IsOneVoterApart(now_.values[2], next.values[2]) && (LogsApplied(now, s) || OwnTermIsCommitted(now, s)))));
 }
 
 /** Guards, module TraceRaft, line 55. */
-function Guards(now: State, e: Value, s: Value): Value {
-let match!: Value, next!: Value, match_2!: Value, match_3!: Value, next_2!: Value, match_4!: Value, index!: Value, index_2!: Value, match_5!: Value, next_3!: Value, match_6!: Value, index_3!: Value, asked!: Value, read_2!: Value, now_!: Value, next_4!: Value, entries!: Value, entries_3!: Value, indexes!: Value, index_5!: Value;
-  return (R.equal(R.field(e, field_action), "Timeout") ? MayTimeOutGuards(now, s) : (R.equal(R.field(e, field_action), "HandleRequestVoteRequest") ? ReceiptGuards(now, s, R.apply(R.field(e, field_received), 1), "RequestVoteRequest") : (R.equal(R.field(e, field_action), "HandleRequestVoteResponse") ? ReceiptGuards(now, s, R.apply(R.field(e, field_received), 1), "RequestVoteResponse") : (R.equal(R.field(e, field_action), "BecomeLeader") ? R.concat(R.tuple([RoleGuard(now, s, "Candidate"), MajorityGuard(now, "IsMajority", s, R.apply(now.votesGranted, s))]), (LogsApplied(now, s) ? R.tuple([R.tuple(["AtMostOneChangeIsUnapplied", AtMostOneChangeIsUnapplied(now, s), UnappliedChanges(now, s), R.apply(now.lastApplied, s)])]) : R.EMPTY_TUPLE)) : (R.equal(R.field(e, field_action), "ClientRequest") ? R.tuple([R.tuple(["TakesCommands", TakesCommands(now, s), "Leader", R.apply(now.role, s)])]) : (R.equal(R.field(e, field_action), "AppendNoOp") ? R.tuple([RoleGuard(now, s, "Leader"), R.tuple(["LastTerm", !R.equal(LastTerm(now, s), R.apply(now.currentTerm, s)), "", LastTerm(now, s)])]) : (R.equal(R.field(e, field_action), "SendAppendEntries") ? R.concat(R.tuple([RoleGuard(now, s, "Leader"), R.tuple(["to", R.isIn(R.field(e, field_to), Peers(s)), Peers(s), R.field(e, field_to)]), R.tuple(["prevLogIndex", R.lessOrEqual(R.add(R.field(e, field_prevLogIndex), R.field(e, field_count)), LastIndex(now, s)), LastIndex(now, s), R.add(R.field(e, field_prevLogIndex), R.field(e, field_count))]), R.tuple(["snapshotIndex", R.greaterOrEqual(R.field(e, field_prevLogIndex), R.apply(now.snapshotIndex, s)), R.apply(now.snapshotIndex, s), R.field(e, field_prevLogIndex)])]), ((R.equal(R.apply(now.role, s), "Leader") && R.isIn(R.field(e, field_to), Peers(s))) ? (R.isIn("nextIndex", LoggedVariables_supplied(now.trace, s)) ? (next = LoggedNextIndexOf(now, e, s, PeerOf(e)), R.tuple([R.tuple(["NextIndexChoices", (match_2 = (match ??= R.apply(R.apply(now.matchIndex, s), R.field(e, field_to))), (!R.lessOrEqual(match_2, LastIndex(now, s)) || R.isInInterval(next, R.add(match_2, 1), R.add(LastIndex(now, s), 1)))), R.tuple([R.add((match ??= R.apply(R.apply(now.matchIndex, s), R.field(e, field_to))), 1), R.add(LastIndex(now, s), 1)]), next])])) : R.EMPTY_TUPLE) : R.EMPTY_TUPLE)) : (R.equal(R.field(e, field_action), "HandleAppendEntriesRequest") ? R.concat(ReceiptGuards(now, s, R.apply(R.field(e, field_received), 1), "AppendEntriesRequest"), R.tuple([R.tuple(["MayBeOverwritten", (!R.equal(R.apply(now.role, s), "Leader") || !R.equal(R.field(R.apply(R.field(e, field_received), 1), field_term), R.apply(now.currentTerm, s))), R.add(R.apply(now.currentTerm, s), 1), R.field(R.apply(R.field(e, field_received), 1), field_term)])])) : (R.equal(R.field(e, field_action), "HandleAppendEntriesResponse") ? R.concat(ReceiptGuards(now, s, R.apply(R.field(e, field_received), 1), "AppendEntriesResponse"), ((R.equal(R.apply(now.role, s), "Leader") && R.equal(R.field(R.apply(R.field(e, field_received), 1), field_type), "AppendEntriesResponse")) ? (R.isIn("nextIndex", LoggedVariables_supplied(now.trace, s)) ? (next_2 = LoggedNextIndexOf(now, e, s, PeerOf(e)), R.tuple([R.tuple(["NextIndexChoices", (match_4 = (match_3 ??= MatchAfterResponse(now, s, R.apply(R.field(e, field_received), 1))), (!R.lessOrEqual(match_4, LastIndex(now, s)) || R.isInInterval(next_2, R.add(match_4, 1), R.add(LastIndex(now, s), 1)))), R.tuple([R.add((match_3 ??= MatchAfterResponse(now, s, R.apply(R.field(e, field_received), 1))), 1), R.add(LastIndex(now, s), 1)]), next_2])])) : R.EMPTY_TUPLE) : R.EMPTY_TUPLE)) : (R.equal(R.field(e, field_action), "AdvanceCommitIndex") ? R.concat(R.tuple([RoleGuard(now, s, "Leader"), IndexGuard(now, R.add(R.apply(now.commitIndex, s), 1), R.field(e, field_index), s)]), ((R.equal(R.apply(now.role, s), "Leader") && R.isInInterval(R.field(e, field_index), 1, LastIndex(now, s))) ? R.tuple([MajorityGuard(now, "IsMajority", s, R.union(R.setOf([s]), R.filter(Peers(s), (p) => R.greaterOrEqual(R.apply(R.apply(now.matchIndex, s), p), (index ??= R.field(e, field_index)))))), R.tuple(["EntryIsOfThisTerm", EntryIsOfThisTerm(now, s, R.field(e, field_index)), R.apply(now.currentTerm, s), (index_2 = R.field(e, field_index), (R.equal(index_2, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index_2), field_term)))])]) : R.EMPTY_TUPLE)) : (R.equal(R.field(e, field_action), "Apply") ? R.tuple([IndexGuard(now, R.add(R.apply(now.lastApplied, s), 1), R.field(e, field_index), s), R.tuple(["MayApply", MayApply(now, s, R.field(e, field_index)), R.apply(now.commitIndex, s), R.field(e, field_index)])]) : (R.equal(R.field(e, field_action), "CompactLog") ? R.tuple([IndexGuard(now, R.add(R.apply(now.snapshotIndex, s), 1), R.field(e, field_index), s), R.tuple(["MayCompact", MayCompact(now, s, R.field(e, field_index)), R.apply(now.lastApplied, s), R.field(e, field_index)])]) : (R.equal(R.field(e, field_action), "SendInstallSnapshot") ? R.concat(R.tuple([RoleGuard(now, s, "Leader"), R.tuple(["to", R.isIn(R.field(e, field_to), Peers(s)), Peers(s), R.field(e, field_to)]), R.tuple(["snapshotIndex", R.greater(R.apply(now.snapshotIndex, s), 0), 1, R.apply(now.snapshotIndex, s)])]), ((R.equal(R.apply(now.role, s), "Leader") && R.isIn(R.field(e, field_to), Peers(s))) ? (R.isIn("nextIndex", LoggedVariables_supplied(now.trace, s)) ? (next_3 = LoggedNextIndexOf(now, e, s, PeerOf(e)), R.tuple([R.tuple(["NextIndexChoices", (match_6 = (match_5 ??= R.apply(R.apply(now.matchIndex, s), R.field(e, field_to))), (!R.lessOrEqual(match_6, LastIndex(now, s)) || R.isInInterval(next_3, R.add(match_6, 1), R.add(LastIndex(now, s), 1)))), R.tuple([R.add((match_5 ??= R.apply(R.apply(now.matchIndex, s), R.field(e, field_to))), 1), R.add(LastIndex(now, s), 1)]), next_3])])) : R.EMPTY_TUPLE) : R.EMPTY_TUPLE)) : (R.equal(R.field(e, field_action), "HandleInstallSnapshotRequest") ? R.concat(ReceiptGuards(now, s, R.apply(R.field(e, field_received), 1), "InstallSnapshotRequest"), R.tuple([R.tuple(["MayBeOverwritten", (!R.equal(R.apply(now.role, s), "Leader") || !R.equal(R.field(R.apply(R.field(e, field_received), 1), field_term), R.apply(now.currentTerm, s))), R.add(R.apply(now.currentTerm, s), 1), R.field(R.apply(R.field(e, field_received), 1), field_term)])])) : (R.equal(R.field(e, field_action), "ReadRequest") ? R.tuple([RoleGuard(now, s, "Leader"), R.tuple(["HasCommittedInTerm", HasCommittedInTerm(now, s), R.apply(now.currentTerm, s), (index_3 = R.apply(now.commitIndex, s), (R.equal(index_3, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index_3), field_term)))])]) : (R.equal(R.field(e, field_action), "ConfirmLeadership") ? R.tuple([RoleGuard(now, s, "Leader")]) : (R.equal(R.field(e, field_action), "HandleConfirmLeadershipRequest") ? R.concat(ReceiptGuards(now, s, R.apply(R.field(e, field_received), 1), "ConfirmLeadershipRequest"), R.tuple([R.tuple(["MayBeOverwritten", (!R.equal(R.apply(now.role, s), "Leader") || !R.equal(R.field(R.apply(R.field(e, field_received), 1), field_term), R.apply(now.currentTerm, s))), R.add(R.apply(now.currentTerm, s), 1), R.field(R.apply(R.field(e, field_received), 1), field_term)])])) : (R.equal(R.field(e, field_action), "HandleConfirmLeadershipResponse") ? ReceiptGuards(now, s, R.apply(R.field(e, field_received), 1), "ConfirmLeadershipResponse") : (R.equal(R.field(e, field_action), "AnswerRead") ? (asked = R.record(shape_round_index, [R.field(e, field_readRound), R.field(e, field_index)]), R.tuple([RoleGuard(now, s, "Leader"), R.tuple(["reads", !R.equal(ReadsNamed(now, e, s), R.EMPTY_SET), R.map(R.apply(now.reads, s), (read) => R.record(shape_round_index, [R.field(read, field_round), R.field(read, field_index)])), asked]), MajorityGuard(now, "ConfirmersOf", s, R.union(R.setOf([s]), R.filter(Peers(s), (p_2) => R.greaterOrEqual(R.apply(R.apply(now.confirmedRound, s), p_2), R.field((read_2 ??= asked), field_round))))), R.tuple(["MayAnswer", MayAnswer(now, s, asked), R.field(e, field_index), R.apply(now.lastApplied, s)])])) : (R.equal(R.field(e, field_action), "ChangeConfiguration") ? (now_ = ConfigurationOf(now, s), next_4 = R.apply(R.field(e, field_configuration), 1), R.concat(R.concat(R.tuple([RoleGuard(now, s, "Leader"), R.tuple(["LatestChangeIsCommitted", LatestChangeIsCommitted(now, s), (indexes = R.map(R.filter(now.configurations, (each_2) => StandsIn((entries_3 ??= (entries ??= R.apply(now.log, s))), each_2)), (appended_2) => R.field(appended_2, field_index)), (R.equal(indexes, R.EMPTY_SET) ? 0 : R.choose(indexes, (last) => R.forAll(indexes, (index_4) => R.lessOrEqual(index_4, last)), "module RaftMembership, line 65, column 35"))), R.apply(now.commitIndex, s)])]), (LogsApplied(now, s) ? R.tuple([R.tuple(["EveryChangeIsApplied", EveryChangeIsApplied(now, s), UnappliedChanges(now, s), R.apply(now.lastApplied, s)])]) : R.EMPTY_TUPLE)), (IsJoint(now_) ? R.tuple([R.tuple(["MayFollow", MayFollow(now, s, next_4), NewVotersAlone(now_), next_4])]) : (IsJoint(next_4) ? R.tuple([R.tuple(["MayFollow", MayFollow(now, s, next_4), R.field(now_, field_voters), R.field(next_4, field_voters)])]) : R.tuple([R.tuple(["MayFollow", !R.equal(next_4, now_), "", next_4]), R.tuple(["IsOneVoterApart", IsOneVoterApart(R.field(now_, field_voters), R.field(next_4, field_voters)), R.field(now_, field_voters), R.field(next_4, field_voters)]), R.tuple(["OwnTermIsCommitted", (LogsApplied(now, s) || OwnTermIsCommitted(now, s)), R.apply(now.currentTerm, s), (index_5 = R.apply(now.commitIndex, s), (R.equal(index_5, 0) ? 0 : R.field(R.apply(R.apply(now.log, s), index_5), field_term)))])]))))) : (R.equal(R.field(e, field_action), "SendTimeoutNow") ? R.tuple([RoleGuard(now, s, "Leader"), R.tuple(["to", R.isIn(R.field(e, field_to), Peers(s)), Peers(s), R.field(e, field_to)])]) : (R.equal(R.field(e, field_action), "HandleTimeoutNow") ? R.concat(ReceiptGuards(now, s, R.apply(R.field(e, field_received), 1), "TimeoutNow"), MayTimeOutGuards(now, s)) : (R.equal(R.field(e, field_action), "StepDown") ? R.tuple([RoleGuard(now, s, "Leader")]) : R.EMPTY_TUPLE)))))))))))))))))))))));
+function Guards(now: Value, e: Value, s: Value): Value {
+let match: Value, next: Value, match_2: Value, match_3: Value, next_2: Value, match_4: Value, match_5: Value, next_3: Value, match_6: Value, asked: Value, now_: Value, next_4: Value, indexes: Value;
+  return ((e.values[0] === "Timeout") ? MayTimeOutGuards(now, s) : ((e.values[0] === "HandleRequestVoteRequest") ? ReceiptGuards(now, s, R.item(e.values[18], 1), "RequestVoteRequest") : ((e.values[0] === "HandleRequestVoteResponse") ? ReceiptGuards(now, s, R.item(e.values[18], 1), "RequestVoteResponse") : ((e.values[0] === "BecomeLeader") ? R.concat(R.tuple([RoleGuard(now, s, "Candidate"), MajorityGuard(now, "IsMajority", s, now.votesGranted.values[s])]), (LogsApplied(now, s) ? R.tuple([R.tuple(["AtMostOneChangeIsUnapplied", AtMostOneChangeIsUnapplied(now, s), UnappliedChanges(now, s), now.lastApplied.values[s]])]) : R.EMPTY_TUPLE)) : ((e.values[0] === "ClientRequest") ? R.tuple([R.tuple(["TakesCommands", TakesCommands(now, s), "Leader", now.role.values[s]])]) : ((e.values[0] === "AppendNoOp") ? R.tuple([RoleGuard(now, s, "Leader"), R.tuple(["LastTerm", !(LastTerm(now, s) === now.currentTerm.values[s]), "", LastTerm(now, s)])]) : ((e.values[0] === "SendAppendEntries") ? R.concat(R.tuple([RoleGuard(now, s, "Leader"), R.tuple(["to", Peers(s).has(e.values[24]), Peers(s), e.values[24]]), R.tuple(["prevLogIndex", (R.add(e.values[16], e.values[6]) <= LastIndex(now, s)), LastIndex(now, s), R.add(e.values[16], e.values[6])]), R.tuple(["snapshotIndex", (e.values[16] >= now.snapshotIndex.values[s]), now.snapshotIndex.values[s], e.values[16]])]), (((now.role.values[s] === "Leader") && Peers(s).has(e.values[24])) ? (LoggedVariables_supplied(now.trace, servers[s]).has("nextIndex") ? (next = LoggedNextIndexOf(now, e, s, PeerOf(e)), R.tuple([R.tuple(["NextIndexChoices", (match_2 = (match ??= R.apply(now.matchIndex.values[s], e.values[24])), (!(match_2 <= LastIndex(now, s)) || R.isInInterval(next, R.add(match_2, 1), R.add(LastIndex(now, s), 1)))), R.tuple([R.add((match ??= R.apply(now.matchIndex.values[s], e.values[24])), 1), R.add(LastIndex(now, s), 1)]), next])])) : R.EMPTY_TUPLE) : R.EMPTY_TUPLE)) : ((e.values[0] === "HandleAppendEntriesRequest") ? R.concat(ReceiptGuards(now, s, R.item(e.values[18], 1), "AppendEntriesRequest"), R.tuple([R.tuple(["MayBeOverwritten", (!(now.role.values[s] === "Leader") || !(R.field(R.item(e.values[18], 1), field_term) === now.currentTerm.values[s])), R.add(now.currentTerm.values[s], 1), R.field(R.item(e.values[18], 1), field_term)])])) : ((e.values[0] === "HandleAppendEntriesResponse") ? R.concat(ReceiptGuards(now, s, R.item(e.values[18], 1), "AppendEntriesResponse"), (((now.role.values[s] === "Leader") && (R.field(R.item(e.values[18], 1), field_type) === "AppendEntriesResponse")) ? (LoggedVariables_supplied(now.trace, servers[s]).has("nextIndex") ? (next_2 = LoggedNextIndexOf(now, e, s, PeerOf(e)), R.tuple([R.tuple(["NextIndexChoices", (match_4 = (match_3 ??= MatchAfterResponse(now, s, R.item(e.values[18], 1))), (!(match_4 <= LastIndex(now, s)) || R.isInInterval(next_2, R.add(match_4, 1), R.add(LastIndex(now, s), 1)))), R.tuple([R.add((match_3 ??= MatchAfterResponse(now, s, R.item(e.values[18], 1))), 1), R.add(LastIndex(now, s), 1)]), next_2])])) : R.EMPTY_TUPLE) : R.EMPTY_TUPLE)) : ((e.values[0] === "AdvanceCommitIndex") ? R.concat(R.tuple([RoleGuard(now, s, "Leader"), IndexGuard(now, R.add(now.commitIndex.values[s], 1), e.values[8], s)]), (((now.role.values[s] === "Leader") && R.isInInterval(e.values[8], 1, LastIndex(now, s))) ? R.tuple([MajorityGuard_2(now, "IsMajority", s, R.union(R.setOf([servers[s]]), R.filter(Peers(s), (p: Value) => (now.matchIndex.values[s].values[serverDomain.position(p)] >= e.values[8])))), R.tuple(["EntryIsOfThisTerm", EntryIsOfThisTerm(now, s, e.values[8]), now.currentTerm.values[s], ((e.values[8] === 0) ? 0 : R.item(now.log.values[s], e.values[8]).values[1])])]) : R.EMPTY_TUPLE)) : ((e.values[0] === "Apply") ? R.tuple([IndexGuard(now, R.add(now.lastApplied.values[s], 1), e.values[8], s), R.tuple(["MayApply", MayApply(now, s, e.values[8]), now.commitIndex.values[s], e.values[8]])]) : ((e.values[0] === "CompactLog") ? R.tuple([IndexGuard(now, R.add(now.snapshotIndex.values[s], 1), e.values[8], s), R.tuple(["MayCompact", MayCompact(now, s, e.values[8]), now.lastApplied.values[s], e.values[8]])]) : ((e.values[0] === "SendInstallSnapshot") ? R.concat(R.tuple([RoleGuard(now, s, "Leader"), R.tuple(["to", Peers(s).has(e.values[24]), Peers(s), e.values[24]]), R.tuple(["snapshotIndex", (now.snapshotIndex.values[s] > 0), 1, now.snapshotIndex.values[s]])]), (((now.role.values[s] === "Leader") && Peers(s).has(e.values[24])) ? (LoggedVariables_supplied(now.trace, servers[s]).has("nextIndex") ? (next_3 = LoggedNextIndexOf(now, e, s, PeerOf(e)), R.tuple([R.tuple(["NextIndexChoices", (match_6 = (match_5 ??= R.apply(now.matchIndex.values[s], e.values[24])), (!(match_6 <= LastIndex(now, s)) || R.isInInterval(next_3, R.add(match_6, 1), R.add(LastIndex(now, s), 1)))), R.tuple([R.add((match_5 ??= R.apply(now.matchIndex.values[s], e.values[24])), 1), R.add(LastIndex(now, s), 1)]), next_3])])) : R.EMPTY_TUPLE) : R.EMPTY_TUPLE)) : ((e.values[0] === "HandleInstallSnapshotRequest") ? R.concat(ReceiptGuards(now, s, R.item(e.values[18], 1), "InstallSnapshotRequest"), R.tuple([R.tuple(["MayBeOverwritten", (!(now.role.values[s] === "Leader") || !(R.field(R.item(e.values[18], 1), field_term) === now.currentTerm.values[s])), R.add(now.currentTerm.values[s], 1), R.field(R.item(e.values[18], 1), field_term)])])) : ((e.values[0] === "ReadRequest") ? R.tuple([RoleGuard(now, s, "Leader"), R.tuple(["HasCommittedInTerm", HasCommittedInTerm(now, s), now.currentTerm.values[s], ((now.commitIndex.values[s] === 0) ? 0 : R.item(now.log.values[s], now.commitIndex.values[s]).values[1])])]) : ((e.values[0] === "ConfirmLeadership") ? R.tuple([RoleGuard(now, s, "Leader")]) : ((e.values[0] === "HandleConfirmLeadershipRequest") ? R.concat(ReceiptGuards(now, s, R.item(e.values[18], 1), "ConfirmLeadershipRequest"), R.tuple([R.tuple(["MayBeOverwritten", (!(now.role.values[s] === "Leader") || !(R.field(R.item(e.values[18], 1), field_term) === now.currentTerm.values[s])), R.add(now.currentTerm.values[s], 1), R.field(R.item(e.values[18], 1), field_term)])])) : ((e.values[0] === "HandleConfirmLeadershipResponse") ? ReceiptGuards(now, s, R.item(e.values[18], 1), "ConfirmLeadershipResponse") : ((e.values[0] === "AnswerRead") ? (asked = R.record(shape_index_round, [e.values[8], e.values[17]]), R.tuple([RoleGuard(now, s, "Leader"), R.tuple(["reads", !(ReadsNamed(now, e, s).size === 0), R.map(now.reads.values[s], (read: Value) => R.record(shape_index_round, [read.values[1], read.values[2]])), asked]), MajorityGuard_2(now, "ConfirmersOf", s, R.union(R.setOf([servers[s]]), R.filter(Peers(s), (p_2: Value) => (now.confirmedRound.values[s].values[serverDomain.position(p_2)] >= asked.values[1])))), R.tuple(["MayAnswer", MayAnswer_2(now, s, asked), e.values[8], now.lastApplied.values[s]])])) : ((e.values[0] === "ChangeConfiguration") ? (now_ = ConfigurationOf(now, s), next_4 = R.item(e.values[4], 1), R.concat(R.concat(R.tuple([RoleGuard(now, s, "Leader"), R.tuple(["LatestChangeIsCommitted", LatestChangeIsCommitted(now, s), (indexes = KnownConfigurationIndexes(now, now.log.values[s]), ((indexes.size === 0) ? 0 : R.choose(indexes, (last: Value) => forAll_92(indexes, last), "module RaftMembership, line 65, column 35"))), now.commitIndex.values[s]])]), (LogsApplied(now, s) ? R.tuple([R.tuple(["EveryChangeIsApplied", EveryChangeIsApplied(now, s), UnappliedChanges(now, s), now.lastApplied.values[s]])]) : R.EMPTY_TUPLE)), (IsJoint(now_) ? R.tuple([R.tuple(["MayFollow", MayFollow(now, s, next_4), NewVotersAlone(now_), next_4])]) : (IsJoint(next_4) ? R.tuple([R.tuple(["MayFollow", MayFollow(now, s, next_4), now_.values[2], next_4.values[2]])]) : R.tuple([R.tuple(["MayFollow", !(next_4 === now_ || R.equal(next_4, now_)), "", next_4]), R.tuple(["IsOneVoterApart", IsOneVoterApart(now_.values[2], next_4.values[2]), now_.values[2], next_4.values[2]]), R.tuple(["OwnTermIsCommitted", (LogsApplied(now, s) || OwnTermIsCommitted(now, s)), now.currentTerm.values[s], ((now.commitIndex.values[s] === 0) ? 0 : R.item(now.log.values[s], now.commitIndex.values[s]).values[1])])]))))) : ((e.values[0] === "SendTimeoutNow") ? R.tuple([RoleGuard(now, s, "Leader"), R.tuple(["to", Peers(s).has(e.values[24]), Peers(s), e.values[24]])]) : ((e.values[0] === "HandleTimeoutNow") ? R.concat(ReceiptGuards(now, s, R.item(e.values[18], 1), "TimeoutNow"), MayTimeOutGuards(now, s)) : ((e.values[0] === "StepDown") ? R.tuple([RoleGuard(now, s, "Leader")]) : R.EMPTY_TUPLE)))))))))))))))))))))));
 }
 
 /** Decisions, module TraceRaft, line 153. */
-function Decisions(now: State, e: Value, s: Value): Value {
-let m!: Value, m_2!: Value, m_3!: Value, m_4!: Value, m_5!: Value, m_6!: Value, m_7!: Value;
-  return (R.equal(R.field(e, field_action), "HandleRequestVoteRequest") ? (m = R.apply(R.field(e, field_received), 1), R.tuple([R.tuple(["TermIsLarger", TermIsLarger(now, s, m)]), R.tuple(["TermIsStale", TermIsStale(now, s, m)]), R.tuple(["VoteIsFree", VoteIsFree(s, m, VoteAfter(now, s, m))]), R.tuple(["LogIsUpToDate", LogIsUpToDate(now, s, m)])])) : (R.equal(R.field(e, field_action), "HandleRequestVoteResponse") ? (m_2 = R.apply(R.field(e, field_received), 1), R.tuple([R.tuple(["TermIsLarger", TermIsLarger(now, s, m_2)]), R.tuple(["VoteIsOfThisTerm", VoteIsOfThisTerm(now, s, m_2)]), R.tuple(["VoteIsGranted", VoteIsGranted(m_2)])])) : (R.equal(R.field(e, field_action), "HandleAppendEntriesRequest") ? (m_3 = R.apply(R.field(e, field_received), 1), R.tuple([R.tuple(["TermIsLarger", TermIsLarger(now, s, m_3)]), R.tuple(["TermIsStale", TermIsStale(now, s, m_3)]), R.tuple(["PreviousEntryExists", PreviousEntryExists(now, s, m_3)]), R.tuple(["PreviousTermMatches", PreviousTermMatches(now, s, m_3)]), R.tuple(["EntriesAgree", EntriesAgree(now, s, m_3)])])) : (R.equal(R.field(e, field_action), "HandleAppendEntriesResponse") ? (m_4 = R.apply(R.field(e, field_received), 1), R.tuple([R.tuple(["TermIsLarger", TermIsLarger(now, s, m_4)]), R.tuple(["ResponseIsOfThisTerm", ResponseIsOfThisTerm(now, s, m_4)]), R.tuple(["IsAcknowledgement", IsAcknowledgement(m_4)])])) : (R.equal(R.field(e, field_action), "HandleInstallSnapshotRequest") ? (m_5 = R.apply(R.field(e, field_received), 1), R.tuple([R.tuple(["TermIsLarger", TermIsLarger(now, s, m_5)]), R.tuple(["TermIsStale", TermIsStale(now, s, m_5)]), R.tuple(["SnapshotIsNews", SnapshotIsNews(now, s, m_5)]), R.tuple(["SnapshotMatchesLog", SnapshotMatchesLog(now, s, m_5)])])) : (R.equal(R.field(e, field_action), "HandleConfirmLeadershipRequest") ? (m_6 = R.apply(R.field(e, field_received), 1), R.tuple([R.tuple(["TermIsLarger", TermIsLarger(now, s, m_6)]), R.tuple(["TermIsStale", TermIsStale(now, s, m_6)])])) : (R.equal(R.field(e, field_action), "HandleConfirmLeadershipResponse") ? (m_7 = R.apply(R.field(e, field_received), 1), R.tuple([R.tuple(["TermIsLarger", TermIsLarger(now, s, m_7)]), R.tuple(["ConfirmationIsOfThisTerm", ConfirmationIsOfThisTerm(now, s, m_7)])])) : R.EMPTY_TUPLE)))))));
+function Decisions(now: Value, e: Value, s: Value): Value {
+let m: Value, m_2: Value, m_3: Value, m_4: Value, m_5: Value, m_6: Value, m_7: Value;
+  return ((e.values[0] === "HandleRequestVoteRequest") ? (m = R.item(e.values[18], 1), R.tuple([R.tuple(["TermIsLarger", TermIsLarger(now, s, m)]), R.tuple(["TermIsStale", TermIsStale(now, s, m)]), R.tuple(["VoteIsFree", VoteIsFree(s, m, VoteAfter(now, s, m))]), R.tuple(["LogIsUpToDate", LogIsUpToDate(now, s, m)])])) : ((e.values[0] === "HandleRequestVoteResponse") ? (m_2 = R.item(e.values[18], 1), R.tuple([R.tuple(["TermIsLarger", TermIsLarger(now, s, m_2)]), R.tuple(["VoteIsOfThisTerm", VoteIsOfThisTerm(now, s, m_2)]), R.tuple(["VoteIsGranted", VoteIsGranted(m_2)])])) : ((e.values[0] === "HandleAppendEntriesRequest") ? (m_3 = R.item(e.values[18], 1), R.tuple([R.tuple(["TermIsLarger", TermIsLarger(now, s, m_3)]), R.tuple(["TermIsStale", TermIsStale(now, s, m_3)]), R.tuple(["PreviousEntryExists", PreviousEntryExists(now, s, m_3)]), R.tuple(["PreviousTermMatches", PreviousTermMatches(now, s, m_3)]), R.tuple(["EntriesAgree", EntriesAgree(now, s, m_3)])])) : ((e.values[0] === "HandleAppendEntriesResponse") ? (m_4 = R.item(e.values[18], 1), R.tuple([R.tuple(["TermIsLarger", TermIsLarger(now, s, m_4)]), R.tuple(["ResponseIsOfThisTerm", ResponseIsOfThisTerm(now, s, m_4)]), R.tuple(["IsAcknowledgement", IsAcknowledgement(m_4)])])) : ((e.values[0] === "HandleInstallSnapshotRequest") ? (m_5 = R.item(e.values[18], 1), R.tuple([R.tuple(["TermIsLarger", TermIsLarger(now, s, m_5)]), R.tuple(["TermIsStale", TermIsStale(now, s, m_5)]), R.tuple(["SnapshotIsNews", SnapshotIsNews(now, s, m_5)]), R.tuple(["SnapshotMatchesLog", SnapshotMatchesLog(now, s, m_5)])])) : ((e.values[0] === "HandleConfirmLeadershipRequest") ? (m_6 = R.item(e.values[18], 1), R.tuple([R.tuple(["TermIsLarger", TermIsLarger(now, s, m_6)]), R.tuple(["TermIsStale", TermIsStale(now, s, m_6)])])) : ((e.values[0] === "HandleConfirmLeadershipResponse") ? (m_7 = R.item(e.values[18], 1), R.tuple([R.tuple(["TermIsLarger", TermIsLarger(now, s, m_7)]), R.tuple(["ConfirmationIsOfThisTerm", ConfirmationIsOfThisTerm(now, s, m_7)])])) : R.EMPTY_TUPLE)))))));
 }
 
-const same_13 = R.lazy(() => R.tuple(["TermOfElection", true]));
+let same_34Value: Value;
+function same_34(): Value {
+  return (same_34Value ??= R.tuple(["TermOfElection", true]));
+}
+
+/** CanDecideFor, module TraceOperators, line 113. */
+function CanDecideFor(now: Value, s: Value, servers_2: Value): Value {
+  return (MembersChange ? AreEnoughFor(now, s, servers_2) : IsMajority_2(servers_2));
+}
 
 /** ElectionAnswers, module TraceDiagnosis, line 26. */
-function ElectionAnswers(now: State, after: State, s: Value): Value {
-let servers!: Value, servers_2!: Value, servers_3!: Value;
-  return R.tuple([same_13(), R.tuple([(R.truth(MembersChange) ? "VoterSets" : "IsMajority"), (R.truth(MembersChange) ? R.forAll(VoterSets(ConfigurationOf(now, s)), (voters) => IsMajorityOf(now, voters, s, (servers_3 ??= (servers_2 ??= (servers ??= R.apply(R.primed(after.votesGranted, "votesGranted'"), s)))))) : IsMajority((servers_2 ??= (servers ??= R.apply(R.primed(after.votesGranted, "votesGranted'"), s)))))])]);
+function ElectionAnswers(now: Value, after: Value, s: Value): Value {
+  return R.tuple([same_34(), R.tuple([(MembersChange ? "VoterSets" : "IsMajority"), CanDecideFor(now, s, after.votesGranted.values[s])])]);
 }
 
 /** LargerTermAnswers, module TraceDiagnosis, line 38. */
-function LargerTermAnswers(now: State, s: Value, m: Value): Value {
-  return R.concat(R.tuple([R.tuple(["TermIsLarger", TermIsLarger(now, s, m)])]), (TermIsLarger(now, s, m) ? R.tuple([R.tuple(["RoleInLargerTerm", !R.equal(R.apply(now.role, s), "Follower")]), R.tuple(["VoteInLargerTerm", !R.equal(R.apply(now.votedFor, s), Nil)])]) : R.EMPTY_TUPLE));
+function LargerTermAnswers(now: Value, s: Value, m: Value): Value {
+  return R.concat(R.tuple([R.tuple(["TermIsLarger", TermIsLarger(now, s, m)])]), (TermIsLarger(now, s, m) ? R.tuple([R.tuple(["RoleInLargerTerm", !(now.role.values[s] === "Follower")]), R.tuple(["VoteInLargerTerm", !(now.votedFor.values[s] === Nil)])]) : R.EMPTY_TUPLE));
 }
 
 /** VoteRequestAnswers, module TraceDiagnosis, line 45. */
-function VoteRequestAnswers(now: State, s: Value, m: Value): Value {
+function VoteRequestAnswers(now: Value, s: Value, m: Value): Value {
   return R.concat(R.concat(LargerTermAnswers(now, s, m), R.tuple([R.tuple(["TermIsStale", TermIsStale(now, s, m)])])), (TermIsStale(now, s, m) ? R.EMPTY_TUPLE : R.concat(R.tuple([R.tuple(["VoteIsFree", VoteIsFree(s, m, VoteAfter(now, s, m))]), R.tuple(["LogIsUpToDate", LogIsUpToDate(now, s, m)]), R.tuple(["LastTermsDiffer", LastTermsDiffer(now, s, m)])]), (LastTermsDiffer(now, s, m) ? R.EMPTY_TUPLE : R.tuple([R.tuple(["LogIsAtLeastAsLong", LogIsAtLeastAsLong(now, s, m)])])))));
 }
 
 /** VoteResponseAnswers, module TraceDiagnosis, line 55. */
-function VoteResponseAnswers(now: State, after: State, s: Value, m: Value): Value {
-let servers!: Value, servers_2!: Value, servers_3!: Value;
-  return R.concat(LargerTermAnswers(now, s, m), ((TermIsLarger(now, s, m) || !R.equal(R.apply(now.role, s), "Candidate")) ? R.EMPTY_TUPLE : R.tuple([R.tuple(["VoteIsOfThisTerm", VoteIsOfThisTerm(now, s, m)]), R.tuple(["VoteIsGranted", VoteIsGranted(m)]), R.tuple([(R.truth(MembersChange) ? "VoterSets" : "IsMajority"), (R.truth(MembersChange) ? R.forAll(VoterSets(ConfigurationOf(now, s)), (voters) => IsMajorityOf(now, voters, s, (servers_3 ??= (servers_2 ??= (servers ??= R.apply(R.primed(after.votesGranted, "votesGranted'"), s)))))) : IsMajority((servers_2 ??= (servers ??= R.apply(R.primed(after.votesGranted, "votesGranted'"), s)))))])])));
+function VoteResponseAnswers(now: Value, after: Value, s: Value, m: Value): Value {
+  return R.concat(LargerTermAnswers(now, s, m), ((TermIsLarger(now, s, m) || !(now.role.values[s] === "Candidate")) ? R.EMPTY_TUPLE : R.tuple([R.tuple(["VoteIsOfThisTerm", VoteIsOfThisTerm(now, s, m)]), R.tuple(["VoteIsGranted", VoteIsGranted(m)]), R.tuple([(MembersChange ? "VoterSets" : "IsMajority"), CanDecideFor(now, s, after.votesGranted.values[s])])])));
 }
 
-const same_14 = R.lazy(() => R.tuple(["TakesCommands", true]));
+let same_35Value: Value;
+function same_35(): Value {
+  return (same_35Value ??= R.tuple(["TakesCommands", true]));
+}
 
-const same_16 = R.lazy(() => R.tuple(["NextIndexChoices", true]));
+let same_37Value: Value;
+function same_37(): Value {
+  return (same_37Value ??= R.tuple(["NextIndexChoices", true]));
+}
 
-const same_15 = R.lazy(() => R.tuple([same_16()]));
+let same_36Value: Value;
+function same_36(): Value {
+  return (same_36Value ??= R.tuple([same_37()]));
+}
 
 /** EntriesMatchAnswers, module TraceDiagnosis, line 62. */
-function EntriesMatchAnswers(now: State, s: Value, m: Value): Value {
-  return R.concat(R.tuple([R.tuple(["PreviousEntryExists", PreviousEntryExists(now, s, m)])]), (!PreviousEntryExists(now, s, m) ? R.EMPTY_TUPLE : R.concat(R.tuple([R.tuple(["PreviousTermMatches", PreviousTermMatches(now, s, m)])]), (!PreviousTermMatches(now, s, m) ? R.EMPTY_TUPLE : R.tuple([R.tuple(["EntriesAgree", EntriesAgree(now, s, m)]), R.tuple(["LogBeforeConflict", !EntriesAgree(now, s, m)]), R.tuple(["AcknowledgedIndex", R.less(LastIndexOf(m), LastIndex(now, s))]), R.tuple(["CommitIndexWithin", R.greater(R.field(m, field_leaderCommit), LastIndexOf(m))]), R.tuple(["CommitIndexAfter", R.less(CommitIndexWithin(now, s, m), R.apply(now.commitIndex, s))])])))));
+function EntriesMatchAnswers(now: Value, s: Value, m: Value): Value {
+  return R.concat(R.tuple([R.tuple(["PreviousEntryExists", PreviousEntryExists(now, s, m)])]), (!PreviousEntryExists(now, s, m) ? R.EMPTY_TUPLE : R.concat(R.tuple([R.tuple(["PreviousTermMatches", PreviousTermMatches(now, s, m)])]), (!PreviousTermMatches(now, s, m) ? R.EMPTY_TUPLE : R.tuple([R.tuple(["EntriesAgree", EntriesAgree(now, s, m)]), R.tuple(["LogBeforeConflict", !EntriesAgree(now, s, m)]), R.tuple(["AcknowledgedIndex", (LastIndexOf(m) < LastIndex(now, s))]), R.tuple(["CommitIndexWithin", (R.field(m, field_leaderCommit) > LastIndexOf(m))]), R.tuple(["CommitIndexAfter", (CommitIndexWithin(now, s, m) < now.commitIndex.values[s])])])))));
 }
 
 /** EntriesRequestAnswers, module TraceDiagnosis, line 73. */
-function EntriesRequestAnswers(now: State, s: Value, m: Value): Value {
-  return R.concat(R.concat(LargerTermAnswers(now, s, m), R.tuple([R.tuple(["TermIsStale", TermIsStale(now, s, m)]), R.tuple(["MayBeOverwritten", MayBeOverwritten(now, s, m)])])), (TermIsStale(now, s, m) ? R.EMPTY_TUPLE : R.concat(R.tuple([R.tuple(["RoleUnderLeader", (R.equal(R.apply(now.role, s), "Candidate") && !TermIsLarger(now, s, m))])]), EntriesMatchAnswers(now, s, m))));
+function EntriesRequestAnswers(now: Value, s: Value, m: Value): Value {
+  return R.concat(R.concat(LargerTermAnswers(now, s, m), R.tuple([R.tuple(["TermIsStale", TermIsStale(now, s, m)]), R.tuple(["MayBeOverwritten", MayBeOverwritten(now, s, m)])])), (TermIsStale(now, s, m) ? R.EMPTY_TUPLE : R.concat(R.tuple([R.tuple(["RoleUnderLeader", ((now.role.values[s] === "Candidate") && !TermIsLarger(now, s, m))])]), EntriesMatchAnswers(now, s, m))));
+}
+
+function forAll_93(now: Value, s: Value, servers_2: Value, servers_3: Value): Value {
+  for (let all = R.members(VoterSets(ConfigurationOf(now, s))), i = 0; i < all.length; i++) {
+    const voters = all.at(i);
+    if (!IsMajorityOf(now, voters, s, (servers_3 ??= servers_2()))) return false;
+  }
+  return true;
+}
+
+function forAll_94(now: Value, s: Value, index: Value, servers_2: Value, servers_3: Value): Value {
+  for (let all = R.members(VoterSets(ConfigurationOf(now, s))), i = 0; i < all.length; i++) {
+    const voters = all.at(i);
+    if (!IsMajorityOf(now, voters, s, (servers_3 ??= (servers_2 ??= HoldersOf(now, s, index))))) return false;
+  }
+  return true;
+}
+
+function exists_4(now: Value, s: Value): Value {
+  for (let index = R.add(now.commitIndex.values[s], 1), last = LastIndex(now, s); index <= last; index++) {
+    let servers_2: Value, servers_3: Value;
+    if (((MembersChange ? forAll_94(now, s, index, servers_2, servers_3) : IsMajority((servers_2 ??= HoldersOf(now, s, index)))) && !EntryIsOfThisTerm(now, s, index))) return true;
+  }
+  return false;
 }
 
 /** WaitsForItsOwnTerm, module TraceDiagnosis, line 18. */
-function WaitsForItsOwnTerm(now: State, s: Value): boolean {
-  return R.existsFrom(R.add(R.apply(now.commitIndex, s), 1), LastIndex(now, s), (index) => { let servers!: Value, servers_2!: Value; return ((R.truth(MembersChange) ? R.forAll(VoterSets(ConfigurationOf(now, s)), (voters) => IsMajorityOf(now, voters, s, (servers_2 ??= (servers ??= HoldersOf(now, s, index))))) : IsMajority((servers ??= HoldersOf(now, s, index)))) && !EntryIsOfThisTerm(now, s, index)); });
+function WaitsForItsOwnTerm(now: Value, s: Value): Value {
+  return exists_4(now, s);
 }
 
-const same_18 = R.lazy(() => R.tuple(["EntryIsOfThisTerm", false]));
+let same_39Value: Value;
+function same_39(): Value {
+  return (same_39Value ??= R.tuple(["EntryIsOfThisTerm", false]));
+}
 
-const same_17 = R.lazy(() => R.tuple([same_18()]));
+let same_38Value: Value;
+function same_38(): Value {
+  return (same_38Value ??= R.tuple([same_39()]));
+}
 
 /** EntriesResponseAnswers, module TraceDiagnosis, line 81. */
-function EntriesResponseAnswers(now: State, after: State, s: Value, m: Value): Value {
-let servers!: () => Value, servers_2!: Value;
-  return R.concat(LargerTermAnswers(now, s, m), ((TermIsLarger(now, s, m) || !R.equal(R.apply(now.role, s), "Leader")) ? R.EMPTY_TUPLE : R.concat(R.tuple([R.tuple(["ResponseIsOfThisTerm", ResponseIsOfThisTerm(now, s, m)]), R.tuple(["IsAcknowledgement", IsAcknowledgement(m)])]), (!ResponseIsOfThisTerm(now, s, m) ? R.EMPTY_TUPLE : (!R.truth(IsAcknowledgement(m)) ? R.EMPTY_TUPLE : R.concat(R.tuple([R.tuple(["MatchIndexAfter", R.less(R.field(m, field_matchIndex), R.apply(R.apply(now.matchIndex, s), R.field(m, field_from)))]), R.tuple(["HoldersOf", (servers = R.lazy(() => { let index!: number; return R.union(R.setOf([s]), R.filter(Peers(s), (p) => R.greaterOrEqual(R.apply(R.apply(R.primed(after.matchIndex, "matchIndex'"), s), p), (index ??= LastIndex(after, s))))); }), (R.truth(MembersChange) ? R.forAll(VoterSets(ConfigurationOf(now, s)), (voters) => IsMajorityOf(now, voters, s, (servers_2 ??= servers()))) : IsMajority(servers())))])]), (WaitsForItsOwnTerm(after, s) ? same_17() : R.EMPTY_TUPLE)))))));
+function EntriesResponseAnswers(now: Value, after: Value, s: Value, m: Value): Value {
+let servers_2: Value, servers_3: Value;
+  return R.concat(LargerTermAnswers(now, s, m), ((TermIsLarger(now, s, m) || !(now.role.values[s] === "Leader")) ? R.EMPTY_TUPLE : R.concat(R.tuple([R.tuple(["ResponseIsOfThisTerm", ResponseIsOfThisTerm(now, s, m)]), R.tuple(["IsAcknowledgement", IsAcknowledgement(m)])]), (!ResponseIsOfThisTerm(now, s, m) ? R.EMPTY_TUPLE : (!IsAcknowledgement(m) ? R.EMPTY_TUPLE : R.concat(R.tuple([R.tuple(["MatchIndexAfter", (R.field(m, field_matchIndex) < R.apply(now.matchIndex.values[s], R.field(m, field_from)))]), R.tuple(["HoldersOf", (servers_2 = R.lazy(() => { let index: Value; return R.union(R.setOf([servers[s]]), R.filter(Peers(s), (p: Value) => (after.matchIndex.values[s].values[serverDomain.position(p)] >= (index ??= LastIndex(after, s))))); }), (MembersChange ? forAll_93(now, s, servers_2, servers_3) : IsMajority(servers_2())))])]), (WaitsForItsOwnTerm(after, s) ? same_38() : R.EMPTY_TUPLE)))))));
 }
 
-const same_19 = R.lazy(() => R.tuple(["VoterSets", true]));
+function forAll_95(indexes: Value, last: Value): Value {
+  for (let all = R.members(indexes), i = 0; i < all.length; i++) {
+    const index = all.at(i);
+    if (!(index <= last)) return false;
+  }
+  return true;
+}
 
-const same_21 = R.lazy(() => R.tuple(["OwnTermIsCommitted", false]));
+let same_40Value: Value;
+function same_40(): Value {
+  return (same_40Value ??= R.tuple(["VoterSets", true]));
+}
 
-const same_20 = R.lazy(() => R.tuple([same_21()]));
+function forAll_96(now: Value, s: Value, now_: Value): Value {
+  for (let all_2 = R.members(R.difference(now.votesGranted.values[s], R.setOf([servers[s]]))), i_2 = 0; i_2 < all_2.length; i_2++) {
+    const p = all_2.at(i_2);
+    if (!CountsPeer_2(now, s, p, now_.values[2])) return false;
+  }
+  return true;
+}
 
-const same_23 = R.lazy(() => R.tuple(["EntryIsOfThisTerm", true]));
+let same_42Value: Value;
+function same_42(): Value {
+  return (same_42Value ??= R.tuple(["OwnTermIsCommitted", false]));
+}
 
-const same_22 = R.lazy(() => R.tuple([same_23()]));
+let same_41Value: Value;
+function same_41(): Value {
+  return (same_41Value ??= R.tuple([same_42()]));
+}
 
-const same_25 = R.lazy(() => R.tuple(["LatestChangeIsCommitted", true]));
+let same_44Value: Value;
+function same_44(): Value {
+  return (same_44Value ??= R.tuple(["EntryIsOfThisTerm", true]));
+}
 
-const same_26 = R.lazy(() => R.tuple(["LatestChangeIsCommitted", false]));
+let same_43Value: Value;
+function same_43(): Value {
+  return (same_43Value ??= R.tuple([same_44()]));
+}
 
-const same_24 = R.lazy(() => R.tuple([same_25(), same_26()]));
+function forAll_97(indexes_2: Value, last_2: Value): Value {
+  for (let all_3 = R.members(indexes_2), i_3 = 0; i_3 < all_3.length; i_3++) {
+    const index_2 = all_3.at(i_3);
+    if (!(index_2 <= last_2)) return false;
+  }
+  return true;
+}
 
-const same_28 = R.lazy(() => R.tuple(["IsOneVoterApart", true]));
+function forAll_98(now: Value, s: Value, servers_2: Value, now__2: Value): Value {
+  for (let all_4 = R.members(R.difference(servers_2(), R.setOf([servers[s]]))), i_4 = 0; i_4 < all_4.length; i_4++) {
+    const p_3 = serverDomain.position(all_4.at(i_4));
+    if (!CountsPeer(now, s, p_3, now__2.values[2])) return false;
+  }
+  return true;
+}
 
-const same_29 = R.lazy(() => R.tuple(["OwnTermIsCommitted", true]));
+let same_46Value: Value;
+function same_46(): Value {
+  return (same_46Value ??= R.tuple(["LatestChangeIsCommitted", true]));
+}
 
-const same_27 = R.lazy(() => R.tuple([same_28(), same_29()]));
+let same_47Value: Value;
+function same_47(): Value {
+  return (same_47Value ??= R.tuple(["LatestChangeIsCommitted", false]));
+}
 
-const same_31 = R.lazy(() => R.tuple(["MayApply", true]));
+let same_45Value: Value;
+function same_45(): Value {
+  return (same_45Value ??= R.tuple([same_46(), same_47()]));
+}
 
-const same_30 = R.lazy(() => R.tuple([same_31()]));
+let same_49Value: Value;
+function same_49(): Value {
+  return (same_49Value ??= R.tuple(["IsOneVoterApart", true]));
+}
 
-const same_32 = R.lazy(() => R.tuple(["MayCompact", true]));
+let same_50Value: Value;
+function same_50(): Value {
+  return (same_50Value ??= R.tuple(["OwnTermIsCommitted", true]));
+}
+
+let same_48Value: Value;
+function same_48(): Value {
+  return (same_48Value ??= R.tuple([same_49(), same_50()]));
+}
+
+let same_52Value: Value;
+function same_52(): Value {
+  return (same_52Value ??= R.tuple(["MayApply", true]));
+}
+
+let same_51Value: Value;
+function same_51(): Value {
+  return (same_51Value ??= R.tuple([same_52()]));
+}
+
+let same_53Value: Value;
+function same_53(): Value {
+  return (same_53Value ??= R.tuple(["MayCompact", true]));
+}
 
 /** SnapshotAnswers, module TraceDiagnosis, line 93. */
-function SnapshotAnswers(now: State, s: Value, m: Value): Value {
+function SnapshotAnswers(now: Value, s: Value, m: Value): Value {
   return R.concat(R.concat(LargerTermAnswers(now, s, m), R.tuple([R.tuple(["TermIsStale", TermIsStale(now, s, m)])])), (TermIsStale(now, s, m) ? R.EMPTY_TUPLE : R.concat(R.tuple([R.tuple(["SnapshotIsNews", SnapshotIsNews(now, s, m)])]), (!SnapshotIsNews(now, s, m) ? R.EMPTY_TUPLE : R.tuple([R.tuple(["SnapshotMatchesLog", SnapshotMatchesLog(now, s, m)])])))));
 }
 
-const same_33 = R.lazy(() => R.tuple(["HasCommittedInTerm", true]));
-
-const same_35 = R.lazy(() => R.tuple(["ConfirmersOf", false]));
-
-const same_34 = R.lazy(() => R.tuple([same_35()]));
-
-const same_37 = R.lazy(() => R.tuple(["MayAnswer", false]));
-
-const same_36 = R.lazy(() => R.tuple([same_37()]));
-
-const same_39 = R.lazy(() => R.tuple(["ConfirmersOf", true]));
-
-const same_40 = R.lazy(() => R.tuple(["MayAnswer", true]));
-
-const same_38 = R.lazy(() => R.tuple([same_39(), same_40()]));
-
-/** RuleAnswers, module TraceDiagnosis, line 103. */
-function RuleAnswers(now: State, after: State, e: Value, s: Value): Value {
-let servers!: Value, now_!: Value, entries!: Value, entries_3!: Value, indexes!: Value, servers_2!: () => Value, now__2!: Value, entries_4!: Value, entries_6!: Value, indexes_2!: Value, now__3!: Value, next!: Value;
-  return (R.equal(R.field(e, field_action), "Timeout") ? ElectionAnswers(now, after, s) : (R.equal(R.field(e, field_action), "HandleTimeoutNow") ? ElectionAnswers(now, after, s) : (R.equal(R.field(e, field_action), "HandleRequestVoteRequest") ? VoteRequestAnswers(now, s, R.apply(R.field(e, field_received), 1)) : (R.equal(R.field(e, field_action), "HandleRequestVoteResponse") ? VoteResponseAnswers(now, after, s, R.apply(R.field(e, field_received), 1)) : (R.equal(R.field(e, field_action), "ClientRequest") ? R.tuple([same_14(), R.tuple(["MayApply", MayApply(after, s, LastIndex(after, s))])]) : (R.equal(R.field(e, field_action), "SendAppendEntries") ? same_15() : (R.equal(R.field(e, field_action), "HandleAppendEntriesRequest") ? EntriesRequestAnswers(now, s, R.apply(R.field(e, field_received), 1)) : (R.equal(R.field(e, field_action), "HandleAppendEntriesResponse") ? EntriesResponseAnswers(now, after, s, R.apply(R.field(e, field_received), 1)) : (R.equal(R.field(e, field_action), "BecomeLeader") ? R.concat((!R.truth(MembersChange) ? R.EMPTY_TUPLE : (now_ = ConfigurationOf(now, s), R.tuple([R.tuple(["ConfigurationOf", R.greater((indexes = R.map(R.filter(now.configurations, (each_2) => StandsIn((entries_3 ??= (entries ??= R.apply(now.log, s))), each_2)), (appended_2) => R.field(appended_2, field_index)), (R.equal(indexes, R.EMPTY_SET) ? 0 : R.choose(indexes, (last) => R.forAll(indexes, (index) => R.lessOrEqual(index, last)), "module RaftMembership, line 65, column 35"))), R.apply(now.commitIndex, s))]), same_19(), R.tuple(["CountsPeer", R.forAll(R.difference((servers ??= R.apply(now.votesGranted, s)), R.setOf([s])), (p) => CountsPeer(now, s, p, R.field(now_, field_voters)))]), R.tuple(["CountsItself", CountsItself(s, R.field(now_, field_voters))])]))), (R.truth(MembersChange) ? same_20() : R.EMPTY_TUPLE)) : (R.equal(R.field(e, field_action), "AdvanceCommitIndex") ? R.concat(same_22(), (servers_2 = R.lazy(() => { let index_2!: Value; return R.union(R.setOf([s]), R.filter(Peers(s), (p_2) => R.greaterOrEqual(R.apply(R.apply(now.matchIndex, s), p_2), (index_2 ??= R.field(e, field_index))))); }), (!R.truth(MembersChange) ? R.EMPTY_TUPLE : (now__2 = ConfigurationOf(now, s), R.tuple([R.tuple(["ConfigurationOf", R.greater((indexes_2 = R.map(R.filter(now.configurations, (each_4) => StandsIn((entries_6 ??= (entries_4 ??= R.apply(now.log, s))), each_4)), (appended_4) => R.field(appended_4, field_index)), (R.equal(indexes_2, R.EMPTY_SET) ? 0 : R.choose(indexes_2, (last_2) => R.forAll(indexes_2, (index_3) => R.lessOrEqual(index_3, last_2)), "module RaftMembership, line 65, column 35"))), R.apply(now.commitIndex, s))]), same_19(), R.tuple(["CountsPeer", R.forAll(R.difference(servers_2(), R.setOf([s])), (p_3) => CountsPeer(now, s, p_3, R.field(now__2, field_voters)))]), R.tuple(["CountsItself", CountsItself(s, R.field(now__2, field_voters))])]))))) : (R.equal(R.field(e, field_action), "ChangeConfiguration") ? (now__3 = ConfigurationOf(now, s), R.concat(same_24(), (IsJoint(now__3) ? R.EMPTY_TUPLE : (IsJoint((next ??= R.apply(R.field(e, field_configuration), 1))) ? R.tuple([R.tuple(["IsOneVoterApart", IsOneVoterApart(R.field(now__3, field_voters), R.field((next ??= R.apply(R.field(e, field_configuration), 1)), field_newVoters))])]) : same_27())))) : (R.equal(R.field(e, field_action), "Apply") ? same_30() : (R.equal(R.field(e, field_action), "Restart") ? R.tuple([R.tuple(["RecoveredCurrentTerm", !R.equal(R.apply(now.currentTerm, s), 0)]), R.tuple(["RecoveredVotedFor", !R.equal(R.apply(now.votedFor, s), Nil)]), R.tuple(["RecoveredLog", !R.equal(R.apply(now.log, s), R.EMPTY_TUPLE)]), R.tuple(["RecoveredSnapshotIndex", !R.equal(R.apply(now.snapshotIndex, s), 0)])]) : (R.equal(R.field(e, field_action), "CompactLog") ? R.tuple([same_32(), R.tuple(["MayCompact", MayCompact(now, s, LastIndex(now, s))])]) : (R.equal(R.field(e, field_action), "HandleInstallSnapshotRequest") ? SnapshotAnswers(now, s, R.apply(R.field(e, field_received), 1)) : (R.equal(R.field(e, field_action), "ReadRequest") ? R.tuple([same_33(), R.tuple(["RoundOfRead", R.greater(R.apply(now.round, s), 0)]), R.tuple(["IndexOfRead", R.less(R.apply(now.lastApplied, s), R.apply(now.commitIndex, s))])]) : (R.equal(R.field(e, field_action), "ConfirmLeadership") ? R.concat(R.tuple([R.tuple(["HasCommittedInTerm", HasCommittedInTerm(now, s)])]), (R.equal(R.apply(now.reads, s), R.EMPTY_SET) ? R.EMPTY_TUPLE : same_34())) : (R.equal(R.field(e, field_action), "HandleConfirmLeadershipResponse") ? R.concat(LargerTermAnswers(now, s, R.apply(R.field(e, field_received), 1)), ((TermIsLarger(now, s, R.apply(R.field(e, field_received), 1)) || !R.equal(R.apply(now.role, s), "Leader")) ? R.EMPTY_TUPLE : R.concat(R.tuple([R.tuple(["ConfirmationIsOfThisTerm", ConfirmationIsOfThisTerm(now, s, R.apply(R.field(e, field_received), 1))])]), (R.exists(R.apply(now.reads, s), (read) => !MayAnswer(now, s, read)) ? same_36() : R.EMPTY_TUPLE)))) : (R.equal(R.field(e, field_action), "AnswerRead") ? same_38() : R.EMPTY_TUPLE)))))))))))))))))));
+let same_54Value: Value;
+function same_54(): Value {
+  return (same_54Value ??= R.tuple(["HasCommittedInTerm", true]));
 }
 
+let same_56Value: Value;
+function same_56(): Value {
+  return (same_56Value ??= R.tuple(["ConfirmersOf", false]));
+}
+
+let same_55Value: Value;
+function same_55(): Value {
+  return (same_55Value ??= R.tuple([same_56()]));
+}
+
+function exists_5(now: Value, s: Value): Value {
+  for (let all_5 = R.members(now.reads.values[s]), i_5 = 0; i_5 < all_5.length; i_5++) {
+    const read = all_5.at(i_5);
+    if (!MayAnswer(now, s, read)) return true;
+  }
+  return false;
+}
+
+let same_58Value: Value;
+function same_58(): Value {
+  return (same_58Value ??= R.tuple(["MayAnswer", false]));
+}
+
+let same_57Value: Value;
+function same_57(): Value {
+  return (same_57Value ??= R.tuple([same_58()]));
+}
+
+let same_60Value: Value;
+function same_60(): Value {
+  return (same_60Value ??= R.tuple(["ConfirmersOf", true]));
+}
+
+let same_61Value: Value;
+function same_61(): Value {
+  return (same_61Value ??= R.tuple(["MayAnswer", true]));
+}
+
+let same_59Value: Value;
+function same_59(): Value {
+  return (same_59Value ??= R.tuple([same_60(), same_61()]));
+}
+
+/** RuleAnswers, module TraceDiagnosis, line 103. */
+function RuleAnswers(now: Value, after: Value, e: Value, s: Value): Value {
+let now_: Value, indexes: Value, servers_2: Value, now__2: Value, indexes_2: Value, now__3: Value, next: Value;
+  return ((e.values[0] === "Timeout") ? ElectionAnswers(now, after, s) : ((e.values[0] === "HandleTimeoutNow") ? ElectionAnswers(now, after, s) : ((e.values[0] === "HandleRequestVoteRequest") ? VoteRequestAnswers(now, s, R.item(e.values[18], 1)) : ((e.values[0] === "HandleRequestVoteResponse") ? VoteResponseAnswers(now, after, s, R.item(e.values[18], 1)) : ((e.values[0] === "ClientRequest") ? R.tuple([same_35(), R.tuple(["MayApply", MayApply(after, s, LastIndex(after, s))])]) : ((e.values[0] === "SendAppendEntries") ? same_36() : ((e.values[0] === "HandleAppendEntriesRequest") ? EntriesRequestAnswers(now, s, R.item(e.values[18], 1)) : ((e.values[0] === "HandleAppendEntriesResponse") ? EntriesResponseAnswers(now, after, s, R.item(e.values[18], 1)) : ((e.values[0] === "BecomeLeader") ? R.concat((!MembersChange ? R.EMPTY_TUPLE : (now_ = ConfigurationOf(now, s), R.tuple([R.tuple(["ConfigurationOf", ((indexes = KnownConfigurationIndexes(now, now.log.values[s]), ((indexes.size === 0) ? 0 : R.choose(indexes, (last: Value) => forAll_95(indexes, last), "module RaftMembership, line 65, column 35"))) > now.commitIndex.values[s])]), same_40(), R.tuple(["CountsPeer", forAll_96(now, s, now_)]), R.tuple(["CountsItself", CountsItself(s, now_.values[2])])]))), (MembersChange ? same_41() : R.EMPTY_TUPLE)) : ((e.values[0] === "AdvanceCommitIndex") ? R.concat(same_43(), (servers_2 = R.lazy(() => R.union(R.setOf([servers[s]]), R.filter(Peers(s), (p_2: Value) => (now.matchIndex.values[s].values[serverDomain.position(p_2)] >= e.values[8])))), (!MembersChange ? R.EMPTY_TUPLE : (now__2 = ConfigurationOf(now, s), R.tuple([R.tuple(["ConfigurationOf", ((indexes_2 = KnownConfigurationIndexes(now, now.log.values[s]), ((indexes_2.size === 0) ? 0 : R.choose(indexes_2, (last_2: Value) => forAll_97(indexes_2, last_2), "module RaftMembership, line 65, column 35"))) > now.commitIndex.values[s])]), same_40(), R.tuple(["CountsPeer", forAll_98(now, s, servers_2, now__2)]), R.tuple(["CountsItself", CountsItself(s, now__2.values[2])])]))))) : ((e.values[0] === "ChangeConfiguration") ? (now__3 = ConfigurationOf(now, s), R.concat(same_45(), (IsJoint(now__3) ? R.EMPTY_TUPLE : (IsJoint((next ??= R.item(e.values[4], 1))) ? R.tuple([R.tuple(["IsOneVoterApart", IsOneVoterApart(now__3.values[2], (next ??= R.item(e.values[4], 1)).values[1])])]) : same_48())))) : ((e.values[0] === "Apply") ? same_51() : ((e.values[0] === "Restart") ? R.tuple([R.tuple(["RecoveredCurrentTerm", !(now.currentTerm.values[s] === 0)]), R.tuple(["RecoveredVotedFor", !(now.votedFor.values[s] === Nil)]), R.tuple(["RecoveredLog", !(now.log.values[s].domain.size === 0)]), R.tuple(["RecoveredSnapshotIndex", !(now.snapshotIndex.values[s] === 0)])]) : ((e.values[0] === "CompactLog") ? R.tuple([same_53(), R.tuple(["MayCompact", MayCompact(now, s, LastIndex(now, s))])]) : ((e.values[0] === "HandleInstallSnapshotRequest") ? SnapshotAnswers(now, s, R.item(e.values[18], 1)) : ((e.values[0] === "ReadRequest") ? R.tuple([same_54(), R.tuple(["RoundOfRead", (now.round.values[s] > 0)]), R.tuple(["IndexOfRead", (now.lastApplied.values[s] < now.commitIndex.values[s])])]) : ((e.values[0] === "ConfirmLeadership") ? R.concat(R.tuple([R.tuple(["HasCommittedInTerm", HasCommittedInTerm(now, s)])]), ((now.reads.values[s].size === 0) ? R.EMPTY_TUPLE : same_55())) : ((e.values[0] === "HandleConfirmLeadershipResponse") ? R.concat(LargerTermAnswers(now, s, R.item(e.values[18], 1)), ((TermIsLarger(now, s, R.item(e.values[18], 1)) || !(now.role.values[s] === "Leader")) ? R.EMPTY_TUPLE : R.concat(R.tuple([R.tuple(["ConfirmationIsOfThisTerm", ConfirmationIsOfThisTerm(now, s, R.item(e.values[18], 1))])]), (exists_5(now, s) ? same_57() : R.EMPTY_TUPLE)))) : ((e.values[0] === "AnswerRead") ? same_59() : R.EMPTY_TUPLE)))))))))))))))))));
+}
+
+function configure(constants: Value): Value {
+  Nil = R.constant(constants, "Nil");
+  InitialVoters = R.constant(constants, "InitialVoters");
+  WholeProperties = R.constant(constants, "WholeProperties");
+  Server = R.constant(constants, "Server");
+  MembersChange = R.constant(constants, "MembersChange");
+  NoOp = R.constant(constants, "NoOp");
+  same_2Value = undefined;
+  same_3Value = undefined;
+  sameValue = undefined;
+  NoCommandsValue = undefined;
+  same_4Value = undefined;
+  same_5Value = undefined;
+  same_6Value = undefined;
+  same_7Value = undefined;
+  same_8Value = undefined;
+  same_9Value = undefined;
+  same_10Value = undefined;
+  same_12Value = undefined;
+  same_11Value = undefined;
+  same_14Value = undefined;
+  same_13Value = undefined;
+  same_15Value = undefined;
+  same_16Value = undefined;
+  same_18Value = undefined;
+  same_17Value = undefined;
+  same_19Value = undefined;
+  servers = R.elements(Server);
+  serverDomain = R.domainOfSet(Server);
+  InitialConfigurationValue = undefined;
+  same_20Value = undefined;
+  same_21Value = undefined;
+  same_22Value = undefined;
+  allBut = servers.map((s: Value) => R.difference(Server, R.setOf([s])));
+  same_23Value = undefined;
+  same_24Value = undefined;
+  same_26Value = undefined;
+  same_25Value = undefined;
+  same_28Value = undefined;
+  same_27Value = undefined;
+  EntryValue = undefined;
+  same_30Value = undefined;
+  same_29Value = undefined;
+  same_31Value = undefined;
+  same_32Value = undefined;
+  AllRequestTypesValue = undefined;
+  same_33Value = undefined;
+  same_34Value = undefined;
+  same_35Value = undefined;
+  same_37Value = undefined;
+  same_36Value = undefined;
+  same_39Value = undefined;
+  same_38Value = undefined;
+  same_40Value = undefined;
+  same_42Value = undefined;
+  same_41Value = undefined;
+  same_44Value = undefined;
+  same_43Value = undefined;
+  same_46Value = undefined;
+  same_47Value = undefined;
+  same_45Value = undefined;
+  same_49Value = undefined;
+  same_50Value = undefined;
+  same_48Value = undefined;
+  same_52Value = undefined;
+  same_51Value = undefined;
+  same_53Value = undefined;
+  same_54Value = undefined;
+  same_56Value = undefined;
+  same_55Value = undefined;
+  same_58Value = undefined;
+  same_57Value = undefined;
+  same_60Value = undefined;
+  same_61Value = undefined;
+  same_59Value = undefined;
+  CommandValue = undefined;
+}
+configure(C);
+
 return {
-  name: "TraceDiagnosis",
-  variables: ["configurations","confirmedRound","lastApplied","round","role","nextIndex","currentTerm","answered","reads","trace","snapshotIndex","votedFor","committed","matchIndex","commitIndex","elections","sent","position","messages","log","votesGranted"],
+  name: "TraceShapes",
+  variables: ["round","role","reads","position","confirmedRound","answered","matchIndex","sent","elections","votedFor","nextIndex","commitIndex","committed","snapshotIndex","messages","trace","lastApplied","currentTerm","log","votesGranted","configurations"],
+  configure,
   blank,
   copy,
   init: null,
@@ -4315,50 +3874,50 @@ return {
   view: null,
   checkDeadlock: true,
   assumptions: [
-    () => (R.IsFiniteSet(Server) && !R.equal(Server, R.EMPTY_SET)),
-    () => !R.isIn(Nil, Server),
+    () => (R.IsFiniteSet(Server) && !(Server.size === 0)),
+    () => !Server.has(Nil),
     () => !R.isIn(NoOp, Command()),
-    () => (R.IsFiniteSet(Server) && !R.equal(Server, R.EMPTY_SET)),
-    () => !R.isIn(Nil, Server),
+    () => (R.IsFiniteSet(Server) && !(Server.size === 0)),
+    () => !Server.has(Nil),
     () => !R.isIn(NoOp, Command()),
-    () => (R.IsFiniteSet(Server) && !R.equal(Server, R.EMPTY_SET)),
-    () => !R.isIn(Nil, Server),
+    () => (R.IsFiniteSet(Server) && !(Server.size === 0)),
+    () => !Server.has(Nil),
     () => !R.isIn(NoOp, Command()),
-    () => R.isIn(InitialVoters, same()),
+    () => same().has(InitialVoters),
     () => R.isSubset(NoCommands(), Command()),
-    () => R.isIn(MembersChange, R.BOOLEAN),
-    () => (R.truth(MembersChange) || R.equal(InitialVoters, Server)),
-    () => (R.IsFiniteSet(Server) && !R.equal(Server, R.EMPTY_SET)),
-    () => !R.isIn(Nil, Server),
+    () => R.BOOLEAN.has(MembersChange),
+    () => (MembersChange || (InitialVoters === Server || R.equal(InitialVoters, Server))),
+    () => (R.IsFiniteSet(Server) && !(Server.size === 0)),
+    () => !Server.has(Nil),
     () => !R.isIn(NoOp, Command()),
-    () => R.isIn(InitialVoters, same()),
+    () => same().has(InitialVoters),
     () => R.isSubset(NoCommands(), Command()),
-    () => (R.IsFiniteSet(Server) && !R.equal(Server, R.EMPTY_SET)),
-    () => !R.isIn(Nil, Server),
+    () => (R.IsFiniteSet(Server) && !(Server.size === 0)),
+    () => !Server.has(Nil),
     () => !R.isIn(NoOp, Command()),
-    () => (R.IsFiniteSet(Server) && !R.equal(Server, R.EMPTY_SET)),
-    () => !R.isIn(Nil, Server),
+    () => (R.IsFiniteSet(Server) && !(Server.size === 0)),
+    () => !Server.has(Nil),
     () => !R.isIn(NoOp, Command()),
-    () => (R.IsFiniteSet(Server) && !R.equal(Server, R.EMPTY_SET)),
-    () => !R.isIn(Nil, Server),
+    () => (R.IsFiniteSet(Server) && !(Server.size === 0)),
+    () => !Server.has(Nil),
     () => !R.isIn(NoOp, Command()),
-    () => (R.IsFiniteSet(Server) && !R.equal(Server, R.EMPTY_SET)),
-    () => !R.isIn(Nil, Server),
+    () => (R.IsFiniteSet(Server) && !(Server.size === 0)),
+    () => !Server.has(Nil),
     () => !R.isIn(NoOp, Command()),
-    () => R.isIn(InitialVoters, same()),
+    () => same().has(InitialVoters),
     () => R.isSubset(NoCommands(), Command()),
   ],
   operators: {
-    ProtocolInit: ProtocolInit_start,
-    Take: Take_step,
-    Differences: Differences,
-    Broken: Broken,
-    BrokenBesidesTypes: BrokenBesidesTypes,
-    Guards: Guards,
-    Decisions: Decisions,
-    RuleAnswers: RuleAnswers,
+    ProtocolInit: (now: Value, then: Value) => ProtocolInit_start(now, then),
+    Take: (now: Value, after: Value, $0: Value, $1: Value, then: Value) => Take_step(now, load(now, after), R.shaped(shape_action_applied_command_commitIndex_configuration_confirmedRound_count_currentTerm, $0), R.positionIn(serverDomain, $1), then),
+    Differences: (now: Value, after: Value, $0: Value, $1: Value) => Differences(now, after, R.shaped(shape_action_applied_command_commitIndex_configuration_confirmedRound_count_currentTerm, $0), R.positionIn(serverDomain, $1)),
+    Broken: (now: Value, after: Value, $0: Value) => Broken(now, after, R.positionIn(serverDomain, $0)),
+    BrokenBesidesTypes: (now: Value, after: Value) => BrokenBesidesTypes(now, after),
+    Guards: (now: Value, $0: Value, $1: Value) => Guards(now, R.shaped(shape_action_applied_command_commitIndex_configuration_confirmedRound_count_currentTerm, $0), R.positionIn(serverDomain, $1)),
+    Decisions: (now: Value, $0: Value, $1: Value) => Decisions(now, R.shaped(shape_action_applied_command_commitIndex_configuration_confirmedRound_count_currentTerm, $0), R.positionIn(serverDomain, $1)),
+    RuleAnswers: (now: Value, after: Value, $0: Value, $1: Value) => RuleAnswers(now, after, R.shaped(shape_action_applied_command_commitIndex_configuration_confirmedRound_count_currentTerm, $0), R.positionIn(serverDomain, $1)),
   },
-  conjuncts: [{"place":"module Network, line 20, column 16","name":"messages","kind":"variable","text":"messages = {}"},{"place":"module Raft, line 277, column 6","name":"currentTerm","kind":"variable","text":"currentTerm  = [s \\in Server |-> 0]"},{"place":"module Raft, line 278, column 6","name":"votedFor","kind":"variable","text":"votedFor     = [s \\in Server |-> Nil]"},{"place":"module Raft, line 279, column 6","name":"log","kind":"variable","text":"log          = [s \\in Server |-> <<>>]"},{"place":"module Raft, line 280, column 6","name":"role","kind":"variable","text":"role         = [s \\in Server |-> Follower]"},{"place":"module Raft, line 281, column 6","name":"commitIndex","kind":"variable","text":"commitIndex  = [s \\in Server |-> 0]"},{"place":"module Raft, line 282, column 6","name":"lastApplied","kind":"variable","text":"lastApplied  = [s \\in Server |-> 0]"},{"place":"module Raft, line 283, column 6","name":"votesGranted","kind":"variable","text":"votesGranted = [s \\in Server |-> {}]"},{"place":"module Raft, line 284, column 6","name":"nextIndex","kind":"variable","text":"nextIndex    = [s \\in Server |-> [p \\in Server |-> 1]]"},{"place":"module Raft, line 285, column 6","name":"matchIndex","kind":"variable","text":"matchIndex   = [s \\in Server |-> [p \\in Server |-> 0]]"},{"place":"module Raft, line 286, column 6","name":"elections","kind":"variable","text":"elections    = {}"},{"place":"module Raft, line 287, column 6","name":"committed","kind":"variable","text":"committed    = <<>>"},{"place":"module RaftSnapshots, line 65, column 18","name":"snapshotIndex","kind":"variable","text":"snapshotIndex = [s \\in Server |-> 0]"},{"place":"module RaftReads, line 85, column 6","name":"round","kind":"variable","text":"round          = [s \\in Server |-> 0]"},{"place":"module RaftReads, line 86, column 6","name":"confirmedRound","kind":"variable","text":"confirmedRound = [s \\in Server |-> [p \\in Server |-> 0]]"},{"place":"module RaftReads, line 87, column 6","name":"reads","kind":"variable","text":"reads          = [s \\in Server |-> {}]"},{"place":"module RaftReads, line 88, column 6","name":"answered","kind":"variable","text":"answered       = {}"},{"place":"module RaftMembershipHistory, line 12, column 16","name":"configurations","kind":"variable","text":"configurations = {}"},{"place":"module RaftComplete, line 104, column 35","name":"","kind":"guard","text":"MembersChange /\\ ChangeConfiguration(s, next) /\\ KeepsRole"},{"place":"module RaftMembership, line 178, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftMembership, line 179, column 6","name":"LatestChangeIsCommitted","kind":"guard","text":"LatestChangeIsCommitted(s)","operands":["s"]},{"place":"module RaftMembership, line 87, column 48","name":"","kind":"guard","text":"UnappliedChanges(s) = {}","comparison":"="},{"place":"module RaftMembership, line 170, column 28","name":"","kind":"guard","text":"next = NewVotersAlone(now)","comparison":"="},{"place":"module RaftMembership, line 171, column 34","name":"","kind":"guard","text":"next.voters = now.voters","comparison":"="},{"place":"module RaftMembership, line 172, column 15","name":"","kind":"guard","text":"next # now","comparison":"/="},{"place":"module RaftMembership, line 173, column 15","name":"IsOneVoterApart","kind":"guard","text":"IsOneVoterApart(now.voters, next.voters)"},{"place":"module RaftMembership, line 174, column 15","name":"LogsApplied","kind":"guard","text":"GoesByApplied(s) \\/ OwnTermIsCommitted(s)","operands":["s"]},{"place":"module RaftMembership, line 174, column 35","name":"OwnTermIsCommitted","kind":"guard","text":"OwnTermIsCommitted(s)","operands":["s"]},{"place":"module Raft, line 401, column 6","name":"log","kind":"variable","text":"log' = [log EXCEPT ![s] = Append(@, [term |-> currentTerm[s], command |-> command])]"},{"place":"module TraceOperators, line 35, column 10","name":"sent","kind":"variable","text":"sent' = new"},{"place":"module TraceOperators, line 36, column 10","name":"messages","kind":"variable","text":"messages' = IF e.isLast \\/ e.kept # {} THEN (messages \\ forgotten) \\cup (new \\cap e.kept) ELSE messages"},{"place":"module Raft, line 403, column 16","name":"currentTerm","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"votedFor","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"role","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"commitIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"lastApplied","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"votesGranted","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"nextIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"matchIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"elections","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"committed","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module RaftComplete, line 22, column 29","name":"snapshotIndex","kind":"variable","text":"<<snapshotIndex, readVars>>"},{"place":"module RaftComplete, line 22, column 29","name":"round","kind":"variable","text":"<<snapshotIndex, readVars>>"},{"place":"module RaftComplete, line 22, column 29","name":"confirmedRound","kind":"variable","text":"<<snapshotIndex, readVars>>"},{"place":"module RaftComplete, line 22, column 29","name":"reads","kind":"variable","text":"<<snapshotIndex, readVars>>"},{"place":"module RaftComplete, line 22, column 29","name":"answered","kind":"variable","text":"<<snapshotIndex, readVars>>"},{"place":"module TraceActions, line 103, column 13","name":"configurations","kind":"variable","text":"configurations' = ConfigurationsAfter(s, e.command, e.configuration[1])"},{"place":"module RaftLeadership, line 46, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftLeadership, line 47, column 6","name":"role","kind":"variable","text":"role' = [role EXCEPT ![s] = Follower]"},{"place":"module Raft, line 292, column 6","name":"votesGranted","kind":"variable","text":"votesGranted' = IF role'[s] = Candidate THEN votesGranted ELSE [votesGranted EXCEPT ![s] = {}]"},{"place":"module Raft, line 294, column 6","name":"nextIndex","kind":"variable","text":"nextIndex'    = IF role'[s] = Leader THEN nextIndex ELSE [nextIndex EXCEPT ![s] = [p \\in Server |-> 1]]"},{"place":"module Raft, line 296, column 6","name":"matchIndex","kind":"variable","text":"matchIndex'   = IF role'[s] = Leader THEN matchIndex ELSE [matchIndex EXCEPT ![s] = [p \\in Server |-> 0]]"},{"place":"module RaftLeadership, line 50, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftLeadership, line 50, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftLeadership, line 50, column 16","name":"log","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftLeadership, line 50, column 16","name":"commitIndex","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftLeadership, line 50, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftLeadership, line 50, column 16","name":"elections","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftLeadership, line 50, column 16","name":"committed","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftReads, line 94, column 11","name":"round","kind":"variable","text":"round' = [round EXCEPT ![s] = 0]"},{"place":"module RaftReads, line 95, column 11","name":"confirmedRound","kind":"variable","text":"confirmedRound' = [confirmedRound EXCEPT ![s] = [p \\in Server |-> 0]]"},{"place":"module RaftReads, line 96, column 11","name":"reads","kind":"variable","text":"reads' = [reads EXCEPT ![s] = {}]"},{"place":"module RaftReads, line 97, column 21","name":"answered","kind":"variable","text":"answered"},{"place":"module RaftReads, line 98, column 18","name":"round","kind":"variable","text":"readVars"},{"place":"module RaftReads, line 98, column 18","name":"confirmedRound","kind":"variable","text":"readVars"},{"place":"module RaftReads, line 98, column 18","name":"reads","kind":"variable","text":"readVars"},{"place":"module RaftReads, line 98, column 18","name":"answered","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 23, column 52","name":"snapshotIndex","kind":"variable","text":"snapshotIndex"},{"place":"module TraceActions, line 100, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftLeadership, line 39, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module RaftLeadership, line 40, column 6","name":"","kind":"guard","text":"m.type = TimeoutNow","comparison":"="},{"place":"module RaftLeadership, line 41, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module Raft, line 332, column 6","name":"","kind":"guard","text":"role[s] # Leader","comparison":"/="},{"place":"module Raft, line 333, column 6","name":"currentTerm","kind":"variable","text":"currentTerm'  = [currentTerm EXCEPT ![s] = TermOfElection(s)]"},{"place":"module Raft, line 334, column 6","name":"votedFor","kind":"variable","text":"votedFor'     = [votedFor EXCEPT ![s] = s]"},{"place":"module Raft, line 335, column 6","name":"role","kind":"variable","text":"role'         = [role EXCEPT ![s] = Candidate]"},{"place":"module Raft, line 336, column 6","name":"votesGranted","kind":"variable","text":"votesGranted' = [votesGranted EXCEPT ![s] = {s}]"},{"place":"module Raft, line 343, column 16","name":"log","kind":"variable","text":"<<log, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 343, column 16","name":"commitIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 343, column 16","name":"lastApplied","kind":"variable","text":"<<log, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 343, column 16","name":"nextIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 343, column 16","name":"matchIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 343, column 16","name":"elections","kind":"variable","text":"<<log, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 343, column 16","name":"committed","kind":"variable","text":"<<log, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module TraceActions, line 97, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftLeadership, line 32, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftLeadership, line 33, column 6","name":"","kind":"guard","text":"p \\in Peers(s)","comparison":"\\in"},{"place":"module RaftLeadership, line 35, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"log","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"role","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"commitIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"votesGranted","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"nextIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"matchIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"elections","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"committed","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module TraceActions, line 94, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftComplete, line 93, column 16","name":"snapshotIndex","kind":"variable","text":"snapshotIndex"},{"place":"module RaftComplete, line 85, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftComplete, line 86, column 6","name":"","kind":"guard","text":"read \\in reads[s]","comparison":"\\in"},{"place":"module RaftComplete, line 87, column 6","name":"AreEnoughFor","kind":"guard","text":"AreEnoughFor(s, ConfirmersOf(s, read))"},{"place":"module RaftComplete, line 88, column 6","name":"MayAnswer","kind":"guard","text":"MayAnswer(s, read)","operands":["s","read"]},{"place":"module RaftReads, line 167, column 6","name":"reads","kind":"variable","text":"reads'    = [reads EXCEPT ![s] = @ \\ {read}]"},{"place":"module RaftReads, line 168, column 6","name":"answered","kind":"variable","text":"answered' = AnsweredAfter(s, read)"},{"place":"module RaftReads, line 170, column 16","name":"round","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"confirmedRound","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"currentTerm","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"votedFor","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"log","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"role","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"commitIndex","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"lastApplied","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"votesGranted","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"nextIndex","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"matchIndex","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"elections","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"committed","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 174, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftReads, line 175, column 6","name":"","kind":"guard","text":"read \\in reads[s]","comparison":"\\in"},{"place":"module RaftReads, line 176, column 6","name":"IsMajority","kind":"guard","text":"IsMajority(ConfirmersOf(s, read))"},{"place":"module RaftReads, line 177, column 6","name":"MayAnswer","kind":"guard","text":"MayAnswer(s, read)","operands":["s","read"]},{"place":"module TraceActions, line 91, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftReads, line 150, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module RaftReads, line 151, column 6","name":"","kind":"guard","text":"m.type = ConfirmLeadershipResponse","comparison":"="},{"place":"module RaftReads, line 152, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module Raft, line 306, column 6","name":"currentTerm","kind":"variable","text":"currentTerm' = [currentTerm EXCEPT ![s] = TermAfter(s, m)]"},{"place":"module Raft, line 307, column 6","name":"votedFor","kind":"variable","text":"votedFor'    = [votedFor EXCEPT ![s] = VoteAfter(s, m)]"},{"place":"module Raft, line 308, column 6","name":"role","kind":"variable","text":"role'        = [role EXCEPT ![s] = RoleAfter(s, m)]"},{"place":"module Raft, line 311, column 16","name":"log","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 311, column 16","name":"commitIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 311, column 16","name":"lastApplied","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 311, column 16","name":"elections","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 311, column 16","name":"committed","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftReads, line 156, column 14","name":"confirmedRound","kind":"variable","text":"confirmedRound' = [confirmedRound EXCEPT ![s][m.from] = Max(@, m.round)]"},{"place":"module RaftReads, line 158, column 24","name":"round","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"reads","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"answered","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"currentTerm","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"votedFor","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"log","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"role","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"commitIndex","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"lastApplied","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"votesGranted","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"nextIndex","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"matchIndex","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"elections","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"committed","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"currentTerm","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"votedFor","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"log","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"role","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"commitIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"lastApplied","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"votesGranted","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"nextIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"matchIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"elections","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"committed","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 159, column 31","name":"round","kind":"variable","text":"readVars"},{"place":"module RaftReads, line 159, column 31","name":"confirmedRound","kind":"variable","text":"readVars"},{"place":"module RaftReads, line 159, column 31","name":"reads","kind":"variable","text":"readVars"},{"place":"module RaftReads, line 159, column 31","name":"answered","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 81, column 54","name":"snapshotIndex","kind":"variable","text":"snapshotIndex"},{"place":"module TraceActions, line 88, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftReads, line 135, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module RaftReads, line 136, column 6","name":"","kind":"guard","text":"m.type = ConfirmLeadershipRequest","comparison":"="},{"place":"module RaftReads, line 137, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module RaftReads, line 138, column 6","name":"MayBeOverwritten","kind":"guard","text":"MayBeOverwritten(s, m)","operands":["s","m"]},{"place":"module Raft, line 316, column 6","name":"currentTerm","kind":"variable","text":"currentTerm' = [currentTerm EXCEPT ![s] = TermAfter(s, m)]"},{"place":"module Raft, line 317, column 6","name":"votedFor","kind":"variable","text":"votedFor'    = [votedFor EXCEPT ![s] = VoteAfter(s, m)]"},{"place":"module Raft, line 318, column 6","name":"role","kind":"variable","text":"role'        = [role EXCEPT ![s] = IF TermIsStale(s, m) THEN @ ELSE RoleUnderLeader(s, m)]"},{"place":"module RaftReads, line 146, column 16","name":"log","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftReads, line 146, column 16","name":"commitIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftReads, line 146, column 16","name":"lastApplied","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftReads, line 146, column 16","name":"elections","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftReads, line 146, column 16","name":"committed","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftComplete, line 78, column 53","name":"snapshotIndex","kind":"variable","text":"snapshotIndex"},{"place":"module TraceActions, line 85, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftReads, line 118, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftReads, line 119, column 6","name":"round","kind":"variable","text":"round' = [round EXCEPT ![s] = @ + 1]"},{"place":"module RaftReads, line 125, column 16","name":"confirmedRound","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"reads","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"answered","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"currentTerm","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"votedFor","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"log","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"role","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"commitIndex","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"lastApplied","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"votesGranted","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"nextIndex","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"matchIndex","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"elections","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"committed","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftComplete, line 75, column 61","name":"snapshotIndex","kind":"variable","text":"snapshotIndex"},{"place":"module TraceActions, line 82, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftReads, line 107, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftReads, line 108, column 6","name":"HasCommittedInTerm","kind":"guard","text":"HasCommittedInTerm(s)","operands":["s"]},{"place":"module RaftReads, line 109, column 6","name":"reads","kind":"variable","text":"reads' = [reads EXCEPT ![s] = @ \\cup {[round           |-> RoundOfRead(s), index           |-> IndexOfRead(s), committedBefore |-> Len(committed)]}]"},{"place":"module RaftReads, line 114, column 16","name":"round","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"confirmedRound","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"answered","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"currentTerm","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"votedFor","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"log","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"role","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"commitIndex","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"lastApplied","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"votesGranted","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"nextIndex","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"matchIndex","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"elections","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"committed","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftComplete, line 74, column 55","name":"snapshotIndex","kind":"variable","text":"snapshotIndex"},{"place":"module TraceActions, line 79, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftSnapshots, line 109, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module RaftSnapshots, line 110, column 6","name":"","kind":"guard","text":"m.type = InstallSnapshotRequest","comparison":"="},{"place":"module RaftSnapshots, line 111, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module RaftSnapshots, line 112, column 6","name":"MayBeOverwritten","kind":"guard","text":"MayBeOverwritten(s, m)","operands":["s","m"]},{"place":"module RaftSnapshots, line 138, column 16","name":"elections","kind":"variable","text":"historyVars"},{"place":"module RaftSnapshots, line 138, column 16","name":"committed","kind":"variable","text":"historyVars"},{"place":"module RaftSnapshots, line 115, column 29","name":"log","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 115, column 29","name":"commitIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 115, column 29","name":"lastApplied","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 115, column 29","name":"snapshotIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 117, column 22","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = m.lastIncludedIndex]"},{"place":"module RaftSnapshots, line 118, column 32","name":"log","kind":"variable","text":"<<log, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 118, column 32","name":"lastApplied","kind":"variable","text":"<<log, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 118, column 32","name":"snapshotIndex","kind":"variable","text":"<<log, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 119, column 22","name":"log","kind":"variable","text":"log' = [log EXCEPT ![s] = LogOfSnapshot(m)]"},{"place":"module RaftSnapshots, line 120, column 22","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = m.lastIncludedIndex]"},{"place":"module RaftSnapshots, line 121, column 22","name":"lastApplied","kind":"variable","text":"lastApplied' = [lastApplied EXCEPT ![s] = m.lastIncludedIndex]"},{"place":"module RaftSnapshots, line 122, column 22","name":"snapshotIndex","kind":"variable","text":"snapshotIndex' = [snapshotIndex EXCEPT ![s] = m.lastIncludedIndex]"},{"place":"module RaftSnapshots, line 129, column 24","name":"log","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 129, column 24","name":"commitIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 129, column 24","name":"lastApplied","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 129, column 24","name":"snapshotIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module TraceActions, line 76, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftSnapshots, line 90, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftSnapshots, line 91, column 6","name":"","kind":"guard","text":"p \\in Peers(s)","comparison":"\\in"},{"place":"module RaftSnapshots, line 92, column 6","name":"","kind":"guard","text":"snapshotIndex[s] > 0","comparison":">"},{"place":"module RaftSnapshots, line 101, column 8","name":"nextIndex","kind":"variable","text":"nextIndex' = [nextIndex EXCEPT ![s][p] = next]"},{"place":"module RaftSnapshots, line 102, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"log","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"role","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"commitIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"votesGranted","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"matchIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"elections","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"committed","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"snapshotIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftComplete, line 65, column 71","name":"round","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 65, column 71","name":"confirmedRound","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 65, column 71","name":"reads","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 65, column 71","name":"answered","kind":"variable","text":"readVars"},{"place":"module TraceActions, line 73, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftSnapshots, line 69, column 6","name":"","kind":"guard","text":"index \\in (snapshotIndex[s] + 1) .. LastIndex(s)","comparison":"\\in"},{"place":"module RaftSnapshots, line 70, column 6","name":"MayCompact","kind":"guard","text":"MayCompact(s, index)","operands":["s","index"]},{"place":"module RaftSnapshots, line 71, column 6","name":"snapshotIndex","kind":"variable","text":"snapshotIndex' = [snapshotIndex EXCEPT ![s] = index]"},{"place":"module RaftSnapshots, line 73, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"log","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"role","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"commitIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"votesGranted","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"nextIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"matchIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"elections","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"committed","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftComplete, line 64, column 66","name":"round","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 64, column 66","name":"confirmedRound","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 64, column 66","name":"reads","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 64, column 66","name":"answered","kind":"variable","text":"readVars"},{"place":"module TraceActions, line 70, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftSnapshots, line 146, column 6","name":"currentTerm","kind":"variable","text":"currentTerm'   = [currentTerm EXCEPT ![s] = RecoveredCurrentTerm(s)]"},{"place":"module RaftSnapshots, line 147, column 6","name":"votedFor","kind":"variable","text":"votedFor'      = [votedFor EXCEPT ![s] = RecoveredVotedFor(s)]"},{"place":"module RaftSnapshots, line 148, column 6","name":"log","kind":"variable","text":"log'           = [log EXCEPT ![s] = LogOnStorage(s)]"},{"place":"module RaftSnapshots, line 149, column 6","name":"snapshotIndex","kind":"variable","text":"snapshotIndex' = [snapshotIndex EXCEPT ![s] = RecoveredSnapshotIndex(s)]"},{"place":"module RaftSnapshots, line 150, column 6","name":"role","kind":"variable","text":"role'          = [role EXCEPT ![s] = Follower]"},{"place":"module RaftSnapshots, line 151, column 6","name":"commitIndex","kind":"variable","text":"commitIndex'   = [commitIndex EXCEPT ![s] = RecoveredSnapshotIndex(s)]"},{"place":"module RaftSnapshots, line 152, column 6","name":"lastApplied","kind":"variable","text":"lastApplied'   = [lastApplied EXCEPT ![s] = RecoveredSnapshotIndex(s)]"},{"place":"module RaftSnapshots, line 155, column 16","name":"elections","kind":"variable","text":"historyVars"},{"place":"module RaftSnapshots, line 155, column 16","name":"committed","kind":"variable","text":"historyVars"},{"place":"module TraceActions, line 67, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module Raft, line 520, column 6","name":"","kind":"guard","text":"index \\in (lastApplied[s] + 1) .. LastIndex(s)","comparison":"\\in"},{"place":"module Raft, line 521, column 6","name":"MayApply","kind":"guard","text":"MayApply(s, index)","operands":["s","index"]},{"place":"module Raft, line 522, column 6","name":"lastApplied","kind":"variable","text":"lastApplied' = [lastApplied EXCEPT ![s] = index]"},{"place":"module Raft, line 524, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"log","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"role","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"commitIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"votesGranted","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"nextIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"matchIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"elections","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"committed","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module TraceActions, line 64, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module TraceActions, line 61, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftMembership, line 155, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftMembership, line 156, column 6","name":"","kind":"guard","text":"index \\in (commitIndex[s] + 1) .. LastIndex(s)","comparison":"\\in"},{"place":"module RaftMembership, line 157, column 6","name":"AreEnoughFor","kind":"guard","text":"AreEnoughFor(s, HoldersOf(s, index))"},{"place":"module RaftMembership, line 158, column 6","name":"EntryIsOfThisTerm","kind":"guard","text":"EntryIsOfThisTerm(s, index)"},{"place":"module Raft, line 504, column 6","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = index]"},{"place":"module Raft, line 505, column 6","name":"committed","kind":"variable","text":"committed'   = CommittedAfter(s, index)"},{"place":"module Raft, line 507, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"log","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"role","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"votesGranted","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"nextIndex","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"matchIndex","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"elections","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 512, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module Raft, line 513, column 6","name":"","kind":"guard","text":"index \\in (commitIndex[s] + 1) .. LastIndex(s)","comparison":"\\in"},{"place":"module Raft, line 514, column 6","name":"IsMajority","kind":"guard","text":"IsMajority(HoldersOf(s, index))"},{"place":"module Raft, line 515, column 6","name":"EntryIsOfThisTerm","kind":"guard","text":"EntryIsOfThisTerm(s, index)"},{"place":"module Raft, line 504, column 6","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = index]"},{"place":"module Raft, line 505, column 6","name":"committed","kind":"variable","text":"committed'   = CommittedAfter(s, index)"},{"place":"module Raft, line 507, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"log","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"role","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"votesGranted","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"nextIndex","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"matchIndex","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"elections","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 474, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module Raft, line 475, column 6","name":"","kind":"guard","text":"m.type = AppendEntriesResponse","comparison":"="},{"place":"module Raft, line 476, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module Raft, line 482, column 18","name":"matchIndex","kind":"variable","text":"matchIndex' = [matchIndex EXCEPT ![s][m.from] = match]"},{"place":"module Raft, line 484, column 20","name":"nextIndex","kind":"variable","text":"nextIndex' = [nextIndex EXCEPT ![s][m.from] = next]"},{"place":"module Raft, line 486, column 28","name":"currentTerm","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"votedFor","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"log","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"role","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"commitIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"lastApplied","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"votesGranted","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"elections","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"committed","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module TraceActions, line 58, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module Raft, line 443, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module Raft, line 444, column 6","name":"","kind":"guard","text":"m.type = AppendEntriesRequest","comparison":"="},{"place":"module Raft, line 445, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module Raft, line 446, column 6","name":"MayBeOverwritten","kind":"guard","text":"MayBeOverwritten(s, m)","operands":["s","m"]},{"place":"module Raft, line 469, column 16","name":"lastApplied","kind":"variable","text":"<<lastApplied, historyVars>>"},{"place":"module Raft, line 469, column 16","name":"elections","kind":"variable","text":"<<lastApplied, historyVars>>"},{"place":"module Raft, line 469, column 16","name":"committed","kind":"variable","text":"<<lastApplied, historyVars>>"},{"place":"module Raft, line 451, column 18","name":"log","kind":"variable","text":"log' = [log EXCEPT ![s] = LogAfter(s, m)]"},{"place":"module Raft, line 452, column 18","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = CommitIndexAfter(s, CommitIndexWithin(s, m))]"},{"place":"module Raft, line 460, column 28","name":"log","kind":"variable","text":"<<log, commitIndex>>"},{"place":"module Raft, line 460, column 28","name":"commitIndex","kind":"variable","text":"<<log, commitIndex>>"},{"place":"module TraceActions, line 55, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftSnapshots, line 78, column 6","name":"","kind":"guard","text":"prevLogIndex >= snapshotIndex[s]","comparison":"\\geq"},{"place":"module Raft, line 420, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module Raft, line 421, column 6","name":"","kind":"guard","text":"p \\in Peers(s)","comparison":"\\in"},{"place":"module Raft, line 422, column 6","name":"","kind":"guard","text":"prevLogIndex + count <= LastIndex(s)","comparison":"\\leq"},{"place":"module Raft, line 432, column 8","name":"nextIndex","kind":"variable","text":"nextIndex' = [nextIndex EXCEPT ![s][p] = next]"},{"place":"module Raft, line 433, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"log","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"role","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"commitIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"votesGranted","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"matchIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"elections","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"committed","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module RaftSnapshots, line 80, column 16","name":"snapshotIndex","kind":"variable","text":"snapshotIndex"},{"place":"module RaftComplete, line 47, column 68","name":"round","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 47, column 68","name":"confirmedRound","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 47, column 68","name":"reads","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 47, column 68","name":"answered","kind":"variable","text":"readVars"},{"place":"module TraceActions, line 52, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module Raft, line 412, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module Raft, line 413, column 6","name":"","kind":"guard","text":"LastTerm(s) # currentTerm[s]","comparison":"/="},{"place":"module Raft, line 401, column 6","name":"log","kind":"variable","text":"log' = [log EXCEPT ![s] = Append(@, [term |-> currentTerm[s], command |-> command])]"},{"place":"module Raft, line 403, column 16","name":"currentTerm","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"votedFor","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"role","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"commitIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"lastApplied","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"votesGranted","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"nextIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"matchIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"elections","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"committed","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module TraceActions, line 49, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module Raft, line 407, column 6","name":"TakesCommands","kind":"guard","text":"TakesCommands(s)","operands":["s"]},{"place":"module Raft, line 401, column 6","name":"log","kind":"variable","text":"log' = [log EXCEPT ![s] = Append(@, [term |-> currentTerm[s], command |-> command])]"},{"place":"module Raft, line 403, column 16","name":"currentTerm","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"votedFor","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"role","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"commitIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"lastApplied","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"votesGranted","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"nextIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"matchIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"elections","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"committed","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module TraceActions, line 46, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftMembership, line 148, column 6","name":"","kind":"guard","text":"role[s] = Candidate","comparison":"="},{"place":"module RaftMembership, line 149, column 6","name":"AreEnoughFor","kind":"guard","text":"AreEnoughFor(s, votesGranted[s])"},{"place":"module RaftMembership, line 84, column 54","name":"","kind":"guard","text":"\\A i, j \\in UnappliedChanges(s) : i = j"},{"place":"module Raft, line 380, column 6","name":"role","kind":"variable","text":"role'         = [role EXCEPT ![s] = Leader]"},{"place":"module Raft, line 381, column 6","name":"votesGranted","kind":"variable","text":"votesGranted' = [votesGranted EXCEPT ![s] = {}]"},{"place":"module Raft, line 382, column 6","name":"nextIndex","kind":"variable","text":"nextIndex'    = [nextIndex EXCEPT ![s] = [p \\in Server |-> LastIndex(s) + 1]]"},{"place":"module Raft, line 383, column 6","name":"matchIndex","kind":"variable","text":"matchIndex'   = [matchIndex EXCEPT ![s] = [p \\in Server |-> 0]]"},{"place":"module Raft, line 384, column 6","name":"elections","kind":"variable","text":"elections'    = elections \\cup {[term |-> currentTerm[s], leader |-> s]}"},{"place":"module Raft, line 386, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, committed>>"},{"place":"module Raft, line 386, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, committed>>"},{"place":"module Raft, line 386, column 16","name":"log","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, committed>>"},{"place":"module Raft, line 386, column 16","name":"commitIndex","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, committed>>"},{"place":"module Raft, line 386, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, committed>>"},{"place":"module Raft, line 386, column 16","name":"committed","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, committed>>"},{"place":"module Raft, line 390, column 6","name":"","kind":"guard","text":"role[s] = Candidate","comparison":"="},{"place":"module Raft, line 391, column 6","name":"IsMajority","kind":"guard","text":"IsMajority(votesGranted[s])"},{"place":"module TraceActions, line 43, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module Raft, line 366, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module Raft, line 367, column 6","name":"","kind":"guard","text":"m.type = RequestVoteResponse","comparison":"="},{"place":"module Raft, line 368, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module Raft, line 372, column 14","name":"votesGranted","kind":"variable","text":"votesGranted' = [votesGranted EXCEPT ![s] = @ \\cup {m.from}]"},{"place":"module Raft, line 374, column 24","name":"currentTerm","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"votedFor","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"log","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"role","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"commitIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"lastApplied","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"nextIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"matchIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"elections","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"committed","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module TraceActions, line 40, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module Raft, line 347, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module Raft, line 348, column 6","name":"","kind":"guard","text":"m.type = RequestVoteRequest","comparison":"="},{"place":"module Raft, line 349, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module Raft, line 353, column 13","name":"votedFor","kind":"variable","text":"votedFor' = [votedFor EXCEPT ![s] = IF granted THEN m.from ELSE VoteAfter(s, m)]"},{"place":"module Raft, line 359, column 6","name":"currentTerm","kind":"variable","text":"currentTerm' = [currentTerm EXCEPT ![s] = TermAfter(s, m)]"},{"place":"module Raft, line 360, column 6","name":"role","kind":"variable","text":"role'        = [role EXCEPT ![s] = RoleAfter(s, m)]"},{"place":"module Raft, line 362, column 16","name":"log","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 362, column 16","name":"commitIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 362, column 16","name":"lastApplied","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 362, column 16","name":"elections","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 362, column 16","name":"committed","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module TraceActions, line 37, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module TraceActions, line 34, column 23","name":"configurations","kind":"variable","text":"configurations"}],
+  conjuncts: [{"place":"module Network, line 20, column 16","name":"messages","kind":"variable","text":"messages = {}"},{"place":"module Raft, line 277, column 6","name":"currentTerm","kind":"variable","text":"currentTerm  = [s \\in Server |-> 0]"},{"place":"module Raft, line 278, column 6","name":"votedFor","kind":"variable","text":"votedFor     = [s \\in Server |-> Nil]"},{"place":"module Raft, line 279, column 6","name":"log","kind":"variable","text":"log          = [s \\in Server |-> <<>>]"},{"place":"module Raft, line 280, column 6","name":"role","kind":"variable","text":"role         = [s \\in Server |-> Follower]"},{"place":"module Raft, line 281, column 6","name":"commitIndex","kind":"variable","text":"commitIndex  = [s \\in Server |-> 0]"},{"place":"module Raft, line 282, column 6","name":"lastApplied","kind":"variable","text":"lastApplied  = [s \\in Server |-> 0]"},{"place":"module Raft, line 283, column 6","name":"votesGranted","kind":"variable","text":"votesGranted = [s \\in Server |-> {}]"},{"place":"module Raft, line 284, column 6","name":"nextIndex","kind":"variable","text":"nextIndex    = [s \\in Server |-> [p \\in Server |-> 1]]"},{"place":"module Raft, line 285, column 6","name":"matchIndex","kind":"variable","text":"matchIndex   = [s \\in Server |-> [p \\in Server |-> 0]]"},{"place":"module Raft, line 286, column 6","name":"elections","kind":"variable","text":"elections    = {}"},{"place":"module Raft, line 287, column 6","name":"committed","kind":"variable","text":"committed    = <<>>"},{"place":"module RaftSnapshots, line 65, column 18","name":"snapshotIndex","kind":"variable","text":"snapshotIndex = [s \\in Server |-> 0]"},{"place":"module RaftReads, line 85, column 6","name":"round","kind":"variable","text":"round          = [s \\in Server |-> 0]"},{"place":"module RaftReads, line 86, column 6","name":"confirmedRound","kind":"variable","text":"confirmedRound = [s \\in Server |-> [p \\in Server |-> 0]]"},{"place":"module RaftReads, line 87, column 6","name":"reads","kind":"variable","text":"reads          = [s \\in Server |-> {}]"},{"place":"module RaftReads, line 88, column 6","name":"answered","kind":"variable","text":"answered       = {}"},{"place":"module RaftMembershipHistory, line 12, column 16","name":"configurations","kind":"variable","text":"configurations = {}"},{"place":"module RaftComplete, line 104, column 35","name":"","kind":"guard","text":"MembersChange /\\ ChangeConfiguration(s, next) /\\ KeepsRole"},{"place":"module RaftMembership, line 178, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftMembership, line 179, column 6","name":"LatestChangeIsCommitted","kind":"guard","text":"LatestChangeIsCommitted(s)","operands":["s"]},{"place":"module RaftMembership, line 87, column 48","name":"","kind":"guard","text":"UnappliedChanges(s) = {}","comparison":"="},{"place":"module RaftMembership, line 170, column 28","name":"","kind":"guard","text":"next = NewVotersAlone(now)","comparison":"="},{"place":"module RaftMembership, line 171, column 34","name":"","kind":"guard","text":"next.voters = now.voters","comparison":"="},{"place":"module RaftMembership, line 172, column 15","name":"","kind":"guard","text":"next # now","comparison":"/="},{"place":"module RaftMembership, line 173, column 15","name":"IsOneVoterApart","kind":"guard","text":"IsOneVoterApart(now.voters, next.voters)"},{"place":"module RaftMembership, line 174, column 15","name":"LogsApplied","kind":"guard","text":"GoesByApplied(s) \\/ OwnTermIsCommitted(s)","operands":["s"]},{"place":"module RaftMembership, line 174, column 35","name":"OwnTermIsCommitted","kind":"guard","text":"OwnTermIsCommitted(s)","operands":["s"]},{"place":"module Raft, line 401, column 6","name":"log","kind":"variable","text":"log' = [log EXCEPT ![s] = Append(@, [term |-> currentTerm[s], command |-> command])]"},{"place":"module TraceOperators, line 35, column 10","name":"sent","kind":"variable","text":"sent' = new"},{"place":"module TraceOperators, line 36, column 10","name":"messages","kind":"variable","text":"messages' = IF e.isLast \\/ e.kept # {} THEN (messages \\ forgotten) \\cup (new \\cap e.kept) ELSE messages"},{"place":"module Raft, line 403, column 16","name":"currentTerm","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"votedFor","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"role","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"commitIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"lastApplied","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"votesGranted","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"nextIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"matchIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"elections","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"committed","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module RaftComplete, line 22, column 29","name":"snapshotIndex","kind":"variable","text":"<<snapshotIndex, readVars>>"},{"place":"module RaftComplete, line 22, column 29","name":"round","kind":"variable","text":"<<snapshotIndex, readVars>>"},{"place":"module RaftComplete, line 22, column 29","name":"confirmedRound","kind":"variable","text":"<<snapshotIndex, readVars>>"},{"place":"module RaftComplete, line 22, column 29","name":"reads","kind":"variable","text":"<<snapshotIndex, readVars>>"},{"place":"module RaftComplete, line 22, column 29","name":"answered","kind":"variable","text":"<<snapshotIndex, readVars>>"},{"place":"module TraceActions, line 103, column 13","name":"configurations","kind":"variable","text":"configurations' = ConfigurationsAfter(s, e.command, e.configuration[1])"},{"place":"module RaftLeadership, line 46, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftLeadership, line 47, column 6","name":"role","kind":"variable","text":"role' = [role EXCEPT ![s] = Follower]"},{"place":"module Raft, line 292, column 6","name":"votesGranted","kind":"variable","text":"votesGranted' = IF role'[s] = Candidate THEN votesGranted ELSE [votesGranted EXCEPT ![s] = {}]"},{"place":"module Raft, line 294, column 6","name":"nextIndex","kind":"variable","text":"nextIndex'    = IF role'[s] = Leader THEN nextIndex ELSE [nextIndex EXCEPT ![s] = [p \\in Server |-> 1]]"},{"place":"module Raft, line 296, column 6","name":"matchIndex","kind":"variable","text":"matchIndex'   = IF role'[s] = Leader THEN matchIndex ELSE [matchIndex EXCEPT ![s] = [p \\in Server |-> 0]]"},{"place":"module RaftLeadership, line 50, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftLeadership, line 50, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftLeadership, line 50, column 16","name":"log","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftLeadership, line 50, column 16","name":"commitIndex","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftLeadership, line 50, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftLeadership, line 50, column 16","name":"elections","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftLeadership, line 50, column 16","name":"committed","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftReads, line 94, column 11","name":"round","kind":"variable","text":"round' = [round EXCEPT ![s] = 0]"},{"place":"module RaftReads, line 95, column 11","name":"confirmedRound","kind":"variable","text":"confirmedRound' = [confirmedRound EXCEPT ![s] = [p \\in Server |-> 0]]"},{"place":"module RaftReads, line 96, column 11","name":"reads","kind":"variable","text":"reads' = [reads EXCEPT ![s] = {}]"},{"place":"module RaftReads, line 97, column 21","name":"answered","kind":"variable","text":"answered"},{"place":"module RaftReads, line 98, column 18","name":"round","kind":"variable","text":"readVars"},{"place":"module RaftReads, line 98, column 18","name":"confirmedRound","kind":"variable","text":"readVars"},{"place":"module RaftReads, line 98, column 18","name":"reads","kind":"variable","text":"readVars"},{"place":"module RaftReads, line 98, column 18","name":"answered","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 23, column 52","name":"snapshotIndex","kind":"variable","text":"snapshotIndex"},{"place":"module TraceActions, line 100, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftLeadership, line 39, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module RaftLeadership, line 40, column 6","name":"","kind":"guard","text":"m.type = TimeoutNow","comparison":"="},{"place":"module RaftLeadership, line 41, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module Raft, line 332, column 6","name":"","kind":"guard","text":"role[s] # Leader","comparison":"/="},{"place":"module Raft, line 333, column 6","name":"currentTerm","kind":"variable","text":"currentTerm'  = [currentTerm EXCEPT ![s] = TermOfElection(s)]"},{"place":"module Raft, line 334, column 6","name":"votedFor","kind":"variable","text":"votedFor'     = [votedFor EXCEPT ![s] = s]"},{"place":"module Raft, line 335, column 6","name":"role","kind":"variable","text":"role'         = [role EXCEPT ![s] = Candidate]"},{"place":"module Raft, line 336, column 6","name":"votesGranted","kind":"variable","text":"votesGranted' = [votesGranted EXCEPT ![s] = {s}]"},{"place":"module TraceOperators, line 35, column 10","name":"sent","kind":"variable","text":"sent' = new"},{"place":"module TraceOperators, line 36, column 10","name":"messages","kind":"variable","text":"messages' = IF e.isLast \\/ e.kept # {} THEN (messages \\ forgotten) \\cup (new \\cap e.kept) ELSE messages"},{"place":"module Raft, line 343, column 16","name":"log","kind":"variable","text":"<<log, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 343, column 16","name":"commitIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 343, column 16","name":"lastApplied","kind":"variable","text":"<<log, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 343, column 16","name":"nextIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 343, column 16","name":"matchIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 343, column 16","name":"elections","kind":"variable","text":"<<log, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 343, column 16","name":"committed","kind":"variable","text":"<<log, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module TraceActions, line 97, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftLeadership, line 32, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftLeadership, line 33, column 6","name":"","kind":"guard","text":"p \\in Peers(s)","comparison":"\\in"},{"place":"module TraceOperators, line 35, column 10","name":"sent","kind":"variable","text":"sent' = new"},{"place":"module TraceOperators, line 36, column 10","name":"messages","kind":"variable","text":"messages' = IF e.isLast \\/ e.kept # {} THEN (messages \\ forgotten) \\cup (new \\cap e.kept) ELSE messages"},{"place":"module RaftLeadership, line 35, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"log","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"role","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"commitIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"votesGranted","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"nextIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"matchIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"elections","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftLeadership, line 35, column 16","name":"committed","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module TraceActions, line 94, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftComplete, line 93, column 16","name":"snapshotIndex","kind":"variable","text":"snapshotIndex"},{"place":"module RaftComplete, line 85, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftComplete, line 86, column 6","name":"","kind":"guard","text":"read \\in reads[s]","comparison":"\\in"},{"place":"module RaftComplete, line 87, column 6","name":"AreEnoughFor","kind":"guard","text":"AreEnoughFor(s, ConfirmersOf(s, read))"},{"place":"module RaftComplete, line 88, column 6","name":"MayAnswer","kind":"guard","text":"MayAnswer(s, read)","operands":["s","read"]},{"place":"module RaftReads, line 167, column 6","name":"reads","kind":"variable","text":"reads'    = [reads EXCEPT ![s] = @ \\ {read}]"},{"place":"module RaftReads, line 168, column 6","name":"answered","kind":"variable","text":"answered' = AnsweredAfter(s, read)"},{"place":"module RaftReads, line 170, column 16","name":"round","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"confirmedRound","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"currentTerm","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"votedFor","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"log","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"role","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"commitIndex","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"lastApplied","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"votesGranted","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"nextIndex","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"matchIndex","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"elections","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 170, column 16","name":"committed","kind":"variable","text":"<<round, confirmedRound, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 174, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftReads, line 175, column 6","name":"","kind":"guard","text":"read \\in reads[s]","comparison":"\\in"},{"place":"module RaftReads, line 176, column 6","name":"IsMajority","kind":"guard","text":"IsMajority(ConfirmersOf(s, read))"},{"place":"module RaftReads, line 177, column 6","name":"MayAnswer","kind":"guard","text":"MayAnswer(s, read)","operands":["s","read"]},{"place":"module TraceActions, line 91, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftReads, line 150, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module RaftReads, line 151, column 6","name":"","kind":"guard","text":"m.type = ConfirmLeadershipResponse","comparison":"="},{"place":"module RaftReads, line 152, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module Raft, line 306, column 6","name":"currentTerm","kind":"variable","text":"currentTerm' = [currentTerm EXCEPT ![s] = TermAfter(s, m)]"},{"place":"module Raft, line 307, column 6","name":"votedFor","kind":"variable","text":"votedFor'    = [votedFor EXCEPT ![s] = VoteAfter(s, m)]"},{"place":"module Raft, line 308, column 6","name":"role","kind":"variable","text":"role'        = [role EXCEPT ![s] = RoleAfter(s, m)]"},{"place":"module Raft, line 311, column 16","name":"log","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 311, column 16","name":"commitIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 311, column 16","name":"lastApplied","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 311, column 16","name":"elections","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 311, column 16","name":"committed","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftReads, line 156, column 14","name":"confirmedRound","kind":"variable","text":"confirmedRound' = [confirmedRound EXCEPT ![s][m.from] = Max(@, m.round)]"},{"place":"module RaftReads, line 158, column 24","name":"round","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"reads","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"answered","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"currentTerm","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"votedFor","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"log","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"role","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"commitIndex","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"lastApplied","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"votesGranted","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"nextIndex","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"matchIndex","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"elections","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 158, column 24","name":"committed","kind":"variable","text":"<<round, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"currentTerm","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"votedFor","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"log","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"role","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"commitIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"lastApplied","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"votesGranted","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"nextIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"matchIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"elections","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module Raft, line 322, column 33","name":"committed","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 159, column 31","name":"round","kind":"variable","text":"readVars"},{"place":"module RaftReads, line 159, column 31","name":"confirmedRound","kind":"variable","text":"readVars"},{"place":"module RaftReads, line 159, column 31","name":"reads","kind":"variable","text":"readVars"},{"place":"module RaftReads, line 159, column 31","name":"answered","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 81, column 54","name":"snapshotIndex","kind":"variable","text":"snapshotIndex"},{"place":"module TraceActions, line 88, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftReads, line 135, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module RaftReads, line 136, column 6","name":"","kind":"guard","text":"m.type = ConfirmLeadershipRequest","comparison":"="},{"place":"module RaftReads, line 137, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module RaftReads, line 138, column 6","name":"MayBeOverwritten","kind":"guard","text":"MayBeOverwritten(s, m)","operands":["s","m"]},{"place":"module Raft, line 316, column 6","name":"currentTerm","kind":"variable","text":"currentTerm' = [currentTerm EXCEPT ![s] = TermAfter(s, m)]"},{"place":"module Raft, line 317, column 6","name":"votedFor","kind":"variable","text":"votedFor'    = [votedFor EXCEPT ![s] = VoteAfter(s, m)]"},{"place":"module Raft, line 318, column 6","name":"role","kind":"variable","text":"role'        = [role EXCEPT ![s] = IF TermIsStale(s, m) THEN @ ELSE RoleUnderLeader(s, m)]"},{"place":"module TraceOperators, line 35, column 10","name":"sent","kind":"variable","text":"sent' = new"},{"place":"module TraceOperators, line 36, column 10","name":"messages","kind":"variable","text":"messages' = IF e.isLast \\/ e.kept # {} THEN (messages \\ forgotten) \\cup (new \\cap e.kept) ELSE messages"},{"place":"module RaftReads, line 146, column 16","name":"log","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftReads, line 146, column 16","name":"commitIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftReads, line 146, column 16","name":"lastApplied","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftReads, line 146, column 16","name":"elections","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftReads, line 146, column 16","name":"committed","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module RaftComplete, line 78, column 53","name":"snapshotIndex","kind":"variable","text":"snapshotIndex"},{"place":"module TraceActions, line 85, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftReads, line 118, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftReads, line 119, column 6","name":"round","kind":"variable","text":"round' = [round EXCEPT ![s] = @ + 1]"},{"place":"module TraceOperators, line 35, column 10","name":"sent","kind":"variable","text":"sent' = new"},{"place":"module TraceOperators, line 36, column 10","name":"messages","kind":"variable","text":"messages' = IF e.isLast \\/ e.kept # {} THEN (messages \\ forgotten) \\cup (new \\cap e.kept) ELSE messages"},{"place":"module RaftReads, line 125, column 16","name":"confirmedRound","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"reads","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"answered","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"currentTerm","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"votedFor","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"log","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"role","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"commitIndex","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"lastApplied","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"votesGranted","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"nextIndex","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"matchIndex","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"elections","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 125, column 16","name":"committed","kind":"variable","text":"<<confirmedRound, reads, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftComplete, line 75, column 61","name":"snapshotIndex","kind":"variable","text":"snapshotIndex"},{"place":"module TraceActions, line 82, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftReads, line 107, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftReads, line 108, column 6","name":"HasCommittedInTerm","kind":"guard","text":"HasCommittedInTerm(s)","operands":["s"]},{"place":"module RaftReads, line 109, column 6","name":"reads","kind":"variable","text":"reads' = [reads EXCEPT ![s] = @ \\cup {[round           |-> RoundOfRead(s), index           |-> IndexOfRead(s), committedBefore |-> Len(committed)]}]"},{"place":"module RaftReads, line 114, column 16","name":"round","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"confirmedRound","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"answered","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"currentTerm","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"votedFor","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"log","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"role","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"commitIndex","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"lastApplied","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"votesGranted","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"nextIndex","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"matchIndex","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"elections","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftReads, line 114, column 16","name":"committed","kind":"variable","text":"<<round, confirmedRound, answered, persistentVars, volatileVars, historyVars>>"},{"place":"module RaftComplete, line 74, column 55","name":"snapshotIndex","kind":"variable","text":"snapshotIndex"},{"place":"module TraceActions, line 79, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftSnapshots, line 109, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module RaftSnapshots, line 110, column 6","name":"","kind":"guard","text":"m.type = InstallSnapshotRequest","comparison":"="},{"place":"module RaftSnapshots, line 111, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module RaftSnapshots, line 112, column 6","name":"MayBeOverwritten","kind":"guard","text":"MayBeOverwritten(s, m)","operands":["s","m"]},{"place":"module RaftSnapshots, line 138, column 16","name":"elections","kind":"variable","text":"historyVars"},{"place":"module RaftSnapshots, line 138, column 16","name":"committed","kind":"variable","text":"historyVars"},{"place":"module TraceOperators, line 35, column 10","name":"sent","kind":"variable","text":"sent' = new"},{"place":"module TraceOperators, line 36, column 10","name":"messages","kind":"variable","text":"messages' = IF e.isLast \\/ e.kept # {} THEN (messages \\ forgotten) \\cup (new \\cap e.kept) ELSE messages"},{"place":"module RaftSnapshots, line 115, column 29","name":"log","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 115, column 29","name":"commitIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 115, column 29","name":"lastApplied","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 115, column 29","name":"snapshotIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 117, column 22","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = m.lastIncludedIndex]"},{"place":"module RaftSnapshots, line 118, column 32","name":"log","kind":"variable","text":"<<log, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 118, column 32","name":"lastApplied","kind":"variable","text":"<<log, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 118, column 32","name":"snapshotIndex","kind":"variable","text":"<<log, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 119, column 22","name":"log","kind":"variable","text":"log' = [log EXCEPT ![s] = LogOfSnapshot(m)]"},{"place":"module RaftSnapshots, line 120, column 22","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = m.lastIncludedIndex]"},{"place":"module RaftSnapshots, line 121, column 22","name":"lastApplied","kind":"variable","text":"lastApplied' = [lastApplied EXCEPT ![s] = m.lastIncludedIndex]"},{"place":"module RaftSnapshots, line 122, column 22","name":"snapshotIndex","kind":"variable","text":"snapshotIndex' = [snapshotIndex EXCEPT ![s] = m.lastIncludedIndex]"},{"place":"module RaftSnapshots, line 129, column 24","name":"log","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 129, column 24","name":"commitIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 129, column 24","name":"lastApplied","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module RaftSnapshots, line 129, column 24","name":"snapshotIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, snapshotIndex>>"},{"place":"module TraceOperators, line 35, column 10","name":"sent","kind":"variable","text":"sent' = new"},{"place":"module TraceOperators, line 36, column 10","name":"messages","kind":"variable","text":"messages' = IF e.isLast \\/ e.kept # {} THEN (messages \\ forgotten) \\cup (new \\cap e.kept) ELSE messages"},{"place":"module TraceActions, line 76, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftSnapshots, line 90, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftSnapshots, line 91, column 6","name":"","kind":"guard","text":"p \\in Peers(s)","comparison":"\\in"},{"place":"module RaftSnapshots, line 92, column 6","name":"","kind":"guard","text":"snapshotIndex[s] > 0","comparison":">"},{"place":"module TraceOperators, line 35, column 10","name":"sent","kind":"variable","text":"sent' = new"},{"place":"module TraceOperators, line 36, column 10","name":"messages","kind":"variable","text":"messages' = IF e.isLast \\/ e.kept # {} THEN (messages \\ forgotten) \\cup (new \\cap e.kept) ELSE messages"},{"place":"module RaftSnapshots, line 101, column 8","name":"nextIndex","kind":"variable","text":"nextIndex' = [nextIndex EXCEPT ![s][p] = next]"},{"place":"module RaftSnapshots, line 102, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"log","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"role","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"commitIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"votesGranted","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"matchIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"elections","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"committed","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftSnapshots, line 102, column 16","name":"snapshotIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars, snapshotIndex>>"},{"place":"module RaftComplete, line 65, column 71","name":"round","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 65, column 71","name":"confirmedRound","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 65, column 71","name":"reads","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 65, column 71","name":"answered","kind":"variable","text":"readVars"},{"place":"module TraceActions, line 73, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftSnapshots, line 69, column 6","name":"","kind":"guard","text":"index \\in (snapshotIndex[s] + 1) .. LastIndex(s)","comparison":"\\in"},{"place":"module RaftSnapshots, line 70, column 6","name":"MayCompact","kind":"guard","text":"MayCompact(s, index)","operands":["s","index"]},{"place":"module RaftSnapshots, line 71, column 6","name":"snapshotIndex","kind":"variable","text":"snapshotIndex' = [snapshotIndex EXCEPT ![s] = index]"},{"place":"module RaftSnapshots, line 73, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"log","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"role","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"commitIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"votesGranted","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"nextIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"matchIndex","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"elections","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftSnapshots, line 73, column 16","name":"committed","kind":"variable","text":"<<persistentVars, volatileVars, historyVars>>"},{"place":"module RaftComplete, line 64, column 66","name":"round","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 64, column 66","name":"confirmedRound","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 64, column 66","name":"reads","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 64, column 66","name":"answered","kind":"variable","text":"readVars"},{"place":"module TraceActions, line 70, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftSnapshots, line 146, column 6","name":"currentTerm","kind":"variable","text":"currentTerm'   = [currentTerm EXCEPT ![s] = RecoveredCurrentTerm(s)]"},{"place":"module RaftSnapshots, line 147, column 6","name":"votedFor","kind":"variable","text":"votedFor'      = [votedFor EXCEPT ![s] = RecoveredVotedFor(s)]"},{"place":"module RaftSnapshots, line 148, column 6","name":"log","kind":"variable","text":"log'           = [log EXCEPT ![s] = LogOnStorage(s)]"},{"place":"module RaftSnapshots, line 149, column 6","name":"snapshotIndex","kind":"variable","text":"snapshotIndex' = [snapshotIndex EXCEPT ![s] = RecoveredSnapshotIndex(s)]"},{"place":"module RaftSnapshots, line 150, column 6","name":"role","kind":"variable","text":"role'          = [role EXCEPT ![s] = Follower]"},{"place":"module RaftSnapshots, line 151, column 6","name":"commitIndex","kind":"variable","text":"commitIndex'   = [commitIndex EXCEPT ![s] = RecoveredSnapshotIndex(s)]"},{"place":"module RaftSnapshots, line 152, column 6","name":"lastApplied","kind":"variable","text":"lastApplied'   = [lastApplied EXCEPT ![s] = RecoveredSnapshotIndex(s)]"},{"place":"module RaftSnapshots, line 155, column 16","name":"elections","kind":"variable","text":"historyVars"},{"place":"module RaftSnapshots, line 155, column 16","name":"committed","kind":"variable","text":"historyVars"},{"place":"module TraceActions, line 67, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module Raft, line 520, column 6","name":"","kind":"guard","text":"index \\in (lastApplied[s] + 1) .. LastIndex(s)","comparison":"\\in"},{"place":"module Raft, line 521, column 6","name":"MayApply","kind":"guard","text":"MayApply(s, index)","operands":["s","index"]},{"place":"module Raft, line 522, column 6","name":"lastApplied","kind":"variable","text":"lastApplied' = [lastApplied EXCEPT ![s] = index]"},{"place":"module Raft, line 524, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"log","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"role","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"commitIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"votesGranted","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"nextIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"matchIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"elections","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 524, column 16","name":"committed","kind":"variable","text":"<<persistentVars, role, commitIndex, votesGranted, nextIndex, matchIndex, historyVars>>"},{"place":"module TraceActions, line 64, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module TraceActions, line 61, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftMembership, line 155, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module RaftMembership, line 156, column 6","name":"","kind":"guard","text":"index \\in (commitIndex[s] + 1) .. LastIndex(s)","comparison":"\\in"},{"place":"module RaftMembership, line 157, column 6","name":"AreEnoughFor","kind":"guard","text":"AreEnoughFor(s, HoldersOf(s, index))"},{"place":"module RaftMembership, line 158, column 6","name":"EntryIsOfThisTerm","kind":"guard","text":"EntryIsOfThisTerm(s, index)","operands":["s","index"]},{"place":"module Raft, line 504, column 6","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = index]"},{"place":"module Raft, line 505, column 6","name":"committed","kind":"variable","text":"committed'   = CommittedAfter(s, index)"},{"place":"module Raft, line 507, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"log","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"role","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"votesGranted","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"nextIndex","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"matchIndex","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 507, column 16","name":"elections","kind":"variable","text":"<<persistentVars, role, lastApplied, votesGranted, nextIndex, matchIndex, elections>>"},{"place":"module Raft, line 512, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module Raft, line 513, column 6","name":"","kind":"guard","text":"index \\in (commitIndex[s] + 1) .. LastIndex(s)","comparison":"\\in"},{"place":"module Raft, line 514, column 6","name":"IsMajority","kind":"guard","text":"IsMajority(HoldersOf(s, index))"},{"place":"module Raft, line 515, column 6","name":"EntryIsOfThisTerm","kind":"guard","text":"EntryIsOfThisTerm(s, index)","operands":["s","index"]},{"place":"module Raft, line 474, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module Raft, line 475, column 6","name":"","kind":"guard","text":"m.type = AppendEntriesResponse","comparison":"="},{"place":"module Raft, line 476, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module Raft, line 482, column 18","name":"matchIndex","kind":"variable","text":"matchIndex' = [matchIndex EXCEPT ![s][m.from] = match]"},{"place":"module Raft, line 484, column 20","name":"nextIndex","kind":"variable","text":"nextIndex' = [nextIndex EXCEPT ![s][m.from] = next]"},{"place":"module Raft, line 486, column 28","name":"currentTerm","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"votedFor","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"log","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"role","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"commitIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"lastApplied","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"votesGranted","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"elections","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module Raft, line 486, column 28","name":"committed","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, historyVars>>"},{"place":"module TraceActions, line 58, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module Raft, line 443, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module Raft, line 444, column 6","name":"","kind":"guard","text":"m.type = AppendEntriesRequest","comparison":"="},{"place":"module Raft, line 445, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module Raft, line 446, column 6","name":"MayBeOverwritten","kind":"guard","text":"MayBeOverwritten(s, m)","operands":["s","m"]},{"place":"module Raft, line 469, column 16","name":"lastApplied","kind":"variable","text":"<<lastApplied, historyVars>>"},{"place":"module Raft, line 469, column 16","name":"elections","kind":"variable","text":"<<lastApplied, historyVars>>"},{"place":"module Raft, line 469, column 16","name":"committed","kind":"variable","text":"<<lastApplied, historyVars>>"},{"place":"module Raft, line 451, column 18","name":"log","kind":"variable","text":"log' = [log EXCEPT ![s] = LogAfter(s, m)]"},{"place":"module Raft, line 452, column 18","name":"commitIndex","kind":"variable","text":"commitIndex' = [commitIndex EXCEPT ![s] = CommitIndexAfter(s, CommitIndexWithin(s, m))]"},{"place":"module Raft, line 460, column 28","name":"log","kind":"variable","text":"<<log, commitIndex>>"},{"place":"module Raft, line 460, column 28","name":"commitIndex","kind":"variable","text":"<<log, commitIndex>>"},{"place":"module TraceActions, line 55, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftSnapshots, line 78, column 6","name":"","kind":"guard","text":"prevLogIndex >= snapshotIndex[s]","comparison":"\\geq"},{"place":"module Raft, line 420, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module Raft, line 421, column 6","name":"","kind":"guard","text":"p \\in Peers(s)","comparison":"\\in"},{"place":"module Raft, line 422, column 6","name":"","kind":"guard","text":"prevLogIndex + count <= LastIndex(s)","comparison":"\\leq"},{"place":"module TraceOperators, line 35, column 10","name":"sent","kind":"variable","text":"sent' = new"},{"place":"module TraceOperators, line 36, column 10","name":"messages","kind":"variable","text":"messages' = IF e.isLast \\/ e.kept # {} THEN (messages \\ forgotten) \\cup (new \\cap e.kept) ELSE messages"},{"place":"module Raft, line 432, column 8","name":"nextIndex","kind":"variable","text":"nextIndex' = [nextIndex EXCEPT ![s][p] = next]"},{"place":"module Raft, line 433, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"log","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"role","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"commitIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"votesGranted","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"matchIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"elections","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module Raft, line 433, column 16","name":"committed","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, votesGranted, matchIndex, historyVars>>"},{"place":"module RaftSnapshots, line 80, column 16","name":"snapshotIndex","kind":"variable","text":"snapshotIndex"},{"place":"module RaftComplete, line 47, column 68","name":"round","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 47, column 68","name":"confirmedRound","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 47, column 68","name":"reads","kind":"variable","text":"readVars"},{"place":"module RaftComplete, line 47, column 68","name":"answered","kind":"variable","text":"readVars"},{"place":"module TraceActions, line 52, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module Raft, line 412, column 6","name":"","kind":"guard","text":"role[s] = Leader","comparison":"="},{"place":"module Raft, line 413, column 6","name":"","kind":"guard","text":"LastTerm(s) # currentTerm[s]","comparison":"/="},{"place":"module Raft, line 401, column 6","name":"log","kind":"variable","text":"log' = [log EXCEPT ![s] = Append(@, [term |-> currentTerm[s], command |-> command])]"},{"place":"module Raft, line 403, column 16","name":"currentTerm","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"votedFor","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"role","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"commitIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"lastApplied","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"votesGranted","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"nextIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"matchIndex","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"elections","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module Raft, line 403, column 16","name":"committed","kind":"variable","text":"<<currentTerm, votedFor, volatileVars, historyVars>>"},{"place":"module TraceActions, line 49, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module Raft, line 407, column 6","name":"TakesCommands","kind":"guard","text":"TakesCommands(s)","operands":["s"]},{"place":"module TraceActions, line 46, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module RaftMembership, line 148, column 6","name":"","kind":"guard","text":"role[s] = Candidate","comparison":"="},{"place":"module RaftMembership, line 149, column 6","name":"AreEnoughFor","kind":"guard","text":"AreEnoughFor(s, votesGranted[s])"},{"place":"module RaftMembership, line 84, column 54","name":"","kind":"guard","text":"\\A i, j \\in UnappliedChanges(s) : i = j"},{"place":"module Raft, line 380, column 6","name":"role","kind":"variable","text":"role'         = [role EXCEPT ![s] = Leader]"},{"place":"module Raft, line 381, column 6","name":"votesGranted","kind":"variable","text":"votesGranted' = [votesGranted EXCEPT ![s] = {}]"},{"place":"module Raft, line 382, column 6","name":"nextIndex","kind":"variable","text":"nextIndex'    = [nextIndex EXCEPT ![s] = [p \\in Server |-> LastIndex(s) + 1]]"},{"place":"module Raft, line 383, column 6","name":"matchIndex","kind":"variable","text":"matchIndex'   = [matchIndex EXCEPT ![s] = [p \\in Server |-> 0]]"},{"place":"module Raft, line 384, column 6","name":"elections","kind":"variable","text":"elections'    = elections \\cup {[term |-> currentTerm[s], leader |-> s]}"},{"place":"module Raft, line 386, column 16","name":"currentTerm","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, committed>>"},{"place":"module Raft, line 386, column 16","name":"votedFor","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, committed>>"},{"place":"module Raft, line 386, column 16","name":"log","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, committed>>"},{"place":"module Raft, line 386, column 16","name":"commitIndex","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, committed>>"},{"place":"module Raft, line 386, column 16","name":"lastApplied","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, committed>>"},{"place":"module Raft, line 386, column 16","name":"committed","kind":"variable","text":"<<persistentVars, commitIndex, lastApplied, committed>>"},{"place":"module Raft, line 390, column 6","name":"","kind":"guard","text":"role[s] = Candidate","comparison":"="},{"place":"module Raft, line 391, column 6","name":"IsMajority","kind":"guard","text":"IsMajority(votesGranted[s])"},{"place":"module TraceActions, line 43, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module Raft, line 366, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module Raft, line 367, column 6","name":"","kind":"guard","text":"m.type = RequestVoteResponse","comparison":"="},{"place":"module Raft, line 368, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module Raft, line 372, column 14","name":"votesGranted","kind":"variable","text":"votesGranted' = [votesGranted EXCEPT ![s] = @ \\cup {m.from}]"},{"place":"module Raft, line 374, column 24","name":"currentTerm","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"votedFor","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"log","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"role","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"commitIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"lastApplied","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"nextIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"matchIndex","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"elections","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module Raft, line 374, column 24","name":"committed","kind":"variable","text":"<<persistentVars, role, commitIndex, lastApplied, nextIndex, matchIndex, historyVars>>"},{"place":"module TraceActions, line 40, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module Raft, line 347, column 6","name":"CanReceive","kind":"guard","text":"CanReceive(m)","operands":["m"]},{"place":"module Raft, line 348, column 6","name":"","kind":"guard","text":"m.type = RequestVoteRequest","comparison":"="},{"place":"module Raft, line 349, column 6","name":"","kind":"guard","text":"m.to = s","comparison":"="},{"place":"module Raft, line 353, column 13","name":"votedFor","kind":"variable","text":"votedFor' = [votedFor EXCEPT ![s] = IF granted THEN m.from ELSE VoteAfter(s, m)]"},{"place":"module TraceOperators, line 35, column 10","name":"sent","kind":"variable","text":"sent' = new"},{"place":"module TraceOperators, line 36, column 10","name":"messages","kind":"variable","text":"messages' = IF e.isLast \\/ e.kept # {} THEN (messages \\ forgotten) \\cup (new \\cap e.kept) ELSE messages"},{"place":"module Raft, line 359, column 6","name":"currentTerm","kind":"variable","text":"currentTerm' = [currentTerm EXCEPT ![s] = TermAfter(s, m)]"},{"place":"module Raft, line 360, column 6","name":"role","kind":"variable","text":"role'        = [role EXCEPT ![s] = RoleAfter(s, m)]"},{"place":"module Raft, line 362, column 16","name":"log","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 362, column 16","name":"commitIndex","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 362, column 16","name":"lastApplied","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 362, column 16","name":"elections","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module Raft, line 362, column 16","name":"committed","kind":"variable","text":"<<log, commitIndex, lastApplied, historyVars>>"},{"place":"module TraceActions, line 37, column 23","name":"configurations","kind":"variable","text":"configurations"},{"place":"module TraceActions, line 34, column 23","name":"configurations","kind":"variable","text":"configurations"}],
   actions: ["Take"],
   places: {"Take":"module TraceActions, line 31, column 1"},
 };

@@ -1,0 +1,92 @@
+/**
+ * The types that a spec declares. `Shapes` is a conjunction of `name \in set`, for constants,
+ * variables and foreign definitions. `Operands` is a set of records with a field for each parameter
+ * of the exported definitions. The compiler checks each assignment against them, and infers the rest.
+ */
+import { type Code, code } from "./code.ts";
+import { formOf } from "./operators.ts";
+import type { Context } from "./scope.ts";
+import { type Application, type Argument, type Definition, operandAt, refuse } from "./tree.ts";
+import { kindOf, partOf, type RecordType, type Type } from "./types.ts";
+import type { ExpressionWriter } from "./writer.ts";
+
+/** The constant whose elements the generated code knows by their positions. */
+export const SERVER = "Server";
+
+/** Gives `declare` each name of `Shapes` with its type, in order: later sets may use earlier names. */
+export function readShapes(
+  { analysis }: ExpressionWriter,
+  shapes: Definition,
+  elementsOf: (set: Argument) => Type,
+  declare: (name: string, type: Type) => void,
+): void {
+  const { body } = shapes;
+  for (const line of body.kind === "apply" && formOf(body) === "and" ? body.operands : [body]) {
+    const named = line.kind === "apply" && formOf(line) === "member" ? operandAt(line, 0) : null;
+    if (line.kind !== "apply" || named?.kind !== "apply" || named.operator.kind === "builtin")
+      refuse("a shape that is not `name \\in set`", line.place);
+    const { id } = named.operator;
+    const { name } = analysis.spec.declarations.get(id) ?? analysis.definition(id);
+    const type = elementsOf(operandAt(line, 1));
+    const server: Type = { kind: "server", of: partOf("set", type) };
+    declare(name, name === SERVER ? { kind: "set", of: server } : type);
+  }
+}
+
+/** Whether this is the constant Server itself, with a declared type. */
+export function isAllServers({ js, type }: Code): boolean {
+  return js === SERVER && kindOf(partOf("set", type)) === "server";
+}
+
+/** The JavaScript of the list of the servers, and of the domain of functions on them. */
+export function serversIn({ output }: ExpressionWriter) {
+  return {
+    list: output.derived("servers", `R.elements(${SERVER})`),
+    domain: output.derived("serverDomain", `R.domainOfSet(${SERVER})`),
+  };
+}
+
+/** The server at a position. */
+export function serverAt(writer: ExpressionWriter, position: string, type: Type): Code {
+  return { js: `${serversIn(writer).list}[${position}]`, type, isAtomic: true, position };
+}
+
+/** The position of a value whose type is that of a server. */
+export function positionOf(writer: ExpressionWriter, server: Code): string {
+  return server.position ?? `${serversIn(writer).domain}.position(${server.js})`;
+}
+
+/** `Server \ {s}` from a table, if the position of s is at hand; null for any other difference. */
+export function allBut(
+  writer: ExpressionWriter,
+  difference: Application,
+  context: Context,
+): Code | null {
+  const [left, right] = difference.operands;
+  if (writer.declared.size === 0 || left === undefined || right?.kind !== "apply") return null;
+  if (formOf(right) !== "set" || right.operands.length !== 1) return null;
+  const all = writer.value(left, context);
+  const { position } = writer.value(operandAt(right, 0), context);
+  if (!isAllServers(all) || position === undefined) return null;
+  const table = `${serversIn(writer).list}.map((s${writer.output.isTyped ? ": Value" : ""}) => R.difference(${SERVER}, R.setOf([s])))`;
+  return code(`${writer.output.derived("allBut", table)}[${position}]`, all.type, true);
+}
+
+/** A value that whoever runs the spec gives. Positions of fields and servers rest on this check. */
+export function fromOutside(writer: ExpressionWriter, js: string, type: Type = "unknown"): Code {
+  if (kindOf(type) === "server") {
+    const position = `R.positionIn(${serversIn(writer).domain}, ${js})`;
+    return { ...serverAt(writer, position, type), isAtomic: false };
+  }
+  if (typeof type === "string" || type.kind !== "record" || !type.isExact) return code(js, type);
+  return code(`R.shaped(${shapeOf(writer, type.fields)}, ${js})`, type);
+}
+
+/** The constant for the shape of records with these fields. */
+export function shapeOf({ output }: ExpressionWriter, fields: RecordType["fields"]): string {
+  const names = fields.map(([name]) => name);
+  return output.constant(
+    `shape_${names.slice(0, 8).join("_")}`,
+    `R.recordShape(${JSON.stringify(names)})`,
+  );
+}

@@ -1,0 +1,77 @@
+/** What operators give for operands of known types: the type of the result, and plainer code. */
+import type { Code } from "./code.ts";
+import { isAllServers } from "./shapes.ts";
+import { join, kindOf, partOf, primitiveOf, type Type } from "./types.ts";
+
+/** `js` replaces the call of the runtime. */
+type Rule = (a: Code, b: Code, all: readonly Code[]) => Partial<Code> | null;
+
+const set = (of: Type): Partial<Code> => ({ type: { kind: "set", of } });
+const sequence = (of: Type): Partial<Code> => ({ type: { kind: "sequence", of } });
+const elements = ({ type }: Code): Type => partOf("set", type);
+const isSequence = ({ type }: Code): boolean => kindOf(type) === "sequence";
+
+function comparison(sign: string): Rule {
+  return (a, b) => (areNumbers(a, b) ? { js: `(${a.js} ${sign} ${b.js})` } : null);
+}
+
+/** By the name of a built-in operator, or of the runtime's function for a standard one. */
+const RULES: Readonly<Record<string, Rule>> = {
+  "=": (a, b) => ({ js: equality(a, b) }),
+  "/=": (a, b) => ({ js: `!${equality(a, b)}` }),
+  less: comparison("<"),
+  lessOrEqual: comparison("<="),
+  greater: comparison(">"),
+  greaterOrEqual: comparison(">="),
+  // Sets.
+  BOOLEAN: () => set("boolean"),
+  STRING: () => set("string"),
+  Nat: () => set("number"),
+  Int: () => set("number"),
+  interval: () => set("number"),
+  $SetEnumerate: (_a, _b, all) => set(join(...all.map(({ type }) => type))),
+  "\\union": (a, b) => set(join(elements(a), elements(b))),
+  "\\intersect": (a, b) => set(join(elements(a), elements(b))),
+  "\\": (a) => set(elements(a)),
+  SUBSET: (a) => set({ kind: "set", of: elements(a) }),
+  $SetOfFcns: (a, b) => set({ kind: isAllServers(a) ? "byServer" : "function", of: elements(b) }),
+  sequencesOf: (a) => set({ kind: "sequence", of: elements(a) }),
+  // Sequences. A string is one too, so each rule asks first.
+  $Tuple: (_a, _b, all) => sequence(join(...all.map(({ type }) => type))),
+  Len: (a) => (isSequence(a) ? { js: `${a.js}.domain.size`, isAtomic: a.isAtomic } : null),
+  SubSeq: (a) => (isSequence(a) ? { type: a.type } : null),
+  Append: (a, b) => (isSequence(a) ? sequence(join(partOf("sequence", a.type), b.type)) : null),
+  concat: (a, b) =>
+    isSequence(a) ? sequence(join(partOf("sequence", a.type), partOf("sequence", b.type))) : null,
+};
+
+/** The application of an operator: `general`, improved by what is known of the operands. */
+export function withTypes(name: string, operands: readonly Code[], general: Code): Code {
+  const [a = general, b = general] = operands;
+  return { ...general, ...(Object.hasOwn(RULES, name) ? RULES[name]?.(a, b, operands) : null) };
+}
+
+/** Whether all these are sure to be integers. */
+export function areNumbers(...values: readonly Code[]): boolean {
+  return values.every(({ type }) => primitiveOf(type) === "number");
+}
+
+/** a = b. */
+export function equality(a: Code, b: Code): string {
+  if (a.position !== undefined && b.position !== undefined)
+    return `(${a.position} === ${b.position})`;
+  const primitive = primitiveOf(a.type);
+  if (primitive !== null && primitive === primitiveOf(b.type)) return `(${a.js} === ${b.js})`;
+  if (b.js === "R.EMPTY_TUPLE" && isSequence(a)) return `(${a.js}.domain.size === 0)`;
+  if (b.js === "R.EMPTY_SET" && kindOf(a.type) === "set") return `(${a.js}.size === 0)`;
+  const general = `R.equal(${a.js}, ${b.js})`;
+  // A step keeps the very object of what it does not change.
+  const mayBeSame = a.isAtomic && b.isAtomic && kindOf(a.type) === kindOf(b.type);
+  return mayBeSame && a.type !== "unknown" ? `(${a.js} === ${b.js} || ${general})` : general;
+}
+
+/** x \in set. */
+export function membership(x: Code, set: Code): string {
+  if (set.js === "R.Nat" && areNumbers(x)) return `(${x.js} >= 0)`;
+  return kindOf(set.type) === "set" ? `${set.js}.has(${x.js})` : `R.isIn(${x.js}, ${set.js})`;
+}

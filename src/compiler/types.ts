@@ -1,0 +1,93 @@
+/**
+ * What is sure of a value before the spec runs. A type is never a guess: code that rests on it
+ * leaves out the tests that the runtime would make.
+ */
+
+export type Type =
+  /** "nothing" is the type of the elements of `{}` and `<<>>`. */
+  | ("unknown" | "nothing" | "boolean" | "number" | "string")
+  /**
+   * A "server" is in the constant Server, whose elements are `of`. "byServer" is [Server -> of]. Of
+   * a "function" only the type of its values is known.
+   */
+  | { readonly kind: Kind; readonly of: Type }
+  | RecordType;
+
+type Kind = "set" | "sequence" | "server" | "byServer" | "function";
+
+export interface RecordType {
+  readonly kind: "record";
+  /** Sorted by name, as the values of a record are. */
+  readonly fields: readonly (readonly [name: string, type: Type])[];
+  /** Whether each such record has all these fields. Otherwise it has some of them. */
+  readonly isExact: boolean;
+}
+
+/** The kind of a type that has parts, or else the type itself. */
+export function kindOf(type: Type): string {
+  return typeof type === "string" ? type : type.kind;
+}
+
+/** The type of the parts of a value of this kind; "unknown" if it may be of another kind. */
+export function partOf(kind: Kind, type: Type): Type {
+  if (type === "nothing") return type;
+  return typeof type !== "string" && type.kind === kind ? type.of : "unknown";
+}
+
+/** The type of the records with exactly these fields. */
+export function recordType(fields: RecordType["fields"]): RecordType {
+  const sorted = fields.toSorted(([one], [other]) => (one < other ? -1 : 1));
+  return { kind: "record", fields: sorted, isExact: true };
+}
+
+/** The type of a field, and its place if all records of the type have it in the same one. */
+export function fieldOf(
+  type: Type,
+  name: string,
+): { readonly type: Type; readonly place: number | null } {
+  if (typeof type === "string" || type.kind !== "record") return { type: "unknown", place: null };
+  const place = type.fields.findIndex(([each]) => each === name);
+  const isSure = type.isExact && place >= 0;
+  return { type: type.fields[place]?.[1] ?? "unknown", place: isSure ? place : null };
+}
+
+/** "boolean", "number" or "string" if JavaScript compares such values with `===`; else null. */
+export function primitiveOf(type: Type): Type | null {
+  const plain = kindOf(type) === "server" ? partOf("server", type) : type;
+  return plain === "boolean" || plain === "number" || plain === "string" ? plain : null;
+}
+
+/** A text that only equal types share. */
+export function showType(type: Type): string {
+  if (typeof type === "string") return type;
+  if (type.kind !== "record") return `${type.kind}(${showType(type.of)})`;
+  const fields = type.fields.map(([name, each]) => `${name}: ${showType(each)}`);
+  return `[${fields.join(", ")}${type.isExact ? "" : ", or fewer"}]`;
+}
+
+/** The narrowest type that has the values of all these. */
+export function join(...types: readonly Type[]): Type {
+  return types.reduce(joinTwo, "nothing");
+}
+
+function joinTwo(a: Type, b: Type): Type {
+  if (a === "nothing" || a === b) return b;
+  if (b === "nothing") return a;
+  if (typeof a === "string" || typeof b === "string" || a.kind !== b.kind)
+    return (primitiveOf(a) === primitiveOf(b) ? primitiveOf(a) : null) ?? "unknown";
+  if (a.kind === "record") return joinRecords(a, b as RecordType);
+  return { kind: a.kind, of: joinTwo(a.of, partOf(a.kind, b)) };
+}
+
+function joinRecords(a: RecordType, b: RecordType): Type {
+  const fields = new Map(a.fields);
+  for (const [name, type] of b.fields)
+    fields.set(name, joinTwo(fields.get(name) ?? "nothing", type));
+  const isExact = [a, b].every((each) => each.isExact && each.fields.length === fields.size);
+  return { ...recordType([...fields]), isExact };
+}
+
+/** Whether each value of `type` is one of `declared`. */
+export function fits(type: Type, declared: Type): boolean {
+  return showType(join(type, declared)) === showType(declared);
+}
