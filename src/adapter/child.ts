@@ -17,6 +17,8 @@ export interface ChildOptions {
   readonly seconds: number;
   /** The same for the first answer, which may wait for a compiler. By default six times as long. */
   readonly startSeconds?: number;
+  /** What to do if it ends before its first answer. By default, to check the command. */
+  readonly startAdvice?: string | undefined;
 }
 
 /** Starts the command at the first call, and again after it has ended. `close` ends its descendants too. */
@@ -68,6 +70,7 @@ export class ChildAdapter implements Adapter {
 
   #start(): ChildProcessWithoutNullStreams {
     const { command, cwd, env, seconds, startSeconds = 6 * seconds } = this.#options;
+    const { startAdvice = `Check the command: ${command}` } = this.#options;
     // In a process group of its own, so that one signal ends all that the shell has started.
     const child = spawn(command, { shell: true, detached: !IS_WINDOWS, cwd, env: { ...env } });
     process.on("exit", this.close);
@@ -87,10 +90,7 @@ export class ChildAdapter implements Adapter {
       if (child !== this.#child) return;
       const how = signal === null ? `with exit code ${code}` : `by ${signal}`;
       if (this.#hasAnswered) this.#fail(`the adapter ended ${how}`, "NeverExits");
-      else
-        this.#fail(
-          `The adapter ended ${how} before its first answer. Check the command: ${command}`,
-        );
+      else this.#fail(`The adapter ended ${how} before its first answer. ${startAdvice}`);
     });
     return child;
   }

@@ -75,8 +75,8 @@ function writeSkeleton(args: readonly string[], io: CommandIo): ExitCode {
   for (const file of files)
     writeOut(join(folder, file), readFileSync(join(source, file), "utf8"), "name another folder");
   const { file, setUp } = LANGUAGES[language];
-  const commands = [...setUp.map((each) => `${each} --prefix`), "npx lockstep lab test"].map(
-    (each) => `  ${each} ${quoted(folder)}\n`,
+  const commands = [...inFolder(setUp, folder), `npx lockstep lab test ${quoted(folder)}`].map(
+    (each) => `  ${each}\n`,
   );
   io.stdout(
     values.json
@@ -84,6 +84,19 @@ function writeSkeleton(args: readonly string[], io: CommandIo): ExitCode {
       : `Write your Raft in ${join(folder, file)}. The tests say what to write first:\n${commands.join("")}`,
   );
   return EXIT.holds;
+}
+
+function inFolder(commands: readonly string[], folder: string): readonly string[] {
+  return commands.map((each) => `${each} --prefix ${quoted(folder)}`);
+}
+
+/** The student did not choose the skeleton's command, so the fault is in the code or the set-up. */
+function adviceAtStart({ exec, language, folder }: TestOptions): string | undefined {
+  if (exec !== undefined) return undefined;
+  const setUp = inFolder(language.setUp, folder).map(
+    (each) => ` A new folder first needs: ${each}`,
+  );
+  return `Correct the error that it printed.${setUp.join("")}`;
 }
 
 function parseTest(args: readonly string[]) {
@@ -151,8 +164,9 @@ async function test(options: TestOptions, io: CommandIo): Promise<ExitCode> {
   const writeJunit = () =>
     junit === undefined || writeOut(junit, labJunit(results), "name another file with --junit");
   writeJunit();
+  const startAdvice = adviceAtStart(options);
   const failure = await withChild(
-    { command, cwd: folder, env: io.env, seconds, startSeconds: 36 * seconds },
+    { command, cwd: folder, env: io.env, seconds, startSeconds: 36 * seconds, startAdvice },
     options.strict,
     async (subject) => {
       for (const [at, each] of tests.entries()) {

@@ -55,6 +55,15 @@ describe.each(["typescript", "python", "go"] as const)("the skeleton in %s", LON
   });
 });
 
+test("a skeleton in TypeScript that does not start names its set-up", async () => {
+  await lab("new", "typescript", "not-set-up");
+  rmSync(join(cwd, "not-set-up", "package.json"));
+  expect(await lab("test", "not-set-up")).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining("first needs: npm install --prefix not-set-up"),
+  });
+});
+
 test("each stage links to a lesson", () => {
   expect(LESSONS.map(({ id }) => id)).toEqual(
     expect.arrayContaining(STAGES.map(({ lesson }) => lesson)),
