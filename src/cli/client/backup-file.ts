@@ -21,7 +21,10 @@ const MAX_HEAD_BYTES = 64 * 1024;
 export interface BackupFile {
   readonly snapshot: SnapshotInfo;
   readonly pieces: Pieces;
-  /** The SHA-256 of the state. */
+  /**
+   * Names the state and its place in the log. Servers that began with equal states at different
+   * indexes would acknowledge entries that they do not store.
+   */
   readonly digest: string;
   /** The server whose copy it is; null for a backup from a leader. */
   readonly copyOf: string | null;
@@ -96,7 +99,7 @@ async function lookThrough(path: string): Promise<BackupFile> {
   const snapshot = { lastIncludedIndex: Number(index), lastIncludedTerm: Number(term) };
   return {
     snapshot,
-    digest,
+    digest: `${digest} at ${index}, term ${term}`,
     copyOf: typeof copyOf === "string" ? copyOf : null,
     pieces: createReadStream(path, { start, encoding: "utf8" }),
   };

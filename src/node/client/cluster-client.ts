@@ -68,6 +68,8 @@ export class ClusterClient {
   readonly #attempt: number;
   readonly #servers: KnownServers;
   readonly #connections = new Map<string, Promise<ServerConnection>>();
+  /** By server, how many backups have begun. */
+  readonly #backups = new Map<string, number>();
   #refreshedAt = performance.now();
   #isClosed = false;
 
@@ -183,7 +185,14 @@ export class ClusterClient {
   }
 
   async #copyOf(server: string): Promise<ClusterBackup> {
+    // A connection carries one backup: the earlier one would get the parts of the later one.
+    const number = (this.#backups.get(server) ?? 0) + 1;
+    this.#backups.set(server, number);
     const ask = async (text: string): Promise<string> => {
+      if (this.#backups.get(server) !== number) {
+        const reason = "this client began another backup: read one to its end before the next";
+        throw new ClientError("refused", reason, false);
+      }
       const answer = await this.#ask(server, "backup", text, this.#timeout);
       if (answer.status === "executed") return answer.answer;
       const reason = "reason" in answer ? answer.reason : answer.status;
