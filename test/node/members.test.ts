@@ -37,7 +37,7 @@ test("servers join, take the place of a dead one, move and leave, and every step
   const onProgress = ({ text }: { readonly text: string }) => texts.push(text);
   const four = await client.changeMembers({ type: "add", id: "s4", address }, { onProgress });
   expect(rolesOf(four.members)).toEqual({ s1: "voter", s2: "voter", s3: "voter", s4: "voter" });
-  expect(texts[0]).toBe("s4 joins as a learner");
+  expect(texts).toContain("s4 joins as a learner");
   expect(texts.findLast((text) => text.startsWith("s4"))).toBe("s4 becomes a voter");
   expect(cluster.logged).toContainEqual(
     expect.objectContaining({ server: "s4", message: "snapshot installed" }),

@@ -39,7 +39,7 @@ export class HistoryKeeper implements Admission {
   #saving: Promise<void> | null = null;
   /** The last introduction of each admitted peer; null for one that runs an earlier release. */
   readonly #peers = new Map<ServerId, Introduction | null>();
-  readonly #refusedAt = new Map<ServerId, number>();
+  readonly #refused = new Map<ServerId, { readonly at: number; readonly isBetter: boolean }>();
   #followed: Server["configuration"] | null = null;
   #isEmptied = false;
   #isClosed = false;
@@ -69,7 +69,7 @@ export class HistoryKeeper implements Admission {
   }
 
   /** The survivors that a recovery still waits for: any of them may have the best log. */
-  get awaited(): readonly ServerId[] {
+  get #awaited(): readonly ServerId[] {
     const { id, recovery } = this.#history;
     if (recovery === null || id !== null) return [];
     return recovery.members.filter((member) => {
@@ -79,21 +79,34 @@ export class HistoryKeeper implements Admission {
     });
   }
 
+  /** What a recovery waits for; null if nothing. */
+  get obstacle(): string | null {
+    const awaited = this.#awaited;
+    if (awaited.length === 0) return null;
+    this.#forgetGone();
+    const better = awaited.find((member) => this.#refused.get(member)?.isBetter === true);
+    return better === undefined
+      ? `the recovery waits for ${awaited.join(", ")}`
+      : `${better} has a better log than the folder that was recovered: recover its folder too`;
+  }
+
   /** After a recovery only a server with the best recovered log may lead. */
   get mayLead(): boolean {
     const { recovery } = this.#history;
     if (recovery === null) return !this.#isEmptied;
     const { lastTerm, lastIndex } = recovery;
     const best = { lastTerm: lastTerm + RECOVERY_TERMS, lastIndex: lastIndex + 1 };
-    return this.awaited.length === 0 && compareLogs(this.#options.core.log, best) >= 0;
+    return this.#awaited.length === 0 && compareLogs(this.#options.core.log, best) >= 0;
   }
 
   status(): Pick<ServerStatus, "history" | "otherHistory"> {
     const { id, isSettled } = this.#history;
     this.#forgetGone();
+    // The advice for another history would make an operator empty the best folder.
+    const others = [...this.#refused].flatMap(([id, { isBetter }]) => (isBetter ? [] : [id]));
     return {
       ...(isSettled && id !== null ? { history: id } : {}),
-      ...(this.#refusedAt.size === 0 ? {} : { otherHistory: [...this.#refusedAt.keys()].sort() }),
+      ...(others.length === 0 ? {} : { otherHistory: others.sort() }),
     };
   }
 
@@ -233,12 +246,11 @@ export class HistoryKeeper implements Admission {
 
   #report(server: ServerId, conflict: Conflict, peer: Introduction | null): void {
     this.#forgetGone();
-    this.#refusedAt.set(server, performance.now());
     const own = this.#history;
+    const isBetter = conflict === "betterLog" && peer !== null && isAhead(own, peer);
+    this.#refused.set(server, { at: performance.now(), isBetter });
     if (conflict === "betterLog" && peer !== null) {
-      const [better, { recovery }] = isAhead(own, peer)
-        ? [server, own]
-        : [this.#options.core.id, peer];
+      const [better, { recovery }] = isBetter ? [server, own] : [this.#options.core.id, peer];
       const remedy = `stop ${better}, run lockstep recover --folder DIR --members ${recovery?.members.join(",")} --yes on its folder too, and start it again`;
       const what = `${better} has a better log than the folder that was recovered`;
       this.#log("error", what, server, { peer: server, remedy }, conflict);
@@ -252,8 +264,8 @@ export class HistoryKeeper implements Admission {
   }
 
   #forgetGone(): void {
-    for (const [server, at] of this.#refusedAt) {
-      if (performance.now() - at > GONE_MILLISECONDS) this.#refusedAt.delete(server);
+    for (const [server, { at }] of this.#refused) {
+      if (performance.now() - at > GONE_MILLISECONDS) this.#refused.delete(server);
     }
   }
 }

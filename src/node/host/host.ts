@@ -154,7 +154,8 @@ export class Host implements RunningServer {
       refusalOf(members.gate, step) ??
       (askServer &&
         (await refusalAtAddresses(members.gate, step, askServer, history?.status().history)));
-    if (refused) return refused;
+    // While the servers were asked, the same step of another client may have given them entries.
+    if (refused) return refusalOf(members.gate, step) ?? refused;
     if (this.#state !== "running") return { refusal: "the server is stopping" };
     let answer: MembersStepAnswer = { refusal: "the server has failed" };
     this.#step(() => {

@@ -39,8 +39,8 @@ export function whyNotReady(
   { history, members, turns }: HostParts,
 ): string | null {
   if (history?.hasLostData === true) return "it has lost data and must be replaced";
-  const awaited = history?.awaited ?? [];
-  if (awaited.length > 0) return `the recovery waits for ${awaited.join(", ")}`;
+  const obstacle = history?.obstacle ?? null;
+  if (obstacle !== null) return obstacle;
   if (members.status().standing === "removed") return "it is not a member of the cluster";
   return turns.overdue(HUNG_TIMEOUTS * timing.electionTimeoutMs);
 }

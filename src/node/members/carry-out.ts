@@ -74,7 +74,6 @@ export async function carryOut(
   const { patienceMilliseconds = PATIENCE_MILLISECONDS, onProgress } = options;
   let told = { kind: "", text: "", at: 0 };
   let reached: Index = 0;
-  let refusal: string | null = null;
   let movedAt = performance.now();
   let caughtUpTo: Index = Number.POSITIVE_INFINITY;
   const begunAt = performance.now();
@@ -95,6 +94,16 @@ export async function carryOut(
     const next = nextStep(members, change, caughtUpTo, hasBegun);
     caughtUpTo = members.lastIndex;
     if (next.type === "done") return members;
+    let refusal: string | null = null;
+    if (next.type === "step") {
+      const answer = await leader.step(next.step);
+      ({ refusal } = answer);
+      // Even if it is refused: it may have been sent twice, and taken the first time.
+      hasBegun = true;
+      hasChanged ||= refusal === null;
+      const isOver = !hasChanged && now - begunAt > refusedMilliseconds;
+      if (refusal !== null && (answer.isFinal === true || isOver)) throw new MembersError(refusal);
+    }
     const text = refusal ?? next.text;
     const kind = text.replaceAll(/ \d+/g, "");
     if (kind !== told.kind || (next.type === "wait" && next.reached !== reached)) movedAt = now;
@@ -108,20 +117,10 @@ export async function carryOut(
         `the change is not done in time: ${text}. Ask for the same change again to continue it`,
       );
     }
-    refusal = null;
-    if (next.type === "step") {
-      const answer = await leader.step(next.step);
-      ({ refusal } = answer);
-      // Even if it is refused: it may have been sent twice, and taken the first time.
-      hasBegun = true;
-      hasChanged ||= refusal === null;
-      const isOver = !hasChanged && now - begunAt > refusedMilliseconds;
-      if (refusal !== null && (answer.isFinal === true || isOver)) throw new MembersError(refusal);
-    }
     const isAlive = next.type === "wait" && next.isAlive;
     if (now - movedAt > patienceMilliseconds * (isAlive ? TIMES_FOR_SNAPSHOTS : 1)) {
       throw new NoProgress(
-        `the change makes no progress: ${refusal ?? text}. Ask for the same change again to continue it`,
+        `the change makes no progress: ${text}. Ask for the same change again to continue it`,
       );
     }
   }

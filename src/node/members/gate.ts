@@ -64,8 +64,9 @@ export async function refusalAtAddresses(
           refusal: `${id} does not answer at ${address}: start it there, or correct the address`,
         };
       }
-      const hasFounded = isNew && status.standing === undefined;
-      const isOther = status.history === undefined ? hasFounded : status.history !== history;
+      // A folder of an earlier release names no history, so its entries may be of any cluster.
+      const hasOwnLog = isNew && (status.standing === undefined || status.lastIndex > 0);
+      const isOther = status.history === undefined ? hasOwnLog : status.history !== history;
       if (isOther) return { refusal: otherHistoryText(id), isFinal: true };
     } catch (error) {
       if (!(error instanceof SettingError)) throw error;
