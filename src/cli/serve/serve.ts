@@ -7,6 +7,7 @@ import { SettingError } from "../../node/settings/settings.ts";
 import { startServer } from "../../node/start-server.ts";
 import { KeyValueMachine } from "../../node/state-machine.ts";
 import { FolderInUse } from "../../node/storage/folder-lock.ts";
+import { blockingFiles } from "../../node/storage/node-files.ts";
 import { LogDamage } from "../../node/storage/storage.ts";
 import { TraceNotResumable } from "../../node/trace/trace-file.ts";
 import { type Command, CommandError, EXIT, type ExitCode } from "../command.ts";
@@ -101,7 +102,7 @@ export const serveCommand: Command = {
 
 async function start(settings: ServeSettings, log: Log): Promise<NodeServer> {
   try {
-    return await startServer(optionsOf(settings, log));
+    return await startServer({ ...optionsOf(settings, log), files: blockingFiles });
   } catch (error) {
     if (!(error instanceof Error)) throw error;
     // What the system refuses is worded in one place, for all commands.

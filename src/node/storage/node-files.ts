@@ -6,15 +6,28 @@ import type { Files, OpenFile } from "./files.ts";
 
 /** The file system of the machine. */
 export const nodeFiles: Files = {
-  async open(path, mode) {
-    return new NodeFile(path, await system.open(path, mode === "new" ? "wx+" : "r+", 0o600));
-  },
+  open: async (path, mode) => new NodeFile(path, await descriptorOf(path, mode)),
   list: (folder) => readdir(folder),
   makeFolder: (path) => makeFolder(resolve(path)),
   rename,
   remove: (path) => rm(path),
   syncFolder,
 };
+
+/**
+ * The same, for a process that runs nothing but one server. It may wait for a flush on its own
+ * thread: see `BlockingFile`.
+ *
+ * @internal
+ */
+export const blockingFiles: Files = {
+  ...nodeFiles,
+  open: async (path, mode) => new BlockingFile(path, await descriptorOf(path, mode)),
+};
+
+function descriptorOf(path: string, mode: "existing" | "new"): Promise<number> {
+  return system.open(path, mode === "new" ? "wx+" : "r+", 0o600);
+}
 
 async function syncFolder(path: string): Promise<void> {
   // Windows cannot open a folder, and keeps its entries durable by itself.
@@ -64,6 +77,7 @@ export const system = {
   read: promisify(fs.read),
   write: promisify(fs.write),
   fdatasync: promisify(fs.fdatasync),
+  fdatasyncSync: fs.fdatasyncSync,
   ftruncate: promisify(fs.ftruncate),
   close: promisify(fs.close),
 };
@@ -121,5 +135,42 @@ class NodeFile implements OpenFile {
 
   close(): Promise<void> {
     return system.close(this.#descriptor);
+  }
+}
+
+/** More than this is a batch of many clients, whose next commands can be read during its flush. */
+const FEW_BYTES = 1024;
+
+/** The disk counts as fast after this many flushes in a row that took less than QUICK_MILLISECONDS. */
+const QUICK_FLUSHES = 4;
+const QUICK_MILLISECONDS = 1;
+
+/**
+ * Flushes a few bytes without another thread, while the disk is fast. To wake a thread and be woken
+ * by it costs about as much as such a flush, and a command waits for two flushes in turn.
+ */
+class BlockingFile extends NodeFile {
+  readonly #descriptor: number;
+  #unflushedBytes = 0;
+  #quickFlushes = 0;
+
+  constructor(path: string, descriptor: number) {
+    super(path, descriptor);
+    this.#descriptor = descriptor;
+  }
+
+  override write(bytes: Uint8Array, position: number): Promise<void> {
+    this.#unflushedBytes += bytes.length;
+    return super.write(bytes, position);
+  }
+
+  override async sync(): Promise<void> {
+    const isQuick = this.#unflushedBytes <= FEW_BYTES && this.#quickFlushes >= QUICK_FLUSHES;
+    this.#unflushedBytes = 0;
+    const begin = performance.now();
+    if (isQuick) system.fdatasyncSync(this.#descriptor);
+    else await super.sync();
+    const wasQuick = performance.now() - begin < QUICK_MILLISECONDS;
+    this.#quickFlushes = wasQuick ? this.#quickFlushes + 1 : 0;
   }
 }
