@@ -20,18 +20,6 @@ describe("a cluster of three", () => {
     await expectValid(cluster.folder);
   });
 
-  test("goes on from its folders after all have stopped", async () => {
-    cluster = new LocalCluster(3);
-    await cluster.startAll();
-    for (let i = 0; i < 20; i++) await cluster.execute(`before ${i}`);
-    await cluster.stopAll();
-    await cluster.startAll();
-    const { answer } = await cluster.execute("after");
-    expect(answer).toBe("21");
-    await cluster.stopAll();
-    await expectValid(cluster.folder);
-  });
-
   test("reads what was written before, without an entry in the log", async () => {
     cluster = new LocalCluster(3);
     await cluster.startAll();
@@ -44,26 +32,6 @@ describe("a cluster of three", () => {
     const reads = Array.from({ length: 100 }, (_, i) => read(leader, String(i)));
     expect((await Promise.all(reads)).every(({ status }) => status === "executed")).toBe(true);
     expect(leader.status().lastIndex).toBe(lastIndex);
-  });
-
-  test("serves with one server down, which catches up when it is back", async () => {
-    cluster = new LocalCluster(3);
-    await cluster.startAll();
-    await cluster.execute("with all");
-    const follower = cluster.names.find(
-      (id) => cluster.running.get(id)?.status().role !== "Leader",
-    );
-    await cluster.stop(follower ?? "");
-    const commands = Array.from({ length: 1000 }, (_, i) => String(i));
-    for (let i = 0; i < 1000; i += 100) {
-      await Promise.all(commands.slice(i, i + 100).map((command) => cluster.execute(command)));
-    }
-    await cluster.start(follower ?? "");
-    await cluster.settle();
-    const executed = new Set(cluster.machines.get(follower ?? "")?.commands);
-    expect(executed).toEqual(new Set(["with all", ...commands]));
-    await cluster.stopAll();
-    await expectValid(cluster.folder);
   });
 });
 

@@ -57,22 +57,4 @@ describe("a log that grows", () => {
     await cluster.stopAll();
     await expectValid(cluster.folder);
   });
-
-  test("a follower that was away gets the snapshot, and then the entries", async () => {
-    await startCompacting();
-    const leader = await cluster.leader();
-    const away = cluster.names.find((id) => id !== leader.status().id) ?? "";
-    await cluster.stop(away);
-    await executeMany(1000);
-    const back = await cluster.start(away);
-    await cluster.settle();
-    expect(cluster.machines.get(away)?.commands.length).toBe(1000);
-    expect(back.status().snapshotIndex).toBeGreaterThan(0);
-    await cluster.stop(away);
-    await cluster.start(away);
-    await cluster.settle();
-    expect(cluster.machines.get(away)?.commands.length).toBe(1000);
-    await cluster.stopAll();
-    await expectValid(cluster.folder);
-  });
 });

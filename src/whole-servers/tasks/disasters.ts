@@ -89,23 +89,33 @@ async function recover(operator: Operator): Promise<void> {
   clients.acknowledged = clients.acknowledged.filter((key) =>
     survivors.some(({ store }) => holds(store, key)),
   );
-  const run = async ({ id, files, folder }: Computer): Promise<void> => {
+  const run = async (computer: Computer): Promise<void> => {
+    const { id, files, folder } = computer;
+    await computer.stop();
     const members = world.shuffled(survivors).map((survivor) => survivor.id);
     const { lastTerm, lastIndex } = await recoverFolder(files, folder, members, SEGMENT_BYTES);
     world.tell(
       `recover --folder ${id} --members ${members} --yes: term ${lastTerm}, index ${lastIndex}`,
     );
   };
-  // On any folder, the best or not; on several; and on some twice.
-  for (let times = random.between(1, 4); times > 0; times--) await run(random.pick(survivors));
-  for (const computer of survivors) {
+  const start = async (computer: Computer): Promise<void> => {
+    if (computer.server !== null) return;
+    world.tell(`${computer.id} starts`);
     await computer.start();
     await world.pause(0, random.pick([50, 2000]));
+  };
+  // A careless operator lets the other survivors run meanwhile.
+  const isCareless = random.happens(400);
+  // On any folder, the best or not; on several; and on some twice.
+  for (let times = random.between(1, 4); times > 0; times--) {
+    for (const computer of isCareless ? survivors : []) await start(computer);
+    await run(random.pick(survivors));
   }
+  for (const computer of survivors) await start(computer);
+  if (random.happens(500)) await operator.underFaults(async () => {});
   await world.insist("the recovery does not end", async () => {
     for (const computer of survivors) {
       if (!computer.remedy.startsWith(`stop ${computer.id}, run lockstep recover`)) continue;
-      await computer.stop();
       await run(computer);
       await computer.start();
     }

@@ -4,6 +4,9 @@ import { addressesOf, type Computer } from "../computer.ts";
 import type { Operator } from "../operator.ts";
 import type { Task } from "./task.ts";
 
+/** More commands than a server applies in one turn, so that reads come in between. */
+const BURST = 150;
+
 /** Gives the command under faults, at times twice at once, and again after them. */
 async function changeUnderFaults(operator: Operator, change: MemberChange): Promise<void> {
   const times = operator.world.random.pick([[1], [1, 2]]);
@@ -77,6 +80,25 @@ export const ROUTINE: readonly Task[] = [
         await operator.world.pause(0, 2000);
         await operator.command("transfer", (client) => client.transferLeadership());
       }),
+  },
+  {
+    name: "transfer leadership to a server whose state machine is far behind",
+    members: 2,
+    async run(operator) {
+      const { world, members } = operator;
+      const { id, slowness } = world.random.pick(members);
+      world.tell(`${id} has a slow state machine`);
+      slowness.machine = 400;
+      const puts = Array.from({ length: BURST }, (_, count) => `${count}`);
+      await operator.command(`put burst, ${BURST} times`, (client) =>
+        Promise.all(puts.map((value) => client.put("burst", value))),
+      );
+      await world.pause(0, 1000);
+      await operator.command(`transfer ${id}`, (client) => client.transferLeadership(id));
+      await world.pause(0, 1000);
+      world.tell(`${id} has a fast state machine`);
+      slowness.machine = 0;
+    },
   },
   {
     name: "take a backup",
