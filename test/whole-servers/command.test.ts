@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import { lockstepAgain } from "../cli/program.ts";
 import { nightly } from "../nightly.ts";
 
-async function expectPassed(runs: number): Promise<void> {
-  const args = ["fuzz", "--whole-servers", "--seed", "1", "--runs", `${runs}`, "--json"];
+async function expectPassed(seed: number, runs: number): Promise<void> {
+  const args = ["fuzz", "--whole-servers", "--seed", `${seed}`, "--runs", `${runs}`, "--json"];
   const { exitCode, stdout } = await lockstepAgain(args);
   const summary = JSON.parse(stdout);
   expect(summary).toMatchObject({ verdict: "holds", runs, failure: null });
@@ -12,5 +12,5 @@ async function expectPassed(runs: number): Promise<void> {
   expect(exitCode).toBe(0);
 }
 
-test("a few runs of whole servers hold, and their traces are checked", () => expectPassed(6));
-nightly("2,000 runs of whole servers hold", () => expectPassed(2000));
+test("a few runs of whole servers hold, and their traces are checked", () => expectPassed(5, 6));
+nightly("2,000 runs of whole servers hold", () => expectPassed(1, 2000));

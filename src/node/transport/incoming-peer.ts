@@ -72,6 +72,11 @@ export class IncomingPeer {
     this.#takeFrames();
   }
 
+  /** Where the peer says that it is reached; null or empty if it does not say. */
+  get announced(): string | null {
+    return announcedIn(this.#options.accepted.hello);
+  }
+
   /** This server's history has changed: the peer may no longer belong to it. */
   judgeAgain(): void {
     if (!this.#judge()) this.end(null);
@@ -81,9 +86,8 @@ export class IncomingPeer {
   #judge(): boolean {
     if (this.#standing === "refused") return false;
     const { admission, accepted, onAdmitted } = this.#options;
-    const { hello } = accepted;
     const isAdmitted =
-      admission?.admits(hello.from, this.#introduction, announcedIn(hello) === null) ?? true;
+      admission?.admits(accepted.hello.from, this.#introduction, this.announced === null) ?? true;
     const isFirst = this.#standing === "unknown";
     this.#standing = isAdmitted ? "admitted" : "refused";
     if (isAdmitted && isFirst) onAdmitted();

@@ -244,6 +244,7 @@ class Parts {
       }
     }
     this.dial();
+    this.#dialAnnounced();
   }
 
   /** They dial again, and are told what they are. */
@@ -290,6 +291,7 @@ class Parts {
 
   sweep(now: number): void {
     this.#endOutsiders();
+    this.#dialAnnounced();
     for (const link of this.links.values()) link.sweep(now);
     for (const peer of [...this.#incoming.values(), ...this.#unadmitted]) peer.sweep(now);
   }
@@ -355,7 +357,7 @@ class Parts {
     const { from } = accepted.hello;
     const peer: IncomingPeer = new IncomingPeer({
       admission: this.#options.admission,
-      onAdmitted: () => this.#admit(peer, accepted.hello),
+      onAdmitted: () => this.#admit(peer, from),
       accepted,
       id: this.#options.id,
       limits: this.#limits,
@@ -382,16 +384,18 @@ class Parts {
     if (link?.hasOtherHistory === false) link.wake();
   }
 
-  #admit(peer: IncomingPeer, hello: Hello): void {
-    const { from } = hello;
+  #admit(peer: IncomingPeer, from: ServerId): void {
     this.#unadmitted.delete(peer);
     this.#incoming.get(from)?.end("it has dialled anew");
     this.#incoming.set(from, peer);
-    const announced = announcedIn(hello);
-    // It may have moved, and this server may have to answer it to learn that.
-    if (announced !== null && announced !== "" && this.links.get(from)?.isConnected !== true) {
-      const known = this.#members.addresses[from] ?? [];
-      this.#link(from, [...new Set([announced, ...known])]);
+    this.#dialAnnounced();
+  }
+
+  /** A peer may have moved, and this server may have to answer it to learn that. */
+  #dialAnnounced(): void {
+    for (const [from, { announced }] of this.#incoming) {
+      if (!announced || this.links.get(from)?.isConnected === true) continue;
+      this.#link(from, [announced, ...(this.#members.addresses[from] ?? [])]);
     }
   }
 }
