@@ -218,5 +218,8 @@ function report(
     failures.length > 0
       ? "z3 found no proof. The spec may still be safe: lockstep model searches for a violation."
       : styled(io, isComplete ? "green" : "yellow", passed);
-  return [markedTable(rows, [2]), "", ...failures, end, ""].join("\n");
+  const axioms = [...new Set(proofs.flatMap(({ axioms }) => axioms))];
+  const assumed = axioms.length > 0 ? [`Assumed, from Counting.tla: ${axioms.join(", ")}.`] : [];
+  const before = failures.length > 0 ? failures : assumed;
+  return [markedTable(rows, [2]), "", ...before, end, ""].join("\n");
 }

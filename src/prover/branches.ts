@@ -78,7 +78,7 @@ class Walk {
     const checked = <T>(run: () => T) => collecting(needs, () => under(from.guard, run));
     const truth = (each: Phrase) => checked(() => translator.truth(each, states));
     if (!this.#isAction(phrase)) return [guarded(branch, truth(phrase))];
-    const inner = syntax.unfold(phrase);
+    const inner = translator.unfold(phrase);
     if (inner !== undefined) {
       const action = (isNaming ? inner.of?.name : undefined) ?? from.action;
       const taken = this.branches(inner, { ...from, action }, isNaming);

@@ -9,6 +9,7 @@ import {
   canonical,
   clauses,
   conjuncts,
+  FALSE,
   forall,
   implies,
   le,
@@ -105,6 +106,16 @@ export function* obligationsOf(
       }
     }
   }
+}
+
+/** That the spec has no initial state. If this can be proved, so can every claim. */
+export function vacuityOf(translator: Translator, { axioms }: Outline): Obligation {
+  const given = [
+    ...translator.constants.assumptions.map((each) => translator.truth(each, {})),
+    ...axioms.map((name) => translator.formula(name, {})),
+    or(...branchesOf(translator, "ProofInit").map(({ guard }) => guard)),
+  ];
+  return { lemma: "FALSE", action: "Init", arms: [], given, goals: [FALSE] };
 }
 
 function withNeeds(translate: () => Term): { f: Term; defined: Term } {

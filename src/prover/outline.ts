@@ -1,4 +1,5 @@
 /** What a proof module claims, in which order, and what each claim may use. */
+import { within } from "../compiler/tree.ts";
 import { bodyOf, isOfProof, operands, type Phrase, refuse, type Syntax } from "./syntax.ts";
 
 /** The hint for `\A k \in Nat : P(k)` that gives P of all smaller numbers. */
@@ -47,6 +48,7 @@ export function outlineOf(syntax: Syntax): Outline {
     hints.set(name, lists.flatMap(optional));
   }
   refuseStrayNames(syntax);
+  refuseProofInSpec(syntax);
   for (const root of ["ProofInit", "ProofNext"])
     requireSpec(syntax, bodyOf(syntax.definition(root)));
   return { axioms, types, lemmas, consequences, steps, hints };
@@ -67,6 +69,19 @@ function refuseStrayNames(syntax: Syntax): void {
     const subject = (hinted ?? /^(?:Also)?Note([A-Z].*?)(?:Instead)?$/.exec(name))?.[1];
     if (subject === undefined || !isOfProof(definition) || syntax.byName.has(subject)) continue;
     refuse(`${name} is about ${subject}, which is not defined`, place);
+  }
+}
+
+/** A proof may replace its definitions, and its variables keep their values: the spec must use neither. */
+function refuseProofInSpec({ tree }: Syntax): void {
+  for (const definition of tree.definitions.values()) {
+    if (isOfProof(definition)) continue;
+    for (const e of within(definition.body)) {
+      if (e.kind !== "apply" || e.operator.kind === "builtin") continue;
+      const used = tree.definitions.get(e.operator.id) ?? tree.declarations.get(e.operator.id);
+      if (used === undefined || !isOfProof(used)) continue;
+      refuse(`The spec uses ${used.name} of a proof module: rename ${used.place.module}`, e.place);
+    }
   }
 }
 

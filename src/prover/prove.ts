@@ -11,10 +11,10 @@ import { definitionsByName, type SpecTree } from "../compiler/tree.ts";
 import { packageFolder } from "../setup/environment.ts";
 import { specFolders } from "../setup/spec-folders.ts";
 import { type DischargeOptions, discharge, type Outcome } from "./discharge.ts";
-import { DEFINED, FOLLOWS, type Obligation, obligationsOf } from "./obligations.ts";
-import { outlineOf } from "./outline.ts";
+import { DEFINED, FOLLOWS, type Obligation, obligationsOf, vacuityOf } from "./obligations.ts";
+import { type Outline, outlineOf } from "./outline.ts";
 import { scriptOf } from "./script.ts";
-import { isOfProof, Syntax } from "./syntax.ts";
+import { isOfProof, refuse, Syntax } from "./syntax.ts";
 import { digest } from "./terms.ts";
 import { Translator } from "./translator.ts";
 
@@ -64,7 +64,7 @@ export interface ProofResult {
   readonly steps: number;
 }
 
-/** Proves a proof module. @throws RefusedError for what cannot be translated */
+/** Proves a proof module. @throws RefusedError for what cannot be translated, or has no behavior */
 export async function prove(tree: SpecTree, options: ProveOptions): Promise<ProofResult> {
   const { forgotten, only } = options;
   const syntax = new Syntax(tree, forgotten);
@@ -76,6 +76,8 @@ export async function prove(tree: SpecTree, options: ProveOptions): Promise<Proo
   const { types, lemmas, consequences, steps, axioms, hints } = outline;
   const claims = [...types, ...lemmas, ...consequences, ...steps];
   const provedBy = (how: Outcome["provedBy"]) => outcomes.filter((each) => each.provedBy === how);
+  if (only === undefined && provedBy(null).length === 0)
+    await refuseVacuous(syntax, outline, options);
   return {
     theorems: claims.filter((name) => !isOfProof(syntax.definition(name))),
     axioms: axioms.filter((name) => [...hints.values()].flat().includes(name)),
@@ -85,6 +87,16 @@ export async function prove(tree: SpecTree, options: ProveOptions): Promise<Proo
     notProved: provedBy(null),
     steps: outcomes.reduce((sum, each) => sum + each.steps, 0),
   };
+}
+
+async function refuseVacuous(syntax: Syntax, outline: Outline, { z3 }: ProveOptions) {
+  const vacuity = [vacuityOf(new Translator(syntax), outline)];
+  const [outcome] = await discharge(vacuity.values(), { z3, workers: 1, attempts: 1 });
+  if (outcome?.provedBy === null) return;
+  refuse(
+    "There is no initial state, so every claim would hold. See the ASSUMEs, the axioms and ProofInit",
+    syntax.definition("ProofInit").place,
+  );
 }
 
 function* changedFirst(obligations: Iterable<Obligation>, before: Iterable<Obligation>) {

@@ -87,6 +87,23 @@ export class Translator {
     return placed(phrase.e.place, () => this.#value(phrase, states));
   }
 
+  /** What a name stands for. A switch stays as it is, since its definition is only one of its values. */
+  unfold(phrase: Phrase): Phrase | undefined {
+    const { e, names } = phrase;
+    const named = this.syntax.named(phrase);
+    if (named !== undefined && this.constants.values.has(named.id)) return undefined;
+    // What the ASSUMEs say of a constant need not hold of what replaces it.
+    const replacesConstant =
+      e.kind === "instantiated" &&
+      e.substitutions.some(
+        ({ declaration, argument }) =>
+          this.constants.values.has(declaration) &&
+          this.syntax.declared({ e: argument, names })?.id !== declaration,
+      );
+    if (replacesConstant) uncovered("an INSTANCE that replaces a constant of the spec");
+    return this.syntax.unfold(phrase);
+  }
+
   #value(phrase: Phrase, states: States): Value {
     const { e, names } = phrase;
     if (e.kind === "number") return int(e.value);
@@ -100,16 +117,7 @@ export class Translator {
       const known = names.get(e.operator.id) ?? this.constants.values.get(e.operator.id);
       if (known !== undefined && "kind" in known) return known;
     }
-    if (e.kind === "instantiated") {
-      // What the ASSUMEs say of a constant need not hold of what replaces it.
-      const replaced = e.substitutions.find(
-        ({ declaration, argument }) =>
-          this.constants.values.has(declaration) &&
-          this.syntax.declared({ e: argument, names })?.id !== declaration,
-      );
-      if (replaced !== undefined) uncovered("an INSTANCE that replaces a constant of the spec");
-    }
-    const inner = this.syntax.unfold(phrase);
+    const inner = this.unfold(phrase);
     if (inner !== undefined) return this.value(inner, states);
     const declared = this.syntax.declared(phrase);
     if (declared === undefined) return this.#applied(phrase, states);

@@ -35,9 +35,13 @@ const PROOF = {
 
 type Definitions = Readonly<Record<string, string>>;
 
-function writeProof(more: Definitions = {}, spec = SPEC): string {
+function proofOf(more: Definitions): string {
   const lines = Object.entries({ ...more, ...PROOF, ...more }).map((pair) => pair.join(" == "));
-  const folder = writeModules({ Queue: spec, QueueProof: ["EXTENDS Queue", ...lines].join("\n") });
+  return ["EXTENDS Queue", ...lines].join("\n");
+}
+
+function writeProof(more: Definitions = {}, spec = SPEC): string {
+  const folder = writeModules({ Queue: spec, QueueProof: proofOf(more) });
   return join(folder, "QueueProof.tla");
 }
 
@@ -81,6 +85,28 @@ test("proves true claims, and none that is false or has no value", async () => {
     notProved.filter(({ action }) => action === why).map(({ lemma }) => claims[lemma]);
   expect(lost("follows")).toEqual(fails);
   expect(lost("defined")).toEqual(lacksValue);
+});
+
+test("a switch has both values in the initial state too", async () => {
+  const init = "Init == (IsFast /\\ queue = <<1, 1, 1, 1>>) \\/ (~IsFast /\\ queue = <<>>)";
+  const file = writeProof({ Switches: '<<"IsFast">>' }, SPEC.replace(/^Init ==.*/m, init));
+  const { notProved } = await prove(await treeOf(file), { ...Z3, attempts: 1 });
+  expect(notProved).toMatchObject([{ lemma: "IsBounded", action: "Init" }]);
+});
+
+test("ASSUMEs that contradict each other prove nothing", async () => {
+  const tree = await treeOf(writeProof({}, `${SPEC}\nASSUME Limit < 2`));
+  await expect(prove(tree, Z3)).rejects.toThrow("There is no initial state");
+});
+
+test("a spec must not use a variable of a module that is named like a proof", async () => {
+  const folder = writeModules({
+    SomeLemmas: "VARIABLE queue",
+    Queue: SPEC.replace("Naturals", "Naturals, SomeLemmas").replace("VARIABLE queue", ""),
+    QueueProof: proofOf({}),
+  });
+  const tree = await treeOf(join(folder, "QueueProof.tla"));
+  await expect(prove(tree, Z3)).rejects.toThrow("uses queue of a proof module: rename SomeLemmas");
 });
 
 test.each<[string, Definitions, string?]>([
