@@ -15,6 +15,21 @@ import type {
 
 const NOWHERE: Place = { module: "?", line: 0, column: 0 };
 
+/** What nothing here covers, and whose name in SANY would mean nothing to a user. */
+const UNCOVERED: ReadonlyMap<string, string> = new Map([
+  ["$Nop", "the selection of a part with !"],
+  ["$UnboundedChoose", "CHOOSE without a set"],
+  ["$UnboundedExists", "\\E without a set"],
+  ["$UnboundedForall", "\\A without a set"],
+  ["TheoremDefRef", "the name of a theorem"],
+  ["AssumeDefRef", "the name of an ASSUME"],
+  ["DecimalNode", "a decimal number"],
+]);
+
+function unsupported(name: string, place: Place): Expression {
+  return { kind: "unsupported", place, what: UNCOVERED.get(name) ?? name };
+}
+
 /** Where what begins at a place ends: only a tree that was just read here knows it. */
 const ENDS = new WeakMap<Place, Pick<Place, "line" | "column">>();
 
@@ -142,7 +157,7 @@ class SpecReader {
       case "TheoremDefRef":
         return this.#named(node, place);
       default:
-        return { kind: "unsupported", place, what: node.name };
+        return unsupported(node.name, place);
     }
   }
 
@@ -182,9 +197,9 @@ class SpecReader {
 
   #application(node: XmlElement, place: Place): Expression {
     const operator = this.#operator(only(need(node, "operator")));
-    if (operator === null) {
-      return { kind: "unsupported", place, what: only(need(node, "operator")).name };
-    }
+    if (operator === null) return unsupported(only(need(node, "operator")).name, place);
+    if (operator.kind === "builtin" && UNCOVERED.has(operator.name))
+      return unsupported(operator.name, place);
     return {
       kind: "apply",
       place,

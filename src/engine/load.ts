@@ -46,6 +46,8 @@ export function constantsOf(
   models: ModelValues,
 ): Constants {
   const value = (each: WrittenValue): Value => {
+    // TLC orders model values by where their names first occur, even as strings.
+    if (typeof each === "string") models.get(each);
     if (typeof each !== "object") return each;
     if ("modelValue" in each) return models.get(each.modelValue);
     return setOf(each.set.map(value));

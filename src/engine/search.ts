@@ -127,7 +127,9 @@ class Search {
   #assume(): void {
     const broken = this.#spec.assumptions.findIndex((holds) => !holds());
     if (broken < 0) return;
-    this.#found = { kind: "assumption", name: `assumption ${broken + 1}`, from: -1, state: null };
+    const place = this.#spec.places[`ASSUME ${broken + 1}`] ?? `number ${broken + 1}`;
+    const name = `An ASSUME or AXIOM is false (${place}): change it, or the constants in the configuration.`;
+    this.#found = { kind: "assumption", name, from: -1, state: null };
   }
 
   #progress(): Progress {

@@ -4,12 +4,18 @@
 const OF_THE_PARSER =
   /^(\*\*\*|tla2sany|Semantic errors|Could not parse|In module|Fatal errors|Residual|\s*at )| starting at line \d+, column \d+\.$|^Unknown location$/;
 
+/** Standard modules that came after the pinned TLC. */
+const OF_LATER_TLC = ["TLCExt"];
+
 /** @param output what SANY prints, whole or its end */
 export function complaintOfParser(output: string): string {
   const file = /^Fatal errors while parsing TLA\+ spec in file (\S+)/m.exec(output)?.[1];
   const module = file?.replace(/^.*[/\\]/, "").replace(/\.tla$/, "");
   const [, missing, by] =
     /Cannot find source file for module (\w+) imported in module (\w+)/.exec(output) ?? [];
+  if (missing !== undefined && OF_LATER_TLC.includes(missing)) {
+    return `${by}.tla names the module ${missing}, which this TLC lacks. Set TLA2TOOLS_JAR to the path of a later tla2tools.jar.`;
+  }
   if (missing !== undefined) {
     return `${by}.tla names the module ${missing}, and there is no ${missing}.tla: not beside it, among Lockstep's modules or the standard ones. Name its folder or jar with --library PATH.`;
   }

@@ -38,8 +38,16 @@ const STEP = "Next == x < 2 /\\ x' = x + 1\n";
 /** What a spec may use and this engine does not cover: each is refused by name and place. */
 const UNCOVERED: readonly (readonly [string, string, RegExp])[] = [
   ["ENABLED", `${STEP}Inv == ENABLED Next`, /ENABLED.*module Refused, line 7, column 8/],
-  ["unbounded quantifier", `${STEP}Inv == \\A y : y = y`, /Unbounded.*module Refused, line 7/],
-  ["CHOOSE without a set", `${STEP}Inv == x # CHOOSE y : y \\notin Int`, /UnboundedChoose.*line 7/],
+  [
+    "unbounded quantifier",
+    `${STEP}Inv == \\A y : y = y`,
+    /A without a set.*module Refused, line 7/,
+  ],
+  [
+    "CHOOSE without a set",
+    `${STEP}Inv == x # CHOOSE y : y \\notin Int`,
+    /CHOOSE without a set.*line 7/,
+  ],
   ["TLCGet", `${STEP}Inv == TLCGet(1) = 0`, /TLC's TLCGet.*line 7, column 8/],
   ["a prime in an invariant", `${STEP}Inv == x' > x`, /prime in what is said of one state.*line 7/],
   ["a number of more than 32 bits", `${STEP}Inv == x # 2147483648`, /number 2147483648.*line 7/],

@@ -67,7 +67,7 @@ export async function searchOwn(
     if (!(error instanceof RefusedError)) throw error;
     const files = quotedAll([...own.files, ...own.flags]);
     throw badInput(
-      `the compiled engine does not take ${files}: ${error.message} TLC does: npx lockstep model ${files}`,
+      `the compiled engine does not take ${files}: ${error.message} Use TLC: npx lockstep model ${files}`,
     );
   }
 }
