@@ -3,14 +3,5 @@
 (* Random behaviours of Raft.tla itself, every message kept: 5 servers, 5  *)
 (* terms and logs of up to 5 entries.                                      *)
 (***************************************************************************)
-EXTENDS MCPlain, MCPaced
-
-\* For SendSomeEntries: one slice a step, or a leader would do little else than send.
-SendEndOfLog(s) ==
-  \E p \in Peers(s) :
-    LET previous == IF clock % 3 = 0 THEN (clock \div 3) % (LastIndex(s) + 1) ELSE 0
-    IN  SendAppendEntries(s, p, previous, LastIndex(s) - previous)
-
-PacedNext == Ticks /\ ((BoundedNext /\ IsPaced) \/ UNCHANGED vars)
-PacedSpec == Init /\ clock = 0 /\ [][PacedNext]_<<vars, clock>>
+EXTENDS MCPlain
 ===============================================================================
