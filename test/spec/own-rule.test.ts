@@ -1,11 +1,15 @@
-/** "Forgetting a rule yourself" in spec/README.md, followed word for word, outside of the package. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+/** What the manual says to do with a model of one's own, followed word for word, outside of the package. */
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { MAIN } from "../cli/program.ts";
+import { ROOT, readDocument } from "../docs/documents.ts";
 import { runHere } from "../model-check/run-here.ts";
+import { nightly } from "../nightly.ts";
 
-const readme = readFileSync(resolve(import.meta.dirname, "../../spec/README.md"), "utf8");
+const readme = readDocument("spec/README.md");
 const section = readme.slice(readme.indexOf("## Forgetting a rule yourself"));
 
 let folder: string;
@@ -44,3 +48,22 @@ test("the rule that is forgotten so loses the property that the table names", as
   expect(code).toBe(1);
   expect(stdout).toContain("ElectionSafety is violated");
 });
+
+// Each command starts a JVM. `npm test` has the same steps in test/model-check/own-models.test.ts.
+nightly.each(["spec/README.md", "docs/models.md"])(
+  "the commands of %s run as they are pasted",
+  { timeout: 600_000 },
+  (page) => {
+    const cwd = mkdtempSync(join(folder, "pasted-"));
+    symlinkSync(join(ROOT, "spec"), join(cwd, "spec"));
+    const script = [...readDocument(page).matchAll(/^```sh\n([^`]*\bMy[A-Z][^`]*)```/gm)]
+      .map(([, text]) => text)
+      .join("")
+      // Without --out, explore serves its page until it is stopped.
+      .replaceAll("explore ", "explore --out site ")
+      .replaceAll("npx lockstep", `"${process.execPath}" "${MAIN}"`);
+    const { status, stdout, stderr } = spawnSync("sh", ["-exc", script], { cwd, encoding: "utf8" });
+    expect(status, stdout + stderr).toBe(0);
+    expect(stdout).toContain("is violated");
+  },
+);

@@ -6,27 +6,23 @@ import { modulePath, specFile } from "../../src/setup/spec-folders.ts";
 import { type RuleDescription, readRules } from "./rule-names.ts";
 
 const README = resolve(import.meta.dirname, "../../spec/README.md");
-const BEGIN =
-  "<!-- rules: written by LOCKSTEP_MEASURE=1, from rules.json and models/manifest.json -->";
+const BEGIN = "<!-- rules: written by UPDATE_README=1 -->";
 const END = "<!-- end of rules -->";
-const BEGIN_BOUNDS = "<!-- bounds: written by LOCKSTEP_MEASURE=1, from models/manifest.json -->";
+const BEGIN_BOUNDS = "<!-- bounds: written by UPDATE_README=1 -->";
 const END_BOUNDS = "<!-- end of bounds -->";
-const BEGIN_CHANGES =
-  "<!-- bounds of members: written by LOCKSTEP_MEASURE=1, from models/manifest.json -->";
-const END_CHANGES = "<!-- end of bounds of members -->";
 
 /** The table of the rules, as Markdown: what TLC finds without each. */
 export function rulesTable(): string {
   const models = readManifest();
   const forgetting = models.filter(({ name }) => /^(Reads|Snapshots|Membership)?Forget/.test(name));
   return [
-    "| rule | § | without it |",
-    "| --- | --- | --- |",
+    "| rule, section of the paper | without it |",
+    "| --- | --- |",
     ...forgetting.map((model) => {
       const rule = readRules().find(({ name }) => name === model.rule);
       if (rule === undefined) throw new Error(`there is no rule ${model.rule}`);
       const name = `[\`${rule.name}\`](${linkTo(model.module)})`;
-      return `| ${name} | ${rule.section} | ${lossOf(rule, model, models)}. ${model.shows} |`;
+      return `| ${name} §${rule.section} | ${lossOf(rule, model, models)}. ${model.shows} |`;
     }),
   ].join("\n");
 }
@@ -48,29 +44,44 @@ function lossOf(rule: RuleDescription, model: Model, models: readonly Model[]): 
   return rule.kind === "cost" ? "only time" : "nothing unsafe";
 }
 
-/** The models that pass with nothing forgotten, and have fixed members. */
+/** The models that pass with nothing forgotten. */
 export function boundsTable(): string {
-  return passingTable((name) => !/^(Membership|Complete)/.test(name));
-}
-
-/** The same across changes of the members. */
-export function changesTable(): string {
-  return passingTable((name) => /^(Membership|Complete)/.test(name));
-}
-
-function passingTable(isListed: (name: string) => boolean): string {
   const passing = readManifest().filter(
-    ({ name, kind, expected }) => expected === "pass" && kind !== "forgotten" && isListed(name),
+    ({ kind, expected }) => expected === "pass" && kind !== "forgotten",
   );
   return [
-    "| model | bounds | faults | properties | distinct states |",
+    "| model | bounds | faults | properties | states |",
     "| --- | --- | --- | --- | ---: |",
     ...passing.map((model) => {
-      const { name, module, bounds, faults, distinctStates } = model;
-      const limits = bounds.replace(", restarts without bound", "");
-      return `| [${name}](${linkTo(module)}) | ${limits} | ${faults} | ${propertiesOf(model)} | ${grouped(distinctStates)} |`;
+      const { name, module, bounds, faults = "", distinctStates } = model;
+      const states = distinctStates?.toLocaleString("en") ?? "random";
+      const cells = [shortened(bounds), shortened(faults), propertiesOf(model), states];
+      return `| [${name}](${linkTo(module)}) | ${cells.join(" | ")} |`;
     }),
   ].join("\n");
+}
+
+/** What many models of the manifest say, and the short form that spec/README.md explains. */
+const SHORT_FORMS: readonly (readonly [RegExp, string])[] = [
+  [/^(\d+) servers, (\d+) terms?, (\d+) entr(?:y|ies)/, "$1/$2/$3"],
+  [
+    /[,;] (restarts without bound|a partial partition|random behaviours|bounds hold until timing is kind)/g,
+    "",
+  ],
+  [/ \(a command or an empty entry\)/, ""],
+  [/all slices sent together/, "batched"],
+  [/one schedule( of leaders)?/, "scheduled"],
+  [/after the first (commit|election)/, "after $1"],
+  [/without empty entries and Apply/, "commands only, no Apply"],
+  [/without empty entries/, "commands only"],
+  [/without client commands/, "no commands"],
+  [/one partition a term, delay/, "splits"],
+  [/all, until timing is kind/, "all, then none"],
+  [/;/g, ","],
+];
+
+function shortened(text: string): string {
+  return SHORT_FORMS.reduce((rest, [long, short]) => rest.replace(long, short), text);
 }
 
 const FIGURE_3 = [
@@ -87,14 +98,12 @@ function propertiesOf({ config }: Model): string {
   const all = [...properties, ...invariants];
   const hasFigure = FIGURE_3.every((name) => all.includes(name));
   const others = all.filter((name) => !(hasFigure && FIGURE_3.includes(name)));
-  const named = hasFigure ? others.filter((name) => MAIN.includes(name)) : others.slice(0, 4);
+  const main = others.filter((name) => MAIN.includes(name));
+  const named =
+    hasFigure || (main.length > 0 && properties.length === 0) ? main : others.slice(0, 2);
   const rest = others.length - named.length;
-  const words = [
-    ...(hasFigure ? ["Figure 3"] : []),
-    ...named,
-    ...(rest > 0 ? [`${rest} more`] : []),
-  ];
-  return `[${words.join(", ")}](models/${config})`;
+  const words = [...(hasFigure ? ["Figure 3"] : []), ...named].join(", ");
+  return `[${words}${rest > 0 ? ` +${rest}` : ""}](models/${config})`;
 }
 
 /** What a module on top of Raft promises. */
@@ -109,10 +118,6 @@ function linkTo(module: string): string {
   return modulePath(module).slice("spec/".length);
 }
 
-function grouped(count: number | undefined): string {
-  return count === undefined ? "–" : count.toLocaleString("en");
-}
-
 /** A table of spec/README.md, between two comments. */
 interface Place {
   readonly begin: string;
@@ -122,8 +127,7 @@ interface Place {
 
 const RULES: Place = { begin: BEGIN, end: END, table: rulesTable };
 const BOUNDS: Place = { begin: BEGIN_BOUNDS, end: END_BOUNDS, table: boundsTable };
-const CHANGES: Place = { begin: BEGIN_CHANGES, end: END_CHANGES, table: changesTable };
-const PLACES: readonly Place[] = [BOUNDS, RULES, CHANGES];
+const PLACES: readonly Place[] = [BOUNDS, RULES];
 
 /** The parts of spec/README.md that are written here, and what they are to be. */
 export function tablesInReadme(): readonly { readonly is: string; readonly shouldBe: string }[] {
