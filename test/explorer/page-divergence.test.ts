@@ -17,7 +17,7 @@ describe.skipIf(CHROMIUM === null)(
       page = await chromium.open();
       const input = page.locator("input[type=file]").first();
       await input.setInputFiles(join(SPEC, "counterexamples", "ForgetTakesCommands.ndjson"));
-      await page.getByText("Here the spec and the code part").waitFor();
+      await page.getByText("Here the spec and the code differ").waitFor();
       const changes = page.locator(".changes");
       expect(await changes.innerText()).toMatch(/The code made no step: .*leader/);
       expect(await changes.innerText()).not.toContain("✗");
@@ -31,7 +31,7 @@ describe.skipIf(CHROMIUM === null)(
       writeFileSync(wrong, text.replace('"voteGranted":true', '"voteGranted":false'));
       const input = page.locator("input[type=file]");
       await input.setInputFiles(wrong);
-      await page.getByText("Here the spec and the code part").waitFor();
+      await page.getByText("Here the spec and the code differ").waitFor();
       expect(await page.locator(".divergence").innerText()).toContain("sent");
       await page.getByText("The servers and their logs are shown as they were before").waitFor();
       expect(await page.locator(".why-not .reason").first().innerText()).toBe(
@@ -50,7 +50,7 @@ describe.skipIf(CHROMIUM === null)(
     test("with a rule forgotten by the code alone, the two part before one’s eyes", async () => {
       page = await chromium.open("#n=3&s=c-VoteIsFree.T1.T2");
       await page.getByRole("button", { name: "s2 HandleRequestVoteRequest from s1" }).click();
-      await page.getByText("Here the spec and the code part").waitFor();
+      await page.getByText("Here the spec and the code differ").waitFor();
       expect(await page.locator(".divergence").innerText()).toContain("VoteIsFree ✗ false");
     });
 
@@ -62,7 +62,7 @@ describe.skipIf(CHROMIUM === null)(
         page = await chromium.open("", viewport);
         const file = join(SPEC, "counterexamples", "ForgetEntriesAgree.ndjson");
         await page.locator("input[type=file]").first().setInputFiles(file);
-        await page.getByText("Here the spec and the code part").waitFor();
+        await page.getByText("Here the spec and the code differ").waitFor();
         const told = page.locator(".why-not");
         expect(await told.locator("dt").allInnerTexts()).toEqual([
           "why not",
@@ -98,7 +98,7 @@ describe.skipIf(CHROMIUM === null)(
       );
       writeFileSync(wrong, changed.replace(/,}/, "}"));
       await page.locator("input[type=file]").setInputFiles(wrong);
-      await page.getByText("Here the spec and the code part").waitFor();
+      await page.getByText("Here the spec and the code differ").waitFor();
       const row = page.locator(".divergence tr", {
         has: page.getByText("votedFor", { exact: true }),
       });

@@ -49,6 +49,8 @@ function faultsOfSources(step: Element): readonly string[] {
   });
   return [
     ...(isBelow ? ["below the screen"] : []),
+    // A phone then makes the whole page as wide, and what sticks to its bottom is out of sight.
+    ...(document.documentElement.scrollWidth > window.innerWidth ? ["wider than the screen"] : []),
     ...[...cut, ...covering].map((each) => each.textContent ?? ""),
   ];
 }
@@ -139,6 +141,24 @@ describe.skipIf(CHROMIUM === null)(`the layout of the page in Chromium${WITHOUT_
     }
   });
 
+  test("on a phone, a line of TLA+ that wraps stays to the right of its beginning", async () => {
+    page = await chromium.open("#lesson=election&page=3", { width: 390, height: 844 });
+    await page.getByRole("button", { name: "Spec and code" }).click();
+    const line = page.locator(".line", { hasText: "VoteIsFree(s, m" }).locator(".conjunct");
+    const [first = 0, wrapped = 0] = await line.evaluate((formula) => {
+      const begin = formula.parentElement?.querySelector(".indent")?.getBoundingClientRect().x;
+      return [begin, [...formula.getClientRects()][1]?.x];
+    });
+    expect(wrapped).toBeGreaterThan(first);
+  });
+
+  test("another lesson opens with its drawing, also after spec and code", async () => {
+    page = await chromium.open("#lesson=why&page=1", { width: 1280, height: 720 });
+    await page.getByRole("button", { name: "Spec and code" }).click();
+    page = await chromium.open("#lesson=election&page=1", { width: 1280, height: 720 });
+    expect(await page.locator(".stage").isVisible()).toBe(true);
+  });
+
   test("a new visitor sees the first lesson, while its cluster runs", async () => {
     page = await chromium.openAt(PAGE_URL);
     await page
@@ -161,7 +181,10 @@ describe.skipIf(CHROMIUM === null)(`the layout of the page in Chromium${WITHOUT_
   test("the code of Figure 8 shows its rule, and no old message stays", async () => {
     page = await chromium.open("#lesson=figure-8&page=5");
     await page.getByRole("button", { name: "Spec and code" }).click();
-    expect(await page.locator(".sides").textContent()).toContain("rules.entryIsOfThisTerm");
+    const code = page.getByRole("region", { name: "The function in the implementation" });
+    expect(await code.locator(".conjunct.false").allTextContents()).toEqual([
+      "rules.entryIsOfThisTerm(server, index)✗ false",
+    ]);
     page = await chromium.open("#lesson=figure-8-forgotten&page=7");
     expect(await page.locator(".stage [data-message]").count()).toBe(0);
   });

@@ -202,7 +202,7 @@ describe.skipIf(CHROMIUM === null)(`the page in Chromium${WITHOUT_CHROMIUM}`, ()
     await page.mouse.down();
     await page.mouse.move(box.x + box.width - 20, box.y + box.height * 0.5, { steps: 5 });
     await page.mouse.up();
-    await page.getByText(/Parted: .*s1/).waitFor();
+    await page.getByText(/Partition: .*s1/).waitFor();
     await page.keyboard.press("ArrowLeft");
     await page.keyboard.press("ArrowLeft");
     await page.getByRole("button", { name: "s2 Timeout" }).click();

@@ -54,6 +54,7 @@ export const twoLeaders: Lesson = {
       moves: ["s1 ClientRequest a", ...sent("s1", ["s2"])],
       refused: "s1 AdvanceCommitIndex 1",
       text: "A client that reaches only the smaller side sends the command “a” to s1. “a” is on s1 and s2. AdvanceCommitIndex is impossible for s1: 2 of 5 is no majority. So the client gets no answer, rather than a false one.",
+      clients: [{ server: "s1", command: "a", answer: null }],
     },
     {
       moves: [
@@ -63,6 +64,10 @@ export const twoLeaders: Lesson = {
         "s4 Apply 1",
       ],
       text: "Another client sends “b” to s4. “b” is on s3, s4 and s5: 3 of 5, a majority. s4 commits it, applies it, and answers.",
+      clients: [
+        { server: "s1", command: "a", answer: null },
+        { server: "s4", command: "b", answer: "done" },
+      ],
     },
     {
       moves: ["heal", "s4 SendAppendEntries s1 0+1", "s1 HandleAppendEntriesRequest s4"],

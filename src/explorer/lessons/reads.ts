@@ -19,6 +19,7 @@ export const reads: Lesson = {
         "s1 Apply 1",
       ],
       text: "s1 leads term 1. x=1 is committed and applied: on s1, x is 1. A client asks: what is x? A read changes nothing, so it need not be written to every log. s1 has the answer in its state machine.",
+      clients: [{ server: "s1", command: "x?", answer: null }],
       question: {
         ask: "May s1 answer at once, since it leads?",
         answers: [
@@ -53,15 +54,21 @@ export const reads: Lesson = {
         "s2 Apply 2",
       ],
       text: "s1 is cut off. The others elect a leader: s2 leads term 2. It commits x=2 and answers that client. s1 knows nothing of this. s1 still leads term 1, and on s1, x is 1.",
+      clients: [
+        { server: "s1", command: "x?", answer: null },
+        { server: "s2", command: "x=2", answer: "done" },
+      ],
     },
     {
       moves: ["s1 ReadRequest 1 1"],
       text: "The read reaches s1. HasCommittedInTerm is true: s1 has committed an entry in its own term. So it accepts the read, but does not answer yet. It notes two things. It must have applied index 1, its commit index. And a majority must confirm in round 1 that s1 still leads.",
+      clients: [{ server: "s1", command: "x?", answer: null }],
     },
     {
       moves: ["s1 ConfirmLeadership"],
       refused: "s1 AnswerRead 1 1",
       text: "s1 asks both others: do I still lead? Neither hears it. AnswerRead is impossible for s1: only s1 itself confirms, and 1 of 3 is no majority. So the client waits. That is the price: without a majority, no answer.",
+      clients: [{ server: "s1", command: "x?", answer: null }],
       question: {
         ask: "Suppose that the network works again, and that the question reaches s2, which leads term 2. What happens?",
         answers: [
@@ -104,6 +111,7 @@ export const reads: Lesson = {
         "s2 AnswerRead 1 2",
       ],
       text: "The client asks s2. s2 asks the others whether it still leads, and s3 confirms it. So no other leader had committed a newer value when the client asked. MayAnswer is true: s2 has applied index 2. On s2, x is 2, and that is the answer. Nothing was written to the log. One such round is enough for all reads that wait.",
+      clients: [{ server: "s2", command: "x?", answer: "x is 2" }],
       fallen: [],
     },
     {
@@ -121,6 +129,10 @@ export const reads: Lesson = {
     {
       moves: ["s2 ReadRequest 2 2", "s2 AnswerRead 2 2"],
       text: "s2 still leads term 2, and answers at once. On s2, x is 2, but x=3 was committed before the client asked. Reads See What Was Committed is violated. Press its lamp to see the formula. The client gets an old value, though a newer one was committed. A store in which this never happens is called linearizable. One round of messages prevents old values. Without that round, a leader would need reliable clocks.",
+      clients: [
+        { server: "s2", command: "x?", answer: "x is 2" },
+        { server: "s3", command: "x=3", answer: "done" },
+      ],
       fallen: ["ReadsSeeWhatWasCommitted"],
     },
   ],

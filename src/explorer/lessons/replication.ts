@@ -10,7 +10,11 @@ export const replication: Lesson = {
   section: "5.3",
   servers: 3,
   pages: [
-    { moves: [...LED], text: "s1 leads term 1. A client asks it to execute the command x1." },
+    {
+      moves: [...LED],
+      text: "s1 leads term 1. A client asks it to execute the command x1.",
+      clients: [{ server: "s1", command: "x1", answer: null }],
+    },
     {
       moves: ["s1 ClientRequest x1"],
       text: "The leader appends the command to its own log, together with its term. “x1” is on s1. Nothing is promised yet: that is 1 of 3 servers.",
@@ -57,6 +61,7 @@ export const replication: Lesson = {
     {
       moves: ["s1 Apply 1"],
       text: "The entry is committed. So the leader gives the command to its state machine, and answers the client. The log of s3 is empty, and nobody waited for it.",
+      clients: [{ server: "s1", command: "x1", answer: "done" }],
     },
     {
       moves: [

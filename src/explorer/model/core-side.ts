@@ -63,7 +63,7 @@ export function takeInCore(
   const before = cluster.get(step.server);
   if (before === undefined) return `there is no server ${step.server}`;
   const calls: RuleCall[] = [];
-  const rules = listened((forgotten === null ? null : forgetRule(forgotten)) ?? raftRules, calls);
+  const rules = listened(forgotten, calls);
   const seen: Step[] = [];
   const observer = (_server: Server, each: Step): void => void seen.push(each);
   const { id, servers } = before;
@@ -84,6 +84,17 @@ export function takeInCore(
     resetsTimer: electionTimerReset || step.action === "Restart",
     calls,
   };
+}
+
+/** What the rules answer when a server is asked for a step, whether it takes it or not. */
+export function rulesAskedFor(
+  server: Server,
+  step: ReplayStep,
+  forgotten: string | null,
+): readonly RuleCall[] {
+  const calls: RuleCall[] = [];
+  takeOrStop(copyOf(server, listened(forgotten, calls)), step, forgotten);
+  return calls;
 }
 
 /** Without a rule, a server may come to need an entry that its log has no more: there it stops. */
@@ -148,8 +159,9 @@ function copyOf(server: Server, rules: Rules): Server {
   return copy;
 }
 
-/** The same rules, with every answer written down. */
-function listened(rules: Rules, calls: RuleCall[]): Rules {
+/** The rules without the forgotten one, with every answer written down. */
+function listened(forgotten: string | null, calls: RuleCall[]): Rules {
+  const rules = (forgotten === null ? null : forgetRule(forgotten)) ?? raftRules;
   const wrapped = Object.entries(rules).map(([name, rule]) => [
     name,
     (...operands: unknown[]): unknown => {

@@ -49,7 +49,10 @@ export function definitionsOf(spec: Sources["spec"]): ReadonlyMap<string, Excerp
   );
 }
 
-/** The function that is bound to an action by its tag `@action`, with those of its file that it calls. */
+/**
+ * The function that is bound to an action by its tag `@action`, with those of its file that it calls.
+ * Guards come first, as in the spec.
+ */
 export function functionOf(
   action: string,
   files: Sources["core"],
@@ -61,9 +64,15 @@ export function functionOf(
     if (head === null) continue;
     const start = tag.index + head.index;
     const body = functionAt(text, start);
-    const starts = [...text.matchAll(/^(?:export )?function (\w+)/gm)]
-      .filter((each) => each.index === start || new RegExp(`[^.\\w]${each[1]}\\(`).test(body))
-      .map(({ index }) => index);
+    const called = [...text.matchAll(/^(?:export )?function (\w+)/gm)].filter(
+      (each) => each.index !== start && new RegExp(`[^.\\w]${each[1]}\\(`).test(body),
+    );
+    const isGuard = ([, name = ""]: RegExpExecArray) => /^(is|can|may)[A-Z]/.test(name);
+    const starts = [
+      ...called.filter(isGuard).map(({ index }) => index),
+      start,
+      ...called.filter((each) => !isGuard(each)).map(({ index }) => index),
+    ];
     const line = text.slice(0, starts[0]).split("\n").length;
     return { where, line, text: starts.map((each) => functionAt(text, each)).join("\n\n") };
   }

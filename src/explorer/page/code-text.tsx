@@ -1,54 +1,48 @@
 /** A function of the implementation, with what its rules answered in the step. */
 
-import type { ComponentChildren } from "preact";
 import type { Configuration } from "../../core/index.ts";
 import { counted } from "../../trace/counted.ts";
 import type { RuleCall } from "../model/core-side.ts";
-import { highlighted } from "./spec-text.tsx";
+import { MarkedText } from "./marked-text.tsx";
 import type { StepFacts } from "./step-facts.ts";
 
 const KEYWORD =
   /(\/\/[^\n]*|\/\*[\s\S]*?\*\/)|("[^"]*"|`[^`]*`)|\b(export|function|const|let|if|else|return|throw|new|for|of|true|false|null|void)\b/g;
-const CALL = /\brules\.(\w+)\(/g;
+const CALL = /\brules\.(\w+)\(?/g;
+
+/** What the code's rules answered in a step, or when it refused one. */
+export type Answers = Pick<StepFacts, "calls" | "against" | "forgotten">;
 
 interface Props {
   readonly text: string;
-  /** Null for a step that was not taken. */
-  readonly facts: StepFacts | null;
+  readonly facts: Answers;
 }
 
 export function CodeText({ text, facts }: Props) {
-  const parts: ComponentChildren[] = [];
   const asked = new Map<string, number>();
-  let at = 0;
-  for (const match of text.matchAll(CALL)) {
-    const rule = `${match[1]?.charAt(0).toUpperCase()}${match[1]?.slice(1)}`;
-    const end = closing(text, match.index + match[0].length);
+  const marks = [...text.matchAll(CALL)].map(({ 0: call, 1: name = "", index: start }) => {
+    const rule = `${name.charAt(0).toUpperCase()}${name.slice(1)}`;
+    const end = call.endsWith("(") ? closing(text, start + call.length) : start + call.length;
     const turn = asked.get(rule) ?? 0;
     asked.set(rule, turn + 1);
-    const answers = facts?.calls.filter((call) => call.rule === rule) ?? [];
+    const answers = facts.calls.filter((each) => each.rule === rule);
     const answer = answers[Math.min(turn, answers.length - 1)];
-    parts.push(...highlighted(text.slice(at, match.index), at, KEYWORD));
-    parts.push(
-      <span class={answer === undefined ? "conjunct unasked" : "conjunct"} key={match.index}>
-        {text.slice(match.index, end)}
-        {answer !== undefined && <Answer {...answer} facts={facts} />}
-      </span>,
-    );
-    at = end;
-  }
-  parts.push(...highlighted(text.slice(at), at, KEYWORD));
-  return (
-    <pre class="text" role="region" tabindex={0} aria-label="The function in the implementation">
-      {parts}
-    </pre>
+    if (answer === undefined) return { start, end, kind: "unasked", chip: null };
+    const kind = facts.against.has(rule) ? "false" : "asked";
+    return { start, end, kind, chip: <Answer {...answer} facts={facts} /> };
+  });
+  // Of a rule that is an operand of another, the outer one is shown.
+  const outer = marks.filter(
+    (mark) => !marks.some((it) => it.start < mark.start && mark.end <= it.end),
   );
+  const label = "The function in the implementation";
+  return <MarkedText text={text} marks={outer} pattern={KEYWORD} label={label} />;
 }
 
 /** What a rule answered: no verdict, so only one that speaks against the step is red. */
 export function Answer({ rule, answer, facts }: RuleCall & Pick<Props, "facts">) {
-  const isAgainst = facts?.against.has(rule);
-  const isForgotten = rule === facts?.forgotten?.rule;
+  const isAgainst = facts.against.has(rule);
+  const isForgotten = rule === facts.forgotten?.rule;
   if (isForgotten && !isAgainst) return <span class="chip against">forgotten</span>;
   const kind = isAgainst ? "against" : "effect";
   const mark = isAgainst ? "✗" : "→";

@@ -14,8 +14,8 @@ import { whyNotOf } from "./why-not.ts";
 
 const HEADS: Readonly<Record<Divergence["kind"], string>> = {
   notEnabled: "The spec does not allow this action here.",
-  mismatch: "The spec’s action does something else.",
-  violated: "A property falls.",
+  mismatch: "The spec gives this action a different result.",
+  violated: "A property is violated.",
   notSent: "Nobody sent the message that was received.",
 };
 
@@ -30,7 +30,7 @@ export function DivergencePanel({ divergence, facts }: Props) {
   return (
     <div class="divergence" role="group" aria-label="Divergence">
       <p class="verdict parts">
-        ✗ Here the spec and the code part. <b>{HEADS[divergence.kind]}</b>
+        ✗ Here the spec and the code differ. <b>{HEADS[divergence.kind]}</b>
       </p>
       {explanation !== null && <WhyNot explanation={explanation} />}
       <table>

@@ -66,7 +66,7 @@ export function NetworkTools({ frame }: { readonly frame: Frame }) {
   if (groups !== null) {
     return (
       <div class="network-tools">
-        <span>Parted: {groups.map((group) => group.join(" ")).join(" ┃ ")}</span>
+        <span>Partition: {groups.map((group) => group.join(" ")).join(" ┃ ")}</span>
         <button type="button" class="small" onClick={() => store.move({ kind: "heal" })}>
           Heal the partition
         </button>
@@ -89,7 +89,7 @@ export function NetworkTools({ frame }: { readonly frame: Frame }) {
         disabled={side.size === 0 || others.length === 0}
         onClick={() => store.move({ kind: "partition", groups: [[...side], others] })}
       >
-        Part them
+        Split
       </button>
     </details>
   );

@@ -42,7 +42,7 @@ export function Lamps({ page }: { readonly page: PageState }) {
           <i aria-hidden="true">{fallen.has(name) ? "✗" : "●"}</i>
           {spaced(name)}
           <span class="hidden">
-            {fallen.has(name) ? ` fell at step ${fallen.get(name)}` : " holds"}
+            {fallen.has(name) ? ` is violated at step ${fallen.get(name)}` : " holds"}
           </span>
         </button>
       ))}

@@ -14,7 +14,8 @@ export function readLesson(id: string, page = 0): void {
     return;
   }
   const { session, places } = playLesson(lesson);
-  store.show(session, { reading: { lesson, page: 0, places, session, answers: new Map() } });
+  const reading = { lesson, page: 0, places, session, answers: new Map() };
+  store.show(session, { reading, showsSource: false });
   turnTo(page);
 }
 

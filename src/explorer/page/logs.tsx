@@ -16,11 +16,14 @@ export function Logs({ session, frame }: Moment) {
   const differs = frame.step?.divergence == null ? null : differsAt(frame.step.divergence);
   const region = useRef<HTMLDivElement>(null);
   const column = useRef<HTMLTableCellElement>(null);
-  // There may be room for a few columns only: the one that differs is among them.
+  // There may be room for a few columns only: the one that differs is among them, or else the last
+  // entry of a short log.
+  const wanted = differs ?? (hasEarlier || hasLater ? null : longest);
   useLayoutEffect(() => {
     if (region.current === null || column.current === null) return;
     const { offsetLeft, offsetWidth } = column.current;
-    region.current.scrollLeft = offsetLeft + offsetWidth - region.current.clientWidth / 2;
+    const room = region.current.clientWidth * (differs === null ? 0.99 : 0.5);
+    region.current.scrollLeft = offsetLeft + offsetWidth - room;
   }, [session.position, session.path, differs, indexes[0]]);
   return (
     <div class="logs" ref={region} tabindex={0} role="region" aria-label="Logs">
@@ -38,7 +41,7 @@ export function Logs({ session, frame }: Moment) {
               <th
                 scope="col"
                 class={index === differs ? "index differs" : "index"}
-                ref={index === differs ? column : null}
+                ref={index === wanted ? column : null}
                 key={index}
               >
                 {index}

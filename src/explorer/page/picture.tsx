@@ -54,7 +54,7 @@ function titleOf({ path, position }: Session): readonly string[] {
     const by = forgotten.where === "code" ? " by the code alone" : "";
     lines.push(`Forgotten${by}: ${forgotten.rule}`);
   }
-  if (step?.divergence) lines.push("Here the spec and the code part");
-  if (fallen.length > 0) lines.push(...wrapped(`Fallen: ${fallen.join(", ")}`, LONGEST_LINE));
+  if (step?.divergence) lines.push("Here the spec and the code differ");
+  if (fallen.length > 0) lines.push(...wrapped(`Violated: ${fallen.join(", ")}`, LONGEST_LINE));
   return lines;
 }

@@ -5,7 +5,7 @@ import { explainProperty } from "../model/explain.ts";
 import type { Session } from "../model/session.ts";
 import type { Excerpt } from "../model/sources.ts";
 import { Source } from "./parts.tsx";
-import { highlighted, SpecText } from "./spec-text.tsx";
+import { Formula, SpecText } from "./spec-text.tsx";
 import { askedOf } from "./step-facts.ts";
 import { type PageState, store } from "./store.ts";
 import { definitions } from "./texts.ts";
@@ -25,16 +25,14 @@ export function PropertiesPanel({ page }: { readonly page: PageState }) {
           <p class="verdict agrees">✓ It holds, up to here.</p>
           {excerpts.map((excerpt) => (
             <Source key={excerpt.text} title="Formula" excerpt={excerpt}>
-              <pre class="text" role="region" tabindex={0} aria-label="The formula">
-                {highlighted(excerpt.text, 0)}
-              </pre>
+              <Formula text={excerpt.text} />
             </Source>
           ))}
         </>
       ) : (
         <>
           <p class="verdict parts">
-            ✗ It fell at{" "}
+            ✗ Violated at{" "}
             <button type="button" class="small" onClick={() => store.goTo(fallenAt)}>
               step {fallenAt}
             </button>

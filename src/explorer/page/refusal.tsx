@@ -1,5 +1,6 @@
 import { ACTION_WORDS } from "../../protocol/index.ts";
 import { type Option, optionOf } from "../model/choices.ts";
+import { rulesAskedFor } from "../model/core-side.ts";
 import { explainAction, explainFalseGuard, falseGuard } from "../model/explain.ts";
 import { moveOf } from "../model/script.ts";
 import { Sides } from "./sides.tsx";
@@ -19,6 +20,12 @@ export function Refusal({ session, frame, words }: Props) {
   const { event, message } = option;
   const asked = askedAt(session, frame);
   const guard = explainFalseGuard(asked, event, message);
+  const { forgotten, cluster } = frame;
+  const server = cluster?.get(event.server);
+  const step = { ...move.choice, received: message };
+  const calls = server === undefined ? [] : rulesAskedFor(server, step, forgotten?.rule ?? null);
+  // The code stops at the first rule that refuses.
+  const against = new Set(calls.slice(-1).flatMap(({ rule, answer }) => (answer ? [] : rule)));
   return (
     <div class="step">
       <h2>
@@ -33,7 +40,11 @@ export function Refusal({ session, frame, words }: Props) {
           <SpecText explained={guard} label="The guard in the specification" />
         </section>
       )}
-      <Sides action={event.action} explained={explainAction(asked, event, message)} facts={null} />
+      <Sides
+        action={event.action}
+        explained={explainAction(asked, event, message)}
+        facts={{ calls, against, forgotten }}
+      />
     </div>
   );
 }

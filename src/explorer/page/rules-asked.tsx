@@ -8,7 +8,7 @@ export function RulesAsked({ facts }: { readonly facts: StepFacts }) {
   if (asked.length === 0) return null;
   return (
     <details class="rules-asked" open>
-      <summary>The rules that it asked, and what the code’s own answered</summary>
+      <summary>What the rules answered in the code</summary>
       <ul>
         {asked.map((rule) => (
           <li key={rule.name}>

@@ -4,18 +4,16 @@ import { useMemo } from "preact/hooks";
 import type { ActionName } from "../../protocol/index.ts";
 import type { Explained } from "../model/explain.ts";
 import { functionOf } from "../model/sources.ts";
-import { CodeText } from "./code-text.tsx";
+import { type Answers, CodeText } from "./code-text.tsx";
 import { Source } from "./parts.tsx";
 import { SpecText } from "./spec-text.tsx";
-import type { StepFacts } from "./step-facts.ts";
 import { sources } from "./texts.ts";
 import { TlaKey } from "./tla-key.tsx";
 
 interface Props {
   readonly action: ActionName;
   readonly explained: Explained | null;
-  /** Null for a step that was not taken. */
-  readonly facts: StepFacts | null;
+  readonly facts: Answers;
 }
 
 export function Sides({ action, explained, facts }: Props) {

@@ -1,6 +1,6 @@
 /** A definition of the spec, each of its conjuncts with its truth and its values. */
-import type { ComponentChildren } from "preact";
 import type { Explained, Mark } from "../model/explain.ts";
+import { MarkedText } from "./marked-text.tsx";
 
 const KEYWORD =
   /(\\\*[^\n]*)|("[^"]*")|\b(LET|IN|IF|THEN|ELSE|CASE|OTHER|EXCEPT|UNCHANGED|DOMAIN|TRUE|FALSE)\b/g;
@@ -11,27 +11,17 @@ interface Props {
 }
 
 export function SpecText({ explained, label = "The action in the specification" }: Props) {
-  const { text } = explained.excerpt;
-  const parts: ComponentChildren[] = [];
-  let at = 0;
-  for (const mark of shownOf(explained.marks)) {
-    const { start, end, truth, kind } = mark;
-    const name = truth === null ? "unasked" : kind === "effect" ? "effect" : String(truth);
-    parts.push(
-      ...highlighted(text.slice(at, start), at),
-      <span class={`conjunct ${name}`} key={start}>
-        {highlighted(text.slice(start, end), start)}
-        <Chip mark={mark} />
-      </span>,
-    );
-    at = end;
-  }
-  parts.push(...highlighted(text.slice(at), at));
-  return (
-    <pre class="text" role="region" tabindex={0} aria-label={label}>
-      {parts}
-    </pre>
-  );
+  const marks = shownOf(explained.marks).map((mark) => {
+    const { start, end, truth } = mark;
+    const kind = truth === null ? "unasked" : mark.kind === "effect" ? "effect" : String(truth);
+    return { start, end, kind, chip: <Chip mark={mark} /> };
+  });
+  return <MarkedText text={explained.excerpt.text} marks={marks} pattern={KEYWORD} label={label} />;
+}
+
+/** A formula without values. */
+export function Formula({ text }: { readonly text: string }) {
+  return <MarkedText text={text} marks={[]} pattern={KEYWORD} label="The formula" />;
 }
 
 /** Of formulas within another, those inside are shown where they say why a `\A` is false. */
@@ -58,26 +48,4 @@ function Chip({ mark }: { readonly mark: Mark }) {
       <span class="hidden">{truth ? " true" : " false"}</span> {note}
     </span>
   );
-}
-
-/** Text with its comments, strings and keywords told apart. */
-export function highlighted(
-  text: string,
-  key: number,
-  pattern: RegExp = KEYWORD,
-): ComponentChildren[] {
-  const parts: ComponentChildren[] = [];
-  let at = 0;
-  for (const match of text.matchAll(pattern)) {
-    parts.push(text.slice(at, match.index));
-    const kind = match[1] !== undefined ? "comment" : match[2] !== undefined ? "string" : "keyword";
-    parts.push(
-      <span class={kind} key={`${key}-${match.index}`}>
-        {match[0]}
-      </span>,
-    );
-    at = match.index + match[0].length;
-  }
-  parts.push(text.slice(at));
-  return parts;
 }

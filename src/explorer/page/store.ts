@@ -140,7 +140,7 @@ class Store {
 function outcomeWords({ move, step, broken }: Frame): string {
   const have = byNumber(broken.length, "has", "have");
   const fell = broken.length > 0 ? ` ${broken.join(", ")} ${have} fallen.` : "";
-  const parted = step?.divergence ? " The spec and the code part." : "";
+  const parted = step?.divergence ? " The spec and the code differ." : "";
   return `${moveWords(move, step?.received ?? null)}.${fell}${parted}`;
 }
 
