@@ -12,7 +12,7 @@ import { badInput, type Command, CommandError, type CommandIo, EXIT } from "../c
 import { integerOption, oneOf, refuseEmpty, refuseEmptyPaths } from "../options.ts";
 import { writeOut } from "../out-folder.ts";
 import { stopSignal } from "../signals.ts";
-import { type PageOfTraces, readPage } from "./page.ts";
+import { type PageOfTraces, readPage, readPicture } from "./page.ts";
 
 const HELP = `Opens the explorer: a page on which you take the steps of Raft, with the specification, the code and
 the properties side by side. Only this machine can reach the page, until Ctrl-C or SIGTERM. --out
@@ -29,6 +29,8 @@ Usage: lockstep explore [TRACE...] [OPTIONS]
 Options:
   --out FILE    write the page as one file, and do not serve it
   --out FOLDER/ write it as index.html in a folder, for any web server: its links work for everybody
+  --out FILE.svg
+                draw the divergence of a trace as a picture, in place of the page
   --from etcd-raft
                 the traces are those of etcd's raft
   --port N      the port to serve it on; by default a free one; not with --out
@@ -41,10 +43,11 @@ Examples:
   lockstep explore MyModel.cfg
   lockstep explore --out explorer.html
   lockstep explore my-trace.ndjson --out site/
+  lockstep explore my-trace.ndjson --out divergence.svg
 
 Exit codes: 0 done, or stopped by a signal; 2 bad usage, a trace that cannot be read or not to
-its end, a model without a counterexample, or a place that cannot be written; 3 the port is taken,
-there is no room for the file, or for a model no Java.
+its end, a model without a counterexample, no divergence to draw, or a place that cannot be written;
+3 the port is taken, there is no room for the file, or for a model no Java.
 `;
 
 export const exploreCommand: Command = {
@@ -70,7 +73,10 @@ export const exploreCommand: Command = {
     const port = portOf(values.port, values.out);
     const from =
       values.from === undefined ? undefined : oneOf("--from", values.from, ["etcd-raft"]);
-    const traces = await readPage(positionals, io, from);
+    const traces =
+      place !== null && isPicture(place)
+        ? await readPicture(positionals, from)
+        : await readPage(positionals, io, from);
     for (const { message } of traces.malformed) {
       io.stderr(`lockstep explore: ${message}. The page shows what comes before.\n`);
     }
@@ -100,6 +106,10 @@ interface Place {
 function placeOf(out: string): Place {
   const isSite = /[/\\]$/.test(out) || statsOf(out)?.isDirectory() === true;
   return { file: isSite ? join(out, "index.html") : out, isSite };
+}
+
+function isPicture({ file }: Place): boolean {
+  return /\.svg$/i.test(file);
 }
 
 async function refuseOverwriting(file: string, paths: readonly string[]): Promise<void> {

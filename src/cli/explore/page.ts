@@ -12,6 +12,7 @@ import {
   readWords,
   recordingOf,
   type TraceToCheck,
+  timelineOf,
 } from "../../../trace-check/index.ts";
 import { type NamedText, readTraceFiles } from "../../explorer/model/trace-files.ts";
 import { textOfTrace } from "../../explorer/model/trace-text.ts";
@@ -20,6 +21,7 @@ import { packageFolder } from "../../setup/environment.ts";
 import { traceText } from "../../trace/writer.ts";
 import { badInput, CommandError, type CommandIo, EXIT } from "../command.ts";
 import { findCounterexample } from "../model/find-counterexample.ts";
+import { divergenceSvg } from "./divergence-svg.ts";
 
 const PLACE_OF_TRACE = '<script id="trace" type="application/x-ndjson">';
 
@@ -67,6 +69,25 @@ export async function readPage(
       ? [{ name, text: textOf(loaded.trace) }]
       : recordingOf(loaded, calls, explanation);
   return { page: withTraces(page, shown), malformed };
+}
+
+/**
+ * In place of a page, the picture of the first divergence in the traces.
+ *
+ * @throws CommandError where there is none
+ */
+export async function readPicture(
+  traceFiles: readonly string[],
+  from?: "etcd-raft",
+): Promise<PageOfTraces> {
+  const needs = "An SVG file shows a divergence: name a trace that fails, or --out FILE.html.";
+  if (traceFiles.length === 0 || traceFiles.some(isModelFile)) throw badInput(needs);
+  const { judged, result } = await judge(traceFiles, from);
+  if (judged?.explanation == null || judged.verdict.divergence === null) {
+    throw badInput(result.malformed[0]?.message ?? `No trace diverges. ${needs}`);
+  }
+  const timeline = timelineOf(judged.loaded.trace, judged.verdict.divergence.event);
+  return { page: divergenceSvg(timeline, judged.explanation), malformed: result.malformed };
 }
 
 /** Reads as `lockstep check` does. Keeps the first trace that fails, or else the first one. */

@@ -1,0 +1,123 @@
+/**
+ * A divergence as an SVG file of its own, for a README or a slide: a column for each server, a box for
+ * each event, and the broken rule below. It has its own background, so it reads on light and dark pages.
+ */
+import { basename } from "node:path";
+import { wrapped } from "../../../trace-check/browser.ts";
+import type { Explanation, timelineOf } from "../../../trace-check/index.ts";
+import { escapeXml } from "../../trace/xml.ts";
+
+type Timeline = ReturnType<typeof timelineOf>;
+type Dot = Timeline["dots"][number];
+
+interface Box {
+  readonly x: number;
+  readonly y: number;
+  readonly height: number;
+  readonly lines: readonly string[];
+}
+
+const MARGIN = 20;
+const BOX = 228;
+/** Between two columns, and between two rows. */
+const [GAP, STEP] = [38, 14];
+const [LINE, PADDING] = [18, 9];
+/** The width of a letter in a wide font, on average. */
+const LETTER = 7;
+const [INK, SOFT, EDGE, BAD] = ["#1b1e24", "#565d6d", "#b4bccb", "#a4161a"];
+
+/** The events that led to the divergence, from top to bottom, and why the last one is wrong. */
+export function divergenceSvg(timeline: Timeline, explanation: Explanation): string {
+  const { servers, dots, arrows } = timeline;
+  const width = 2 * MARGIN + Math.max(3, servers.length) * (BOX + GAP) - GAP;
+  const boxes = layOut(timeline, 52);
+  const end = Math.max(...[...boxes.values()].map(({ y, height }) => y + height)) + STEP;
+  const verdict = verdictOf(explanation, width, end);
+  const height = verdict.y + verdict.height + MARGIN;
+  const last = dots.at(-1);
+  return [
+    `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" font-family="Helvetica, Arial, sans-serif" font-size="14">`,
+    `<title>${escapeXml(`${explanation.did} ${explanation.instead}`)}</title>`,
+    ...[SOFT, BAD].map(
+      (colour) =>
+        `<marker id="to-${colour.slice(1)}" viewBox="0 0 8 8" refX="8" refY="4" markerWidth="6" markerHeight="6" orient="auto"><path d="M0 0L8 4L0 8z" fill="${colour}"/></marker>`,
+    ),
+    `<rect x="0.5" y="0.5" width="${width - 1}" height="${height - 1}" rx="10" fill="#fff" stroke="${EDGE}"/>`,
+    ...servers.flatMap((server, column) => {
+      const x = leftOf(column) + BOX / 2;
+      return [
+        `<text x="${x}" y="32" text-anchor="middle" font-size="17" font-weight="bold" fill="${INK}">${escapeXml(server)}</text>`,
+        `<path d="M${x} 40V${end}" stroke="${EDGE}" stroke-width="2"/>`,
+      ];
+    }),
+    ...arrows.flatMap(({ from, to }) => {
+      const [start, stop] = [boxes.get(from), boxes.get(to)];
+      return start && stop ? arrowSvg(start, stop, to === last ? BAD : SOFT) : [];
+    }),
+    ...[...boxes].map(([dot, box]) => boxSvg(box, BOX, dot === last)),
+    boxSvg(verdict, width - 2 * MARGIN, true, true),
+    "</svg>\n",
+  ].join("\n");
+}
+
+function leftOf(column: number): number {
+  return MARGIN + column * (BOX + GAP);
+}
+
+function boxOf(paragraphs: readonly string[], x: number, y: number, width: number): Box {
+  const letters = Math.floor((width - 2 * PADDING) / LETTER);
+  const parts = new RegExp(`.{1,${letters}}`, "gu");
+  const lines = paragraphs
+    // A number stays in the line of its word.
+    .flatMap((text) => wrapped(text.replaceAll(/ (?=\d)/g, "\u00a0"), letters))
+    .flatMap((line) => line.match(parts) ?? []);
+  return { x, y, lines, height: LINE * lines.length + 2 * PADDING };
+}
+
+/** An event stands below those of its server, of its sender, and of the servers between them. */
+function layOut({ servers, dots, arrows }: Timeline, top: number): ReadonlyMap<Dot, Box> {
+  const boxes = new Map<Dot, Box>();
+  const free = servers.map(() => top);
+  for (const dot of dots) {
+    const from = arrows.find(({ to }) => to === dot)?.from.column ?? dot.column;
+    const [left, right] = [Math.min(from, dot.column), Math.max(from, dot.column)];
+    const y = Math.max(...(dot === dots.at(-1) ? free : free.slice(left, right + 1)));
+    const box = boxOf([dot.text], leftOf(dot.column), y, BOX);
+    boxes.set(dot, box);
+    // No later box may cover the arrow.
+    free.fill(y + 2 * STEP, left + 1, right);
+    free[dot.column] = y + box.height + STEP;
+  }
+  return boxes;
+}
+
+/** Out of the sender's side, down the gap beside it, and into the receiver's side. */
+function arrowSvg(from: Box, to: Box, colour: string): string {
+  const isRightwards = to.x > from.x;
+  const start = isRightwards ? from.x + BOX : from.x;
+  const turn = start + (isRightwards ? GAP / 3 : -GAP / 3);
+  const path = `M${start} ${from.y + from.height - STEP}H${Math.round(turn)}V${to.y + STEP}H${isRightwards ? to.x : to.x + BOX}`;
+  return `<path d="${path}" fill="none" stroke="${colour}" stroke-width="1.75" stroke-linejoin="round" marker-end="url(#to-${colour.slice(1)})"/>`;
+}
+
+function verdictOf(explanation: Explanation, width: number, y: number): Box {
+  const { file, line, server, because, instead } = explanation;
+  const rule = because.find(({ meaning }) => meaning !== undefined)?.name;
+  const head = `FAILED at ${basename(file)}:${line}${rule ? `: ${server} violates ${rule}` : ""}`;
+  const reasons = because.flatMap(({ name, meaning, facts }) => {
+    if (meaning === undefined) return facts === null ? name : `${name}: ${facts}`;
+    const section = meaning.section === "" ? "" : ` (Raft, section ${meaning.section})`;
+    return [`${meaning.sentence}${section}`, ...(facts === null ? [] : [facts])];
+  });
+  return boxOf([head, ...reasons, instead], MARGIN, y, width - 2 * MARGIN);
+}
+
+function boxSvg({ x, y, height, lines }: Box, width: number, isWrong: boolean, hasHead = false) {
+  const [fill, stroke] = isWrong ? ["#fdf0f0", BAD] : ["#eef1f8", EDGE];
+  const texts = lines.map((line, place) => {
+    const style = hasHead && place === 0 ? `fill="${BAD}" font-weight="bold"` : `fill="${INK}"`;
+    return `<text x="${x + PADDING}" y="${y + PADDING + LINE * place + 14}" ${style}>${escapeXml(line)}</text>`;
+  });
+  const box = `<rect x="${x}" y="${y}" width="${width}" height="${height}" rx="6" fill="${fill}" stroke="${stroke}"/>`;
+  return [box, ...texts].join("\n");
+}
