@@ -15,7 +15,7 @@
  * Begin with `step.ts`, which says when each action is taken. `types.ts` and `progress.ts` have the
  * variables. A host calls `takeOutput`, makes it durable, and only then sends and applies.
  *
- * The rest extends this: members (§6), snapshots (§7), reads (§8), and transfer of leadership.
+ * The other files extend this: members (§6), snapshots (§7), reads (§8), and transfer of leadership.
  */
 
 export * from "./change-members.ts";
@@ -26,7 +26,7 @@ export * from "./entries.ts";
 export * from "./leadership.ts";
 export * from "./log.ts";
 export * from "./membership.ts";
-export type { Progress, ProgressHints } from "./progress.ts";
+export type { PeerHints, PeerVariables } from "./progress.ts";
 export * from "./reads.ts";
 export * from "./replication.ts";
 export * from "./rules.ts";

@@ -1,41 +1,65 @@
-/**
- * What a leader knows about each peer. Each field is a collection by peer, because the spec and the
- * traces have the same variables: `nextIndex[s][p]` there is `server.nextIndex.get(p)` here.
- */
+/** What a leader knows about each peer (§5.3). */
 import type { ServerId } from "./configuration.ts";
 import type { Index } from "./entries.ts";
 
-/** The variables of the spec. They begin anew with each role. */
+/** What a leader knows about one peer's log. `test/core/progress.test.ts` checks the invariants. */
 export interface Progress {
-  /** The next entry to send. A guess: `matchIndex < nextIndex <= lastIndex + 1`. */
-  nextIndex: Map<ServerId, Index>;
   /**
    * The peer has acknowledged the leader's log up to here, in this term. It never decreases, and it
    * alone counts for a commit.
    */
+  readonly matchIndex: Index;
+  /** The next entry to send. A guess: `matchIndex < nextIndex <= lastIndex + 1`. */
+  readonly nextIndex: Index;
+  /**
+   * The peer's log may differ before `nextIndex`, so it gets one request at a time. True from an
+   * election or a refusal until the peer acknowledges.
+   */
+  readonly isProbed: boolean;
+  /** Unanswered requests with entries, at most `maxRequestsInFlight`. A heartbeat resets it. */
+  readonly requestsInFlight: number;
+}
+
+/**
+ * How a server stores the progress of its peers: by variable, as the spec and the traces do.
+ * `nextIndex[s][p]` there is `server.nextIndex.get(p)` here. They begin anew with each role.
+ */
+export interface PeerVariables {
+  nextIndex: Map<ServerId, Index>;
   matchIndex: Map<ServerId, Index>;
   /** The last round in which the peer confirmed this leader (§8). It is at most `round`. */
   confirmedRound: Map<ServerId, number>;
 }
 
-/** Hints that the spec does not have. A wrong one costs time, never safety. */
-export interface ProgressHints {
-  /** Unanswered requests with entries, at most `maxRequestsInFlight`. A heartbeat resets it. */
+/** Hints about peers that the spec does not have. A wrong one costs time, never safety. */
+export interface PeerHints {
   requestsInFlight: Map<ServerId, number>;
-  /** Peers whose logs may differ before `nextIndex`. They get one request at a time. */
   probing: Set<ServerId>;
   /** The peers that the leader has heard since its election timeout began. */
   heard: Set<ServerId>;
 }
 
-type Leader = Progress & ProgressHints & { readonly peers: readonly ServerId[] };
+type Leader = PeerVariables & PeerHints & { readonly peers: readonly ServerId[] };
 
-/** `nextIndex` of one peer. */
-export function nextIndexOf(server: Leader, peer: ServerId): Index {
-  return server.nextIndex.get(peer) ?? ofOutsider(server, peer, 1);
+/** The progress of one peer, as it is now. */
+export function progressOf(server: Leader, peer: ServerId): Progress {
+  return {
+    matchIndex: matchIndexOf(server, peer),
+    nextIndex: server.nextIndex.get(peer) ?? ofOutsider(server, peer, 1),
+    isProbed: server.probing.has(peer),
+    requestsInFlight: server.requestsInFlight.get(peer) ?? ofOutsider(server, peer, 0),
+  };
 }
 
-/** `matchIndex` of one peer. */
+/** The leader knows nothing about the peer's log, and begins to probe it at `next`. */
+export function resetProgress(server: Leader, peer: ServerId, next: Index): void {
+  server.matchIndex.set(peer, 0);
+  server.nextIndex.set(peer, next);
+  server.probing.add(peer);
+  server.requestsInFlight.set(peer, 0);
+}
+
+/** `matchIndex` alone, for counting. */
 export function matchIndexOf(server: Leader, peer: ServerId): Index {
   return server.matchIndex.get(peer) ?? ofOutsider(server, peer, 0);
 }
@@ -43,11 +67,6 @@ export function matchIndexOf(server: Leader, peer: ServerId): Index {
 /** `confirmedRound` of one peer. */
 export function confirmedRoundOf(server: Leader, peer: ServerId): number {
   return server.confirmedRound.get(peer) ?? ofOutsider(server, peer, 0);
-}
-
-/** `requestsInFlight` of one peer. */
-export function requestsInFlightTo(server: Leader, peer: ServerId): number {
-  return server.requestsInFlight.get(peer) ?? ofOutsider(server, peer, 0);
 }
 
 /** Every member has a value. The spec also lets a leader address others, from their first values. */

@@ -1,6 +1,6 @@
 import { configurationIn, isSameConfiguration } from "./configuration.ts";
 import type { Command, Index } from "./entries.ts";
-import { matchIndexOf, nextIndexOf, requestsInFlightTo } from "./progress.ts";
+import { type Progress, progressOf } from "./progress.ts";
 import { ActionNotEnabled, completeStep, type Server, writeLog } from "./server.ts";
 import { adoptTerm, hearLeader, underLeader } from "./term.ts";
 import type {
@@ -83,9 +83,9 @@ export function sendAppendEntries(
     leaderCommit: server.commitIndex,
   });
   if (count > 0) {
-    server.requestsInFlight.set(peer, requestsInFlightTo(server, peer) + 1);
-    const match = matchIndexOf(server, peer);
-    const wanted = Math.max(nextIndexOf(server, peer), prevLogIndex + count + 1);
+    const { matchIndex: match, nextIndex, requestsInFlight } = progressOf(server, peer);
+    server.requestsInFlight.set(peer, requestsInFlight + 1);
+    const wanted = Math.max(nextIndex, prevLogIndex + count + 1);
     server.nextIndex.set(peer, server.rules.nextIndexChoices(match, server.log.lastIndex, wanted));
   }
   completeStep(server, "SendAppendEntries", {});
@@ -117,7 +117,7 @@ export function handleAppendEntriesRequest(server: Server, message: AppendEntrie
     rules.previousEntryExists(server, message) &&
     rules.previousTermMatches(server, message);
 
-  if (matches) takeIn(server, message);
+  if (matches) appendFromLeader(server, message);
   const lastLogIndex = server.log.lastIndex;
   hearLeader(server, message, after);
   const { from: leader, prevLogIndex } = message;
@@ -146,8 +146,8 @@ export function handleAppendEntriesRequest(server: Server, message: AppendEntrie
   completeStep(server, "HandleAppendEntriesRequest", { received: message });
 }
 
-/** The entries of a request that matches go into the log, and the commit index follows. */
-function takeIn(server: Server, message: AppendEntriesRequest): void {
+/** Writes the entries of a matching request into the log, and follows the leader's commit index. */
+function appendFromLeader(server: Server, message: AppendEntriesRequest): void {
   const { rules } = server;
   const kept = rules.entriesAgree(server, message)
     ? server.log.lastIndex
@@ -176,24 +176,24 @@ export function handleAppendEntriesResponse(server: Server, message: AppendEntri
 function learnProgress(server: Server, message: AppendEntriesResponse): void {
   const { rules } = server;
   const peer = message.from;
-  const match = matchIndexOf(server, peer);
-  const next = nextIndexOf(server, peer);
+  const progress = progressOf(server, peer);
+  const { matchIndex: match, nextIndex: next } = progress;
   const acknowledged = acknowledgedBy(server, message);
   const matchAfter = acknowledged === null ? match : rules.matchIndexAfter(match, acknowledged);
-  const isLate = isLateAnswer(server, message, next);
+  const isLate = isLateAnswer(server, message, progress);
   const wanted =
     message.success || isLate ? next : nextIndexAfterRefusal(message, server.snapshotIndex);
-  if (!isLate) noteAnswer(server, message);
+  if (!isLate) noteAnswer(server, message, progress);
   server.matchIndex.set(peer, matchAfter);
   server.nextIndex.set(peer, rules.nextIndexChoices(matchAfter, server.log.lastIndex, wanted));
 }
 
 /** Keeps the hints by which the leader pipelines, or probes where a follower refused. */
-function noteAnswer(server: Server, message: AppendEntriesResponse): void {
+function noteAnswer(server: Server, message: AppendEntriesResponse, progress: Progress): void {
   const peer = message.from;
   if (message.success) {
     server.probing.delete(peer);
-    server.requestsInFlight.set(peer, Math.max(0, requestsInFlightTo(server, peer) - 1));
+    server.requestsInFlight.set(peer, Math.max(0, progress.requestsInFlight - 1));
   } else {
     server.probing.add(peer);
     server.requestsInFlight.set(peer, 0);
@@ -201,18 +201,18 @@ function noteAnswer(server: Server, message: AppendEntriesResponse): void {
 }
 
 /**
- * Whether an answer says nothing of what the leader tries now. To go by it would send again what is
- * under way, whose answers would come late in turn. While the leader probes, only the answer to the
- * probe counts. A refusal is late if the leader has gone back from there already, or has learned
- * since that the follower's log is longer.
+ * Whether an answer is for an earlier request than the leader waits for. Acting on it would send
+ * entries twice, and cause more late answers. While the leader probes, only the answer to the probe
+ * counts. A refusal is late if the leader has gone back from there already, or has learned since
+ * that the follower's log is longer.
  */
-function isLateAnswer(server: Server, message: AppendEntriesResponse, next: Index): boolean {
-  const isProbed = server.probing.has(message.from);
+function isLateAnswer(server: Server, message: AppendEntriesResponse, progress: Progress): boolean {
+  const { matchIndex: match, nextIndex: next, isProbed } = progress;
   if (message.success) return isProbed && message.matchIndex < next - 1;
   const { prevLogIndex, lastLogIndex } = message;
   return (
     prevLogIndex >= next ||
-    lastLogIndex < matchIndexOf(server, message.from) ||
+    lastLogIndex < match ||
     (isProbed && prevLogIndex + server.maxEntriesPerRequest < next - 1)
   );
 }

@@ -1,5 +1,5 @@
 /** What a leader sends a peer next (§5.3). The spec allows any choice; this one keeps a pipeline full. */
-import { nextIndexOf, requestsInFlightTo } from "./progress.ts";
+import { progressOf } from "./progress.ts";
 import { sendAppendEntries } from "./replication.ts";
 import type { Server } from "./server.ts";
 import { sendInstallSnapshot } from "./snapshot.ts";
@@ -12,8 +12,10 @@ import type { ServerId } from "./types.ts";
 export function sendPending(server: Server, peer: ServerId): boolean {
   if (server.role !== "Leader" || server.getsSnapshot(peer)) return false;
   let sent = false;
-  while (hasRoom(server, peer)) {
-    const prevLogIndex = nextIndexOf(server, peer) - 1;
+  for (;;) {
+    const { nextIndex, isProbed, requestsInFlight } = progressOf(server, peer);
+    if (requestsInFlight >= (isProbed ? 1 : server.maxRequestsInFlight)) break;
+    const prevLogIndex = nextIndex - 1;
     if (prevLogIndex < server.snapshotIndex) {
       sendInstallSnapshot(server, peer);
       return true;
@@ -27,13 +29,8 @@ export function sendPending(server: Server, peer: ServerId): boolean {
   return sent;
 }
 
-function hasRoom(server: Server, peer: ServerId): boolean {
-  const most = server.probing.has(peer) ? 1 : server.maxRequestsInFlight;
-  return requestsInFlightTo(server, peer) < most;
-}
-
 /** Sends a request without entries, which also carries the commit index. */
 export function sendHeartbeat(server: Server, peer: ServerId): void {
-  const prevLogIndex = nextIndexOf(server, peer) - 1;
+  const prevLogIndex = progressOf(server, peer).nextIndex - 1;
   sendAppendEntries(server, peer, Math.max(prevLogIndex, server.snapshotIndex), 0);
 }

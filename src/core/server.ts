@@ -1,6 +1,6 @@
 import { type Configuration, membersOf } from "./configuration.ts";
 import type { Command, Entry, Index, Term } from "./entries.ts";
-import type { ProgressHints } from "./progress.ts";
+import { type PeerHints, resetProgress } from "./progress.ts";
 import {
   type Action,
   type AppendEntriesRequest,
@@ -86,7 +86,7 @@ export interface Output {
  * A Raft server. It uses no clock, no randomness and no I/O, so the same calls give the same states
  * and outputs. Only actions change it, in place.
  */
-export interface Server extends Variables, ProgressHints {
+export interface Server extends Variables, PeerHints {
   readonly id: ServerId;
   /** The first voters, until the log has other ones. */
   readonly servers: readonly ServerId[];
@@ -290,11 +290,8 @@ export function followConfiguration(server: Server): void {
   for (const peer of server.peers) {
     // One that left and comes back is known still.
     if (server.matchIndex.has(peer)) continue;
-    server.nextIndex.set(peer, server.role === "Leader" ? server.nextIndexAtElection : 1);
-    server.matchIndex.set(peer, 0);
+    resetProgress(server, peer, server.role === "Leader" ? server.nextIndexAtElection : 1);
     server.confirmedRound.set(peer, 0);
-    server.requestsInFlight.set(peer, 0);
-    server.probing.add(peer);
   }
 }
 
@@ -333,12 +330,7 @@ export function setRole(server: Server, role: Role): void {
 /** Sets nextIndex to `next` and matchIndex to 0, for every peer. */
 export function resetLeaderState(server: Server, next: Index): void {
   server.nextIndexAtElection = next;
-  for (const peer of server.matchIndex.keys()) {
-    server.nextIndex.set(peer, next);
-    server.matchIndex.set(peer, 0);
-    server.requestsInFlight.set(peer, 0);
-    server.probing.add(peer);
-  }
+  for (const peer of server.matchIndex.keys()) resetProgress(server, peer, next);
 }
 
 /** The details of a step: see `Step`. */

@@ -1,6 +1,6 @@
 import type { Configuration } from "./configuration.ts";
 import type { Index } from "./entries.ts";
-import { matchIndexOf, requestsInFlightTo } from "./progress.ts";
+import { progressOf } from "./progress.ts";
 import { ActionNotEnabled, completeStep, followConfiguration, type Server } from "./server.ts";
 import { hearLeader, underLeader } from "./term.ts";
 import type { InstallSnapshotRequest, ServerId, Snapshot, SnapshotData } from "./types.ts";
@@ -77,11 +77,11 @@ export function sendInstallSnapshot(server: Server, peer: ServerId): void {
     data,
     ...withConfiguration(log.snapshotConfiguration),
   });
-  const match = matchIndexOf(server, peer);
+  const { matchIndex: match, requestsInFlight } = progressOf(server, peer);
   const next = server.rules.nextIndexChoices(match, log.lastIndex, log.snapshotIndex + 1);
   server.nextIndex.set(peer, next);
   server.probing.add(peer);
-  server.requestsInFlight.set(peer, requestsInFlightTo(server, peer) + 1);
+  server.requestsInFlight.set(peer, requestsInFlight + 1);
   completeStep(server, "SendInstallSnapshot", {});
 }
 

@@ -3,7 +3,7 @@
 import type { Configuration, ServerId } from "./configuration.ts";
 import type { Entry, Index, Term } from "./entries.ts";
 import type { Log } from "./log.ts";
-import type { Progress } from "./progress.ts";
+import type { PeerVariables } from "./progress.ts";
 
 export type { ServerId } from "./configuration.ts";
 
@@ -170,7 +170,7 @@ export interface PersistentState {
 }
 
 /** The variables of a server, under the names of the spec. */
-export interface Variables extends Progress {
+export interface Variables extends PeerVariables {
   // Persistent (Figure 2)
   currentTerm: Term;
   votedFor: ServerId | null;

@@ -207,9 +207,9 @@ export const replicationDefects: readonly Defect[] = [
     planted: [
       {
         file: "src/core/replication.ts",
-        find: "  if (matches) takeIn(server, message);\n",
+        find: "  if (matches) appendFromLeader(server, message);\n",
         by: `  const lastBefore = server.log.lastIndex;
-  if (matches) takeIn(server, message);
+  if (matches) appendFromLeader(server, message);
 `,
       },
       {
