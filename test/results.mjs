@@ -3,26 +3,32 @@
 import { existsSync, readFileSync } from "node:fs";
 import { relative } from "node:path";
 
-/** @typedef {{ name: string, assertionResults: { status: string, fullName: string }[] }} FileResult */
+/** @typedef {{ name: string, status?: string, assertionResults: { status: string, fullName: string }[] }} FileResult */
 
 /**
  * Any skipped test without "(nightly)" in its name lacks a tool: `lacking` counts them by file.
+ * A file that fails without a failed test, in an import or a hook, counts as one failure.
  * @param {string} file the report of vitest's JSON reporter
  */
 export function readResults(file) {
   const report = existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {};
-  const { numPassedTests: passed = 0, numFailedTests: failed = 0 } = report;
+  const passed = report.numPassedTests ?? 0;
+  let failed = report.numFailedTests ?? 0;
   /** @type {Map<string, number>} */
   const lacking = new Map();
   let [skipped, nightly] = [0, 0];
-  for (const { name, assertionResults } of /** @type {FileResult[]} */ (report.testResults ?? [])) {
+  for (const result of /** @type {FileResult[]} */ (report.testResults ?? [])) {
+    const { name, assertionResults } = result;
+    const isBroken =
+      result.status === "failed" && assertionResults.every(({ status }) => status !== "failed");
+    if (isBroken) failed++;
     const left = assertionResults.filter(
       ({ status }) => status !== "passed" && status !== "failed",
     );
     const others = left.filter(({ fullName }) => !fullName.includes("(nightly)")).length;
     skipped += left.length;
     nightly += left.length - others;
-    if (others > 0) lacking.set(relative(".", name), others);
+    if (others > 0 && !isBroken) lacking.set(relative(".", name), others);
   }
   const counts = `${passed} passed, ${failed} failed, ${skipped} skipped`;
   return { hasPassed: passed > 0 && failed === 0, counts, nightly, lacking };

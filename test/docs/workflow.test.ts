@@ -69,7 +69,7 @@ describe(".github/workflows/ci.yml", () => {
     expect(parse(text).on.schedule).toHaveLength(1);
     const { steps: own }: { readonly steps: readonly Step[] } = long;
     const runs = own.flatMap(({ run }) => run ?? []);
-    expect(runs[0]).toBe("npm run test:long");
+    expect(runs[0]).toBe("bash .ci/run test:long");
     expect(runs[1]).toMatch(/^npm run test:mutations /);
     const { scripts } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
     expect(scripts).toHaveProperty("test:long");

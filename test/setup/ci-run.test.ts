@@ -21,15 +21,16 @@ async function ciRun(
   exitCode: number,
   counts: { passed: number; failed: number } | null,
   skipped: readonly string[] = [],
+  status = "passed",
 ) {
   // Stands in for npm, which takes half a second.
   mkdirSync(join(folder, "bin"));
-  const npm = `#!/bin/sh\n[ "$*" = test ] && exit ${exitCode}\nexit 99\n`;
+  const npm = `#!/bin/sh\n[ "$*" = "run test" ] && exit ${exitCode}\nexit 99\n`;
   writeFileSync(join(folder, "bin", "npm"), npm, { mode: 0o755 });
   if (counts !== null) {
     const assertionResults = skipped.map((fullName) => ({ fullName, status: "skipped" }));
     const results = {
-      testResults: [{ name: "a.test.ts", assertionResults }],
+      testResults: [{ name: "a.test.ts", status, assertionResults }],
       numPassedTests: counts.passed,
       numFailedTests: counts.failed,
     };
@@ -61,6 +62,11 @@ describe(".ci/run ends with the true counts, alone on a line", () => {
   ])("and counts a skipped test: %s", async (name, exitCode) => {
     const last = "12 passed, 0 failed, 1 skipped";
     expect(await ciRun(0, { passed: 12, failed: 0 }, [name])).toEqual({ exitCode, last });
+  });
+
+  test("and counts a file that failed before its tests ran", async () => {
+    const result = await ciRun(1, { passed: 12, failed: 0 }, ["after a failed hook"], "failed");
+    expect(result).toEqual({ exitCode: 1, last: "12 passed, 1 failed, 1 skipped" });
   });
 
   test.each([
