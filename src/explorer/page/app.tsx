@@ -59,7 +59,8 @@ export function App() {
               arriving={page.arriving}
               clients={lessonPageAt(page)?.clients ?? []}
             />
-            <Logs session={session} frame={frame} />
+            {/* Beside spec and code the logs have less room, so they scroll to their place anew. */}
+            <Logs key={isAlone(page)} session={session} frame={frame} />
             {page.reading !== null && <StateMachines session={session} frame={frame} />}
           </div>
           <Legend />
