@@ -52,7 +52,9 @@ function look(): Seen {
   };
   const all = (selector: string): Element[] =>
     [...document.querySelectorAll(selector)].filter((each) => each.getClientRects().length > 0);
-  const parts = all(".logs tbody tr, .turn button, .picks button, .options li > button");
+  // On a phone, empty logs leave their room to the drawing.
+  const logs = window.innerWidth > 640 ? ".logs" : ".logs:has(.entry, .compacted)";
+  const parts = all(`${logs} tbody tr, .turn button, .picks button, .options li > button`);
   const isBelow = (part: Element): boolean => part.closest(".left > .options") !== null;
   const labels = all(".stage text, .logs th, .logs td, .logs td > *");
   const place = document.querySelector<HTMLElement>(".place");
