@@ -1,5 +1,4 @@
 /** From the lines of an execution by handler, or of etcd's raft, to its verdict, while they are read. */
-import { FormFault, TraceFormatError } from "../src/trace/error.ts";
 import { sameServers } from "../src/trace/same-servers.ts";
 import { decodeEtcd } from "./etcd-raft/read.ts";
 import { type Call, type HandlerHeader, readHandlerHeader } from "./handlers/call.ts";
@@ -7,16 +6,9 @@ import type { Counting } from "./handlers/counting.ts";
 import { CallReader } from "./handlers/read-call.ts";
 import { mergeStreams } from "./reading/causal-order.ts";
 import type { SavedLine, Section } from "./reading/sections.ts";
-import { atLine } from "./reading/traces.ts";
+import { atLine, formatError } from "./reading/traces.ts";
 import { CallJudge, type JudgeOptions } from "./safety/judge.ts";
-import { noticesOf, requireEvidence } from "./safety/summary.ts";
-
-/** The sections of one execution, not read yet. */
-export interface CallExecution {
-  readonly name: string;
-  readonly sections: readonly Section[];
-  readonly from?: "etcd-raft";
-}
+import { notesAtEnd } from "./safety/summary.ts";
 
 /** Decodes the calls of a section. @throws TraceFormatError */
 export async function* handlerCalls(
@@ -38,7 +30,8 @@ export async function* handlerCalls(
 
 /** @throws TraceFormatError */
 export async function judgeCalls(
-  { name, sections, from }: CallExecution,
+  sections: readonly Section[],
+  from: "etcd-raft" | undefined,
   options: JudgeOptions,
 ): Promise<{ readonly judge: CallJudge; readonly notes: readonly string[] }> {
   const first = sections[0] as Section;
@@ -56,11 +49,9 @@ export async function judgeCalls(
       for await (const calls of batches) yield calls.filter((call) => judge.admit(call));
     }
   };
-  if (await mergeStreams(files.map(callsOf), judge.order, (call) => judge.take(call)))
-    judge.begin();
+  await mergeStreams(files.map(callsOf), judge.order, (call) => judge.take(call));
   const notices = sections.flatMap((section) => section.notices);
-  requireEvidence(first.file, judge, notices);
-  return { judge, notes: [...notices, ...noticesOf(name, judge)] };
+  return { judge, notes: notesAtEnd(first.file, judge, notices) };
 }
 
 function headerOf({ file, header }: Section): HandlerHeader {
@@ -78,12 +69,8 @@ function commonHeader(sections: readonly Section[]): HandlerHeader {
       (["goesByApplied", "commitQuorum"] as const).find((name) => header[name] !== other[name]);
     if (field === undefined) continue;
     const problem = `${first.file} is of the same execution, and has ${JSON.stringify(header[field])}`;
-    const fault = new FormFault(
-      field,
-      problem,
-      `Give every file of an execution the same ${field}`,
-    );
-    throw new TraceFormatError(section.file, section.header.line, fault);
+    const remedy = `Give every file of an execution the same ${field}`;
+    throw formatError(section.file, section.header.line, field, problem, remedy);
   }
   return header;
 }

@@ -1,33 +1,27 @@
+/** From paths to a result: each trace is read, judged and explained, and then added to the result. */
 import { EnvironmentError } from "../src/setup/environment-error.ts";
-import type { TraceAction } from "../src/trace/format.ts";
 import { lineOfEvent } from "../src/trace/reader.ts";
-import { type CallExecution, judgeCalls } from "./calls.ts";
+import { judgeCalls } from "./calls.ts";
 import { asEvents } from "./explaining/calls/as-events.ts";
 import { explainCall } from "./explaining/calls/explain-call.ts";
 import { type Explanation, explain } from "./explaining/explain.ts";
 import { rulesIn, type Words } from "./explaining/meanings.ts";
-import { type ReadResult, readEtcdTraces, readTraces, type ValidFile } from "./files.ts";
-import { addEvent, type Basis, emptyBasis, joinBases } from "./judging/basis.ts";
-import { countRules, noAnswers, noCoverage, type Tried } from "./judging/coverage.ts";
-import { type Engine, EngineError, type RuleCount, type Verdict } from "./judging/engine.ts";
+import { type ReadResult, readTraces } from "./files.ts";
+import { addEvent, emptyBasis } from "./judging/basis.ts";
+import { countRules, noAnswers, noCoverage } from "./judging/coverage.ts";
+import { type Engine, EngineError, type Verdict } from "./judging/engine.ts";
 import type { Source } from "./reading/lines.ts";
 import { listTraces } from "./reading/list.ts";
-import {
-  type LoadedTrace,
-  type MalformedTrace,
-  malformedBy,
-  type TraceToCheck,
-} from "./reading/traces.ts";
-import { type CheckResult, joinDifferences, printable } from "./reporting/result.ts";
+import { type LoadedTrace, malformedBy } from "./reading/traces.ts";
+import { type CheckResult, type Counts, Tally } from "./reporting/result.ts";
 import type { CallJudge } from "./safety/judge.ts";
-import type { Difference } from "./safety/notes.ts";
 import { basisOf, runOf } from "./safety/summary.ts";
 
 export interface CheckOptions {
   readonly engine: Engine;
   readonly words: Words;
   /** Whose own format the files have; by default that of spec/TRACE.md, or by handler. */
-  readonly from?: "etcd-raft";
+  readonly from?: "etcd-raft" | undefined;
   /** Whether a safe difference from the paper fails. */
   readonly strict?: boolean;
   /** Count what the rules answered, which takes the compiled spec through every trace once more. */
@@ -54,25 +48,28 @@ export interface Judged {
   readonly calls?: CallJudge;
 }
 
+type Outcome = Judged & { readonly counts: Counts };
+
 /** How many events to have in memory before they are checked. */
 const EVENTS_AT_ONCE = 100_000;
+
+/** An engine that fails on more traces than these is itself broken. */
+const MAX_ENGINE_FAULTS = 3;
 
 /** Checks the traces of files and folders. @throws EngineError where the engine cannot */
 export async function checkPaths(
   paths: readonly (string | Source)[],
   options: CheckOptions,
 ): Promise<CheckResult> {
-  const { engine } = options;
+  const { engine, from, needsEvents } = options;
   const rules = options.countRules === true ? rulesIn(options.words) : null;
-  const isWhole = options.needsEvents === true || options.from !== undefined;
-  if (!isWhole) await engine.expect?.(await filesOf(paths));
+  const streams = needsEvents !== true && from === undefined;
+  if (streams) await engine.expect?.(await filesOf(paths));
   try {
-    const streaming = { engine: isWhole ? {} : engine, rules };
-    const traces =
-      options.from === undefined ? readTraces(paths, streaming) : readEtcdTraces(paths);
-    const tally = new Tally(options, rules);
-    for await (const result of traces) await tally.add(result);
-    return await tally.result();
+    const check = new Check(options, rules);
+    for await (const read of readTraces(paths, streams ? { engine, rules } : { from }))
+      await check.add(read);
+    return await check.result();
   } finally {
     await engine.close?.();
   }
@@ -84,238 +81,168 @@ async function filesOf(paths: readonly (string | Source)[]): Promise<readonly st
   return files;
 }
 
-/** An engine that fails on more traces than these is itself broken. */
-const MAX_ENGINE_FAULTS = 3;
-
-/** Adds up what the engine says of one batch after the other. */
-class Tally {
-  readonly #malformed: MalformedTrace[] = [];
-  readonly #notes: string[] = [];
+/** Gives the engine one batch of traces after the other. */
+class Check {
   readonly #options: CheckOptions;
-  readonly #coverage = noCoverage();
-  readonly #rules: Record<string, RuleCount> | null;
+  readonly #rules: readonly string[] | null;
+  readonly #tally: Tally;
   readonly #started = performance.now();
-  readonly #divergences: Explanation[] = [];
-  readonly #waiting: LoadedTrace[] = [];
-  /** Executions by handler that another engine has still to confirm. */
-  readonly #unconfirmed: { readonly name: string; readonly judge: CallJudge }[] = [];
-  #differences: readonly Difference[] = [];
-  #basis = emptyBasis();
-  #engineFaults = 0;
+  /** The batch: steps to be judged, and calls whose steps another engine has to confirm. */
+  readonly #steps: (LoadedTrace & { readonly name: string })[] = [];
+  readonly #calls: CallJudge[] = [];
   #eventsWaiting = 0;
-  #traces = 0;
-  #events = 0;
-  #milliseconds = 0;
-  /** Whether files were checked while they were read: then their reading counts as well. */
-  #isInOneGo = false;
+  #engineFaults = 0;
+  #engineMilliseconds = 0;
+  /** Whether traces were checked while they were read: then their reading counts as well. */
+  #wasStreamed = false;
 
   constructor(options: CheckOptions, rules: readonly string[] | null) {
     this.#options = options;
-    this.#rules = rules === null ? null : noAnswers(rules);
+    this.#rules = rules;
+    this.#tally = new Tally(options.engine.name, rules && noAnswers(rules));
   }
 
-  async add(result: ReadResult): Promise<void> {
-    if ("notes" in result) this.#notes.push(...result.notes);
-    if (result.kind === "malformed") this.#malformed.push(result.malformed);
-    else if (result.kind === "unread") this.#notes.push(result.note);
-    else if (result.kind === "calls") await this.#judge(result.execution);
-    else if (result.kind === "checked") {
-      // Those before it are told before it.
-      await this.#checkWaiting();
-      this.#take(result.name, result.check);
-    } else {
-      this.#waiting.push(result.loaded);
-      this.#eventsWaiting += result.loaded.trace.events.length;
-      if (this.#eventsWaiting >= EVENTS_AT_ONCE) await this.#checkWaiting();
+  async add(read: ReadResult): Promise<void> {
+    if ("notes" in read) this.#tally.add({ notes: read.notes });
+    this.#wasStreamed ||= read.kind === "valid" || read.kind === "calls";
+    if (read.kind === "malformed") this.#tally.add({ malformed: [read.malformed] });
+    else if (read.kind === "unread") this.#tally.add({ notes: [read.note] });
+    else if (read.kind === "trace") {
+      this.#steps.push({ ...read.loaded, name: read.loaded.trace.name });
+      this.#eventsWaiting += read.loaded.trace.events.length;
+    } else if (read.kind === "calls") await this.#judgeCalls(read);
+    else {
+      // The traces before it are reported before it.
+      await this.#endBatch();
+      await this.#report(read.name, () => ofValidFile(read));
     }
-  }
-
-  async #judge(execution: CallExecution): Promise<void> {
-    const { engine, strict = false, needsEvents = false, minimise } = this.#options;
-    const { name, sections } = execution;
-    const recordsSteps = engine.confirm !== undefined;
-    try {
-      const keepsCalls = needsEvents || minimise !== undefined;
-      const { judge, notes } = await judgeCalls(execution, {
-        strict,
-        recordsSteps,
-        keepsCalls,
-        rules: this.#rules,
-      });
-      this.#notes.push(...notes);
-      this.#unconfirmed.push({ name, judge });
-      this.#eventsWaiting += judge.cluster.spec.steps?.length ?? 0;
-    } catch (error) {
-      this.#malformed.push(malformedBy(error, sections[0]?.file ?? name).malformed);
-    }
-    if (!recordsSteps || this.#eventsWaiting >= EVENTS_AT_ONCE) await this.#checkWaiting();
-  }
-
-  async #confirm(): Promise<void> {
-    const { engine, words, needsEvents = false } = this.#options;
-    const confirm = async (some: readonly { name: string; judge: CallJudge }[]) =>
-      (await engine.confirm?.(some.map(({ name, judge }) => runOf(name, judge)))) ??
-      some.map(() => true);
-    for (const [{ name, judge }, isConfirmed] of await this.#isolated(
-      this.#unconfirmed.splice(0),
-      confirm,
-    )) {
-      const judged = this.#guarded(name, (): Judged => {
-        if (!isConfirmed)
-          throw new EngineError("TLC and the compiled spec do not allow the same steps");
-        const { failure } = judge;
-        const loaded = asEvents(name, judge, failure !== null || needsEvents);
-        const explanation = failure && explainCall(judge, failure, loaded, words);
-        const divergence = explanation && { ...explanation, event: loaded.trace.events.length - 1 };
-        return {
-          loaded,
-          verdict: { trace: name, eventsChecked: judge.calls, divergence },
-          explanation,
-          calls: judge,
-        };
-      });
-      if (judged === null) continue;
-      this.#addUp(judge.calls, judge.coverage, basisOf(judge));
-      this.#differences = joinDifferences([
-        ...this.#differences,
-        ...judge.cluster.notes.all.values(),
-      ]);
-      await this.#report(judged);
-    }
-  }
-
-  /** Asks an engine about traces. If it fails on one of them, the others still get their answers. */
-  async #isolated<Trace extends { readonly name: string }, Answer>(
-    traces: readonly Trace[],
-    ask: (some: readonly Trace[]) => Promise<readonly Answer[]>,
-  ): Promise<(readonly [Trace, Answer])[]> {
-    const [first] = traces;
-    if (first === undefined) return [];
-    try {
-      const answers = await ask(traces);
-      if (answers.length !== traces.length) throw new RangeError("a trace got no verdict");
-      return traces.map((trace, place) => [trace, answers[place] as Answer]);
-    } catch (error) {
-      const isOfTrace =
-        error instanceof EngineError
-          ? this.#engineFaults < MAX_ENGINE_FAULTS
-          : !(error instanceof EnvironmentError);
-      if (!isOfTrace) throw error;
-      const half = traces.length >> 1;
-      if (half > 0)
-        return [
-          ...(await this.#isolated(traces.slice(0, half), ask)),
-          ...(await this.#isolated(traces.slice(half), ask)),
-        ];
-      this.#engineFaults++;
-      this.#malformed.push(malformedBy(error, first.name).malformed);
-      return [];
-    }
-  }
-
-  #guarded(name: string, make: () => Judged): Judged | null {
-    try {
-      return make();
-    } catch (error) {
-      this.#malformed.push(malformedBy(error, name).malformed);
-      return null;
-    }
-  }
-
-  async #report(judged: Judged): Promise<void> {
-    const { minimise, onVerdict } = this.#options;
-    const explanation = judged.explanation && {
-      ...judged.explanation,
-      minimal: (await minimise?.(judged)) ?? null,
-    };
-    if (explanation !== null) this.#divergences.push(explanation);
-    onVerdict?.({ ...judged, explanation });
-  }
-
-  /** Counts a trace that was checked while it was read. */
-  #addUp(events: number, coverage: Tried["coverage"], basis: Basis): void {
-    this.#traces++;
-    this.#events += events;
-    this.#isInOneGo = true;
-    this.#basis = joinBases(this.#basis, basis);
-    for (const action of Object.keys(this.#coverage) as TraceAction[])
-      this.#coverage[action] += coverage[action];
-  }
-
-  #take(name: string, { header, events, coverage, rules, basis }: ValidFile): void {
-    this.#addUp(events, coverage, basis);
-    for (const [rule, count] of Object.entries(rules ?? {})) {
-      const sum = this.#rules?.[rule];
-      if (sum === undefined) continue;
-      sum.granted += count.granted;
-      sum.refused += count.refused;
-    }
-    this.#options.onVerdict?.({
-      loaded: {
-        trace: { name, header, events: [] },
-        placeOf: (event) => ({ file: name, line: lineOfEvent(event) }),
-      },
-      verdict: { trace: name, eventsChecked: events, divergence: null },
-      explanation: null,
-    });
-    this.#options.onProgress?.(this.#traces, this.#events);
-  }
-
-  async #checkWaiting(): Promise<void> {
-    const batch = this.#waiting.splice(0);
-    this.#eventsWaiting = 0;
-    if (batch.length + this.#unconfirmed.length === 0) return;
-    const { engine, words } = this.#options;
-    const started = performance.now();
-    const named = batch.map((loaded) => ({ name: loaded.trace.name, loaded }));
-    const verdicts = await this.#isolated(named, (some) =>
-      engine.check(some.map(({ loaded }) => loaded.trace)),
-    );
-    this.#milliseconds += performance.now() - started;
-    for (const [{ name, loaded }, verdict] of verdicts) {
-      const judged = this.#guarded(name, () => ({
-        loaded,
-        verdict,
-        explanation: verdict.divergence && explain(loaded, verdict.divergence, words),
-      }));
-      if (judged === null) continue;
-      this.#count(loaded.trace, verdict);
-      await this.#report(judged);
-    }
-    await this.#confirm();
-    this.#options.onProgress?.(this.#traces, this.#events);
-  }
-
-  #count(trace: TraceToCheck, { eventsChecked: events, divergence }: Verdict): void {
-    this.#traces++;
-    this.#events += events;
-    if (this.#rules !== null) countRules(trace, divergence?.event ?? events, this.#rules);
-    const basis = emptyBasis(trace.header);
-    for (const event of trace.events.slice(0, events)) {
-      this.#coverage[event.action]++;
-      addEvent(basis, event);
-    }
-    this.#basis = joinBases(this.#basis, basis);
+    if (this.#eventsWaiting >= EVENTS_AT_ONCE) await this.#endBatch();
   }
 
   async result(): Promise<CheckResult> {
-    await this.#checkWaiting();
-    const invalid = this.#divergences.length;
-    const elapsed = this.#isInOneGo ? performance.now() - this.#started : this.#milliseconds;
-    return {
-      engine: this.#options.engine.name,
-      traces: this.#traces,
-      events: this.#events,
-      valid: this.#traces - invalid,
-      invalid,
-      coverage: this.#coverage,
-      rules: this.#rules,
-      eventsPerSecond: elapsed === 0 ? 0 : Math.round((1000 * this.#events) / elapsed),
-      divergences: this.#divergences,
-      malformed: this.#malformed.map((each) => ({ ...each, message: printable(each.message) })),
-      differences: this.#differences,
-      basis: this.#basis,
-      notes: [...new Set(this.#notes)],
-    };
+    await this.#endBatch();
+    const all = performance.now() - this.#started;
+    return this.#tally.result((this.#wasStreamed ? all : this.#engineMilliseconds) / 1000);
   }
+
+  async #judgeCalls({ name, sections }: ReadResult & { kind: "calls" }): Promise<void> {
+    const { engine, from, strict = false, needsEvents, minimise } = this.#options;
+    const recordsSteps = engine.confirm !== undefined;
+    const keepsCalls = needsEvents === true || minimise !== undefined;
+    const options = { name, strict, recordsSteps, keepsCalls, rules: this.#rules };
+    try {
+      const { judge, notes } = await judgeCalls(sections, from, options);
+      this.#tally.add({ notes });
+      this.#calls.push(judge);
+      this.#eventsWaiting += judge.cluster.spec.steps?.length ?? 0;
+    } catch (error) {
+      this.#fail(error, sections[0]?.file ?? name);
+    }
+    if (!recordsSteps) await this.#endBatch();
+  }
+
+  async #endBatch(): Promise<void> {
+    const { engine } = this.#options;
+    this.#eventsWaiting = 0;
+    await this.#ask(
+      this.#steps.splice(0),
+      (some) => engine.check(some.map(({ trace }) => trace)),
+      (loaded, verdict) => this.#ofSteps(loaded, verdict),
+    );
+    await this.#ask(
+      this.#calls.splice(0),
+      async (some) => (await engine.confirm?.(some.map(runOf))) ?? some.map(() => true),
+      (judge, isConfirmed) => this.#ofCalls(judge, isConfirmed),
+    );
+  }
+
+  /** Asks the engine about traces. If it fails on one of them, the others still get their verdicts. */
+  async #ask<Trace extends { readonly name: string }, Answer>(
+    traces: readonly Trace[],
+    ask: (some: readonly Trace[]) => Promise<readonly Answer[]>,
+    outcomeOf: (trace: Trace, answer: Answer) => Outcome,
+  ): Promise<void> {
+    const [first] = traces;
+    if (first === undefined) return;
+    let answers: readonly Answer[];
+    try {
+      const started = performance.now();
+      answers = await ask(traces);
+      this.#engineMilliseconds += performance.now() - started;
+      if (answers.length !== traces.length) throw new RangeError("a trace got no verdict");
+    } catch (error) {
+      const isOfTrace = error instanceof EngineError && this.#engineFaults < MAX_ENGINE_FAULTS;
+      if (error instanceof EnvironmentError && !isOfTrace) throw error;
+      const half = traces.length >> 1;
+      if (half > 0) {
+        await this.#ask(traces.slice(0, half), ask, outcomeOf);
+        return await this.#ask(traces.slice(half), ask, outcomeOf);
+      }
+      this.#engineFaults++;
+      return this.#fail(error, first.name);
+    }
+    for (const [place, trace] of traces.entries())
+      await this.#report(trace.name, () => outcomeOf(trace, answers[place] as Answer));
+  }
+
+  #ofSteps(loaded: LoadedTrace, verdict: Verdict): Outcome {
+    const { trace } = loaded;
+    const { eventsChecked, divergence } = verdict;
+    const rules = this.#rules && noAnswers(this.#rules);
+    if (rules !== null) countRules(trace, divergence?.event ?? eventsChecked, rules);
+    const counts = { coverage: noCoverage(), rules, basis: emptyBasis(trace.header) };
+    for (const event of trace.events.slice(0, eventsChecked)) {
+      counts.coverage[event.action]++;
+      addEvent(counts.basis, event);
+    }
+    const explanation = divergence && explain(loaded, divergence, this.#options.words);
+    return { loaded, verdict, explanation, counts };
+  }
+
+  #ofCalls(judge: CallJudge, isConfirmed: boolean): Outcome {
+    if (!isConfirmed)
+      throw new EngineError("TLC and the compiled spec do not allow the same steps");
+    const { name, failure, coverage, rules, cluster } = judge;
+    const loaded = asEvents(judge, failure !== null || this.#options.needsEvents === true);
+    const explanation = failure && explainCall(judge, failure, loaded, this.#options.words);
+    const divergence = explanation && { ...explanation, event: loaded.trace.events.length - 1 };
+    const verdict = { trace: name, eventsChecked: judge.calls, divergence };
+    const counts = { coverage, rules, basis: basisOf(judge), differences: cluster.notes.all };
+    return { loaded, verdict, explanation, calls: judge, counts };
+  }
+
+  /** Adds a trace to the result. An error while it is explained costs no other trace its verdict. */
+  async #report(name: string, outcomeOf: () => Outcome): Promise<void> {
+    const { minimise, onVerdict, onProgress } = this.#options;
+    let outcome: Outcome;
+    try {
+      outcome = outcomeOf();
+    } catch (error) {
+      return this.#fail(error, name);
+    }
+    const explanation = outcome.explanation && {
+      ...outcome.explanation,
+      minimal: (await minimise?.(outcome)) ?? null,
+    };
+    const divergences = explanation === null ? [] : [explanation];
+    const events = outcome.verdict.eventsChecked;
+    this.#tally.add({ ...outcome.counts, traces: 1, events, divergences });
+    onVerdict?.({ ...outcome, explanation });
+    onProgress?.(this.#tally.traces, this.#tally.events);
+  }
+
+  #fail(error: unknown, name: string): void {
+    this.#tally.add({ malformed: [malformedBy(error, name).malformed] });
+  }
+}
+
+function ofValidFile(read: ReadResult & { kind: "valid" }): Outcome {
+  const { name, header, events, coverage, rules, basis } = read;
+  const placeOf = (event: number) => ({ file: name, line: lineOfEvent(event) });
+  return {
+    loaded: { trace: { name, header, events: [] }, placeOf },
+    verdict: { trace: name, eventsChecked: events, divergence: null },
+    explanation: null,
+    counts: { coverage, rules, basis },
+  };
 }

@@ -10,7 +10,7 @@ import type { Basis } from "./judging/basis.ts";
 import { atLine } from "./reading/traces.ts";
 import { CallJudge } from "./safety/judge.ts";
 import type { Difference } from "./safety/notes.ts";
-import { basisOf, noticesOf, requireEvidence } from "./safety/summary.ts";
+import { basisOf, notesAtEnd } from "./safety/summary.ts";
 
 /** The first line that fails. */
 export interface LineFailure {
@@ -25,7 +25,6 @@ export class HandlerJudge {
   /** The last line, with the format's own names and with indexes from 1. */
   call: Call | null = null;
   failure: LineFailure | null = null;
-  readonly #name: string;
   readonly #judge: CallJudge;
   readonly #reader: CallReader;
   #line = 1;
@@ -35,8 +34,7 @@ export class HandlerJudge {
     header: unknown,
     { name = "trace", strict = false }: { name?: string; strict?: boolean } = {},
   ) {
-    this.#name = name;
-    this.#judge = atLine(name, 1, () => new CallJudge(readHandlerHeader(header), { strict }));
+    this.#judge = atLine(name, 1, () => new CallJudge(readHandlerHeader(header), { name, strict }));
     this.#reader = new CallReader(name, this.#judge.cluster.header, this.#judge.counting);
   }
 
@@ -45,7 +43,7 @@ export class HandlerJudge {
     if (this.failure !== null) return this.failure;
     const judge = this.#judge;
     const line = ++this.#line;
-    const call = atLine(this.#name, line, () => this.#reader.read(value, line));
+    const call = atLine(judge.name, line, () => this.#reader.read(value, line));
     if (judge.admit(call)) judge.take(call);
     this.call = call.isInitial ? call : judge.counting.fromOne(call);
     if (judge.failure === null) return null;
@@ -56,7 +54,7 @@ export class HandlerJudge {
 
   /** The safe differences from the paper so far, one for each kind. */
   get notes(): readonly Difference[] {
-    return [...this.#judge.cluster.notes.all.values()];
+    return [...this.#judge.cluster.notes.all];
   }
 
   /** What the lines so far have shown, and what they have not. */
@@ -67,13 +65,11 @@ export class HandlerJudge {
   /** The full explanation of the failure. @param words with them, it has the sentence of the rule */
   explain(words: Words = new Map(MEANINGS)): Explanation | null {
     const judge = this.#judge;
-    return judge.failure && explainCall(judge, judge.failure, asEvents(this.#name, judge), words);
+    return judge.failure && explainCall(judge, judge.failure, asEvents(judge), words);
   }
 
   /** Gives the notes on how the lines were logged. @throws TraceFormatError if nothing could be compared */
   end(): readonly string[] {
-    this.#judge.begin();
-    requireEvidence(this.#name, this.#judge, this.#reader.notices);
-    return [...this.#reader.notices, ...noticesOf(this.#name, this.#judge)];
+    return notesAtEnd(this.#judge.name, this.#judge, this.#reader.notices);
   }
 }

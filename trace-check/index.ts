@@ -18,7 +18,7 @@ export type { Call } from "./handlers/call.ts";
 export { type Basis, emptyBasis, joinBases } from "./judging/basis.ts";
 export { checkFile } from "./judging/check-files.ts";
 export { createCompiledEngine, createFileEngine } from "./judging/compiled-engine.ts";
-export { coverageGaps } from "./judging/coverage.ts";
+export { coverageGaps, noAnswers } from "./judging/coverage.ts";
 export { crossCheck } from "./judging/cross-check.ts";
 export {
   type Divergence,
@@ -47,8 +47,8 @@ export {
   basisLines,
   type CheckResult,
   differenceText,
-  joinDifferences,
   notesOf,
+  Tally,
 } from "./reporting/result.ts";
 export { sarifReport } from "./reporting/sarif.ts";
 export { SHIVIZ_EVENT, SHIVIZ_EXECUTION, shivizLines } from "./reporting/shiviz.ts";

@@ -54,7 +54,7 @@ export async function checkTraces(
     words: await readWords(packageFolder()),
     countRules: coverage,
     strict,
-    ...(from && { from }),
+    from,
   });
   return JSON.parse(jsonReport(result));
 }

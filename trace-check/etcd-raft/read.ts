@@ -1,9 +1,8 @@
 /** The decoder for files that etcd-io/raft writes. */
 import { counted } from "../../src/trace/counted.ts";
-import { FormFault, TraceFormatError } from "../../src/trace/error.ts";
 import type { Call, HandlerHeader } from "../handlers/call.ts";
 import type { SavedLine, Section } from "../reading/sections.ts";
-import { atLine } from "../reading/traces.ts";
+import { atLine, formatError } from "../reading/traces.ts";
 import { EtcdCalls } from "./calls.ts";
 import { type EtcdEvent, readEtcdEvent } from "./event.ts";
 import { Survey } from "./survey.ts";
@@ -27,11 +26,7 @@ export async function decodeEtcd(
   for await (const events of eventsOf(sections)) for (const event of events) survey.take(event);
   if (survey.servers.size === 0) {
     const remedy = "Build etcd-io/raft with -tags with_tla, and give it a TraceLogger";
-    throw new TraceFormatError(
-      file,
-      0,
-      new FormFault("", "it has no event of etcd's raft", remedy),
-    );
+    throw formatError(file, 0, "", "it has no event of etcd's raft", remedy);
   }
   async function* calls() {
     const decoder = new EtcdCalls(file, survey);

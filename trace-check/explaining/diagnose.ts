@@ -155,7 +155,10 @@ export function sceneAt(trace: TraceToCheck, place: number): Scene {
   const names = new Names(trace.header.servers);
   const events = new Events(trace.events, names);
   const walk = new TraceWalk(trace, names, events);
-  return { trace, place, names, events, walk, before: stateBefore(walk, place) };
+  let before: State | null = null;
+  let reached = 0;
+  for (const state of statesOf(walk, place)) if (reached++ === place) before = state;
+  return { trace, place, names, events, walk, before };
 }
 
 /** A walk through the same trace by a spec that forgets these rules. */
@@ -163,12 +166,14 @@ export function walkWithout({ trace, names, events }: Scene, rules: readonly str
   return new TraceWalk(trace, names, events, { forgotten: rules });
 }
 
-function stateBefore(walk: TraceWalk, event: number): State | null {
+/** The initial state, and those after the first events, as far as the spec allows them. */
+export function* statesOf(walk: TraceWalk, events: number): Generator<State> {
   let now = walk.initial();
-  for (let place = 0; place < event; place++) {
+  yield now;
+  for (let place = 0; place < events; place++) {
     const step = walk.step(now, place);
-    if ("kind" in step) return null;
+    if ("kind" in step) return;
     now = step.after;
+    yield now;
   }
-  return now;
 }

@@ -8,6 +8,7 @@ import type {
   TraceLogChange,
   TraceMessage,
 } from "../../src/trace/format.ts";
+import type { TraceToCheck } from "../reading/traces.ts";
 import { cut, joined, oneLine } from "./text.ts";
 
 /** A description of an event is cut to so many characters. */
@@ -181,6 +182,13 @@ function recoveredText({ changed = {} }: TraceEvent): string {
       : [`a log of ${counted(changed.log[0] - 1 + changed.log[1].length, "entry", "entries")}`]),
   ];
   return parts.length === 0 ? "" : ` with ${joined(parts, "and")}`;
+}
+
+/** What the event or the call at a place did. */
+export function summaryAt({ events, summaries }: TraceToCheck, place: number): string {
+  return (
+    summaries?.[place] ?? summarizeEvent(events[place] as TraceEvent, receivedBy(events, place))
+  );
 }
 
 /** The message that the event at a place receives, where one was sent before under that id. */

@@ -1,14 +1,14 @@
-import type { TraceMessage } from "../../src/trace/format.ts";
+import type { TraceEvent, TraceMessage } from "../../src/trace/format.ts";
 import type { Decision, Divergence, Finding, Value } from "../judging/engine.ts";
 import type { ServerState } from "../judging/plain-values.ts";
-import type { LoadedTrace, LoggingMistake, Place } from "../reading/traces.ts";
+import type { LoadedTrace, Place } from "../reading/traces.ts";
 import { causesOf } from "./causes.ts";
 import { deviationsAt } from "./deviations.ts";
 import { diagnose, type ExplainedConjunct, sceneAt } from "./diagnose.ts";
-import { describeEvent, receivedBy, summarizeEvent } from "./event-text.ts";
+import { describeEvent, receivedBy, summaryAt } from "./event-text.ts";
 import { expectedBehavior } from "./expected-behavior.ts";
 import { describeState } from "./facts.ts";
-import { idOfBroadcast, loggingHints, mergedStepsHint, stepsInOne } from "./logging-hints.ts";
+import { idOfBroadcast, loggingHints } from "./logging-hints.ts";
 import { type Meaning, rulesIn, type Words } from "./meanings.ts";
 import { type Particular, particularOf } from "./particulars.ts";
 import {
@@ -18,6 +18,7 @@ import {
   type NearAction,
   nearActions,
   type Reason,
+  reasonOf,
   reasonsFor,
 } from "./reasons.ts";
 
@@ -97,69 +98,85 @@ const MOST_EVENTS_BEFORE = 10;
  */
 export function explain(loaded: LoadedTrace, divergence: Divergence, words: Words): Explanation {
   const { trace } = loaded;
-  const { file, line, seq = divergence.seq } = loaded.placeOf(divergence.event);
-  const [first] = divergence.findings;
   const event = trace.events[divergence.event];
   if (event === undefined) throw new RangeError(`${trace.name} has no event ${divergence.event}`);
   const scene = sceneAt(trace, divergence.event);
-  const diagnosis = diagnose(trace, divergence, rulesIn(words), scene);
-  const looksLike = mostSpecificFirst(diagnosis.looksLike, divergence);
+  const { state, conjunct, ...diagnosis } = diagnose(trace, divergence, rulesIn(words), scene);
   const received = receivedBy(trace.events, divergence.event);
-  const circumstances =
-    diagnosis.state === null
-      ? null
-      : { event, received, servers: trace.header.servers, state: diagnosis.state };
+  const plain = plainExplanation(loaded, divergence, state, (name) => words.get(name));
+  const mistake = loaded.mistake ?? idOfBroadcast(divergence, trace);
+  if (mistake !== null)
+    return { ...plain, because: [reasonOf("the logging", mistake.what)], instead: mistake.remedy };
+  const looksLike = mostSpecificFirst(diagnosis.looksLike, divergence);
+  const circumstances = state && { event, received, servers: trace.header.servers, state };
   // A step of the spec, or an unknown message, has no action to compare with.
   const isCompared = divergence.kind === "mismatch" || divergence.kind === "notEnabled";
   const deviations = isCompared && circumstances ? deviationsAt(scene, circumstances) : null;
   const grounds = { divergence, looksLike, words, circumstances, deviations };
-  const mistake = loaded.mistake ?? idOfBroadcast(divergence, trace);
   const explanation: Explanation = {
-    trace: trace.name,
-    file,
-    line,
-    server: divergence.server,
-    seq,
-    action: divergence.action,
-    kind: divergence.kind,
-    property: first?.name ?? null,
-    expected: first?.expected ?? null,
-    actual: first?.actual ?? null,
-    findings: divergence.findings.map((finding) => ({
-      ...finding,
-      meaning: divergence.kind === "mismatch" ? undefined : words.get(finding.name),
-    })),
-    decisions: divergence.decisions.map((decision) => ({
-      ...decision,
-      meaning: words.get(decision.rule),
-    })),
-    did: `${summarizeEvent(event, received)}.`,
+    ...plain,
     because: reasonsFor(grounds),
-    instead: expectedBehavior(divergence, diagnosis.state),
-    hints: [
-      ...loggingHints(divergence, diagnosis.state, trace),
-      ...mergedStepsHint(divergence.kind === "mismatch" ? stepsInOne(scene, event) : []),
-    ],
-    state: diagnosis.state,
-    stateText: diagnosis.state === null ? null : describeState(event.server, diagnosis.state),
-    event: describeEvent(event),
-    received: received ?? null,
-    spec: diagnosis.conjunct?.place ?? words.get(divergence.action)?.place ?? null,
-    conjunct: diagnosis.conjunct,
-    looksLike: looksLike.map((rule) => ({
-      rule,
-      sentence: words.get(rule)?.forgotten ?? "",
-    })),
+    instead: expectedBehavior(divergence, state),
+    hints: loggingHints(divergence, scene, state),
+    spec: conjunct?.place ?? words.get(divergence.action)?.place ?? null,
+    conjunct,
+    looksLike: looksLike.map((rule) => ({ rule, sentence: words.get(rule)?.forgotten ?? "" })),
     becauseIsAll: divergence.kind === "violated" || deviations?.own.isWhole === true,
     comesNearest: comesNearest(grounds),
     nearActions: nearActions(grounds),
-    before: eventsBefore(loaded, divergence.event),
+  };
+  const particular = particularOf(divergence, trace, circumstances);
+  return particular === null ? explanation : withParticular(explanation, particular);
+}
+
+/** What happened, of a step or of a call. Who knows why that is wrong adds the reasons. */
+export function plainExplanation(
+  loaded: LoadedTrace,
+  { event: place, server, seq: own, action, kind, findings, decisions }: Divergence,
+  state: ServerState | null,
+  meaningOf: (name: string) => Meaning | undefined,
+): Explanation {
+  const { trace } = loaded;
+  const { file, line, seq = own } = loaded.placeOf(place);
+  const [first] = findings;
+  const causes = causesOf(trace.events, place, MOST_EVENTS_BEFORE, trace.header.variables);
+  return {
+    trace: trace.name,
+    file,
+    line,
+    server,
+    seq,
+    action,
+    kind,
+    property: first?.name ?? null,
+    expected: first?.expected ?? null,
+    actual: first?.actual ?? null,
+    findings: findings.map((finding) => ({
+      ...finding,
+      meaning: kind === "mismatch" ? undefined : meaningOf(finding.name),
+    })),
+    decisions: decisions.map((decision) => ({ ...decision, meaning: meaningOf(decision.rule) })),
+    did: `${summaryAt(trace, place)}.`,
+    because: [],
+    instead: "",
+    hints: [],
+    state,
+    stateText: state && describeState(server, state),
+    event: describeEvent(trace.events[place] as TraceEvent),
+    received: receivedBy(trace.events, place) ?? null,
+    spec: null,
+    conjunct: null,
+    looksLike: [],
+    becauseIsAll: true,
+    comesNearest: [],
+    nearActions: [],
+    before: causes.map((cause) => {
+      const { file, line } = loaded.placeOf(cause);
+      return { file, line, text: summaryAt(trace, cause) };
+    }),
     minimal: null,
     replay: trace.header.replay ?? null,
   };
-  if (mistake !== null) return ofLogger(explanation, mistake);
-  const particular = particularOf(divergence, trace, circumstances);
-  return particular === null ? explanation : withParticular(explanation, particular);
 }
 
 /** The explanation with what leads to the bug, beside the rule or the variable that it is about. */
@@ -168,7 +185,7 @@ function withParticular(
   { name, text, instead = explanation.instead, isAll = false }: Particular,
 ): Explanation {
   if (isAll && explanation.looksLike.length === 0) {
-    const because = [{ name, holds: null, meaning: undefined, facts: text }];
+    const because = [reasonOf(name, text)];
     return { ...explanation, because, instead, comesNearest: [], becauseIsAll: true };
   }
   const because = explanation.because.map((reason) => {
@@ -178,37 +195,4 @@ function withParticular(
     return { ...reason, facts };
   });
   return { ...explanation, because, instead };
-}
-
-/** The explanation of an event that is right but for what its logger did. */
-function ofLogger(
-  explanation: Explanation,
-  { did = explanation.did, what, remedy }: LoggingMistake,
-): Explanation {
-  return {
-    ...explanation,
-    did,
-    because: [{ name: "the logging", holds: null, meaning: undefined, facts: what }],
-    instead: remedy,
-    hints: [],
-    spec: null,
-    conjunct: null,
-    looksLike: [],
-    comesNearest: [],
-    becauseIsAll: true,
-    nearActions: [],
-  };
-}
-
-/** The events that led to the one at a place. */
-export function eventsBefore(loaded: LoadedTrace, place: number): readonly EventBefore[] {
-  const { events, header } = loaded.trace;
-  return causesOf(events, place, MOST_EVENTS_BEFORE, header.variables).flatMap((before) => {
-    const event = events[before];
-    if (event === undefined) return [];
-    const text =
-      loaded.trace.summaries?.[before] ?? summarizeEvent(event, receivedBy(events, before));
-    const { file, line } = loaded.placeOf(before);
-    return [{ file, line, text }];
-  });
 }

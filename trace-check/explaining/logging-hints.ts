@@ -29,7 +29,7 @@ const FOLLOWING: readonly TraceAction[] = [
 const MOST_STEPS = 3;
 
 /** The actions, the one that the event names first; empty where it is not several of them. */
-export function stepsInOne(scene: Scene, event: TraceEvent): readonly TraceAction[] {
+function stepsInOne(scene: Scene, event: TraceEvent): readonly TraceAction[] {
   const { walk, before, events, place } = scene;
   if (before === null) return [];
   const named = events.as(place, event);
@@ -60,17 +60,20 @@ export function stepsInOne(scene: Scene, event: TraceEvent): readonly TraceActio
  */
 export function loggingHints(
   divergence: Divergence,
+  scene: Scene,
   state: ServerState | null,
-  { events, header }: TraceToCheck,
 ): readonly string[] {
-  const event = events[divergence.event];
-  if (event === undefined) return [];
+  const { events, header } = scene.trace;
+  const event = events[divergence.event] as TraceEvent;
   const { findings } = divergence;
   const isMerged = header.execution !== undefined;
   const lost = isMerged ? hintOfLostEnd(divergence, event, events) : [];
   switch (divergence.kind) {
     case "mismatch":
-      return findings.flatMap(({ name, expected }) => hintOf(name, expected, event, state));
+      return [
+        ...findings.flatMap(({ name, expected }) => hintOf(name, expected, event, state)),
+        ...mergedStepsHint(stepsInOne(scene, event)),
+      ];
     case "notSent":
       return [hintOfId(event.received ?? "", divergence.event, events, isMerged), ...lost];
     case "notEnabled":
@@ -99,7 +102,7 @@ export function idOfBroadcast(
 }
 
 /** Of an event that is several steps in one. */
-export function mergedStepsHint(actions: readonly TraceAction[]): readonly string[] {
+function mergedStepsHint(actions: readonly TraceAction[]): readonly string[] {
   if (actions.length === 0) return [];
   return [
     `The event is several steps of the spec in one: ${joined(actions, "and then")}. Each is logged as an ` +

@@ -1,55 +1,105 @@
 /**
- * The fewest events of a trace that still diverge in the same way: a causally closed subset of them,
- * or for each server its first events, with the send of every receipt among them, so that what is
- * left is a trace again.
+ * Few events of a trace that still diverge in the same way. Every receipt keeps its send, and the
+ * steps of each server are numbered anew, so that what is left is a trace again.
  */
+import { TraceFormatError } from "../../src/trace/error.ts";
 import { type TraceEvent, VARIABLES } from "../../src/trace/format.ts";
+import { parseTrace } from "../../src/trace/reader.ts";
+import { traceText } from "../../src/trace/writer.ts";
 import { judge } from "../judging/compiled-engine.ts";
 import type { Divergence } from "../judging/engine.ts";
 import type { TraceToCheck } from "../reading/traces.ts";
-import { endsWith, sliceOf } from "./slice.ts";
+import { directCauses } from "./causes.ts";
+import { MAX_WORK, shrink } from "./shrink.ts";
 
-type Events = readonly TraceEvent[];
+/** Positions in the trace, in order. */
+type Places = readonly number[];
+
+/** With more causes than these, there is little to gain over the causal past. */
+const MAX_CAUSES = 2_000;
 
 /**
  * @param divergence the first of the trace, by whichever engine
  * @returns a trace with the same header for all servers, whose last event diverges; the events
  * up to the divergence where the compiled spec does not find it again
  */
-export function minimise(trace: TraceToCheck, divergence: Divergence): TraceToCheck {
-  const prefix = shortestPrefix(trace, divergence);
-  const slice = sliceOf(inOneFile(trace), divergence);
-  return slice !== null && slice.events.length < prefix.events.length ? slice : prefix;
+export function minimise(whole: TraceToCheck, divergence: Divergence): TraceToCheck {
+  const trace = inOneFile(whole);
+  const last = divergence.event;
+  const all = Array.from({ length: last + 1 }, (_, place) => place);
+  const diverges = (places: Places) =>
+    places.at(-1) === last && obstacleIn(trace, places, divergence) === null;
+  // A receipt of what nobody has sent diverges in any state.
+  if (divergence.kind === "notSent" && diverges([last])) return renumbered(trace, [last]);
+  const start = causesOf(trace, divergence) ?? [causalPast(trace, all)].find(diverges) ?? all;
+  const kept = shrink(start.slice(0, -1), (fewer) => {
+    const left = withoutOrphans(trace, fewer);
+    return { left: diverges([...left, last]) ? left : null, work: fewer.length };
+  });
+  return renumbered(trace, [...kept, last]);
 }
 
-/** For each server its first events, as few as still diverge. */
-function shortestPrefix(trace: TraceToCheck, divergence: Divergence): TraceToCheck {
-  const all = trace.events.slice(0, divergence.event + 1);
-  const diverges = (events: Events) =>
-    // The diverging event itself may not fall with what it depends on.
-    events.at(-1) === all.at(-1) &&
-    endsWith(judge(inOneFile({ ...trace, events })).divergence, events.length, divergence);
-  const past = causalPast(all);
-  let events = diverges(past) ? past : all;
-  for (const server of trace.header.servers) {
-    if (server === divergence.server) continue;
-    const own = () => events.filter((event) => event.server === server);
-    // By halves of what is left to cut.
-    for (let cut = own().length; cut > 0; ) {
-      const first = own().at(-cut);
-      const shorter = first && without(events, first);
-      if (shorter !== undefined && diverges(shorter)) events = shorter;
-      else cut = Math.floor(cut / 2);
-    }
+/** An event that keeps some events from diverging as the whole trace does. */
+interface Obstacle {
+  readonly place: number;
+  /** The variables that are wrong there. */
+  readonly names: readonly string[];
+}
+
+/** Null if the last of the events diverges for the same reasons, and they can be read again. */
+function obstacleIn(trace: TraceToCheck, places: Places, wanted: Divergence): Obstacle | null {
+  const part = renumbered(trace, places);
+  const found = judge(part).divergence;
+  const namesIn = ({ findings }: Divergence) => findings.map(({ name }) => name);
+  const outline = (each: Divergence) => [each.kind, ...namesIn(each)].join();
+  if (found === null) return { place: wanted.event, names: [] };
+  if (found.event < places.length - 1 || outline(found) !== outline(wanted))
+    return { place: places[found.event] as number, names: namesIn(found) };
+  try {
+    parseTrace(traceText(part.header, part.events), part.name);
+    return null;
+  } catch (error) {
+    if (!(error instanceof TraceFormatError)) throw error;
+    // An event changes its log from an index that is not there any more. The header is line 1.
+    return { place: places[error.line - 2] ?? wanted.event, names: ["log"] };
   }
-  return inOneFile({ ...trace, events });
+}
+
+/** What the diverging event rests on, and so on, with what turns out to be missing. Null if that is much. */
+function causesOf(trace: TraceToCheck, divergence: Divergence): Places | null {
+  const { events, header } = trace;
+  const kept = new Set<number>();
+  for (let next = divergence.event, work = 0; next >= 0 && work < MAX_WORK; work += kept.size) {
+    const waiting = [next];
+    for (const place of waiting) {
+      if (kept.has(place)) continue;
+      if (kept.add(place).size > MAX_CAUSES) return null;
+      waiting.push(...directCauses(events, place, header.variables, true));
+    }
+    const places = [...kept].sort((a, b) => a - b);
+    const obstacle = obstacleIn(trace, places, divergence);
+    if (obstacle === null) return places;
+    const { server } = events[obstacle.place] as TraceEvent;
+    const lastChange = (matters: (name: string) => boolean) =>
+      events.findLastIndex(
+        (event, place) =>
+          place < obstacle.place &&
+          event.server === server &&
+          !kept.has(place) &&
+          Object.keys(event.changed ?? {}).some(matters),
+      );
+    next = lastChange((name) => obstacle.names.includes(name));
+    if (next < 0) next = lastChange(() => true);
+  }
+  return null;
 }
 
 /** What can have led to the last event: its server's events, and those before sends to them. */
-function causalPast(events: Events): Events {
-  const servers = new Set([events.at(-1)?.server]);
+function causalPast({ events }: TraceToCheck, places: Places): Places {
+  const servers = new Set([events[places.length - 1]?.server]);
   const receipts = new Set<string | undefined>();
-  const past = events.toReversed().filter(({ server, received, sent }) => {
+  const past = places.toReversed().filter((place) => {
+    const { server, received, sent } = events[place] as TraceEvent;
     if (!servers.has(server) && !sent?.some(({ id }) => receipts.has(id))) return false;
     servers.add(server);
     receipts.add(received);
@@ -58,36 +108,46 @@ function causalPast(events: Events): Events {
   return past.reverse();
 }
 
-/** The events without one, and without all that it can have led to. */
-function without(events: Events, first: TraceEvent): Events {
-  const ended = new Set<string>();
-  const unsent = new Set<string | undefined>();
-  return events.filter((event) => {
-    if (event !== first && !ended.has(event.server) && !unsent.has(event.received)) return true;
-    ended.add(event.server);
-    for (const { id } of event.sent ?? []) unsent.add(id);
-    return false;
+/** Without the receipts of messages that are not sent any more. */
+function withoutOrphans({ events }: TraceToCheck, places: Places): Places {
+  const ids = new Set<string>();
+  return places.filter((place) => {
+    const { received, sent = [] } = events[place] as TraceEvent;
+    if (received !== undefined && !ids.has(received)) return false;
+    for (const { id } of sent) ids.add(id);
+    return true;
   });
 }
 
-/** The trace with one header for all servers: it lists what every one of them logs. */
-function inOneFile(trace: TraceToCheck): TraceToCheck {
-  const { server: _, execution: __, ...header } = trace.header;
-  const { loggedBy } = trace;
-  if (loggedBy === undefined) return { ...trace, header };
-  const logs = [...loggedBy.values()];
-  const variables = VARIABLES.filter((name) => logs.every((logged) => logged.includes(name)));
-  return {
-    name: trace.name,
-    header: { ...header, variables },
-    events: asLogged(trace.events, variables),
-  };
+/** The events at some places as a trace of their own: numbers and ids begin anew. */
+function renumbered(trace: TraceToCheck, places: Places): TraceToCheck {
+  const counts = new Map<string, number>();
+  const ids = new Map<string, string>();
+  const events = places.map((place): TraceEvent => {
+    const event = trace.events[place] as TraceEvent;
+    const seq = (counts.get(event.server) ?? 0) + 1;
+    counts.set(event.server, seq);
+    const received = ids.get(event.received ?? "");
+    const sent = event.sent?.map((message, number) => {
+      const id = `${event.server}:${seq}:${number + 1}`;
+      ids.set(message.id, id);
+      return { ...message, id };
+    });
+    const note = seq === event.seq ? {} : { note: `${event.server} #${event.seq}` };
+    return { ...event, seq, ...(received && { received }), ...(sent && { sent }), ...note };
+  });
+  return { ...trace, events };
 }
 
-/** Events that say no more of their servers than the trace logs. */
-function asLogged(events: Events, variables: readonly string[]): Events {
-  return events.map(({ changed = {}, ...rest }) => {
-    const logged = Object.entries(changed).filter(([name]) => variables.includes(name));
+/** The trace with one header for all servers: it has only the variables that every one of them logs. */
+function inOneFile({ name, header: own, events, loggedBy }: TraceToCheck): TraceToCheck {
+  const { server: _, execution: __, ...header } = own;
+  if (loggedBy === undefined) return { name, header, events };
+  const logs = [...loggedBy.values()];
+  const variables = VARIABLES.filter((each) => logs.every((logged) => logged.includes(each)));
+  const asLogged = events.map(({ changed = {}, ...rest }) => {
+    const logged = Object.entries(changed).filter(([each]) => variables.some((it) => it === each));
     return logged.length === 0 ? rest : { ...rest, changed: Object.fromEntries(logged) };
   });
+  return { name, header: { ...header, variables }, events: asLogged };
 }

@@ -76,7 +76,10 @@ export function reasonsFor(grounds: Grounds): readonly Reason[] {
       facts: isNew ? facts : null,
     };
   });
-  return [...rules, ...unexplainedDifferences(grounds, rules).map(reasonOf)];
+  return [
+    ...rules,
+    ...unexplainedDifferences(grounds, rules).map(({ name, text }) => reasonOf(name, text)),
+  ];
 }
 
 /** Where no rule alone explains the event, the rules that come nearest to that. */
@@ -97,12 +100,16 @@ export function nearActions({ deviations, words, circumstances }: Grounds): read
       const facts = explainValues(guard.name, context) ?? needed(guard) ?? null;
       return { name: guard.name, holds: false, meaning: words.get(guard.name), facts };
     });
-    return { action: event.action, because: [...against, ...differences.map(reasonOf)] };
+    return {
+      action: event.action,
+      because: [...against, ...differences.map(({ name, text }) => reasonOf(name, text))],
+    };
   });
 }
 
-function reasonOf({ name, text }: Difference): Reason {
-  return { name, holds: null, meaning: undefined, facts: text };
+/** A reason that is not a rule: a variable, or the logging. */
+export function reasonOf(name: string, facts: string): Reason {
+  return { name, holds: null, meaning: undefined, facts };
 }
 
 /** Of a guard that has no words of its own: what it needs, and what is there. */

@@ -4,6 +4,7 @@ import { constants, createGunzip } from "node:zlib";
 import { FormFault, TraceFormatError } from "../../src/trace/error.ts";
 import { LineSplitter } from "../../src/trace/lines.ts";
 import { chunksOf } from "../../src/trace/reader.ts";
+import { formatError } from "./traces.ts";
 
 /** A file, or bytes in memory under a name. It can be read more than once. */
 export interface Source {
@@ -114,7 +115,7 @@ async function* unzipped(bytes: Bytes, file: string, notices: string[]): Bytes {
     if (error instanceof TraceFormatError) throw error;
     const what = error instanceof Error ? error.message : String(error);
     const problem = `the file is compressed, and cannot be decompressed (${what})`;
-    throw new TraceFormatError(file, 0, new FormFault("", problem, "Decompress it first"));
+    throw formatError(file, 0, "", problem, "Decompress it first");
   } finally {
     strict.destroy();
   }

@@ -1,21 +1,22 @@
-import { FormFault } from "../../src/trace/error.ts";
 import type { TraceEvent, TraceHeader } from "../../src/trace/format.ts";
 import { withAllInitial } from "../../src/trace/initial.ts";
 import type { Trace } from "../../src/trace/reader.ts";
 import { sameServers } from "../../src/trace/same-servers.ts";
 import { CausalOrder } from "./causal-order.ts";
-import { type LoadedTrace, lineIn, type Malformed } from "./traces.ts";
+import {
+  atLine,
+  formatError,
+  type LoadedTrace,
+  lineIn,
+  type Malformed,
+  malformedBy,
+  type SavedTrace,
+} from "./traces.ts";
 
 /** What became of the files of one execution. */
 export type Merged =
   | { readonly kind: "merged"; readonly loaded: LoadedTrace; readonly notes: readonly string[] }
   | Malformed;
-
-/** One event of the merged trace: which file, and the event's place in it. */
-interface Step {
-  readonly trace: Trace;
-  readonly place: number;
-}
 
 /** Whether the file is one of several that together are an execution. */
 export function isOfExecution(header: TraceHeader): boolean {
@@ -30,25 +31,33 @@ export function isOfExecution(header: TraceHeader): boolean {
  *
  * A server's file may be missing as long as nobody received a message of that server.
  */
-export function merge(execution: string, files: readonly Trace[]): Merged {
-  const first = files[0];
-  if (first === undefined) throw new RangeError(`execution ${execution} has no files`);
-  const { servers } = first.header;
-  const fault = disagreement(execution, files) ?? missingSender(execution, files);
-  if (fault !== undefined) return fault;
-  if (files.every((file) => file.events.length === 0)) {
-    return faultIn(first.file, "", `execution ${execution} has no events. Record some`);
-  }
-  const ordered = servers.flatMap((server) =>
-    files.filter((file) => file.header.server === server),
-  );
-  const notes = notesOnMissing(execution, files);
+export function merge(execution: string, files: readonly SavedTrace[]): Merged {
   try {
-    return { kind: "merged", loaded: loadedOf(execution, ordered), notes };
+    const first = files[0] as SavedTrace;
+    requireOneCluster(execution, files);
+    const parts = withReceipts(files);
+    requireSenders(execution, parts);
+    if (files.every((file) => file.events.length === 0))
+      throw formatError(first.file, 1, "", `execution ${execution} has no events`, "Record some");
+    const loaded = atLine(first.file, 1, () => loadedOf(execution, parts));
+    const notices = files.flatMap((file) => file.notices ?? []);
+    return { kind: "merged", loaded, notes: [...notices, ...notesOnMissing(execution, files)] };
   } catch (error) {
-    if (!(error instanceof FormFault)) throw error;
-    return faultIn(first.file, error.field, `${error.problem}. ${error.remedy}`);
+    return malformedBy(error, nameOfExecution(execution));
   }
+}
+
+/** What a server's file calls a message, where another one's file gave it the format's id. */
+function withReceipts(traces: readonly SavedTrace[]): readonly SavedTrace[] {
+  const ids = new Map(traces.flatMap((trace) => [...(trace.ids ?? [])]));
+  if (ids.size === 0) return traces;
+  return traces.map((trace) => ({
+    ...trace,
+    events: trace.events.map((event) => {
+      const received = ids.get(event.received ?? "");
+      return received === undefined ? event : { ...event, received };
+    }),
+  }));
 }
 
 /** What an execution is called where a trace has a name. */
@@ -72,80 +81,78 @@ function missingServers(files: readonly Pick<Trace, "header">[]): readonly strin
   return servers.filter((server) => !files.some(({ header }) => header.server === server));
 }
 
-function loadedOf(execution: string, files: readonly Trace[]): LoadedTrace {
-  const headers = files.map(({ header }) => header);
-  const steps = orderByCause(files);
+function loadedOf(execution: string, files: readonly SavedTrace[]): LoadedTrace {
+  const { servers } = (files[0] as SavedTrace).header;
+  const ordered = servers.flatMap((server) =>
+    files.filter(({ header }) => header.server === server),
+  );
+  const headers = ordered.map(({ header }) => header);
+  const order = new StepOrder(servers);
+  for (const { events } of ordered) for (const event of events) order.add(event);
+  const events: TraceEvent[] = [];
+  for (let event = order.take(() => false); event; event = order.take(() => false))
+    events.push(event);
   return {
     trace: {
       name: nameOfExecution(execution),
       header: withAllInitial(headers[0] as TraceHeader, headers),
-      events: steps.flatMap(({ trace, place }) => trace.events[place] ?? []),
+      events,
       loggedBy: new Map(headers.map(({ server = "", variables }) => [server, variables])),
     },
-    placeOf: (event) => {
-      const step = steps[event];
-      if (step === undefined) throw new RangeError("there is no such event");
-      return { file: step.trace.file, line: lineIn(step.trace, step.place) };
+    placeOf: (place) => {
+      const event = events[place] as TraceEvent;
+      const trace = ordered.find(({ header }) => header.server === event.server) as SavedTrace;
+      return { file: trace.file, line: lineIn(trace, trace.events.indexOf(event)) };
     },
   };
 }
 
-/** Two files of the same server, or files that do not agree on the cluster. */
-function disagreement(execution: string, files: readonly Trace[]): Malformed | undefined {
-  const { servers = [], voters } = files[0]?.header ?? {};
-  const fileOf = new Map<string, string>();
-  for (const { file, header } of files) {
-    const server = header.server ?? "";
-    const other = fileOf.get(server);
+/** Refuses two files of the same server, and files that do not agree on the cluster. */
+function requireOneCluster(execution: string, files: readonly Trace[]): void {
+  const {
+    file: first,
+    header: { servers, voters },
+  } = files[0] as Trace;
+  for (const [place, { file, header }] of files.entries()) {
+    const refuse = (
+      field: string,
+      problem: string,
+      remedy = `Give every file of an execution the same ${field}`,
+    ) => {
+      throw formatError(file, 1, field, problem, remedy);
+    };
+    const other = files.slice(0, place).find((each) => each.header.server === header.server);
     if (other !== undefined) {
-      return faultIn(
-        file,
-        "server",
-        `${other} is of server ${server} in execution ${execution} too. Remove one of them`,
-      );
+      const problem = `${other.file} is of server ${header.server} in execution ${execution} too`;
+      refuse("server", problem, "Remove one of them");
     }
-    fileOf.set(server, file);
-    if (!sameServers(header.servers, servers)) {
-      return faultIn(
-        file,
+    if (!sameServers(header.servers, servers))
+      refuse(
         "servers",
-        `the cluster of execution ${execution} is ${servers.join(", ")} in ${files[0]?.file}. ` +
-          "Give every file of an execution the same servers",
+        `the cluster of execution ${execution} is ${servers.join(", ")} in ${first}`,
       );
-    }
-    if (!sameServers(header.voters ?? [], voters ?? [])) {
-      return faultIn(
-        file,
-        "voters",
-        `in ${files[0]?.file} they are ${voters?.join(", ") ?? "not named"}. ` +
-          "Give every file of an execution the same voters",
-      );
-    }
+    if (!sameServers(header.voters ?? [], voters ?? []))
+      refuse("voters", `in ${first} they are ${voters?.join(", ") ?? "not named"}`);
   }
-  return undefined;
 }
 
-/** @param line by default that of the header */
-function faultIn(file: string, field: string, text: string, line = 1): Malformed {
-  const message = `${file}:${line}: ${field === "" ? "" : `${field}: `}${text}.`;
-  return { kind: "malformed", malformed: { file, line, field, message } };
-}
-
-/** A receipt from a server whose file is missing. */
-function missingSender(execution: string, files: readonly Trace[]): Malformed | undefined {
+/** Refuses a receipt from a server whose file is missing. */
+function requireSenders(execution: string, files: readonly SavedTrace[]): void {
   const missing = missingServers(files);
-  if (missing.length === 0) return undefined;
-  for (const trace of files) {
-    for (const [place, event] of trace.events.entries()) {
-      const sender = event.received === undefined ? undefined : senderOf(event.received);
-      if (sender === undefined || !missing.includes(sender)) continue;
-      const text =
-        `${event.received} was sent by ${sender}, and there is no file ` +
-        `of ${sender} in execution ${execution} that can be read. Add that file, or correct it`;
-      return faultIn(trace.file, "received", text, lineIn(trace, place));
+  for (const trace of missing.length === 0 ? [] : files) {
+    for (const [place, { received = "" }] of trace.events.entries()) {
+      const sender = senderOf(received);
+      if (!missing.includes(sender)) continue;
+      const problem = `${received} was sent by ${sender}, and there is no file of ${sender} in execution ${execution} that can be read`;
+      throw formatError(
+        trace.file,
+        lineIn(trace, place),
+        "received",
+        problem,
+        "Add that file, or correct it",
+      );
     }
   }
-  return undefined;
 }
 
 /** The server of an id `server:seq:k`; its name may hold colons itself. */
@@ -177,17 +184,5 @@ export class StepOrder extends CausalOrder<TraceEvent> {
     const event = super.take(mayContinue);
     if (event !== undefined) this.#taken.set(event.server, event.seq);
     return event;
-  }
-}
-
-function orderByCause(files: readonly Trace[]): readonly Step[] {
-  const order = new StepOrder(files[0]?.header.servers ?? []);
-  const heads = new Map(files.map((trace) => [trace.header.server, { trace, place: 0 }]));
-  for (const { events } of files) for (const event of events) order.add(event);
-  const steps: Step[] = [];
-  for (;;) {
-    const head = heads.get(order.take(() => false)?.server ?? "");
-    if (head === undefined) return steps;
-    steps.push({ trace: head.trace, place: head.place++ });
   }
 }

@@ -45,8 +45,6 @@ export interface Place {
 
 /** What a logger did wrong, so that a right server looks wrong. */
 export interface LoggingMistake {
-  /** What the server did, where its event does not say it. */
-  readonly did?: string;
   /** In a sentence. */
   readonly what: string;
   /** What to do about it. */
@@ -88,15 +86,24 @@ export function malformedFile(file: string, message: string): Malformed {
 
 /** What a TraceFormatError says. Any other error is a fault of Lockstep in the trace of this name. */
 export function malformedBy(error: unknown, name: string): Malformed {
-  if (!(error instanceof TraceFormatError)) {
-    const message = `${name}: it has no verdict, because of a fault of Lockstep (${error}). Please report it with the trace.`;
-    return {
-      kind: "malformed",
-      malformed: { file: name, line: 0, field: "", message, isInternal: true },
-    };
+  if (error instanceof TraceFormatError) {
+    const { file, line, field, message } = error;
+    return { kind: "malformed", malformed: { file, line, field, message } };
   }
-  const { file, line, field, message } = error;
-  return { kind: "malformed", malformed: { file, line, field, message } };
+  const message = `${name}: it has no verdict, because of a fault of Lockstep (${error}). Please report it with the trace.`;
+  return {
+    kind: "malformed",
+    malformed: { file: name, line: 0, field: "", message, isInternal: true },
+  };
+}
+
+/** @param line 0 for the file as a whole */
+export function formatError(
+  file: string,
+  line: number,
+  ...fault: ConstructorParameters<typeof FormFault>
+): TraceFormatError {
+  return new TraceFormatError(file, line, new FormFault(...fault));
 }
 
 /** What a reader gives. @throws TraceFormatError for its FormFault, with the place */

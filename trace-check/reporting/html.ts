@@ -5,14 +5,14 @@
 import { counted, withCommas } from "../../src/trace/counted.ts";
 import { escapeXml as text } from "../../src/trace/xml.ts";
 import type { Explanation } from "../explaining/explain.ts";
-import type { NearAction, Reason } from "../explaining/reasons.ts";
+import type { Reason } from "../explaining/reasons.ts";
 import { actionCounts, coverageGaps, ruleCounts } from "../judging/coverage.ts";
 import type { Value } from "../judging/engine.ts";
 import { logsHtml } from "./html-logs.ts";
 import { STYLE } from "./html-style.ts";
 import { basisLines, type CheckResult, notesOf } from "./result.ts";
-import { nearActionText, nearestText, notAllText } from "./sections.ts";
-import { factsOf, HEADLINES } from "./text.ts";
+import { reportSections } from "./sections.ts";
+import { factsOf, HEADLINES, hasPassed } from "./text.ts";
 import type { Timeline } from "./timeline.ts";
 import { legendHtml, timelineSvg } from "./timeline-svg.ts";
 
@@ -26,7 +26,7 @@ export interface PicturedDivergence {
 
 /** @param pictured the divergences of the result, or the first of very many */
 export function htmlReport(result: CheckResult, pictured: readonly PicturedDivergence[]): string {
-  const isFine = result.invalid === 0 && result.malformed.length === 0 && result.traces > 0;
+  const isFine = hasPassed(result);
   const headline = headlineOf(result);
   return [
     "<!doctype html>",
@@ -114,29 +114,28 @@ function divergenceHtml({ divergence, timeline, logs }: PicturedDivergence, plac
   ].join("\n");
 }
 
+const LABELS = {
+  "why not": "Why not",
+  instead: "Instead",
+  nearest: "Nearest",
+  "or logged": "Or logged so",
+};
+
 /** Why not, what instead, and what it looks like. */
 function sectionsHtml(divergence: Explanation): string {
-  const { because, instead, hints, looksLike, comesNearest, nearActions } = divergence;
-  const against = [
-    ...because.map((reason) => reasonHtml(reason, divergence.spec)),
-    ...notAllText(divergence).map((each) => `<p>${text(each)}</p>`),
-  ];
-  const rows = [
-    ...against.map((html, place) => row(place === 0 ? "Why not" : "and", html)),
-    row("Instead", text(instead)),
-    ...nearActions.map((near) => row("Nearest", nearActionHtml(near))),
-    ...hints.map((hint) => row("Or logged so", text(hint))),
-  ];
-  const looks = [
-    ...looksLike.map(
-      ({ rule, sentence }) => `<strong>${text(rule)}</strong> is missing: ${text(sentence)}`,
-    ),
-    ...comesNearest.map((each) => text(nearestText(each))),
-  ];
-  return (
-    `<dl class="told">${rows.join("")}</dl>` +
-    (looks.length === 0 ? "" : `<p class="looks">This looks like ${looks.join(" Or like ")}</p>`)
-  );
+  const rows: string[] = [];
+  let looks = "";
+  for (const { label, said } of reportSections(divergence)) {
+    const spec = label === "why not" ? divergence.spec : null;
+    const all = said.map((each) => (each.reason ? reasonHtml(each.reason, spec) : text(each.text)));
+    if (label !== "looks like")
+      rows.push(...all.map((html, place) => row(place === 0 ? LABELS[label] : "and", html)));
+    else {
+      const marked = all.map((html) => html.replace(/^\w+(?= is missing)/, "<strong>$&</strong>"));
+      looks = `<p class="looks">This looks like ${marked.join(" Or like ")}</p>`;
+    }
+  }
+  return `<dl class="told">${rows.join("")}</dl>${looks}`;
 }
 
 function row(name: string, html: string): string {
@@ -157,11 +156,6 @@ function reasonHtml({ name, holds, meaning, facts }: Reason, spec: string | null
     `<p>${rule}: ${text(meaning.sentence)}${place}</p>` +
     (facts === null ? "" : `<p>${text(facts)}</p>`)
   );
-}
-
-function nearActionHtml({ action, because }: NearAction): string {
-  const reasons = because.map((reason) => reasonHtml(reason, null));
-  return `<p>${text(nearActionText({ action, because }))}</p>${reasons.join("")}`;
 }
 
 function wrongLogHtml({ findings }: Explanation): string {

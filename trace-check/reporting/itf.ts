@@ -3,7 +3,6 @@
  * ADR-015): every variable of the spec after every event, up to the divergence.
  */
 
-import type { State } from "../../src/engine/spec.ts";
 import {
   type FunctionValue,
   LazyFunction,
@@ -11,11 +10,10 @@ import {
   SetValue,
   type Value as SpecValue,
 } from "../../src/engine/values.ts";
+import { sceneAt, statesOf } from "../explaining/diagnose.ts";
 import { describeEvent } from "../explaining/event-text.ts";
 import type { Verdict } from "../judging/engine.ts";
-import { Events } from "../judging/events.ts";
-import { Names, NIL } from "../judging/names.ts";
-import { TraceWalk } from "../judging/walk.ts";
+import { type Names, NIL } from "../judging/names.ts";
 import type { TraceToCheck } from "../reading/traces.ts";
 import { entryJson } from "../safety/commands.ts";
 import type { CallJudge } from "../safety/judge.ts";
@@ -27,41 +25,50 @@ const OF_THE_CHECKER: ReadonlySet<string> = new Set(["trace", "position", "sent"
 /** The command of an empty entry: the format has no null. */
 const NO_OP = "NoOp";
 
+/** A state's variables, and what led to it. */
+type Shown = readonly [event: string | undefined, variables: readonly unknown[]];
+
 /** The document, in pieces, since a long trace has many states. */
-export function* itfText(trace: TraceToCheck, verdict: Verdict): Generator<string> {
-  const names = new Names(trace.header.servers);
-  const walk = new TraceWalk(trace, names, new Events(trace.events, names));
-  const variables = walk.spec.variables.filter((name) => !OF_THE_CHECKER.has(name));
-  const text = (state: State, index: number, event: string) =>
-    JSON.stringify({
-      "#meta": { index, event },
-      ...Object.fromEntries(variables.map((name) => [name, itfValue(state[name], names)])),
-    });
-  let now = walk.initial();
-  yield beginning(trace, verdict, variables);
-  yield text(now, 0, "Init");
-  const length = verdict.divergence?.event ?? verdict.eventsChecked;
-  for (const [place, event] of trace.events.slice(0, length).entries()) {
-    const step = walk.step(now, place);
-    if ("kind" in step) break;
-    now = step.after;
-    yield `,\n${text(now, place + 1, describeEvent(event))}`;
+function* document(
+  verdict: Verdict,
+  vars: readonly string[],
+  states: Iterable<Shown>,
+): Generator<string> {
+  const meta = {
+    format: "ITF",
+    "format-description": "https://apalache-mc.org/docs/adr/015adr-trace.html",
+    source: verdict.trace,
+    description: described(verdict),
+  };
+  yield `{"#meta":${JSON.stringify(meta)},"vars":${JSON.stringify(vars)},"states":[\n`;
+  let index = 0;
+  for (const [event, values] of states) {
+    const variables = Object.fromEntries(vars.map((name, place) => [name, values[place]]));
+    yield (index === 0 ? "" : ",\n") +
+      JSON.stringify({ "#meta": { index: index++, event }, ...variables });
   }
   yield "\n]}\n";
 }
 
-function beginning({ name }: TraceToCheck, verdict: Verdict, variables: readonly string[]): string {
-  const meta = {
-    format: "ITF",
-    "format-description": "https://apalache-mc.org/docs/adr/015adr-trace.html",
-    source: name,
-    description: described(verdict),
-  };
-  return `{"#meta":${JSON.stringify(meta)},"vars":${JSON.stringify(variables)},"states":[\n`;
+/** Of a trace of steps: every variable of the spec. */
+export function itfText(trace: TraceToCheck, verdict: Verdict): Generator<string> {
+  const { names, walk } = sceneAt(trace, 0);
+  const variables = walk.spec.variables.filter((name) => !OF_THE_CHECKER.has(name));
+  function* states(): Generator<Shown> {
+    let place = -1;
+    for (const state of statesOf(walk, verdict.divergence?.event ?? verdict.eventsChecked)) {
+      const event = trace.events[place++];
+      yield [
+        event ? describeEvent(event) : "Init",
+        variables.map((name) => itfValue(state[name], names)),
+      ];
+    }
+  }
+  return document(verdict, variables, states());
 }
 
-/** The same of a trace by handler: the servers' variables in SafeRaft after each call. */
-export function* itfOfCalls(
+/** Of a trace by handler: the servers' variables in SafeRaft after each call. */
+export function itfOfCalls(
   trace: TraceToCheck,
   verdict: Verdict,
   { cluster, history }: CallJudge,
@@ -74,7 +81,7 @@ export function* itfOfCalls(
       command: content.fields === undefined ? (content.command ?? "") : entryJson(content),
     };
   };
-  const variables = Object.entries<(s: ServerView) => unknown>({
+  const variables: Record<string, (s: ServerView) => unknown> = {
     currentTerm: (s) => integer(s.term),
     votedFor: (s) => cluster.nameOf(s.vote) ?? NIL,
     role: (s) => s.role,
@@ -83,23 +90,19 @@ export function* itfOfCalls(
     lastApplied: (s) => integer(s.lastApplied),
     agreed: (s) => integer(s.agreed),
     promised: (s) => integer(s.promised),
-  });
-  yield beginning(
-    trace,
-    verdict,
-    variables.map(([name]) => name),
-  );
-  for (const [index, { after: state }] of history.entries()) {
-    const known = cluster.servers
-      .map(({ id }) => new ServerView({ state }, id))
-      .filter((s) => s.role !== undefined);
-    const values = variables.map(([name, read]) => [
-      name,
-      { "#map": known.map((s) => [cluster.nameOf(s.id), read(s)]) },
-    ]);
-    yield `${index === 0 ? "" : ",\n"}${JSON.stringify({ "#meta": { index, event: trace.summaries?.[index] }, ...Object.fromEntries(values) })}`;
+  };
+  function* states(): Generator<Shown> {
+    for (const [place, { after: state }] of history.entries()) {
+      const known = cluster.servers
+        .map(({ id }) => new ServerView({ state }, id))
+        .filter((s) => s.role !== undefined);
+      const values = Object.values(variables).map((read) => ({
+        "#map": known.map((s) => [cluster.nameOf(s.id), read(s)]),
+      }));
+      yield [trace.summaries?.[place], values];
+    }
   }
-  yield "\n]}\n";
+  return document(verdict, Object.keys(variables), states());
 }
 
 function described({ divergence }: Verdict): string {

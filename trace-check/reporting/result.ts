@@ -1,9 +1,11 @@
 /** What came of a check, and the sentences that every report has about it. */
 import { counted } from "../../src/trace/counted.ts";
+import type { TraceAction } from "../../src/trace/format.ts";
 import type { Explanation } from "../explaining/explain.ts";
 import { cut } from "../explaining/text.ts";
-import type { Basis } from "../judging/basis.ts";
-import type { Tried } from "../judging/coverage.ts";
+import { type Basis, emptyBasis, joinBases } from "../judging/basis.ts";
+import { noCoverage, type Tried } from "../judging/coverage.ts";
+import type { RuleCount } from "../judging/engine.ts";
 import type { MalformedTrace } from "../reading/traces.ts";
 import { type Difference, NOTES } from "../safety/notes.ts";
 
@@ -25,19 +27,79 @@ export interface CheckResult extends Tried {
   /** Safe differences from the paper, one for each kind. */
   readonly differences: readonly Difference[];
   readonly basis: Basis;
+  /** Of each thing that was not compared: in how many traces. */
+  readonly notComparedIn?: Readonly<Record<string, number>>;
 }
 
-/** Each kind once, with its first line and the sum of its counts. */
-export function joinDifferences(all: readonly Difference[]): readonly Difference[] {
-  const kinds = new Map<string, Difference>();
-  for (const each of all) {
-    const first = kinds.get(each.kind);
-    kinds.set(
-      each.kind,
-      first === undefined ? each : { ...first, count: first.count + each.count },
-    );
+/** What one trace has tried and shown. */
+export type Counts = Pick<CheckResult, "coverage" | "rules" | "basis"> &
+  Partial<Pick<CheckResult, "differences">>;
+
+/** Adds up traces, or the results of several checks. */
+export class Tally {
+  traces = 0;
+  events = 0;
+  readonly #engine: string;
+  readonly #rules: Record<string, RuleCount> | null;
+  readonly #coverage = noCoverage();
+  readonly #divergences: Explanation[] = [];
+  readonly #malformed: MalformedTrace[] = [];
+  readonly #notes = new Set<string>();
+  readonly #differences = new Map<string, Difference>();
+  readonly #notComparedIn: Record<string, number> = {};
+  #basis = emptyBasis();
+
+  /** @param rules gets what the rules answered; null if that is not counted */
+  constructor(engine: string, rules: Record<string, RuleCount> | null) {
+    this.#engine = engine;
+    this.#rules = rules;
   }
-  return [...kinds.values()];
+
+  add(part: Partial<CheckResult>): void {
+    this.traces += part.traces ?? 0;
+    this.events += part.events ?? 0;
+    for (const [action, count] of Object.entries(part.coverage ?? {}))
+      this.#coverage[action as TraceAction] += count;
+    for (const [rule, { granted, refused }] of Object.entries(part.rules ?? {})) {
+      const sum = this.#rules?.[rule] ?? { granted: 0, refused: 0 };
+      sum.granted += granted;
+      sum.refused += refused;
+    }
+    this.#divergences.push(...(part.divergences ?? []));
+    for (const each of part.malformed ?? [])
+      this.#malformed.push({ ...each, message: printable(each.message) });
+    for (const note of part.notes ?? []) this.#notes.add(note);
+    for (const each of part.differences ?? []) {
+      const first = this.#differences.get(each.kind) ?? { ...each, count: 0 };
+      this.#differences.set(each.kind, { ...first, count: first.count + each.count });
+    }
+    if (part.basis !== undefined) this.#basis = joinBases(this.#basis, part.basis);
+    for (const what of part.basis?.notCompared ?? [])
+      this.#notComparedIn[what] =
+        (this.#notComparedIn[what] ?? 0) + (part.notComparedIn?.[what] ?? 1);
+  }
+
+  /** @param seconds how long the events took */
+  result(seconds: number): CheckResult {
+    const { traces, events } = this;
+    const invalid = this.#divergences.length;
+    return {
+      engine: this.#engine,
+      traces,
+      events,
+      valid: traces - invalid,
+      invalid,
+      coverage: this.#coverage,
+      rules: this.#rules,
+      eventsPerSecond: seconds === 0 ? 0 : Math.round(events / seconds),
+      divergences: this.#divergences,
+      malformed: this.#malformed,
+      notes: [...this.#notes],
+      differences: [...this.#differences.values()],
+      basis: this.#basis,
+      notComparedIn: this.#notComparedIn,
+    };
+  }
 }
 
 /** A safe difference as a note. */
@@ -52,7 +114,7 @@ export function notesOf({ notes, differences }: CheckResult): readonly string[] 
 }
 
 /** What the verdict rests on. */
-export function basisLines({ basis, traces }: CheckResult): readonly string[] {
+export function basisLines({ basis, traces, notComparedIn }: CheckResult): readonly string[] {
   if (traces === 0) return [];
   const seen = [
     `${counted(basis.servers.length, "server")} (${cut(basis.servers.join(", "), 60)})`,
@@ -61,7 +123,10 @@ export function basisLines({ basis, traces }: CheckResult): readonly string[] {
     counted(basis.committed, "committed entry", "committed entries"),
     counted(basis.restarts, "restart"),
   ];
-  const { notCompared } = basis;
+  const notCompared = basis.notCompared.map((what) => {
+    const count = notComparedIn?.[what] ?? traces;
+    return count < traces ? `${what} (in ${count} of ${counted(traces, "trace")})` : what;
+  });
   return [
     `seen: ${seen.join(", ")}`,
     ...(notCompared.length === 0 ? [] : [`not compared: ${notCompared.join("; ")}`]),

@@ -2,7 +2,6 @@
 
 import { byNumber, counted } from "../../src/trace/counted.ts";
 import type { Explanation } from "../explaining/explain.ts";
-import type { Meaning } from "../explaining/meanings.ts";
 import type { ComesNearest, NearAction, Reason } from "../explaining/reasons.ts";
 import { joined } from "../explaining/text.ts";
 
@@ -11,6 +10,8 @@ export interface Sentence {
   readonly text: string;
   /** The facts of a rule; without any where the sentence has them. */
   readonly facts: readonly string[];
+  /** The reason that it words, for a report that marks its parts. */
+  readonly reason?: Reason;
 }
 
 export interface ReportSection {
@@ -51,18 +52,30 @@ function plain(text: string): Sentence {
 }
 
 /** What speaks against the event, in the words of its rule; of a variable, both its values. */
-function reasonSentence({ name, holds, meaning, facts }: Reason): Sentence {
+function reasonSentence(reason: Reason): Sentence {
+  const { name, holds, meaning, facts } = reason;
   const says = holds === null ? name : `${name} is ${holds}`;
-  if (meaning === undefined) return plain(facts === null ? `${says}.` : `${says}: ${facts}`);
-  return { text: `${says}: ${meaningText(meaning)}`, facts: facts === null ? [] : [facts] };
+  if (meaning === undefined)
+    return { text: facts === null ? `${says}.` : `${says}: ${facts}`, facts: [], reason };
+  const section = meaning.section === "" ? "" : ` (Raft, section ${meaning.section})`;
+  return {
+    text: `${says}: ${meaning.sentence}${section}`,
+    facts: facts === null ? [] : [facts],
+    reason,
+  };
 }
 
-function nearActionSentences(near: NearAction): readonly Sentence[] {
-  return [plain(nearActionText(near)), ...near.because.map(reasonSentence)];
+/** What another action makes of the event, and what differs. */
+function nearActionSentences({ action, because }: NearAction): readonly Sentence[] {
+  const result =
+    because.length === 0
+      ? "be a step of the spec."
+      : `have ${counted(because.length, "difference")}:`;
+  return [plain(`Logged as ${action}, it would ${result}`), ...because.map(reasonSentence)];
 }
 
 /** Where what else the event says cannot be held against its action. */
-export function notAllText({ becauseIsAll, kind }: Explanation): readonly string[] {
+function notAllText({ becauseIsAll, kind }: Explanation): readonly string[] {
   if (becauseIsAll || kind !== "notEnabled") return [];
   return [
     "There may be more differences: the spec has no result for this action while that guard is false.",
@@ -70,19 +83,8 @@ export function notAllText({ becauseIsAll, kind }: Explanation): readonly string
 }
 
 /** Which rules forgotten come nearest to the event, and what they leave. */
-export function nearestText({ rules, sentence, left }: ComesNearest): string {
+function nearestText({ rules, sentence, left }: ComesNearest): string {
   const names = joined(rules, "and");
   const missing = `${names} ${byNumber(rules.length, "is", "are")} missing: ${sentence}`;
   return left.length === 0 ? missing : `${missing} That does not explain ${joined(left, "and")}.`;
-}
-
-/** What another action makes of the event: what differs follows. */
-export function nearActionText({ action, because }: NearAction): string {
-  if (because.length === 0) return `Logged as ${action}, it would be a step of the spec.`;
-  return `Logged as ${action}, it would have ${counted(because.length, "difference")}:`;
-}
-
-/** The sentence, and where the paper says it. */
-function meaningText({ sentence, section }: Meaning): string {
-  return section === "" ? sentence : `${sentence} (Raft, section ${section})`;
 }

@@ -31,7 +31,7 @@ export function textReport(result: CheckResult, style: Style = PLAIN): string {
 }
 
 /** The report of `lockstep check --json`. spec/report.schema.json describes its fields. */
-export interface CheckReport extends Omit<CheckResult, "rules"> {
+export interface CheckReport extends Omit<CheckResult, "rules" | "notComparedIn"> {
   readonly report: typeof REPORT_VERSION;
   /** Whether there were traces, and all of them were read and are valid. */
   readonly passed: boolean;
@@ -39,34 +39,22 @@ export interface CheckReport extends Omit<CheckResult, "rules"> {
   readonly coverageGaps: readonly string[];
 }
 
-function hasPassed({ traces, invalid, malformed }: CheckResult): boolean {
+export function hasPassed({ traces, invalid, malformed }: CheckResult): boolean {
   return traces > 0 && invalid === 0 && malformed.length === 0;
 }
 
 /** The result as the one document of `--json`. */
 export function jsonReport(result: CheckResult): string {
-  return `${JSON.stringify(
-    {
-      report: REPORT_VERSION,
-      passed: hasPassed(result),
-      engine: result.engine,
-      traces: result.traces,
-      events: result.events,
-      valid: result.valid,
-      invalid: result.invalid,
-      coverage: result.coverage,
-      ...(result.rules === null ? {} : { rules: result.rules }),
-      coverageGaps: result.traces === 0 ? [] : coverageGaps(result),
-      eventsPerSecond: result.eventsPerSecond,
-      divergences: result.divergences,
-      malformed: result.malformed,
-      notes: notesOf(result),
-      differences: result.differences,
-      basis: result.basis,
-    },
-    null,
-    2,
-  )}\n`;
+  const report = {
+    report: REPORT_VERSION,
+    passed: hasPassed(result),
+    ...result,
+    rules: result.rules ?? undefined,
+    notes: notesOf(result),
+    notComparedIn: undefined,
+    coverageGaps: result.traces === 0 ? [] : coverageGaps(result),
+  };
+  return `${JSON.stringify(report, null, 2)}\n`;
 }
 
 export const HEADLINES: Readonly<Record<Explanation["kind"], string>> = {
@@ -119,7 +107,7 @@ export function factsOf(divergence: Explanation) {
 /** Where the spec says otherwise, what it says there, and what that came to. */
 function specText({ spec, conjunct, kind }: Explanation): readonly string[] {
   if (spec === null) return [];
-  if (conjunct === null || conjunct === undefined) return [spec];
+  if (!conjunct) return [spec];
   const says = kind === "mismatch" ? "gives the value" : "is false";
   const values = conjunct.values === null ? [] : [`here: ${conjunct.values}`];
   return [`${spec} ${says}: ${conjunct.text}`, ...values];
@@ -173,22 +161,43 @@ function valueText(value: Value): string {
 
 /** The counts, at the end. */
 export function summary(result: CheckResult, style: Style = PLAIN): string {
-  const rows = actionCounts(result.coverage);
-  const uncovered = rows.filter(([, count]) => count === 0).map(([action]) => action);
-  const verdict = hasPassed(result) ? style.good("PASSED") : style.bad("FAILED");
+  const { traces, valid, invalid, malformed, events, engine } = result;
+  const verdict =
+    `${hasPassed(result) ? style.good("PASSED") : style.bad("FAILED")}: ${counted(traces, "trace")}, ` +
+    `${withCommas(valid)} valid, ${withCommas(invalid)} invalid, ${withCommas(malformed.length)} malformed`;
+  if (traces === 0) return `${verdict}\n`;
+  const actions = actionCounts(result.coverage);
+  const rules = ruleCounts(result).map(([rule, { granted, refused }]) =>
+    row(rule, granted, refused),
+  );
+  const { granting, refusing } = unseenRules(result);
   return [
-    ...(result.traces === 0 ? [] : [...rows.map(actionText), ...ruleText(result), ""]),
-    ...failuresByRule(result),
+    ...actions.map(([action, count]) => row(action, count)),
+    ...(result.rules === null ? [] : ["", row("rule", "granted", "refused"), ...rules]),
+    "",
+    ...listed("failed by", failuresByRule(result)),
     ...basisLines(result),
-    `${verdict}: ${counted(result.traces, "trace")}, ${withCommas(result.valid)} valid, ` +
-      `${withCommas(result.invalid)} invalid, ${withCommas(result.malformed.length)} malformed` +
-      (result.traces === 0 ? "" : `; ${eventsText(result)}`),
-    ...(uncovered.length === 0 || result.traces === 0
-      ? []
-      : [`not seen in these traces: ${uncovered.join(", ")}`]),
-    ...(result.rules === null || result.traces === 0 ? [] : unseenText(result)),
+    // Two equal runs have the same text: how fast they were is reported elsewhere.
+    `${verdict}; ${counted(events, "event")} by ${engine}`,
+    ...listed(
+      "not seen in these traces",
+      actions.flatMap(([action, count]) => (count === 0 ? [action] : [])),
+    ),
+    ...listed("rules that never allowed a step", granting),
+    ...listed("rules that never refused one", refusing),
     "",
   ].join("\n");
+}
+
+function listed(label: string, names: readonly string[]): readonly string[] {
+  return names.length === 0 ? [] : [`${label}: ${names.join(", ")}`];
+}
+
+function row(name: string, ...cells: readonly (number | string)[]): string {
+  const texts = cells.map((cell) =>
+    (typeof cell === "number" ? withCommas(cell) : cell).padStart(10),
+  );
+  return `  ${name.padEnd(32)}${texts.join("")}`;
 }
 
 /** One bug fails many runs. This line shows how many bugs there may be. */
@@ -199,35 +208,5 @@ function failuresByRule({ divergences }: CheckResult): readonly string[] {
     const name = because[0]?.name ?? kind;
     counts.set(name, (counts.get(name) ?? 0) + 1);
   }
-  const sorted = [...counts].sort(([, a], [, b]) => b - a);
-  return [`failed by: ${sorted.map(([name, count]) => `${name} (${count})`).join(", ")}`];
-}
-
-function actionText([action, number]: readonly [string, number]): string {
-  return `  ${action.padEnd(32)}${withCommas(number).padStart(10)}`;
-}
-
-/** What two equal runs have in common: how fast they were is told elsewhere. */
-function eventsText({ events, engine }: CheckResult): string {
-  return `${counted(events, "event")} by ${engine}`;
-}
-
-function ruleText(result: CheckResult): readonly string[] {
-  if (result.rules === null) return [];
-  return [
-    "",
-    `  ${"rule".padEnd(32)}${"granted".padStart(10)}${"refused".padStart(10)}`,
-    ...ruleCounts(result).map(
-      ([rule, { granted, refused }]) =>
-        `  ${rule.padEnd(32)}${withCommas(granted).padStart(10)}${withCommas(refused).padStart(10)}`,
-    ),
-  ];
-}
-
-function unseenText(result: CheckResult): readonly string[] {
-  const { granting, refusing } = unseenRules(result);
-  return [
-    ...(granting.length === 0 ? [] : [`rules that never allowed a step: ${granting.join(", ")}`]),
-    ...(refusing.length === 0 ? [] : [`rules that never refused one: ${refusing.join(", ")}`]),
-  ];
+  return [...counts].sort(([, a], [, b]) => b - a).map(([name, count]) => `${name} (${count})`);
 }

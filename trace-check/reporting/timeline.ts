@@ -1,7 +1,7 @@
 /** The events that led to a divergence, laid out in space and time. */
 import type { TraceEvent } from "../../src/trace/format.ts";
 import { causesOf } from "../explaining/causes.ts";
-import { receivedBy, summarizeEvent } from "../explaining/event-text.ts";
+import { summaryAt } from "../explaining/event-text.ts";
 import type { TraceToCheck } from "../reading/traces.ts";
 
 /** One event of the picture: a row of its own, in the column of its server. */
@@ -38,27 +38,27 @@ const MOST_DOTS = 24;
 
 /** The diverging event and what led to it, with what became of terms and roles on the way. */
 export function timelineOf(trace: TraceToCheck, divergence: number): Timeline {
-  const { servers } = trace.header;
-  const known = new Map(servers.map((server) => [server, { term: 0, role: "Follower" }]));
-  const causes = causesOf(trace.events, divergence, MOST_DOTS - 1, trace.header.variables);
-  const places = new Set([...causes, divergence]);
+  const { servers, variables } = trace.header;
+  const known = new Map<string, { readonly term: number; readonly role: string }>();
+  const places = new Set([
+    ...causesOf(trace.events, divergence, MOST_DOTS - 1, variables),
+    divergence,
+  ]);
   const dots: Dot[] = [];
   for (const [place, event] of trace.events.slice(0, divergence + 1).entries()) {
     const before = known.get(event.server) ?? { term: 0, role: "Follower" };
-    const term = event.changed?.currentTerm ?? before.term;
-    const role = event.changed?.role ?? before.role;
-    known.set(event.server, { term, role });
+    const { currentTerm = before.term, role = before.role } = event.changed ?? {};
+    known.set(event.server, { term: currentTerm, role });
     if (!places.has(place)) continue;
     const column = servers.indexOf(event.server);
-    const isTermKnown = trace.header.variables.includes("currentTerm");
-    const text = trace.summaries?.[place] ?? summarizeEvent(event, receivedBy(trace.events, place));
+    const term = variables.includes("currentTerm") ? currentTerm : null;
     dots.push({
       row: dots.length,
       column,
       event,
-      text,
+      text: summaryAt(trace, place),
       place,
-      term: isTermKnown ? term : null,
+      term,
       role,
     });
   }

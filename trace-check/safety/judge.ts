@@ -1,12 +1,12 @@
 /** Judges the calls of one execution by SafeRaft, one after the other. */
 import type { State } from "../../src/engine/spec.ts";
-import { FormFault, TraceFormatError } from "../../src/trace/error.ts";
 import { noActions, type TraceAction } from "../../src/trace/format.ts";
 import type { Call, HandlerHeader, LoggedMessage, LoggedState } from "../handlers/call.ts";
 import type { Counting } from "../handlers/counting.ts";
+import { noAnswers } from "../judging/coverage.ts";
 import type { RuleCount } from "../judging/engine.ts";
 import { CausalOrder, type Wait } from "../reading/causal-order.ts";
-import { atLine } from "../reading/traces.ts";
+import { atLine, formatError } from "../reading/traces.ts";
 import { takeSteps } from "./call-steps.ts";
 import { Cluster, type Server } from "./cluster.ts";
 import { noteDifferences, type TakenCall } from "./differences.ts";
@@ -18,6 +18,8 @@ import { actionsOf, answersOf } from "./tried.ts";
 import { isSameMessage, type Sent } from "./wire.ts";
 
 export interface JudgeOptions {
+  /** What reports call the execution. */
+  readonly name: string;
   /** Whether a safe difference from the paper fails. */
   readonly strict?: boolean;
   /** Whether the calls come from several files, whose lines have no common order. */
@@ -26,8 +28,8 @@ export interface JudgeOptions {
   readonly recordsSteps?: boolean;
   /** Whether to keep all calls, and not only the last ones. */
   readonly keepsCalls?: boolean;
-  /** Gets what the rules answered. */
-  readonly rules?: Readonly<Record<string, RuleCount>> | null;
+  /** The rules whose answers to count. */
+  readonly rules?: readonly string[] | null;
 }
 
 /** A call that was judged. */
@@ -58,6 +60,8 @@ export interface Failure {
 const RECENT_CALLS = 200;
 
 export class CallJudge {
+  readonly name: string;
+  readonly rules: Record<string, RuleCount> | null;
   readonly cluster: Cluster;
   readonly counting: Counting;
   readonly order: CausalOrder<Call>;
@@ -78,7 +82,9 @@ export class CallJudge {
   #asked: Call | null = null;
   #found: Sent | undefined;
 
-  constructor(header: HandlerHeader, options: JudgeOptions = {}) {
+  constructor(header: HandlerHeader, options: JudgeOptions) {
+    this.name = options.name;
+    this.rules = options.rules ? noAnswers(options.rules) : null;
     this.#options = options;
     this.#isInOrder = options.isMerged !== true;
     this.cluster = new Cluster(header, options.recordsSteps === true);
@@ -104,13 +110,15 @@ export class CallJudge {
     else if (known.file !== file) {
       const problem = `${server} has calls in ${known.file} too, and both files are of execution ${this.cluster.header.execution}`;
       const remedy = 'If these are two runs, give each another "execution". If not, write one file';
-      throw new TraceFormatError(file, 1, new FormFault("execution", problem, remedy));
+      throw formatError(file, 1, "execution", problem, remedy);
     } else if (call.isInitial || line < known.line) {
       const remedy = 'Write "restarted":true where a server comes back in the middle of a trace';
-      throw new TraceFormatError(
+      throw formatError(
         file,
         Math.max(line, known.line),
-        new FormFault("initial", `${server} has begun already`, remedy),
+        "initial",
+        `${server} has begun already`,
+        remedy,
       );
     }
     if (call.isInitial) this.initial.push(call);
@@ -178,7 +186,7 @@ export class CallJudge {
     const problem = `this state does not fit before the election on line ${line}`;
     const remedy =
       "If the server was given a copy of another one's state, log that as a snapshot which it received";
-    throw new TraceFormatError(file, later.line, new FormFault("initial", problem, remedy));
+    throw formatError(file, later.line, "initial", problem, remedy);
   }
 
   /** Where servers wait for each other, the fault is the message that no later line sends. */
@@ -205,9 +213,9 @@ export class CallJudge {
 
   #count(taken: TakenCall): TraceAction | undefined {
     const { received, sent, applied } = taken.call;
-    const { rules } = this.#options;
+    const { rules } = this;
     this.seen.messages += sent.length + Number(received !== null);
-    this.seen.applied += applied?.length ?? 0;
+    if (applied !== undefined) this.seen.applied++;
     if (received?.success === true && (received.matchIndex ?? received.id) === undefined)
       this.seen.bareReplies++;
     const actions = actionsOf(taken);

@@ -67,7 +67,7 @@ export interface Difference extends Place {
 }
 
 export class Notes {
-  readonly all = new Map<NoteKind, Difference>();
+  readonly all: Difference[] = [];
   readonly #ofLine = new Set<NoteKind>();
 
   add(kind: NoteKind): void {
@@ -80,9 +80,9 @@ export class Notes {
     const kinds = [...this.#ofLine];
     this.#ofLine.clear();
     for (const kind of kinds) {
-      const known = this.all.get(kind) ?? { kind, file, line, server, count: 0 };
-      known.count++;
-      this.all.set(kind, known);
+      const known = this.all.find((each) => each.kind === kind);
+      if (known === undefined) this.all.push({ kind, file, line, server, count: 1 });
+      else known.count++;
     }
     return kinds[0];
   }

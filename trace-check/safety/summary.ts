@@ -2,9 +2,9 @@
 
 import { Len, record, recordShape, tuple } from "../../src/engine/runtime.ts";
 import type { Value } from "../../src/engine/values.ts";
-import { FormFault, TraceFormatError } from "../../src/trace/error.ts";
 import { type Basis, EXPECTED_VARIABLES } from "../judging/basis.ts";
 import type { SafeRun } from "../judging/engine.ts";
+import { formatError } from "../reading/traces.ts";
 import { hasUnlisted } from "./applying.ts";
 import type { Server } from "./cluster.ts";
 import type { CallJudge } from "./judge.ts";
@@ -40,16 +40,28 @@ export function basisOf({ cluster, coverage, seen, failure }: CallJudge): Basis 
   };
 }
 
-/** Notes on how an execution was logged. */
-export function noticesOf(
-  name: string,
-  { cluster, counting, failure }: CallJudge,
+/**
+ * Ends an execution, and gives the notes on how it was logged.
+ *
+ * @param notices those of its readers
+ * @throws TraceFormatError if nothing in it could be compared
+ */
+export function notesAtEnd(
+  file: string,
+  judge: CallJudge,
+  notices: readonly string[],
 ): readonly string[] {
+  const { name, cluster, counting, failure } = judge;
+  if (failure === null) {
+    judge.begin();
+    requireEvidence(file, judge, notices);
+  }
   const { servers, header } = cluster;
   const about = (some: readonly Server[], text: string) =>
     some.length === 0 ? [] : [`${name}: ${text}: ${some.map((s) => s.name).join(", ")}`];
   const silent = servers.filter((s) => s.calls === 0 && header.voters.includes(s.name));
   return [
+    ...notices,
     ...(counting.shift > 0
       ? [`${name}: its indexes count from 0: they are one more in this report`]
       : []),
@@ -65,15 +77,15 @@ export function noticesOf(
 }
 
 /** An execution must not pass by silence. @throws TraceFormatError */
-export function requireEvidence(
+function requireEvidence(
   file: string,
-  { cluster, calls, seen, failure }: CallJudge,
+  { cluster, calls, seen }: CallJudge,
   notices: readonly string[],
 ): void {
   // A term alone is too little if the rest was logged under names that the check does not know.
   const names = EXPECTED_VARIABLES.slice(notices.length > 0 ? 1 : 0);
   const showsState = cluster.servers.some((s) => names.some((name) => shows(s, name)));
-  if (failure !== null || (calls > 0 && (showsState || seen.messages > 0))) return;
+  if (calls > 0 && (showsState || seen.messages > 0)) return;
   const [problem, remedy] =
     calls === 0
       ? ["it has no calls", "Log at least one call"]
@@ -81,17 +93,13 @@ export function requireEvidence(
           "nothing in it can be compared: it has no vote, role, log, commit index or message of Raft",
           "Use the names of docs/your-own-raft.md",
         ];
-  throw new TraceFormatError(
-    file,
-    0,
-    new FormFault("", problem, [...notices.slice(0, 1), remedy].join(". ")),
-  );
+  throw formatError(file, 0, "", problem, [...notices.slice(0, 1), remedy].join(". "));
 }
 
 const HEADER = recordShape(["dialect", "start"]);
 
 /** The steps that were taken, and the one that was refused, for spec/traces/TraceSafeRaft.tla. */
-export function runOf(name: string, { cluster: { spec, servers }, failure }: CallJudge): SafeRun {
+export function runOf({ name, cluster: { spec, servers }, failure }: CallJudge): SafeRun {
   const taken = (spec.steps ?? []).sort((a, b) => a.time - b.time);
   const refused =
     failure?.fault.kind === "notEnabled" ? [{ ...failure.fault.step, sent: null }] : [];

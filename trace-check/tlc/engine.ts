@@ -35,31 +35,30 @@ export function createTlcEngine(
   const feed = options.feed ?? (installation.javac === undefined ? "literals" : "file");
   const ofFeed = feed === "file" ? LIMITS : LIMITS_OF_LITERALS;
   const limits = { ...ofFeed, events: options.eventsPerRun ?? ofFeed.events };
+  const runAll = (
+    traces: readonly PreparedTrace[],
+    isSafeRaft: boolean,
+    take: (output: TlcOutput, batch: Batch) => void,
+  ) =>
+    inParallel(batches(traces, limits), PARALLEL_RUNS, async (batch) =>
+      take(await runTlc({ ...installation, ...options, ...batch, feed, isSafeRaft }), batch),
+    );
   return {
     name: "tlc",
     async confirm(runs) {
-      const taken = runs.map(() => 0);
       const withSteps = runs.filter(({ steps }) => steps.length > 0);
-      await inParallel(batches(withSteps.map(prepareRun), limits), PARALLEL_RUNS, async (batch) => {
-        const output = await runTlc({
-          ...installation,
-          ...options,
-          ...batch,
-          feed,
-          isSafeRaft: true,
-        });
-        for (const { trace, position } of output.verdicts) {
-          const place = runs.indexOf(withSteps[batch.places[trace - 1] as number] as SafeRun);
-          taken[place] = Math.max(taken[place] ?? 0, position);
+      const taken = new Map<SafeRun | undefined, number>();
+      await runAll(withSteps.map(prepareRun), true, ({ verdicts }, { places }) => {
+        for (const { trace, position } of verdicts) {
+          const run = withSteps[places[trace - 1] as number];
+          taken.set(run, Math.max(taken.get(run) ?? 0, position));
         }
       });
-      return runs.map(({ allowed }, place) => taken[place] === allowed);
+      return runs.map((run) => (taken.get(run) ?? 0) === run.allowed);
     },
     async check(traces) {
-      const prepared = traces.map(prepare);
       const verdicts = new Map<number, Verdict>();
-      await inParallel(batches(prepared, limits), PARALLEL_RUNS, async (batch) => {
-        const output = await runTlc({ ...installation, ...options, ...batch, feed });
+      await runAll(traces.map(prepare), false, (output, batch) => {
         options.onRun?.(output);
         for (const [place, verdict] of settle(output, batch, traces)) verdicts.set(place, verdict);
       });

@@ -126,7 +126,7 @@ function isList(value: PreparedValue): value is readonly PreparedValue[] {
 /** The file that TraceData.java reads, many lines at a time. */
 export function* preparedLines(
   traces: readonly PreparedTrace[],
-  fields: readonly string[] = EVENT_FIELDS,
+  fields: readonly string[],
 ): Generator<string> {
   const lines = [JSON.stringify(fields)];
   for (const trace of traces) {

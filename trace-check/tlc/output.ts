@@ -51,27 +51,19 @@ export class TlcOutput {
 }
 
 function verdictOf(value: Value): PrintedVerdict {
-  if (Array.isArray(value)) {
-    const [, trace, position, kind, findings, decisions] = value;
-    if (
-      typeof trace === "number" &&
-      typeof position === "number" &&
-      typeof kind === "string" &&
-      Array.isArray(findings) &&
-      Array.isArray(decisions)
-    ) {
-      return {
-        trace,
-        position,
-        kind,
-        findings: findings.filter(isList),
-        decisions: decisions.filter(isList),
-      };
-    }
-  }
-  throw new EngineError(`TLC printed a verdict of another form: ${JSON.stringify(value)}`);
+  const [, trace, position, kind, found, decided] = isList(value) ? value : [];
+  const hasPlace = typeof trace === "number" && typeof position === "number";
+  if (!hasPlace || typeof kind !== "string" || !isList(found) || !isList(decided))
+    throw new EngineError(`TLC printed a verdict of another form: ${JSON.stringify(value)}`);
+  return {
+    trace,
+    position,
+    kind,
+    findings: found.filter(isList),
+    decisions: decided.filter(isList),
+  };
 }
 
-function isList(value: Value): value is readonly Value[] {
+function isList(value: Value | undefined): value is readonly Value[] {
   return Array.isArray(value);
 }

@@ -5,16 +5,14 @@ import {
   type CheckOptions,
   type CheckResult,
   checkPaths,
-  emptyBasis,
   firstValueOf,
-  joinBases,
-  joinDifferences,
   listTraces,
   type MalformedTrace,
+  noAnswers,
   type PicturedDivergence,
+  Tally,
 } from "../../../trace-check/index.ts";
 import { specModules } from "../../setup/spec-folders.ts";
-import { ACTIONS } from "../../trace/format.ts";
 import { addPart, digestOf, type JudgedBy, openJournal, type Part } from "./journal.ts";
 import { picturesOf } from "./reports.ts";
 
@@ -182,41 +180,15 @@ function added(
   place: ReadonlyMap<string, number>,
 ): CheckResult {
   const results = parts.map(({ result }) => result);
-  const sum = (of: (result: CheckResult) => number) =>
-    results.reduce((total, result) => total + of(result), 0);
-  const seconds = sum(({ events, eventsPerSecond }) =>
-    eventsPerSecond === 0 ? 0 : events / eventsPerSecond,
-  );
-  const coverage = Object.fromEntries(
-    ACTIONS.map((action) => [action, sum((result) => result.coverage[action])]),
-  ) as CheckResult["coverage"];
-  const rules = new Map<string, { granted: number; refused: number }>();
-  for (const result of results) {
-    for (const [rule, { granted, refused }] of Object.entries(result.rules ?? {})) {
-      const known = rules.get(rule) ?? { granted: 0, refused: 0 };
-      rules.set(rule, { granted: known.granted + granted, refused: known.refused + refused });
-    }
-  }
+  const rules = countRules ? noAnswers(Object.keys(results[0]?.rules ?? {})) : null;
+  const tally = new Tally(results[0]?.engine ?? engine, rules);
+  for (const part of [{ malformed, notes }, ...results]) tally.add(part);
+  const seconds = results.map(({ events, eventsPerSecond: rate }) => rate && events / rate);
+  const result = tally.result(seconds.reduce((sum, each) => sum + each, 0));
   return {
-    engine: results[0]?.engine ?? engine,
-    traces: sum(({ traces }) => traces),
-    events: sum(({ events }) => events),
-    valid: sum(({ valid }) => valid),
-    invalid: sum(({ invalid }) => invalid),
-    coverage,
-    rules: countRules ? Object.fromEntries(rules) : null,
-    eventsPerSecond: seconds === 0 ? 0 : Math.round(sum(({ events }) => events) / seconds),
-    divergences: inOrder(
-      results.flatMap(({ divergences }) => divergences),
-      ({ file }) => place.get(file),
-    ),
-    malformed: inOrder(
-      [...malformed, ...results.flatMap((result) => result.malformed)],
-      ({ file }) => place.get(file),
-    ),
-    differences: joinDifferences(results.flatMap(({ differences }) => differences)),
-    basis: results.map(({ basis }) => basis).reduce(joinBases, emptyBasis()),
-    notes: [...notes, ...results.flatMap((result) => result.notes)],
+    ...result,
+    divergences: inOrder(result.divergences, ({ file }) => place.get(file)),
+    malformed: inOrder(result.malformed, ({ file }) => place.get(file)),
   };
 }
 

@@ -68,7 +68,7 @@ function failedCall(
 }
 
 /** The calls that the judge has kept, and last the one that failed. */
-export function asEvents(name: string, judge: CallJudge, withHistory = true): LoadedTrace {
+export function asEvents(judge: CallJudge, withHistory = true): LoadedTrace {
   const calls = [
     ...(withHistory ? judge.history : []),
     ...(judge.failure === null ? [] : [failedCall(judge, judge.failure)]),
@@ -107,7 +107,7 @@ export function asEvents(name: string, judge: CallJudge, withHistory = true): Lo
   );
   const header = { format: TRACE_FORMAT, version: 1, servers, variables, implementation } as const;
   return {
-    trace: { name, header, events, summaries: calls.map(callText) },
+    trace: { name: judge.name, header, events, summaries: calls.map(callText) },
     placeOf: (event) => {
       const { file, line } = (calls[event] as JudgedCall).call;
       return { file, line };

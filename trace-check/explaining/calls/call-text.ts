@@ -9,7 +9,7 @@ export function entriesText(first: number, last: number): string {
   return first === last ? `entry ${first}` : `entries ${first} to ${last}`;
 }
 
-export function messageText(message: LoggedMessage): string {
+function messageText(message: LoggedMessage): string {
   const { term, prevLogIndex, entries = [], matchIndex, lastIncludedIndex } = message;
   const inTerm = `(term ${term})`;
   switch (message.type) {
@@ -38,13 +38,17 @@ export function messageText(message: LoggedMessage): string {
 export function callText({ call, shown, lastIndex, kept }: JudgedCall): string {
   const { received, state, applied = [] } = call;
   const { currentTerm, votedFor, role } = state;
-  const parts = call.isRestart ? ["restarted"] : [];
+  const whom = votedFor === call.server ? "itself" : votedFor;
+  // An older term, and the vote in it, can only come from the disk.
+  const isOld =
+    call.isRestart && currentTerm !== undefined && currentTerm < (shown.currentTerm ?? 0);
+  const found = isOld ? ` in term ${currentTerm}${votedFor ? ` with a vote for ${whom}` : ""}` : "";
+  const parts = call.isRestart ? [`restarted${found}`] : [];
   if (received !== null) parts.push(`received ${messageText(received)} from ${received.from}`);
   const isNewTerm = currentTerm !== undefined && currentTerm !== (shown.currentTerm ?? 0);
-  if (isNewTerm) parts.push(`moved to term ${currentTerm}`);
-  const isNewVote = votedFor !== (isNewTerm ? null : (shown.votedFor ?? null));
+  if (isNewTerm && !isOld) parts.push(`moved to term ${currentTerm}`);
+  const isNewVote = !isOld && votedFor !== (isNewTerm ? null : (shown.votedFor ?? null));
   if (votedFor !== undefined && isNewVote) {
-    const whom = votedFor === call.server ? "itself" : votedFor;
     if (votedFor === null) parts.push("forgot its vote");
     else
       parts.push(

@@ -1,11 +1,13 @@
 /** The explanation of a failed call, in the same form as that of a step. */
+
+import type { Conjunct } from "../../../src/engine/spec.ts";
 import type { TraceEvent, TraceMessage } from "../../../src/trace/format.ts";
 import type { ServerState } from "../../judging/plain-values.ts";
 import type { LoadedTrace } from "../../reading/traces.ts";
 import type { CallJudge, Failure } from "../../safety/judge.ts";
+import type { ExplainedConjunct } from "../diagnose.ts";
 import { describeEvent } from "../event-text.ts";
-import { type Explanation, eventsBefore } from "../explain.ts";
-import { describeState } from "../facts.ts";
+import { type Explanation, plainExplanation } from "../explain.ts";
 import type { Meaning, Words } from "../meanings.ts";
 import { diagnosisOf } from "./diagnosis.ts";
 import { hintsOf } from "./logging.ts";
@@ -45,6 +47,9 @@ const SAFE_RULES: Readonly<Record<string, Meaning>> = {
 const NOT_CONDITIONS =
   /^(Recovered|TermIs|TermOf|Role|EntriesAgree|LogBefore|SnapshotMatches|[a-z])/;
 
+/** Too few votes or replies do not show how the server counted. */
+const NOT_GUESSED = /^(IsMajority|VoterSets|Recovered|AcknowledgedIndex|CommitIndexWithin)/;
+
 /** @param loaded the judge's calls as events */
 export function explainCall(
   judge: CallJudge,
@@ -53,63 +58,45 @@ export function explainCall(
   words: Words,
 ): Explanation {
   const { fault, call } = failure;
-  const { name, events, summaries = [] } = loaded.trace;
-  const event = events.at(-1) as TraceEvent;
+  const place = loaded.trace.events.length - 1;
+  const event = loaded.trace.events[place] as TraceEvent;
   const [rule, facts, instead] = diagnosisOf(judge, failure);
-  const meaning = rule === "received" ? undefined : (words.get(rule) ?? SAFE_RULES[rule]);
-  const property = fault.kind === "notSent" ? "received" : rule;
+  const meaning = words.get(rule) ?? SAFE_RULES[rule];
   const { expected, actual } = fault.kind === "mismatch" ? fault : { expected: null, actual: null };
-  const guard = fault.kind === "notEnabled" ? fault.guard : null;
-  const [, module, line] = /^module (\w+), line (\d+)/.exec(guard?.place ?? "") ?? [];
-  const place = `spec/${module === "SafeRaft" ? "" : "traces/"}${module}.tla:${line}`;
-  const state = stateBefore(judge, failure);
-  // Too few votes or replies do not show how the server counted.
-  const forgotten =
-    fault.kind === "note" ||
-    /^(IsMajority|VoterSets|Recovered|AcknowledgedIndex|CommitIndexWithin)/.test(rule)
-      ? undefined
-      : meaning?.forgotten;
+  const findings = [
+    { name: fault.kind === "notSent" ? "received" : rule, expected, actual, meaning },
+  ];
+  const kind = fault.kind === "note" ? "mismatch" : fault.kind;
+  const divergence = { ...event, event: place, kind, findings, decisions: [] };
+  const conjunct = fault.kind === "notEnabled" ? conjunctOf(fault.guard) : null;
+  const holds = conjunct === null || NOT_CONDITIONS.test(rule) ? null : false;
+  const sentence = fault.kind === "note" || NOT_GUESSED.test(rule) ? undefined : meaning?.forgotten;
+  const { received } = call;
   return {
-    trace: name,
-    file: call.file,
-    line: call.line,
-    server: call.server,
-    seq: event.seq,
-    action: event.action,
-    kind: fault.kind === "note" ? "mismatch" : fault.kind,
-    property,
-    expected,
-    actual,
-    findings: [{ name: property, expected, actual, meaning }],
-    decisions: [],
-    did: `${summaries.at(-1)}.`,
-    because: [
-      {
-        name: rule,
-        holds: guard === null || NOT_CONDITIONS.test(rule) ? null : false,
-        meaning,
-        facts,
-      },
-    ],
+    ...plainExplanation(loaded, divergence, stateBefore(judge, failure), () => meaning),
+    findings,
+    because: [{ name: rule, holds, meaning, facts }],
     instead,
     hints: hintsOf(judge, failure, rule),
-    state,
-    stateText: describeState(call.server, state),
     // The event's id of a message is not in the trace.
-    event: describeEvent(
-      event,
-      call.received && `${call.received.type} from ${call.received.from}`,
-    ),
-    received: call.received && (messageData(call.received) as unknown as TraceMessage),
-    spec: guard && place,
-    conjunct: guard && { place, text: guard.text ?? guard.name, values: null },
-    looksLike: forgotten === undefined ? [] : [{ rule, sentence: forgotten }],
-    comesNearest: [],
-    becauseIsAll: true,
-    nearActions: [],
-    before: eventsBefore(loaded, events.length - 1),
-    minimal: null,
+    event: describeEvent(event, received && `${received.type} from ${received.from}`),
+    received: received && (messageData(received) as unknown as TraceMessage),
+    spec: conjunct?.place ?? null,
+    conjunct,
+    looksLike: sentence === undefined ? [] : [{ rule, sentence }],
     replay: judge.cluster.header.replay,
+  };
+}
+
+function conjunctOf({ place, name, text = name }: Conjunct): ExplainedConjunct {
+  const [, module, line] = /^module (\w+), line (\d+)/.exec(place) ?? [];
+  const file = `spec/${module === "SafeRaft" ? "" : "traces/"}${module}.tla`;
+  const guard = text.replace(" /\\ UNCHANGED vars", "");
+  const isWhole = name === "" || guard.includes(name);
+  return {
+    place: `${file}:${line}`,
+    text: isWhole ? guard : `${guard}, a part of ${name}`,
+    values: null,
   };
 }
 

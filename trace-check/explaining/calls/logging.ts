@@ -7,7 +7,7 @@ import { cut } from "../text.ts";
 import type { Diagnosis } from "./scene.ts";
 import { messageData } from "./written.ts";
 
-export const THE_LOGGING = "the logging";
+const THE_LOGGING = "the logging";
 
 const SENDERS = {
   PreVote: "the handlers of pre-votes",
@@ -84,65 +84,52 @@ export function hintsOf(
   rule: string,
 ): readonly string[] {
   const { server, state, received, isRestart } = call;
-  const hints: string[] = [];
-  const end = shownEnd(state);
-  if (
-    isRestart &&
-    rule.startsWith("Recovered") &&
-    (end ?? 0) === 0 &&
-    (state.currentTerm ?? 0) <= 1
-  ) {
-    hints.push(
-      'Does another run of the tests begin here? Empty the folder of the traces before each run, or give each run another "execution".',
-    );
-  }
-  if (isRestart && state.role === "Leader")
-    hints.push(`Does the stopped ${server} still run? Then it should log nothing.`);
-  if (rule === "VoteIsRecorded")
-    hints.push(
-      "If the logger cannot see the vote, leave votedFor out. In Go and Rust, call LeaveOut or leave_out.",
-    );
-  if (rule === "LastAppliedGrows")
-    hints.push(`Did ${server} restart here? Then log "restarted":true in this line.`);
-  if (
-    s.calls === 1 &&
-    (end ?? 0) > (received?.entries?.length ?? 0) &&
-    !initial.some((each) => each.server === server)
-  ) {
-    hints.push(
-      `This is the first call of ${server}. If it began with a term, a log or a snapshot, log that before: a line with "initial":true (docs/your-own-raft.md).`,
-    );
-  }
-  if (!s.showsLog && rule !== THE_LOGGING)
-    hints.push(
-      `No line shows the log of ${server}, so only the entries in messages are known. Log it, or its lastLogIndex.`,
-    );
-  if ((state.currentTerm ?? s.shown.currentTerm) === undefined)
-    hints.push(
-      `No line shows the term of ${server}, so it was taken from messages. That can be wrong: log currentTerm.`,
-    );
-  if (received?.type.startsWith("AppendEntries") && !cluster.showsEntries)
-    hints.push(
-      "No request shows its entries, so they were taken from the leader's log. That can be wrong: log them.",
-    );
+  const { commitIndex = 0, currentTerm } = state;
+  const end = shownEnd(state) ?? 0;
+  const othersGoOn = cluster.servers.some(({ name }) => {
+    const later = order.waiting(name);
+    return name !== server && later.length > 0 && !later.some((each) => each.isRestart);
+  });
+  const isAnew = rule.startsWith("Recovered") && end === 0 && (currentTerm ?? 0) <= 1;
+  const hasInitial = initial.some((each) => each.server === server);
   const [next] = order.waiting(server);
+  const told = next?.received?.leaderCommit ?? next?.received?.matchIndex ?? 0;
   const isUnprompted = received === null && call.sent.length === 0 && !isRestart;
-  const { commitIndex = 0 } = state;
-  if (
+  const isCommit = fault.kind === "notEnabled" && fault.guard.name === "MayCommit";
+  const holders = isCommit
+    ? s.matches.filter((match) => match >= Number(fault.step.args[0])).length
+    : 0;
+  const { voters, commitQuorum } = cluster.header;
+  return [
+    isRestart &&
+      isAnew &&
+      !othersGoOn &&
+      'Does another run of the tests begin here? Empty the folder of the traces before each run, or give each run another "execution".',
+    isRestart &&
+      state.role === "Leader" &&
+      `Does the stopped ${server} still run? Then it should log nothing.`,
+    rule === "VoteIsRecorded" &&
+      "If the logger cannot see the vote, leave votedFor out. In Go and Rust, call LeaveOut or leave_out.",
+    rule === "LastAppliedGrows" &&
+      `Did ${server} restart here? Then log "restarted":true in this line.`,
+    s.calls === 1 &&
+      end > (received?.entries?.length ?? 0) &&
+      !hasInitial &&
+      `This is the first call of ${server}. If it began with a term, a log or a snapshot, log that before: a line with "initial":true (docs/your-own-raft.md).`,
+    !s.showsLog &&
+      rule !== THE_LOGGING &&
+      `No line shows the log of ${server}, so only the entries in messages are known. Log it, or its lastLogIndex.`,
+    (currentTerm ?? s.shown.currentTerm) === undefined &&
+      `No line shows the term of ${server}, so it was taken from messages. That can be wrong: log currentTerm.`,
+    received?.type.startsWith("AppendEntries") &&
+      !cluster.showsEntries &&
+      "No request shows its entries, so they were taken from the leader's log. That can be wrong: log them.",
     isUnprompted &&
-    commitIndex > before.commitIndex &&
-    next?.received &&
-    (next.received.leaderCommit ?? next.received.matchIndex ?? 0) >= commitIndex
-  ) {
-    hints.push(`Was this line logged too early? The message on line ${next.line} has that index.`);
-  }
-  if (fault.kind === "notEnabled" && fault.guard.name === "MayCommit") {
-    const holders = s.matches.filter((match) => match >= Number(fault.step.args[0])).length;
-    if (2 * holders === cluster.header.voters.length && cluster.header.commitQuorum === null) {
-      hints.push(
-        `If half of the voters commit by design, write "commitQuorum":${holders} in the header.`,
-      );
-    }
-  }
-  return hints;
+      commitIndex > before.commitIndex &&
+      told >= commitIndex &&
+      `Was this line logged too early? The message on line ${next?.line} has that index.`,
+    2 * holders === voters.length &&
+      commitQuorum === null &&
+      `If half of the voters commit by design, write "commitQuorum":${holders} in the header.`,
+  ].filter((hint) => typeof hint === "string");
 }

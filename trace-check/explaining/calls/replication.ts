@@ -103,7 +103,14 @@ function acknowledgesTooMuch(scene: Scene): Diagnosis {
 
 function entryFromNowhere(scene: Scene): Diagnosis {
   const { who, s, call } = scene;
-  if (call.isRestart && call.received === null) {
+  const { prevLogIndex = 0, entries = [] } = call.received ?? {};
+  const { from = 1, entries: stored = [] } = call.state.log ?? {};
+  const term = stored[s.lastIndex + 1 - from]?.term;
+  const isBrought =
+    term === undefined
+      ? prevLogIndex + entries.length > s.lastIndex
+      : entries.some((entry) => entry.term === term);
+  if (call.isRestart && !isBrought) {
     return [
       "RecoveredLog",
       `${who} restarted with an entry ${s.lastIndex + 1} that its last line did not have, and that no request of its term brings.`,
