@@ -11,7 +11,6 @@ import { addEvent, emptyBasis } from "./judging/basis.ts";
 import { countRules, noAnswers, noCoverage } from "./judging/coverage.ts";
 import { type Engine, EngineError, type Verdict } from "./judging/engine.ts";
 import type { Source } from "./reading/lines.ts";
-import { listTraces } from "./reading/list.ts";
 import { type LoadedTrace, malformedBy } from "./reading/traces.ts";
 import { type CheckResult, type Counts, Tally } from "./reporting/result.ts";
 import type { CallJudge } from "./safety/judge.ts";
@@ -64,7 +63,6 @@ export async function checkPaths(
   const { engine, from, needsEvents } = options;
   const rules = options.countRules === true ? rulesIn(options.words) : null;
   const streams = needsEvents !== true && from === undefined;
-  if (streams) await engine.expect?.(await filesOf(paths));
   try {
     const check = new Check(options, rules);
     for await (const read of readTraces(paths, streams ? { engine, rules } : { from }))
@@ -73,12 +71,6 @@ export async function checkPaths(
   } finally {
     await engine.close?.();
   }
-}
-
-async function filesOf(paths: readonly (string | Source)[]): Promise<readonly string[]> {
-  const files: string[] = [];
-  for await (const found of listTraces(paths)) if (found.kind === "file") files.push(found.file);
-  return files;
 }
 
 /** Gives the engine one batch of traces after the other. */

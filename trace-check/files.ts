@@ -34,7 +34,7 @@ export type ReadResult =
 
 interface Reading {
   /** If it can check files while it reads them, it is asked first. What it finds valid is not read again. */
-  readonly engine?: Pick<Engine, "checkFile" | "checkExecution">;
+  readonly engine?: Pick<Engine, "expect" | "checkFile" | "checkExecution">;
   /** Those whose answers it counts. */
   readonly rules?: readonly string[] | null;
   readonly from?: "etcd-raft" | undefined;
@@ -51,6 +51,7 @@ type Content =
 
 /** So many files are asked for before the first of them is done. */
 const FILES_AHEAD = 64;
+const SMALL_BYTES = 512 * 1024;
 
 /**
  * Reads the traces of files and of folders, in the order of their names. The files of an execution
@@ -71,9 +72,19 @@ export async function* readTraces(
       else addPart(steps, content);
     }
   }
+  const all: Listed[] = [];
+  for await (const listed of listTraces(paths)) all.push(listed);
+  const { engine, rules = null, from } = reading;
+  let isExpected: Promise<void> | undefined;
+  // The engine starts its threads at the first file of steps: calls do not need them.
+  const checkFile = async (file: string) => {
+    isExpected ??= engine?.expect?.(all.flatMap((each) => (each.kind === "file" ? each.file : [])));
+    await isExpected;
+    return await engine?.checkFile?.(file, rules);
+  };
   const ahead: ReturnType<typeof open>[] = [];
-  for await (const listed of listTraces(paths)) {
-    if (ahead.push(open(listed, reading)) < FILES_AHEAD) continue;
+  for (const listed of all) {
+    if (ahead.push(open(listed, from, checkFile)) < FILES_AHEAD) continue;
     for await (const read of ahead.splice(0, 1)) yield* keepingParts(await read());
   }
   for await (const read of ahead) yield* keepingParts(await read());
@@ -92,28 +103,34 @@ function addPart<Part>(all: Map<string, Part[]>, its: { execution: string; part:
 /** Chooses the reader of a file. It runs in the file's turn, so that few files are in memory at once. */
 async function open(
   listed: Listed,
-  { engine, rules = null, from }: Reading,
+  from: Reading["from"],
+  checkFile: (file: string) => Promise<FileCheck | undefined>,
 ): Promise<() => Promise<readonly Content[]>> {
   const known = (content: Content) => async () => [content];
   if (listed.kind !== "file") return known(listed);
   const { file } = listed;
   try {
-    const source = await rereadable(listed);
-    if (from !== undefined || isHandlerHeader(await firstValueOf(source)))
-      return () => decode(source, from);
-    const check = source.content === undefined ? await engine?.checkFile?.(file, rules) : null;
+    const stats = listed.content === undefined ? await stat(file).catch(() => null) : null;
+    // A pipe can be read only once. Of a small file, one read is cheaper than a stream for each pass.
+    const isHeld = stats?.isFIFO() || (stats?.isFile() && stats.size <= SMALL_BYTES);
+    const held = isHeld
+      ? await readFile(file).then(
+          (content) => ({ file, content }),
+          () => listed,
+        )
+      : listed;
+    const source = stats?.isFIFO() ? held : listed;
+    const header: unknown = await firstValueOf(held);
+    // The files of executions wait for all others, so their bytes are not kept.
+    if (from !== undefined || isHandlerHeader(header))
+      return decode.bind(null, Object(header).execution === undefined ? held : source, from);
+    const check = source.content === undefined ? await checkFile(file) : null;
     if (check?.kind === "valid") return known({ ...check, name: file, notes: [] });
     if (check?.kind === "part") return known(someSteps({ file, header: check.header }));
-    return () => readSteps(source);
+    return readSteps.bind(null, source);
   } catch (error) {
     return known(malformedBy(error, file));
   }
-}
-
-/** A pipe can be read only once, so its bytes are kept. */
-async function rereadable(source: Source): Promise<Source> {
-  const stats = source.content === undefined ? await stat(source.file).catch(() => null) : null;
-  return stats?.isFIFO() ? { ...source, content: await readFile(source.file) } : source;
 }
 
 /** Steps in the format's own spelling need no decoder, which would take three times as long. */

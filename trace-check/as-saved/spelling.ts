@@ -38,7 +38,7 @@ export class Spelling {
   /** Throws a FormFault where a field is there twice or may be a known one that is misspelt. */
   read(value: unknown): Spelled {
     const object = asObject(value, this.#what);
-    if (this.#isExact(object)) return { fields: object, unknown: [] };
+    if (this.isExact(object)) return { fields: object, unknown: [] };
     const fields: Record<string, unknown> = {};
     const unknown: string[] = [];
     for (const key in object) {
@@ -50,7 +50,8 @@ export class Spelling {
     return unknown.length === 0 ? { fields, unknown } : this.#withOthers(object, fields, unknown);
   }
 
-  #isExact(object: object): boolean {
+  /** Whether all its fields are known, and spelled as the format does. */
+  isExact(object: object): boolean {
     for (const key in object) if (this.#names.get(key) !== key) return false;
     return true;
   }

@@ -3,7 +3,7 @@
 import { formsOf, type MessageName, MODULE, ROLES, type Role } from "../../src/protocol/index.ts";
 import { FormFault } from "../../src/trace/error.ts";
 import { MAX_INTEGER, SERVER_NAME } from "../../src/trace/format.ts";
-import { told } from "../../src/trace/shape.ts";
+import { asArray, told } from "../../src/trace/shape.ts";
 import { canonicalJson, largeInteger } from "../reading/json.ts";
 import { plain } from "./spelling.ts";
 
@@ -127,10 +127,8 @@ export function numberOf(value: unknown): unknown {
 }
 
 export function integer(value: unknown, least: number): number {
-  const number = numberOf(value);
-  if (Number.isInteger(number) && Number(number) >= least && Number(number) <= MAX_INTEGER) {
-    return Number(number);
-  }
+  const number = numberOf(value) as number;
+  if (Number.isInteger(number) && number >= least && number <= MAX_INTEGER) return number;
   throw new FormFault(
     "",
     value === undefined ? "the field is missing" : `${told(value)} is not an integer from ${least}`,
@@ -150,4 +148,30 @@ export function within<Result>(field: string, read: () => Result): Result {
   } catch (error) {
     throw error instanceof FormFault ? error.inside(field) : error;
   }
+}
+
+/** Reads a field, unless it is absent or null. */
+export function given<Value>(
+  value: unknown,
+  field: string,
+  read: (value: unknown) => Value,
+): Value | undefined {
+  return value === undefined || value === null ? undefined : within(field, () => read(value));
+}
+
+/** Reads each item of the list in a field. @param what the list, for messages */
+export function listOf<Item>(
+  value: unknown,
+  what: string,
+  field: string,
+  read: (item: unknown) => Item,
+): Item[] {
+  const list = asArray(value, what);
+  const items: Item[] = [];
+  try {
+    for (const item of list) items.push(read(item));
+  } catch (error) {
+    throw error instanceof FormFault ? error.inside(`${field}[${items.length}]`) : error;
+  }
+  return items;
 }

@@ -6,11 +6,13 @@ import type { Role } from "../../src/protocol/index.ts";
 import { FormFault } from "../../src/trace/error.ts";
 import type { TraceConfiguration } from "../../src/trace/format.ts";
 import { callsWithoutHeader } from "../../src/trace/header.ts";
-import { asArray, asObject, told } from "../../src/trace/shape.ts";
+import { asObject, told } from "../../src/trace/shape.ts";
 import { Spelling } from "../as-saved/spelling.ts";
 import {
   boolean,
+  given,
   integer,
+  listOf,
   type MessageType,
   member,
   serverName,
@@ -47,12 +49,9 @@ export interface AppliedValue {
 }
 
 /** The terms and indexes that a message may have beside its own term. */
-export const MESSAGE_INTEGERS = [
-  ...(["lastLogIndex", "lastLogTerm", "prevLogIndex", "prevLogTerm", "leaderCommit"] as const),
-  ...(["matchIndex", "lastIncludedIndex", "lastIncludedTerm", "commit", "commitTerm"] as const),
-] as const;
-
-export type MessageInteger = (typeof MESSAGE_INTEGERS)[number];
+type MessageInteger =
+  | `${"lastLog" | "prevLog" | "lastIncluded"}${"Index" | "Term"}`
+  | ("leaderCommit" | "matchIndex" | "commit" | "commitTerm");
 
 /** A message, as far as it was logged. */
 export interface LoggedMessage extends Logged<Record<MessageInteger, number>> {
@@ -155,8 +154,8 @@ export function readHandlerHeader(value: unknown): HandlerHeader {
       `Write "version":${HANDLER_VERSION}`,
     );
   }
-  const field = <Value>(name: string, read: (value: unknown) => Value): Value | null =>
-    (header[name] ?? null) === null ? null : within(name, () => read(header[name]));
+  const field = <Value>(name: string, read: (value: unknown) => Value) =>
+    given(header[name], name, read) ?? null;
   const servers = within("servers", () => serverList(header.servers, serverName));
   const known = (name: unknown) => member(name, new Set(servers));
   const voters = field("voters", (list) => serverList(list, known)) ?? servers;
@@ -173,9 +172,7 @@ export function readHandlerHeader(value: unknown): HandlerHeader {
 }
 
 function serverList(value: unknown, read: (name: unknown) => string): readonly string[] {
-  const servers = asArray(value, "the servers").map((name, place) =>
-    within(`[${place}]`, () => read(name)),
-  );
+  const servers = listOf(value, "the servers", "", read);
   if (servers.length === 0) throw new FormFault("", "the list is empty", "List all servers");
   if (new Set(servers).size < servers.length) {
     throw new FormFault("", "a server is listed twice", "List each once");

@@ -6,9 +6,11 @@ import { plain, Spelling } from "../as-saved/spelling.ts";
 import {
   boolean,
   fieldsOfMessage,
+  given,
   integer,
   isPreCandidate,
   isPreVote,
+  listOf,
   MESSAGE_TYPES,
   type MessageType,
   member,
@@ -57,12 +59,12 @@ const OWN_ALIASES = {
   InstallSnapshotRequest: { done: "done" },
 };
 
-const MESSAGES = Object.fromEntries(
+const MESSAGES = new Map<unknown, Spelling>(
   MESSAGE_TYPES.map((type) => [
     type,
     new Spelling(withArticle(type), fieldsOfMessage(type), { ...ALIASES, ...OWN_ALIASES[type] }),
   ]),
-) as Readonly<Record<MessageType, Spelling>>;
+);
 
 const PRE_VOTE = new Spelling("a pre-vote", [], { from: "from", to: "to", ...ALIASES, ...COMMIT });
 
@@ -96,12 +98,10 @@ export class CallReader {
   /** Throws a FormFault. */
   read(value: unknown, line: number): Call {
     const fields = this.#fieldsOf(value, CALL, "");
-    const server = within("server", () => this.#server(fields.server ?? this.#header.server));
-    const sent: LoggedMessage[] = [];
-    asArray(fields.sent ?? [], "the messages sent").forEach((each, place) => {
-      const message = within(`sent[${place}]`, () => this.#message(each, server, "from"));
-      if (message !== null) sent.push(message);
-    });
+    const server = this.#server(fields.server ?? this.#header.server, "server");
+    const sent = listOf(fields.sent ?? [], "the messages sent", "sent", (each) =>
+      this.#message(each, server, "from"),
+    );
     const call: Call = {
       file: this.#file,
       line,
@@ -109,10 +109,10 @@ export class CallReader {
       isRestart: given(fields.restarted, "restarted", boolean) === true,
       isInitial: given(fields.initial, "initial", boolean) === true,
       received: given(fields.received, "received", (it) => this.#message(it, server, "to")) ?? null,
-      sent,
+      sent: sent.filter((message) => message !== null),
       state: within("state", () => this.#state(fields.state ?? {})),
       applied: given(fields.applied, "applied", (all) =>
-        asArray(all, "what was applied").map(readApplied),
+        listOf(all, "what was applied", "", readApplied),
       ),
     };
     if (call.isInitial && call.applied?.length) this.#ignore("applied in an initial state");
@@ -131,23 +131,28 @@ export class CallReader {
   }
 
   /** A server that the header does not list may have joined later. */
-  #server(value: unknown): string {
-    const isListed = value === undefined || value === null || this.#servers.has(value as string);
-    return isListed ? member(value, this.#servers) : serverName(value);
+  #server(value: unknown, field: string): string {
+    if (this.#servers.has(value as string)) return value as string;
+    return given(value, field, serverName) ?? within(field, () => member(value, this.#servers));
   }
 
   /** Null for a message that claims nothing. @param end which end of the message the server is */
   #message(value: unknown, server: string, end: "from" | "to"): LoggedMessage | null {
     const object = asObject(value, "a message");
-    const known = isTermAlone(object) ? "AppendEntriesResponse" : messageType(object);
-    if (known === null && !isPreVote(object)) {
+    const exact = MESSAGES.get(object.type);
+    const isExact = exact?.isExact(object) === true;
+    const type = isExact ? (object.type as MessageType) : typeOf(object);
+    if (type === null) {
       this.#ignore(`messages of the type ${told(object.type)}`);
       return null;
     }
-    const type = known ?? "PreVote";
-    const fields =
-      known === null ? PRE_VOTE.read(value).fields : this.#fieldsOf(value, MESSAGES[known], known);
-    if (known === null) {
+    const spelling = MESSAGES.get(type) ?? PRE_VOTE;
+    const fields = isExact
+      ? object
+      : type === "PreVote"
+        ? spelling.read(object).fields
+        : this.#fieldsOf(object, spelling, type);
+    if (type === "PreVote") {
       this.#ignore("pre-votes");
       if (fields.commitTerm === undefined) return null;
     }
@@ -159,9 +164,9 @@ export class CallReader {
     const hasPosition = success !== true;
     return {
       type,
-      from: within("from", () => this.#server(fields.from ?? (end === "from" ? server : null))),
-      to: within("to", () => this.#server(fields.to ?? (end === "to" ? server : null))),
-      term: known === null ? 0 : within("term", () => integer(fields.term, 0)),
+      from: this.#server(fields.from ?? (end === "from" ? server : null), "from"),
+      to: this.#server(fields.to ?? (end === "to" ? server : null), "to"),
+      term: type === "PreVote" ? 0 : within("term", () => integer(fields.term, 0)),
       id: given(fields.id, "id", (id) => (typeof id === "string" ? id : canonicalJson(id))),
       voteGranted: given(fields.voteGranted, "voteGranted", boolean),
       success,
@@ -225,25 +230,16 @@ export class CallReader {
       : Object.entries(asObject(value, "votesGranted")).flatMap(([name, isGranted]) =>
           isGranted === true ? [name] : [],
         );
-    return votes.map((name) => this.#server(name));
+    return votes.map((name) => this.#server(name, ""));
   }
 
   #byPeer(value: unknown): ReadonlyMap<string, number> {
     const object = asObject(value, "the indexes by peer");
     const indexes = new Map<string, number>();
     for (const peer in object)
-      indexes.set(this.#server(peer), this.#integer(object[peer], peer) ?? 0);
+      indexes.set(this.#server(peer, ""), this.#integer(object[peer], peer) ?? 0);
     return indexes;
   }
-}
-
-/** Reads a field, unless it is absent or null. */
-function given<Value>(
-  value: unknown,
-  name: string,
-  read: (value: unknown) => Value,
-): Value | undefined {
-  return value === undefined || value === null ? undefined : within(name, () => read(value));
 }
 
 /** A learner, and a server that only asks whether it could win, follow. */
@@ -253,10 +249,12 @@ function roleOf(value: unknown): LoggedState["role"] {
   return isPreCandidate(name) || plain(name).endsWith("learner") ? "Follower" : roleNamed(name);
 }
 
-/** The reply to a snapshot in Figure 13 of the paper has no field that shows its type. */
-function isTermAlone(message: Fields): boolean {
-  if (message.type !== undefined) return false;
-  return Object.keys(message).every((key) => /^(term|from|to|id)$/.test(plain(key)));
+/** Null where Raft has no such message. */
+function typeOf(message: Fields): LoggedMessage["type"] | null {
+  // The reply to a snapshot in Figure 13 of the paper has no field that shows its type.
+  const isTermAlone = Object.keys(message).every((key) => /^(term|from|to|id)$/.test(plain(key)));
+  if (isTermAlone) return "AppendEntriesResponse";
+  return isPreVote(message) ? "PreVote" : messageType(message);
 }
 
 /** The whole log, or `[from, entries]`: it was cut before that index, and the entries follow. */

@@ -1,9 +1,8 @@
 /** Reads entries. Every field of an entry is kept, so that every field is compared. */
-import { FormFault } from "../../src/trace/error.ts";
 import type { TraceConfiguration } from "../../src/trace/format.ts";
 import { asArray, asObject } from "../../src/trace/shape.ts";
 import { plain, Spelling } from "../as-saved/spelling.ts";
-import { integer, numberOf, serverName, within } from "../as-saved/values.ts";
+import { integer, listOf, numberOf, serverName, within } from "../as-saved/values.ts";
 import { canonicalJson } from "../reading/json.ts";
 import type { AppliedValue, LoggedEntry } from "./call.ts";
 
@@ -15,15 +14,13 @@ const CONFIGURATION = new Spelling("a configuration", ["voters", "newVoters", "l
 /** Throws a FormFault. */
 export function readEntries(value: unknown): readonly LoggedEntry[] {
   // An empty slice of Go may be null.
-  return asArray(value ?? [], "the entries").map((each, place) => {
-    try {
-      return readEntry(asObject(each, "an entry"), (term) =>
-        within("term", () => integer(term, 0)),
-      );
-    } catch (error) {
-      throw error instanceof FormFault ? error.inside(`[${place}]`) : error;
-    }
-  });
+  return listOf(value ?? [], "the entries", "", (each) =>
+    readEntry(asObject(each, "an entry"), termIn),
+  );
+}
+
+function termIn(value: unknown): number {
+  return within("term", () => integer(value, 0));
 }
 
 /** A command, or an entry of the log. */

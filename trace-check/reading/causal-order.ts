@@ -61,7 +61,9 @@ export class CausalOrder<Line extends { readonly server: string }> {
       queue.wait = null;
       if (line === undefined) continue;
       const rank = this.#ordering.rankOf(line);
-      if (rank < lowest) [best, lowest] = [queue, rank];
+      if (rank >= lowest) continue;
+      best = queue;
+      lowest = rank;
     }
     if (best === undefined) return undefined;
     best.wait = this.#ordering.waitOf(best.lines[best.next] as Line);

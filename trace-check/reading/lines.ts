@@ -1,5 +1,5 @@
 /** The lines of a file as people save it: compressed, in UTF-16, with any line ends, or unfinished. */
-import { pipeline, Readable } from "node:stream";
+import { pipeline } from "node:stream";
 import { constants, createGunzip } from "node:zlib";
 import { FormFault, TraceFormatError } from "../../src/trace/error.ts";
 import { LineSplitter } from "../../src/trace/lines.ts";
@@ -38,7 +38,7 @@ export async function* linesOf(
     const text = (whole.includes("\0") ? whole.replaceAll("\0", "") : whole).trim();
     if (text !== "") lines.push({ text, line, hasEnd });
   });
-  const bytes = content === undefined ? chunksOf(file) : Readable.from([content]);
+  const bytes = content === undefined ? chunksOf(file) : inOnePiece(content);
   let endsWithReturns: boolean | undefined;
   try {
     for await (const read of inUtf8(bytes, file, notices)) {
@@ -62,6 +62,10 @@ export async function* linesOf(
 }
 
 type Bytes = AsyncIterable<Uint8Array>;
+
+async function* inOnePiece(content: Uint8Array): Bytes {
+  yield content;
+}
 
 async function* inUtf8(bytes: Bytes, file: string, notices: string[]): Bytes {
   const rest = bytes[Symbol.asyncIterator]();

@@ -27,6 +27,7 @@ export interface Section {
   read(): AsyncGenerator<readonly SavedLine[]>;
 }
 
+/** Whether a line may be a header or an initial state. Most lines are not parsed for that. */
 const MAY_BEGIN = /"format"|nitial"\s*:\s*true/;
 
 /** A program may write so many lines of text before the header. */

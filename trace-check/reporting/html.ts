@@ -131,7 +131,9 @@ function sectionsHtml(divergence: Explanation): string {
     if (label !== "looks like")
       rows.push(...all.map((html, place) => row(place === 0 ? LABELS[label] : "and", html)));
     else {
-      const marked = all.map((html) => html.replace(/^\w+(?= is missing)/, "<strong>$&</strong>"));
+      const marked = all.map((html, place) =>
+        place < divergence.looksLike.length ? html.replace(/^\w+/, "<strong>$&</strong>") : html,
+      );
       looks = `<p class="looks">This looks like ${marked.join(" Or like ")}</p>`;
     }
   }

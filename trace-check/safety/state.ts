@@ -17,7 +17,7 @@ export const configurationOf = reader<Value>("configuration");
 export const indexOf = reader("index");
 const votersOf = reader<SetValue>("voters");
 const newVotersOf = reader<SetValue>("newVoters");
-const typeOf = reader<Message["type"]>("type");
+const typeOf = reader<keyof typeof PLACES>("type");
 const entriesOf = reader<FunctionValue>("entries");
 const leaderCommitOf = reader("leaderCommit");
 
@@ -33,20 +33,21 @@ const PLACES = {
 /** A message that a step of the spec has sent. */
 export class Message {
   readonly value: Value;
+  readonly type: keyof typeof PLACES;
+  /** Its lastLogIndex, prevLogIndex, matchIndex or committed index. */
+  readonly index: number;
+  /** The highest index that it is about. */
+  readonly last: number;
 
   constructor(value: Value) {
     this.value = value;
+    this.type = typeOf(value);
+    this.index = PLACES[this.type].index(value);
+    this.last = this.type === "Entries" ? this.index + this.count : this.index;
   }
 
-  get type(): "Ask" | "Vote" | "Entries" | "Ack" | "Commit" {
-    return typeOf(this.value);
-  }
   get term(): number {
     return termOf(this.value);
-  }
-  /** Its lastLogIndex, prevLogIndex, matchIndex or committed index. */
-  get index(): number {
-    return PLACES[this.type].index(this.value);
   }
   /** The term of the entry at `index`. */
   get indexTerm(): number {
@@ -55,10 +56,6 @@ export class Message {
   /** How many entries it brings: of the types Entries and Commit. */
   get count(): number {
     return entriesOf(this.value).domain.size;
-  }
-  /** The highest index that it is about. */
-  get last(): number {
-    return this.type === "Entries" ? this.index + this.count : this.index;
   }
   get leaderCommit(): number {
     return leaderCommitOf(this.value);

@@ -99,7 +99,7 @@ export const checkCommand: Command = {
     const options = parseCheckArguments(args);
     if (options.lint) return await lint(options, io);
     await refuseOverwriting(options);
-    inlineLess();
+    tuneV8();
     const { fileReports } = options;
     // --open shows the HTML report that is written anyway, or else one of its own and the explorer.
     let page = fileReports.find(({ format }) => format === "html")?.file;
@@ -229,8 +229,11 @@ function exitCodeOf(
   return result.malformed.length > 0 || result.traces === 0 ? EXIT.badInput : EXIT.holds;
 }
 
-/** Node 20 has only V8's slow optimiser, which takes longer than a check of some megabytes does. */
-function inlineLess(): void {
+/** A check of some megabytes ends before V8 has adapted to it by itself. */
+function tuneV8(): void {
+  // Nearly all objects die with their line, so a large young generation has little to copy.
+  setFlagsFromString("--semi-space-growth-factor=16");
+  // Node 20 has only the slow optimiser, which takes longer than such a check does.
   if (process.versions.node.startsWith("20."))
     setFlagsFromString("--max-inlined-bytecode-size-cumulative=50");
 }
