@@ -1,5 +1,5 @@
 /** `lockstep model FILE.cfg`: specs that Lockstep has never seen, from a folder of their own. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -158,6 +158,19 @@ test("files that are missing are named, with what to do", async () => {
   await expect(model("Smoke", "--expect", "states:1")).rejects.toThrow(/needs a model's file/);
 });
 
+test("the compiled engine says that its count under SYMMETRY and VIEW need not be TLC's", async () => {
+  await model("--new", "Begun");
+  const { stdout } = await model("Begun.cfg", "--engine", "compiled");
+  expect(stdout).toMatch(/every property holds.*the engines may count different states/s);
+});
+
+test("TLC finds the configuration of a module whose folder is a link", async () => {
+  const link = join(folder, "link");
+  symlinkSync(join(import.meta.dirname, "probes"), link, "junction");
+  writeFileSync(join(folder, "Linked.cfg"), "CONSTANT N = 5 INIT Init NEXT Next INVARIANT Small");
+  expect((await model(join(link, "M.tla"), "Linked.cfg")).stdout).toContain("Small is violated");
+});
+
 test("a counterexample on Raft.tla names its steps, and replays as it is pasted", async () => {
   const { code, stdout } = await model("Lead.cfg", "--engine", "compiled");
   expect(code).toBe(1);
@@ -180,7 +193,7 @@ nightly(
     const path = join(folder, "Mine");
     expect(await model("--new", "Mine")).toMatchObject({ code: 0 });
     await expect(model("--new", "Mine")).rejects.toThrow(/already exists/);
-    expect(await model("Mine.cfg", "--engine", "compiled")).toMatchObject({ code: 0 });
+    expect(await model("Mine.cfg", "--engine", "both")).toMatchObject({ code: 0 });
     const text = readFileSync(`${path}.cfg`, "utf8");
     writeFileSync(`${path}.cfg`, text.replace("\\* VoteIsFree <-", "VoteIsFree <-"));
     const { code, stdout } = await model("Mine.cfg", "--engine", "both");

@@ -15,6 +15,8 @@ import { type WithoutOverrides, withoutOverridesText } from "./without-overrides
 /** What an engine found of a model of one's own. */
 export interface OwnVerdict extends ModelVerdict {
   readonly engine: "tlc" | "compiled";
+  /** False where the compiled engine may count other states than TLC. */
+  readonly countsAsTlc: boolean;
   /** Actions that no state allowed. */
   readonly neverTaken: readonly string[];
   /** What the configuration puts in the place of what: `VoteIsFree <- MyVoteIsFree`. */
@@ -27,6 +29,8 @@ export interface OwnVerdict extends ModelVerdict {
   readonly trace: string | null;
 }
 
+export const OTHER_COUNTS = "With both SYMMETRY and VIEW, the engines may count different states.";
+
 export function ownVerdictText(own: OwnModel, verdict: OwnVerdict, io: CommandIo): string {
   const { name, engine, ok, counterexample, why, overrides, actions, neverTaken } = verdict;
   const by = engine === "tlc" ? "TLC" : "the compiled engine";
@@ -35,6 +39,7 @@ export function ownVerdictText(own: OwnModel, verdict: OwnVerdict, io: CommandIo
     `${isDoubtful ? "?" : mark(io, ok)} ${name}: ${ownResultText(own, verdict)}${countsText(verdict)}, ${duration(verdict.seconds)}, by ${by}`,
     ...problemsOf(verdict).map((problem) => `  ${styled(io, "red", problem)}`),
     ...checkedLines(verdict),
+    ...(verdict.result === "pass" && !verdict.countsAsTlc ? [`  ${OTHER_COUNTS}`] : []),
     ...(why === null ? [] : whyLines(why)),
     ...(counterexample.length > 0 ? ["  The steps:", showSteps(counterexample)] : []),
     ...(verdict.result === "pass" && Object.keys(actions).length > 0 ? [actionsText(verdict)] : []),

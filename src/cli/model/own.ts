@@ -10,7 +10,7 @@ import { badInput, type CommandIo, EXIT, type ExitCode } from "../command.ts";
 import { jsonText } from "../io.ts";
 import { outFolder } from "../out-folder.ts";
 import type { ModelArguments } from "./arguments.ts";
-import { type OwnVerdict, ownVerdictText } from "./own-text.ts";
+import { OTHER_COUNTS, type OwnVerdict, ownVerdictText } from "./own-text.ts";
 import { saveCounterexample, traceOfCounterexample } from "./save-counterexample.ts";
 import { type Searched, searchOwn, withNamedSteps } from "./search-own.ts";
 import { progressOf } from "./text.ts";
@@ -39,7 +39,10 @@ export async function checkOwnModel(options: ModelArguments, io: CommandIo): Pro
     // Engines that agree say the same below their first line.
     return place > 0 && disagreement === null ? text.slice(0, text.indexOf("\n") + 1) : text;
   });
-  if (verdicts.length > 1) texts.push(`${disagreement ?? "Both engines agree."}\n`);
+  const agreement = verdicts.every(({ result, countsAsTlc }) => countsAsTlc || result !== "pass")
+    ? "Both engines agree."
+    : `Both engines give the same verdict. ${OTHER_COUNTS}`;
+  if (verdicts.length > 1) texts.push(`${disagreement ?? agreement}\n`);
   if (options.isItf) {
     io.stderr(texts.join(""));
     if (printed.length > 0) io.stdout(jsonText(itfOf(own.files.join(" "), printed)));
@@ -99,6 +102,7 @@ async function verdictOf(
   return {
     ...judged,
     ...{ problems, ok: problems.length === 0, engine },
+    countsAsTlc: engine === "tlc" || configuration.symmetry === null || configuration.view === null,
     neverTaken: report.result === "pass" ? neverTaken : [],
     overrides: configuration.overrides.map(({ name: from, target }) => `${from} <- ${target}`),
     why: reasonOf(own, judged.violated, report),
@@ -113,6 +117,7 @@ function disagreementOf([one, other]: readonly OwnVerdict[]): string | null {
   const told = ({ result, violated }: OwnVerdict): string => violated ?? result;
   if (told(one) !== told(other))
     return `TLC says ${told(one)}, the compiled engine ${told(other)}.`;
-  if (one.result !== "pass" || one.distinctStates === other.distinctStates) return null;
+  const isComparable = one.result === "pass" && other.countsAsTlc;
+  if (!isComparable || one.distinctStates === other.distinctStates) return null;
   return `TLC found ${one.distinctStates} distinct states, the compiled engine ${other.distinctStates}.`;
 }

@@ -1,5 +1,5 @@
 /** A model that the manifest does not know: a module and its configuration, wherever they are. */
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { type Configuration, parseConfiguration } from "../../compiler/configuration.ts";
 import { specFolders } from "../../setup/spec-folders.ts";
@@ -33,7 +33,8 @@ export function findOwnModel(named: readonly string[], paths: readonly string[] 
     );
   }
   for (const each of [...files, config, module]) if (!existsSync(each)) throw missing(each, files);
-  const folder = resolve(dirname(module));
+  // TLC runs in this folder, where `..` does not lead back through a link.
+  const folder = realpathSync(dirname(module));
   const configuration = readConfiguration(config);
   for (const path of paths) {
     if (existsSync(path) && (isJar(path) || statSync(path).isDirectory())) continue;
@@ -50,7 +51,7 @@ export function findOwnModel(named: readonly string[], paths: readonly string[] 
     model: {
       name: basename(config).slice(0, -".cfg".length),
       module: basename(module).slice(0, -".tla".length),
-      config: relative(folder, resolve(config)),
+      config: relative(folder, join(realpathSync(dirname(config)), basename(config))),
       kind: configuration.properties.length > 0 ? "liveness" : "safety",
       ...{ shows: "", bounds: config, expected: "pass", size: "smoke" },
     },
