@@ -15,7 +15,7 @@ export { minimise } from "./explaining/minimise.ts";
 export { readWords } from "./explaining/words.ts";
 export { HandlerJudge, type LineFailure } from "./handler-judge.ts";
 export type { Call } from "./handlers/call.ts";
-export { type Basis, emptyBasis, joinBases } from "./judging/basis.ts";
+export { emptyBasis } from "./judging/basis.ts";
 export { checkFile } from "./judging/check-files.ts";
 export { createCompiledEngine, createFileEngine } from "./judging/compiled-engine.ts";
 export { coverageGaps, noAnswers } from "./judging/coverage.ts";

@@ -46,6 +46,10 @@ export async function stepsAsSaved(section: Section): Promise<SavedTrace> {
   if (events.length === 0 && header.server === undefined) {
     throw new TraceFormatError(file, first.line, noEvents());
   }
+  const differences = Object.entries({
+    "read as intended": reader.otherwise,
+    "ignored, because they are not in the format": reader.ignored,
+  }).flatMap(([what, names]) => (names.size === 0 ? [] : `${what}: ${[...names].join(", ")}`));
   return {
     file,
     name,
@@ -53,19 +57,9 @@ export async function stepsAsSaved(section: Section): Promise<SavedTrace> {
     events,
     lines: spelled.map(({ line }) => line),
     ids: reader.ids,
-    notices: [...notices, ...noticeOf(reader).map((notice) => `${file}: ${notice}`)],
+    notices:
+      differences.length === 0 ? notices : [...notices, `${file}: ${differences.join("; ")}`],
   };
-}
-
-/** All of how a file is written that the format has otherwise, in one notice. */
-function noticeOf({ otherwise, ignored }: StepReader): readonly string[] {
-  const parts = [
-    ...(otherwise.size === 0 ? [] : [`read as intended: ${[...otherwise].join(", ")}`]),
-    ...(ignored.size === 0
-      ? []
-      : [`ignored, because they are not in the format: ${[...ignored].join(", ")}`]),
-  ];
-  return parts.length === 0 ? [] : [parts.join("; ")];
 }
 
 const HEADER = new Spelling("the header", [
@@ -76,6 +70,15 @@ const EVENT = new Spelling("an event", [
   ...["server", "seq", "action", "received", "command", "index", "round", "sent", "changed"],
   "applied",
 ]);
+const HEADER_DOMAINS = {
+  version: "natural",
+  seed: "natural",
+  servers: "names",
+  voters: "names",
+  server: "server",
+  execution: "server",
+};
+const EVENT_DOMAINS = { server: "server", seq: "natural", index: "natural", round: "natural" };
 const CHANGED = new Spelling("changed", VARIABLES);
 const ENTRY = new Spelling("an entry", ["term", "command"], {
   data: "command",
@@ -103,37 +106,28 @@ class StepReader {
 
   header(value: unknown): unknown {
     const fields = this.#fieldsOf(value, HEADER, "");
-    const { version, servers, voters, server, execution, seed } = fields;
-    if (Array.isArray(servers)) this.#servers = new Set(servers.map(String));
-    return {
-      ...fields,
-      ...(version === undefined ? {} : { version: numberOf(version) }),
-      ...(Array.isArray(servers) ? { servers: servers.map(nameOf) } : {}),
-      ...(Array.isArray(voters) ? { voters: voters.map(nameOf) } : {}),
-      ...(server === undefined ? {} : { server: nameOf(server) }),
-      ...(execution === undefined ? {} : { execution: nameOf(execution) }),
-      ...(seed === undefined ? {} : { seed: numberOf(seed) }),
-    };
+    if (Array.isArray(fields.servers)) this.#servers = new Set(fields.servers.map(String));
+    return this.#withValues(fields, HEADER_DOMAINS);
+  }
+
+  /** Reads the fields that have these domains. */
+  #withValues(fields: Fields, domains: Readonly<Record<string, string>>): Fields {
+    for (const [name, domain] of Object.entries(domains))
+      if (fields[name] !== undefined) fields[name] = this.#valueOf(domain, fields[name]);
+    return fields;
   }
 
   /** The event of a line; several where it sends requests to several servers. */
   events(value: unknown): readonly Fields[] {
-    const fields = this.#fieldsOf(value, EVENT, "");
-    const server = nameOf(fields.server);
-    const action = ACTIONS.find((name) => plain(name) === plain(String(fields.action)));
-    const event: Fields = { ...fields, server, ...(action === undefined ? {} : { action }) };
-    for (const name of ["seq", "index", "round"]) {
-      if (event[name] !== undefined) event[name] = numberOf(event[name]);
-    }
-    if (Array.isArray(fields.sent)) {
-      event.sent = fields.sent.map((message) => this.#message(message));
-    }
-    if (fields.changed !== undefined && fields.changed !== null) {
-      event.changed = this.#changes(fields.changed, String(server));
-    }
+    const event = this.#withValues(this.#fieldsOf(value, EVENT, ""), EVENT_DOMAINS);
+    const action = ACTIONS.find((name) => plain(name) === plain(String(event.action)));
+    if (action !== undefined) event.action = action;
     for (const name of ["changed", "sent", "applied"]) if (event[name] === null) delete event[name];
+    if (Array.isArray(event.sent)) event.sent = event.sent.map((message) => this.#message(message));
+    if (event.changed !== undefined)
+      event.changed = this.#changes(event.changed, String(event.server));
     if (event.command !== undefined) event.command = this.#commandOf(event);
-    if (Array.isArray(fields.applied)) event.applied = fields.applied.map(commandText);
+    if (Array.isArray(event.applied)) event.applied = event.applied.map(commandText);
     const toPeer = action === undefined ? null : messageToPeer(action);
     return toPeer === null ? this.#numbered([event]) : this.#numbered(oneForEachMessage(event));
   }
@@ -192,12 +186,9 @@ class StepReader {
     const known = new Spelling(`a message ${type}`, fieldsOfMessage(type));
     const { fields, unknown } = known.read(value);
     for (const name of unknown) this.ignored.add(`${type}.${name}`);
-    const message: Fields = { id: fields.id, type };
-    const form = formOf(type, { success: isTrue(fields.success) });
-    for (const [name, domain] of Object.entries(form)) {
-      if (fields[name] !== undefined) message[name] = this.#valueOf(domain, fields[name]);
-    }
-    return message;
+    const form = formOf(type, { success: this.#valueOf("boolean", fields.success) === true });
+    const own = Object.entries(fields).filter(([name]) => name in form);
+    return this.#withValues({ id: fields.id, ...Object.fromEntries(own), type }, form);
   }
 
   #changes(value: unknown, server: string): Fields {
@@ -232,6 +223,8 @@ class StepReader {
         return numberOf(value);
       case "server":
         return nameOf(value);
+      case "names":
+        return Array.isArray(value) ? value.map(nameOf) : value;
       case "vote":
         return NOBODY.has(value) && !this.#servers.has(String(value)) ? null : nameOf(value);
       case "servers":
@@ -297,10 +290,6 @@ function oneForEachMessage(event: Fields): readonly Fields[] {
     };
     return { ...rest, sent: [message], ...(Object.keys(its).length === 0 ? {} : { changed: its }) };
   });
-}
-
-function isTrue(value: unknown): boolean {
-  return value === true || value === "true";
 }
 
 /** The name of a server, or of an execution, may be written as a number. */

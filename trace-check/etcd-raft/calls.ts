@@ -101,16 +101,16 @@ export class EtcdCalls {
     }
     this.#pending.set(server, { received: null, announced: [], lastIndex, restarts: 0 });
     const state = {
-      ...{
-        currentTerm: term,
-        votedFor: vote,
-        commitIndex: commit,
-        log: { from: commit + 1, entries: [] },
-      },
-      ...{ snapshotIndex: commit, snapshotTerm: this.#survey.startTerms.get(commit) ?? 1 },
+      currentTerm: term,
+      votedFor: vote,
+      commitIndex: commit,
+      log: { from: commit + 1, entries: [] },
+      snapshotIndex: commit,
+      snapshotTerm: this.#survey.startTerms.get(commit) ?? 1,
     };
+    const file = this.#file;
     return {
-      file: this.#file,
+      file,
       line,
       server,
       isRestart: false,
@@ -134,59 +134,34 @@ function changeOfVoters(event: EtcdEvent, { announced, lastIndex }: Pending): Lo
   return entries.length === added ? { from: lastIndex + 1, entries } : undefined;
 }
 
-function messageOf({
-  type,
-  from,
-  to,
-  term,
-  index,
-  logTerm,
-  commit,
-  entries,
-  reject,
-}: EtcdMessage): LoggedMessage {
-  switch (type) {
-    case "MsgVote":
-      return {
-        type: "RequestVoteRequest",
-        from,
-        to,
-        term,
-        lastLogIndex: index,
-        lastLogTerm: logTerm,
-      };
-    case "MsgVoteResp":
-      return { type: "RequestVoteResponse", from, to, term, voteGranted: !reject };
-    case "MsgApp":
-      return {
-        type: "AppendEntriesRequest",
-        from,
-        to,
-        term,
-        prevLogIndex: index,
-        prevLogTerm: logTerm,
-        entries: new Array(entries).fill(UNKNOWN),
-        leaderCommit: commit,
-      };
-    case "MsgHeartbeat":
-      return { type: "AppendEntriesRequest", from, to, term, entries: [], leaderCommit: commit };
-    case "MsgSnap":
-      return { type: "InstallSnapshotRequest", from, to, term, lastIncludedIndex: entries };
-    case "MsgAppResp":
-    case "MsgHeartbeatResp":
-      return {
-        type: "AppendEntriesResponse",
-        from,
-        to,
-        term,
-        success: !reject,
-        matchIndex: reject ? undefined : index,
-      };
-    default:
-      throw new FormFault(
-        "event.msg.type",
-        `the tracer of etcd's raft writes no ${type}`,
-        "Log its events unchanged",
-      );
-  }
+/** By the type of etcd's raft: the type of the paper, and its fields. */
+const MESSAGES: Readonly<
+  Record<string, (m: EtcdMessage) => Omit<LoggedMessage, "from" | "to" | "term">>
+> = {
+  MsgVote: (m) => ({ type: "RequestVoteRequest", lastLogIndex: m.index, lastLogTerm: m.logTerm }),
+  MsgVoteResp: (m) => ({ type: "RequestVoteResponse", voteGranted: !m.reject }),
+  MsgApp: (m) => ({
+    type: "AppendEntriesRequest",
+    prevLogIndex: m.index,
+    prevLogTerm: m.logTerm,
+    entries: new Array(m.entries).fill(UNKNOWN),
+    leaderCommit: m.commit,
+  }),
+  MsgHeartbeat: (m) => ({ type: "AppendEntriesRequest", entries: [], leaderCommit: m.commit }),
+  MsgSnap: (m) => ({ type: "InstallSnapshotRequest", lastIncludedIndex: m.entries }),
+  MsgAppResp: replyOf,
+  MsgHeartbeatResp: replyOf,
+};
+
+function replyOf({ reject, index }: EtcdMessage) {
+  const matchIndex = reject ? undefined : index;
+  return { type: "AppendEntriesResponse", success: !reject, matchIndex } as const;
+}
+
+function messageOf(message: EtcdMessage): LoggedMessage {
+  const { type, from, to, term } = message;
+  const own = Object.hasOwn(MESSAGES, type) ? MESSAGES[type]?.(message) : undefined;
+  if (own !== undefined) return Object.assign({ type: own.type, from, to, term }, own);
+  const problem = `the tracer of etcd's raft writes no ${type}`;
+  throw new FormFault("event.msg.type", problem, "Log its events unchanged");
 }

@@ -38,20 +38,13 @@ export function causesOf(
   most: number,
   logged: readonly TraceVariable[] = LOGGED_VARIABLES,
 ): readonly number[] {
-  const causes = new Set<number>();
-  let frontier = [place];
-  while (frontier.length > 0 && causes.size < most) {
-    const next: number[] = [];
-    for (const effect of frontier) {
-      for (const cause of directCauses(events, effect, logged)) {
-        if (causes.has(cause) || causes.size >= most) continue;
-        causes.add(cause);
-        next.push(cause);
-      }
-    }
-    frontier = next;
+  // A set is walked in the order in which it grows: the nearest causes come first.
+  const found = new Set([place]);
+  for (const effect of found) {
+    if (found.size > most) break;
+    for (const cause of directCauses(events, effect, logged)) found.add(cause);
   }
-  return [...causes].sort((a, b) => a - b);
+  return [...found].slice(1, most + 1).sort((a, b) => a - b);
 }
 
 /**
@@ -67,82 +60,45 @@ export function directCauses(
 ): readonly number[] {
   const event = events[place];
   if (event === undefined) return [];
-  const sought = new Sought(event, logged, wholeLogs);
-  let { received } = event;
-  const causes: number[] = [];
-  for (
-    let before = place - 1;
-    before >= 0 && !(sought.isOver && received === undefined);
-    before--
-  ) {
-    const cause = events[before];
-    if (cause === undefined) continue;
-    const isSend = received !== undefined && cause.sent?.some(({ id }) => id === received);
-    if (isSend) received = undefined;
-    if (sought.isMadeBy(cause) || isSend) causes.push(before);
-  }
-  return causes;
-}
-
-/** The values that an event looked at, as long as the event that made them is not found. */
-class Sought {
-  readonly #event: TraceEvent;
-  readonly #logged: readonly string[];
-  readonly #wholeLogs: boolean;
-  readonly #variables: Set<VariableName>;
+  const ownPeer = peerOf(event);
+  /** What it looked at, until the event that made it is found. */
+  const sought = new Set<VariableName>(ACTION[event.action].reads);
   /** Of a variable with a value for each peer, those that are found: "matchIndex n2". */
-  readonly #found = new Set<string>();
-
-  constructor(event: TraceEvent, logged: readonly string[], wholeLogs: boolean) {
-    this.#event = event;
-    this.#logged = logged;
-    this.#wholeLogs = wholeLogs;
-    this.#variables = new Set(ACTION[event.action].reads);
-  }
-
-  get isOver(): boolean {
-    return this.#variables.size === 0;
-  }
-
-  /** Whether an event before made any of them, which are looked for no longer then. */
-  isMadeBy(cause: TraceEvent): boolean {
-    if (this.isOver || cause.server !== this.#event.server) return false;
-    if (cause.action === "Restart") {
-      this.#variables.clear();
-      return true;
-    }
-    let isCause = false;
-    for (const variable of this.#variables) {
-      const role = ROLE_OF[variable];
-      if (this.#changes(cause, variable)) {
-        isCause = true;
-        const isOfAll = VARIABLE[variable].isByPeer && peerOf(this.#event) === null;
-        const isGathered = variable === "votesGranted" || isOfAll;
-        if (!isGathered && !(this.#wholeLogs && variable === "log"))
-          this.#variables.delete(variable);
-      }
-      if (role !== null && BEGINNING[role].includes(cause.action)) this.#variables.delete(variable);
-    }
-    return isCause;
-  }
-
-  #changes(cause: TraceEvent, variable: VariableName): boolean {
-    const { action, changed = {} } = cause;
-    if (variable === "reads") {
-      // A read that waits is told by the event that asked it.
-      const { index, round } = this.#event;
-      return action === "ReadRequest" && cause.index === index && cause.round === round;
-    }
-    const isLogged = this.#logged.includes(variable);
+  const found = new Set<string>();
+  const changes = (cause: TraceEvent, variable: VariableName): boolean => {
+    const { action, changed = {}, index, round } = cause;
+    // A read that waits is told by the event that asked it.
+    if (variable === "reads")
+      return action === "ReadRequest" && index === event.index && round === event.round;
+    const isLogged = logged.some((name) => name === variable);
     if (isLogged ? changed[variable] === undefined : !mayMake(action, variable)) return false;
     if (!VARIABLE[variable].isByPeer) return true;
-    const own = peerOf(this.#event);
     const peers = isLogged ? Object.keys(Object(changed[variable])) : [peerOf(cause) ?? ""];
-    const isNew = (peer: string) => !this.#found.has(`${variable} ${peer}`);
-    const newPeers = peers.filter((peer) => isNew(peer) && (own === null || own === peer));
-    for (const peer of newPeers) this.#found.add(`${variable} ${peer}`);
-    return newPeers.length > 0;
+    const known = found.size;
+    for (const peer of peers) if (peer === (ownPeer ?? peer)) found.add(`${variable} ${peer}`);
+    return found.size > known;
+  };
+  const isGathered = (variable: VariableName) =>
+    variable === "votesGranted" ||
+    (variable === "log" && wholeLogs) ||
+    (VARIABLE[variable].isByPeer && ownPeer === null);
+  let { received } = event;
+  const causes: number[] = [];
+  for (let before = place - 1; before >= 0 && (sought.size > 0 || received); before--) {
+    const cause = events[before] as TraceEvent;
+    let isCause = cause.sent?.some(({ id }) => id === received) === true;
+    if (isCause) received = undefined;
+    for (const variable of cause.server === event.server ? sought : []) {
+      const role = ROLE_OF[variable];
+      const isRestart = cause.action === "Restart";
+      const isMade = isRestart || changes(cause, variable);
+      const isBegun = isRestart || (role !== null && BEGINNING[role].includes(cause.action));
+      if (isBegun || (isMade && !isGathered(variable))) sought.delete(variable);
+      isCause ||= isMade;
+    }
+    if (isCause) causes.push(before);
   }
+  return causes;
 }
 
 /** Whom an event is about, where it is about one other server. */

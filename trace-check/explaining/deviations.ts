@@ -89,7 +89,7 @@ export function deviationsAt(scene: Scene, context: EventContext): Deviations | 
   return { own, combinations, others: othersWithin(asking, most) };
 }
 
-function moodOf({ guards }: ActionDeviation): Mood {
+function moodOf(guards: readonly Finding[]): Mood {
   return guards.length > 0 ? "would do" : "does";
 }
 
@@ -119,7 +119,7 @@ function deviationFrom(
   const deviation = walk.deviation(before, events.as(place, event));
   if (deviation === null) return null;
   const guards = deviation.guards.map((row) => guardFinding(row, names));
-  const telling = tellings[mood ?? (guards.length > 0 ? "would do" : "does")];
+  const telling = tellings[mood ?? moodOf(guards)];
   const differences = inOrder((deviation.differences ?? []).flatMap(telling));
   return {
     event,
@@ -156,7 +156,7 @@ function leftWithout(
   own: ActionDeviation,
 ): readonly Difference[] | null {
   const walk = walkWithout(asked.scene, rules);
-  const left = deviationFrom(walk, asked, { event: asked.event, surplus: [] }, moodOf(own));
+  const left = deviationFrom(walk, asked, { event: asked.event, surplus: [] }, moodOf(own.guards));
   if (left === null || !left.isWhole) return null;
   const known = new Set(own.differences.map(whatOf));
   const isNew =
@@ -183,15 +183,13 @@ function guardsLeft(own: ActionDeviation, left: ActionDeviation): readonly Diffe
 }
 
 /** All subsets of at least one and at most so many, the smaller ones first. */
-function* sets(rules: readonly string[], most: number): Generator<readonly string[]> {
-  for (let size = 1; size <= Math.min(most, rules.length); size++) yield* setsOf(rules, size);
-}
-
-function* setsOf(rules: readonly string[], size: number): Generator<readonly string[]> {
-  if (size === 0) return yield [];
-  for (const [place, rule] of rules.entries()) {
-    for (const rest of setsOf(rules.slice(place + 1), size - 1)) yield [rule, ...rest];
+function sets(rules: readonly string[], most: number): readonly (readonly string[])[] {
+  const all: (readonly string[])[] = [[]];
+  for (const set of all) {
+    const later = set.length < most ? rules.slice(rules.indexOf(set.at(-1) ?? "") + 1) : [];
+    all.push(...later.map((rule) => [...set, rule]));
   }
+  return all.slice(1);
 }
 
 /** The nearest of the other actions, where the event differs from them in no more than `most`. */

@@ -3,7 +3,6 @@ import { ACTION } from "../../src/protocol/index.ts";
 import type { TraceAction } from "../../src/trace/format.ts";
 import type { Divergence, Finding } from "../judging/engine.ts";
 import type { Deviations } from "./deviations.ts";
-import type { Difference } from "./differences.ts";
 import { type EventContext, explainValues } from "./facts.ts";
 import type { Meaning, Words } from "./meanings.ts";
 import { quoteValue } from "./text.ts";
@@ -66,7 +65,8 @@ export function reasonsFor(grounds: Grounds): readonly Reason[] {
   const told = new Set<string>();
   const rules = forbiddingNames(grounds).map((name): Reason => {
     const own = circumstances === null ? undefined : explainValues(name, circumstances);
-    const facts = own ?? neededAndThere(name, divergence);
+    const guard = divergence.findings.find((each) => each.name === name);
+    const facts = own ?? (divergence.kind === "notEnabled" && guard ? needed(guard) : undefined);
     const isNew = facts !== undefined && !told.has(facts);
     if (isNew) told.add(facts);
     return {
@@ -76,10 +76,10 @@ export function reasonsFor(grounds: Grounds): readonly Reason[] {
       facts: isNew ? facts : null,
     };
   });
-  return [
-    ...rules,
-    ...unexplainedDifferences(grounds, rules).map(({ name, text }) => reasonOf(name, text)),
-  ];
+  // One rule that is told explains all that differs.
+  const isExplained = grounds.looksLike.length > 0 && rules.length > 0;
+  const others = isExplained ? [] : (grounds.deviations?.own.differences ?? []);
+  return [...rules, ...others.map(({ name, text }) => reasonOf(name, text))];
 }
 
 /** Where no rule alone explains the event, the rules that come nearest to that. */
@@ -113,11 +113,6 @@ export function reasonOf(name: string, facts: string): Reason {
 }
 
 /** Of a guard that has no words of its own: what it needs, and what is there. */
-function neededAndThere(name: string, { kind, findings }: Divergence): string | undefined {
-  const finding = findings.find((each) => each.name === name);
-  return kind === "notEnabled" && finding !== undefined ? needed(finding) : undefined;
-}
-
 function needed({ expected, actual }: Finding): string | undefined {
   if (expected === null && actual === null) return undefined;
   return `It needs ${quoteValue(expected)}, and there is ${quoteValue(actual)}.`;
@@ -136,15 +131,6 @@ function forbiddingNames({ divergence, looksLike, deviations }: Grounds): readon
   return [...new Set([...guards, ...rulesLostByRestart(divergence), ...rules])];
 }
 
-/** All that is not as the spec has it, but for the guards; nothing where one rule, told, explains it. */
-function unexplainedDifferences(
-  { looksLike, deviations }: Grounds,
-  told: readonly Reason[],
-): readonly Difference[] {
-  const isExplained = looksLike.length > 0 && told.length > 0;
-  return deviations === null || isExplained ? [] : deviations.own.differences;
-}
-
 function holdsBefore(name: string, { kind, decisions, findings }: Divergence): boolean | null {
   if (kind === "notSent") return null;
   const isInTheWay = kind !== "mismatch" && findings.some((finding) => finding.name === name);
@@ -156,7 +142,7 @@ function holdsBefore(name: string, { kind, decisions, findings }: Divergence): b
  * The rules of what a restart lost. Each holds whatever there is in place of what was lost: that a
  * forgotten rule gives another value does not make the loss a lesser one.
  */
-export function rulesLostByRestart({ action, kind, findings }: Divergence): readonly string[] {
+function rulesLostByRestart({ action, kind, findings }: Divergence): readonly string[] {
   if (action !== "Restart" || kind !== "mismatch") return [];
   const lost = new Set(
     findings.map(({ name }) => `Recovered${name.charAt(0).toUpperCase()}${name.slice(1)}`),
@@ -177,7 +163,7 @@ export const FORBIDS_WHERE_TRUE: ReadonlySet<string> = new Set([
  * Whether what a rule said speaks against the event. One that helps to explain it only once another is
  * forgotten too may have allowed it: a vote is free in a larger term, unless that is not adopted.
  */
-export function ruleForbids(rule: string, { decisions }: Divergence): boolean {
+function ruleForbids(rule: string, { decisions }: Divergence): boolean {
   const decision = decisions.find((each) => each.rule === rule);
   return decision === undefined || decision.holds === FORBIDS_WHERE_TRUE.has(rule);
 }

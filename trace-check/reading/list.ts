@@ -1,7 +1,7 @@
 /** The traces that paths lead to. */
 
 import { readdir, stat } from "node:fs/promises";
-import { join, resolve } from "node:path";
+import { join, relative, resolve } from "node:path";
 import { codeOf, reasonOf } from "../../src/setup/system-error.ts";
 import { counted } from "../../src/trace/counted.ts";
 import type { Source } from "./lines.ts";
@@ -29,77 +29,65 @@ export async function* listTraces(paths: readonly (string | Source)[]): AsyncGen
       yield { kind: "file", ...path };
       continue;
     }
-    const { files, faults, unread } = await filesBelow(path);
-    yield* faults;
-    for (const file of files) {
-      if (seen.has(resolve(file))) continue;
-      seen.add(resolve(file));
-      yield { kind: "file", file };
+    const found = await filesAt(path);
+    yield* found.filter((each) => each.kind === "malformed");
+    const unread: string[] = [];
+    for (const each of found) {
+      if (each.kind === "other") unread.push(relative(path, each.file));
+      if (each.kind !== "file" || seen.has(resolve(each.file))) continue;
+      seen.add(resolve(each.file));
+      yield { kind: "file", file: each.file };
     }
-    if (unread.length > 0) yield { kind: "unread", note: unreadText(path, unread) };
+    if (unread.length === 0) continue;
+    const names = unread.length > MAX_NAMES ? [...unread.slice(0, MAX_NAMES), "…"] : unread;
+    const note = `${path}: ${counted(unread.length, "file")} not read, without the header of a trace: ${names.join(", ")}`;
+    yield { kind: "unread", note };
   }
 }
+
+/** A note names so many files. */
+const MAX_NAMES = 3;
+
+/** A trace, another file that could be one by its name, or a fault. */
+type Found = { readonly kind: "file" | "other"; readonly file: string } | Malformed;
 
 /** The path itself where it is a file; the traces below it, by name, where it is a folder. */
-async function filesBelow(path: string): Promise<Below> {
-  const found: Below = { files: [], faults: [], unread: [] };
+async function filesAt(path: string): Promise<readonly Found[]> {
   try {
-    if (!(await stat(path)).isDirectory()) return { ...found, files: [path] };
-    await collect(path, found);
+    if (!(await stat(path)).isDirectory()) return [{ kind: "file", file: path }];
   } catch (error) {
-    if (codeOf(error) === "") throw error;
-    const missing = "there is no such file or folder. Check the path";
-    found.faults.push(pathFault(path, codeOf(error) === "ENOENT" ? missing : unreadable(error)));
+    if (codeOf(error) !== "ENOENT") return [unreadable(path, error)];
+    return [malformedFile(path, `${path}: there is no such file or folder. Check the path.`)];
   }
-  if (found.files.length > 0 || found.faults.length > 0) return found;
-  const none = "no trace (*.ndjson) is below this folder. Name one that has some";
-  return { ...found, faults: [pathFault(path, none)] };
+  const found = await filesBelow(path);
+  if (found.some(({ kind }) => kind !== "other")) return found;
+  const none = `${path}: no trace (*.ndjson) is below this folder. Name one that has some.`;
+  return [...found, malformedFile(path, none)];
 }
 
-/** What was found at a path: the files, and what is wrong there. */
-interface Below {
-  readonly files: string[];
-  readonly faults: Malformed[];
-  /** Files that could be traces by their names, and are none. */
-  readonly unread: string[];
-}
-
-/** So many names are told. */
-const MOST_NAMES = 3;
-
-function unreadText(folder: string, files: readonly string[]): string {
-  const names = files
-    .slice(0, MOST_NAMES)
-    .map((file) => file.slice(folder.length).replace(/^[\\/]/, ""));
-  const more = files.length > MOST_NAMES ? ", …" : "";
-  return `${folder}: ${counted(files.length, "file")} not read, without the header of a trace: ${names.join(", ")}${more}`;
-}
-
-function unreadable(error: unknown): string {
-  return `it cannot be read (${reasonOf(error)}). Check its permissions`;
-}
-
-function pathFault(path: string, message: string): Malformed {
-  return malformedFile(path, `${path}: ${message}.`);
-}
-
-/** A folder that cannot be read is told, as a file is, and the rest goes on. */
-async function collect(folder: string, found: Below): Promise<void> {
+/** A folder that cannot be read is reported, as a file is, and the rest goes on. */
+async function filesBelow(folder: string, found: Found[] = []): Promise<readonly Found[]> {
   const entries = await readdir(folder, { withFileTypes: true }).catch((error: unknown) => {
-    found.faults.push(pathFault(folder, unreadable(error)));
+    found.push(unreadable(folder, error));
     return [];
   });
-  entries.sort((a, b) => (a.name < b.name ? -1 : 1));
-  for (const entry of entries) {
-    const path = join(folder, entry.name);
-    if (entry.isDirectory()) await collect(path, found);
-    else if (entry.name.endsWith(".ndjson")) found.files.push(path);
+  for (const entry of entries.sort((a, b) => (a.name < b.name ? -1 : 1))) {
+    const file = join(folder, entry.name);
+    if (entry.isDirectory()) await filesBelow(file, found);
+    else if (entry.name.endsWith(".ndjson")) found.push({ kind: "file", file });
     else if (OTHER_NAMES.test(entry.name)) {
       const isCopy = entries.some(({ name }) => `${name}.gz` === entry.name);
-      if (!isCopy && (await isTrace(path))) found.files.push(path);
-      else found.unread.push(path);
+      found.push({ kind: !isCopy && (await isTrace(file)) ? "file" : "other", file });
     }
   }
+  return found;
+}
+
+function unreadable(path: string, error: unknown): Malformed {
+  return malformedFile(
+    path,
+    `${path}: it cannot be read (${reasonOf(error)}). Check its permissions.`,
+  );
 }
 
 /** How people name traces besides; other things have such names too. */

@@ -35,16 +35,12 @@ export function githubReport(result: CheckResult): string {
 
 /** The same bug shows in many traces: others come before it is shown again. */
 function oneOfEachKindFirst(divergences: readonly Explanation[]): readonly Explanation[] {
-  const seen = new Set<string>();
-  const repeated: Explanation[] = [];
-  const first = divergences.filter((divergence) => {
-    const kind = [divergence.kind, divergence.action, divergence.property].join();
-    const isNew = !seen.has(kind);
-    seen.add(kind);
-    if (!isNew) repeated.push(divergence);
-    return isNew;
-  });
-  return [...first, ...repeated];
+  const first = new Map<string, Explanation>();
+  for (const each of divergences) {
+    const kind = [each.kind, each.action, each.property].join();
+    if (!first.has(kind)) first.set(kind, each);
+  }
+  return [...new Set([...first.values(), ...divergences])];
 }
 
 /** The last one that is shown counts those that are not. */

@@ -1,6 +1,5 @@
 import { counted } from "../../src/trace/counted.ts";
 import { escapeXml } from "../../src/trace/xml.ts";
-import type { Explanation } from "../explaining/explain.ts";
 import { basisLines, type CheckResult, notesOf } from "./result.ts";
 import { explanationText } from "./text.ts";
 
@@ -10,10 +9,14 @@ import { explanationText } from "./text.ts";
  */
 export function junitReport(result: CheckResult): string {
   const failures = result.invalid + result.malformed.length;
+  const valid = `    <testcase classname="lockstep check" name="${counted(result.valid, "valid trace")}"/>`;
   const cases = [
-    ...result.divergences.map(divergenceCase),
+    ...result.divergences.map((each) => {
+      const what = `${each.kind}: ${each.action} of ${each.server} #${each.seq}`;
+      return caseOf(`${each.file}:${each.line}`, what, explanationText(each));
+    }),
     ...result.malformed.map((fault) => caseOf(fault.file, "malformed", fault.message)),
-    ...(result.valid === 0 ? [] : [validCase(result.valid)]),
+    ...(result.valid === 0 ? [] : [valid]),
   ];
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
@@ -25,15 +28,6 @@ export function junitReport(result: CheckResult): string {
     "</testsuites>",
     "",
   ].join("\n");
-}
-
-function validCase(valid: number): string {
-  return `    <testcase classname="lockstep check" name="${counted(valid, "valid trace")}"/>`;
-}
-
-function divergenceCase(divergence: Explanation): string {
-  const what = `${divergence.kind}: ${divergence.action} of ${divergence.server} #${divergence.seq}`;
-  return caseOf(`${divergence.file}:${divergence.line}`, what, explanationText(divergence));
 }
 
 function caseOf(name: string, what: string, text: string): string {

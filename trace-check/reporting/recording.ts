@@ -1,6 +1,7 @@
 /** A judged trace by handler as plain data, for the explorer and the HTML report. */
 import { MESSAGE, type Role } from "../../src/protocol/index.ts";
 import type { TraceEvent, TraceMessage } from "../../src/trace/format.ts";
+import { AT_FIRST } from "../explaining/calls/as-events.ts";
 import type { Explanation } from "../explaining/explain.ts";
 import type { Call, LoggedEntry } from "../handlers/call.ts";
 import type { LoadedTrace } from "../reading/traces.ts";
@@ -94,15 +95,8 @@ const ALL = -1;
 const MAX_UNKNOWN = 1_000_000;
 
 function asLogged({ server, state, file, line }: Call): ServerChange & { where: string } {
-  const { currentTerm, votedFor, role, commitIndex, lastApplied, snapshotIndex, log } = state;
-  const all = Object.entries({
-    currentTerm,
-    votedFor,
-    role,
-    commitIndex,
-    lastApplied,
-    snapshotIndex,
-  });
+  const { log } = state;
+  const all = Object.keys(AT_FIRST).map((name) => [name, Reflect.get(state, name)]);
   return {
     server,
     where: `${file}:${line}`,

@@ -1,5 +1,4 @@
 /** Traces as TLC gets them: the records of the compiled spec, written out. */
-import type { State } from "../../src/engine/spec.ts";
 import { FunctionValue, SetValue, type Value } from "../../src/engine/values.ts";
 import { EngineError, type SafeRun } from "../judging/engine.ts";
 import { Events } from "../judging/events.ts";
@@ -57,7 +56,11 @@ export function prepare(trace: TraceToCheck): PreparedTrace {
       ...loggedNames(trace, server),
       ...(voters?.includes(server) === true ? ["firstVoter"] : []),
     ]),
-    initial: initial === null ? null : preparedVariables(initial),
+    initial:
+      initial &&
+      Object.fromEntries(
+        Object.entries(initial).map(([name, value]) => [name, prepared(value as Value)]),
+      ),
     events,
     bytes: events.reduce((sum, event) => sum + JSON.stringify(event).length, 0),
     names,
@@ -76,12 +79,6 @@ export function prepareRun({ name, servers, header, steps }: SafeRun): PreparedT
     bytes: 50 * steps.length,
     names: new Names([]),
   };
-}
-
-function preparedVariables(variables: Readonly<Partial<State>>): PreparedValue {
-  return Object.fromEntries(
-    Object.entries(variables).map(([name, value]) => [name, prepared(value as Value)]),
-  );
 }
 
 function prepared(value: Value): PreparedValue {

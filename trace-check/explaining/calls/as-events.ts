@@ -115,7 +115,8 @@ export function asEvents(judge: CallJudge, withHistory = true): LoadedTrace {
   };
 }
 
-const AT_FIRST = {
+/** The variables that have one value, and what it is before the first call. */
+export const AT_FIRST = {
   currentTerm: 0,
   votedFor: null,
   role: "Follower",

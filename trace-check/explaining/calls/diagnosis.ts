@@ -21,8 +21,10 @@ export function diagnosisOf(judge: CallJudge, failure: Failure): Diagnosis {
   const scene = { ...failure, cluster: judge.cluster, who, args, earlier };
   if (fault.kind === "mismatch") return ofMismatch(scene, fault);
   const { name, text = name } = fault.guard;
-  const known = (ELECTIONS[name] ?? REPLICATION[name])?.(scene);
-  if (known) return known;
+  for (const suspect of [ELECTIONS[name] ?? REPLICATION[name] ?? []].flat()) {
+    const found = suspect(scene);
+    if (found !== null) return found;
+  }
   if (fault.step.action === "SendEntries") {
     const facts = `The request reaches index ${Math.max(args[1] ?? 0, args[2] ?? 0)}, and ${who}'s log ends at index ${s.lastIndex}.`;
     return ["prevLogIndex", facts, "It should send only entries of its log."];

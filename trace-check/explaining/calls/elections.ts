@@ -1,6 +1,6 @@
 /** Why a step about terms, votes or leadership was refused: by the name of its false guard. */
 import { NOBODY, voterSets } from "../../safety/state.ts";
-import { type Diagnosis, namesOf, type Scene, votersOf } from "./scene.ts";
+import { type Diagnosis, namesOf, type Scene, type Suspects, votersOf } from "./scene.ts";
 
 function termGoesBack(scene: Scene): Diagnosis {
   const { who, s, call, args } = scene;
@@ -51,15 +51,10 @@ function voteNotRecorded(scene: Scene): Diagnosis {
   const { who, s } = scene;
   if (s.vote !== NOBODY) {
     const facts = `${who} had voted for ${namesOf(scene, [s.vote])} in term ${s.term}.`;
-    return ofOtherTerm(scene) ?? ["VoteIsFree", facts, "It should refuse the vote."];
+    return ["VoteIsFree", facts, "It should refuse the vote."];
   }
-  return (
-    ofOtherTerm(scene) ?? [
-      "VoteIsRecorded",
-      `${who} granted a vote, and its votedFor is still nobody.`,
-      "It should store votedFor before it grants the vote.",
-    ]
-  );
+  const facts = `${who} granted a vote, and its votedFor is still nobody.`;
+  return ["VoteIsRecorded", facts, "It should store votedFor before it grants the vote."];
 }
 
 function logIsBehind({ who, s, fault }: Scene): Diagnosis {
@@ -141,13 +136,13 @@ function staysLeader({ who, s, before, call }: Scene): Diagnosis | null {
   ];
 }
 
-export const ELECTIONS: Readonly<Record<string, (scene: Scene) => Diagnosis>> = {
+export const ELECTIONS: Suspects = {
   TermGrows: termGoesBack,
   VoteIsFree: voteChanges,
-  VoteIsRecorded: voteNotRecorded,
+  VoteIsRecorded: [ofOtherTerm, voteNotRecorded],
   LogIsUpToDate: logIsBehind,
-  IsCandidate: (scene) => staysLeader(scene) ?? notCandidate(scene),
-  MayElect: (scene) => staysLeader(scene) ?? tooFewVotes(scene),
+  IsCandidate: [staysLeader, notCandidate],
+  MayElect: [staysLeader, tooFewVotes],
   VoteIsGranted: (scene) =>
     miscountedVote(scene) ?? [
       "VoteIsOfThisTerm",

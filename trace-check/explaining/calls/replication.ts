@@ -3,7 +3,7 @@ import { plainValue } from "../../judging/plain-values.ts";
 import { indexOf, voterSets } from "../../safety/state.ts";
 import { entriesText } from "./call-text.ts";
 import { ofOtherTerm } from "./elections.ts";
-import { type Diagnosis, namesOf, type Scene, votersOf } from "./scene.ts";
+import { type Diagnosis, namesOf, type Scene, type Suspects, votersOf } from "./scene.ts";
 
 /** The request of this call, if the server had to refuse it. */
 export function wronglyAccepted(scene: Scene): Diagnosis | null {
@@ -52,13 +52,8 @@ export function keptConflict({ who, s, before, call: { received } }: Scene): Dia
 }
 
 function brokenPromise(scene: Scene): Diagnosis {
-  const {
-    who,
-    s,
-    call,
-    args: [kept = 0],
-  } = scene;
-  const lost = entriesText(kept + 1, s.promised);
+  const { who, s, call, args } = scene;
+  const lost = entriesText((args[0] ?? 0) + 1, s.promised);
   const how = s.commitIndex >= s.promised ? "acknowledged or committed" : "acknowledged";
   if (call.isRestart) {
     const isSnapshot =
@@ -69,40 +64,30 @@ function brokenPromise(scene: Scene): Diagnosis {
       "It should store entries before it acknowledges them or counts itself for them.",
     ];
   }
-  const rule =
-    call.received?.type === "InstallSnapshotRequest"
-      ? "SnapshotMatchesLog"
-      : call.received?.type === "AppendEntriesRequest"
-        ? "EntriesAgree"
-        : "KeepsPromise";
+  const rule = ERASED_BY[call.received?.type ?? ""] ?? "KeepsPromise";
   const facts = `${who} erased ${lost}, which it had ${how}. No leader showed a conflict there.`;
-  return (
-    wronglyAccepted(scene) ?? [
-      rule,
-      facts,
-      `It should keep ${lost}, and erase only from the first entry that conflicts.`,
-    ]
-  );
+  const instead = `It should keep ${lost}, and erase only from the first entry that conflicts.`;
+  return wronglyAccepted(scene) ?? [rule, facts, instead];
 }
 
-function acknowledgesTooMuch(scene: Scene): Diagnosis {
-  const { who, s, args } = scene;
+const ERASED_BY: Readonly<Record<string, string>> = {
+  InstallSnapshotRequest: "SnapshotMatchesLog",
+  AppendEntriesRequest: "EntriesAgree",
+};
+
+function acknowledgesTooMuch({ who, s, args }: Scene): Diagnosis {
   const has =
     (args[1] ?? 0) > s.lastIndex
       ? `Its log ends at index ${s.lastIndex}`
       : `Requests have shown its log to be the leader's up to index ${s.confirmed}`;
-  return (
-    wronglyAccepted(scene) ??
-    keptConflict(scene) ?? [
-      "AcknowledgedIndex",
-      `${who} acknowledged index ${args[1]}. ${has}.`,
-      `It should acknowledge at most index ${s.confirmed}.`,
-    ]
-  );
+  return [
+    "AcknowledgedIndex",
+    `${who} acknowledged index ${args[1]}. ${has}.`,
+    `It should acknowledge at most index ${s.confirmed}.`,
+  ];
 }
 
-function entryFromNowhere(scene: Scene): Diagnosis {
-  const { who, s, call } = scene;
+function entryFromDisk({ who, s, call }: Scene): Diagnosis | null {
   const { prevLogIndex = 0, entries = [] } = call.received ?? {};
   const { from = 1, entries: stored = [] } = call.state.log ?? {};
   const term = stored[s.lastIndex + 1 - from]?.term;
@@ -110,19 +95,19 @@ function entryFromNowhere(scene: Scene): Diagnosis {
     term === undefined
       ? prevLogIndex + entries.length > s.lastIndex
       : entries.some((entry) => entry.term === term);
-  if (call.isRestart && !isBrought) {
-    return [
-      "RecoveredLog",
-      `${who} restarted with an entry ${s.lastIndex + 1} that its last line did not have, and that no request of its term brings.`,
-      "It should store a truncation of its log before it continues, as it stores new entries.",
-    ];
-  }
+  if (!call.isRestart || isBrought) return null;
+  return [
+    "RecoveredLog",
+    `${who} restarted with an entry ${s.lastIndex + 1} that its last line did not have, and that no request of its term brings.`,
+    "It should store a truncation of its log before it continues, as it stores new entries.",
+  ];
+}
+
+function entryFromNowhere({ who, s, call }: Scene): Diagnosis {
   const facts = `${who} does not lead term ${s.term}, and no request of that term brought an entry ${s.lastIndex + 1} that follows on its log.`;
-  const own: Diagnosis =
-    call.received?.type === "AppendEntriesRequest"
-      ? ["LogMatching", facts, "It should write each entry at the index that the request gives it."]
-      : ["TakesCommands", facts, "It should append only entries that its leader sends."];
-  return wronglyAccepted(scene) ?? keptConflict(scene) ?? own;
+  return call.received?.type === "AppendEntriesRequest"
+    ? ["LogMatching", facts, "It should write each entry at the index that the request gives it."]
+    : ["TakesCommands", facts, "It should append only entries that its leader sends."];
 }
 
 /** The reply of this call, if it must not count. */
@@ -143,12 +128,8 @@ function miscountedReply({ who, s, call: { received } }: Scene): Diagnosis | nul
 }
 
 function unfoundedMatch(scene: Scene): Diagnosis {
-  const {
-    who,
-    s,
-    before,
-    args: [peer = 0, index],
-  } = scene;
+  const { who, s, before } = scene;
+  const [peer = 0, index] = scene.args;
   const name = namesOf(scene, [peer]);
   const known = s.matches[peer - 1] ?? 0;
   const facts = `${who}'s matchIndex of ${name} is ${index}. In term ${s.term}, ${name} has acknowledged ${known === 0 ? "no entry" : `up to index ${known}`} to it.`;
@@ -156,28 +137,18 @@ function unfoundedMatch(scene: Scene): Diagnosis {
     before.role === "Leader"
       ? "It should set matchIndex to the end of the request that was acknowledged."
       : "A new leader should reset every matchIndex to 0.";
-  return miscountedReply(scene) ?? ["MatchIndexIsTrue", facts, instead];
+  return ["MatchIndexIsTrue", facts, instead];
 }
 
 function tooFewHolders(scene: Scene): Diagnosis {
-  const {
-    who,
-    s,
-    call,
-    args: [index = 0],
-  } = scene;
+  const { who, s, call } = scene;
+  const [index = 0] = scene.args;
   const holders = s.matches.flatMap((match, place) => (match >= index ? [place + 1] : []));
   const { rule, text } = votersOf(scene, holders);
   const isOnlySent = index > (call.state.commitIndex ?? index);
   const claim = isOnlySent ? `${who} sent index ${index} as committed. ` : "";
   const facts = `${claim}By the replies that ${who} received in term ${s.term}, entry ${index} is on ${namesOf(scene, holders)}. ${text}`;
-  return (
-    miscountedReply(scene) ?? [
-      rule,
-      facts,
-      `It should wait until a majority has acknowledged index ${index}.`,
-    ]
-  );
+  return [rule, facts, `It should wait until a majority has acknowledged index ${index}.`];
 }
 
 function notCommitted(scene: Scene): Diagnosis {
@@ -200,27 +171,15 @@ function notCommitted(scene: Scene): Diagnosis {
       `It should send at most index ${s.commitIndex}.`,
     ];
   const instead = `Its commit index should be at most ${s.commitIndex}.`;
-  if (received?.type !== "AppendEntriesRequest" || received.leaderCommit === undefined) {
-    return (
-      wronglyAccepted(scene) ?? [
-        "IsCommitted",
-        `${who}'s commitIndex is ${index}. ${known}`,
-        instead,
-      ]
-    );
-  }
+  const wrong = wronglyAccepted(scene);
+  if (received?.type !== "AppendEntriesRequest" || received.leaderCommit === undefined)
+    return wrong ?? ["IsCommitted", `${who}'s commitIndex is ${index}. ${known}`, instead];
   const bound =
     index > received.leaderCommit
       ? `, beyond leaderCommit ${received.leaderCommit}`
       : `. Requests have shown its log to be the leader's only up to index ${s.confirmed}`;
-  return (
-    wronglyAccepted(scene) ??
-    keptConflict(scene) ?? [
-      "CommitIndexWithin",
-      `${who} raised commitIndex to ${index}${bound}.`,
-      instead,
-    ]
-  );
+  const facts = `${who} raised commitIndex to ${index}${bound}.`;
+  return wrong ?? keptConflict(scene) ?? ["CommitIndexWithin", facts, instead];
 }
 
 function changeTooFar(scene: Scene): Diagnosis {
@@ -249,14 +208,16 @@ function changeTooFar(scene: Scene): Diagnosis {
   ];
 }
 
-export const REPLICATION: Readonly<Record<string, (scene: Scene) => Diagnosis | null>> = {
+const STRAY_ENTRY = [entryFromDisk, wronglyAccepted, keptConflict, entryFromNowhere];
+
+export const REPLICATION: Suspects = {
   RequestIsOfThisTerm: ofOtherTerm,
-  PreviousTermMatches: entryFromNowhere,
-  TakesCommands: entryFromNowhere,
+  PreviousTermMatches: STRAY_ENTRY,
+  TakesCommands: STRAY_ENTRY,
   KeepsPromise: brokenPromise,
-  AcknowledgedIndex: acknowledgesTooMuch,
-  MatchIndexIsTrue: unfoundedMatch,
-  MayCommit: tooFewHolders,
+  AcknowledgedIndex: [wronglyAccepted, keptConflict, acknowledgesTooMuch],
+  MatchIndexIsTrue: [miscountedReply, unfoundedMatch],
+  MayCommit: [miscountedReply, tooFewHolders],
   IsCommitted: notCommitted,
   CommitIsNotAhead: ofOtherTerm,
   MayFollow: changeTooFar,

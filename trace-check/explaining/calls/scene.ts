@@ -18,13 +18,14 @@ export interface Scene extends Failure {
 /** The rule, by its name in the paper's spec if it has one; the facts; what to do instead. */
 export type Diagnosis = readonly [rule: string, facts: string, instead: string];
 
+type Suspect = (scene: Scene) => Diagnosis | null;
+
+/** By the name of a false guard: the mistakes that lead to it. The first that fits is reported. */
+export type Suspects = Readonly<Record<string, Suspect | readonly Suspect[]>>;
+
 export function namesOf({ cluster }: Scene, ids: readonly number[]): string {
-  return (
-    joined(
-      ids.map((id) => cluster.nameOf(id) ?? "nobody"),
-      "and",
-    ) || "nobody"
-  );
+  const names = ids.map((id) => cluster.nameOf(id) ?? "nobody");
+  return joined(names, "and") || "nobody";
 }
 
 /** The voters of the server's latest configuration, and the rule by which they decide. */

@@ -28,17 +28,8 @@ export function messageData(message: LoggedMessage): Record<string, unknown> {
   return JSON.parse(messageJson(message));
 }
 
-function callJson({
-  server,
-  isRestart,
-  isInitial,
-  received,
-  sent,
-  state,
-  applied,
-  file,
-  line,
-}: Call): string {
+function callJson(call: Call): string {
+  const { server, isRestart, isInitial, received, sent, state, applied, file, line } = call;
   const { log, ...variables } = state;
   return objectJson(
     { server, restarted: isRestart || undefined, initial: isInitial || undefined },
