@@ -1,12 +1,14 @@
 /** What a trace has is compared, or the report names it. */
 import { expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
+import { checkPaths, createCompiledEngine, textReport } from "../../../trace-check/index.ts";
 import {
   acknowledge,
   append,
   ask,
   committed,
   election,
+  HEADER,
   LOG,
   reportOn,
   verdictOf,
@@ -122,4 +124,38 @@ test("a term alone is compared, unless the rest has unknown names", async () => 
   expect(verdictOf(await reportOn([inTerm(1)]))).toBe("passes");
   expect(verdictOf(await reportOn([inTerm(2), inTerm(1)]))).toBe("TermGrows");
   expect(verdictOf(await reportOn([inTerm(1, { wal: [] })]))).toContain("nothing in it can be");
+});
+
+test("the summary counts failures by rule, and the traces in which something was not compared", async () => {
+  const applying = [...committed, { server: "n1", applied: [], state: {} }];
+  const forgetting = [...elected, { server: "n2", state: { votedFor: null } }];
+  const sources = [applying, committed, forgetting, forgetting].map((calls, place) => ({
+    file: `run ${place}`,
+    content: Buffer.from([HEADER, ...calls].map((line) => `${JSON.stringify(line)}\n`).join("")),
+  }));
+  const result = await checkPaths(sources, { engine: createCompiledEngine(), words: new Map() });
+  expect(textReport(result)).toContain("failed by: VoteIsFree (2)");
+  expect(textReport(result)).toContain("applied commands (in 1 of 4 traces)");
+});
+
+test("what a restart found on the disk is not described as something that the server did", async () => {
+  const failureOf = async (...calls: object[]) => (await reportOn(calls)).divergences[0];
+  const later = { server: "n1", state: { currentTerm: 2, votedFor: null, role: "Follower" } };
+  const oldTerm = { server: "n1", restarted: true, state: { currentTerm: 1, votedFor: "n1" } };
+  expect((await failureOf(...elected, later, oldTerm))?.did).toBe(
+    "n1 restarted in term 1 with a vote for itself.",
+  );
+  const heartbeat = { ...append("n1", 0, []), from: "n3", term: 2 };
+  const request = { ...ask("n2"), from: "n3", term: 2 };
+  const granted = { ...vote("n2"), to: "n3", term: 2 };
+  const entryIsBack = await failureOf(
+    ...elected,
+    { server: "n1", received: vote("n2"), state: { role: "Leader", log: LOG } },
+    { server: "n3", sent: [request], state: { currentTerm: 2, votedFor: "n3" } },
+    { server: "n2", received: request, sent: [granted], state: { currentTerm: 2, votedFor: "n3" } },
+    { server: "n3", received: granted, sent: [heartbeat], state: { role: "Leader" } },
+    { server: "n1", state: { ...later.state, log: [] } },
+    { server: "n1", restarted: true, received: heartbeat, state: { log: LOG } },
+  );
+  expect(entryIsBack?.instead).toContain("store a truncation");
 });
