@@ -65,7 +65,10 @@ export class ChildAdapter implements Adapter {
     process.off("exit", this.close);
     if (child === null) return;
     killTree(child.pid);
-    for (const stream of child.stdio) stream?.destroy();
+    child.stdin.destroy();
+    child.stdout.destroy();
+    // Its last output may still be in the pipe. A descendant that has escaped could keep the pipe open.
+    setImmediate(() => setImmediate(() => child.stderr.destroy()));
   };
 
   #start(): ChildProcessWithoutNullStreams {
