@@ -38,6 +38,18 @@ export class ListedSet extends SetValue {
     return grown;
   }
 
+  /** The elements that a test is true of: this very set if that is all of them. */
+  where(holds: (x: Value) => boolean): ListedSet {
+    const { elements } = this;
+    const kept: Value[] = [];
+    for (let i = 0; i < elements.length; i++) {
+      const x = elements[i] as Value;
+      if (holds(x)) kept.push(x);
+    }
+    if (kept.length === elements.length) return this;
+    return kept.length === 0 ? EMPTY_SET : new ListedSet(kept);
+  }
+
   has(x: Value): boolean {
     const { elements } = this;
     if (typeof x !== "object" || x instanceof ModelValue) {
@@ -64,6 +76,13 @@ export const EMPTY_SET = new ListedSet([]);
 export function setOf(values: readonly Value[]): ListedSet {
   if (values.length === 0) return EMPTY_SET;
   if (values.length === 1) return new ListedSet(values);
+  if (values.length === 2) {
+    // The commonest case by far, for which a call of `sort` costs several times the comparison.
+    const a = values[0] as Value;
+    const b = values[1] as Value;
+    const order = compare(a, b);
+    return new ListedSet(order < 0 ? values : order > 0 ? [b, a] : [a]);
+  }
   const sorted = [...values].sort(compare);
   const distinct: Value[] = [];
   for (const value of sorted) {

@@ -22,16 +22,20 @@ export function members(set: Value): { readonly length: number; at(i: number): V
 
 /** {x \in set : holds(x)}. */
 export function filter(set: Value, holds: (x: Value) => boolean): SetValue {
+  if (set instanceof ListedSet) return set.where(holds);
   if (set instanceof SetValue && !set.isFinite)
     return RuleSet.unlisted(`{x \\in ${show(set)} : ...}`, (x) => set.has(x) && holds(x));
   if (set instanceof SetValue && set.isLazy)
     return RuleSet.some(set.enumerated().filter((x) => holds(x)));
-  return new ListedSet(elements(set).filter((x) => holds(x)));
+  return new ListedSet(elements(set)).where(holds);
 }
 
 /** {make(x) : x \in set}, for one bound variable. */
 export function map(set: Value, make: (x: Value) => Value): ListedSet {
-  return setOf(elements(set).map((x) => make(x)));
+  const all = elements(set);
+  const made: Value[] = [];
+  for (let i = 0; i < all.length; i++) made.push(make(all[i] as Value));
+  return setOf(made);
 }
 
 /** {...} from lists that nested comprehensions gave. */

@@ -60,6 +60,10 @@ function merged(a: readonly Value[], b: readonly Value[]): SetValue {
 
 /** a \cap b. */
 export function intersection(a: Value, b: Value): SetValue {
+  if (a instanceof ListedSet && b instanceof ListedSet) {
+    if (a.size === 0 || b.size === 0) return EMPTY_SET;
+    return b.size <= a.size ? b.where((x) => a.has(x)) : a.where((x) => b.has(x));
+  }
   const left = asSet(a);
   const right = asSet(b);
   if (left.isFinite && right.isFinite) {

@@ -22,11 +22,16 @@ export function formsOf(type: MessageName): readonly Form[] {
 /** The form that a message has: of several the one that its fields decide on, such as `success`. */
 export function formOf(type: MessageName, message: object): Form {
   const forms = formsOf(type);
-  const [first = {}] = forms;
-  if (forms.length === 1) return first;
-  const isOfForm = (form: Form): boolean =>
-    (FIXED.get(form) ?? []).every(([name, value]) => Reflect.get(message, name) === value);
-  return forms.find(isOfForm) ?? first;
+  if (forms.length > 1) {
+    for (const form of forms) if (isOfForm(message, form)) return form;
+  }
+  return forms[0] ?? {};
+}
+
+function isOfForm(message: object, form: Form): boolean {
+  for (const { name, value } of FIXED.get(form) ?? [])
+    if (Reflect.get(message, name) !== value) return false;
+  return true;
 }
 
 /** By form, the fields that have one value in it. */
@@ -35,6 +40,6 @@ const FIXED = new Map(
     form,
     Object.entries(form)
       .filter(([, domain]) => domain === "true" || domain === "false")
-      .map(([name, domain]) => [name, domain === "true"] as const),
+      .map(([name, domain]) => ({ name, value: domain === "true" })),
   ]),
 );

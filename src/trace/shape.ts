@@ -44,11 +44,12 @@ export function checkShape<Form extends KeyCount>(
   let given = 0;
   for (const key in object) {
     form.keys++;
-    if (object[key] !== undefined) given++;
+    const field = object[key];
+    if (field !== undefined) given++;
     const check = expected.fields.get(key);
     if (check === undefined) throw unknownField(key, expected);
     try {
-      check(object[key], form);
+      check(field, form);
     } catch (error) {
       throw error instanceof FormFault ? error.inside(key) : error;
     }

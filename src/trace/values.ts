@@ -126,6 +126,8 @@ function checkVotedFor(value: unknown, form: TraceForm): void {
   );
 }
 
+const checkFromIndex = integer(1, "the index of an entry");
+
 function checkLogChange(value: unknown, form: TraceForm): void {
   const change = asArray(value, "a change of the log");
   if (change.length !== 2) {
@@ -135,10 +137,9 @@ function checkLogChange(value: unknown, form: TraceForm): void {
       "Write [fromIndex, newEntries]: the log is cut before fromIndex, and newEntries follow",
     );
   }
-  const [from, entries] = change;
-  checkElements([from], "fromIndex", integer(1, "the index of an entry"), form);
+  checkElements([change[0]], "fromIndex", checkFromIndex, form);
   try {
-    checkEntries(entries, form);
+    checkEntries(change[1], form);
   } catch (error) {
     throw error instanceof FormFault ? error.inside("[1]") : error;
   }

@@ -4,7 +4,8 @@
  * or that a file is malformed, the answer is to read it as a whole.
  */
 
-import { readFile, stat } from "node:fs/promises";
+import { readFileSync, statSync } from "node:fs";
+import { setImmediate } from "node:timers/promises";
 import { EvaluationError, RefusedError } from "../../src/engine/errors.ts";
 import type { State } from "../../src/engine/spec.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
@@ -32,9 +33,11 @@ const READ_AT_ONCE_BYTES = 512 * 1024;
 /** Checks a file as it is read. @param rules those whose answers to count; null for none */
 export async function checkFile(file: string, rules: readonly string[] | null): Promise<FileCheck> {
   try {
-    const stats = await stat(file);
+    // A short file is read without the thread pool, which costs more than reading it. Ctrl-C gets its turn here.
+    await setImmediate();
+    const stats = statSync(file);
     if (!stats.isFile()) return WHOLE;
-    const bytes = stats.size <= READ_AT_ONCE_BYTES ? await readFile(file) : null;
+    const bytes = stats.size <= READ_AT_ONCE_BYTES ? readFileSync(file) : null;
     const trace = await openTrace(bytes === null ? file : inOnePiece(bytes), file);
     if (isOfExecution(trace.header)) {
       await close(trace);

@@ -170,7 +170,8 @@ export class EventRecords {
     else if (receives) values[AT.notSent] = true;
     values[AT.isLast] = isLast;
     if (sent.length > 0) values[AT.sent] = setOf(sent);
-    if (kept.length > 0) values[AT.kept] = setOf(kept);
+    if (kept.length > 0)
+      values[AT.kept] = kept.length === sent.length ? (values[AT.sent] as Value) : setOf(kept);
     const toPeer = event.sent?.[0];
     if (toPeer !== undefined && hasPeer) {
       values[AT.to] = names.server(toPeer.to);

@@ -23,8 +23,6 @@ interface Live extends Linked<Live> {
   outstanding: number;
 }
 
-const NOTHING: readonly Value[] = [];
-
 export class EventStream {
   readonly #records: EventRecords;
   readonly #receipts: ReceiptCounts | null;
@@ -47,12 +45,12 @@ export class EventStream {
     const { received, sent } = event;
     const live = received === undefined ? null : this.#message(received);
     const isLast = live !== null && this.#receive(live);
-    let values = NOTHING;
-    let kept = NOTHING;
-    if (sent !== undefined && sent.length > 0) {
-      const contents = sent.map((message, i) => this.#send(message, event, i + 1));
-      values = contents.map(({ value }) => value);
-      kept = contents.filter((each) => each.outstanding > 0).map(({ value }) => value);
+    const values: Value[] = [];
+    const kept: Value[] = [];
+    for (let i = 0; sent !== undefined && i < sent.length; i++) {
+      const { value, outstanding } = this.#send(sent[i] as TraceMessage, event, i + 1);
+      values.push(value);
+      if (outstanding > 0) kept.push(value);
     }
     const messages = { received: live?.content.value, isLast, sent: values, kept };
     this.#current = this.#records.event(event, messages);
@@ -121,7 +119,7 @@ function hashOfContent(message: TraceMessage): number {
       return ((hash * 31 + prevLogIndex) * 31 + entries.length + leaderCommit) | 0;
     }
     case "AppendEntriesResponse":
-      return (hash * 31 + (message.success ? message.matchIndex : -message.prevLogIndex)) | 0;
+      return (hash * 31 + (message.success ? message.matchIndex : ~message.prevLogIndex)) | 0;
     default:
       return hash | 0;
   }
