@@ -158,11 +158,9 @@ describe("the documents", () => {
 
   test("README.md names only commands that the program's help has", async () => {
     const { stdout } = await lockstepAgain(["--help"]);
-    const rows = [...readDocument("README.md").matchAll(/^\| `npx lockstep ([^|]+) \|/gm)];
-    expect(rows.length).toBeGreaterThan(5);
-    for (const name of rows.flatMap(([, names = ""]) => names.split(/\W*, \W*|`/))) {
-      if (name !== "") expect(stdout).toMatch(new RegExp(`^ {2}${name} `, "m"));
-    }
+    const named = [...readDocument("README.md").matchAll(/npx lockstep ([a-z][\w-]*)/g)];
+    expect(named.length).toBeGreaterThan(5);
+    for (const [, name] of named) expect(stdout).toMatch(new RegExp(`^ {2}${name} `, "m"));
   });
 
   test("name the versions of Node and of the package that package.json has", () => {
@@ -171,6 +169,7 @@ describe("the documents", () => {
     expect(readDocument("README.md")).toContain(`Node (${oldest}, ${next} or newer)`);
     const citation = readDocument("CITATION.cff");
     expect(citation).toContain(`version: ${version}\n`);
+    expect(readDocument("README.md")).toContain(`version = {${version}},`);
     const [, released = ""] = /^date-released: (.+)$/m.exec(citation) ?? [];
     expect(readDocument("CHANGELOG.md")).toContain(`## [${version}] - ${released}\n`);
   });
