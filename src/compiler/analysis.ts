@@ -35,6 +35,30 @@ export class Analysis extends Definitions {
     }
   }
 
+  /** Whether a parameter may stand where TLC takes formulas apart, and not only as a value. */
+  standsAsFormula(id: Id, expression: Argument, seen: ReadonlySet<Id> = new Set()): boolean {
+    if (expression.kind === "let") return this.standsAsFormula(id, expression.body, seen);
+    if (expression.kind !== "apply") return this.parametersIn(expression).includes(id);
+    const { operator, operands } = expression;
+    const isAmong = (all: readonly Argument[]) =>
+      all.some((each) => this.standsAsFormula(id, each, seen));
+    if (operator.kind === "builtin") {
+      const isArm = operator.name === "$Pair";
+      return (isArm || builtinOperator(operator.name).branches !== null) && isAmong(operands);
+    }
+    if (operator.kind !== "definition" || seen.has(operator.id))
+      return operator.id === id || isAmong(operands);
+    const definition = this.definition(operator.id);
+    if (this.isStandard(definition)) return false;
+    const isInBody = (each: Id) =>
+      this.standsAsFormula(each, definition.body, new Set([...seen, operator.id]));
+    return (
+      // A definition of a LET sees the parameter itself.
+      (this.parametersIn(expression).includes(id) && isInBody(id)) ||
+      definition.parameters.some((each, i) => isAmong(operands.slice(i, i + 1)) && isInBody(each))
+    );
+  }
+
   /** The sign of a comparison; null for any other formula. */
   signOf({ operator, operands }: Application): string | null {
     if (operator.kind === "builtin")

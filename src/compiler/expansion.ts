@@ -85,7 +85,10 @@ export function expandOnce<T>(
     if (use === "states") {
       if (context.isInitial || readsNext(analysis, operand, context)) return operand;
       // TLC takes it apart where it meets it first, and has its value from then on.
-      if (mayBranch(analysis, operand, context))
+      if (
+        mayBranch(analysis, operand, context) &&
+        analysis.standsAsFormula(parameter, definition.body)
+      )
         return refuse(
           `a formula with alternatives that ${definition.name} uses more than once`,
           operand.place,

@@ -28,7 +28,8 @@ export class Expressions implements ExpressionWriter {
   readonly declared = new Map<string, Type>();
   readonly startsFromCopy: boolean;
   #freshId = 0;
-  #expansions = 0;
+  /** The definitions that are being written in place, the outermost first. */
+  readonly #expanding: Definition[] = [];
 
   constructor(
     analysis: Analysis,
@@ -90,11 +91,13 @@ export class Expressions implements ExpressionWriter {
     return --this.#freshId;
   }
 
-  inPlaceOf<T>({ place }: Argument, { name }: Definition, write: () => T): T {
-    if (++this.#expansions > MAX_EXPANSIONS)
-      refuse(`the expansion of ${name}, which does not end,`, place);
+  inPlaceOf<T>({ place }: Argument, definition: Definition, write: () => T): T {
+    if (this.#expanding.push(definition) > MAX_EXPANSIONS) {
+      const endless = this.#expanding.find(({ isRecursive }) => isRecursive);
+      refuse(`this use of the recursive ${(endless ?? definition).name}`, endless?.place ?? place);
+    }
     const written = write();
-    this.#expansions--;
+    this.#expanding.pop();
     return written;
   }
 }

@@ -235,12 +235,16 @@ class Generator {
     const named = [...invariants, ...properties, ...constraints, ...actionConstraints];
     const places = [...named, ...this.#actions.calls.actions].map((name) => [name, name]);
     if (view !== null) places.push(["VIEW", view]);
-    return Object.fromEntries(
-      places.flatMap(([key, name]) => {
+    return Object.fromEntries([
+      ...places.flatMap(([key, name]) => {
         const definition = this.#byName.get(name ?? "");
         return definition === undefined ? [] : [[key, showPlace(definition.place)]];
       }),
-    );
+      ...this.#options.spec.assumptions.map(({ place }, i) => [
+        `ASSUME ${i + 1}`,
+        showPlace(place),
+      ]),
+    ]);
   }
 
   /** The fields of a CompiledSpec that come of the configuration, in the order in which they are written. */

@@ -1,4 +1,5 @@
 /** Truth, quantifiers, sets by comprehension, CHOOSE. */
+import { isOrderCertain } from "./choice-order.ts";
 import { EvaluationError, RefusedError } from "./errors.ts";
 import { Interval } from "./intervals.ts";
 import { ListedSet, setOf } from "./listed-set.ts";
@@ -44,16 +45,16 @@ export function flatMap(set: Value, make: (x: Value) => readonly Value[]): reado
 }
 
 /**
- * CHOOSE x \in set : holds(x). Which one TLC takes of several depends on its own order of
- * values, so several are refused.
+ * CHOOSE x \in set : holds(x). TLC takes the first in its own order of values. Several
+ * witnesses are refused where that order is not certain.
  */
 export function choose(set: Value, holds: (x: Value) => boolean, where: string): Value {
   let chosen: Value | undefined;
   for (const x of elements(set)) {
-    if (!holds(x)) continue;
+    if ((chosen !== undefined && isOrderCertain(chosen, x)) || !holds(x)) continue;
     if (chosen !== undefined) {
       throw new RefusedError(
-        `The CHOOSE at ${where} has more than one witness, ${show(chosen)} and ${show(x)}: which one TLC takes is its own affair.`,
+        `The CHOOSE at ${where} has more than one witness, ${show(chosen)} and ${show(x)}, and it is not known which one TLC takes.`,
       );
     }
     chosen = x;

@@ -156,6 +156,7 @@ class Writer {
       () => `(CASE ${this.#truth(scope)} -> ${n()} [] OTHER -> ${n()})`,
       () => this.#let(scope, n),
       () => `Cardinality(${this.#set(scope)})`,
+      () => this.#choice(scope),
       () => `[[a |-> ${n()}, constructor |-> 1] EXCEPT !.a = @ + ${n()}].a`,
       () => this.#bound(scope, (k, inner) => `[${k} \\in 0 .. 2 |-> ${n(inner)}][${n()} % 3]`),
       () =>
@@ -164,6 +165,20 @@ class Writer {
           (k, inner) =>
             `Len(SelectSeq(<<${n()}, 1>>, LAMBDA ${k} : ${n({ ...inner, mayPrime: false })} # ${n()}))`,
         ),
+    )();
+  }
+
+  /** A CHOOSE with several witnesses: numbers, sets, tuples or records. */
+  #choice(scope: Scope): string {
+    const [k, j] = [this.#name(), this.#name()];
+    const set = `(${this.#set(scope)} \\cup {2, 0})`;
+    const test = (number: string) => `${number} = 2 \\/ ${number} > ${this.#number(scope)}`;
+    return this.#oneOf(
+      () => `(CHOOSE ${k} \\in ${set} : ${test(k)})`,
+      () =>
+        `(CHOOSE ${j} \\in (CHOOSE ${k} \\in SUBSET ${set} : ${test(`Cardinality(${k})`)} + 1) \\cup {5} : ${j} > 0)`,
+      () => `(CHOOSE ${k} \\in ${set} \\X (0 .. 2) : ${test(`${k}[1] + ${k}[2]`)})[2]`,
+      () => `(CHOOSE ${k} \\in [z : ${set}, a : {1}] : ${test(`${k}.z`)}).z`,
     )();
   }
 
@@ -233,6 +248,7 @@ class Writer {
       () => `(${variable}' \\in {${value()}, ${this.#below(3)}})`,
       () => `Set(${variable}, ${value()})`,
       () => `Give(${variable}', ${value()})`,
+      () => `Twice(${variable}, IF ${this.#truth(scope)} THEN Max(1, ${value()}) ELSE 0)`,
       () => `(UNCHANGED ${this.#oneOf(variable, `<<${variable}, <<>> >>`)})`,
     ];
     if (outer.depth <= 0) return this.#oneOf(...plain)();
@@ -288,6 +304,8 @@ class Writer {
       ...[
         "Set(w, e) == w' = e",
         "Give(w, e) == w = e",
+        "Twice(w, e) == w' = e /\\ e < 3",
+        "Max(w, e) == IF w > e THEN w ELSE e",
         "Both(A, B) == A /\\ B",
         "Some(A(_)) == \\E i \\in 0 .. 1 : A(i)",
       ],

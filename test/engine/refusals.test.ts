@@ -61,8 +61,8 @@ test.each(isLong ? UNCOVERED : UNCOVERED.slice(0, 2))(
   },
 );
 
-test("a CHOOSE with two witnesses is refused: TLC's choice is its own", async () => {
-  const text = `${STEP}Inv == (CHOOSE y \\in 1 .. 3 : y > 1) = 2`;
+test("a CHOOSE with two strings as witnesses is refused: TLC's order is not known", async () => {
+  const text = `${STEP}Inv == (CHOOSE y \\in {"b", "a"} : TRUE) = "a"`;
   await expect(outcomeOf(text)).rejects.toThrow(/more than one witness.*\n?.*/);
 });
 

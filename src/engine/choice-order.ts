@@ -1,0 +1,36 @@
+/** Where TLC's order of two values is certain, so that it is known which one CHOOSE takes. */
+import { equal } from "./compare.ts";
+import { FunctionValue, ModelValue, SetValue, type Value } from "./values.ts";
+
+/**
+ * Whether TLC orders two different values as `compare` does. It orders strings, and so the fields of
+ * records, by when it first met them. That is known only of model values with a number, such as `s1`:
+ * it meets them in the configuration, and has no such name of its own.
+ */
+export function isOrderCertain(a: Value, b: Value): boolean {
+  if (typeof a !== "object") return typeof a === typeof b && typeof a !== "string";
+  if (a instanceof ModelValue)
+    return b instanceof ModelValue && [a, b].every(({ name }) => /\d$/.test(name));
+  if (a instanceof SetValue) {
+    if (!(b instanceof SetValue)) return false;
+    const [these, those] = [a.list(), b.list()];
+    if (these.length !== those.length) return true;
+    return isSorted(these) && isSorted(those) && (differences(these, those)[0] ?? false);
+  }
+  if (!(a instanceof FunctionValue && b instanceof FunctionValue)) return false;
+  if (a.domain !== b.domain) return false;
+  const [isCertain = false, ...more] = differences(a.list(), b.list());
+  return isCertain && (more.length === 0 || a.domain.kind === "tuple");
+}
+
+/** For each position at which two lists differ, whether the order there is certain. */
+function differences(these: readonly Value[], those: readonly Value[]): readonly boolean[] {
+  return these.flatMap((x, i) => {
+    const y = those[i] as Value;
+    return equal(x, y) ? [] : [isOrderCertain(x, y)];
+  });
+}
+
+function isSorted(list: readonly Value[]): boolean {
+  return list.slice(1).every((x, i) => isOrderCertain(list[i] as Value, x));
+}
