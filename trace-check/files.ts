@@ -1,6 +1,8 @@
 /** From paths to traces. The header of a file chooses its decoder, and names its execution. */
 
-import { readFile, stat } from "node:fs/promises";
+import { readFileSync, statSync } from "node:fs";
+import { readFile } from "node:fs/promises";
+import { setImmediate } from "node:timers/promises";
 import type { TraceEvent } from "../src/trace/format.ts";
 import { isSeveralSteps } from "../src/trace/lint-steps.ts";
 import { parseTrace, readTrace } from "../src/trace/reader.ts";
@@ -85,6 +87,8 @@ export async function* readTraces(
   const ahead: ReturnType<typeof open>[] = [];
   for (const listed of all) {
     if (ahead.push(open(listed, from, checkFile)) < FILES_AHEAD) continue;
+    // Small files are read without waiting, so Ctrl-C needs a turn of its own.
+    await setImmediate();
     for await (const read of ahead.splice(0, 1)) yield* keepingParts(await read());
   }
   for await (const read of ahead) yield* keepingParts(await read());
@@ -110,16 +114,8 @@ async function open(
   if (listed.kind !== "file") return known(listed);
   const { file } = listed;
   try {
-    const stats = listed.content === undefined ? await stat(file).catch(() => null) : null;
-    // A pipe can be read only once. Of a small file, one read is cheaper than a stream for each pass.
-    const isHeld = stats?.isFIFO() || (stats?.isFile() && stats.size <= SMALL_BYTES);
-    const held = isHeld
-      ? await readFile(file).then(
-          (content) => ({ file, content }),
-          () => listed,
-        )
-      : listed;
-    const source = stats?.isFIFO() ? held : listed;
+    const { held, source } =
+      listed.content === undefined ? await holding(file) : { held: listed, source: listed };
     const header: unknown = await firstValueOf(held);
     // The files of executions wait for all others, so their bytes are not kept.
     if (from !== undefined || isHandlerHeader(header))
@@ -131,6 +127,25 @@ async function open(
   } catch (error) {
     return known(malformedBy(error, file));
   }
+}
+
+/** A file with its bytes if it is small, and as a source that can be read again. */
+async function holding(file: string): Promise<{ readonly held: Source; readonly source: Source }> {
+  const source = { file };
+  try {
+    const stats = statSync(file);
+    // A pipe can be read only once.
+    if (stats.isFIFO()) {
+      const held = { file, content: await readFile(file) };
+      return { held, source: held };
+    }
+    // One read without the thread pool is much cheaper than a stream for each pass.
+    if (stats.isFile() && stats.size <= SMALL_BYTES)
+      return { held: { file, content: readFileSync(file) }, source };
+  } catch {
+    // The reader reports why it cannot read the file.
+  }
+  return { held: source, source };
 }
 
 /** Steps in the format's own spelling need no decoder, which would take three times as long. */

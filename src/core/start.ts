@@ -52,7 +52,6 @@ export function createServer(options: ServerOptions): Server {
   const configuration: Configuration = { voters: options.servers, newVoters: [], learners: [] };
   const rules = options.rules ?? raftRules;
   return {
-    ...initialVariables(peers, new Log([], 0, 0, options.makeEntries?.())),
     id: options.id,
     servers: options.servers,
     peers,
@@ -77,6 +76,8 @@ export function createServer(options: ServerOptions): Server {
     sentBefore: 0,
     logChangedFrom: 0,
     output: emptyOutput(),
+    // Last, because V8 gives each object that begins with a spread a layout of its own, which is slow.
+    ...initialVariables(peers, new Log([], 0, 0, options.makeEntries?.())),
   };
 }
 

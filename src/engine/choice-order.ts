@@ -25,10 +25,13 @@ export function isOrderCertain(a: Value, b: Value): boolean {
 
 /** For each position at which two lists differ, whether the order there is certain. */
 function differences(these: readonly Value[], those: readonly Value[]): readonly boolean[] {
-  return these.flatMap((x, i) => {
+  const areCertain: boolean[] = [];
+  for (let i = 0; i < these.length; i++) {
+    const x = these[i] as Value;
     const y = those[i] as Value;
-    return equal(x, y) ? [] : [isOrderCertain(x, y)];
-  });
+    if (!equal(x, y)) areCertain.push(isOrderCertain(x, y));
+  }
+  return areCertain;
 }
 
 function isSorted(list: readonly Value[]): boolean {

@@ -126,7 +126,7 @@ export class Host {
         throw new RangeError(`${this.id} takes ${MOST_PENDING} steps, and does not return`);
       }
     };
-    return { ...this.#options.server, observer };
+    return Object.assign({}, this.#options.server, { observer });
   }
 
   #newRecorder(): void {

@@ -58,7 +58,8 @@ const OF_ROLE = new Map(
 
 /** A server before its first step: a follower of term 0 with an empty log. */
 export function initialShadow(servers: number, seq: number): Shadow {
-  const values = Object.fromEntries(VARIABLES.map((each) => [each, firstValue(each, servers)]));
+  const values: Record<string, unknown> = {};
+  for (const each of VARIABLES) values[each] = firstValue(each, servers);
   return { seq, lastIndex: 0, values };
 }
 
@@ -86,7 +87,8 @@ export function restartedState(server: TracedServer, shadow: Shadow): TraceChang
     shadow.values[variable] = value;
   }
   shadow.lastIndex = server.log.lastIndex;
-  return { ...changed, log: wholeLog(server.log, server.snapshotIndex ?? 0) };
+  changed.log = wholeLog(server.log, server.snapshotIndex ?? 0);
+  return changed;
 }
 
 /** All that there is of a log: what a snapshot stands for is in no log. */

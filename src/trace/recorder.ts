@@ -71,18 +71,16 @@ type Mutable<T> = { -readonly [K in keyof T]: T[K] };
  */
 export function createRecorder(options: RecorderOptions): Recorder {
   const { servers, write } = options;
-  const shadows = new Map<string, Shadow>(
-    servers.map((server) => [
-      server,
-      initialShadow(servers.length, options.lastSeq?.[server] ?? 0),
-    ]),
-  );
+  const shadows = new Map<string, Shadow>();
 
   function shadowOf(server: string): Shadow {
-    const shadow = shadows.get(server);
-    if (shadow === undefined) {
+    const known = shadows.get(server);
+    if (known !== undefined) return known;
+    if (!servers.includes(server)) {
       throw new RangeError(`server ${server} is not in the cluster ${servers.join(", ")}`);
     }
+    const shadow = initialShadow(servers.length, options.lastSeq?.[server] ?? 0);
+    shadows.set(server, shadow);
     return shadow;
   }
 

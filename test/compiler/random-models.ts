@@ -94,9 +94,10 @@ class Writer {
   }
 
   #passed(scope: Scope): string {
+    // TLA+ cannot pass an operator of an instance with arguments, such as I(2)!Op.
     const named = scope.operators.filter(
-      ({ type, parameters, hasPrimes }) =>
-        type === "number" && parameters.join() === "n" && !hasPrimes,
+      ({ name, type, parameters, hasPrimes }) =>
+        type === "number" && parameters.join() === "n" && !hasPrimes && !name.includes("("),
     );
     if (named.length > 0 && this.#below(2) === 0) return this.#oneOf(...named).name;
     return this.#bound(

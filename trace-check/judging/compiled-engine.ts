@@ -25,6 +25,8 @@ const WORTH_A_POOL_BYTES = 16 * 1024 * 1024;
 /** The same engine for files: it checks them as it reads them, in so many threads. */
 export function createFileEngine(workers: number): Engine {
   let pool: Pool | null = null;
+  /** In this thread, files are checked one after the other: Ctrl-C then acts between any two. */
+  let last: Promise<unknown> = Promise.resolve();
   return {
     ...createCompiledEngine(),
     async expect(files) {
@@ -35,8 +37,10 @@ export function createFileEngine(workers: number): Engine {
       }
     },
     async checkFile(file, rules) {
-      if (pool === null) return await checkFile(file, rules);
-      return await pool.check({ files: [file], isExecution: false, rules });
+      if (pool !== null) return await pool.check({ files: [file], isExecution: false, rules });
+      const check = last.then(() => checkFile(file, rules));
+      last = check.catch(() => {});
+      return await check;
     },
     async checkExecution(files, rules) {
       if (pool === null) return await checkExecution(files, rules);

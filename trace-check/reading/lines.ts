@@ -22,6 +22,8 @@ export interface TextLine {
 
 /** Lines are made of so many bytes at a time, so that they are garbage while they are young. */
 const PIECE_BYTES = 32 * 1024;
+/** Some readers want only the header. */
+const FIRST_PIECE_BYTES = 1024;
 const NEWLINE = 0x0a;
 const RETURN = 0x0d;
 
@@ -44,8 +46,10 @@ export async function* linesOf(
     for await (const read of inUtf8(bytes, file, notices)) {
       endsWithReturns ??= !read.includes(NEWLINE) && read.subarray(0, -1).includes(RETURN);
       const chunk = endsWithReturns ? read.map((byte) => (byte === RETURN ? NEWLINE : byte)) : read;
-      for (let start = 0; start < chunk.length; start += PIECE_BYTES) {
-        splitter.push(chunk.subarray(start, start + PIECE_BYTES));
+      for (let start = 0; start < chunk.length; ) {
+        const end = start + (line === 0 ? FIRST_PIECE_BYTES : PIECE_BYTES);
+        splitter.push(chunk.subarray(start, end));
+        start = end;
         if (lines.length > 0) yield lines.splice(0);
       }
     }

@@ -1,7 +1,6 @@
 /** `lockstep check`: recorded executions held against the spec. */
 
 import { pathToFileURL } from "node:url";
-import { setFlagsFromString } from "node:v8";
 import {
   basisLines,
   type CheckOptions,
@@ -26,6 +25,7 @@ import { version } from "../dispatch.ts";
 import { jsonText } from "../io.ts";
 import { cannotWrite } from "../out-folder.ts";
 import { counted, progressTeller, withCommas } from "../progress.ts";
+import { tuneV8 } from "../tune-v8.ts";
 import { type CheckArguments, type FileReport, parseCheckArguments } from "./arguments.ts";
 import { defaultEngine, engineNamed, styleOf } from "./engine.ts";
 import { judgeHistoryFile, namesHistory } from "./history.ts";
@@ -227,13 +227,4 @@ function exitCodeOf(
   if (result.invalid > 0 || gaps.length > 0) return EXIT.violated;
   if (result.malformed.some(({ isInternal }) => isInternal)) return EXIT.environment;
   return result.malformed.length > 0 || result.traces === 0 ? EXIT.badInput : EXIT.holds;
-}
-
-/** A check of some megabytes ends before V8 has adapted to it by itself. */
-function tuneV8(): void {
-  // Nearly all objects die with their line, so a large young generation has little to copy.
-  setFlagsFromString("--semi-space-growth-factor=16");
-  // Node 20 has only the slow optimiser, which takes longer than such a check does.
-  if (process.versions.node.startsWith("20."))
-    setFlagsFromString("--max-inlined-bytecode-size-cumulative=50");
 }

@@ -1,7 +1,6 @@
 /** `lockstep fuzz`: the implementation under random faults. */
 
-import { createReadStream } from "node:fs";
-import { writeFile } from "node:fs/promises";
+import { createReadStream, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import {
   createCompiledEngine,
@@ -38,6 +37,7 @@ import { jsonText, styled, verdictWord } from "../io.ts";
 import { cannotWrite, outFolder } from "../out-folder.ts";
 import { byNumber, counted } from "../progress.ts";
 import { quoted } from "../quoted.ts";
+import { tuneV8 } from "../tune-v8.ts";
 import { fuzzAdapter } from "./exec.ts";
 import { type ReplayedFailure, replayAndWrite, reportFailure } from "./failure.ts";
 import { FAILURE_FOLDER, type FuzzOptions, parseOptions, replayBySeed } from "./options.ts";
@@ -188,6 +188,7 @@ async function textOf(file: string): Promise<string> {
 }
 
 async function fuzz(options: FuzzOptions, io: CommandIo): Promise<ExitCode> {
+  tuneV8();
   const engine = await findEngine(options, io);
   const started = performance.now();
   let judging = 0;
@@ -268,7 +269,7 @@ function traceWriter({ out, sizes, forgotten }: FuzzOptions, io: CommandIo) {
       const replay = replayBySeed(Number(header.seed), { sizes, forgotten });
       const file = join(out, `seed-${header.seed}.ndjson`);
       try {
-        await writeFile(file, traceText({ ...header, replay }, events));
+        writeFileSync(file, traceText({ ...header, replay }, events));
       } catch (error) {
         fault = cannotWrite(file, error, "name another folder with --out");
         io.stderr(

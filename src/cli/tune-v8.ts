@@ -1,0 +1,10 @@
+import { setFlagsFromString } from "node:v8";
+
+/** For a check or a simulation of some seconds, which ends before V8 has adapted to it by itself. */
+export function tuneV8(): void {
+  // Nearly all objects die with their step, so a large young generation has little to copy.
+  setFlagsFromString("--semi-space-growth-factor=16");
+  // Node 20 has only the slow optimiser, which takes longer than such a run does.
+  if (process.versions.node.startsWith("20."))
+    setFlagsFromString("--max-inlined-bytecode-size-cumulative=50");
+}
