@@ -217,7 +217,7 @@ class Check {
       minimal: (await minimise?.(outcome)) ?? null,
     };
     const divergences = explanation === null ? [] : [explanation];
-    const events = outcome.verdict.eventsChecked;
+    const events = outcome.calls?.events ?? outcome.verdict.eventsChecked;
     this.#tally.add({ ...outcome.counts, traces: 1, events, divergences });
     onVerdict?.({ ...outcome, explanation });
     onProgress?.(this.#tally.traces, this.#tally.events);

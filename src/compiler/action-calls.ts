@@ -165,6 +165,9 @@ export class ActionCalls {
     const { operands } = expression;
     const instance = instanceOf(analysis, definition, context);
     const reads = analysis.reads.of(definition.id, instance);
+    // TLC evaluates a constant definition beforehand, but not where an instance uses its own.
+    const isConstant = operands.length === 0 && !reads.state && !reads.next;
+    if (isConstant && context.instance === null) return false;
     return (
       (context.isInitial ? reads.state : reads.next) ||
       operands.some((operand) => mayAssign(analysis, operand, context)) ||

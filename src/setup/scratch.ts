@@ -88,7 +88,7 @@ export function killAtExit(child: ChildProcess): () => Promise<void> {
   };
 }
 
-const SIGNALS = { SIGHUP: 1, SIGINT: 2, SIGTERM: 15 } as const;
+const SIGNALS = { SIGHUP: 1, SIGINT: 2, SIGQUIT: 3, SIGTERM: 15 } as const;
 
 /**
  * Lets a signal end the process by way of its exit handlers, which stop the programs that it

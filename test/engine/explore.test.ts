@@ -17,6 +17,7 @@ const AGAIN = ["Abstractions", "HanoiUnguarded"];
 const DAILY = [
   ...AGAIN,
   "BoundedFifo",
+  "ConstantGuards",
   "IdiomsAllGiven",
   "IdiomsLazy",
   "Paxos",

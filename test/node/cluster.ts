@@ -170,10 +170,10 @@ export function read(server: NodeServer, query: string): Promise<Outcome> {
 }
 
 /** What `look` gives, once it gives something. */
-export async function until<T>(look: () => T | null, seconds = 20): Promise<T> {
+export async function until<T>(look: () => T | null | Promise<T | null>, seconds = 20): Promise<T> {
   const end = performance.now() + seconds * 1000;
   for (;;) {
-    const found = look();
+    const found = await look();
     if (found !== null) return found;
     if (performance.now() > end) throw new Error(`not within ${seconds} s: ${look}`);
     await new Promise((resolve) => setTimeout(resolve, 5));

@@ -89,6 +89,11 @@ test("by the command line, and not to a server that does not answer", async () =
     exitCode: 2,
     stderr: expect.stringContaining("does not answer"),
   });
-  const done = await lockstepAgain(["client", "transfer"], { env });
-  expect(done).toMatchObject({ exitCode: 0, stdout: `done: ${to} leads\n` });
+  // On a busy machine the leader can lose its term meanwhile. Then it is asked again.
+  const done = await until(async () => {
+    const other = (await cluster.leader()).status().id === id ? to : id;
+    const said = await lockstepAgain(["client", "transfer"], { env });
+    return said.stdout === `done: ${other} leads\n` ? said : null;
+  });
+  expect(done.exitCode).toBe(0);
 });

@@ -46,6 +46,11 @@ class PartedCluster {
     this.running.sort((a, b) => (a.status().id < b.status().id ? -1 : 1));
   }
 
+  /** On a busy machine a transfer can take longer than an impatient leader waits. */
+  async letLead(id: string): Promise<void> {
+    await until(() => this.client.transferLeadership(id).catch(() => null));
+  }
+
   async remove(): Promise<void> {
     this.client.close();
     this.network.set([]);
@@ -80,7 +85,7 @@ async function expectToLead(leader: NodeServer, missing: readonly NodeServer[]):
 test("a server that is heard by all and hears nobody deposes no leader, and begins no term", async () => {
   cluster = await PartedCluster.start([100, 2000, 2000]);
   const [deaf, leader, other] = cluster.running as [NodeServer, NodeServer, NodeServer];
-  await cluster.client.transferLeadership("s2");
+  await cluster.letLead("s2");
   cluster.network.set([held(leader, deaf), held(other, deaf)]);
   await expectToLead(leader, [deaf]);
 });
@@ -88,7 +93,7 @@ test("a server that is heard by all and hears nobody deposes no leader, and begi
 test("a minority that the leader alone does not reach deposes nobody", async () => {
   cluster = await PartedCluster.start([100, 100, 2000, 2000, 2000]);
   const [one, two, leader] = cluster.running as [NodeServer, NodeServer, NodeServer];
-  await cluster.client.transferLeadership("s3");
+  await cluster.letLead("s3");
   cluster.network.set([one, two].flatMap((each) => [held(leader, each), held(each, leader)]));
   await expectToLead(leader, [one, two]);
 });

@@ -13,7 +13,7 @@ import { type Difference, NOTES } from "../safety/notes.ts";
 export interface CheckResult extends Tried {
   readonly engine: string;
   readonly traces: number;
-  /** How many events or calls were judged: of a trace that diverges, up to there. */
+  /** How many events were judged, up to a divergence. A call counts once for each of its actions. */
   readonly events: number;
   readonly valid: number;
   readonly invalid: number;

@@ -69,6 +69,8 @@ export class CallJudge {
   readonly initial: Call[] = [];
   failure: Failure | null = null;
   calls = 0;
+  /** The actions of Raft that the calls stand for. A call that stands for none counts as one. */
+  events = 0;
   /** How many messages and lists of applied commands the calls had. */
   readonly seen = { messages: 0, bareReplies: 0, applied: 0 };
   readonly #options: JudgeOptions;
@@ -158,6 +160,7 @@ export class CallJudge {
     const before = s.frozen();
     s.calls++;
     this.calls++;
+    this.events++;
     s.showsLog ||= call.state.log !== undefined || call.state.lastLogIndex !== undefined;
     try {
       const request = takeSteps(cluster, s, call, found);
@@ -219,6 +222,7 @@ export class CallJudge {
     if (received?.success === true && (received.matchIndex ?? received.id) === undefined)
       this.seen.bareReplies++;
     const actions = actionsOf(taken);
+    this.events += Math.max(0, actions.length - 1);
     for (const action of actions) {
       this.coverage[action]++;
       if (!rules) continue;

@@ -1,7 +1,7 @@
 /** Runs that may never end, and can be ended all the same. */
 import { createContext, Script } from "node:vm";
 
-const SIGNALS = ["SIGHUP", "SIGINT", "SIGTERM"] as const;
+const SIGNALS = ["SIGHUP", "SIGINT", "SIGQUIT", "SIGTERM"] as const;
 
 const context: { run: () => void } = { run: () => {} };
 createContext(context);
