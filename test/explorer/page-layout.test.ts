@@ -162,7 +162,7 @@ describe.skipIf(CHROMIUM === null)(`the layout of the page in Chromium${WITHOUT_
   test("a new visitor sees the first lesson, while its cluster runs", async () => {
     page = await chromium.openAt(PAGE_URL);
     await page
-      .locator(".app.running")
+      .locator(".app.running .prose")
       .getByText(/is called consensus/)
       .waitFor();
     await page.getByRole("button", { name: "skip the steps" }).click();

@@ -91,11 +91,7 @@ describe.each([
 ])("a trace %s", (form, text) => {
   test.each(SAVED)("is read %s", async (how, save_) => {
     const report = await reportOf(save(`${form} ${how}`.replaceAll(/\W/g, "-"), save_(text)));
-    expect(report).toMatchObject({
-      valid: 1,
-      malformed: [],
-      events: text.trimEnd().split("\n").length - 1,
-    });
+    expect(report).toMatchObject({ valid: 1, malformed: [], events: valid.events.length });
   });
 
   test("is judged up to a last line that is cut off", async () => {
