@@ -141,7 +141,10 @@ class NodeFile implements OpenFile {
 /** More than this is a batch of many clients, whose next commands can be read during its flush. */
 const FEW_BYTES = 1024;
 
-/** The disk counts as fast after this many flushes in a row that took less than QUICK_MILLISECONDS. */
+/**
+ * The disk counts as fast, and the load as light, after this many small flushes in a row that took
+ * less than QUICK_MILLISECONDS. Under load, a flush that blocks costs commits.
+ */
 const QUICK_FLUSHES = 4;
 const QUICK_MILLISECONDS = 1;
 
@@ -165,12 +168,13 @@ class BlockingFile extends NodeFile {
   }
 
   override async sync(): Promise<void> {
-    const isQuick = this.#unflushedBytes <= FEW_BYTES && this.#quickFlushes >= QUICK_FLUSHES;
+    const isSmall = this.#unflushedBytes <= FEW_BYTES;
+    const isQuick = isSmall && this.#quickFlushes >= QUICK_FLUSHES;
     this.#unflushedBytes = 0;
     const begin = performance.now();
     if (isQuick) system.fdatasyncSync(this.#descriptor);
     else await super.sync();
     const wasQuick = performance.now() - begin < QUICK_MILLISECONDS;
-    this.#quickFlushes = wasQuick ? this.#quickFlushes + 1 : 0;
+    this.#quickFlushes = isSmall && wasQuick ? this.#quickFlushes + 1 : 0;
   }
 }

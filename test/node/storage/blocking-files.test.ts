@@ -31,6 +31,7 @@ test("each sync is one flush, on the own thread only for a few bytes on a fast d
   };
   expect(await append(6, 200, 0.1)).toBe("thread thread thread thread own own");
   expect(await append(1, 2000, 0.1)).toBe("thread");
+  expect(await append(5, 200, 0.1)).toBe("thread thread thread thread own");
   expect(await append(3, 200, 5)).toBe("own thread thread");
   expect(await append(5, 200, 0.1)).toBe("thread thread thread thread own");
   own.mockImplementation(() => {
