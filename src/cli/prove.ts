@@ -25,6 +25,9 @@ import { writeOut } from "./out-folder.ts";
 import { counted, duration, markedTable, progressTeller, withCommas } from "./progress.ts";
 import { quoted } from "./quoted.ts";
 
+/** Without a rule some goal is false, and z3 would spend every attempt on it: minutes with all. */
+const ATTEMPTS_WITHOUT_RULE = 6;
+
 const HELP = `Proves that the spec is safe for any number of servers, terms and entries. It needs Java and z3.
 NAME is a proof of spec/proofs, such as Raft, or a .tla file. Without a name, all proofs run.
 
@@ -39,7 +42,8 @@ Options:
 
 While you write a proof:
   --only REGEX    only the obligations whose LEMMA:ACTION matches
-  --attempts N    tries for each goal; the limit of steps doubles after every third (${DEFAULT_ATTEMPTS})
+  --attempts N    tries for each goal; the limit of steps doubles after every third
+                  (${DEFAULT_ATTEMPTS}; ${ATTEMPTS_WITHOUT_RULE} with --forget)
   --cache FILE    record proved obligations there, and skip those that it has
   --dump FOLDER   write the obligations there as SMT-LIB
   --verbose       print the steps of each obligation, and the goal at which z3 gave up
@@ -158,7 +162,9 @@ function optionsOf(flags: Flags, io: CommandIo) {
     forgotten: flags.forget,
     seed: integerOption("--seed", flags.seed, 0, 9_999_999) ?? 0,
     workers: integerOption("--workers", flags.workers, 1, 64) ?? PROOF_WORKERS,
-    attempts: integerOption("--attempts", flags.attempts, 1, 36),
+    attempts:
+      integerOption("--attempts", flags.attempts, 1, 36) ??
+      (flags.forget === undefined ? DEFAULT_ATTEMPTS : ATTEMPTS_WITHOUT_RULE),
     only: read("only", (text) => new RegExp(text)),
     cache: read(
       "cache",

@@ -21,7 +21,7 @@ export function campaignText(result: CampaignResult, eventsPerSecond: number): s
     ...wrap("faults", faults),
     missing.length === 0
       ? `actions  all ${Object.keys(result.actions).length} of the spec`
-      : `actions  without ${missing.map(([action]) => action).join(", ")}`,
+      : `actions  all but ${missing.map(([action]) => action).join(", ")}`,
     ...(result.judgedTraces === 0 ? [] : [checkedText(result)]),
     ...(result.undecided.length === 0 ? [] : [undecidedText(result.undecided)]),
     "",

@@ -102,7 +102,7 @@ async function checkSmokeModel(options: LoopOptions): Promise<ModelVerdict | nul
   );
   const onProgress = ({ distinctStates, queue }: TlcProgress) =>
     options.onStage(
-      `model: ${counted(distinctStates, "state")}, ${withCommas(queue)} to go on from`,
+      `model: ${counted(distinctStates, "state")}, ${withCommas(queue)} in the queue`,
     );
   return await modelEngine.check(model, onProgress);
 }
@@ -131,7 +131,7 @@ async function fuzz(options: LoopOptions) {
     for (const { engine, oneIn, result } of tallies) {
       const chosen = traces.filter((_, place) => (seen + place) % oneIn === 0);
       onStage(
-        `check: ${engine.name} holds ${counted(eventsOf(chosen), "event")} of ${counted(chosen.length, "execution")} to the spec`,
+        `check: ${engine.name} compares ${counted(eventsOf(chosen), "event")} of ${counted(chosen.length, "execution")} with the spec`,
       );
       for (const [trace, divergence] of await checkAndCount(engine, chosen, result)) {
         first.set(trace, first.get(trace) ?? divergence);
