@@ -66,11 +66,13 @@ test.each(["d836773", "5d1fecb"])(
       ]);
     };
     const restart = async (id: string, release: Release) => {
-      const { lastIndex } = running.get(id)?.status() ?? { lastIndex: 0 };
+      const stopped = running.get(id) as current.NodeServer;
       await stop(id);
-      // Whoever comes back needs a snapshot of the leader.
+      // Under load, its log grows until it has stopped.
+      const { lastIndex } = stopped.status();
+      // It needs a snapshot when it comes back, whoever leads then.
       do await write();
-      while ((running.get(await leader())?.status().snapshotIndex ?? 0) <= lastIndex);
+      while ([...running.values()].some((server) => server.status().snapshotIndex <= lastIndex));
       await serve(release, id);
       const { commitIndex = 0 } = running.get(await leader())?.status() ?? {};
       await until(() => (running.get(id)?.status().lastApplied ?? 0) >= commitIndex || null);
