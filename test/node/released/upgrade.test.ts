@@ -104,9 +104,13 @@ test.each(["d836773", "5d1fecb"])(
     await restart(last, released);
     expect(logged).toContain(`${last}: snapshot installed`);
     expect([first, second]).toContain(await leader());
+    const transfer = () => client.transferLeadership(last).catch(String);
+    if (commit === "d836773")
+      await until(async () => (await transfer()).endsWith("upgrade it first") || null);
     await restart(last, current);
     isUpgraded = true;
     await load;
+    await until(async () => (await transfer()) === last || null);
     expect(await Promise.all(acknowledged.map((key) => client.get(key)))).toEqual(acknowledged);
     const histories = new Set([...running.values()].map((server) => server.status().history));
     expect([...histories]).toEqual([expect.any(String)]);
