@@ -1,39 +1,34 @@
 /** From paths to a result: each trace is read, judged and explained, and then added to the result. */
 import { EnvironmentError } from "../src/setup/environment-error.ts";
-import { lineOfEvent } from "../src/trace/reader.ts";
 import { judgeCalls } from "./calls.ts";
+import { executionKey, hasCalls, type Judging } from "./executions.ts";
 import { asEvents } from "./explaining/calls/as-events.ts";
 import { explainCall } from "./explaining/calls/explain-call.ts";
 import { type Explanation, explain } from "./explaining/explain.ts";
 import { rulesIn, type Words } from "./explaining/meanings.ts";
-import { type ReadResult, readTraces } from "./files.ts";
-import { addEvent, emptyBasis } from "./judging/basis.ts";
-import { countRules, noAnswers, noCoverage } from "./judging/coverage.ts";
+import { noAnswers } from "./judging/coverage.ts";
 import { type Engine, EngineError, type Verdict } from "./judging/engine.ts";
+import { judge } from "./judging/watch.ts";
 import type { Source } from "./reading/lines.ts";
+import { listTraces } from "./reading/list.ts";
+import { type Section, sectionsOf } from "./reading/sections.ts";
 import { type LoadedTrace, malformedBy } from "./reading/traces.ts";
-import { type CheckResult, type Counts, Tally } from "./reporting/result.ts";
+import { type CheckResult, Tally } from "./reporting/result.ts";
 import type { CallJudge } from "./safety/judge.ts";
-import { basisOf, runOf } from "./safety/summary.ts";
+import { countsOf, runOf } from "./safety/summary.ts";
+import { judgeSteps, loadSteps, stepCounter } from "./steps.ts";
+import { inThreads } from "./threads.ts";
 
-export interface CheckOptions {
+export interface CheckOptions extends Judging {
   readonly engine: Engine;
   readonly words: Words;
-  /** Whose own format the files have; by default that of spec/TRACE.md, or by handler. */
-  readonly from?: "etcd-raft" | undefined;
-  /** Whether a safe difference from the paper fails. */
-  readonly strict?: boolean;
-  /** Count what the rules answered, which takes the compiled spec through every trace once more. */
+  /** Whether to count what the rules answered. */
   readonly countRules?: boolean;
-  /** Gets every trace with its verdict, and what there is to say of a divergence. */
+  /** Gets each trace that diverges. With `needsEvents` it gets the valid ones too, held in memory. */
   readonly onVerdict?: (judged: Judged) => void;
+  readonly needsEvents?: boolean;
   /** Writes the fewest events that still diverge to a file, and says where and how many. */
   readonly minimise?: (judged: Judged) => Promise<Explanation["minimal"]>;
-  /**
-   * Whether `onVerdict` needs the events of valid traces: then every trace is held in memory.
-   * Otherwise an engine that can checks a file as it reads it, and its trace has no events.
-   */
-  readonly needsEvents?: boolean;
   /** Gets how far the check is. */
   readonly onProgress?: (traces: number, events: number) => void;
 }
@@ -47,93 +42,115 @@ export interface Judged {
   readonly calls?: CallJudge;
 }
 
-type Outcome = Judged & { readonly counts: Counts };
+type Outcome = readonly [Partial<CheckResult>, Judged?];
 
-/** How many events to have in memory before they are checked. */
+/** How many events to have in memory before TLC gets them. */
 const EVENTS_AT_ONCE = 100_000;
 
 /** An engine that fails on more traces than these is itself broken. */
 const MAX_ENGINE_FAULTS = 3;
 
-/** Checks the traces of files and folders. @throws EngineError where the engine cannot */
+/**
+ * Checks the traces of files and folders, in the order of their names. Executions of several files
+ * come last. What is malformed is reported, and the rest goes on.
+ *
+ * @throws EnvironmentError where the engine cannot work
+ */
 export async function checkPaths(
   paths: readonly (string | Source)[],
   options: CheckOptions,
 ): Promise<CheckResult> {
-  const { engine, from, needsEvents } = options;
-  const rules = options.countRules === true ? rulesIn(options.words) : null;
-  const streams = needsEvents !== true && from === undefined;
-  try {
-    const check = new Check(options, rules);
-    for await (const read of readTraces(paths, streams ? { engine, rules } : { from }))
-      await check.add(read);
-    return await check.result();
-  } finally {
-    await engine.close?.();
-  }
+  const started = performance.now();
+  const check = new Check(options);
+  const { sources, ...unread } = await listTraces(paths);
+  const executions = new Map<string, Section[]>();
+  check.tally.add(unread);
+  const alone = sources.map((source) => ({
+    files: source.content ? [] : [source.file],
+    execution: null,
+    source,
+  }));
+  await check.each(alone, async ({ source }) => {
+    const sections = (await check.guarded(source.file, () => sectionsOf(source))) ?? [];
+    for (const section of sections.slice(0, options.from && 1)) {
+      const key = executionKey(section.header.value, options);
+      if (key === null) await check.add(options.from ? sections : [section]);
+      else executions.set(key, [...(executions.get(key) ?? []), section]);
+    }
+  });
+  const joined = [...executions].map(([execution, sections]) => ({
+    files: sections.map(({ file }) => file),
+    execution,
+  }));
+  await check.each(joined, ({ execution }) => check.add(executions.get(execution) ?? []));
+  await check.endBatch();
+  return check.tally.result((performance.now() - started) / 1000);
 }
 
 /** Gives the engine one batch of traces after the other. */
 class Check {
+  readonly tally: Tally;
   readonly #options: CheckOptions;
   readonly #rules: readonly string[] | null;
-  readonly #tally: Tally;
-  readonly #started = performance.now();
+  /** With none, traces of steps are held in memory for the engine. */
+  readonly #workers: number;
   /** The batch: steps to be judged, and calls whose steps another engine has to confirm. */
   readonly #steps: (LoadedTrace & { readonly name: string })[] = [];
   readonly #calls: CallJudge[] = [];
   #eventsWaiting = 0;
   #engineFaults = 0;
-  #engineMilliseconds = 0;
-  /** Whether traces were checked while they were read: then their reading counts as well. */
-  #wasStreamed = false;
 
-  constructor(options: CheckOptions, rules: readonly string[] | null) {
+  constructor(options: CheckOptions) {
     this.#options = options;
-    this.#rules = rules;
-    this.#tally = new Tally(options.engine.name, rules && noAnswers(rules));
+    this.#rules = options.countRules ? rulesIn(options.words) : null;
+    this.#workers = options.needsEvents ? 0 : (options.engine.workers ?? 0);
+    this.tally = new Tally(options.engine.name, this.#rules && noAnswers(this.#rules));
   }
 
-  async add(read: ReadResult): Promise<void> {
-    if ("notes" in read) this.#tally.add({ notes: read.notes });
-    this.#wasStreamed ||= read.kind === "valid" || read.kind === "calls";
-    if (read.kind === "malformed") this.#tally.add({ malformed: [read.malformed] });
-    else if (read.kind === "unread") this.#tally.add({ notes: [read.note] });
-    else if (read.kind === "trace") {
-      this.#steps.push({ ...read.loaded, name: read.loaded.trace.name });
-      this.#eventsWaiting += read.loaded.trace.events.length;
-    } else if (read.kind === "calls") await this.#judgeCalls(read);
-    else {
-      // The traces before it are reported before it.
-      await this.#endBatch();
-      await this.#report(read.name, () => ofValidFile(read));
+  /** Reads in this thread what the other threads do not find valid. */
+  async each<Item extends { files: string[]; execution: string | null }>(
+    items: readonly Item[],
+    read: (item: Item) => Promise<void>,
+  ): Promise<void> {
+    const { from, strict } = this.#options;
+    const tasks = items.map(({ files, execution }) => ({
+      files,
+      execution,
+      from,
+      strict,
+      rules: this.#rules,
+    }));
+    const answers = await inThreads(tasks, this.#workers);
+    for (const [place, item] of items.entries()) {
+      const counts = await answers[place];
+      await (counts ? this.#report(counts) : read(item));
     }
-    if (this.#eventsWaiting >= EVENTS_AT_ONCE) await this.#endBatch();
   }
 
-  async result(): Promise<CheckResult> {
-    await this.#endBatch();
-    const all = performance.now() - this.#started;
-    return this.#tally.result((this.#wasStreamed ? all : this.#engineMilliseconds) / 1000);
+  /** Takes the sections of one execution. */
+  async add(sections: readonly Section[]): Promise<void> {
+    const { engine, needsEvents, minimise } = this.#options;
+    const rules = this.#rules;
+    await this.guarded(sections[0]?.name ?? "", async () => {
+      if (hasCalls(sections, this.#options)) {
+        const keeps = { recordsSteps: !!engine.confirm, keepsCalls: needsEvents || !!minimise };
+        const { judge, notes } = await judgeCalls(sections, { ...this.#options, ...keeps, rules });
+        this.tally.add({ notes });
+        this.#calls.push(judge);
+        this.#eventsWaiting += judge.cluster.spec.steps?.length ?? 0;
+        return;
+      }
+      const counts = this.#workers > 0 && (await judgeSteps(sections, rules));
+      if (counts) return await this.#report(counts);
+      const loaded = await loadSteps(sections);
+      this.tally.add({ notes: loaded.notes });
+      this.#steps.push({ ...loaded, name: loaded.trace.name });
+      this.#eventsWaiting += loaded.trace.events.length;
+    });
+    if (!engine.confirm || this.#eventsWaiting >= EVENTS_AT_ONCE) await this.endBatch();
   }
 
-  async #judgeCalls({ name, sections }: ReadResult & { kind: "calls" }): Promise<void> {
-    const { engine, from, strict = false, needsEvents, minimise } = this.#options;
-    const recordsSteps = engine.confirm !== undefined;
-    const keepsCalls = needsEvents === true || minimise !== undefined;
-    const options = { name, strict, recordsSteps, keepsCalls, rules: this.#rules };
-    try {
-      const { judge, notes } = await judgeCalls(sections, from, options);
-      this.#tally.add({ notes });
-      this.#calls.push(judge);
-      this.#eventsWaiting += judge.cluster.spec.steps?.length ?? 0;
-    } catch (error) {
-      this.#fail(error, sections[0]?.file ?? name);
-    }
-    if (!recordsSteps) await this.#endBatch();
-  }
-
-  async #endBatch(): Promise<void> {
+  async endBatch(): Promise<void> {
     const { engine } = this.#options;
     this.#eventsWaiting = 0;
     await this.#ask(
@@ -154,87 +171,66 @@ class Check {
     ask: (some: readonly Trace[]) => Promise<readonly Answer[]>,
     outcomeOf: (trace: Trace, answer: Answer) => Outcome,
   ): Promise<void> {
-    const [first] = traces;
-    if (first === undefined) return;
     let answers: readonly Answer[];
     try {
-      const started = performance.now();
-      answers = await ask(traces);
-      this.#engineMilliseconds += performance.now() - started;
+      answers = traces.length === 0 ? [] : await ask(traces);
       if (answers.length !== traces.length) throw new RangeError("a trace got no verdict");
     } catch (error) {
-      const isOfTrace = error instanceof EngineError && this.#engineFaults < MAX_ENGINE_FAULTS;
-      if (error instanceof EnvironmentError && !isOfTrace) throw error;
       const half = traces.length >> 1;
-      if (half > 0) {
-        await this.#ask(traces.slice(0, half), ask, outcomeOf);
-        return await this.#ask(traces.slice(half), ask, outcomeOf);
-      }
-      this.#engineFaults++;
-      return this.#fail(error, first.name);
+      if (half === 0 || this.#endsCheck(error)) return this.#fail(error, traces[0]?.name ?? "");
+      await this.#ask(traces.slice(0, half), ask, outcomeOf);
+      return await this.#ask(traces.slice(half), ask, outcomeOf);
     }
-    for (const [place, trace] of traces.entries())
-      await this.#report(trace.name, () => outcomeOf(trace, answers[place] as Answer));
+    for (const [place, trace] of traces.entries()) {
+      const answer = answers[place] as Answer;
+      const outcome = await this.guarded(trace.name, async () => outcomeOf(trace, answer));
+      if (outcome !== undefined) await this.#report(...outcome);
+    }
   }
 
   #ofSteps(loaded: LoadedTrace, verdict: Verdict): Outcome {
     const { trace } = loaded;
     const { eventsChecked, divergence } = verdict;
-    const rules = this.#rules && noAnswers(this.#rules);
-    if (rules !== null) countRules(trace, divergence?.event ?? eventsChecked, rules);
-    const counts = { coverage: noCoverage(), rules, basis: emptyBasis(trace.header) };
-    for (const event of trace.events.slice(0, eventsChecked)) {
-      counts.coverage[event.action]++;
-      addEvent(counts.basis, event);
-    }
+    const { counts, count } = stepCounter(trace.header, this.#rules);
+    if (counts.rules !== null) judge(trace, counts);
+    trace.events.slice(0, eventsChecked).forEach(count);
     const explanation = divergence && explain(loaded, divergence, this.#options.words);
-    return { loaded, verdict, explanation, counts };
+    return [counts, { loaded, verdict, explanation }];
   }
 
-  #ofCalls(judge: CallJudge, isConfirmed: boolean): Outcome {
-    if (!isConfirmed)
-      throw new EngineError("TLC and the compiled spec do not allow the same steps");
-    const { name, failure, coverage, rules, cluster } = judge;
-    const loaded = asEvents(judge, failure !== null || this.#options.needsEvents === true);
-    const explanation = failure && explainCall(judge, failure, loaded, this.#options.words);
+  #ofCalls(calls: CallJudge, isConfirmed: boolean): Outcome {
+    if (!isConfirmed) throw new Error("TLC and the compiled spec do not allow the same steps");
+    const { needsEvents, words } = this.#options;
+    if (calls.failure === null && !needsEvents) return [countsOf(calls)];
+    const loaded = asEvents(calls);
+    const explanation = calls.failure && explainCall(calls, calls.failure, loaded, words);
     const divergence = explanation && { ...explanation, event: loaded.trace.events.length - 1 };
-    const verdict = { trace: name, eventsChecked: judge.calls, divergence };
-    const counts = { coverage, rules, basis: basisOf(judge), differences: cluster.notes.all };
-    return { loaded, verdict, explanation, calls: judge, counts };
+    const verdict = { trace: calls.name, eventsChecked: calls.calls, divergence };
+    return [countsOf(calls), { loaded, verdict, explanation, calls }];
   }
 
-  /** Adds a trace to the result. An error while it is explained costs no other trace its verdict. */
-  async #report(name: string, outcomeOf: () => Outcome): Promise<void> {
+  async #report(counts: Partial<CheckResult>, judged?: Judged): Promise<void> {
     const { minimise, onVerdict, onProgress } = this.#options;
-    let outcome: Outcome;
-    try {
-      outcome = outcomeOf();
-    } catch (error) {
-      return this.#fail(error, name);
-    }
-    const explanation = outcome.explanation && {
-      ...outcome.explanation,
-      minimal: (await minimise?.(outcome)) ?? null,
-    };
-    const divergences = explanation === null ? [] : [explanation];
-    const events = outcome.calls?.events ?? outcome.verdict.eventsChecked;
-    this.#tally.add({ ...outcome.counts, traces: 1, events, divergences });
-    onVerdict?.({ ...outcome, explanation });
-    onProgress?.(this.#tally.traces, this.#tally.events);
+    const minimal = (judged?.explanation && (await minimise?.(judged))) ?? null;
+    const explanation = judged?.explanation ? { ...judged.explanation, minimal } : null;
+    this.tally.add({ ...counts, traces: 1, divergences: explanation ? [explanation] : [] });
+    if (judged !== undefined) onVerdict?.({ ...judged, explanation });
+    onProgress?.(this.tally.traces, this.tally.events);
+  }
+
+  /** An error in one trace costs no other trace its verdict. */
+  async guarded<Result>(name: string, work: () => Promise<Result>): Promise<Result | undefined> {
+    return await work().catch((error: unknown) => void this.#fail(error, name));
+  }
+
+  #endsCheck(error: unknown): boolean {
+    const isOfTrace = error instanceof EngineError && this.#engineFaults < MAX_ENGINE_FAULTS;
+    return error instanceof EnvironmentError && !isOfTrace;
   }
 
   #fail(error: unknown, name: string): void {
-    this.#tally.add({ malformed: [malformedBy(error, name).malformed] });
+    if (this.#endsCheck(error)) throw error;
+    this.#engineFaults += Number(error instanceof EngineError);
+    this.tally.add({ malformed: [malformedBy(error, name)] });
   }
-}
-
-function ofValidFile(read: ReadResult & { kind: "valid" }): Outcome {
-  const { name, header, events, coverage, rules, basis } = read;
-  const placeOf = (event: number) => ({ file: name, line: lineOfEvent(event) });
-  return {
-    loaded: { trace: { name, header, events: [] }, placeOf },
-    verdict: { trace: name, eventsChecked: events, divergence: null },
-    explanation: null,
-    counts: { coverage, rules, basis },
-  };
 }

@@ -2,7 +2,7 @@
 import { packageFolder } from "../src/setup/environment.ts";
 import { checkPaths } from "./check.ts";
 import { readWords } from "./explaining/words.ts";
-import { createFileEngine } from "./judging/compiled-engine.ts";
+import { createFileEngine } from "./judging/watch.ts";
 import { parseJson } from "./reading/json.ts";
 import { type CheckReport, jsonReport } from "./reporting/text.ts";
 import { createTlcEngine } from "./tlc/engine.ts";

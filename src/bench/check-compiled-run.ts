@@ -6,8 +6,7 @@
  */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { checkFile, countReceipts } from "../../trace-check/index.ts";
-import { openTrace } from "../trace/reader.ts";
+import { judgeSteps, openSteps, Receipts, sectionsOf } from "../../trace-check/index.ts";
 import { secondsOfParsing, startCpuClock } from "./measuring.ts";
 
 /** What the process took, in CPU seconds a run. */
@@ -23,17 +22,16 @@ export interface CheckedAgain {
 
 async function checkAll(files: readonly string[]): Promise<void> {
   for (const file of files) {
-    const check = await checkFile(file, null);
-    if (check.kind !== "valid") throw new Error(`${file} is not valid: nothing was measured`);
+    const counts = await judgeSteps(await sectionsOf({ file }), null);
+    if (counts === null) throw new Error(`${file} is not valid: nothing was measured`);
   }
 }
 
 async function readAll(files: readonly string[]): Promise<void> {
   for (const file of files) {
-    await countReceipts([file]);
-    for await (const _ of (await openTrace(file)).batches) {
-      // Its events are there.
-    }
+    const sections = await sectionsOf({ file });
+    await Receipts.in(sections);
+    await openSteps(sections).read(() => true);
   }
 }
 

@@ -80,7 +80,7 @@ async function cpuSeconds(
     feed: "file",
     javaFlags: ["-Dlockstep.cpuTime=true"],
     onRun: (run) => {
-      milliseconds += run.cpuMilliseconds ?? Number.NaN;
+      milliseconds += run.cpuMilliseconds;
     },
   });
   const verdicts = await engine.check(traces);

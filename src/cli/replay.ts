@@ -145,12 +145,7 @@ function replayExecution(
   tally: ReplayTally,
   rules: Rules,
 ): void {
-  const merged = merge(execution, files);
-  if (merged.kind === "malformed") {
-    tally.addMalformed(merged.malformed);
-    return;
-  }
-  const { trace, placeOf } = merged.loaded;
+  const { trace, placeOf } = merge(files);
   refuseInitialState(trace.header, files[0]?.file ?? execution);
   const { loggedBy } = trace;
   const replay = new TraceReplay(trace.header, {

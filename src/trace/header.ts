@@ -28,8 +28,9 @@ const implementationShape: Shape<KeyCount> = shape<KeyCount>(
   ["name", "version"],
 );
 
-const serverName: Check<unknown> = (value) => {
-  if (typeof value === "string" && SERVER_NAME.test(value)) return;
+/** The value as the name of a server. Throws a FormFault. */
+export const serverName = (value: unknown): string => {
+  if (typeof value === "string" && SERVER_NAME.test(value)) return value;
   throw new FormFault(
     "",
     `${told(value)} is not the name of a server`,

@@ -112,7 +112,7 @@ export function parseLine(line: string, isWhole: boolean): unknown {
 }
 
 /** In which way a line is no JSON. @param error what the parser said */
-export function notJson(line: string, isWhole: boolean, error: unknown): FormFault {
+function notJson(line: string, isWhole: boolean, error: unknown): FormFault {
   if (line.startsWith("\ufeff")) {
     return new FormFault(
       "",

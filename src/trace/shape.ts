@@ -116,8 +116,8 @@ export function text(what: string): Check<unknown> {
   };
 }
 
-export function boolean(value: unknown): void {
-  if (typeof value === "boolean") return;
+export function boolean(value: unknown): boolean {
+  if (typeof value === "boolean") return value;
   throw new FormFault("", `${told(value)} is neither true nor false`, "Write true or false");
 }
 

@@ -111,13 +111,13 @@ test("recorded executions commit the same in both ways, in terms that never decr
   const trace = recordExecution({ seed: 7, events: 800, longestLog: 60, timeouts: 40 });
   const names = new Names(trace.header.servers);
   const events = new Events(trace.events, names);
-  const inPlace = new TraceWalk(trace, names, events);
-  const whole = new TraceWalk(trace, names, events, { wholeProperties: true });
+  const inPlace = new TraceWalk(trace, names);
+  const whole = new TraceWalk(trace, names, { wholeProperties: true });
   let state = inPlace.initial();
   let other = whole.initial();
   for (let place = 0; place < trace.events.length; place++) {
-    const step = inPlace.step(state, place);
-    const otherStep = whole.step(other, place);
+    const step = inPlace.step(state, events.at(place));
+    const otherStep = whole.step(other, events.at(place));
     if ("kind" in step || "kind" in otherStep) throw new Error(`event ${place} diverges`);
     state = step.after;
     other = otherStep.after;

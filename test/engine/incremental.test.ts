@@ -179,11 +179,12 @@ test("the incremental properties are the whole ones on steps that were changed a
     const servers = trace.header.servers.map((server) => names.server(server));
     const whole = brokenBy(servers, true);
     const incremental = brokenBy(servers, false);
-    const walk = new TraceWalk(trace, names, new Events(trace.events, names));
+    const walk = new TraceWalk(trace, names);
+    const events = new Events(trace.events, names);
     const random = randomFrom(number + 1);
     let now = walk.initial();
     for (const [place, { server }] of trace.events.entries()) {
-      const step = walk.step(now, place);
+      const step = walk.step(now, events.at(place));
       if ("kind" in step) throw new Error(`${trace.name} diverges`);
       const acting = names.server(server);
       for (let i = 0; i < MUTATIONS_OF_A_STEP; i++) {

@@ -8,7 +8,7 @@ import { readTrace } from "../../src/trace/reader.ts";
 import { explain } from "../../trace-check/browser.ts";
 import { FORBIDS_WHERE_TRUE } from "../../trace-check/explaining/reasons.ts";
 import { readWords } from "../../trace-check/index.ts";
-import { judge } from "../../trace-check/judging/compiled-engine.ts";
+import { judge } from "../../trace-check/judging/watch.ts";
 
 const spec = (...names: readonly string[]) => join(packageFolder(), "spec", ...names);
 

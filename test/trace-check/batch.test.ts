@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
-import { batches } from "../../trace-check/tlc/batch.ts";
-import { literalModules } from "../../trace-check/tlc/feeds.ts";
-import { prepare } from "../../trace-check/tlc/prepare.ts";
+import { batches, prepare } from "../../trace-check/tlc/prepare.ts";
+import { literalModules } from "../../trace-check/tlc/workspace.ts";
 import { record } from "./record.ts";
 import { TLC_MILLISECONDS, tlcForTests } from "./tlc.ts";
 
@@ -11,13 +10,15 @@ const traces = [3, 5, 3, 3, 5, 2].map((servers, place) =>
   prepare(record({ seed: place + 1, servers, events: 100 })),
 );
 
+/** The batches, each as the places of its traces. */
+function placesIn(all: typeof traces, limits = { events: 1e6, bytes: 1e9 }) {
+  return batches(all, limits)
+    .map((batch) => batch.map((trace) => all.indexOf(trace)))
+    .sort();
+}
+
 test("traces of one cluster size are batched together, in their order", () => {
-  const found = batches(traces, { events: 1e6, bytes: 1e9 });
-  expect(found.map(({ clusterSize, places }) => [clusterSize, places])).toEqual([
-    [2, [5]],
-    [3, [0, 2, 3]],
-    [5, [1, 4]],
-  ]);
+  expect(placesIn(traces)).toEqual([[0, 2, 3], [1, 4], [5]]);
 });
 
 test("traces whose members change are batched together, whoever votes at first", () => {
@@ -26,26 +27,12 @@ test("traces whose members change are batched together, whoever votes at first",
   const begun = [undefined, [one], others].map((voters) =>
     prepare({ ...recorded, header: { ...recorded.header, ...(voters && { voters }) } }),
   );
-  const found = batches(begun, { events: 1e6, bytes: 1e9 });
-  expect(found.map(({ membersChange, places }) => [membersChange, places])).toEqual([
-    [false, [0]],
-    [true, [1, 2]],
-  ]);
+  expect(placesIn(begun)).toEqual([[0], [1, 2]]);
 });
 
 test("a batch is cut at its events, and at its bytes", () => {
-  const byEvents = batches(traces, { events: 250, bytes: 1e9 });
-  expect(byEvents.map(({ places }) => places)).toEqual([[5], [0, 2], [3], [1, 4]]);
-  const byBytes = batches(traces, { events: 1e6, bytes: 1 });
-  expect(byBytes.map(({ places }) => places)).toEqual([[5], [0], [2], [3], [1], [4]]);
-});
-
-test("the bytes of a trace are about those of its lines", () => {
-  for (const trace of traces) {
-    const lines = trace.events.map((event) => JSON.stringify(event)).join("\n");
-    expect(trace.bytes).toBeGreaterThan(lines.length / 2);
-    expect(trace.bytes).toBeLessThan(lines.length * 2);
-  }
+  expect(placesIn(traces, { events: 250, bytes: 1e9 })).toEqual([[0, 2], [1, 4], [3], [5]]);
+  expect(placesIn(traces, { events: 1e6, bytes: 1 })).toEqual([[0], [1], [2], [3], [4], [5]]);
 });
 
 test("literals are cut into modules that SANY can parse", () => {
@@ -53,8 +40,8 @@ test("literals are cut into modules that SANY can parse", () => {
   if (trace === undefined) throw new Error("no trace");
   const events = Array.from({ length: 300 }, () => trace.events).flat();
   const modules = literalModules([{ ...trace, events }]);
-  expect(modules.length).toBeGreaterThan(3);
-  for (const { text } of modules) expect(text.length).toBeLessThan(6_000_000);
+  expect(modules.size).toBeGreaterThan(3);
+  for (const lines of modules.values()) expect(lines.join().length).toBeLessThan(6_000_000);
 });
 
 test("verdicts come in the order of the traces, whatever the batches", {

@@ -8,7 +8,7 @@ import type { TraceEvent } from "../../src/trace/format.ts";
 import { readTrace } from "../../src/trace/reader.ts";
 import { explain } from "../../trace-check/browser.ts";
 import { type Divergence, type Explanation, readWords } from "../../trace-check/index.ts";
-import { judge } from "../../trace-check/judging/compiled-engine.ts";
+import { judge } from "../../trace-check/judging/watch.ts";
 import { explanationText } from "../../trace-check/reporting/text.ts";
 
 const SPEC = join(packageFolder(), "spec");

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { RAFT_ACTIONS, SNAPSHOT_ACTIONS } from "../../src/trace/format.ts";
+import { noActions, RAFT_ACTIONS, SNAPSHOT_ACTIONS } from "../../src/trace/format.ts";
 import { type CheckResult, coverageGaps, emptyBasis } from "../../trace-check/index.ts";
-import { actionCounts, noCoverage, ruleCounts } from "../../trace-check/judging/coverage.ts";
+import { coverageOf } from "../../trace-check/judging/coverage.ts";
 
 function result(
   coverage: Partial<CheckResult["coverage"]>,
@@ -13,7 +13,7 @@ function result(
     events: 1,
     valid: 1,
     invalid: 0,
-    coverage: { ...noCoverage(), ...coverage },
+    coverage: { ...noActions(), ...coverage },
     rules,
     eventsPerSecond: 0,
     divergences: [],
@@ -35,13 +35,13 @@ describe("coverage", () => {
         (action) => `no trace has the action ${action}`,
       ),
     );
-    expect(actionCounts({ ...noCoverage(), ...all })).toHaveLength(RAFT_ACTIONS.length);
+    expect(coverageOf(result(all, null)).actions).toHaveLength(RAFT_ACTIONS.length);
   });
 
   test("asks for the rules of snapshots in the same way", () => {
     const rules = { MayApply: { granted: 1, refused: 1 }, MayCompact: { granted: 0, refused: 0 } };
     expect(coverageGaps(result(all, rules))).toEqual([]);
-    expect(ruleCounts(result(all, rules)).map(([rule]) => rule)).toEqual(["MayApply"]);
+    expect(coverageOf(result(all, rules)).rules.map(([rule]) => rule)).toEqual(["MayApply"]);
     const used = Object.fromEntries(SNAPSHOT_ACTIONS.map((action) => [action, 1]));
     expect(coverageGaps(result({ ...all, ...used }, rules))).toEqual([
       "the rule MayCompact was never seen granting",

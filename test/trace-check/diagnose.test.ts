@@ -16,7 +16,8 @@ import {
   readWords,
   type TraceToCheck,
 } from "../../trace-check/index.ts";
-import { countRules, noAnswers } from "../../trace-check/judging/coverage.ts";
+import { noAnswers } from "../../trace-check/judging/coverage.ts";
+import { judge } from "../../trace-check/judging/watch.ts";
 import { isLong } from "../nightly.ts";
 import { record, workloadOf } from "./record.ts";
 
@@ -59,9 +60,9 @@ test.each(frequent)("a step that forgets %s looks like it", async (rule) => {
 test("what Raft allows looks like no mistake, and says where the spec has the guard", async () => {
   const [wrong] = await divergencesWithout("EntryIsOfThisTerm");
   if (wrong === undefined) throw new Error("nothing diverged");
-  const { looksLike, place } = diagnose(wrong.trace, wrong.divergence, rules);
+  const { looksLike, conjunct } = diagnose(wrong.trace, wrong.divergence, rules);
   expect(looksLike).toEqual(["EntryIsOfThisTerm"]);
-  expect(place).toBe(placeInSpec("EntryIsOfThisTerm(s, index)\n"));
+  expect(conjunct?.place).toBe(placeInSpec("EntryIsOfThisTerm(s, index)\n"));
 });
 
 /** Where a guard stands in an action of spec/Raft.tla. */
@@ -74,7 +75,7 @@ function placeInSpec(guard: string): string {
 test("rules are counted as they answered, each as often as it was asked", () => {
   const trace = record({ seed: 1, events: 300, timeouts: 60 });
   const counts = noAnswers(rules);
-  countRules(trace, trace.events.length, counts);
+  judge(trace, { rules: counts });
   const requests = trace.events.filter(({ action }) => action === "HandleRequestVoteRequest");
   const granting = requests.filter(({ sent }) => {
     return sent?.some((message) => "voteGranted" in message && message.voteGranted);

@@ -1,6 +1,6 @@
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-import { readTraces } from "../../trace-check/files.ts";
+import { checkPaths } from "../../trace-check/index.ts";
 import { TLC_MILLISECONDS, tlcForTests } from "./tlc.ts";
 
 const tlc = tlcForTests();
@@ -9,16 +9,9 @@ test(
   "the worked executions of spec/TRACE.md are executions of Raft, in one file and in one a server",
   async () => {
     const folder = fileURLToPath(new URL("../../spec/examples/", import.meta.url));
-    const traces = [];
-    for await (const result of readTraces([folder])) {
-      if (result.kind !== "trace") throw new Error(JSON.stringify(result));
-      traces.push(result.loaded.trace);
-    }
-    const verdicts = await tlc().check(traces);
-    for (const { trace, divergence } of verdicts) expect(divergence, trace).toBeNull();
-    const checked = verdicts.map(({ eventsChecked }) => eventsChecked);
-    expect(checked).toEqual(traces.map(({ events }) => events.length));
-    expect(traces.length).toBeGreaterThanOrEqual(8);
+    const result = await checkPaths([folder], { engine: tlc(), words: new Map() });
+    expect(result).toMatchObject({ engine: "tlc", invalid: 0, malformed: [] });
+    expect(result.valid).toBeGreaterThanOrEqual(8);
   },
   TLC_MILLISECONDS,
 );

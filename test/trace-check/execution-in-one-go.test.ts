@@ -4,19 +4,20 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { packageFolder } from "../../src/setup/environment.ts";
 import type { TraceEvent } from "../../src/trace/format.ts";
-import { openTrace, type Trace } from "../../src/trace/reader.ts";
+import type { Trace } from "../../src/trace/reader.ts";
 import { traceText } from "../../src/trace/writer.ts";
 import {
   checkPaths,
   createCompiledEngine,
   createFileEngine,
+  judgeSteps,
   merge,
+  openSteps,
   readWords,
+  sectionsOf,
   type TraceToCheck,
 } from "../../trace-check/index.ts";
-import { checkExecution, eventsOf } from "../../trace-check/judging/check-files.ts";
-import { mergeStreams } from "../../trace-check/reading/causal-order.ts";
-import { StepOrder } from "../../trace-check/reading/merge.ts";
+import type { Section } from "../../trace-check/reading/sections.ts";
 import { mutate } from "../engine/mutations.ts";
 import { isLong } from "../nightly.ts";
 import { record } from "./record.ts";
@@ -50,32 +51,27 @@ async function write(into: string, files: readonly Trace[]): Promise<readonly st
 
 const base = record({ seed: 41, events: 500, timeouts: 60, crashes: 15, servers: 5 });
 
-async function opened({ file, header, events }: Trace, chunkEvents: number, onChunk = () => {}) {
-  async function* chunks() {
-    const lines = traceText(header, events).split(/(?<=\n)/);
-    yield Buffer.from(lines[0] ?? "");
-    for (let at = 1; at < lines.length; at += chunkEvents) {
-      onChunk();
-      yield Buffer.from(lines.slice(at, at + chunkEvents).join(""));
+/** The section of a file, which gives so many lines at a time. */
+async function opened({ file, header, events }: Trace, size: number, onPiece = () => {}) {
+  const [section] = await sectionsOf({ file, content: Buffer.from(traceText(header, events)) });
+  async function* read() {
+    const lines = events.map((value, place) => ({ value, line: place + 2 }));
+    for (let at = 0; at < lines.length; at += size) {
+      onPiece();
+      yield lines.slice(at, at + size);
     }
   }
-  return await openTrace(chunks(), file);
+  return { ...(section as Section), read };
 }
 
 test.each([1, 7, 1000])(
   "events come in the order in which they are merged, by %s",
   async (size) => {
     const files = filesOf(base);
-    const merged = merge("e1", files);
     const events: TraceEvent[] = [];
-    const open = await Promise.all(files.map((file) => opened(file, size)));
-    await mergeStreams(
-      open.map(eventsOf),
-      new StepOrder(base.header.servers),
-      (event) => events.push(event) > 0,
-    );
-    if (merged.kind === "malformed") throw new Error(merged.malformed.message);
-    expect(events).toEqual(merged.loaded.trace.events);
+    const sections = await Promise.all(files.map((file) => opened(file, size)));
+    await openSteps(sections).read((event) => events.push(event));
+    expect(events).toEqual(merge(files).trace.events);
   },
 );
 
@@ -84,7 +80,7 @@ test("no file is read ahead by more than a piece: what is held does not grow wit
   const files = filesOf(base);
   const read = files.map(() => 0);
   const taken = new Map<string, number>();
-  const open = await Promise.all(
+  const sections = await Promise.all(
     files.map((file, place) =>
       opened(file, size, () => {
         read[place] = (read[place] ?? 0) + size;
@@ -92,12 +88,11 @@ test("no file is read ahead by more than a piece: what is held does not grow wit
     ),
   );
   let most = 0;
-  await mergeStreams(open.map(eventsOf), new StepOrder(base.header.servers), ({ server, seq }) => {
+  await openSteps(sections).read(({ server, seq }) => {
     taken.set(server, seq);
     for (const [place, { header }] of files.entries()) {
       most = Math.max(most, (read[place] ?? 0) - (taken.get(header.server ?? "") ?? 0));
     }
-    return true;
   });
   // A piece that is being taken, and one that stands ready in the reader.
   expect(most).toBeLessThanOrEqual(3 * size);
@@ -133,14 +128,10 @@ test("an execution that is checked as it is read gets what it gets when it is re
   expect(whole.notes.length).toBeGreaterThan(0);
 });
 
-test("what is not valid is left to who reads it as a whole", async () => {
-  const valid = await write(join(folder, "again"), filesOf(base, "again"));
-  expect(await checkExecution(valid, null)).toMatchObject({
-    kind: "valid",
-    events: base.events.length,
-  });
-  expect(await checkExecution(valid.toReversed(), null)).toMatchObject({ kind: "valid" });
-  const [first = ""] = valid;
-  expect(await checkExecution([...valid, first], null)).toEqual({ kind: "whole" });
-  expect(await checkExecution(valid.slice(1), null)).toEqual({ kind: "whole" });
+test("the files of an execution may be joined into one, in any order", async () => {
+  const texts = filesOf(base).map(({ header, events }) => traceText(header, events));
+  for (const all of [texts, texts.toReversed()]) {
+    const sections = await sectionsOf({ file: "all", content: Buffer.from(all.join("")) });
+    expect(await judgeSteps(sections, null)).toMatchObject({ events: base.events.length });
+  }
 });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { TraceToCheck } from "../../trace-check/index.ts";
-import { judge } from "../../trace-check/judging/compiled-engine.ts";
+import { judge } from "../../trace-check/judging/watch.ts";
 import { isLong } from "../nightly.ts";
 import { record } from "./record.ts";
 import { TLC_MILLISECONDS, tlcForTests } from "./tlc.ts";

@@ -5,7 +5,7 @@ import { packageFolder } from "../../src/setup/environment.ts";
 import { forgetRule } from "../../src/sim/forgotten-rules.ts";
 import { explain } from "../../trace-check/browser.ts";
 import { type Explanation, readWords, type TraceToCheck } from "../../trace-check/index.ts";
-import { judge } from "../../trace-check/judging/compiled-engine.ts";
+import { judge } from "../../trace-check/judging/watch.ts";
 import { explanationText } from "../../trace-check/reporting/text.ts";
 import { record } from "./record.ts";
 

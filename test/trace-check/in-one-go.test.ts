@@ -1,20 +1,19 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { packageFolder } from "../../src/setup/environment.ts";
-import type { TraceEvent } from "../../src/trace/format.ts";
 import { traceText } from "../../src/trace/writer.ts";
 import {
-  checkFile,
   checkPaths,
-  countReceipts,
   createCompiledEngine,
   createFileEngine,
+  judgeSteps,
+  Receipts,
   readWords,
+  sectionsOf,
 } from "../../trace-check/index.ts";
-import { receiptsIn } from "../../trace-check/judging/event-stream.ts";
-import { countIn, ReceiptCounts, receiptsInBytes } from "../../trace-check/judging/receipts.ts";
 import { mutate } from "../engine/mutations.ts";
 import { isLong } from "../nightly.ts";
 import { record } from "./record.ts";
@@ -51,55 +50,49 @@ test("a file that is checked as it is read gets what it gets when it is read as 
   expect(whole.malformed.length).toBeGreaterThan(2);
 });
 
-test("what is not valid, and not malformed either, is left to who reads it as a whole", async () => {
-  expect(await checkFile(join(folder, "0-valid.ndjson"), null)).toMatchObject({ kind: "valid" });
-  expect(await checkFile(join(folder, "0-torn.ndjson"), null)).toMatchObject({
-    kind: "malformed",
-  });
-  expect(await checkFile(join(folder, "none.ndjson"), null)).toEqual({ kind: "whole" });
+const recorded = record({ seed: 24, events: 2500, timeouts: 60, servers: 5 });
+const text = traceText(recorded.header, recorded.events);
+const sectionsIn = (content: string | Buffer) =>
+  sectionsOf({ file: "trace", content: Buffer.from(content) });
+
+test.each(
+  Object.entries({
+    "as the format has it": text,
+    "with a byte-order mark and CRLF": `\ufeff${text.replaceAll("\n", "\r\n")}`,
+    compressed: gzipSync(text),
+    "in UTF-16": Buffer.from(`\ufeff${text}`, "utf16le"),
+    "behind a logger's prefix": text.replace(/^\{/gm, "12:00 INFO {"),
+    "in snake case": text.replaceAll('"prevLogIndex"', '"prev_log_index"'),
+    "with ids of its own": text.replace(/"(n\d):(\d+):(\d)"/g, '"$1:$2$3$3:1"'),
+  }),
+)("a trace %s is judged while it is read", async (_, content) => {
+  expect(await judgeSteps(await sectionsIn(content), null)).toMatchObject({ events: 2500 });
 });
 
-test("receipts are counted in the bytes as in the events, however they are written", () => {
-  const { header, events } = record({ seed: 23, events: 300, timeouts: 60, servers: 5 });
-  const counts = new ReceiptCounts(1000);
-  countIn(traceText(header, events), counts);
-  const expected = receiptsIn(events);
-  const sent = events.flatMap((event: TraceEvent) =>
-    (event.sent ?? []).map((_, k) => [event.server, event.seq, k + 1] as const),
+test("receipts are counted in the lines as in the events", async () => {
+  const inLines = await Receipts.in(
+    await sectionsIn(text.replaceAll('"received":', '"received" : ')),
   );
-  expect(sent.map((each) => counts.of(...each))).toEqual(sent.map((each) => expected.of(...each)));
-  expect(sent.some((each) => counts.of(...each) > 0)).toBe(true);
-
-  const odd = new ReceiptCounts(1000);
-  countIn(
-    '{"note":"\\"received\\":\\"a:1:1\\"","command":"received" , "received" :\t"a:2:1"}',
-    odd,
+  const ids = recorded.events.flatMap(({ sent = [] }) => sent.map(({ id }) => id));
+  const expected = ids.map(
+    (id) => recorded.events.filter(({ received }) => received === id).length,
   );
-  countIn('{"received":"\\u0061:2:1","received":"a:9999:1","x":"received"}', odd);
-  expect([odd.of("a", 1, 1), odd.of("a", 2, 1), odd.of("a", 9999, 1)]).toEqual([0, 2, 0]);
+  expect(ids.map((id) => inLines.count(id))).toEqual(expected);
+  expect(new Set(expected).size).toBeGreaterThan(1);
 });
 
-test("receipts are counted alike in a file that is read in pieces, and in its bytes", async () => {
-  const { header, events } = record({ seed: 24, events: 2500, timeouts: 60, servers: 5 });
-  const file = join(folder, "long.txt");
-  const text = traceText(header, events);
-  expect(text.length).toBeGreaterThan(5 * 64 * 1024);
-  await writeFile(file, text);
-  const expected = receiptsIn(events);
-  const inFile = await countReceipts([file]);
-  const inBytes = receiptsInBytes(Buffer.from(text.trimEnd()));
-  for (const { server, seq, sent } of events) {
-    for (let k = 1; k <= (sent?.length ?? 0); k++) {
-      const counts = [inFile, inBytes].map((each) => each.of(server, seq, k));
-      expect(counts).toEqual([expected.of(server, seq, k), expected.of(server, seq, k)]);
-    }
-  }
+test("a receipt that the count misses costs no verdict", async () => {
+  const content = Buffer.from(text.replaceAll('"received":"n', '"received":"\\u006e'));
+  expect(await judgeSteps(await sectionsIn(content), null)).toBeNull();
+  const options = { engine: createFileEngine(1), words: new Map() };
+  expect(await checkPaths([{ file: "trace", content }], options)).toMatchObject({ valid: 1 });
 });
 
-test("more receipts than a byte counts, and more messages than a word, are not forgotten early", () => {
-  const counts = new ReceiptCounts(10);
-  for (let i = 0; i < 300; i++) counts.add("a:1:1");
-  for (let i = 0; i < 3; i++) counts.add("a:1:6");
-  counts.add("a:1:4");
-  expect([1, 2, 4, 6].map((k) => counts.of("a", 1, k))).toEqual([255, 0, 1, 3]);
+test("many receipts, many messages and an id far ahead are not forgotten early", () => {
+  const receipts = new Receipts();
+  for (let i = 0; i < 300; i++) receipts.add("a:1:1");
+  for (let i = 0; i < 3; i++) receipts.add("a:1:6");
+  for (const id of ["a:1:4", "a:2000000000:1"]) receipts.add(id);
+  const ids = ["a:1:1", "a:1:2", "a:1:4", "a:1:6", "a:2000000000:1"];
+  expect(ids.map((id) => receipts.count(id))).toEqual([Number.POSITIVE_INFINITY, 0, 1, 3, 1]);
 });

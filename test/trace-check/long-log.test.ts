@@ -4,7 +4,7 @@ import { packageFolder } from "../../src/setup/environment.ts";
 import { lineOfEvent, parseTrace, traceText, VARIABLES } from "../../src/trace/index.ts";
 import { explain, Names } from "../../trace-check/browser.ts";
 import { readWords, type TraceToCheck } from "../../trace-check/index.ts";
-import { judge } from "../../trace-check/judging/compiled-engine.ts";
+import { judge } from "../../trace-check/judging/watch.ts";
 import { explanationText } from "../../trace-check/reporting/text.ts";
 import { RecordedCluster } from "../trace/recorded-cluster.ts";
 

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { TraceFormatError } from "../../src/trace/error.ts";
 import type { TraceEvent } from "../../src/trace/format.ts";
 import type { Trace } from "../../src/trace/reader.ts";
 import { merge } from "../../trace-check/index.ts";
@@ -18,14 +19,18 @@ function filesOf(trace = whole): readonly Trace[] {
 }
 
 function merged(files: readonly Trace[]) {
-  const result = merge("e1", files);
-  if (result.kind === "malformed") throw new Error(result.malformed.message);
-  return result;
+  const { notes, ...loaded } = merge(files);
+  return { loaded, notes };
 }
 
 function faultOf(files: readonly Trace[]): string {
-  const result = merge("e1", files);
-  return result.kind === "malformed" ? result.malformed.message : "merged";
+  try {
+    merge(files);
+    return "merged";
+  } catch (error) {
+    if (error instanceof TraceFormatError) return error.message;
+    throw error;
+  }
 }
 
 describe("the files of one execution", () => {
@@ -115,7 +120,7 @@ describe("the files of one execution", () => {
     if (first === undefined) throw new Error("no file");
     const header = { ...first.header, version: 2 as const, voters: ["n1", "n2"] };
     expect(faultOf([...others, { ...first, header }])).toContain(
-      "n1.ndjson:1: voters: in n2.ndjson they are not named",
+      "n1.ndjson:1: voters: n2.ndjson is of the same execution, and has none",
     );
   });
 

@@ -1,7 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { TlcOutput } from "../../trace-check/tlc/output.ts";
+import { parseTlaValue, readOutput } from "../../trace-check/tlc/output.ts";
 import { runProgram } from "../../trace-check/tlc/process.ts";
-import { parseTlaValue } from "../../trace-check/tlc/value.ts";
 
 describe("a value that TLC prints", () => {
   test.each([
@@ -23,11 +22,7 @@ describe("a value that TLC prints", () => {
 });
 
 describe("what TLC prints", () => {
-  const read = (...lines: readonly string[]) => {
-    const output = new TlcOutput();
-    for (const line of lines) output.line(line);
-    return output;
-  };
+  const read = (...lines: readonly string[]) => readOutput(lines.join("\r\n"));
 
   test("has verdicts over several lines", () => {
     const output = read(
@@ -57,42 +52,24 @@ describe("what TLC prints", () => {
 });
 
 describe("a program", () => {
-  const node = (script: string, timeoutMilliseconds = 20_000) => {
-    const lines: string[] = [];
-    const line = (text: string) => {
-      if (text === "bad") throw new Error("a line that cannot be read");
-      lines.push(text);
-    };
-    const args = ["-e", script];
-    const run = runProgram({
-      program: process.execPath,
-      args,
-      cwd: ".",
-      timeoutMilliseconds,
-      line,
-    });
-    return run.then((code) => ({ code, lines }));
-  };
+  const node = (script: string, milliseconds = 20_000) =>
+    runProgram(process.execPath, ["-e", script], ".", milliseconds);
 
-  test("gives its exit code and lines", async () => {
+  test("gives its exit code and all that it prints", async () => {
     const script = "console.log('a\\nb'); console.error('c'); process.exitCode = 7";
-    const { code, lines } = await node(script);
-    expect(code).toBe(7);
-    expect(lines.sort()).toEqual(["a", "b", "c"]);
+    expect(await node(script)).toEqual({ code: 7, text: "a\nb\nc\n" });
   });
 
   test("that takes too long is stopped", async () => {
-    await expect(node("setInterval(() => {}, 1000)", 300)).rejects.toThrow("was stopped");
+    await expect(node("setInterval(() => {}, 1000)", 300)).rejects.toThrow("and was stopped");
   });
 
-  test("whose output cannot be read is stopped", async () => {
-    const script = "console.log('bad'); setInterval(() => {}, 1000)";
-    await expect(node(script)).rejects.toThrow("a line that cannot be read");
+  test("that is killed has no exit code", async () => {
+    await expect(node("process.kill(process.pid, 'SIGKILL')")).rejects.toThrow("by SIGKILL");
   });
 
   test("that is not there is told", async () => {
-    const missing = { program: "/nonexistent/java", args: [], cwd: ".", timeoutMilliseconds: 1000 };
-    await expect(runProgram({ ...missing, line: () => undefined })).rejects.toThrow(
+    await expect(runProgram("/nonexistent/java", [], ".", 1000)).rejects.toThrow(
       "/nonexistent/java cannot be started",
     );
   });

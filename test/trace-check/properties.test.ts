@@ -6,7 +6,7 @@ import { makeScratchFolder } from "../../src/setup/scratch.ts";
 import { specFile } from "../../src/setup/spec-folders.ts";
 import { locateTlcInstallation, readWords } from "../../trace-check/index.ts";
 import { compileTraceData } from "../../trace-check/tlc/installation.ts";
-import { TlcOutput } from "../../trace-check/tlc/output.ts";
+import { readOutput } from "../../trace-check/tlc/output.ts";
 import { prepare } from "../../trace-check/tlc/prepare.ts";
 import { runProgram } from "../../trace-check/tlc/process.ts";
 import { fillWorkspace } from "../../trace-check/tlc/workspace.ts";
@@ -132,12 +132,8 @@ async function mutatedSteps(
   const installation = await locateTlcInstallation(process.env);
   const workspace = makeScratchFolder("lockstep-check-");
   try {
-    await fillWorkspace(workspace.folder, {
-      traces: traces.map(prepare),
-      clusterSize: 3,
-      membersChange: false,
-      feed: installation.javac === undefined ? "literals" : "file",
-    });
+    const feed = installation.javac === undefined ? "literals" : "file";
+    await fillWorkspace(workspace.folder, traces.map(prepare), { feed });
     const traceRaft = join(workspace.folder, "TraceRaft.tla");
     await writeFile(traceRaft, plant(await readFile(traceRaft, "utf8")));
     const module = join(import.meta.dirname, "MutatedSteps.tla");
@@ -147,28 +143,20 @@ async function mutatedSteps(
       join(workspace.folder, "MutatedSteps.cfg"),
       configuration.replace("NEXT TraceNext", "NEXT MutatedNext"),
     );
-    const classes =
-      installation.javac === undefined
-        ? []
-        : [
-            await compileTraceData({
-              ...installation,
-              javac: installation.javac,
-            }),
-          ];
-    const output = new TlcOutput();
-    const code = await runProgram({
-      program: installation.java,
-      args: [
-        ...["-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"],
-        ...["-cp", [installation.jar, ...classes].join(":"), "tlc2.TLC", "-workers", "1"],
-        ...["-deadlock", "-nowarning", "-seed", "1", "-metadir", "states"],
-        ...["-config", "MutatedSteps.cfg", "MutatedSteps.tla"],
-      ],
-      cwd: workspace.folder,
-      timeoutMilliseconds: TLC_MILLISECONDS,
-      line: (line) => output.line(line),
-    });
+    const classes = feed === "file" ? [await compileTraceData(installation)] : [];
+    const args = [
+      ...["-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"],
+      ...["-cp", [installation.jar, ...classes].join(":"), "tlc2.TLC", "-workers", "1"],
+      ...["-deadlock", "-nowarning", "-seed", "1", "-metadir", "states"],
+      ...["-config", "MutatedSteps.cfg", "MutatedSteps.tla"],
+    ];
+    const { code, text } = await runProgram(
+      installation.java,
+      args,
+      workspace.folder,
+      TLC_MILLISECONDS,
+    );
+    const output = readOutput(text);
     expect({ code, errors: output.errors }).toEqual({ code: 0, errors: [] });
     return output.verdicts
       .filter((verdict) => verdict.kind === "MUTATED")

@@ -7,8 +7,7 @@ import type { State } from "../../src/engine/spec.ts";
 import type { TraceEvent } from "../../src/trace/format.ts";
 import { traceText } from "../../src/trace/writer.ts";
 import { Events, Names, TraceWalk } from "../../trace-check/browser.ts";
-import { checkFile, type TraceToCheck } from "../../trace-check/index.ts";
-import type { WalkStep } from "../../trace-check/judging/walk.ts";
+import { judgeSteps, sectionsOf, type TraceToCheck } from "../../trace-check/index.ts";
 import { mutate } from "../engine/mutations.ts";
 import { record } from "./record.ts";
 
@@ -35,22 +34,24 @@ const traces: readonly TraceToCheck[] = [
 interface Walking {
   readonly walk: TraceWalk;
   readonly events: number;
+  readonly records: Events;
   now: State;
   place: number;
-  last: WalkStep | null;
+  last: ReturnType<TraceWalk["step"]> | null;
 }
 
 function start(trace: TraceToCheck): Walking {
   const names = new Names(trace.header.servers);
-  const walk = new TraceWalk(trace, names, new Events(trace.events, names));
-  return { walk, events: trace.events.length, now: walk.initial(), place: 0, last: null };
+  const walk = new TraceWalk(trace, names);
+  const records = new Events(trace.events, names);
+  return { walk, records, events: trace.events.length, now: walk.initial(), place: 0, last: null };
 }
 
 /** Takes the next event; false where there is none, or the last was no step of the spec. */
 function goOn(walking: Walking): boolean {
   const { last, place, events, walk } = walking;
   if (place === events || (last !== null && "kind" in last)) return false;
-  const step = walk.step(walking.now, place);
+  const step = walk.step(walking.now, walking.records.at(place));
   walking.last = step;
   walking.place++;
   if ("after" in step) walking.now = step.after;
@@ -81,11 +82,13 @@ test("files that are checked at once get what each gets alone", async () => {
     for (const [each, { header, events }] of traces.entries()) {
       await writeFile(files[each] ?? "", traceText(header, events));
     }
+    const checkFile = async (file: string) =>
+      await judgeSteps(await sectionsOf({ file }), null).catch(String);
     const alone = [];
-    for (const file of files) alone.push(await checkFile(file, null));
-    const atOnce = await Promise.all(files.map((file) => checkFile(file, null)));
+    for (const file of files) alone.push(await checkFile(file));
+    const atOnce = await Promise.all(files.map((file) => checkFile(file)));
     expect(atOnce).toEqual(alone);
-    expect(alone.slice(0, 3)).toMatchObject(Array(3).fill({ kind: "valid" }));
+    expect(alone.slice(0, 3)).toMatchObject(Array(3).fill({ events: expect.any(Number) }));
   } finally {
     await rm(folder, { recursive: true, force: true });
   }

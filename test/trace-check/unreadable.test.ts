@@ -56,18 +56,18 @@ async function* opened(path: string): AsyncGenerator<string> {
 test("a check tells of them, and takes the traces beside them", async ({ skip }) => {
   const why = await whyNot();
   if (why !== undefined) skip(why);
-  expect(await asNobody(listTraces([folder, join(folder, "loop")]))).toMatchObject([
+  const listing = async function* () {
+    yield await listTraces([folder, join(folder, "loop")]);
+  };
+  const denied = /locked: it cannot be read \(EACCES: permission denied\)\. /;
+  expect(await asNobody(listing())).toMatchObject([
     {
-      kind: "malformed",
-      malformed: {
-        file: join(folder, "locked"),
-        message: expect.stringMatching(
-          /locked: it cannot be read \(EACCES: permission denied\)\. /,
-        ),
-      },
+      sources: [{ file: join(folder, "seen.ndjson") }],
+      malformed: [
+        { file: join(folder, "locked"), message: expect.stringMatching(denied) },
+        { message: expect.stringMatching(/loop: it cannot be read \(ELOOP: /) },
+      ],
     },
-    { kind: "file", file: join(folder, "seen.ndjson") },
-    { malformed: { message: expect.stringMatching(/loop: it cannot be read \(ELOOP: /) } },
   ]);
 });
 

@@ -20,7 +20,7 @@ import {
   readWords,
   type TraceToCheck,
 } from "../../trace-check/index.ts";
-import { judge } from "../../trace-check/judging/compiled-engine.ts";
+import { judge } from "../../trace-check/judging/watch.ts";
 import { explanationText } from "../../trace-check/reporting/text.ts";
 import { recordRandomExecution } from "../trace/recorded-cluster.ts";
 import { workedExamples } from "../trace/worked-examples.ts";

@@ -65,8 +65,7 @@ export class EtcdCalls {
     pending.restarts += Number(isRestart);
     if (lastIndex !== pending.lastIndex || name !== "Replicate") pending.announced = [];
     pending.lastIndex = lastIndex;
-    if (name === "Replicate") pending.announced.push(UNKNOWN);
-    if (name === "ChangeConf" && this.#survey.withoutEffect.has(line))
+    if (name === "Replicate" || this.#survey.withoutEffect.has(line))
       pending.announced.push(UNKNOWN);
     else if (name === "ChangeConf")
       pending.announced.push({ configuration: configurationAfter(event.incoming, event.changes) });
@@ -86,18 +85,16 @@ export class EtcdCalls {
   /** A server begins with nothing, with the entries of a bootstrap, or with a snapshot. */
   #initial({ name, server, line, term, vote, commit, lastIndex }: EtcdEvent): Call {
     if (!/^(InitState|ApplyConfChange|BecomeFollower)$/.test(name)) {
+      const problem = `server ${server} has no InitState before this line`;
       throw new FormFault(
         "event.nid",
-        `server ${server} has no InitState before this line`,
+        problem,
         "Begin the file with the first start of each server",
       );
     }
     if (lastIndex !== commit) {
-      throw new FormFault(
-        "event.log",
-        `server ${server} begins with entries that are not committed, and their terms are not known`,
-        "Trace every server from its first start on",
-      );
+      const problem = `server ${server} begins with entries that are not committed, and their terms are not known`;
+      throw new FormFault("event.log", problem, "Trace every server from its first start on");
     }
     this.#pending.set(server, { received: null, announced: [], lastIndex, restarts: 0 });
     const state = {
@@ -108,17 +105,8 @@ export class EtcdCalls {
       snapshotIndex: commit,
       snapshotTerm: this.#survey.startTerms.get(commit) ?? 1,
     };
-    const file = this.#file;
-    return {
-      file,
-      line,
-      server,
-      isRestart: false,
-      isInitial: true,
-      received: null,
-      sent: [],
-      state,
-    };
+    const nothing = { isRestart: false, received: null, sent: [] };
+    return { ...nothing, file: this.#file, line, server, isInitial: true, state };
   }
 }
 

@@ -1,6 +1,6 @@
 /** The voters after a change, by the rules of etcd's raft. */
 import type { TraceConfiguration } from "../../src/trace/format.ts";
-import type { EtcdChange } from "./event.ts";
+import type { EtcdEvent } from "./event.ts";
 
 /**
  * Several voters change by a joint configuration. For one voter, the trace does not say whether the
@@ -8,7 +8,7 @@ import type { EtcdChange } from "./event.ts";
  */
 export function configurationAfter(
   voters: readonly string[],
-  changes: readonly EtcdChange[],
+  changes: EtcdEvent["changes"],
 ): TraceConfiguration {
   const next = new Set(voters);
   for (const { server, action } of changes) {

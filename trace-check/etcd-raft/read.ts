@@ -2,7 +2,7 @@
 import { counted } from "../../src/trace/counted.ts";
 import type { Call, HandlerHeader } from "../handlers/call.ts";
 import type { SavedLine, Section } from "../reading/sections.ts";
-import { atLine, formatError } from "../reading/traces.ts";
+import { atLine, refuse } from "../reading/traces.ts";
 import { EtcdCalls } from "./calls.ts";
 import { type EtcdEvent, readEtcdEvent } from "./event.ts";
 import { Survey } from "./survey.ts";
@@ -18,34 +18,27 @@ async function* eventsOf(sections: readonly Section[]): AsyncGenerator<readonly 
 }
 
 /** The cluster of one file, and its calls. @throws TraceFormatError for what raft does not write */
-export async function decodeEtcd(
-  sections: readonly Section[],
-): Promise<{ readonly header: HandlerHeader; readonly calls: AsyncIterable<readonly Call[]> }> {
+export async function decodeEtcd(sections: readonly Section[]) {
   const { file, notices } = sections[0] as Section;
   const survey = new Survey();
   for await (const events of eventsOf(sections)) for (const event of events) survey.take(event);
   if (survey.servers.size === 0) {
     const remedy = "Build etcd-io/raft with -tags with_tla, and give it a TraceLogger";
-    throw formatError(file, 0, "", "it has no event of etcd's raft", remedy);
+    refuse({ file, line: 0 }, "", "it has no event of etcd's raft", remedy);
   }
-  async function* calls() {
+  async function* calls(): AsyncGenerator<readonly Call[]> {
     const decoder = new EtcdCalls(file, survey);
     for await (const events of eventsOf(sections)) {
       yield events.flatMap((event) => atLine(file, event.line, () => decoder.take(event)) ?? []);
     }
-    if (decoder.lostLines === 0) return;
-    notices.push(
-      `${file}: ${counted(decoder.lostLines, "line")} not checked: a crash came before the steps were stored or sent`,
-    );
+    const lost = `${counted(decoder.lostLines, "line")} not checked: a crash came before the steps were stored or sent`;
+    if (decoder.lostLines > 0) notices.add(`${file}: ${lost}`);
   }
-  const header = {
-    ...{
-      servers: [...survey.names],
-      voters: survey.voters,
-      goesByApplied: true,
-      commitQuorum: null,
-    },
-    ...{ server: null, execution: null, replay: null },
+  const header: HandlerHeader = {
+    servers: [...survey.names],
+    voters: survey.voters,
+    goesByApplied: true,
+    commitQuorum: null,
     notCompared: ["the terms of entries, the field conf and rejectHint in etcd's traces"],
   };
   return { header, calls: calls() };

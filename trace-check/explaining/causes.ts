@@ -2,30 +2,28 @@
 import {
   ACTION,
   ACTIONS,
-  LOGGED_VARIABLES,
   messageToPeer,
   ROLE_OF,
-  type Role,
   VARIABLE,
-  VARIABLES,
   type VariableName,
 } from "../../src/protocol/index.ts";
-import type { TraceAction, TraceEvent, TraceVariable } from "../../src/trace/format.ts";
+import {
+  type TraceAction,
+  type TraceEvent,
+  type TraceVariable,
+  VARIABLES,
+} from "../../src/trace/format.ts";
 import { senderOf } from "../reading/merge.ts";
 
 /** The actions that begin a role, and with it the variables that last as long. */
-const BEGINNING: Readonly<Record<Role, readonly TraceAction[]>> = {
-  Follower: [],
-  Candidate: ["Timeout", "HandleTimeoutNow"],
-  Leader: ["BecomeLeader"],
+const BEGINS: Readonly<Record<string, string>> = {
+  Timeout: "Candidate",
+  HandleTimeoutNow: "Candidate",
+  BecomeLeader: "Leader",
 };
 
-/** What may change wherever a larger term is adopted. */
-const CHANGED_BY_TERMS: ReadonlySet<VariableName> = new Set(
-  VARIABLES.filter((variable) =>
-    ACTIONS.every((action) => !adoptsTerms(action) || ACTION[action].writes.includes(variable)),
-  ),
-);
+/** The actions in which a server adopts a larger term. */
+const ADOPTING = ACTIONS.filter((action) => ACTION[action].rules.includes("TermIsLarger"));
 
 /**
  * The places, in order, of at most `most` events that led to the one at `place`: the sending of what
@@ -36,7 +34,7 @@ export function causesOf(
   events: readonly TraceEvent[],
   place: number,
   most: number,
-  logged: readonly TraceVariable[] = LOGGED_VARIABLES,
+  logged: readonly TraceVariable[] = VARIABLES,
 ): readonly number[] {
   // A set is walked in the order in which it grows: the nearest causes come first.
   const found = new Set([place]);
@@ -89,10 +87,9 @@ export function directCauses(
     let isCause = cause.sent?.some(({ id }) => id === received) === true;
     if (isCause) received = undefined;
     for (const variable of cause.server === event.server ? sought : []) {
-      const role = ROLE_OF[variable];
       const isRestart = cause.action === "Restart";
       const isMade = isRestart || changes(cause, variable);
-      const isBegun = isRestart || (role !== null && BEGINNING[role].includes(cause.action));
+      const isBegun = isRestart || BEGINS[cause.action] === ROLE_OF[variable];
       if (isBegun || (isMade && !isGathered(variable))) sought.delete(variable);
       isCause ||= isMade;
     }
@@ -110,10 +107,7 @@ function peerOf({ action, received, sent }: TraceEvent): string | null {
 /** Whether an action can make a value that a trace does not show; a larger term only takes it away. */
 function mayMake(action: TraceAction, variable: VariableName): boolean {
   const { reads, writes } = ACTION[action];
-  const isByTerm = adoptsTerms(action) && CHANGED_BY_TERMS.has(variable);
+  const isByTerm =
+    ADOPTING.includes(action) && ADOPTING.every((it) => ACTION[it].writes.includes(variable));
   return writes.includes(variable) && (!isByTerm || reads.includes(variable));
-}
-
-function adoptsTerms(action: TraceAction): boolean {
-  return ACTION[action].rules.includes("TermIsLarger");
 }

@@ -2,16 +2,15 @@
 import { LOGGED_VARIABLES } from "../../src/protocol/index.ts";
 import { counted, withArticle } from "../../src/trace/counted.ts";
 import type { Finding, Value } from "../judging/engine.ts";
-import type { ServerState } from "../judging/plain-values.ts";
+import { list, type ServerState } from "../judging/plain-values.ts";
 import {
   cut,
+  differingFields,
   entryText,
-  fieldOf,
   firstDifference,
   isAlike,
   isByPeer,
   joined,
-  list,
   quoteValue,
   without,
 } from "./text.ts";
@@ -28,186 +27,99 @@ export interface Difference {
   readonly weight: number;
 }
 
-/** One difference in a finding. */
-type Part = Omit<Difference, "name">;
-
-/** How the spec is spoken of: what it does, or what it would do where it does nothing at all. */
-export type Mood = "does" | "would do";
-
 /** The most telling first: what is persisted, then what follows of it, then what is told others. */
 const ORDER: readonly string[] = [...LOGGED_VARIABLES, "read", "sent"];
 
 const MOST_MESSAGE = 160;
 
-/**
- * The differences in one thing that an engine found, taken apart: a message is compared field by
- * field, a variable that has a value for each peer peer by peer.
- *
- * @param state its server before the event, by the spec
- */
+/** What the spec does, and what it would do where its action is not possible at all. */
+const DOES = { keep: "keeps", give: "gives", have: "has", send: "sends", not: "does not" };
+const WOULD = {
+  keep: "would keep",
+  give: "would give",
+  have: "would have",
+  send: "would send",
+  not: "would not",
+};
+
+/** Takes a finding apart: messages by their fields, and a variable by its peers. */
 export function differencesIn(
-  finding: Finding,
-  state: ServerState,
-  mood: Mood,
-): readonly Difference[] {
-  const { name } = finding;
-  return partsOf(finding, state, mood).map((part) => ({ name, ...part }));
-}
-
-/** The most telling first. */
-export function inOrder(differences: readonly Difference[]): readonly Difference[] {
-  return [...differences].sort((a, b) => ORDER.indexOf(a.name) - ORDER.indexOf(b.name));
-}
-
-function partsOf(finding: Finding, state: ServerState, mood: Mood): readonly Part[] {
-  const { name, expected, actual } = finding;
-  if (name === "sent") return messageParts(list(expected), list(actual), mood);
-  if (name === "log") return [one(logText(list(expected), list(actual), mood))];
-  if (isByPeer(name)) return peerParts(finding, state, mood);
-  if (name === "read" || name === "votesGranted") {
-    const text = name === "read" ? fieldsText : serversText;
-    return [one(`The spec ${has(mood)} ${text(expected)}, the trace ${text(actual)}.`)];
-  }
-  return [one(`The ${valueText(expected, actual, Reflect.get(state, name), mood)}`)];
-}
-
-function one(text: string): Part {
-  return { part: "", text, weight: 1 };
-}
-
-function valueText(expected: Value, actual: Value, before: unknown, mood: Mood): string {
-  const verb = JSON.stringify(expected) === JSON.stringify(before) ? keeps(mood) : gives(mood);
-  return `spec ${verb} ${quoteValue(expected)}, the trace says ${quoteValue(actual)}.`;
-}
-
-function peerParts(
   { name, expected, actual }: Finding,
   state: ServerState,
-  mood: Mood,
-): readonly Part[] {
-  const before: unknown = Reflect.get(state, name);
-  return Object.keys(Object(expected)).flatMap((peer): readonly Part[] => {
-    const own = fieldOf(expected, peer);
-    const other = fieldOf(actual, peer);
-    if (own === other) return [];
-    const text = `Of ${peer} the ${valueText(own, other, Reflect.get(Object(before), peer), mood)}`;
-    return [{ part: peer, text, weight: 1 }];
-  });
-}
-
-function logText(expected: readonly Value[], actual: readonly Value[], mood: Mood): string {
-  const place = firstDifference(expected, actual);
-  const [own, other] = [expected[place], actual[place]];
-  if (own === undefined || other === undefined) {
-    const length = (log: readonly Value[]) =>
-      log.length === 0 ? "none" : counted(log.length, "entry", "entries");
-    return `The spec ${has(mood)} ${length(expected)}, the trace ${length(actual)}.`;
+  isPossible: boolean,
+): readonly Difference[] {
+  const verbs = isPossible ? DOES : WOULD;
+  const one = (text: string, part = "") => [{ name, part, text, weight: 1 }];
+  const both = (own: string, other: string, start = "The") =>
+    one(`${start} spec ${verbs.have} ${own}, the trace ${other}.`);
+  const values = (own: Value, other: Value, before: unknown) => {
+    const verb = JSON.stringify(own) === JSON.stringify(before) ? verbs.keep : verbs.give;
+    return `spec ${verb} ${quoteValue(own)}, the trace says ${quoteValue(other)}.`;
+  };
+  const [right, wrong, before] = [list(expected), list(actual), Reflect.get(state, name)];
+  if (name === "sent") return ofMessages(right, wrong, verbs);
+  if (name === "read") return both(fieldsText(expected), fieldsText(actual));
+  if (name === "votesGranted") return both(joined(right) || "nobody", joined(wrong) || "nobody");
+  if (isByPeer(name)) {
+    return differingFields(expected, actual).flatMap(([peer, own, other]) =>
+      one(`Of ${peer} the ${values(own, other, Object(before)[peer])}`, peer),
+    );
   }
-  return `At index ${place + 1} the spec ${has(mood)} ${entryText(own)}, the trace ${entryText(other)}.`;
+  if (name !== "log") return one(`The ${values(expected, actual, before)}`);
+  const place = firstDifference(right, wrong);
+  const [own, other] = [right[place], wrong[place]];
+  if (own && other) return both(entryText(own), entryText(other), `At index ${place + 1} the`);
+  const size = ({ length }: typeof right) =>
+    length ? counted(length, "entry", "entries") : "none";
+  return both(size(right), size(wrong));
 }
 
-/** What is to be said of a message to one server, and may be said of another too. */
-interface OfMessage {
-  readonly part: string;
-  readonly to: string;
-  readonly weight: number;
-  /** The sentence, for all to whom it goes. */
-  readonly tell: (receivers: readonly string[]) => string;
+export function inOrder(differences: readonly Difference[]): readonly Difference[] {
+  return differences.toSorted((a, b) => ORDER.indexOf(a.name) - ORDER.indexOf(b.name));
 }
 
 /** Messages of one type are compared by their fields, those to the same server first. */
-function messageParts(
-  expected: readonly Value[],
-  actual: readonly Value[],
-  mood: Mood,
-): readonly Part[] {
-  const extra = [...without(actual, expected)];
-  const take = (fields: readonly string[], message: Value): Value | undefined => {
+function ofMessages(expected: readonly Value[], actual: readonly Value[], verbs: typeof DOES) {
+  // What is the same of several receivers is said, and counts, once.
+  const said = new Map<string, Difference & { readonly receivers: Value[] }>();
+  const say = (message: Value, part: string, weight: number, start: string, end: string) => {
+    const receivers = [...(said.get(start + end)?.receivers ?? []), Object(message).to];
+    const text = `${start} ${joined(receivers)} ${end}`;
+    said.set(start + end, { name: "sent", part: part || start + end, weight, text, receivers });
+  };
+  const whole = (message: Value, start: string, end: string) => {
+    const what = `${withArticle(Object(message).type)} with ${fieldsText(message)}`;
+    say(message, "", Object.keys(Object(message)).length, start, `${what}, ${end}.`);
+  };
+  const extra = without(actual, expected);
+  const take = (message: Value, ...fields: string[]) => {
     const place = extra.findIndex((other) => isAlike(fields, message, other));
     return place < 0 ? undefined : extra.splice(place, 1)[0];
   };
-  const missing = without(expected, actual);
-  const toSame = missing.map((message) => ({ message, other: take(["type", "to"], message) }));
-  const all = toSame.flatMap(({ message, other = take(["type"], message) }) =>
-    other === undefined ? [missed(message, mood)] : fieldsOf(message, other, mood),
-  );
-  return together([...all, ...extra.map((message) => surplus(message, mood))]);
-}
-
-/** What is the same of several receivers is said, and counts, once. */
-function together(all: readonly OfMessage[]): readonly Part[] {
-  const byText = new Map<string, OfMessage[]>();
-  for (const each of all) {
-    const text = each.tell([]);
-    byText.set(text, [...(byText.get(text) ?? []), each]);
+  const pairs = without(expected, actual).map((it) => [it, take(it, "type", "to")] as const);
+  for (const [message, other = take(message, "type")] of pairs) {
+    const { type } = Object(message);
+    const differs = (field: string, weight: number, own: string, its: string) => {
+      const end = `${verbs.have} ${own} by the spec, ${its} in the trace.`;
+      say(message, `${type} ${field}`, weight, `The ${type} to`, end);
+    };
+    const [names, others] = [Object.keys(Object(message)), Object.keys(Object(other))];
+    const json = (value: Value) => cut(JSON.stringify(value), MOST_MESSAGE);
+    if (other === undefined) whole(message, `The spec ${verbs.send}`, "the trace does not");
+    else if (names.join() !== others.join())
+      differs("", new Set([...names, ...others]).size, fieldsText(message), fieldsText(other));
+    else {
+      for (const [field, own, its] of differingFields(message, other))
+        differs(field, 1, `${field} ${json(own)}`, json(its));
+    }
   }
-  return [...byText.values()].flatMap((alike) =>
-    alike
-      .slice(0, 1)
-      .map(({ part, tell, weight }) => ({ part, text: tell(alike.map(({ to }) => to)), weight })),
-  );
-}
-
-function missed(message: Value, mood: Mood): OfMessage {
-  const sends = would(mood, "sends", "send");
-  return whole(message, (text) => `The spec ${sends} ${text}, the trace does not.`);
-}
-
-function surplus(message: Value, mood: Mood): OfMessage {
-  const not = mood === "does" ? "does not" : "would not";
-  return whole(message, (text) => `The trace sends ${text}, the spec ${not}.`);
-}
-
-function whole(message: Value, tell: (text: string) => string): OfMessage {
-  const what = `${withArticle(String(fieldOf(message, "type")))} with ${fieldsText(message)}`;
-  return {
-    part: tell(what),
-    to: String(fieldOf(message, "to")),
-    weight: Object.keys(Object(message)).length,
-    tell: (receivers) => tell(`${joined(receivers, "and")} ${what}`),
-  };
-}
-
-function fieldsOf(message: Value, other: Value, mood: Mood): readonly OfMessage[] {
-  const [names, others] = [Object.keys(Object(message)), Object.keys(Object(other))];
-  const type = String(fieldOf(message, "type"));
-  const told = (field: string, weight: number, own: string, its: string): OfMessage => ({
-    part: `${type} ${field}`,
-    to: String(fieldOf(message, "to")),
-    weight,
-    tell: (receivers) =>
-      `The ${type} to ${joined(receivers, "and")} ${has(mood)} ${own} by the spec, ${its} in the trace.`,
-  });
-  if (names.join() !== others.join()) {
-    const size = new Set([...names, ...others]).size;
-    return [told("", size, fieldsText(message), fieldsText(other))];
-  }
-  return names.flatMap((name): readonly OfMessage[] => {
-    const [own, its] = [message, other].map((each) =>
-      cut(JSON.stringify(fieldOf(each, name)), MOST_MESSAGE),
-    );
-    return own === undefined || its === undefined || own === its
-      ? []
-      : [told(name, 1, `${name} ${own}`, its)];
-  });
+  for (const message of extra) whole(message, "The trace sends", `the spec ${verbs.not}`);
+  return [...said.values()];
 }
 
 /** The fields of a message but for who sends it to whom. */
 function fieldsText(record: Value): string {
   const { type: _type, from: _from, to: _to, ...fields } = Object(record);
   const texts = Object.entries(fields).map(([name, value]) => `${name} ${JSON.stringify(value)}`);
-  return cut(joined(texts, "and"), MOST_MESSAGE);
+  return cut(joined(texts), MOST_MESSAGE);
 }
-
-function serversText(servers: Value): string {
-  const names = list(servers).map(String);
-  return names.length === 0 ? "nobody" : joined(names, "and");
-}
-
-function would(mood: Mood, does: string, base: string): string {
-  return mood === "does" ? does : `would ${base}`;
-}
-
-const keeps = (mood: Mood): string => would(mood, "keeps", "keep");
-const gives = (mood: Mood): string => would(mood, "gives", "give");
-const has = (mood: Mood): string => would(mood, "has", "have");

@@ -3,16 +3,15 @@ import { ACTION, ACTION_WORDS } from "../../src/protocol/index.ts";
 import { counted, withArticle } from "../../src/trace/counted.ts";
 import type { TraceAction } from "../../src/trace/format.ts";
 import type { Divergence, Finding, Value } from "../judging/engine.ts";
-import type { ServerState } from "../judging/plain-values.ts";
+import { list, type ServerState } from "../judging/plain-values.ts";
 import {
   cut,
+  differingFields,
   entryText,
-  fieldOf,
   firstDifference,
   isAlike,
   isByPeer,
   joined,
-  list,
   quoteValue,
   without,
 } from "./text.ts";
@@ -48,119 +47,81 @@ const WHAT_TO_WAIT_FOR: Readonly<Partial<Record<TraceAction, string>>> = {
   StepDown: "It should step down only as leader.",
 };
 
+/** Guards that are not about whether to take the action, but how. */
+const HOW: Readonly<Record<string, string>> = {
+  AtMostOneChangeIsUnapplied:
+    "It should first apply the changes of the members that are committed.",
+  EveryChangeIsApplied: "It should first apply the changes of the members that are committed.",
+  to: "It should leave to others what was sent to them.",
+  type: "It should handle a message in the action of its type.",
+};
+
 /** What the server should have done, in a sentence or two. */
-export function expectedBehavior(divergence: Divergence, state: ServerState | null): string {
-  const { kind, action, findings } = divergence;
-  switch (kind) {
-    case "notEnabled":
-      return expectedForGuard(findings) ?? WHAT_TO_WAIT_FOR[action] ?? expectedForStep(action);
-    case "mismatch": {
-      const parts = findings.flatMap((finding) => instead(finding, state));
-      return `It should ${joined(parts, "and")}.`;
-    }
-    case "violated":
-      return "The step is one of Raft's by itself: what led there went wrong before, where the trace shows too little to tell.";
-    case "notSent":
-      return "It can only receive what a server sent before, under the id that the message was sent with.";
-  }
-}
-
-function expectedForStep(action: TraceAction): string {
+export function expectedBehavior(
+  { kind, action, findings }: Divergence,
+  state: ServerState | null,
+): string {
+  if (kind === "violated")
+    return "The step is one of Raft's by itself: what led there went wrong before, where the trace shows too little to tell.";
+  if (kind === "notSent")
+    return "It can only receive what a server sent before, under the id that the message was sent with.";
+  if (kind === "mismatch")
+    return `It should ${joined(findings.flatMap((it) => instead(it, state)))}.`;
+  const { name = "", expected, actual } = findings[0] ?? {};
+  if (name === "NextIndexChoices")
+    return `It should have a nextIndex of ${[...new Set(list(expected))].join(" to ")} for that server, and not of ${JSON.stringify(actual)}.`;
   const { receives } = ACTION[action];
-  return receives === null
-    ? `It should wait until the spec allows this step. ${ACTION_WORDS[action].sentence}`
-    : `It should handle only ${withArticle(receives)} that was sent to it.`;
+  const general = receives
+    ? `It should handle only ${withArticle(receives)} that was sent to it.`
+    : `It should wait until the spec allows this step. ${ACTION_WORDS[action].sentence}`;
+  return HOW[name] ?? WHAT_TO_WAIT_FOR[action] ?? general;
 }
 
-/** Of a guard that is not about whether to take the action, but how. */
-function expectedForGuard(findings: readonly Finding[]): string | undefined {
-  const [first] = findings;
-  if (first === undefined) return undefined;
-  switch (first.name) {
-    case "NextIndexChoices": {
-      const [low, high] = list(first.expected);
-      const choices = low === high ? `${low}` : `${low} to ${high}`;
-      return `It should have a nextIndex of ${choices} for that server, and not of ${JSON.stringify(first.actual)}.`;
-    }
-    case "AtMostOneChangeIsUnapplied":
-    case "EveryChangeIsApplied":
-      return "It should first apply the changes of the members that are committed.";
-    case "to":
-      return "It should leave to others what was sent to them.";
-    case "type":
-      return "It should handle a message in the action of its type.";
-    default:
-      return undefined;
-  }
-}
-
-/** What a variable was before the event, where it is one value; undefined for any other. */
-export function valueBefore(name: string, state: ServerState | null): Value | undefined {
-  const value: unknown = Reflect.get(Object(state), name);
-  return typeof value === "object" && value !== null ? undefined : (value as Value | undefined);
-}
-
-function instead(finding: Finding, state: ServerState | null): readonly string[] {
-  const { name, expected, actual } = finding;
-  if (name === "sent") return [expectedMessages(list(expected), list(actual))];
-  if (name === "log") return [expectedLog(list(expected), list(actual))];
-  const ofPeers = expectedForPeers(finding);
-  if (ofPeers.length > 0) return ofPeers;
+function instead(
+  { name, expected, actual }: Finding,
+  state: ServerState | null,
+): string | string[] {
+  if (name === "sent") return expectedMessages(list(expected), list(actual));
+  if (name === "log") return expectedLog(list(expected), list(actual));
+  const peers = isByPeer(name) ? differingFields(expected, actual) : [];
+  const having = (index: Value) =>
+    joined(peers.flatMap(([peer, own]) => (own === index ? peer : [])));
+  if (peers.length > 0)
+    return [
+      ...new Set(peers.map(([, index]) => `have a ${name} of ${index} for ${having(index)}`)),
+    ];
   const value = name === "votedFor" ? quoteValue(expected) : cut(JSON.stringify(expected), 80);
-  const isAsBefore = expected === valueBefore(name, state);
-  return [isAsBefore ? `leave ${name} at ${value}` : `set ${name} to ${value}`];
-}
-
-/** Of a variable that has a value for each peer, those that differ; none of any other. */
-function expectedForPeers({ name, expected, actual }: Finding): readonly string[] {
-  if (!isByPeer(name)) return [];
-  const peersByValue = new Map<unknown, string[]>();
-  for (const [peer, value] of Object.entries(Object(expected))) {
-    if (value === Reflect.get(Object(actual), peer)) continue;
-    peersByValue.set(value, [...(peersByValue.get(value) ?? []), peer]);
-  }
-  return [...peersByValue].map(
-    ([value, peers]) => `have a ${name} of ${value} for ${joined(peers, "and")}`,
-  );
+  return expected === Object(state)[name] ? `leave ${name} at ${value}` : `set ${name} to ${value}`;
 }
 
 /** The one field that differs where there is one message, else what is missing and what is too much. */
 function expectedMessages(expected: readonly Value[], actual: readonly Value[]): string {
-  const [one, other] = [expected[0], actual[0]];
-  if (expected.length === 1 && actual.length === 1 && isAlike(["type", "to"], one, other)) {
-    const fields = Object.entries(Object(one)).filter(
-      ([name, value]) => JSON.stringify(Reflect.get(Object(other), name)) !== JSON.stringify(value),
-    );
-    return `send its ${fieldOf(one, "type")} with ${joined(fieldTexts(fields), "and")}`;
-  }
-  const missing = without(expected, actual).map((message) => `send ${messageText(message)}`);
-  const extra = without(actual, expected).map((message) => `not send ${messageText(message)}`);
-  const all = [...missing, ...extra];
-  const more = all.length - MOST_MESSAGES;
-  if (more <= 0) return joined(all, "and");
+  const [[one = null], [other = null]] = [expected, actual];
+  if (expected.length === 1 && actual.length === 1 && isAlike(["type", "to"], one, other))
+    return `send its ${Object(one).type} with ${joined(fieldTexts(differingFields(one, other)))}`;
+  const sending = (verb: string) => (message: Value) => {
+    const { type, from: _, to, ...fields } = Object(message);
+    return `${verb} ${to} ${withArticle(type)} (${fieldTexts(Object.entries(fields)).join(", ")})`;
+  };
+  const all = without(expected, actual).map(sending("send"));
+  const more = all.push(...without(actual, expected).map(sending("not send"))) - MOST_MESSAGES;
+  if (more <= 0) return joined(all);
   return `${all.slice(0, MOST_MESSAGES).join(", ")}, and so on for ${counted(more, "more message")}`;
 }
 
 /** As many fields as a reader takes in, each of them whole; the first in any case. */
-function fieldTexts(fields: readonly (readonly [string, unknown])[]): readonly string[] {
+function fieldTexts(fields: readonly (readonly [string, ...unknown[]])[]): readonly string[] {
   const texts = fields.map(([name, value]) => `${name} ${JSON.stringify(value)}`);
-  const fits = texts.findIndex(
-    (_, place) => place > 0 && texts.slice(0, place + 1).join(", ").length > MOST_FIELDS,
+  const fits = texts.filter(
+    (_, at) => at === 0 || texts.slice(0, at + 1).join(", ").length <= MOST_FIELDS,
   );
-  return fits < 0 ? texts : [...texts.slice(0, fits), "…"];
-}
-
-function messageText(message: Value): string {
-  const { type, from: _, to, ...fields } = Object(message);
-  return `${to} ${withArticle(type)} (${fieldTexts(Object.entries(fields)).join(", ")})`;
+  return fits.length < texts.length ? [...fits, "…"] : texts;
 }
 
 function expectedLog(expected: readonly Value[], actual: readonly Value[]): string {
   const place = firstDifference(expected, actual);
-  if (place < 0) {
+  if (place < 0)
     return `have a log of ${counted(expected.length, "entry", "entries")} and not of ${actual.length}`;
-  }
-  const there = actual[place];
-  const has = there === undefined ? "and not end before it" : `and not ${entryText(there)}`;
-  return `have at index ${place + 1} of its log ${entryText(expected[place] ?? null)}, ${has}`;
+  const there = actual[place] ? entryText(actual[place]) : "end before it";
+  return `have at index ${place + 1} of its log ${entryText(expected[place] ?? null)}, and not ${there}`;
 }

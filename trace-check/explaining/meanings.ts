@@ -16,158 +16,120 @@ export interface Meaning {
 export type Words = ReadonlyMap<string, Meaning>;
 
 /** The properties of `spec/RaftProperties.tla` and of the modules on top, and `TypeOK`. */
-const PROPERTIES: Readonly<Record<string, Meaning>> = {
-  TypeOK: { section: "", sentence: "Every variable has a value of its type." },
-  ElectionSafety: {
-    section: "5.2",
-    sentence: "At most one leader can be elected in a given term.",
-  },
-  LeaderAppendOnly: {
-    section: "5.3",
-    sentence: "A leader never overwrites or deletes entries in its log; it only appends.",
-  },
-  LogMatching: {
-    section: "5.3",
-    sentence:
-      "If two logs contain an entry with the same index and term, they are identical up to it.",
-  },
-  LeaderCompleteness: {
-    section: "5.4",
-    sentence: "A committed entry is in the logs of the leaders of all later terms.",
-  },
-  StateMachineSafety: {
-    section: "5.4.3",
-    sentence: "No two servers have different committed entries at the same index.",
-  },
-  AppliedEntriesAgree: {
-    section: "5.4.3",
-    sentence: "Servers that have applied an entry at an index hold the same entry there.",
-  },
-  OneVoteATerm: {
-    section: "5.2",
-    sentence: "A server votes for at most one candidate in a term.",
-  },
-  TermGrows: { section: "5.1", sentence: "The current term never goes down." },
-  TermsBeginWithElections: {
-    section: "5.1",
-    sentence: "Terms are consecutive, and each begins with an election.",
-  },
-  LeaderVotedForItself: {
-    section: "5.2",
-    sentence: "A candidate and a leader have voted for themselves.",
-  },
-  FollowersIssueNoRequests: { section: "5.1", sentence: "Followers issue no requests." },
-  CommittedOnMajority: {
-    section: "5.3",
-    sentence: "A committed entry stays on a majority of the servers.",
-  },
-  OnlyOwnTermIsCounted: {
-    section: "5.4.2",
-    sentence: "Only entries of the leader's own term are committed by counting replicas.",
-  },
-  CommitIndexGrows: {
-    section: "5 (Figure 2)",
-    sentence: "The commit index never goes down, except at a restart.",
-  },
-  LastAppliedGrows: {
-    section: "5 (Figure 2)",
-    sentence: "lastApplied never goes down, except at a restart.",
-  },
-  AppliedIsCommitted: { section: "5.3", sentence: "Entries are applied only once committed." },
-  CommitIndexWithinLog: {
-    section: "5.3",
-    sentence: "The commit index is never past the end of the log.",
-  },
-  MatchIndexIsTrue: {
-    section: "5 (Figure 2)",
-    sentence: "A server has every entry that its leader counts there.",
-  },
-  MatchIndexGrows: {
-    section: "5 (Figure 2)",
-    sentence: "matchIndex never goes down while its leader leads.",
-  },
-  NextIndexAboveMatchIndex: {
-    section: "5 (Figure 2)",
-    sentence: "nextIndex is above matchIndex and at most one past the end of the log.",
-  },
-  SnapshotIsApplied: { section: "7", sentence: "A snapshot includes only what is applied." },
-  SnapshotIsCommitted: { section: "7", sentence: "A snapshot includes only what is committed." },
-  CompactedEntriesAgree: {
-    section: "7",
-    sentence: "A leader's entries agree with those that their receiver has compacted.",
-  },
-  SnapshotIndexGrows: {
-    section: "7",
-    sentence: "A snapshot never has fewer entries than an earlier one.",
-  },
-  ReadsSeeWhatWasCommitted: {
-    section: "8",
-    sentence: "A read sees all that was committed before it was asked.",
-  },
-  OnlyLeadersHaveReads: { section: "8", sentence: "Reads wait at a leader, while it leads." },
-  CommittedIsDurable: {
-    section: "6",
-    sentence:
-      "A server that lacks a committed entry can never be elected, whoever the members are.",
-  },
-  OneChangeAtATime: { section: "6", sentence: "At most one change of the members is under way." },
-  SuccessiveMajoritiesMeet: {
-    section: "6",
-    sentence: "Majorities of one configuration and of the next have a server in common.",
-  },
+const PROPERTIES = {
+  TypeOK: ["", "Every variable has a value of its type."],
+  ElectionSafety: ["5.2", "At most one leader can be elected in a given term."],
+  LeaderAppendOnly: [
+    "5.3",
+    "A leader never overwrites or deletes entries in its log; it only appends.",
+  ],
+  LogMatching: [
+    "5.3",
+    "If two logs contain an entry with the same index and term, they are identical up to it.",
+  ],
+  LeaderCompleteness: [
+    "5.4",
+    "A committed entry is in the logs of the leaders of all later terms.",
+  ],
+  StateMachineSafety: [
+    "5.4.3",
+    "No two servers have different committed entries at the same index.",
+  ],
+  AppliedEntriesAgree: [
+    "5.4.3",
+    "Servers that have applied an entry at an index hold the same entry there.",
+  ],
+  OneVoteATerm: ["5.2", "A server votes for at most one candidate in a term."],
+  TermGrows: ["5.1", "The current term never goes down."],
+  TermsBeginWithElections: ["5.1", "Terms are consecutive, and each begins with an election."],
+  LeaderVotedForItself: ["5.2", "A candidate and a leader have voted for themselves."],
+  FollowersIssueNoRequests: ["5.1", "Followers issue no requests."],
+  CommittedOnMajority: ["5.3", "A committed entry stays on a majority of the servers."],
+  OnlyOwnTermIsCounted: [
+    "5.4.2",
+    "Only entries of the leader's own term are committed by counting replicas.",
+  ],
+  CommitIndexGrows: ["5 (Figure 2)", "The commit index never goes down, except at a restart."],
+  LastAppliedGrows: ["5 (Figure 2)", "lastApplied never goes down, except at a restart."],
+  AppliedIsCommitted: ["5.3", "Entries are applied only once committed."],
+  CommitIndexWithinLog: ["5.3", "The commit index is never past the end of the log."],
+  MatchIndexIsTrue: ["5 (Figure 2)", "A server has every entry that its leader counts there."],
+  MatchIndexGrows: ["5 (Figure 2)", "matchIndex never goes down while its leader leads."],
+  NextIndexAboveMatchIndex: [
+    "5 (Figure 2)",
+    "nextIndex is above matchIndex and at most one past the end of the log.",
+  ],
+  SnapshotIsApplied: ["7", "A snapshot includes only what is applied."],
+  SnapshotIsCommitted: ["7", "A snapshot includes only what is committed."],
+  CompactedEntriesAgree: [
+    "7",
+    "A leader's entries agree with those that their receiver has compacted.",
+  ],
+  SnapshotIndexGrows: ["7", "A snapshot never has fewer entries than an earlier one."],
+  ReadsSeeWhatWasCommitted: ["8", "A read sees all that was committed before it was asked."],
+  OnlyLeadersHaveReads: ["8", "Reads wait at a leader, while it leads."],
+  CommittedIsDurable: [
+    "6",
+    "A server that lacks a committed entry can never be elected, whoever the members are.",
+  ],
+  OneChangeAtATime: ["6", "At most one change of the members is under way."],
+  SuccessiveMajoritiesMeet: [
+    "6",
+    "Majorities of one configuration and of the next have a server in common.",
+  ],
 };
 
 /** The guards of `spec/Raft.tla` that are no rules; see `Guards` in `spec/TraceRaft.tla`. */
-const GUARDS: Readonly<Record<string, Meaning>> = {
-  role: { section: "5.1", sentence: "The action belongs to another role." },
-  index: {
-    section: "5.3",
-    sentence: "The index must be in the log and above the current one.",
-  },
-  CanReceive: { section: "5.1", sentence: "Only a message that was sent can be received." },
-  type: { section: "5.1", sentence: "Each action handles messages of one type." },
-  to: { section: "5.1", sentence: "A message goes from one server to another of the cluster." },
-  LastTerm: {
-    section: "8",
-    sentence: "The empty entry begins the leader's term: the log has no entry of the term yet.",
-  },
-  prevLogIndex: {
-    section: "5.3",
-    sentence: "A leader sends only entries that its log holds.",
-  },
-  snapshotIndex: {
-    section: "7",
-    sentence: "A leader sends its snapshot, if it has one, instead of compacted entries.",
-  },
-  reads: { section: "8", sentence: "Only a read that was asked, and waits, can be answered." },
-  read: { section: "8", sentence: "A read waits for the next round, and what is committed now." },
-  AtMostOneChangeIsUnapplied: {
-    section: "6",
-    sentence:
-      "A server that uses its applied configuration must not lead while its log has two later ones.",
-  },
-  EveryChangeIsApplied: {
-    section: "6",
-    sentence:
-      "A leader that uses its applied configuration applies a change before it appends the next.",
-  },
-  MayFollow: {
-    section: "6",
-    sentence:
-      "A joint configuration begins with the present voters, and the new ones alone follow it.",
-  },
-  received: { section: "5.1", sentence: "Only a message that was sent can be received." },
+const GUARDS = {
+  role: ["5.1", "The action belongs to another role."],
+  index: ["5.3", "The index must be in the log and above the current one."],
+  CanReceive: ["5.1", "Only a message that was sent can be received."],
+  type: ["5.1", "Each action handles messages of one type."],
+  to: ["5.1", "A message goes from one server to another of the cluster."],
+  LastTerm: [
+    "8",
+    "The empty entry begins the leader's term: the log has no entry of the term yet.",
+  ],
+  prevLogIndex: ["5.3", "A leader sends only entries that its log holds."],
+  snapshotIndex: ["7", "A leader sends its snapshot, if it has one, instead of compacted entries."],
+  reads: ["8", "Only a read that was asked, and waits, can be answered."],
+  read: ["8", "A read waits for the next round, and what is committed now."],
+  AtMostOneChangeIsUnapplied: [
+    "6",
+    "A server that uses its applied configuration must not lead while its log has two later ones.",
+  ],
+  EveryChangeIsApplied: [
+    "6",
+    "A leader that uses its applied configuration applies a change before it appends the next.",
+  ],
+  MayFollow: [
+    "6",
+    "A joint configuration begins with the present voters, and the new ones alone follow it.",
+  ],
+  received: ["5.1", "Only a message that was sent can be received."],
+};
+
+/** The rules that only SafeRaft has. */
+const SAFE_RULES = {
+  VoteIsRecorded: ["5.2", "A server grants only the vote that it has recorded."],
+  IsCandidate: ["5.2", "Only a candidate asks for votes and becomes leader, once in a term."],
+  ClaimsOwnLog: ["5.4.1", "A candidate claims no newer log than it has."],
+  KeepsPromise: [
+    "5.3",
+    "A server keeps the entries that it has acknowledged, until a leader shows a conflict.",
+  ],
+  IsCommitted: ["5.3", "An index is committed only if a leader has counted a majority for it."],
+  ContinuesStart: ["5.4", "A leader has all committed entries, and is the only one of its term."],
+  UsesMajorities: ["6", "Changes of the voters are proved safe for majorities only."],
 };
 
 /** The meanings of all names but the rules. */
 export const MEANINGS: readonly (readonly [string, Meaning])[] = [
-  ...Object.entries(GUARDS),
-  ...Object.entries(PROPERTIES),
-  ...ACTIONS.map((action): [string, Meaning] => {
-    const { section, sentence } = ACTION_WORDS[action];
-    return [action, { section, sentence }];
-  }),
-];
+  ...Object.entries({ ...GUARDS, ...PROPERTIES, ...SAFE_RULES }),
+  ...ACTIONS.map(
+    (name) => [name, [ACTION_WORDS[name].section, ACTION_WORDS[name].sentence]] as const,
+  ),
+].map(([name, [section = "", sentence = ""]]) => [name, { section, sentence }]);
 
 /** The names of the rules among the words. */
 export function rulesIn(words: Words): readonly string[] {

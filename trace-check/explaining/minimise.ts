@@ -6,8 +6,9 @@ import { TraceFormatError } from "../../src/trace/error.ts";
 import { type TraceEvent, VARIABLES } from "../../src/trace/format.ts";
 import { parseTrace } from "../../src/trace/reader.ts";
 import { traceText } from "../../src/trace/writer.ts";
-import { judge } from "../judging/compiled-engine.ts";
+import { renumbered } from "../as-saved/split-steps.ts";
 import type { Divergence } from "../judging/engine.ts";
+import { judge } from "../judging/watch.ts";
 import type { TraceToCheck } from "../reading/traces.ts";
 import { directCauses } from "./causes.ts";
 import { MAX_WORK, shrink } from "./shrink.ts";
@@ -30,25 +31,18 @@ export function minimise(whole: TraceToCheck, divergence: Divergence): TraceToCh
   const diverges = (places: Places) =>
     places.at(-1) === last && obstacleIn(trace, places, divergence) === null;
   // A receipt of what nobody has sent diverges in any state.
-  if (divergence.kind === "notSent" && diverges([last])) return renumbered(trace, [last]);
+  if (divergence.kind === "notSent" && diverges([last])) return partOf(trace, [last]);
   const start = causesOf(trace, divergence) ?? [causalPast(trace, all)].find(diverges) ?? all;
   const kept = shrink(start.slice(0, -1), (fewer) => {
     const left = withoutOrphans(trace, fewer);
     return { left: diverges([...left, last]) ? left : null, work: fewer.length };
   });
-  return renumbered(trace, [...kept, last]);
+  return partOf(trace, [...kept, last]);
 }
 
-/** An event that keeps some events from diverging as the whole trace does. */
-interface Obstacle {
-  readonly place: number;
-  /** The variables that are wrong there. */
-  readonly names: readonly string[];
-}
-
-/** Null if the last of the events diverges for the same reasons, and they can be read again. */
-function obstacleIn(trace: TraceToCheck, places: Places, wanted: Divergence): Obstacle | null {
-  const part = renumbered(trace, places);
+/** The event, and its variables, that keep these from diverging as the whole trace does; null for none. */
+function obstacleIn(trace: TraceToCheck, places: Places, wanted: Divergence) {
+  const part = partOf(trace, places);
   const found = judge(part).divergence;
   const namesIn = ({ findings }: Divergence) => findings.map(({ name }) => name);
   const outline = (each: Divergence) => [each.kind, ...namesIn(each)].join();
@@ -80,15 +74,13 @@ function causesOf(trace: TraceToCheck, divergence: Divergence): Places | null {
     const obstacle = obstacleIn(trace, places, divergence);
     if (obstacle === null) return places;
     const { server } = events[obstacle.place] as TraceEvent;
+    const isLeftOut = (at: number) =>
+      at < obstacle.place && events[at]?.server === server && !kept.has(at);
     const lastChange = (matters: (name: string) => boolean) =>
       events.findLastIndex(
-        (event, place) =>
-          place < obstacle.place &&
-          event.server === server &&
-          !kept.has(place) &&
-          Object.keys(event.changed ?? {}).some(matters),
+        ({ changed = {} }, at) => isLeftOut(at) && Object.keys(changed).some(matters),
       );
-    next = lastChange((name) => obstacle.names.includes(name));
+    next = lastChange((name) => obstacle.names.some((it) => it === name));
     if (next < 0) next = lastChange(() => true);
   }
   return null;
@@ -119,23 +111,12 @@ function withoutOrphans({ events }: TraceToCheck, places: Places): Places {
   });
 }
 
-/** The events at some places as a trace of their own: numbers and ids begin anew. */
-function renumbered(trace: TraceToCheck, places: Places): TraceToCheck {
-  const counts = new Map<string, number>();
-  const ids = new Map<string, string>();
-  const events = places.map((place): TraceEvent => {
-    const event = trace.events[place] as TraceEvent;
-    const seq = (counts.get(event.server) ?? 0) + 1;
-    counts.set(event.server, seq);
-    const received = ids.get(event.received ?? "");
-    const sent = event.sent?.map((message, number) => {
-      const id = `${event.server}:${seq}:${number + 1}`;
-      ids.set(message.id, id);
-      return { ...message, id };
-    });
-    const note = seq === event.seq ? {} : { note: `${event.server} #${event.seq}` };
-    return { ...event, seq, ...(received && { received }), ...(sent && { sent }), ...note };
-  });
+/** The events at some places as a trace of their own. A note tells each one's old number. */
+function partOf(trace: TraceToCheck, places: Places): TraceToCheck {
+  const old = places.map((place) => trace.events[place] as TraceEvent);
+  const events = renumbered(old).map((event, at) =>
+    event.seq === old[at]?.seq ? event : { ...event, note: `${event.server} #${old[at]?.seq}` },
+  );
   return { ...trace, events };
 }
 

@@ -3,8 +3,10 @@ import { ACTION } from "../../src/protocol/index.ts";
 import type { TraceAction } from "../../src/trace/format.ts";
 import type { Divergence, Finding } from "../judging/engine.ts";
 import type { Deviations } from "./deviations.ts";
-import { type EventContext, explainValues } from "./facts.ts";
+import { explainValues } from "./facts.ts";
 import type { Meaning, Words } from "./meanings.ts";
+import type { Particular } from "./particulars.ts";
+import type { Scene } from "./scene.ts";
 import { quoteValue } from "./text.ts";
 
 /** A rule, guard or property that speaks against the event, or a variable that is another. */
@@ -14,97 +16,103 @@ export interface Reason {
   readonly holds: boolean | null;
   /** Undefined for a variable, which needs no explaining. */
   readonly meaning: Meaning | undefined;
-  /**
-   * The values that it looked at, in words; null where its own words say it all. Of a variable, what
-   * the spec has and what the trace says.
-   */
+  /** The values that it looked at, in words; null where its own words say it all. */
   readonly facts: string | null;
 }
 
-/** Rules that, forgotten together, come nearest to making the event a step of the spec. */
-export interface ComesNearest {
-  readonly rules: readonly string[];
-  /** What a server does that forgets them. */
-  readonly sentence: string;
-  /** What is another all the same; empty for nothing. */
-  readonly left: readonly string[];
-}
-
-/** Another action, from which the event differs in no more than from its own. */
-export interface NearAction {
-  readonly action: TraceAction;
-  /** In what it differs; empty where it is a step of that action. */
+/** Why the spec does not have an event. Each `sentence` says what a server does that forgets a rule. */
+export interface Reasons {
   readonly because: readonly Reason[];
+  /** False where the action has no value behind a false guard, so that the rest is not compared. */
+  readonly becauseIsAll: boolean;
+  /** The rules of which one, forgotten, would have made the event a step of the spec. */
+  readonly looksLike: readonly { readonly rule: string; readonly sentence: string }[];
+  /** Where no rule alone does: those that come nearest together, and what differs all the same. */
+  readonly comesNearest: readonly { rules: readonly string[]; sentence: string; left: string[] }[];
+  /** The other actions from which the event differs in no more than from its own, and in what. */
+  readonly nearActions: readonly { action: TraceAction; because: readonly Reason[] }[];
 }
 
-/** What reasons are made of. */
-export interface Grounds {
-  readonly divergence: Divergence;
-  /** The rules of which one explains all. */
+interface Grounds {
   readonly looksLike: readonly string[];
   readonly words: Words;
-  readonly circumstances: EventContext | null;
+  readonly scene: Scene | null;
   readonly deviations: Deviations | null;
+  readonly particular: Particular | null;
 }
 
-/** The rules that were asked whole come before the parts of them. */
-export function mostSpecificFirst(
-  rules: readonly string[],
-  { decisions }: Divergence,
-): readonly string[] {
-  const isAsked = (name: string) => decisions.some(({ rule }) => rule === name);
-  return [...rules.filter(isAsked), ...rules.filter((name) => !isAsked(name))];
-}
+/** Those that speak against an event where they are true: to forget one is to take it for false. */
+export const FORBIDS_WHERE_TRUE: ReadonlySet<string> = new Set(
+  "TermIsLarger TermIsStale EntriesAgree LastTermsDiffer SnapshotMatchesLog".split(" "),
+);
 
-/**
- * What speaks against the event; the same facts are told once. Guards and rules come first; where
- * none of them alone says it all, whatever is not as the spec has it follows.
- */
-export function reasonsFor(grounds: Grounds): readonly Reason[] {
-  const { divergence, words, circumstances } = grounds;
-  const told = new Set<string>();
-  const rules = forbiddingNames(grounds).map((name): Reason => {
-    const own = circumstances === null ? undefined : explainValues(name, circumstances);
-    const guard = divergence.findings.find((each) => each.name === name);
-    const facts = own ?? (divergence.kind === "notEnabled" && guard ? needed(guard) : undefined);
-    const isNew = facts !== undefined && !told.has(facts);
-    if (isNew) told.add(facts);
+/** Guards and rules come first. Where none of them says it all, whatever else differs follows. */
+export function reasonsFor(divergence: Divergence, grounds: Grounds): Reasons {
+  const { kind, findings, decisions } = divergence;
+  const { words, scene, deviations, particular } = grounds;
+  const answerOf = (name: string) => decisions.find(({ rule }) => rule === name)?.holds;
+  // The rules that were asked whole come before the parts of them.
+  const askedFirst = (rules: readonly string[]) =>
+    rules.toSorted((a, b) => Number(answerOf(a) === undefined) - Number(answerOf(b) === undefined));
+  const looksLike = askedFirst(grounds.looksLike);
+  const combinations = looksLike.length > 0 ? [] : (deviations?.combinations ?? []);
+  const guards = kind === "mismatch" ? [] : findings.filter(({ name }) => name !== "enabled");
+  // A rule that helps only with another may have allowed the event: a vote is free in a larger term.
+  const helpful = [
+    ...(kind === "mismatch" ? looksLike : []),
+    ...askedFirst(combinations.flatMap(({ rules }) => rules)),
+  ].filter((rule) => answerOf(rule) !== !FORBIDS_WHERE_TRUE.has(rule));
+  const names = new Set([
+    ...guards.map(({ name }) => name),
+    ...lostByRestart(divergence),
+    ...helpful,
+  ]);
+  const told = new Set<string | null>();
+  const rules = [...names].map((name): Reason => {
+    const guard = guards.find((each) => each.name === name);
+    const facts =
+      (scene && explainValues(name, scene)) ?? (kind === "notEnabled" ? needed(guard) : null);
+    const holds = kind === "notSent" ? null : guard ? false : (answerOf(name) ?? null);
+    // The same facts are told once.
     return {
       name,
-      holds: holdsBefore(name, divergence),
+      holds,
       meaning: words.get(name),
-      facts: isNew ? facts : null,
+      facts: told.size < told.add(facts).size ? facts : null,
     };
   });
-  // One rule that is told explains all that differs.
-  const isExplained = grounds.looksLike.length > 0 && rules.length > 0;
-  const others = isExplained ? [] : (grounds.deviations?.own.differences ?? []);
-  return [...rules, ...others.map(({ name, text }) => reasonOf(name, text))];
-}
-
-/** Where no rule alone explains the event, the rules that come nearest to that. */
-export function comesNearest({ deviations, looksLike, words }: Grounds): readonly ComesNearest[] {
-  if (deviations === null || looksLike.length > 0) return [];
-  return deviations.combinations.map(({ rules, left }) => ({
-    rules,
-    sentence: rules.map((rule) => words.get(rule)?.forgotten ?? "").join(" "),
-    left: [...new Set(left.map(({ name }) => name))],
-  }));
-}
-
-export function nearActions({ deviations, words, circumstances }: Grounds): readonly NearAction[] {
-  if (deviations === null || circumstances === null) return [];
-  return deviations.others.map(({ event, guards, differences }) => {
-    const context = { ...circumstances, event: { ...circumstances.event, ...event } };
-    const against = guards.map((guard): Reason => {
-      const facts = explainValues(guard.name, context) ?? needed(guard) ?? null;
-      return { name: guard.name, holds: false, meaning: words.get(guard.name), facts };
-    });
-    return {
-      action: event.action,
-      because: [...against, ...differences.map(({ name, text }) => reasonOf(name, text))],
-    };
-  });
+  const others =
+    looksLike.length > 0 && rules.length > 0 ? [] : (deviations?.own.differences ?? []);
+  const because = [...rules, ...others.map(({ name, text }) => reasonOf(name, text))];
+  const forgotten = (rule: string) => words.get(rule)?.forgotten ?? "";
+  const reasons: Reasons = {
+    because: because.map((reason) =>
+      reason.name === particular?.name ? withText(reason, particular.text) : reason,
+    ),
+    looksLike: looksLike.map((rule) => ({ rule, sentence: forgotten(rule) })),
+    becauseIsAll: kind === "violated" || deviations?.own.isWhole === true,
+    comesNearest: combinations.map(({ rules, left }) => ({
+      rules,
+      sentence: rules.map(forgotten).join(" "),
+      left: [...new Set(left.map(({ name }) => name))],
+    })),
+    nearActions: (deviations?.others ?? []).map(({ event, guards, differences }) => {
+      const against = guards.map(({ name, ...sides }): Reason => {
+        const facts =
+          scene && explainValues(name, { ...scene, event: { ...scene.event, ...event } });
+        return { name, holds: false, meaning: words.get(name), facts: facts ?? needed(sides) };
+      });
+      const rest = differences.map(({ name, text }) => reasonOf(name, text));
+      return { action: event.action, because: [...against, ...rest] };
+    }),
+  };
+  if (!particular?.isAll || looksLike.length > 0) return reasons;
+  return {
+    ...reasons,
+    because: [reasonOf(particular.name, particular.text)],
+    comesNearest: [],
+    becauseIsAll: true,
+  };
 }
 
 /** A reason that is not a rule: a variable, or the logging. */
@@ -112,58 +120,22 @@ export function reasonOf(name: string, facts: string): Reason {
   return { name, holds: null, meaning: undefined, facts };
 }
 
+/** What leads to the bug stands beside the values of a variable or a count, and in place of other facts. */
+function withText(reason: Reason, text: string): Reason {
+  const adds =
+    (reason.meaning === undefined && reason.name !== "sent") || reason.name === "IsMajority";
+  return { ...reason, facts: adds ? `${reason.facts ?? ""} ${text}`.trim() : text };
+}
+
 /** Of a guard that has no words of its own: what it needs, and what is there. */
-function needed({ expected, actual }: Finding): string | undefined {
-  if (expected === null && actual === null) return undefined;
+function needed({ expected = null, actual = null }: Partial<Finding> = {}): string | null {
+  if (expected === null && actual === null) return null;
   return `It needs ${quoteValue(expected)}, and there is ${quoteValue(actual)}.`;
 }
 
-/** The guards and properties that are false; of a mismatch, the rules that would explain it. */
-function forbiddingNames({ divergence, looksLike, deviations }: Grounds): readonly string[] {
-  const guards =
-    divergence.kind === "mismatch"
-      ? []
-      : divergence.findings.map(({ name }) => name).filter((name) => name !== "enabled");
-  if (looksLike.length > 0 && divergence.kind !== "mismatch") return guards;
-  const nearest = deviations?.combinations.flatMap(({ rules }) => rules) ?? [];
-  const helpful = looksLike.length > 0 ? looksLike : mostSpecificFirst(nearest, divergence);
-  const rules = helpful.filter((name) => ruleForbids(name, divergence));
-  return [...new Set([...guards, ...rulesLostByRestart(divergence), ...rules])];
-}
-
-function holdsBefore(name: string, { kind, decisions, findings }: Divergence): boolean | null {
-  if (kind === "notSent") return null;
-  const isInTheWay = kind !== "mismatch" && findings.some((finding) => finding.name === name);
-  if (isInTheWay) return false;
-  return decisions.find(({ rule }) => rule === name)?.holds ?? null;
-}
-
-/**
- * The rules of what a restart lost. Each holds whatever there is in place of what was lost: that a
- * forgotten rule gives another value does not make the loss a lesser one.
- */
-function rulesLostByRestart({ action, kind, findings }: Divergence): readonly string[] {
-  if (action !== "Restart" || kind !== "mismatch") return [];
-  const lost = new Set(
-    findings.map(({ name }) => `Recovered${name.charAt(0).toUpperCase()}${name.slice(1)}`),
-  );
-  return ACTION.Restart.rules.filter((rule) => lost.has(rule));
-}
-
-/** Those that speak against an event where they are true: to forget one is to take it for false. */
-export const FORBIDS_WHERE_TRUE: ReadonlySet<string> = new Set([
-  "TermIsLarger",
-  "TermIsStale",
-  "EntriesAgree",
-  "LastTermsDiffer",
-  "SnapshotMatchesLog",
-]);
-
-/**
- * Whether what a rule said speaks against the event. One that helps to explain it only once another is
- * forgotten too may have allowed it: a vote is free in a larger term, unless that is not adopted.
- */
-function ruleForbids(rule: string, { decisions }: Divergence): boolean {
-  const decision = decisions.find((each) => each.rule === rule);
-  return decision === undefined || decision.holds === FORBIDS_WHERE_TRUE.has(rule);
+/** The rules of what a restart lost. Each holds whatever there is in place of what was lost. */
+function lostByRestart({ action, kind, findings }: Divergence): readonly string[] {
+  const lost = findings.map(({ name }) => `recovered${name}`.toLowerCase());
+  const rules = action === "Restart" && kind === "mismatch" ? ACTION.Restart.rules : [];
+  return rules.filter((rule) => lost.includes(rule.toLowerCase()));
 }

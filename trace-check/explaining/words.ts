@@ -15,11 +15,8 @@ export async function readWords(packageFolder: string): Promise<Words> {
   const { rules } = JSON.parse(await readFile(join(folder, "rules.json"), "utf8"));
   const words = new Map(MEANINGS);
   for (const { name, section, sentence, forgotten } of rules) {
-    if (!name || section === undefined || !sentence || !forgotten) {
-      throw new TypeError(
-        "spec/rules.json holds a rule without name, section, sentence or forgotten",
-      );
-    }
+    if (!name || section === undefined || !sentence || !forgotten)
+      throw new TypeError(`the rule ${name} of spec/rules.json is not complete`);
     words.set(name, { section, sentence, forgotten });
   }
   for (const module of MODULES) {

@@ -6,18 +6,10 @@ import type { Role } from "../../src/protocol/index.ts";
 import { FormFault } from "../../src/trace/error.ts";
 import type { TraceConfiguration } from "../../src/trace/format.ts";
 import { callsWithoutHeader } from "../../src/trace/header.ts";
-import { asObject, told } from "../../src/trace/shape.ts";
+import { asObject, boolean, told } from "../../src/trace/shape.ts";
+import type { MessageType } from "../as-saved/messages.ts";
 import { Spelling } from "../as-saved/spelling.ts";
-import {
-  boolean,
-  given,
-  integer,
-  listOf,
-  type MessageType,
-  member,
-  serverName,
-  within,
-} from "../as-saved/values.ts";
+import { given, integer, listOf, member, serverName, within } from "../as-saved/values.ts";
 
 export const HANDLER_FORMAT = "lockstep-raft-handlers";
 export const HANDLER_VERSION = 1;
@@ -116,11 +108,11 @@ export interface HandlerHeader {
   /** How many servers commit an entry; null for a majority. */
   readonly commitQuorum: number | null;
   /** The server whose file this is; null if the lines name it. */
-  readonly server: string | null;
+  readonly server?: string | null;
   /** What joins the files of one execution; null if this file is alone. */
-  readonly execution: string | null;
+  readonly execution?: string | null;
   /** The command that records the trace again. */
-  readonly replay: string | null;
+  readonly replay?: string | null;
   /** Its fields that the check does not know. */
   readonly ignored?: readonly string[];
   /** What the decoder of another format cannot pass on. */
@@ -135,7 +127,7 @@ export function isHandlerHeader(value: unknown): boolean {
 }
 
 /** The options, however they are spelled. */
-const OPTIONS = new Spelling("the header", [], {
+const OPTIONS = new Spelling("the header", "", {
   voters: "voters",
   goesByApplied: "goesByApplied",
   commitQuorum: "commitQuorum",
@@ -148,22 +140,23 @@ export function readHandlerHeader(value: unknown): HandlerHeader {
   const header = { ...asObject(value, "the header"), ...fields };
   if (header.format === undefined) throw callsWithoutHeader();
   if (header.version !== HANDLER_VERSION && header.version !== String(HANDLER_VERSION)) {
-    throw new FormFault(
-      "version",
-      `version ${told(header.version)} is not known, this reads version ${HANDLER_VERSION}`,
-      `Write "version":${HANDLER_VERSION}`,
-    );
+    const problem = `version ${told(header.version)} is not known, this reads version ${HANDLER_VERSION}`;
+    throw new FormFault("version", problem, `Write "version":${HANDLER_VERSION}`);
   }
   const field = <Value>(name: string, read: (value: unknown) => Value) =>
     given(header[name], name, read) ?? null;
   const servers = within("servers", () => serverList(header.servers, serverName));
   const known = (name: unknown) => member(name, new Set(servers));
   const voters = field("voters", (list) => serverList(list, known)) ?? servers;
+  const commitQuorum = field("commitQuorum", (size) => integer(size, "", 1));
+  const most = voters.length;
+  if ((commitQuorum ?? 0) > most)
+    throw new FormFault("commitQuorum", `there are only ${most} voters`, `Write at most ${most}`);
   return {
     servers,
     voters,
     goesByApplied: field("goesByApplied", boolean) ?? false,
-    commitQuorum: field("commitQuorum", (size) => quorumOf(integer(size, 1), voters.length)),
+    commitQuorum,
     server: field("server", known),
     execution: field("execution", String),
     replay: field("replay", String),
@@ -172,15 +165,8 @@ export function readHandlerHeader(value: unknown): HandlerHeader {
 }
 
 function serverList(value: unknown, read: (name: unknown) => string): readonly string[] {
-  const servers = listOf(value, "the servers", "", read);
+  const servers = listOf(value, "the servers", read);
   if (servers.length === 0) throw new FormFault("", "the list is empty", "List all servers");
-  if (new Set(servers).size < servers.length) {
-    throw new FormFault("", "a server is listed twice", "List each once");
-  }
-  return servers;
-}
-
-function quorumOf(size: number, voters: number): number {
-  if (size <= voters) return size;
-  throw new FormFault("", `there are only ${voters} voters`, `Write at most ${voters}`);
+  if (new Set(servers).size === servers.length) return servers;
+  throw new FormFault("", "a server is listed twice", "List each once");
 }

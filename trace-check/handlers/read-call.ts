@@ -1,21 +1,15 @@
 /** Reads the lines of a trace by handler, however a program spells what is in them. */
 import { withArticle } from "../../src/trace/counted.ts";
 import { MAX_INTEGER } from "../../src/trace/format.ts";
-import { asArray, asObject, told } from "../../src/trace/shape.ts";
+import { asArray, asObject, boolean, told } from "../../src/trace/shape.ts";
+import { fieldsOfMessage, isPreVote, MESSAGE_TYPES, messageType } from "../as-saved/messages.ts";
 import { plain, Spelling } from "../as-saved/spelling.ts";
 import {
-  boolean,
-  fieldsOfMessage,
   given,
   integer,
-  isPreCandidate,
-  isPreVote,
   listOf,
-  MESSAGE_TYPES,
-  type MessageType,
   member,
-  messageType,
-  roleNamed,
+  roleOfCall,
   serverName,
   within,
 } from "../as-saved/values.ts";
@@ -26,19 +20,14 @@ import { readApplied, readEntries } from "./read-entry.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
-const CALL = new Spelling(
-  "a call",
-  "server initial restarted received sent state applied".split(" "),
-  { note: "note" },
-);
+const CALL = new Spelling("a call", "server initial restarted received sent state applied", {
+  note: "note",
+});
 
 const STATE = new Spelling(
   "the state",
-  [
-    ...["currentTerm", "lastLogIndex", "lastLogTerm", "commitIndex", "lastApplied"],
-    ...["snapshotIndex", "snapshotTerm", "votedFor", "role", "log", "votesGranted"],
-    ...["nextIndex", "matchIndex"],
-  ],
+  `currentTerm lastLogIndex lastLogTerm commitIndex lastApplied snapshotIndex snapshotTerm
+   votedFor role log votesGranted nextIndex matchIndex`,
   { term: "currentTerm", vote: "votedFor", state: "role", entries: "log", votes: "votesGranted" },
 );
 
@@ -66,7 +55,7 @@ const MESSAGES = new Map<unknown, Spelling>(
   ]),
 );
 
-const PRE_VOTE = new Spelling("a pre-vote", [], { from: "from", to: "to", ...ALIASES, ...COMMIT });
+const PRE_VOTE = new Spelling("a pre-vote", "", { from: "from", to: "to", ...ALIASES, ...COMMIT });
 
 /** A report names so many ignored fields. */
 const MAX_IGNORED = 50;
@@ -99,8 +88,8 @@ export class CallReader {
   read(value: unknown, line: number): Call {
     const fields = this.#fieldsOf(value, CALL, "");
     const server = this.#server(fields.server ?? this.#header.server, "server");
-    const sent = listOf(fields.sent ?? [], "the messages sent", "sent", (each) =>
-      this.#message(each, server, "from"),
+    const sent = given(fields.sent, "sent", (all) =>
+      listOf(all, "the messages sent", (each) => this.#message(each, server, "from")),
     );
     const call: Call = {
       file: this.#file,
@@ -109,11 +98,9 @@ export class CallReader {
       isRestart: given(fields.restarted, "restarted", boolean) === true,
       isInitial: given(fields.initial, "initial", boolean) === true,
       received: given(fields.received, "received", (it) => this.#message(it, server, "to")) ?? null,
-      sent: sent.filter((message) => message !== null),
+      sent: sent?.filter((message) => message !== null) ?? [],
       state: within("state", () => this.#state(fields.state ?? {})),
-      applied: given(fields.applied, "applied", (all) =>
-        listOf(all, "what was applied", "", readApplied),
-      ),
+      applied: given(fields.applied, "applied", readApplied),
     };
     if (call.isInitial && call.applied?.length) this.#ignore("applied in an initial state");
     this.#counting.saw(call);
@@ -139,23 +126,18 @@ export class CallReader {
   /** Null for a message that claims nothing. @param end which end of the message the server is */
   #message(value: unknown, server: string, end: "from" | "to"): LoggedMessage | null {
     const object = asObject(value, "a message");
-    const exact = MESSAGES.get(object.type);
-    const isExact = exact?.isExact(object) === true;
-    const type = isExact ? (object.type as MessageType) : typeOf(object);
+    const isExact = MESSAGES.get(object.type)?.isExact(object) === true;
+    const type = isExact ? (object.type as LoggedMessage["type"]) : typeOf(object);
     if (type === null) {
       this.#ignore(`messages of the type ${told(object.type)}`);
       return null;
     }
-    const spelling = MESSAGES.get(type) ?? PRE_VOTE;
-    const fields = isExact
-      ? object
-      : type === "PreVote"
-        ? spelling.read(object).fields
-        : this.#fieldsOf(object, spelling, type);
+    let fields = object;
     if (type === "PreVote") {
+      fields = PRE_VOTE.read(object).fields;
       this.#ignore("pre-votes");
       if (fields.commitTerm === undefined) return null;
-    }
+    } else if (!isExact) fields = this.#fieldsOf(object, MESSAGES.get(type) as Spelling, type);
     const success = given(fields.success, "success", boolean);
     const commitTerm = this.#integer(fields.commitTerm, "commitTerm") || undefined;
     if (fields.commit && commitTerm === undefined)
@@ -166,7 +148,7 @@ export class CallReader {
       type,
       from: this.#server(fields.from ?? (end === "from" ? server : null), "from"),
       to: this.#server(fields.to ?? (end === "to" ? server : null), "to"),
-      term: type === "PreVote" ? 0 : within("term", () => integer(fields.term, 0)),
+      term: type === "PreVote" ? 0 : integer(fields.term, "term"),
       id: given(fields.id, "id", (id) => (typeof id === "string" ? id : canonicalJson(id))),
       voteGranted: given(fields.voteGranted, "voteGranted", boolean),
       success,
@@ -181,10 +163,7 @@ export class CallReader {
       lastIncludedTerm: this.#integer(fields.lastIncludedTerm, "lastIncludedTerm"),
       commit: commitTerm === undefined ? undefined : this.#integer(fields.commit, "commit"),
       commitTerm,
-      entries:
-        fields.entries === undefined
-          ? undefined
-          : within("entries", () => readEntries(fields.entries)),
+      entries: fields.entries === null ? [] : given(fields.entries, "entries", readEntries),
     };
   }
 
@@ -192,7 +171,7 @@ export class CallReader {
   #integer(value: unknown, name: string): number | undefined {
     if (value === undefined || value === null) return undefined;
     if (typeof value === "number" && (value & MAX_INTEGER) === value) return value;
-    if (value !== -1 || name === "currentTerm") return within(name, () => integer(value, 0));
+    if (value !== -1 || name === "currentTerm") return integer(value, name);
     if (name.endsWith("Term")) return 0;
     this.#counting.sawNone(name);
     return -1;
@@ -205,7 +184,7 @@ export class CallReader {
     return {
       currentTerm: this.#integer(fields.currentTerm, "currentTerm"),
       votedFor: votedFor === undefined ? undefined : within("votedFor", () => this.#vote(votedFor)),
-      role: given(fields.role, "role", roleOf),
+      role: given(fields.role, "role", roleOfCall),
       log: log === undefined ? undefined : within("log", () => readLog(log, snapshotIndex ?? 0)),
       lastLogIndex: this.#integer(fields.lastLogIndex, "lastLogIndex"),
       lastLogTerm: this.#integer(fields.lastLogTerm, "lastLogTerm"),
@@ -225,11 +204,9 @@ export class CallReader {
   }
 
   #votes(value: unknown): readonly string[] {
-    const votes = Array.isArray(value)
-      ? value
-      : Object.entries(asObject(value, "votesGranted")).flatMap(([name, isGranted]) =>
-          isGranted === true ? [name] : [],
-        );
+    const granted = () =>
+      Object.entries(asObject(value, "votesGranted")).filter(([, is]) => is === true);
+    const votes = Array.isArray(value) ? value : granted().map(([name]) => name);
     return votes.map((name) => this.#server(name, ""));
   }
 
@@ -240,13 +217,6 @@ export class CallReader {
       indexes.set(this.#server(peer, ""), this.#integer(object[peer], peer) ?? 0);
     return indexes;
   }
-}
-
-/** A learner, and a server that only asks whether it could win, follow. */
-function roleOf(value: unknown): LoggedState["role"] {
-  if (value === "Follower" || value === "Leader") return value;
-  const name = typeof value === "string" ? value : canonicalJson(value);
-  return isPreCandidate(name) || plain(name).endsWith("learner") ? "Follower" : roleNamed(name);
 }
 
 /** Null where Raft has no such message. */
@@ -260,8 +230,7 @@ function typeOf(message: Fields): LoggedMessage["type"] | null {
 /** The whole log, or `[from, entries]`: it was cut before that index, and the entries follow. */
 function readLog(value: unknown, snapshotIndex: number): LoggedLog {
   const list = asArray(value ?? [], "the log");
-  if (list.length === 2 && typeof list[0] === "number") {
-    return { from: integer(list[0], 0), entries: within("[1]", () => readEntries(list[1])) };
-  }
-  return { from: snapshotIndex + 1, entries: readEntries(list) };
+  if (list.length !== 2 || typeof list[0] !== "number")
+    return { from: snapshotIndex + 1, entries: readEntries(list) };
+  return { from: integer(list[0], ""), entries: within("[1]", () => readEntries(list[1])) };
 }

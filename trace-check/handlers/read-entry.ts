@@ -1,7 +1,7 @@
 /** Reads entries. Every field of an entry is kept, so that every field is compared. */
 import type { TraceConfiguration } from "../../src/trace/format.ts";
-import { asArray, asObject } from "../../src/trace/shape.ts";
-import { plain, Spelling } from "../as-saved/spelling.ts";
+import { asObject } from "../../src/trace/shape.ts";
+import { fieldNamed, plain, Spelling } from "../as-saved/spelling.ts";
 import { integer, listOf, numberOf, serverName, within } from "../as-saved/values.ts";
 import { canonicalJson } from "../reading/json.ts";
 import type { AppliedValue, LoggedEntry } from "./call.ts";
@@ -9,36 +9,28 @@ import type { AppliedValue, LoggedEntry } from "./call.ts";
 /** The first of these that an entry has is its command. */
 const COMMAND_NAMES = ["command", "data", "value", "op", "cmd"];
 
-const CONFIGURATION = new Spelling("a configuration", ["voters", "newVoters", "learners"]);
+const CONFIGURATION = new Spelling("a configuration", "voters newVoters learners");
 
 /** Throws a FormFault. */
 export function readEntries(value: unknown): readonly LoggedEntry[] {
-  // An empty slice of Go may be null.
-  return listOf(value ?? [], "the entries", "", (each) =>
-    readEntry(asObject(each, "an entry"), termIn),
-  );
+  return listOf(value, "the entries", (each) => readEntry(each, (term) => integer(term, "term")));
 }
 
-function termIn(value: unknown): number {
-  return within("term", () => integer(value, 0));
-}
-
-/** A command, or an entry of the log. */
-export function readApplied(value: unknown): AppliedValue {
-  const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
+/** Each is a command, or an entry of the log. Throws a FormFault. */
+export function readApplied(all: unknown): readonly AppliedValue[] {
   // A command may have a field "term" of any type. As an entry, it then equals no entry of the log.
   const termOf = (term: unknown) => {
     const number = numberOf(term);
     return number === undefined || typeof number === "number" ? number : -1;
   };
-  const entry = isObject ? readEntry(asObject(value, "an entry"), termOf) : undefined;
-  return { json: canonicalJson(value), entry };
+  return listOf(all, "what was applied", (value) => {
+    const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
+    return { json: canonicalJson(value), entry: isObject ? readEntry(value, termOf) : undefined };
+  });
 }
 
-function readEntry(
-  object: Readonly<Record<string, unknown>>,
-  termOf: (term: unknown) => number | undefined,
-): LoggedEntry {
+function readEntry(entry: unknown, termOf: (term: unknown) => number | undefined): LoggedEntry {
+  const object = asObject(entry, "an entry");
   let term: unknown;
   let command: string | undefined;
   let fields = undefined as Map<string, string> | undefined;
@@ -53,9 +45,12 @@ function readEntry(
     const name = key === "term" || key === "command" ? key : plain(key);
     if (name === "term" && term === undefined) term = value;
     else if (name === "command" && command === undefined) command = canonicalJson(value);
-    else if (name === "configuration" && (value === null || hasVoters(value))) {
-      configuration = readConfiguration(value ?? {}, keep);
-    } else keep(name === "" || fields?.has(name) ? `"${key}"` : name, value);
+    else if (
+      name === "configuration" &&
+      (value === null || fieldNamed(Object(value), "voters") !== undefined)
+    )
+      configuration = within(name, () => readConfiguration(value ?? {}, keep));
+    else keep(name === "" || fields?.has(name) ? `"${key}"` : name, value);
   }
   if (command === undefined && fields !== undefined) {
     const name = COMMAND_NAMES.find((each) => fields?.has(each)) ?? "";
@@ -65,31 +60,15 @@ function readEntry(
   return { term: termOf(term), command, fields, configuration };
 }
 
-function hasVoters(value: unknown): boolean {
-  return Object.keys(Object(value)).some((key) => plain(key) === "voters");
-}
-
-/**
- * Undefined for a value that names no voters. Throws a FormFault.
- *
- * @param keep gets what else the value has, such as addresses
- */
-function readConfiguration(
-  value: unknown,
-  keep: (name: string, value: unknown) => void,
-): TraceConfiguration | undefined {
-  const { fields, unknown } = within("configuration", () => CONFIGURATION.read(value));
-  for (const key of unknown) keep(`configuration${plain(key)}`, Reflect.get(Object(value), key));
+/** Undefined for a value that names no voters. @param keep gets what else it has, such as addresses */
+function readConfiguration(value: unknown, keep: (name: string, value: unknown) => void) {
+  const { fields, unknown } = CONFIGURATION.read(value);
+  for (const key of unknown) keep(`configuration${plain(key)}`, Object(value)[key]);
   const list = (name: string) =>
-    within(`configuration.${name}`, () =>
-      [...new Set(asArray(fields[name] ?? [], "the servers").map(serverName))].sort(),
-    );
-  const members = {
-    voters: list("voters"),
-    newVoters: list("newVoters"),
-    learners: list("learners"),
-  };
-  if (members.voters.length > 0) return members;
-  if (members.newVoters.length + members.learners.length > 0) keep("configuration", members);
+    [...new Set(within(name, () => listOf(fields[name], "the servers", serverName)))].sort();
+  const [voters, newVoters, learners] = [list("voters"), list("newVoters"), list("learners")];
+  if (voters.length > 0) return { voters, newVoters, learners };
+  if (newVoters.length + learners.length > 0)
+    keep("configuration", { voters, newVoters, learners });
   return undefined;
 }

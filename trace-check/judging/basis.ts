@@ -16,32 +16,21 @@ export interface Basis {
 }
 
 /** What every Raft has, and what a wrong step shows in. */
-export const EXPECTED_VARIABLES = [
-  "currentTerm",
-  "votedFor",
-  "role",
-  "log",
-  "commitIndex",
-] as const;
+export const EXPECTED = ["currentTerm", "votedFor", "role", "log", "commitIndex"] as const;
 
 /** The basis before the first event. */
 export function emptyBasis(header?: TraceHeader): Basis {
-  const notCompared = EXPECTED_VARIABLES.filter(
-    (name) => header?.variables.includes(name) === false,
-  );
+  const notCompared = EXPECTED.filter((name) => header?.variables.includes(name) === false);
   return { servers: [], highestTerm: 0, leaders: 0, committed: 0, restarts: 0, notCompared };
 }
 
 /** Adds an event to the basis of its trace. */
-export function addEvent(
-  basis: Basis,
-  { server, action, index = 0, changed, sent }: TraceEvent,
-): void {
+export function addEvent(basis: Basis, { server, action, index, changed, sent }: TraceEvent): void {
   if (!basis.servers.includes(server)) basis.servers.push(server);
   basis.highestTerm = Math.max(basis.highestTerm, changed?.currentTerm ?? sent?.[0]?.term ?? 0);
   if (action === "BecomeLeader") basis.leaders++;
   else if (action === "Restart") basis.restarts++;
-  else if (action === "AdvanceCommitIndex") basis.committed = Math.max(basis.committed, index);
+  else if (action === "AdvanceCommitIndex") basis.committed = Math.max(basis.committed, index ?? 0);
 }
 
 /** The basis of two sets of traces together. */

@@ -1,81 +1,101 @@
-/** The events of a whole trace, to be had by their places in any order. */
-import { hashLane } from "../../src/engine/hash.ts";
+/** Which message of the spec an event receives, and which of its messages are received later. */
 import { equal } from "../../src/engine/runtime.ts";
 import type { Value } from "../../src/engine/values.ts";
 import type { TraceEvent, TraceMessage } from "../../src/trace/format.ts";
-import { EventRecords } from "./event-records.ts";
+import { eventRecord, type MessagesOfEvent, messageRecord } from "./event-records.ts";
 import type { Names } from "./names.ts";
+import { Receipts } from "./receipts.ts";
 
-/** A content that was sent: the one value that stands for it, and its last receipt. */
+/** What is still to be received, of all messages that say the same. */
 interface Content {
   readonly value: Value;
-  /** The place of the event that receives it last; -1 where none does. */
-  lastReceipt: number;
+  readonly hash: number;
+  outstanding: number;
 }
 
-/** The events of one trace; `at` gives them by their places. */
+/** A Map whose items come and go keeps a chain of its old tables, so it is copied now and then. */
+const EVENTS_A_MAP = 1024;
+
+/** Takes events one after the other. It holds only the messages that are still to be received. */
+export class Network {
+  readonly #names: Names;
+  readonly #receipts: Pick<Receipts, "count"> | undefined;
+  #byId = new Map<string, { readonly content: Content; outstanding: number }>();
+  #byHash = new Map<number, readonly Content[]>();
+  #age = 0;
+
+  /** @param receipts of the whole trace; without them no message is forgotten */
+  constructor(names: Names, receipts?: Pick<Receipts, "count">) {
+    this.#names = names;
+    this.#receipts = receipts;
+  }
+
+  take(event: TraceEvent): MessagesOfEvent {
+    if (++this.#age > EVENTS_A_MAP + 8 * this.#byId.size)
+      [this.#byId, this.#byHash, this.#age] = [new Map(this.#byId), new Map(this.#byHash), 0];
+    const content = event.received === undefined ? undefined : this.#receive(event.received);
+    const isLast = content?.outstanding === 0;
+    const [sent, kept]: [Value[], Value[]] = [[], []];
+    for (const message of event.sent ?? []) {
+      const value = messageRecord(this.#names, message);
+      sent.push(value);
+      const outstanding = this.#receipts?.count(message.id) ?? Number.POSITIVE_INFINITY;
+      if (outstanding > 0) kept.push(this.#send(message, value, outstanding));
+    }
+    return { received: content?.value, isLast, sent, kept };
+  }
+
+  #receive(id: string): Content | undefined {
+    const message = this.#byId.get(id);
+    if (message === undefined) return undefined;
+    const { content } = message;
+    if (--message.outstanding === 0) this.#byId.delete(id);
+    if (--content.outstanding > 0) return content;
+    const alike = this.#byHash.get(content.hash) ?? [];
+    if (alike.length === 1) this.#byHash.delete(content.hash);
+    else this.#byHash.set(content.hash, alike.toSpliced(alike.indexOf(content), 1));
+    return content;
+  }
+
+  #send(message: TraceMessage, value: Value, outstanding: number): Value {
+    const hash = hashOf(message);
+    const alike = this.#byHash.get(hash) ?? [];
+    const content = alike.find((each) => equal(each.value, value)) ?? {
+      value,
+      hash,
+      outstanding: 0,
+    };
+    if (content.outstanding === 0) this.#byHash.set(hash, alike.concat(content));
+    content.outstanding += outstanding;
+    this.#byId.set(message.id, { content, outstanding });
+    return content.value;
+  }
+}
+
+/** A small number that messages which say the same have in common, and few others. */
+function hashOf(message: TraceMessage): number {
+  const { from, to, term, prevLogIndex, matchIndex, leaderCommit, round, entries } =
+    Object(message);
+  const ends = 31 * from.charCodeAt(from.length - 1) + to.charCodeAt(to.length - 1);
+  const index = 31 * (prevLogIndex ?? round ?? ~matchIndex) + (entries?.length ?? 0);
+  return (1021 * (1021 * (1021 * term + ends) + index) + (leaderCommit ?? 0)) & 0x3fffffff;
+}
+
+/** The events of a whole trace as records of the spec, by their places from 0. */
 export class Events {
   readonly #events: readonly TraceEvent[];
-  readonly #records: EventRecords;
-  readonly #byId = new Map<string, Content>();
-  readonly #byHash = new Map<number, Content[]>();
-  /** For each event what it receives; undefined where nobody sent that before. */
-  readonly #received: (Content | undefined)[] = [];
-  /** The last one that was asked for: each set of rules that is forgotten asks for the same again. */
-  #last: { readonly place: number; readonly event: TraceEvent; readonly value: Value } | null =
-    null;
+  readonly #names: Names;
+  readonly #messages: readonly MessagesOfEvent[];
 
   constructor(events: readonly TraceEvent[], names: Names) {
+    const network = new Network(names, Receipts.of(events));
     this.#events = events;
-    this.#records = new EventRecords(names);
-    for (let place = 0; place < events.length; place++) {
-      const { received, sent } = events[place] as TraceEvent;
-      const content = received === undefined ? undefined : this.#byId.get(received);
-      if (content !== undefined) content.lastReceipt = place;
-      this.#received.push(content);
-      for (const message of sent ?? []) this.#byId.set(message.id, this.#content(message));
-    }
+    this.#names = names;
+    this.#messages = events.map((event) => network.take(event));
   }
 
-  get length(): number {
-    return this.#events.length;
-  }
-
-  /** The event at a place from 0, as a record of the spec. */
-  at(place: number): Value {
-    return this.as(place, this.#events[place] as TraceEvent);
-  }
-
-  /** The same as if the event were another one, with the same messages. */
-  as(place: number, event: TraceEvent): Value {
-    if (this.#last?.place === place && this.#last.event === event) return this.#last.value;
-    const value = this.#record(place, event);
-    this.#last = { place, event, value };
-    return value;
-  }
-
-  #record(place: number, event: TraceEvent): Value {
-    const received = this.#received[place];
-    const sent = (event.sent ?? []).map((message) => this.#byId.get(message.id) as Content);
-    const kept = sent.filter(({ lastReceipt }) => lastReceipt > place);
-    return this.#records.event(event, {
-      received: received?.value,
-      isLast: received !== undefined && received.lastReceipt === place,
-      sent: sent.map(({ value }) => value),
-      kept: kept.map(({ value }) => value),
-    });
-  }
-
-  /** One content for all messages that say the same. */
-  #content(message: TraceMessage): Content {
-    const value = this.#records.message(message);
-    const hash = hashLane(value);
-    const alike = this.#byHash.get(hash);
-    const known = alike?.find((content) => equal(content.value, value));
-    if (known !== undefined) return known;
-    const content: Content = { value, lastReceipt: -1 };
-    if (alike === undefined) this.#byHash.set(hash, [content]);
-    else alike.push(content);
-    return content;
+  /** @param event another one in its place, with the same messages */
+  at(place: number, event = this.#events[place] as TraceEvent): Value {
+    return eventRecord(this.#names, event, this.#messages[place] as MessagesOfEvent);
   }
 }

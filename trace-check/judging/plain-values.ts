@@ -1,9 +1,7 @@
 /** Values of the compiled spec, and the variables of one server, as plain data. */
-
 import { apply } from "../../src/engine/runtime.ts";
 import type { State } from "../../src/engine/spec.ts";
 import {
-  FunctionValue,
   LazyFunction,
   ModelValue,
   SetValue,
@@ -15,47 +13,60 @@ import {
   type VariableValue,
 } from "../../src/protocol/index.ts";
 import type { Value } from "./engine.ts";
-import type { Names } from "./names.ts";
-import { inTermsOfTrace } from "./verdict.ts";
+import { type Names, NIL } from "./names.ts";
 
 /** What the variables of a server are by the spec, as a trace has them; of its log, the terms. */
 export type ServerState = {
   readonly [Name in Exclude<LoggedVariable, "log">]: VariableValue<Name>;
-} & {
-  /** The terms of the entries of its log, from index 1. */
-  readonly logTerms: readonly number[];
-};
+} & { readonly logTerms: readonly number[] };
 
 export function serverState(state: State, server: string, names: Names): ServerState {
   const variables = LOGGED_VARIABLES.map((name) => {
     const value = plainValue(apply(state[name] as SpecValue, names.server(server)));
     if (name !== "log") return [name, inTermsOfTrace(value, names)];
-    const entries: readonly unknown[] = Array.isArray(value) ? value : [];
-    return ["logTerms", entries.map((entry) => Reflect.get(Object(entry), "term"))];
+    return ["logTerms", list(value).map((entry) => Object(entry).term)];
   });
-  return Object.fromEntries(variables) as ServerState;
+  return Object.fromEntries(variables);
 }
 
 /** A value of the spec as plain data: sequences and sets as arrays, functions as objects. */
 export function plainValue(value: SpecValue): Value {
   if (typeof value !== "object") return value;
   if (value instanceof ModelValue) return value.name;
-  if (value instanceof SetValue) return value.list().map(plainValue);
   if (value instanceof LazyFunction) return null;
-  const { domain } = value;
-  const values = value.list();
-  if (domain.kind === "tuple") return values.map(plainValue);
-  return Object.fromEntries(values.map((each, i) => [String(domain.key(i)), plainValue(each)]));
+  const values = value.list().map(plainValue);
+  if (value instanceof SetValue || value.domain.kind === "tuple") return values;
+  return Object.fromEntries(values.map((each, i) => [String(value.domain.key(i)), each]));
 }
 
-/** The elements of a value of the spec that is a sequence. */
-export function elementsOf(value: SpecValue): readonly SpecValue[] {
-  return value instanceof FunctionValue ? value.list() : [];
+/** The elements of a list; none of anything else. */
+export function list(value: Value | undefined): readonly Value[] {
+  return Array.isArray(value) ? value : [];
 }
 
 /** A value of the spec that is a sequence of sequences, as plain data. */
 export function plainRows(value: SpecValue): readonly (readonly Value[])[] {
-  const rows = plainValue(value);
-  if (!Array.isArray(rows)) return [];
-  return rows.filter((row): row is readonly Value[] => Array.isArray(row));
+  return list(plainValue(value)).map(list);
+}
+
+/** The fields of messages and entries in the order of the trace format; TLC has its own. */
+const FIRST_FIELDS = ["type", "from", "to", "term"];
+
+/** Servers and commands by the names that the trace has for them. */
+export function inTermsOfTrace(value: Value, names: Names): Value {
+  if (value === NIL || value === "" || value === null) return null;
+  if (typeof value === "string") return names.serverNamed(value) ?? value;
+  if (typeof value !== "object") return value;
+  if (Array.isArray(value)) return value.map((element) => inTermsOfTrace(element, names));
+  const own = new Set([
+    ...FIRST_FIELDS.filter((name) => name in value),
+    ...Object.keys(value).sort(),
+  ]);
+  const fields = [...own].map((name) => {
+    const field = Object(value)[name];
+    const isCommand = name === "command" && typeof field === "number";
+    const told = isCommand ? names.commandNumbered(field) : inTermsOfTrace(field, names);
+    return [names.serverNamed(name) ?? name, told];
+  });
+  return Object.fromEntries(fields);
 }

@@ -1,278 +1,147 @@
 /**
- * `spec/TraceRaft.tla`, compiled, taken through a trace one event after the other. The order of
- * what it looks at is that of the spec's `Step`, so that verdict, event and findings are TLC's.
+ * `spec/traces/TraceRaft.tla`, compiled, taken through a trace one event after the other. The order
+ * of what it looks at is that of the spec's `Step`, so that verdict, event and findings are TLC's.
  */
-
-import { EvaluationError } from "../../src/engine/errors.ts";
-import { failedConjuncts } from "../../src/engine/failed-conjuncts.ts";
+import { build } from "../../src/engine/generated/trace-raft.ts";
+import { equal, field, fieldName, Len, setOf } from "../../src/engine/runtime.ts";
 import {
-  difference,
-  equal,
-  field,
-  fieldName,
-  setOf,
-  tuple,
-  union,
-} from "../../src/engine/runtime.ts";
-import type { CompiledSpec, Constants, State } from "../../src/engine/spec.ts";
+  ALTERNATIVE,
+  type CompiledSpec,
+  type Constants,
+  type State,
+} from "../../src/engine/spec.ts";
 import { UnorderedSet } from "../../src/engine/unordered-set.ts";
-import { FunctionValue, type Value as SpecValue } from "../../src/engine/values.ts";
+import type { Value } from "../../src/engine/values.ts";
 import type { TraceToCheck } from "../reading/traces.ts";
-import { EngineError, type Value } from "./engine.ts";
+import { EngineError } from "./engine.ts";
 import { initialVariables } from "./initial-state.ts";
-import { loggedNames } from "./logged-names.ts";
-import type { Names } from "./names.ts";
-import { elementsOf, plainRows } from "./plain-values.ts";
-import {
-  constantsOf,
-  type LoggedVariables,
-  type SpecOptions,
-  type TraceSpec,
-  traceSpec,
-} from "./trace-spec.ts";
-import type { PrintedVerdict } from "./verdict.ts";
+import { type Names, NIL } from "./names.ts";
+import { plainRows } from "./plain-values.ts";
+import type { Refusal } from "./verdict.ts";
 
-const NOT_SENT = fieldName("notSent");
-const SERVER = fieldName("server");
+/** What the compiled spec has by name; see TARGETS in src/compiler/targets.ts. */
+export interface Operators {
+  ProtocolInit(state: State, then: () => void): void;
+  Take(now: State, after: State, event: Value, server: Value, then: () => void): void;
+  Differences(now: State, after: State, event: Value, server: Value): Value;
+  RuleAnswers(now: State, after: State, event: Value, server: Value): Value;
+  Broken(now: State, after: State, server: Value): Value;
+  Guards(now: State, event: Value, server: Value): Value;
+  Decisions(now: State, event: Value, server: Value): Value;
+}
 
-/** The state after an event, or the verdict that ends the trace. */
-export type WalkStep = { readonly after: State } | PrintedVerdict;
-
-/** Rows as TLC prints them. */
-type Rows = readonly (readonly Value[])[];
-
-/** In what an event differs from an action, behind the guards of it that are false. */
-export interface Deviation {
-  /** The guards that are false: rows of name, FALSE, what they need and what is there. */
-  readonly guards: Rows;
-  /** The same guards as conjuncts of the action, by their numbers: the operators that they are. */
-  readonly conjuncts: ReadonlyMap<number, string>;
-  /** What the action does otherwise, a row each; null where it has no value behind those guards. */
-  readonly differences: readonly SpecValue[] | null;
+export interface SpecOptions {
+  /** Evaluate every property in full on every step, which is slower and must be the same. */
+  readonly wholeProperties?: boolean;
+  /** Rules of the spec that are forgotten: ForgottenXxx of spec/models/ForgottenRules.tla stands for each. */
+  readonly forgotten?: readonly string[];
 }
 
 /** What a walk has to know of a trace, its events aside. */
 export type TraceToWalk = Pick<TraceToCheck, "name" | "header" | "loggedBy">;
 
-/** Gives the event at a place from 0 as a record of `spec/TraceData.tla`. */
-export interface EventSource {
-  at(place: number): SpecValue;
+/** What LoggedVariables of `spec/traces/TraceData.tla` has for a server. */
+export function loggedNames({ header, loggedBy }: TraceToWalk, server: string): readonly string[] {
+  const names = loggedBy?.get(server) ?? header.variables;
+  return header.goesByApplied === true ? [...names, "appliedConfiguration"] : names;
 }
 
-/** A trace that the spec is taken through. Events are counted from 0. */
+const NOT_SENT = fieldName("notSent");
+const SERVER = fieldName("server");
+
+/** Traces take turns at one spec, so that V8 optimises it once. This is whose turn it is. */
+const turn = { event: false as Value, logged: new Map<Value, Value>() };
+const SUPPLIED = {
+  EventAt: () => turn.event,
+  LoggedVariables: (_trace: Value, server: Value) => turn.logged.get(server) ?? setOf([]),
+};
+let shared: { readonly spec: CompiledSpec; constants: Constants } | undefined;
+
+/** The spec with the constants of a trace. Its events are records of `spec/traces/TraceData.tla`. */
 export class TraceWalk {
+  readonly spec: CompiledSpec;
+  /** By server, the set of the variables that are compared. */
+  readonly logged = new Map<Value, Value>();
   readonly #trace: TraceToWalk;
   readonly #names: Names;
-  readonly #events: EventSource;
   readonly #constants: Constants;
-  readonly #spec: TraceSpec;
-  readonly #logged: LoggedVariables;
 
-  /** `events` are those of the trace: walks of the same trace can share them. */
-  constructor(trace: TraceToWalk, names: Names, events: EventSource, options: SpecOptions = {}) {
+  constructor(trace: TraceToWalk, names: Names, { forgotten = [], ...options }: SpecOptions = {}) {
+    const { servers, voters } = trace.header;
+    const set = (some: readonly string[]) => setOf(some.map((server) => names.server(server)));
     this.#trace = trace;
     this.#names = names;
-    this.#events = events;
-    const { servers, voters } = trace.header;
-    const specNames = (some: readonly string[]) => some.map((server) => names.server(server));
-    this.#logged = new Map(
-      servers.map((server) => [names.server(server), setOf([...loggedNames(trace, server)])]),
-    );
-    this.#constants = constantsOf(
-      { servers: specNames(servers), voters: voters === undefined ? null : specNames(voters) },
-      options,
-    );
-    this.#spec = traceSpec(this.#constants);
+    for (const server of servers)
+      this.logged.set(names.server(server), setOf([...loggedNames(trace, server)]));
+    const constants = new Map<string, Value>([
+      ["Server", set(servers)],
+      ["InitialVoters", set(voters ?? servers)],
+      ["MembersChange", voters !== undefined],
+      ["Nil", NIL],
+      ["NoOp", 0],
+      ["WholeProperties", options.wholeProperties ?? false],
+      [ALTERNATIVE, forgotten.join(" ")],
+    ]);
+    this.#constants = constants;
+    if (forgotten.length === 0) shared ??= { spec: build(constants, SUPPLIED), constants };
+    this.spec = (forgotten.length === 0 && shared?.spec) || build(constants, SUPPLIED);
   }
 
-  get spec(): CompiledSpec {
-    return this.#spec.spec;
+  /** The operators, for an event of this trace. */
+  on(event: Value): Operators {
+    if (this.spec === shared?.spec && shared.constants !== this.#constants) {
+      shared.constants = this.#constants;
+      this.spec.configure(this.#constants);
+    }
+    turn.event = event;
+    turn.logged = this.logged;
+    return this.spec.operators as unknown as Operators;
   }
 
-  /** The one initial state. */
   initial(): State {
-    this.#turnTo(false);
-    const state = this.spec.blank();
-    const made: State[] = [];
-    this.#spec.operators.ProtocolInit(state, () => made.push(this.spec.copy(state)));
-    const [initial] = made;
-    if (initial === undefined || made.length > 1)
-      throw new EngineError("the spec has no single initial state");
-    const messages = UnorderedSet.empty();
+    const { ProtocolInit } = this.on(false);
+    const state = this.#outcome((next, then) => ProtocolInit(next, then)) as State;
     const begun = initialVariables(this.#trace.header, this.#names);
-    return Object.assign(initial, begun, { trace: 1, position: 0, messages, sent: setOf([]) });
+    const messages = UnorderedSet.empty();
+    return Object.assign(state, begun, { trace: 1, position: 0, messages, sent: setOf([]) });
   }
 
-  /** Holds the event at a place against the spec, in the state before it. */
-  step(now: State, place: number): WalkStep {
-    const { event, server } = this.#at(place);
-    if (field(event, NOT_SENT) === true) return printed(place + 1, "NOT_SENT", null, null);
-    const after = this.#take(now, event, server, place);
-    if (after === null) {
-      return printed(
-        place + 1,
-        "NOT_ENABLED",
-        this.#spec.operators.Guards(now, event, server),
-        null,
-      );
-    }
-    const differences = this.#spec.operators.Differences(now, after, event, server);
-    if (!isEmpty(differences)) {
-      const decisions = this.#spec.operators.Decisions(now, event, server);
-      return printed(place + 1, "MISMATCH", differences, decisions);
-    }
-    const broken = this.#spec.operators.Broken(now, after, server);
-    if (!isEmpty(broken)) return printed(place + 1, "VIOLATED", broken, null);
-    return { after };
-  }
-
-  /** Whether the event at a place is a step of the spec, whatever becomes of the properties. */
-  allows(now: State, place: number): boolean {
-    const { event, server } = this.#at(place);
-    if (field(event, NOT_SENT) === true) return false;
-    const after = this.#take(now, event, server, place);
-    return after !== null && isEmpty(this.#spec.operators.Differences(now, after, event, server));
-  }
-
-  /**
-   * In what an event differs from the action that it names, all of it: a guard that is false does
-   * not end the comparison. Null where the guards themselves have no value.
-   */
-  deviation(now: State, event: SpecValue): Deviation | null {
-    const server = field(event, SERVER);
-    this.#turnTo(event);
-    try {
-      const all = plainRows(this.#spec.operators.Guards(now, event, server));
-      const guards = all.filter(([, holds]) => holds === false);
-      // Of a nextIndex that is no choice nothing follows: the rest is compared without it.
-      const isNoChoice = guards.some(([name]) => name === "NextIndexChoices");
-      if (isNoChoice) this.#turnTo(event, this.#loggedButNextIndex());
-      return { guards, ...this.#behindGuards(now, event, server) };
-    } catch (error) {
-      if (error instanceof EvaluationError) return null;
-      throw error;
-    }
-  }
-
-  /** The state after the action that an event names, with what was sent before; null for none. */
-  after(now: State, event: SpecValue): State | null {
-    this.#turnTo(event);
-    try {
-      const after = this.#take(now, event, field(event, SERVER), 0);
-      if (after === null) return null;
-      const { sent = setOf([]) } = now;
-      return { ...after, sent: after.sent === undefined ? sent : union(sent, after.sent) };
-    } catch (error) {
-      if (error instanceof EvaluationError) return null;
-      throw error;
-    }
-  }
-
-  /** Whether the step of a server between two states breaks a property, or one has no value. */
-  breaks(now: State, after: State, server: SpecValue): boolean {
-    this.#turnTo(false);
-    try {
-      return !isEmpty(this.#spec.operators.Broken(now, after, server));
-    } catch (error) {
-      if (error instanceof EvaluationError) return true;
-      throw error;
-    }
-  }
-
-  /** Whether all of a server is, in a state, as an event logs it. */
-  isAsLogged(before: State, state: State, event: SpecValue): boolean {
-    this.#turnTo(event);
-    const server = field(event, SERVER);
-    return isEmpty(this.#spec.operators.Differences(before, state, event, server));
-  }
-
-  #behindGuards(now: State, event: SpecValue, server: SpecValue): Omit<Deviation, "guards"> {
-    const { result: differences, failed } = failedConjuncts.during(
-      () => this.#differencesOrNull(now, event, server),
-      { waivesGuards: true },
-    );
-    const conjuncts = failed.flatMap(({ conjunct }) => {
-      const { kind, name } = this.spec.conjuncts[conjunct] ?? {};
-      return kind === "guard" && name !== undefined ? [[conjunct, name] as const] : [];
-    });
-    return { conjuncts: new Map(conjuncts), differences };
-  }
-
-  #differencesOrNull(now: State, event: SpecValue, server: SpecValue): readonly SpecValue[] | null {
-    try {
-      const after = this.#take(now, event, server, 0);
-      if (after === null) return null;
-      return elementsOf(this.#spec.operators.Differences(now, after, event, server));
-    } catch (error) {
-      // Behind a false guard the spec may read what is not there.
-      if (error instanceof EvaluationError) return null;
-      throw error;
-    }
-  }
-
-  #loggedButNextIndex(): LoggedVariables {
-    const nextIndex = setOf(["nextIndex"]);
-    return new Map([...this.#logged].map(([server, all]) => [server, difference(all, nextIndex)]));
-  }
-
-  /** What the rules answered on the step from `now` to `after`: rows of name and answer. */
-  ruleAnswers(now: State, after: State, place: number): readonly (readonly unknown[])[] {
-    const { event, server } = this.#at(place);
-    return plainRows(this.#spec.operators.RuleAnswers(now, after, event, server));
-  }
-
-  #turnTo(event: SpecValue, logged = this.#logged): void {
-    this.#spec.turnTo(this.#constants, event, logged);
-  }
-
-  #at(place: number): { readonly event: SpecValue; readonly server: SpecValue } {
-    const event = this.#events.at(place);
-    this.#turnTo(event);
-    return { event, server: field(event, SERVER) };
+  /** The state after an event, or why the trace ends there. */
+  step(now: State, event: Value): { readonly after: State } | Refusal {
+    if (field(event, NOT_SENT) === true) return refusal("NOT_SENT");
+    const [spec, server] = [this.on(event), field(event, SERVER)];
+    const after = this.take(now, event);
+    if (after === null) return refusal("NOT_ENABLED", spec.Guards(now, event, server));
+    const differences = spec.Differences(now, after, event, server);
+    if (Len(differences) > 0)
+      return refusal("MISMATCH", differences, spec.Decisions(now, event, server));
+    const broken = spec.Broken(now, after, server);
+    return Len(broken) > 0 ? refusal("VIOLATED", broken) : { after };
   }
 
   /** The state that the event's action makes; null where it is not possible. */
-  #take(now: State, event: SpecValue, server: SpecValue, place: number): State | null {
-    const next = this.spec.blank();
+  take(now: State, event: Value): State | null {
+    const { Take } = this.on(event);
+    const after = this.#outcome((next, then) => Take(now, next, event, field(event, SERVER), then));
+    if (after !== null) after.position = Number(now.position) + 1;
+    return after;
+  }
+
+  #outcome(action: (next: State, then: () => void) => void): State | null {
+    const { spec } = this;
+    const next = spec.blank();
     let made = null as State | null;
-    let isAnother = false;
-    this.#spec.operators.Take(now, next, event, server, () => {
+    const differs = (name: string) => !equal(next[name] as Value, made?.[name] as Value);
+    action(next, () => {
       // A guard with two true disjuncts makes the same state twice.
-      if (made === null) made = this.spec.copy(next);
-      else isAnother ||= this.#differ(made, next);
+      if (made === null) made = spec.copy(next);
+      else if (spec.variables.some(differs))
+        throw new EngineError(`a step of ${this.#trace.name} has several outcomes by the spec`);
     });
-    if (isAnother) {
-      throw new EngineError(
-        `event ${place + 1} of ${this.#trace.name} has several outcomes by the spec`,
-      );
-    }
-    if (made !== null) made.position = place + 1;
     return made;
   }
-
-  #differ(made: State, next: State): boolean {
-    return this.spec.variables.some(
-      (name) => !equal(next[name] as SpecValue, made[name] as SpecValue),
-    );
-  }
 }
 
-/** A verdict as TLC prints one. */
-export function printed(
-  position: number,
-  kind: string,
-  findings: SpecValue | null,
-  decisions: SpecValue | null,
-): PrintedVerdict {
-  return {
-    trace: 1,
-    position,
-    kind,
-    findings: plainRows(findings ?? tuple([])),
-    decisions: plainRows(decisions ?? tuple([])),
-  };
-}
-
-function isEmpty(sequence: SpecValue): boolean {
-  return sequence instanceof FunctionValue && sequence.domain.size === 0;
+function refusal(kind: string, findings?: Value, decisions?: Value): Refusal {
+  return { kind, findings: plainRows(findings ?? false), decisions: plainRows(decisions ?? false) };
 }

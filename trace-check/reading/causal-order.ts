@@ -13,6 +13,7 @@ export interface Ordering<Line> {
   waitOf(line: Line): Wait | null;
   /** Of lines that do not wait, the one with the lowest rank comes first. */
   rankOf(line: Line): number;
+  taken?(line: Line): void;
 }
 
 interface Queue<Line> {
@@ -42,49 +43,40 @@ export class CausalOrder<Line extends { readonly server: string }> {
     return queue?.lines.slice(queue.next) ?? [];
   }
 
-  /** Whether a server has a line that was not taken yet. */
-  has(server: string): boolean {
-    return (this.#queues.get(server)?.lines.length ?? 0) > 0;
-  }
-
   /**
    * The next line; undefined if more must be added first. A line that waits in vain comes too, so
    * that the judge can report it.
    *
    * @param mayContinue whether more lines of a server, or for null of any, can still be added
    */
-  take(mayContinue: (server: string | null) => boolean): Line | undefined {
-    let best: Queue<Line> | undefined;
-    let lowest = Number.POSITIVE_INFINITY;
-    for (const queue of this.#queues.values()) {
-      const line = queue.lines[queue.next];
-      queue.wait = null;
-      if (line === undefined) continue;
-      const rank = this.#ordering.rankOf(line);
-      if (rank >= lowest) continue;
-      best = queue;
-      lowest = rank;
+  take(mayContinue = (_server: string | null) => false): Line | undefined {
+    for (const queue of this.#queues.values()) queue.wait = null;
+    let best = this.#lowest();
+    for (; best !== undefined; best = this.#lowest()) {
+      best.wait = this.#ordering.waitOf(best.lines[best.next] as Line);
+      if (best.wait === null) break;
     }
+    best ??= this.#waitsInVain(mayContinue);
     if (best === undefined) return undefined;
-    best.wait = this.#ordering.waitOf(best.lines[best.next] as Line);
-    if (best.wait !== null) best = this.#otherReady() ?? this.#waitsInVain(mayContinue);
-    if (best === undefined) return undefined;
-    const line = best.lines[best.next++];
+    const line = best.lines[best.next++] as Line;
     if (2 * best.next >= best.lines.length) {
       best.lines = best.lines.slice(best.next);
       best.next = 0;
     }
+    this.#ordering.taken?.(line);
     return line;
   }
 
-  #otherReady(): Queue<Line> | undefined {
-    const rankOf = ({ lines, next }: Queue<Line>) => this.#ordering.rankOf(lines[next] as Line);
-    const others = [...this.#queues.values()].filter(({ lines, wait }) => lines.length && !wait);
-    for (const queue of others.sort((a, b) => rankOf(a) - rankOf(b))) {
-      queue.wait = this.#ordering.waitOf(queue.lines[queue.next] as Line);
-      if (queue.wait === null) return queue;
+  /** Of the servers that are not known to wait, the one whose line has the lowest rank. */
+  #lowest(): Queue<Line> | undefined {
+    let best: Queue<Line> | undefined;
+    let lowest = Number.POSITIVE_INFINITY;
+    for (const queue of this.#queues.values()) {
+      const line = queue.wait === null ? queue.lines[queue.next] : undefined;
+      const rank = line === undefined ? lowest : this.#ordering.rankOf(line);
+      if (rank < lowest) [best, lowest] = [queue, rank];
     }
-    return undefined;
+    return best;
   }
 
   /** Follows who waits for whom, to a circle or to a server that has ended. */
@@ -95,7 +87,7 @@ export class CausalOrder<Line extends { readonly server: string }> {
       const { server } = first.wait as Wait;
       if (server === null) {
         if (!mayContinue(null)) stuck.push(...waiting);
-      } else if (!this.has(server)) {
+      } else if (!this.#queues.get(server)?.lines.length) {
         if (!mayContinue(server)) return first;
       } else {
         let queue: Queue<Line> | undefined = first;

@@ -1,10 +1,12 @@
 /** The lines of a file as people save it: compressed, in UTF-16, with any line ends, or unfinished. */
+import { readFileSync, statSync } from "node:fs";
 import { pipeline } from "node:stream";
+import { setImmediate } from "node:timers/promises";
 import { constants, createGunzip } from "node:zlib";
 import { FormFault, TraceFormatError } from "../../src/trace/error.ts";
 import { LineSplitter } from "../../src/trace/lines.ts";
 import { chunksOf } from "../../src/trace/reader.ts";
-import { formatError } from "./traces.ts";
+import { refuse } from "./traces.ts";
 
 /** A file, or bytes in memory under a name. It can be read more than once. */
 export interface Source {
@@ -22,16 +24,13 @@ export interface TextLine {
 
 /** Lines are made of so many bytes at a time, so that they are garbage while they are young. */
 const PIECE_BYTES = 32 * 1024;
-/** Some readers want only the header. */
-const FIRST_PIECE_BYTES = 1024;
+/** Up to this size, one read without the thread pool is much cheaper than a stream. */
+const SMALL_BYTES = 512 * 1024;
 const NEWLINE = 0x0a;
 const RETURN = 0x0d;
 
-/** Reads lines in batches. @throws TraceFormatError */
-export async function* linesOf(
-  { file, content }: Source,
-  notices: string[] = [],
-): AsyncGenerator<TextLine[]> {
+/** Reads lines in batches. @param notices gets what is odd about the file @throws TraceFormatError */
+export async function* linesOf(source: Source, notices?: Set<string>): AsyncGenerator<TextLine[]> {
   const lines: TextLine[] = [];
   let line = 0;
   const splitter = new LineSplitter((whole, hasEnd) => {
@@ -40,21 +39,18 @@ export async function* linesOf(
     const text = (whole.includes("\0") ? whole.replaceAll("\0", "") : whole).trim();
     if (text !== "") lines.push({ text, line, hasEnd });
   });
-  const bytes = content === undefined ? chunksOf(file) : inOnePiece(content);
-  let endsWithReturns: boolean | undefined;
+  let decode: ReturnType<typeof decoderFor> | undefined;
   try {
-    for await (const read of inUtf8(bytes, file, notices)) {
-      endsWithReturns ??= !read.includes(NEWLINE) && read.subarray(0, -1).includes(RETURN);
-      const chunk = endsWithReturns ? read.map((byte) => (byte === RETURN ? NEWLINE : byte)) : read;
-      for (let start = 0; start < chunk.length; ) {
-        const end = start + (line === 0 ? FIRST_PIECE_BYTES : PIECE_BYTES);
-        splitter.push(chunk.subarray(start, end));
-        start = end;
+    for await (const bytes of unzipped(source, notices)) {
+      decode ??= decoderFor(bytes);
+      const chunk = decode(bytes);
+      for (let start = 0; start < chunk.length; start += PIECE_BYTES) {
+        splitter.push(chunk.subarray(start, start + PIECE_BYTES));
         if (lines.length > 0) yield lines.splice(0);
       }
     }
   } catch (error) {
-    throw error instanceof FormFault ? new TraceFormatError(file, line + 1, error) : error;
+    throw error instanceof FormFault ? new TraceFormatError(source.file, line + 1, error) : error;
   }
   try {
     splitter.end();
@@ -65,66 +61,53 @@ export async function* linesOf(
   if (lines.length > 0) yield lines;
 }
 
-type Bytes = AsyncIterable<Uint8Array>;
-
-async function* inOnePiece(content: Uint8Array): Bytes {
-  yield content;
-}
-
-async function* inUtf8(bytes: Bytes, file: string, notices: string[]): Bytes {
-  const rest = bytes[Symbol.asyncIterator]();
-  try {
-    const { done, value: first } = await rest.next();
-    if (done === true) return;
-    const all = (async function* () {
-      yield first;
-      yield* { [Symbol.asyncIterator]: () => rest };
-    })();
-    const encoding = utf16Of(first);
-    if (first[0] === 0x1f && first[1] === 0x8b) {
-      yield* inUtf8(unzipped(all, file, notices), file, notices);
-    } else if (encoding === null) yield* all;
-    else {
-      const decoder = new TextDecoder(encoding);
-      for await (const chunk of all) yield Buffer.from(decoder.decode(chunk, { stream: true }));
-    }
-  } finally {
-    await rest.return?.();
-  }
-}
-
-/** UTF-16 by its byte-order mark, or by the zero beside the brace with which a trace begins. */
-function utf16Of([first, second]: Uint8Array): "utf-16le" | "utf-16be" | null {
-  if ((first === 0xff && second === 0xfe) || (first === 0x7b && second === 0)) return "utf-16le";
-  if ((first === 0xfe && second === 0xff) || (first === 0 && second === 0x7b)) return "utf-16be";
-  return null;
-}
-
-async function* unzipped(bytes: Bytes, file: string, notices: string[]): Bytes {
-  // An error would discard what the lenient stream has buffered, so a strict one looks for the end.
-  const strict = createGunzip().resume();
-  const isComplete = new Promise<boolean>((resolve) => {
-    strict.on("error", () => resolve(false)).on("end", () => resolve(true));
-  });
-  const copied = async function* () {
-    for await (const chunk of bytes) {
-      strict.write(chunk);
-      yield chunk;
-    }
+/** What makes UTF-8 with newlines of the bytes of a file that begins with these. */
+function decoderFor(first: Uint8Array): (bytes: Uint8Array) => Uint8Array {
+  // UTF-16 shows in its byte-order mark, or in the zero beside the brace with which a trace begins.
+  const start = Buffer.from(first.subarray(0, 2)).toString("hex");
+  const order = /fffe|7b00/.test(start) ? "le" : /feff|007b/.test(start) ? "be" : null;
+  const utf16 = order && new TextDecoder(`utf-16${order}`);
+  const endsWithReturns = !first.includes(NEWLINE) && first.subarray(0, -2).includes(RETURN);
+  return (bytes) => {
+    const chunk = utf16 ? Buffer.from(utf16.decode(bytes, { stream: true })) : bytes;
+    return endsWithReturns ? chunk.map((byte) => (byte === RETURN ? NEWLINE : byte)) : chunk;
   };
+}
+
+async function* bytesOf({ file, content }: Source): AsyncGenerator<Uint8Array> {
+  // Ctrl-C needs a turn between files that are read without waiting.
+  await setImmediate();
+  let whole = content;
   try {
-    yield* pipeline(copied(), createGunzip({ finishFlush: constants.Z_SYNC_FLUSH }), () => {});
-    strict.end();
-    if (await isComplete) return;
-    notices.push(
-      `${file}: the compressed file is incomplete, so only its beginning was read: let its writer close it, or copy it again`,
-    );
-  } catch (error) {
-    if (error instanceof TraceFormatError) throw error;
-    const what = error instanceof Error ? error.message : String(error);
-    const problem = `the file is compressed, and cannot be decompressed (${what})`;
-    throw formatError(file, 0, "", problem, "Decompress it first");
-  } finally {
-    strict.destroy();
+    if (!whole && (statSync(file).size || Number.NaN) <= SMALL_BYTES) whole = readFileSync(file);
+  } catch {
+    // The stream reports why the file cannot be read.
   }
+  yield* whole === undefined ? chunksOf(file) : [whole];
+}
+
+async function* unzipped(source: Source, notices?: Set<string>): AsyncGenerator<Uint8Array> {
+  let isZipped: boolean | undefined;
+  for await (const bytes of bytesOf(source)) {
+    isZipped ??= bytes[0] === 0x1f && bytes[1] === 0x8b;
+    if (isZipped) break;
+    yield bytes;
+  }
+  if (!isZipped) return;
+  const { file } = source;
+  const gunzip = (finishFlush: number) =>
+    pipeline(bytesOf(source), createGunzip({ finishFlush }), () => {});
+  try {
+    yield* gunzip(constants.Z_SYNC_FLUSH);
+  } catch (error) {
+    const problem = `the file is compressed, and cannot be decompressed (${Object(error).message})`;
+    refuse({ file, line: 0 }, "", problem, "Decompress it first");
+  }
+  if (notices === undefined) return;
+  // An error discards what a stream has buffered, so a second one looks for the end.
+  await new Promise((resolve) => {
+    const notice = `${file}: the compressed file is incomplete, so only its beginning was read: let its writer close it, or copy it again`;
+    const strict = gunzip(constants.Z_FINISH).resume();
+    strict.on("end", resolve).on("error", () => resolve(notices.add(notice)));
+  });
 }

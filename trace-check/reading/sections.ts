@@ -1,8 +1,9 @@
 /** The JSON values of a file, in sections: each header begins one. */
+import { readFile, stat } from "node:fs/promises";
 import { isDeepStrictEqual } from "node:util";
 import { counted } from "../../src/trace/counted.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
-import { emptyFile, notJson } from "../../src/trace/parser.ts";
+import { emptyFile, parseLine } from "../../src/trace/parser.ts";
 import { parseJson } from "./json.ts";
 import { linesOf, type Source, type TextLine } from "./lines.ts";
 import { atLine } from "./traces.ts";
@@ -20,10 +21,12 @@ export interface Section {
   readonly name: string;
   readonly header: SavedLine;
   /** The lines that may be initial states. A judge needs them before the first call. */
-  readonly initial: readonly SavedLine[];
+  readonly initial: SavedLine[];
   /** How the file was saved. Reading adds to them. */
-  readonly notices: string[];
-  /** Reads the lines after the header, in batches. @throws TraceFormatError */
+  readonly notices: Set<string>;
+  /** The lines after the header, in batches. @throws TraceFormatError */
+  lines(): AsyncGenerator<readonly TextLine[]>;
+  /** Their values. @throws TraceFormatError */
   read(): AsyncGenerator<readonly SavedLine[]>;
 }
 
@@ -34,9 +37,9 @@ const MAY_BEGIN = /"format"|nitial"\s*:\s*true/;
 const MAX_BANNER_LINES = 1000;
 
 /** The first JSON value of a file, which is the header of a trace; undefined if there is none. */
-export async function firstValueOf(source: string | Source): Promise<unknown> {
+export async function firstValueOf(source: Source): Promise<unknown> {
   try {
-    for await (const lines of linesOf(typeof source === "string" ? { file: source } : source)) {
+    for await (const lines of linesOf(source)) {
       for (const { text, line } of lines) {
         const value = objectIn(text);
         if (value !== undefined || line > MAX_BANNER_LINES) return value;
@@ -49,100 +52,92 @@ export async function firstValueOf(source: string | Source): Promise<unknown> {
 }
 
 /** Finds the sections of a file. It parses only lines that may be headers. @throws TraceFormatError */
-export async function sectionsOf(source: Source): Promise<readonly Section[]> {
-  const { file } = source;
-  const notices: string[] = [];
-  const headers: (SavedLine & { readonly initial: SavedLine[] })[] = [];
+export async function sectionsOf(given: Source): Promise<readonly Section[]> {
+  const { file } = given;
+  // A pipe can be read only once.
+  const isPipe = !given.content && (await stat(file).catch(() => null))?.isFIFO();
+  const source = isPipe ? { file, content: await readFile(file) } : given;
+  const notices = new Set<string>();
+  const begun: Pick<Section, "header" | "initial">[] = [];
   let first: TextLine | undefined;
   let banner = 0;
   for await (const lines of linesOf(source, notices)) {
     for (const each of lines) {
       const { text, line } = each;
       first ??= each;
-      const last = headers.at(-1);
+      const last = begun.at(-1);
       if (last !== undefined && !MAY_BEGIN.test(text)) continue;
       const value = atLine(file, line, () => objectIn(text));
-      if (last !== undefined) {
-        const isInitial = Object(value).initial === true || Object(value).Initial === true;
-        if (isInitial) last.initial.push({ value, line });
-        else if (isHeader(value) && !isWrittenAgain(value, last.value))
-          headers.push({ value, line, initial: [] });
-      } else if (value !== undefined) headers.push({ value, line, initial: [] });
-      else if (text.startsWith("{")) throw notJsonAt(file, each);
-      else if (++banner > MAX_BANNER_LINES) throw notJsonAt(file, first);
+      const { initial, Initial, execution } = Object(value);
+      // A server that restarts may write its header again: its execution continues.
+      const isAgain = execution !== undefined && isDeepStrictEqual(value, last?.header.value);
+      if (last !== undefined && (initial ?? Initial) === true) last.initial.push({ value, line });
+      else if (last === undefined ? value !== undefined : isHeader(value) && !isAgain)
+        begun.push({ header: { value, line }, initial: [] });
+      else if (last === undefined && text.startsWith("{")) refuseText(file, each);
+      else if (last === undefined && ++banner > MAX_BANNER_LINES) refuseText(file, first);
     }
   }
   if (first === undefined) throw new TraceFormatError(file, 1, emptyFile());
-  if (headers.length === 0) throw notJsonAt(file, first);
-  if (banner > 0) notices.push(`${file}: ${counted(banner, "line")} before the header left out`);
-  const cursor = new Cursor(source, !first.text.startsWith("{"));
-  return headers.map((header, place) => {
-    const own = place === 0 ? notices : [];
-    const end = headers[place + 1]?.line ?? Number.POSITIVE_INFINITY;
+  if (begun.length === 0) refuseText(file, first);
+  if (banner > 0) notices.add(`${file}: ${counted(banner, "line")} before the header left out`);
+  const between = readerOf(source);
+  const isLog = !first.text.startsWith("{");
+  return begun.map(({ header, initial }, place) => {
+    const own = place === 0 ? notices : new Set<string>();
     const name = place === 0 ? file : `${file}:${header.line}`;
-    return {
-      file,
-      name,
-      header,
-      initial: header.initial,
-      notices: own,
-      read: () => cursor.read(header.line, end, own),
-    };
+    const lines = () => between(header.line, begun[place + 1]?.header.line);
+    const read = () => valuesIn(lines(), file, isLog, own);
+    return { file, name, header, initial, notices: own, lines, read };
   });
 }
 
-/** Reads sections. A file whose sections are read in their order is read once. */
-class Cursor {
-  readonly #source: Source;
-  /** Whether the file is a program's log, in which lines of text are expected. */
-  #isLog: boolean;
-  #batches: AsyncGenerator<TextLine[]> | null = null;
-  #lines: readonly TextLine[] = [];
-
-  constructor(source: Source, isLog: boolean) {
-    this.#source = source;
-    this.#isLog = isLog;
-  }
-
-  async *read(after: number, end: number, notices: string[]): AsyncGenerator<SavedLine[]> {
-    const { file } = this.#source;
-    if ((this.#lines[0]?.line ?? 0) > after) await this.#close();
-    this.#batches ??= linesOf(this.#source);
-    let skipped = 0;
+/** Reads between two lines. A file whose sections are read in their order is opened once. */
+function readerOf(source: Source) {
+  let left: { lines: readonly TextLine[]; rest: AsyncGenerator<TextLine[]> } | undefined;
+  return async function* (after: number, end = Number.POSITIVE_INFINITY) {
+    const goesOn = left !== undefined && (left.lines[0]?.line ?? 0) <= after;
+    if (!goesOn) await left?.rest.return(null);
+    let { lines, rest } = (goesOn && left) || { lines: [], rest: linesOf(source) };
+    left = undefined;
     try {
-      for (;;) {
-        const values: SavedLine[] = [];
-        for (const each of this.#lines) {
-          const { text, line } = each;
-          if (line <= after || line >= end) continue;
-          const value = atLine(file, line, () => objectIn(text));
-          if (value !== undefined) {
-            this.#isLog ||= !text.startsWith("{");
-            if (!isHeader(value)) values.push({ value, line });
-          } else if (!each.hasEnd) {
-            notices.push(
-              `${file}:${line}: the last line is cut off, so it was left out: it is still being written, or its writer was stopped`,
-            );
-          } else if (this.#isLog && !text.includes("{")) skipped++;
-          else throw notJsonAt(file, each);
-        }
-        if (values.length > 0) yield values;
-        if ((this.#lines.at(-1)?.line ?? 0) >= end) break;
-        const next = await this.#batches.next();
-        if (next.done === true) break;
-        this.#lines = next.value;
+      for (; lines; lines = (await rest.next()).value) {
+        yield lines.filter(({ line }) => after < line && line < end);
+        if ((lines.at(-1)?.line ?? 0) < end) continue;
+        left = { lines, rest };
+        return;
       }
-      if (skipped > 0) notices.push(`${file}: ${counted(skipped, "line")} without JSON left out`);
     } finally {
-      if (end === Number.POSITIVE_INFINITY) await this.#close();
+      if (left?.rest !== rest) await rest.return(null);
     }
-  }
+  };
+}
 
-  async #close(): Promise<void> {
-    await this.#batches?.return(undefined);
-    this.#batches = null;
-    this.#lines = [];
+/** @param isLog whether the file is a program's log, in which lines of text are expected */
+async function* valuesIn(
+  batches: AsyncIterable<readonly TextLine[]>,
+  file: string,
+  isLog: boolean,
+  notices: Set<string>,
+): AsyncGenerator<readonly SavedLine[]> {
+  let skipped = 0;
+  for await (const lines of batches) {
+    const values: SavedLine[] = [];
+    for (const each of lines) {
+      const { text, line } = each;
+      const value = atLine(file, line, () => objectIn(text));
+      if (value !== undefined) {
+        isLog ||= !text.startsWith("{");
+        if (!isHeader(value)) values.push({ value, line });
+      } else if (!each.hasEnd) {
+        const why = "it is still being written, or its writer was stopped";
+        notices.add(`${file}:${line}: the last line is cut off, so it was left out: ${why}`);
+      } else if (isLog && !text.includes("{")) skipped++;
+      else refuseText(file, each);
+    }
+    yield values;
   }
+  if (skipped > 0) notices.add(`${file}: ${counted(skipped, "line")} without JSON left out`);
 }
 
 /** The JSON of a line, which may be behind a logger's prefix. */
@@ -153,20 +148,10 @@ function objectIn(text: string): unknown {
 }
 
 function isHeader(value: unknown): boolean {
-  return typeof (value as { format?: unknown } | null | undefined)?.format === "string";
+  return typeof Object(value).format === "string";
 }
 
-/** A server that restarts may write its header again: its execution continues. */
-function isWrittenAgain(header: unknown, last: unknown): boolean {
-  return Reflect.has(Object(header), "execution") && isDeepStrictEqual(header, last);
-}
-
-function notJsonAt(file: string, { text, line, hasEnd }: TextLine): TraceFormatError {
-  let cause: unknown;
-  try {
-    JSON.parse(text);
-  } catch (error) {
-    cause = error;
-  }
-  return new TraceFormatError(file, line, notJson(text, hasEnd, cause));
+/** Says in which way a line is no JSON. @throws TraceFormatError */
+function refuseText(file: string, { text, line, hasEnd }: TextLine): void {
+  atLine(file, line, () => parseLine(text, hasEnd));
 }

@@ -1,25 +1,6 @@
 /** What is checked: a trace, and where it is written. */
-
 import { FormFault, TraceFormatError } from "../../src/trace/error.ts";
 import type { TraceEvent, TraceHeader, TraceVariable } from "../../src/trace/format.ts";
-import { lineOfEvent, type Trace } from "../../src/trace/reader.ts";
-
-/** The trace of a file that is not written as the format has it, and was read all the same. */
-export interface SavedTrace extends Trace {
-  /** What to call it, where it is not all of its file. */
-  readonly name?: string;
-  /** The line of each event, from 1. */
-  readonly lines?: readonly number[];
-  /** By the ids as they are written, those that the format gives the messages. */
-  readonly ids?: ReadonlyMap<string, string>;
-  /** What is worth saying of how it is written. */
-  readonly notices?: readonly string[];
-}
-
-/** The line of the event at a place, from 0, of a file. */
-export function lineIn({ lines }: SavedTrace, place: number): number {
-  return lines?.[place] ?? lineOfEvent(place);
-}
 
 /** A trace to be held against the spec: from a file, several merged ones, or memory. */
 export interface TraceToCheck {
@@ -43,13 +24,8 @@ export interface Place {
   readonly seq?: number;
 }
 
-/** What a logger did wrong, so that a right server looks wrong. */
-export interface LoggingMistake {
-  /** In a sentence. */
-  readonly what: string;
-  /** What to do about it. */
-  readonly remedy: string;
-}
+/** What a logger did wrong, so that a right server looks wrong, and what to do about it. */
+export type LoggingMistake = readonly [what: string, remedy: string];
 
 /** A trace of one file, or of the files of one execution. */
 export interface LoadedTrace {
@@ -67,43 +43,22 @@ export interface MalformedTrace {
   readonly line: number;
   /** The path of the field in the line; empty for the line as a whole. */
   readonly field: string;
-  /** What, where, and what to do. */
   readonly message: string;
   /** True if the fault is in Lockstep, and not in the trace. */
   readonly isInternal?: true;
 }
 
-/** Something malformed, among what comes of reading. */
-export interface Malformed {
-  readonly kind: "malformed";
-  readonly malformed: MalformedTrace;
-}
-
-/** A file or a path that is wrong as a whole. */
-export function malformedFile(file: string, message: string): Malformed {
-  return { kind: "malformed", malformed: { file, line: 0, field: "", message } };
-}
-
 /** What a TraceFormatError says. Any other error is a fault of Lockstep in the trace of this name. */
-export function malformedBy(error: unknown, name: string): Malformed {
-  if (error instanceof TraceFormatError) {
-    const { file, line, field, message } = error;
-    return { kind: "malformed", malformed: { file, line, field, message } };
-  }
+export function malformedBy(error: unknown, name: string): MalformedTrace {
+  if (error instanceof TraceFormatError)
+    return { file: error.file, line: error.line, field: error.field, message: error.message };
   const message = `${name}: it has no verdict, because of a fault of Lockstep (${error}). Please report it with the trace.`;
-  return {
-    kind: "malformed",
-    malformed: { file: name, line: 0, field: "", message, isInternal: true },
-  };
+  return { file: name, line: 0, field: "", message, isInternal: true };
 }
 
-/** @param line 0 for the file as a whole */
-export function formatError(
-  file: string,
-  line: number,
-  ...fault: ConstructorParameters<typeof FormFault>
-): TraceFormatError {
-  return new TraceFormatError(file, line, new FormFault(...fault));
+/** @param place its line is 0 for the file as a whole @throws TraceFormatError */
+export function refuse(place: Place, ...fault: ConstructorParameters<typeof FormFault>): never {
+  throw new TraceFormatError(place.file, place.line, new FormFault(...fault));
 }
 
 /** What a reader gives. @throws TraceFormatError for its FormFault, with the place */

@@ -6,13 +6,12 @@ import { counted, withCommas } from "../../src/trace/counted.ts";
 import { escapeXml as text } from "../../src/trace/xml.ts";
 import type { Explanation } from "../explaining/explain.ts";
 import type { Reason } from "../explaining/reasons.ts";
-import { actionCounts, coverageGaps, ruleCounts } from "../judging/coverage.ts";
-import type { Value } from "../judging/engine.ts";
-import { logsHtml } from "./html-logs.ts";
+import { coverageGaps, coverageOf } from "../judging/coverage.ts";
 import { STYLE } from "./html-style.ts";
+import { logsHtml, table } from "./html-tables.ts";
 import { basisLines, type CheckResult, notesOf } from "./result.ts";
 import { reportSections } from "./sections.ts";
-import { factsOf, HEADLINES, hasPassed } from "./text.ts";
+import { factsOf, hasPassed, headlineOf } from "./text.ts";
 import type { Timeline } from "./timeline.ts";
 import { legendHtml, timelineSvg } from "./timeline-svg.ts";
 
@@ -24,91 +23,88 @@ export interface PicturedDivergence {
   readonly logs?: string;
 }
 
+const code = (content: string) => `<code>${text(content)}</code>`;
+const row = (name: string, html: string) => `<dt>${name}</dt><dd>${html}</dd>`;
+
 /** @param pictured the divergences of the result, or the first of very many */
 export function htmlReport(result: CheckResult, pictured: readonly PicturedDivergence[]): string {
-  const isFine = hasPassed(result);
-  const headline = headlineOf(result);
+  const { traces, valid, invalid, malformed, events } = result;
+  const [mark, sign] = hasPassed(result) ? ["good", "✓"] : ["bad", "✗"];
+  let headline =
+    malformed.length > 0 ? "Not every trace could be checked" : "Every step is a step of Raft";
+  if (traces === 0) headline = "No trace could be checked";
+  if (invalid > 0) headline = "Not every step is a step of Raft";
+  const counts = { Traces: traces, Valid: valid, Diverging: invalid, Malformed: malformed.length };
+  const cells = Object.entries({ ...counts, "Events checked": events }).map(([name, value]) =>
+    row(name, withCommas(value)),
+  );
+  const notes = [...basisLines(result), ...notesOf(result).map((note) => `note: ${note}`)];
+  const links = pictured.map(
+    ({ divergence: { did, file, line } }, place) =>
+      `<li><a href="#divergence-${place + 1}">${text(did)}</a> <span class="soft">${code(`${file}:${line}`)}</span></li>`,
+  );
+  const more = counted(invalid - pictured.length, "more divergence is", "more divergences are");
   return [
-    "<!doctype html>",
-    '<html lang="en">',
+    '<!doctype html>\n<html lang="en">',
     '<head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">',
-    `<title>lockstep check: ${text(headline)}</title>`,
-    `<style>${STYLE}</style></head>`,
-    "<body><main>",
-    `<h1><span class="${isFine ? "good" : "bad"}" aria-hidden="true">${isFine ? "✓" : "✗"}</span> ${text(headline)}</h1>`,
-    summaryHtml(result),
-    ...[...basisLines(result), ...notesOf(result).map((note) => `note: ${note}`)].map(
-      (line) => `<p class="soft" style="overflow-wrap:anywhere">${text(line)}</p>`,
-    ),
-    contentsHtml(pictured),
-    ...result.malformed.map(
+    `<title>lockstep check: ${headline}</title>`,
+    `<style>${STYLE}</style></head>\n<body><main>`,
+    `<h1><span class="${mark}" aria-hidden="true">${sign}</span> ${headline}</h1>`,
+    `<dl class="counts"><div>${[...cells, row("Judged by", text(result.engine))].join("</div><div>")}</div></dl>`,
+    ...notes.map((line) => `<p class="soft" style="overflow-wrap:anywhere">${text(line)}</p>`),
+    links.length < 2 ? "" : `<nav aria-label="The divergences"><ol>${links.join("")}</ol></nav>`,
+    ...malformed.map(
       ({ message }, place) =>
-        `<section aria-label="Malformed trace ${place + 1}"><h2>Not a trace, or not all of one</h2><p><code>${text(message)}</code></p></section>`,
+        `<section aria-label="Malformed trace ${place + 1}"><h2>Not a trace, or not all of one</h2><p>${code(message)}</p></section>`,
     ),
     ...pictured.map(divergenceHtml),
-    leftOut(result.divergences.length - pictured.length),
-    ...(result.traces === 0 ? [] : [coverageHtml(result)]),
-    "</main></body></html>",
-    "",
+    invalid > pictured.length
+      ? `<p>${more} left out here; the text and JSON reports have them all.</p>`
+      : "",
+    ...(traces === 0 ? [] : coverageHtml(result)),
+    "</main></body></html>\n",
   ].join("\n");
 }
 
-function summaryHtml(result: CheckResult): string {
-  const rows = [
-    ["Traces", result.traces],
-    ["Valid", result.valid],
-    ["Diverging", result.invalid],
-    ["Malformed", result.malformed.length],
-    ["Events checked", result.events],
-  ] as const;
-  const cells = rows.map(
-    ([name, value]) => `<div><dt>${name}</dt><dd>${withCommas(value)}</dd></div>`,
-  );
-  return `<dl class="counts">${cells.join("")}<div><dt>Judged by</dt><dd>${text(result.engine)}</dd></div></dl>`;
-}
-
-/** Where there is more than one divergence: what they are, and the way to each. */
-function contentsHtml(pictured: readonly PicturedDivergence[]): string {
-  if (pictured.length < 2) return "";
-  const items = pictured.map(
-    ({ divergence: { did, file, line } }, place) =>
-      `<li><a href="#${idOf(place)}">${text(did)}</a> <span class="soft"><code>${text(file)}:${line}</code></span></li>`,
-  );
-  return `<nav aria-label="The divergences"><ol>${items.join("")}</ol></nav>`;
-}
-
-function idOf(place: number): string {
-  return `divergence-${place + 1}`;
-}
-
-function headlineOf({ traces, invalid, malformed }: CheckResult): string {
-  if (invalid > 0) return "Not every step is a step of Raft";
-  if (traces === 0) return "No trace could be checked";
-  return malformed.length > 0 ? "Not every trace could be checked" : "Every step is a step of Raft";
-}
-
-function leftOut(number: number): string {
-  if (number <= 0) return "";
-  return `<p>${counted(number, "more divergence is", "more divergences are")} left out here; the text and JSON reports have them all.</p>`;
-}
-
 function divergenceHtml({ divergence, timeline, logs }: PicturedDivergence, place: number): string {
-  const id = idOf(place);
-  const what = `${divergence.server} #${divergence.seq} ${divergence.action}`;
-  const named = `${what} in ${divergence.file}`;
+  const { server, seq, action, file, line, kind, findings } = divergence;
+  const id = `divergence-${place + 1}`;
+  const named = `${server} #${seq} ${action} in ${file}`;
   const picture = `How ${named} came about: ${counted(timeline.dots.length, "event")} of ${counted(timeline.servers.length, "server")}. The table below says the same.`;
+  const events = timeline.dots.map(({ place, event, term, role, text: what }) => [
+    ...[place + 1, `${text(event.server)} #${event.seq}`, String(term ?? "")],
+    ...[role, event.action, text(what)],
+  ]);
+  const heads = ["Event", "Server", "Term", "Role", "Action", "What happened"];
+  const sides = findings.map((it) => [
+    text(it.name),
+    code(JSON.stringify(it.expected)),
+    code(JSON.stringify(it.actual)),
+  ]);
+  const { expected, actual } = Object(findings.find(({ name }) => name === "log"));
   return [
     `<section aria-label="${text(named)}">`,
     `<h2 id="${id}">${text(divergence.did)}</h2>`,
-    `<p class="place"><code>${text(divergence.file)}:${divergence.line}</code> · ${text(what)}: ${text(HEADLINES[divergence.kind])}</p>`,
+    `<p class="place">${code(`${file}:${line}`)} · ${text(headlineOf(divergence))}</p>`,
     sectionsHtml(divergence),
-    logs ?? wrongLogHtml(divergence),
+    logs ??
+      logsHtml(
+        Object.entries({ "By the spec": expected ?? [], "In the trace": actual ?? [] }),
+        false,
+      ),
     "<h3>How it came about</h3>",
     legendHtml(),
     `<div class="picture" tabindex="0" role="region" aria-label="Picture of ${text(named)}">${timelineSvg(timeline, id, picture)}</div>`,
-    eventsHtml(timeline, named),
+    `<details><summary>The same as a table</summary>${table(`The events that led to ${named}`, heads, events)}</details>`,
     "<h3>What it rests on</h3>",
-    findingsHtml(divergence, named),
+    kind === "mismatch"
+      ? table(
+          "After the step",
+          ["", "By the spec", "In the trace"],
+          sides,
+          `What differs in ${named}`,
+        )
+      : "",
     factsHtml(divergence),
     "</section>",
   ].join("\n");
@@ -128,62 +124,21 @@ function sectionsHtml(divergence: Explanation): string {
   for (const { label, said } of reportSections(divergence)) {
     const spec = label === "why not" ? divergence.spec : null;
     const all = said.map((each) => (each.reason ? reasonHtml(each.reason, spec) : text(each.text)));
-    if (label !== "looks like")
-      rows.push(...all.map((html, place) => row(place === 0 ? LABELS[label] : "and", html)));
-    else {
-      const marked = all.map((html, place) =>
-        place < divergence.looksLike.length ? html.replace(/^\w+/, "<strong>$&</strong>") : html,
-      );
-      looks = `<p class="looks">This looks like ${marked.join(" Or like ")}</p>`;
-    }
+    const marked = divergence.looksLike.length > 0 ? "<strong>$&</strong>" : "$&";
+    if (label === "looks like")
+      looks = `<p class="looks">This looks like ${all.map((it) => it.replace(/^\w+/, marked)).join(" Or like ")}</p>`;
+    else rows.push(...all.map((html, place) => row(place === 0 ? LABELS[label] : "and", html)));
   }
   return `<dl class="told">${rows.join("")}</dl>${looks}`;
 }
 
-function row(name: string, html: string): string {
-  return `<dt>${name}</dt><dd>${html}</dd>`;
-}
-
 /** @param spec where the spec says otherwise; null where that is not told */
 function reasonHtml({ name, holds, meaning, facts }: Reason, spec: string | null): string {
-  const says = holds === null ? "" : ` is ${holds}`;
-  const rule = `<span class="rule">${text(name)}</span>${says}`;
+  const rule = `<span class="rule">${text(name)}</span>${holds === null ? "" : ` is ${holds}`}`;
   if (meaning === undefined) return `<p>${rule}${facts === null ? "." : `: ${text(facts)}`}</p>`;
-  const where = [
-    ...(meaning.section === "" ? [] : [`the paper, section ${meaning.section}`]),
-    ...(spec === null ? [] : [spec]),
-  ].join("; ");
-  const place = where === "" ? "" : ` <span class="soft">(${text(where)})</span>`;
-  return (
-    `<p>${rule}: ${text(meaning.sentence)}${place}</p>` +
-    (facts === null ? "" : `<p>${text(facts)}</p>`)
-  );
-}
-
-function wrongLogHtml({ findings }: Explanation): string {
-  const { expected, actual } = findings.find(({ name }) => name === "log") ?? {};
-  if (!Array.isArray(expected) || !Array.isArray(actual)) return "";
-  return logsHtml(
-    [
-      ["By the spec", expected],
-      ["In the trace", actual],
-    ],
-    false,
-  );
-}
-
-function findingsHtml({ kind, findings }: Explanation, title: string): string {
-  if (kind !== "mismatch") return "";
-  const rows = findings.map(
-    ({ name, expected, actual }) =>
-      `<tr><th scope="row">${text(name)}</th><td><code>${value(expected)}</code></td><td><code>${value(actual)}</code></td></tr>`,
-  );
-  return table(
-    "After the step",
-    ["", "By the spec", "In the trace"],
-    rows,
-    `What differs in ${text(title)}`,
-  );
+  const where = [meaning.section && `the paper, section ${meaning.section}`, spec].filter(Boolean);
+  const place = where.length === 0 ? "" : ` <span class="soft">(${text(where.join("; "))})</span>`;
+  return `<p>${rule}: ${text(meaning.sentence)}${place}</p>${facts ? `<p>${text(facts)}</p>` : ""}`;
 }
 
 function factsHtml(divergence: Explanation): string {
@@ -196,65 +151,21 @@ function factsHtml(divergence: Explanation): string {
     "The spec": facts.spec,
     Minimal: facts.minimal,
     Replay: facts.replay,
-  }).map(([name, all]) =>
-    all.length === 0 ? "" : row(name, `<code>${text(all.join("; "))}</code>`),
-  );
+  }).map(([name, all]) => (all.length === 0 ? "" : row(name, code(all.join("; ")))));
   return `<dl class="facts">${items.join("")}</dl>`;
 }
 
-function eventsHtml({ dots }: Timeline, title: string): string {
-  const rows = dots.map(
-    (dot) =>
-      `<tr><td class="number">${dot.place + 1}</td><th scope="row">${text(dot.event.server)} #${dot.event.seq}</th>` +
-      `<td>${dot.term ?? ""}</td><td>${dot.role}</td><td>${dot.event.action}</td><td>${text(dot.text)}</td></tr>`,
-  );
-  const heads = ["Event", "Server", "Term", "Role", "Action", "What happened"];
-  const caption = `The events that led to ${text(title)}`;
-  return `<details><summary>The same as a table</summary>${table(caption, heads, rows)}</details>`;
-}
-
-function coverageHtml(result: CheckResult): string {
-  const actions = actionCounts(result.coverage).map(
-    ([action, number]) =>
-      `<tr><th scope="row">${action}</th><td class="number">${withCommas(number)}</td></tr>`,
-  );
+function coverageHtml(result: CheckResult): readonly string[] {
+  const { actions, rules } = coverageOf(result);
+  const answers = rules.map(([rule, { granted, refused }]) => [rule, granted, refused]);
   const tables = [table("Actions", ["Action", "Taken"], actions)];
-  const parts = ['<section aria-label="Coverage"><h2>What the traces tried</h2>'];
-  if (result.rules !== null) {
-    const rules = ruleCounts(result).map(
-      ([rule, { granted, refused }]) =>
-        `<tr><th scope="row">${rule}</th><td class="number">${withCommas(granted)}</td><td class="number">${withCommas(refused)}</td></tr>`,
-    );
-    tables.push(table("Rules", ["Rule", "Granted", "Refused"], rules));
-  }
-  const gaps = coverageGaps(result);
-  if (gaps.length > 0) {
-    parts.push(
-      `<p>What they did not try proves nothing:</p><ul>${gaps.map((gap) => `<li>${text(gap)}</li>`).join("")}</ul>`,
-    );
-  }
-  return [...parts, `<div class="columns">${tables.join("\n")}</div>`, "</section>"].join("\n");
-}
-
-function table(
-  caption: string,
-  heads: readonly string[],
-  rows: readonly string[],
-  of = caption,
-): string {
-  const head = heads
-    .map((each) =>
-      each === ""
-        ? "<td></td>"
-        : `<th scope="col"${NUMBERS.has(each) ? ' class="number"' : ""}>${each}</th>`,
-    )
-    .join("");
-  return `<div class="scroll" tabindex="0" role="region" aria-label="${of}"><table><caption>${caption}</caption><thead><tr>${head}</tr></thead><tbody>${rows.join("")}</tbody></table></div>`;
-}
-
-/** The heads of columns of numbers. */
-const NUMBERS: ReadonlySet<string> = new Set(["Event", "Taken", "Granted", "Refused"]);
-
-function value(each: Value): string {
-  return text(JSON.stringify(each));
+  if (result.rules !== null) tables.push(table("Rules", ["Rule", "Granted", "Refused"], answers));
+  const gaps = coverageGaps(result).map((gap) => `<li>${text(gap)}</li>`);
+  return [
+    '<section aria-label="Coverage"><h2>What the traces tried</h2>',
+    ...(gaps.length
+      ? [`<p>What they did not try proves nothing:</p><ul>${gaps.join("")}</ul>`]
+      : []),
+    `<div class="columns">${tables.join("\n")}</div>\n</section>`,
+  ];
 }

@@ -1,35 +1,21 @@
 /** A judged trace by handler as plain data, for the explorer and the HTML report. */
-import { MESSAGE, type Role } from "../../src/protocol/index.ts";
+import { MESSAGE } from "../../src/protocol/index.ts";
 import type { TraceEvent, TraceMessage } from "../../src/trace/format.ts";
 import { AT_FIRST } from "../explaining/calls/as-events.ts";
 import type { Explanation } from "../explaining/explain.ts";
 import type { Call, LoggedEntry } from "../handlers/call.ts";
+import type { ServerState } from "../judging/plain-values.ts";
 import type { LoadedTrace } from "../reading/traces.ts";
 import type { CallJudge } from "../safety/judge.ts";
 import { ServerView } from "../safety/state.ts";
-
-export interface ShownEntry {
-  readonly term: number;
-  /** "?" where no line shows it. */
-  readonly command: string | null;
-}
+import { logsHtml, type ShownEntry } from "./html-tables.ts";
 
 /** What a line makes of its server. Its log keeps `kept` entries, and then has `added`. */
 export interface ServerChange {
   readonly server: string;
-  readonly variables: Partial<
-    Record<"currentTerm" | "commitIndex" | "lastApplied" | "snapshotIndex", number> & {
-      votedFor: string | null;
-      role: Role;
-    }
-  >;
+  readonly variables: Partial<Pick<ServerState, keyof typeof AT_FIRST>>;
   readonly kept: number;
   readonly added: readonly ShownEntry[];
-}
-
-export interface RecordedCall extends ServerChange {
-  readonly event: TraceEvent;
-  readonly text: string;
   /** As FILE:LINE. */
   readonly where: string;
 }
@@ -38,7 +24,7 @@ export interface Recording {
   readonly name: string;
   readonly servers: readonly string[];
   readonly initial: readonly ServerChange[];
-  readonly calls: readonly RecordedCall[];
+  readonly calls: readonly (ServerChange & { event: TraceEvent; text: string })[];
   /** Why the last call fails; null if none does. */
   readonly explanation: Explanation | null;
 }
@@ -50,15 +36,13 @@ export function recordingOf(
   explanation: Explanation | null,
 ): Recording {
   const lengths = new Map<string, number>();
-  const changes: ReturnType<typeof asLogged>[] = judge.history.map(
-    ({ call, after, kept: unchanged }) => {
-      // A line may show only a part of the log. The spec has all of it.
-      const view = new ServerView({ state: after }, judge.cluster.server(call.server).id);
-      const kept = Math.min(unchanged, lengths.get(call.server) ?? 0);
-      lengths.set(call.server, view.lastIndex);
-      return { ...asLogged(call), kept, added: entriesOf(judge, view, kept) };
-    },
-  );
+  const changes = judge.history.map(({ call, after, kept: unchanged }): ServerChange => {
+    // A line may show only a part of the log. The spec has all of it.
+    const view = new ServerView({ state: after }, judge.cluster.server(call.server).id);
+    const kept = Math.min(unchanged, lengths.get(call.server) ?? 0);
+    lengths.set(call.server, view.lastIndex);
+    return { ...asLogged(call), kept, added: entriesOf(judge, view, kept) };
+  });
   if (judge.failure !== null) changes.push(asLogged(judge.failure.call));
   const calls = changes.map((change, place) => {
     const event = trace.events[place] as TraceEvent;
@@ -69,15 +53,17 @@ export function recordingOf(
   return { name: trace.name, servers: trace.header.servers, initial, calls, explanation };
 }
 
-/** The log of each server at the end. That of a server whose line fails is as the line has it. */
-export function lastLogsOf(judge: CallJudge): [server: string, log: ShownEntry[]][] {
-  const { cluster, failure } = judge;
-  return cluster.servers.map((s) => {
-    if (s !== failure?.s) return [s.name, entriesOf(judge, s, 0)];
-    const log = entriesOf(judge, failure.before, 0);
-    changeLog(log, asLogged(failure.call));
-    return [s.name, log];
-  });
+/** The logs at the end as a table. If they agree, that of the failing server before and after its line. */
+export function lastLogsHtml(judge: CallJudge): string {
+  if (judge.failure === null) return "";
+  const { s: own, before, call } = judge.failure;
+  const [old, now] = [entriesOf(judge, before, 0), entriesOf(judge, before, 0)];
+  changeLog(now, asLogged(call));
+  const all = judge.cluster.servers.map(
+    (s) => [s.name, s === own ? now : entriesOf(judge, s, 0)] as const,
+  );
+  const both = Object.entries({ [`${own.name} before`]: old, [`${own.name} after`]: now });
+  return logsHtml(all, true) || (now.length < old.length ? logsHtml(both, false) : "");
 }
 
 /** Changes a log in place. Entries that only a snapshot has are unknown. */
@@ -94,7 +80,7 @@ const ALL = -1;
 /** A wrong line may claim any index, and no picture needs so many unknown entries. */
 const MAX_UNKNOWN = 1_000_000;
 
-function asLogged({ server, state, file, line }: Call): ServerChange & { where: string } {
+function asLogged({ server, state, file, line }: Call): ServerChange {
   const { log } = state;
   const all = Object.keys(AT_FIRST).map((name) => [name, Reflect.get(state, name)]);
   return {
@@ -121,18 +107,8 @@ function shown({ term = 0, command: named, fields }: LoggedEntry): ShownEntry {
 
 /** A program may leave out fields that the label of a message names. */
 function completed(message: TraceMessage): TraceMessage {
-  const names = [
-    "matchIndex",
-    "prevLogIndex",
-    "lastLogIndex",
-    "lastLogTerm",
-    "prevLogTerm",
-    "leaderCommit",
-    "lastIncludedTerm",
-  ];
-  return Object.assign(
-    Object.fromEntries(names.map((name) => [name, "?"])),
-    { entries: [] },
-    message,
-  );
+  const names =
+    "matchIndex prevLogIndex lastLogIndex lastLogTerm prevLogTerm leaderCommit lastIncludedTerm";
+  const unknown = Object.fromEntries(names.split(" ").map((name) => [name, "?"]));
+  return Object.assign(unknown, { entries: [] }, message);
 }

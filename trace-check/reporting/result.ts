@@ -1,11 +1,10 @@
 /** What came of a check, and the sentences that every report has about it. */
 import { counted } from "../../src/trace/counted.ts";
-import type { TraceAction } from "../../src/trace/format.ts";
+import { noActions, type TraceAction } from "../../src/trace/format.ts";
 import type { Explanation } from "../explaining/explain.ts";
 import { cut } from "../explaining/text.ts";
 import { type Basis, emptyBasis, joinBases } from "../judging/basis.ts";
-import { noCoverage, type Tried } from "../judging/coverage.ts";
-import type { RuleCount } from "../judging/engine.ts";
+import type { RuleCounts, Tried } from "../judging/coverage.ts";
 import type { MalformedTrace } from "../reading/traces.ts";
 import { type Difference, NOTES } from "../safety/notes.ts";
 
@@ -17,7 +16,7 @@ export interface CheckResult extends Tried {
   readonly events: number;
   readonly valid: number;
   readonly invalid: number;
-  /** Of the engine alone, or with reading where it reads as it checks; 0 where it did nothing. */
+  /** Of the whole check, with reading; 0 where it judged nothing. */
   readonly eventsPerSecond: number;
   /** The first divergence of each trace that has one. */
   readonly divergences: readonly Explanation[];
@@ -31,17 +30,12 @@ export interface CheckResult extends Tried {
   readonly notComparedIn?: Readonly<Record<string, number>>;
 }
 
-/** What one trace has tried and shown. */
-export type Counts = Pick<CheckResult, "coverage" | "rules" | "basis"> &
-  Partial<Pick<CheckResult, "differences">>;
-
 /** Adds up traces, or the results of several checks. */
 export class Tally {
   traces = 0;
   events = 0;
   readonly #engine: string;
-  readonly #rules: Record<string, RuleCount> | null;
-  readonly #coverage = noCoverage();
+  readonly #tried: Tried;
   readonly #divergences: Explanation[] = [];
   readonly #malformed: MalformedTrace[] = [];
   readonly #notes = new Set<string>();
@@ -50,20 +44,19 @@ export class Tally {
   #basis = emptyBasis();
 
   /** @param rules gets what the rules answered; null if that is not counted */
-  constructor(engine: string, rules: Record<string, RuleCount> | null) {
+  constructor(engine: string, rules: RuleCounts | null) {
     this.#engine = engine;
-    this.#rules = rules;
+    this.#tried = { coverage: noActions(), rules };
   }
 
   add(part: Partial<CheckResult>): void {
     this.traces += part.traces ?? 0;
     this.events += part.events ?? 0;
     for (const [action, count] of Object.entries(part.coverage ?? {}))
-      this.#coverage[action as TraceAction] += count;
-    for (const [rule, { granted, refused }] of Object.entries(part.rules ?? {})) {
-      const sum = this.#rules?.[rule] ?? { granted: 0, refused: 0 };
-      sum.granted += granted;
-      sum.refused += refused;
+      this.#tried.coverage[action as TraceAction] += count;
+    for (const [rule, sum] of Object.entries(this.#tried.rules ?? {})) {
+      sum.granted += part.rules?.[rule]?.granted ?? 0;
+      sum.refused += part.rules?.[rule]?.refused ?? 0;
     }
     this.#divergences.push(...(part.divergences ?? []));
     for (const each of part.malformed ?? [])
@@ -74,9 +67,9 @@ export class Tally {
       this.#differences.set(each.kind, { ...first, count: first.count + each.count });
     }
     if (part.basis !== undefined) this.#basis = joinBases(this.#basis, part.basis);
+    const sums = this.#notComparedIn;
     for (const what of part.basis?.notCompared ?? [])
-      this.#notComparedIn[what] =
-        (this.#notComparedIn[what] ?? 0) + (part.notComparedIn?.[what] ?? 1);
+      sums[what] = (sums[what] ?? 0) + (part.notComparedIn?.[what] ?? 1);
   }
 
   /** @param seconds how long the events took */
@@ -84,13 +77,7 @@ export class Tally {
     const { traces, events } = this;
     const invalid = this.#divergences.length;
     return {
-      engine: this.#engine,
-      traces,
-      events,
-      valid: traces - invalid,
-      invalid,
-      coverage: this.#coverage,
-      rules: this.#rules,
+      ...{ engine: this.#engine, traces, events, valid: traces - invalid, invalid, ...this.#tried },
       eventsPerSecond: seconds === 0 ? 0 : Math.round(events / seconds),
       divergences: this.#divergences,
       malformed: this.#malformed,

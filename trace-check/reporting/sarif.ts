@@ -1,122 +1,76 @@
-import type { Log, Message, ReportingDescriptor, Result } from "sarif";
+/** The result in SARIF 2.1.0 (OASIS), which code hosts show beside the lines of files. */
+import type { Log, Result } from "sarif";
 import type { Explanation } from "../explaining/explain.ts";
+import type { Place } from "../reading/traces.ts";
 import { pathInRepository } from "./repository.ts";
 import { basisLines, type CheckResult, notesOf } from "./result.ts";
 import { paragraphsOf, reportSections } from "./sections.ts";
-import { HEADLINES } from "./text.ts";
+import { headlineOf } from "./text.ts";
 
 const HELP =
-  "The message says what the server did, why the specification does not have that, and what it should " +
-  "have done. lockstep check --open shows the steps that led there.";
+  "The message says what the server did, why the specification does not have that, and what it should have done. lockstep check --open shows the steps that led there.";
 
-const RULES: readonly ReportingDescriptor[] = [
-  rule("notEnabled", "The spec does not allow the action where the event takes it."),
-  rule("mismatch", "The action does something else in the spec than the event says."),
-  rule("violated", "The event is a step of the spec and breaks a property."),
-  rule("notSent", "The message that the event receives was sent by nobody before."),
-  rule("malformed", "The file is not a trace, or is incomplete."),
-];
+const RULES = Object.entries({
+  notEnabled: "The spec does not allow the action where the event takes it.",
+  mismatch: "The action does something else in the spec than the event says.",
+  violated: "The event is a step of the spec and breaks a property.",
+  notSent: "The message that the event receives was sent by nobody before.",
+  malformed: "The file is not a trace, or is incomplete.",
+}).map(([id, text]) => ({
+  id,
+  shortDescription: { text },
+  fullDescription: { text },
+  help: { text: `${text} ${HELP}` },
+  defaultConfiguration: { level: "error" as const },
+}));
 
-/**
- * The result in the Static Analysis Results Interchange Format, version 2.1.0 (OASIS), which code
- * hosts show beside the lines of files.
- *
- * @param version of this program
- */
+/** @param version of this program */
 export function sarifReport(result: CheckResult, version: string): string {
-  const log: Log = {
-    version: "2.1.0",
-    $schema: "https://json.schemastore.org/sarif-2.1.0.json",
-    runs: [
-      {
-        tool: { driver: { name: "lockstep check", version, rules: [...RULES] } },
-        invocations: [
-          {
-            executionSuccessful: !result.malformed.some(({ isInternal }) => isInternal),
-            toolExecutionNotifications: [...basisLines(result), ...notesOf(result)].map((text) => ({
-              level: "note",
-              message: messageOf(text),
-            })),
-          },
-        ],
-        columnKind: "utf16CodeUnits",
-        results: [
-          ...result.divergences.map(divergenceResult),
-          ...result.malformed.map(({ file, line, message }) =>
-            resultOf("malformed", message, file, line),
-          ),
-        ],
-      },
-    ],
+  const notes = [...basisLines(result), ...notesOf(result)];
+  const invocation = {
+    executionSuccessful: !result.malformed.some(({ isInternal }) => isInternal),
+    toolExecutionNotifications: notes.map((text) => ({ level: "note" as const, ...saying(text) })),
   };
-  return `${JSON.stringify(log, null, 2)}\n`;
+  const faults = result.malformed.map((fault) => resultOf("malformed", fault.message, fault));
+  const run: Log["runs"][number] = {
+    tool: { driver: { name: "lockstep check", version, rules: RULES } },
+    invocations: [invocation],
+    columnKind: "utf16CodeUnits",
+    results: [...result.divergences.map(divergenceResult), ...faults],
+  };
+  const $schema = "https://json.schemastore.org/sarif-2.1.0.json";
+  return `${JSON.stringify({ version: "2.1.0", $schema, runs: [run] } satisfies Log, null, 2)}\n`;
 }
 
-function rule(id: string, text: string): ReportingDescriptor {
-  return {
-    id,
-    shortDescription: { text },
-    fullDescription: { text },
-    help: { text: `${text} ${HELP}` },
-    defaultConfiguration: { level: "error" },
-  };
-}
-
-/** The divergence, with the events that led to it as the steps of a code flow. */
+/** The verdict comes first, since hosts may show no more. What led to it is a code flow. */
 function divergenceResult(divergence: Explanation): Result {
-  const steps = [
-    ...divergence.before,
-    { file: divergence.file, line: divergence.line, text: divergence.event },
-  ];
-  const locations = steps.map(({ file, line, text }) => ({
-    location: { ...locationOf(file, line), message: messageOf(text) },
-  }));
-  return {
-    ...resultOf(divergence.kind, textOf(divergence), divergence.file, divergence.line),
-    codeFlows: [{ threadFlows: [{ locations }] }],
-  };
-}
-
-function resultOf(ruleId: string, text: string, file: string, line: number): Result {
-  const ruleIndex = RULES.findIndex(({ id }) => id === ruleId);
-  const locations = [locationOf(file, line)];
-  return { ruleId, ruleIndex, level: "error", message: messageOf(text), locations };
-}
-
-/** In a message, braces stand for its arguments unless they are doubled. */
-function messageOf(text: string): Message {
-  return { text: text.replaceAll(/[{}]/g, "$&$&") };
-}
-
-/** A line for each thing there is to say, the verdict first: hosts may show no more than that. */
-function textOf(divergence: Explanation): string {
-  const { server, seq, action, kind, did, stateText, event } = divergence;
-  return [
-    `${server} #${seq} ${action}: ${HEADLINES[kind]}.`,
+  const { kind, did, stateText, event, before } = divergence;
+  const text = [
+    `${headlineOf(divergence)}.`,
     did,
     ...reportSections(divergence).map((told) => `${told.label}: ${paragraphsOf(told).join(" ")}`),
     `event: ${event}`,
     ...(stateText === null ? [] : [`before it: ${stateText}`]),
   ].join("\n");
+  const steps = [...before, { ...divergence, text: event }];
+  const locations = steps.map((it) => ({ location: { ...locationOf(it), ...saying(it.text) } }));
+  return { ...resultOf(kind, text, divergence), codeFlows: [{ threadFlows: [{ locations }] }] };
 }
 
-/** A line of 0 is the file as a whole: it has no region. */
-function locationOf(file: string, line: number) {
-  return {
-    physicalLocation: {
-      artifactLocation: { uri: uriOf(file) },
-      ...(line > 0 ? { region: { startLine: line } } : {}),
-    },
-  };
+function resultOf(ruleId: string, text: string, place: Place): Result {
+  const ruleIndex = RULES.findIndex(({ id }) => id === ruleId);
+  return { ruleId, ruleIndex, level: "error", ...saying(text), locations: [locationOf(place)] };
 }
 
-/** The path from the repository's root as a relative reference; one outside of it as a file URI. */
-function uriOf(file: string): string {
-  const path = pathInRepository(file)
-    .replaceAll("\\", "/")
-    .split("/")
-    .map(encodeURIComponent)
-    .join("/");
-  if (path.startsWith("/")) return `file://${path}`;
-  return /^[A-Za-z]%3A\//.test(path) ? `file:///${path.replace("%3A", ":")}` : path;
+/** In a message, braces stand for its arguments unless they are doubled. */
+function saying(text: string) {
+  return { message: { text: text.replaceAll(/[{}]/g, "$&$&") } };
+}
+
+/** A file outside of a repository has a file URI. A line of 0 is the file as a whole. */
+function locationOf({ file, line }: Place) {
+  const path = pathInRepository(file).split(/[/\\]/).map(encodeURIComponent).join("/");
+  const uri = path.replace(/^\//, "file:///").replace(/^([A-Za-z])%3A\//, "file:///$1:/");
+  const region = line > 0 && { region: { startLine: line } };
+  return { physicalLocation: { artifactLocation: { uri }, ...region } };
 }

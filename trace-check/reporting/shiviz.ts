@@ -3,7 +3,6 @@
  * Distributed Systems", CACM 59(8), 2016): a line of what happened, and before it the server with its
  * vector clock (Fidge, Mattern), by which ShiViz orders events.
  */
-import type { TraceEvent } from "../../src/trace/format.ts";
 import { describeEvent } from "../explaining/event-text.ts";
 import type { Verdict } from "../judging/engine.ts";
 import type { TraceToCheck } from "../reading/traces.ts";
@@ -12,7 +11,7 @@ import type { TraceToCheck } from "../reading/traces.ts";
 export const SHIVIZ_EVENT = "(?<host>\\S*) (?<clock>{.*})\\n(?<event>.*)";
 export const SHIVIZ_EXECUTION = "^=== (?<trace>.*) ===$";
 
-type Clock = Readonly<Record<string, number>>;
+type Clock = Record<string, number>;
 
 /** One execution: a heading, then two lines an event, up to the divergence where there is one. */
 export function* shivizLines(trace: TraceToCheck, verdict: Verdict): Generator<string> {
@@ -20,7 +19,10 @@ export function* shivizLines(trace: TraceToCheck, verdict: Verdict): Generator<s
   const clocks = new Map<string, Clock>();
   const sent = new Map<string, Clock>();
   for (const [place, event] of trace.events.slice(0, verdict.eventsChecked).entries()) {
-    const clock = tick(event, clocks.get(event.server) ?? {}, sent.get(event.received ?? ""));
+    const clock = { ...clocks.get(event.server) };
+    for (const [server, count] of Object.entries(sent.get(event.received ?? "") ?? {}))
+      clock[server] = Math.max(clock[server] ?? 0, count);
+    clock[event.server] = (clock[event.server] ?? 0) + 1;
     clocks.set(event.server, clock);
     for (const { id } of event.sent ?? []) sent.set(id, clock);
     const mark =
@@ -28,14 +30,4 @@ export function* shivizLines(trace: TraceToCheck, verdict: Verdict): Generator<s
     yield `${event.server} ${JSON.stringify(clock)}`;
     yield `${mark}${describeEvent(event)}`;
   }
-}
-
-/** One more of its own, and of every server what the message knew of it. */
-function tick(event: TraceEvent, before: Clock, received: Clock | undefined): Clock {
-  const clock: Record<string, number> = { ...before };
-  for (const [server, count] of Object.entries(received ?? {})) {
-    clock[server] = Math.max(clock[server] ?? 0, count);
-  }
-  clock[event.server] = (clock[event.server] ?? 0) + 1;
-  return clock;
 }

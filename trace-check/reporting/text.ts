@@ -1,17 +1,13 @@
 import { counted, withCommas } from "../../src/trace/counted.ts";
-import type { EventBefore, ExplainedFinding, Explanation } from "../explaining/explain.ts";
+import type { Explanation } from "../explaining/explain.ts";
 import { cut, firstDifference, wrapped } from "../explaining/text.ts";
-import { actionCounts, coverageGaps, ruleCounts, unseenRules } from "../judging/coverage.ts";
-import type { Value } from "../judging/engine.ts";
+import { coverageGaps, coverageOf } from "../judging/coverage.ts";
+import type { Finding } from "../judging/engine.ts";
 import { basisLines, type CheckResult, notesOf, printable } from "./result.ts";
 import { paragraphsOf, reportSections } from "./sections.ts";
 
 /** How to mark words in text: colours for a terminal, or nothing. */
-export interface Style {
-  bad(text: string): string;
-  good(text: string): string;
-  strong(text: string): string;
-}
+export type Style = Readonly<Record<"bad" | "good" | "strong", (text: string) => string>>;
 
 export const PLAIN: Style = { bad: (text) => text, good: (text) => text, strong: (text) => text };
 
@@ -57,33 +53,43 @@ export function jsonReport(result: CheckResult): string {
   return `${JSON.stringify(report, null, 2)}\n`;
 }
 
-export const HEADLINES: Readonly<Record<Explanation["kind"], string>> = {
+const HEADLINES: Readonly<Record<Explanation["kind"], string>> = {
   notEnabled: "the spec does not allow this action here",
   mismatch: "the spec gives this action a different result",
   violated: "the step violates a property",
   notSent: "no server sent the message that it receives",
 };
 
+/** Which event fails, and in which way. */
+export function headlineOf({ server, seq, action, kind }: Explanation): string {
+  return `${server} #${seq} ${action}: ${HEADLINES[kind]}`;
+}
+
+/** How wide text for people is. Data is not wrapped. */
+const WIDTH = 110;
+const UNWRAPPED = Number.POSITIVE_INFINITY;
+const INDENT = 13;
+
 /** One divergence: the verdict first, then the reasons. */
 export function explanationText(divergence: Explanation, style: Style = PLAIN): string {
+  const { file, line, kind, findings } = divergence;
   const facts = factsOf(divergence);
   const received = facts.received.map((text) => cut(text, MOST_VALUE_TEXT));
-  const where = `${divergence.file}:${divergence.line}`;
-  const what = `${divergence.server} #${divergence.seq} ${divergence.action}`;
+  const differing = findings.filter((it) => kind === "mismatch" && it.expected !== it.actual);
+  const causes = divergence.before.map(
+    (it) => `${it.file === file ? "" : `${it.file}:`}${it.line}: ${it.text}`,
+  );
   return [
-    `${style.bad("FAILED")}  ${style.strong(printable(where))}  ${what}: ${HEADLINES[divergence.kind]}`,
+    `${style.bad("FAILED")}  ${style.strong(printable(`${file}:${line}`))}  ${headlineOf(divergence)}`,
     ...labelled("what", [divergence.did]).map(style.strong),
     ...reportSections(divergence).flatMap((told) => labelled(told.label, paragraphsOf(told))),
-    ...labelled("event", [divergence.event], Number.POSITIVE_INFINITY),
-    ...labelled("received", received, Number.POSITIVE_INFINITY),
+    ...labelled("event", [divergence.event], UNWRAPPED),
+    ...labelled("received", received, UNWRAPPED),
     ...labelled("before it", facts.before),
-    ...divergence.findings.flatMap((finding) => findingText(divergence.kind, finding)),
+    ...differing.flatMap((finding) => labelled("differs", sidesText(finding), UNWRAPPED)),
     ...labelled("the rules", facts.rules),
     ...labelled("the spec", facts.spec),
-    ...labelled(
-      "led here",
-      divergence.before.map((event) => `${placeText(event, divergence)}: ${event.text}`),
-    ),
+    ...labelled("led here", causes),
     ...labelled("minimal", facts.minimal),
     ...labelled("replay", facts.replay),
     "",
@@ -91,72 +97,39 @@ export function explanationText(divergence: Explanation, style: Style = PLAIN): 
 }
 
 /** What a divergence rests on, as paragraphs: none where there is nothing to say. */
-export function factsOf(divergence: Explanation) {
-  const { received, stateText, decisions, minimal, replay } = divergence;
-  const rules = decisions.map(({ rule, holds }) => `${rule} is ${holds}`);
+export function factsOf({ received, stateText, decisions, minimal, replay, ...own }: Explanation) {
+  const { spec, conjunct, kind } = own;
+  const says = conjunct
+    ? ` ${kind === "mismatch" ? "gives the value" : "is false"}: ${conjunct.text}`
+    : "";
+  const some = (...texts: (string | null | undefined)[]) => texts.flatMap((text) => text || []);
   return {
-    received: received === null ? [] : [JSON.stringify({ ...received, id: undefined })],
-    before: stateText === null ? [] : [stateText],
-    rules: rules.length === 0 ? [] : [rules.join(", ")],
-    spec: specText(divergence),
-    minimal: minimal === null ? [] : [`${minimal.file} (${counted(minimal.events, "event")})`],
-    replay: replay === null ? [] : [replay],
+    received: some(received && JSON.stringify({ ...received, id: undefined })),
+    before: some(stateText),
+    rules: some(decisions.map(({ rule, holds }) => `${rule} is ${holds}`).join(", ")),
+    spec: some(spec && spec + says, conjunct?.values && `here: ${conjunct.values}`),
+    minimal: some(minimal && `${minimal.file} (${counted(minimal.events, "event")})`),
+    replay: some(replay),
   };
 }
-
-/** Where the spec says otherwise, what it says there, and what that came to. */
-function specText({ spec, conjunct, kind }: Explanation): readonly string[] {
-  if (spec === null) return [];
-  if (!conjunct) return [spec];
-  const says = kind === "mismatch" ? "gives the value" : "is false";
-  const values = conjunct.values === null ? [] : [`here: ${conjunct.values}`];
-  return [`${spec} ${says}: ${conjunct.text}`, ...values];
-}
-
-/** How wide text for people is, but for data. */
-const WIDTH = 110;
-const INDENT = " ".repeat(13);
 
 /** Paragraphs behind a label, each beginning a line of its own. */
 function labelled(label: string, paragraphs: readonly string[], width = WIDTH): readonly string[] {
   return paragraphs
-    .flatMap((paragraph) => wrapped(printable(paragraph), width - INDENT.length))
-    .map((line, place) =>
-      place === 0 ? `  ${label.padEnd(INDENT.length - 2)}${line}` : `${INDENT}${line}`,
-    );
-}
-
-/** The line, and the file where it is another one. */
-function placeText(event: EventBefore, divergence: Explanation): string {
-  return event.file === divergence.file ? String(event.line) : `${event.file}:${event.line}`;
-}
-
-function findingText(kind: Explanation["kind"], finding: ExplainedFinding): readonly string[] {
-  if (kind !== "mismatch" || finding.expected === finding.actual) return [];
-  const [expected, actual] = sidesText(finding);
-  return labelled(
-    "differs",
-    [finding.name, `  expected by the spec   ${expected}`, `  actual in the trace    ${actual}`],
-    Number.POSITIVE_INFINITY,
-  );
+    .flatMap((paragraph) => wrapped(printable(paragraph), width - INDENT))
+    .map((line, place) => (place === 0 ? `  ${label}` : "").padEnd(INDENT) + line);
 }
 
 /** Of two long lists that begin alike, what comes after: cut, they could be the same text. */
-function sidesText({ expected, actual }: ExplainedFinding): readonly [string, string] {
+function sidesText({ name, expected, actual }: Finding): readonly string[] {
   const isLong = [expected, actual].some((value) => JSON.stringify(value).length > MOST_VALUE_TEXT);
-  if (!isLong || !Array.isArray(expected) || !Array.isArray(actual)) {
-    return [valueText(expected), valueText(actual)];
-  }
-  const differs = firstDifference(expected, actual);
-  const alike = differs < 0 ? expected.length : differs;
-  if (alike === 0) return [valueText(expected), valueText(actual)];
-  const after = (list: readonly Value[]): string =>
-    `the first ${alike} are the same, then ${valueText(list.slice(alike))}`;
-  return [after(expected), after(actual)];
-}
-
-function valueText(value: Value): string {
-  return cut(JSON.stringify(value), MOST_VALUE_TEXT);
+  const isList = isLong && Array.isArray(expected) && Array.isArray(actual);
+  const alike = isList ? firstDifference([...expected, "its end"], actual) : 0;
+  const [own, its] = [expected, actual].map((side) => {
+    const text = cut(JSON.stringify(alike > 0 ? Object(side).slice(alike) : side), MOST_VALUE_TEXT);
+    return alike > 0 ? `the first ${alike} are the same, then ${text}` : text;
+  });
+  return [name, `  expected by the spec   ${own}`, `  actual in the trace    ${its}`];
 }
 
 /** The counts, at the end. */
@@ -166,25 +139,21 @@ export function summary(result: CheckResult, style: Style = PLAIN): string {
     `${hasPassed(result) ? style.good("PASSED") : style.bad("FAILED")}: ${counted(traces, "trace")}, ` +
     `${withCommas(valid)} valid, ${withCommas(invalid)} invalid, ${withCommas(malformed.length)} malformed`;
   if (traces === 0) return `${verdict}\n`;
-  const actions = actionCounts(result.coverage);
-  const rules = ruleCounts(result).map(([rule, { granted, refused }]) =>
-    row(rule, granted, refused),
+  const { actions, rules, neverTaken, neverGranting, neverRefusing } = coverageOf(result);
+  const answers = rules.map(([rule, it]) =>
+    row(rule, withCommas(it.granted), withCommas(it.refused)),
   );
-  const { granting, refusing } = unseenRules(result);
   return [
-    ...actions.map(([action, count]) => row(action, count)),
-    ...(result.rules === null ? [] : ["", row("rule", "granted", "refused"), ...rules]),
+    ...actions.map(([action, count]) => row(action, withCommas(count))),
+    ...(result.rules === null ? [] : ["", row("rule", "granted", "refused"), ...answers]),
     "",
     ...listed("failed by", failuresByRule(result)),
     ...basisLines(result),
     // Two equal runs have the same text: how fast they were is reported elsewhere.
     `${verdict}; ${counted(events, "event")} by ${engine}`,
-    ...listed(
-      "not seen in these traces",
-      actions.flatMap(([action, count]) => (count === 0 ? [action] : [])),
-    ),
-    ...listed("rules that never allowed a step", granting),
-    ...listed("rules that never refused one", refusing),
+    ...listed("not seen in these traces", neverTaken),
+    ...listed("rules that never allowed a step", neverGranting),
+    ...listed("rules that never refused one", neverRefusing),
     "",
   ].join("\n");
 }
@@ -193,18 +162,14 @@ function listed(label: string, names: readonly string[]): readonly string[] {
   return names.length === 0 ? [] : [`${label}: ${names.join(", ")}`];
 }
 
-function row(name: string, ...cells: readonly (number | string)[]): string {
-  const texts = cells.map((cell) =>
-    (typeof cell === "number" ? withCommas(cell) : cell).padStart(10),
-  );
-  return `  ${name.padEnd(32)}${texts.join("")}`;
+function row(name: string, ...cells: readonly string[]): string {
+  return `  ${name.padEnd(32)}${cells.map((cell) => cell.padStart(10)).join("")}`;
 }
 
 /** One bug fails many runs. This line shows how many bugs there may be. */
 function failuresByRule({ divergences }: CheckResult): readonly string[] {
-  if (divergences.length < 2) return [];
   const counts = new Map<string, number>();
-  for (const { because, kind } of divergences) {
+  for (const { because, kind } of divergences.length < 2 ? [] : divergences) {
     const name = because[0]?.name ?? kind;
     counts.set(name, (counts.get(name) ?? 0) + 1);
   }

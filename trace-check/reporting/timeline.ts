@@ -20,17 +20,11 @@ export interface Dot {
   readonly role: string;
 }
 
-/** A message that was received in the picture. */
-export interface Arrow {
-  readonly from: Dot;
-  readonly to: Dot;
-  readonly type: string;
-}
-
 export interface Timeline {
   readonly servers: readonly string[];
   readonly dots: readonly Dot[];
-  readonly arrows: readonly Arrow[];
+  /** The messages that were sent and received in the picture. */
+  readonly arrows: readonly { readonly from: Dot; readonly to: Dot; readonly type: string }[];
 }
 
 /** How many events a picture shows at most: the nearest causes. */
@@ -39,39 +33,22 @@ const MOST_DOTS = 24;
 /** The diverging event and what led to it, with what became of terms and roles on the way. */
 export function timelineOf(trace: TraceToCheck, divergence: number): Timeline {
   const { servers, variables } = trace.header;
-  const known = new Map<string, { readonly term: number; readonly role: string }>();
-  const places = new Set([
-    ...causesOf(trace.events, divergence, MOST_DOTS - 1, variables),
-    divergence,
-  ]);
-  const dots: Dot[] = [];
-  for (const [place, event] of trace.events.slice(0, divergence + 1).entries()) {
-    const before = known.get(event.server) ?? { term: 0, role: "Follower" };
-    const { currentTerm = before.term, role = before.role } = event.changed ?? {};
-    known.set(event.server, { term: currentTerm, role });
-    if (!places.has(place)) continue;
-    const column = servers.indexOf(event.server);
-    const term = variables.includes("currentTerm") ? currentTerm : null;
-    dots.push({
-      row: dots.length,
-      column,
-      event,
-      text: summaryAt(trace, place),
-      place,
-      term,
-      role,
-    });
-  }
-  return { servers, dots, arrows: arrowsBetween(dots) };
-}
-
-function arrowsBetween(dots: readonly Dot[]): readonly Arrow[] {
-  const senders = new Map<string, { readonly from: Dot; readonly type: string }>();
-  const arrows: Arrow[] = [];
-  for (const dot of dots) {
-    const sender = senders.get(dot.event.received ?? "");
-    if (sender !== undefined) arrows.push({ ...sender, to: dot });
-    for (const { id, type } of dot.event.sent ?? []) senders.set(id, { from: dot, type });
-  }
-  return arrows;
+  const places = [...causesOf(trace.events, divergence, MOST_DOTS - 1, variables), divergence];
+  const dots = places.map((place, row): Dot => {
+    const event = trace.events[place] as TraceEvent;
+    const last = (name: "currentTerm" | "role") =>
+      trace.events.findLast(
+        (it, at) => at <= place && it.server === event.server && it.changed?.[name] !== undefined,
+      )?.changed;
+    const term = variables.includes("currentTerm") ? (last("currentTerm")?.currentTerm ?? 0) : null;
+    const [column, text] = [servers.indexOf(event.server), summaryAt(trace, place)];
+    return { row, column, event, text, place, term, role: last("role")?.role ?? "Follower" };
+  });
+  const arrows = dots.flatMap((to) =>
+    dots.slice(0, to.row).flatMap((from) => {
+      const message = from.event.sent?.find(({ id }) => id === to.event.received);
+      return message === undefined ? [] : { from, type: message.type, to };
+    }),
+  );
+  return { servers, dots, arrows };
 }

@@ -3,10 +3,9 @@ import type { State } from "../../src/engine/spec.ts";
 import { noActions, type TraceAction } from "../../src/trace/format.ts";
 import type { Call, HandlerHeader, LoggedMessage, LoggedState } from "../handlers/call.ts";
 import type { Counting } from "../handlers/counting.ts";
-import { noAnswers } from "../judging/coverage.ts";
-import type { RuleCount } from "../judging/engine.ts";
+import { noAnswers, type RuleCounts } from "../judging/coverage.ts";
 import { CausalOrder, type Wait } from "../reading/causal-order.ts";
-import { atLine, formatError } from "../reading/traces.ts";
+import { atLine, refuse } from "../reading/traces.ts";
 import { takeSteps } from "./call-steps.ts";
 import { Cluster, type Server } from "./cluster.ts";
 import { noteDifferences, type TakenCall } from "./differences.ts";
@@ -21,7 +20,7 @@ export interface JudgeOptions {
   /** What reports call the execution. */
   readonly name: string;
   /** Whether a safe difference from the paper fails. */
-  readonly strict?: boolean;
+  readonly strict?: boolean | undefined;
   /** Whether the calls come from several files, whose lines have no common order. */
   readonly isMerged?: boolean;
   /** Whether to keep the steps, for TLC. */
@@ -61,7 +60,7 @@ const RECENT_CALLS = 200;
 
 export class CallJudge {
   readonly name: string;
-  readonly rules: Record<string, RuleCount> | null;
+  readonly rules: RuleCounts | null;
   readonly cluster: Cluster;
   readonly counting: Counting;
   readonly order: CausalOrder<Call>;
@@ -104,6 +103,11 @@ export class CallJudge {
     );
   }
 
+  /** The lines of a server that were read and not judged, with indexes from 1. */
+  waiting(server: string): readonly Call[] {
+    return this.order.waiting(server).map((call) => this.counting.fromOne(call));
+  }
+
   /** Sees a line when it is read. False for an initial state, which is no call. @throws TraceFormatError */
   admit(call: Call): boolean {
     const { server, file, line } = call;
@@ -112,16 +116,10 @@ export class CallJudge {
     else if (known.file !== file) {
       const problem = `${server} has calls in ${known.file} too, and both files are of execution ${this.cluster.header.execution}`;
       const remedy = 'If these are two runs, give each another "execution". If not, write one file';
-      throw formatError(file, 1, "execution", problem, remedy);
+      refuse({ file, line: 1 }, "execution", problem, remedy);
     } else if (call.isInitial || line < known.line) {
       const remedy = 'Write "restarted":true where a server comes back in the middle of a trace';
-      throw formatError(
-        file,
-        Math.max(line, known.line),
-        "initial",
-        `${server} has begun already`,
-        remedy,
-      );
+      refuse(line < known.line ? known : call, "initial", `${server} has begun already`, remedy);
     }
     if (call.isInitial) this.initial.push(call);
     return !call.isInitial;
@@ -189,20 +187,19 @@ export class CallJudge {
     const problem = `this state does not fit before the election on line ${line}`;
     const remedy =
       "If the server was given a copy of another one's state, log that as a snapshot which it received";
-    throw formatError(file, later.line, "initial", problem, remedy);
+    refuse(later, "initial", problem, remedy);
   }
 
   /** Where servers wait for each other, the fault is the message that no later line sends. */
   #blameFirstUnsent(): void {
     const first = (this.failure as Failure).call;
-    const linesOf = (server: string) => [
-      ...(server === first.server ? [first] : []),
-      ...this.order.waiting(server).map((call) => this.counting.fromOne(call)),
-    ];
     let call = first;
     for (const _ of this.cluster.servers) {
       const received = call.received as LoggedMessage;
-      const later = linesOf(received.from);
+      const later = [
+        ...(received.from === first.server ? [first] : []),
+        ...this.waiting(received.from),
+      ];
       if (!later.some(({ sent }) => sent.some((each) => isSameMessage(each, received)))) {
         const s = this.cluster.server(call.server);
         if (call !== first) s.calls++;

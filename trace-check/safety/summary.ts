@@ -2,34 +2,40 @@
 
 import { Len, record, recordShape, tuple } from "../../src/engine/runtime.ts";
 import type { Value } from "../../src/engine/values.ts";
-import { type Basis, EXPECTED_VARIABLES } from "../judging/basis.ts";
+import { type Basis, EXPECTED } from "../judging/basis.ts";
 import type { SafeRun } from "../judging/engine.ts";
-import { formatError } from "../reading/traces.ts";
+import { refuse } from "../reading/traces.ts";
 import { hasUnlisted } from "./applying.ts";
 import type { Server } from "./cluster.ts";
 import type { CallJudge } from "./judge.ts";
 import type { Message } from "./state.ts";
 
-function shows(s: Server, name: (typeof EXPECTED_VARIABLES)[number]): boolean {
+function shows(s: Server, name: (typeof EXPECTED)[number]): boolean {
   return name === "log" ? s.showsLog : s.shown[name] !== undefined;
+}
+
+/** What the trace adds to a result. */
+export function countsOf(judge: CallJudge) {
+  const { events, coverage, rules, cluster } = judge;
+  return { events, coverage, rules, basis: basisOf(judge), differences: cluster.notes.all };
 }
 
 export function basisOf({ cluster, coverage, seen, failure }: CallJudge): Basis {
   const active = cluster.servers.filter(({ calls }) => calls > 0);
   const hasSnapshots = coverage.SendInstallSnapshot + coverage.CompactLog > 0;
+  const { commands, header } = cluster;
+  const isUnlisted = () => cluster.hasUnlisted || active.some((s) => hasUnlisted(cluster, s));
   const notCompared = [
-    ...EXPECTED_VARIABLES.filter((name) => !active.every((s) => shows(s, name))),
-    ...(cluster.commands.unknown > 0 ? ["entries whose commands are not logged"] : []),
-    ...(cluster.header.notCompared ?? []),
-    ...(seen.applied === 0 ? ["applied commands"] : []),
-    ...(seen.applied > 0 && (cluster.hasUnlisted || active.some((s) => hasUnlisted(cluster, s)))
-      ? ["commands that lastApplied passed and no applied list has"]
-      : []),
-    ...(cluster.commands.hasAppliedExtras ? ["fields of applied entries that the log lacks"] : []),
-    ...(cluster.commands.lacksConfiguration ? ["configurations that only some logs show"] : []),
-    ...(hasSnapshots ? ["the contents of snapshots"] : []),
-    ...(seen.bareReplies > 0 ? ["which request a reply without matchIndex or id answers"] : []),
-  ];
+    ...EXPECTED.filter((name) => !active.every((s) => shows(s, name))),
+    commands.unknown > 0 && "entries whose commands are not logged",
+    ...(header.notCompared ?? []),
+    seen.applied === 0 && "applied commands",
+    seen.applied > 0 && isUnlisted() && "commands that lastApplied passed and no applied list has",
+    commands.hasAppliedExtras && "fields of applied entries that the log lacks",
+    commands.lacksConfiguration && "configurations that only some logs show",
+    hasSnapshots && "the contents of snapshots",
+    seen.bareReplies > 0 && "which request a reply without matchIndex or id answers",
+  ].filter((what) => what !== false);
   return {
     servers: active.map(({ name }) => name),
     highestTerm: Math.max(0, ...active.map(({ term }) => term)),
@@ -40,60 +46,36 @@ export function basisOf({ cluster, coverage, seen, failure }: CallJudge): Basis 
   };
 }
 
-/**
- * Ends an execution, and gives the notes on how it was logged.
- *
- * @param notices those of its readers
- * @throws TraceFormatError if nothing in it could be compared
- */
-export function notesAtEnd(
-  file: string,
-  judge: CallJudge,
-  notices: readonly string[],
-): readonly string[] {
+/** Ends an execution, and adds to the notices of its readers. @throws TraceFormatError if it shows nothing */
+export function notesAtEnd(file: string, judge: CallJudge, notices: readonly string[]): string[] {
   const { name, cluster, counting, failure } = judge;
-  if (failure === null) {
-    judge.begin();
-    requireEvidence(file, judge, notices);
-  }
+  if (failure === null) requireEvidence(file, judge, notices);
   const { servers, header } = cluster;
   const about = (some: readonly Server[], text: string) =>
-    some.length === 0 ? [] : [`${name}: ${text}: ${some.map((s) => s.name).join(", ")}`];
+    some.length > 0 && `${text}: ${some.map((s) => s.name).join(", ")}`;
   const silent = servers.filter((s) => s.calls === 0 && header.voters.includes(s.name));
-  return [
-    ...notices,
-    ...(counting.shift > 0
-      ? [`${name}: its indexes count from 0: they are one more in this report`]
-      : []),
-    ...(counting.shift < 0
-      ? [`${name}: its entry of term 0 is left out: indexes are one less in this report`]
-      : []),
-    ...about(failure === null ? silent : [], "not checked, because they logged no call"),
-    ...about(
-      servers.slice(header.servers.length),
-      "not listed in the header, so they count only once a configuration names them",
-    ),
+  const unlisted = servers.slice(header.servers.length);
+  const own = [
+    counting.shift > 0 && "its indexes count from 0: they are one more in this report",
+    counting.shift < 0 && "its entry of term 0 is left out: indexes are one less in this report",
+    failure === null && about(silent, "not checked, because they logged no call"),
+    about(unlisted, "not listed in the header, so they count only once a configuration names them"),
   ];
+  return [...notices, ...own.flatMap((note) => (note ? `${name}: ${note}` : []))];
 }
 
 /** An execution must not pass by silence. @throws TraceFormatError */
-function requireEvidence(
-  file: string,
-  { cluster, calls, seen }: CallJudge,
-  notices: readonly string[],
-): void {
+function requireEvidence(file: string, judge: CallJudge, notices: readonly string[]): void {
+  judge.begin();
+  const lacks = (problem: string, remedy: string) =>
+    refuse({ file, line: 0 }, "", problem, [...notices.slice(0, 1), remedy].join(". "));
+  if (judge.calls === 0) lacks("it has no calls", "Log at least one call");
   // A term alone is too little if the rest was logged under names that the check does not know.
-  const names = EXPECTED_VARIABLES.slice(notices.length > 0 ? 1 : 0);
-  const showsState = cluster.servers.some((s) => names.some((name) => shows(s, name)));
-  if (calls > 0 && (showsState || seen.messages > 0)) return;
-  const [problem, remedy] =
-    calls === 0
-      ? ["it has no calls", "Log at least one call"]
-      : [
-          "nothing in it can be compared: it has no vote, role, log, commit index or message of Raft",
-          "Use the names of docs/your-own-raft.md",
-        ];
-  throw formatError(file, 0, "", problem, [...notices.slice(0, 1), remedy].join(". "));
+  const names = EXPECTED.slice(notices.length > 0 ? 1 : 0);
+  const showsState = judge.cluster.servers.some((s) => names.some((name) => shows(s, name)));
+  if (showsState || judge.seen.messages > 0) return;
+  const nothing = "it has no vote, role, log, commit index or message of Raft";
+  lacks(`nothing in it can be compared: ${nothing}`, "Use the names of docs/your-own-raft.md");
 }
 
 const HEADER = recordShape(["dialect", "start"]);

@@ -20,9 +20,9 @@ import util.ToolIO;
 import util.UniqueString;
 
 /**
- * The operators of spec/TraceData.tla, for TLC, from the file traces.ndjson of the folder that it
- * runs in. Its first line is the array of the names of an event's fields; then each trace is a line
- * {"logged":{server:{"set":[variable...]}},"initial":[]} and a line an event: the array of its fields.
+ * The operators of spec/traces/TraceData.tla, for TLC, from the file traces.txt of the folder that
+ * it runs in. Each line is a value of TLA+. The first is the names of an event's fields. Then each
+ * trace is a record [logged, initial], and for each event the sequence of its fields.
  * An event becomes a value when TLC asks for it; until then it is a range of bytes.
  */
 public class TraceData {
@@ -34,7 +34,6 @@ public class TraceData {
   private final UniqueString[] fields;
   private final List<RecordValue> headers = new ArrayList<>();
   private final List<int[]> eventStarts = new ArrayList<>();
-  private final UniqueString set = UniqueString.of("set");
   private final ThreadLocal<Latest> latestEvent = ThreadLocal.withInitial(Latest::new);
   private final ThreadLocal<Map<ByteBuffer, UniqueString>> names =
       ThreadLocal.withInitial(HashMap::new);
@@ -63,7 +62,7 @@ public class TraceData {
   private TraceData(String folder) {
     this.folder = folder;
     try {
-      bytes = Files.readAllBytes(Path.of(folder == null ? "" : folder, "traces.ndjson"));
+      bytes = Files.readAllBytes(Path.of(folder == null ? "" : folder, "traces.txt"));
     } catch (IOException error) {
       throw new IllegalStateException("cannot read the prepared traces", error);
     }
@@ -95,7 +94,7 @@ public class TraceData {
   private void index(int firstLine) {
     List<Integer> starts = new ArrayList<>();
     for (int line = firstLine; line < bytes.length; line = lineAfter(line)) {
-      if (bytes[line] == '{') {
+      if (bytes[line] == '[') {
         if (!headers.isEmpty()) endTrace(starts);
         headers.add((RecordValue) new Parser(line).value());
       } else {
@@ -151,7 +150,7 @@ public class TraceData {
     return event;
   }
 
-  /** JSON to values of TLC: an array is a tuple, an object a record, {"set": array} a set. */
+  /** Reads a value as src/engine/show.ts writes it. */
   private final class Parser {
     private int at;
 
@@ -161,16 +160,19 @@ public class TraceData {
 
     Value value() {
       switch (bytes[at]) {
-        case '{':
-          return object();
         case '[':
-          return new TupleValue(array());
+          return record();
+        case '{':
+          return new SetEnumValue(values(1, '}'), false);
+        case '<':
+          return new TupleValue(values(2, '>'));
         case '"':
-          return new StringValue(string());
-        case 't':
+          at++;
+          return new StringValue(textUpTo('"', 1));
+        case 'T':
           at += 4;
           return BoolValue.ValTrue;
-        case 'f':
+        case 'F':
           at += 5;
           return BoolValue.ValFalse;
         default:
@@ -186,35 +188,34 @@ public class TraceData {
       return IntValue.gen(number);
     }
 
-    private UniqueString string() {
-      int start = ++at;
-      while (bytes[at] != '"') at++;
-      return nameOf(ByteBuffer.wrap(bytes, start, at++ - start));
+    /** The text before a character; so many bytes from that one on are skipped. */
+    private UniqueString textUpTo(char end, int skipped) {
+      int start = at;
+      while (bytes[at] != end) at++;
+      at += skipped;
+      return nameOf(ByteBuffer.wrap(bytes, start, at - skipped - start));
     }
 
-    private Value[] array() {
+    /** The values between brackets of so many characters. */
+    private Value[] values(int bracket, char end) {
       List<Value> values = new ArrayList<>();
-      for (at++; bytes[at] != ']'; ) {
+      for (at += bracket; bytes[at] != end; ) {
         values.add(value());
-        if (bytes[at] == ',') at++;
+        if (bytes[at] == ',') at += 2;
       }
-      at++;
+      at += bracket;
       return values.toArray(new Value[0]);
     }
 
-    private Value object() {
+    private Value record() {
       List<UniqueString> fieldNames = new ArrayList<>();
       List<Value> values = new ArrayList<>();
-      for (at++; bytes[at] != '}'; ) {
-        fieldNames.add(string());
-        at++;
+      for (at++; bytes[at] != ']'; ) {
+        fieldNames.add(textUpTo(' ', " |-> ".length()));
         values.add(value());
-        if (bytes[at] == ',') at++;
+        if (bytes[at] == ',') at += 2;
       }
       at++;
-      if (fieldNames.size() == 1 && fieldNames.get(0) == set) {
-        return new SetEnumValue(((TupleValue) values.get(0)).elems, false);
-      }
       return new RecordValue(
           fieldNames.toArray(new UniqueString[0]), values.toArray(new Value[0]), false);
     }

@@ -1,69 +1,56 @@
+/** Reads what TLC prints. */
+import { type PrintedValue, parseValue } from "../../src/engine/printed-value.ts";
 import { EngineError, type Value } from "../judging/engine.ts";
-import type { PrintedVerdict } from "../judging/verdict.ts";
-import { bracketDepth, parseTlaValue } from "./value.ts";
+import { list } from "../judging/plain-values.ts";
+import type { Refusal } from "../judging/verdict.ts";
 
-const VERDICT_START = /^<<\s*"verdict"/;
-const STATISTICS = /^(\d+) states generated, (\d+) distinct states found/;
-const CPU_TIME = /^CPU time (\d+)$/;
+/** A long value continues on lines that are indented. */
+const VERDICT = /^<<\s*"verdict".*(\r?\n .*)*/gm;
 const MOST_ERROR_LINES = 12;
 
-/** Reads what TLC prints, line by line. */
-export class TlcOutput {
-  readonly verdicts: PrintedVerdict[] = [];
-  /** What TLC says of an error, the first lines of it. */
-  readonly errors: string[] = [];
-  /** Undefined until TLC has finished. */
-  distinctStates: number | undefined;
-  /** Of the whole process, in milliseconds; undefined where nobody asked for it. */
-  cpuMilliseconds: number | undefined;
+export type TlcOutput = ReturnType<typeof readOutput>;
 
-  #value = "";
-  #depth = 0;
-  readonly #printed = new Set<string>();
-
-  line(line: string): void {
-    if (this.#depth > 0 || VERDICT_START.test(line)) {
-      this.#value += `${line}\n`;
-      this.#depth += bracketDepth(line);
-      if (this.#depth > 0) return;
-      this.#take(this.#value);
-      this.#value = "";
-      return;
-    }
-    const statistics = STATISTICS.exec(line);
-    if (statistics !== null) this.distinctStates = Number(statistics[2]);
-    const cpuTime = CPU_TIME.exec(line);
-    if (cpuTime !== null) this.cpuMilliseconds = Number(cpuTime[1]);
-    const isError = line.startsWith("Error:") || this.errors.length > 0;
-    if (isError && this.errors.length < MOST_ERROR_LINES) this.errors.push(line);
-  }
-
-  /**
-   * TLC takes a step once for each way in which its action allows it, two where both sides of
-   * a disjunction hold (as in MayBeOverwritten), and prints the step's verdict as often. The
-   * same words are the same verdict; others of one trace still count as two.
-   */
-  #take(printed: string): void {
-    if (this.#printed.has(printed)) return;
-    this.#printed.add(printed);
-    this.verdicts.push(verdictOf(parseTlaValue(printed)));
-  }
-}
-
-function verdictOf(value: Value): PrintedVerdict {
-  const [, trace, position, kind, found, decided] = isList(value) ? value : [];
-  const hasPlace = typeof trace === "number" && typeof position === "number";
-  if (!hasPlace || typeof kind !== "string" || !isList(found) || !isList(decided))
-    throw new EngineError(`TLC printed a verdict of another form: ${JSON.stringify(value)}`);
+/** @throws EngineError for a verdict that cannot be read */
+export function readOutput(text: string) {
+  const states = [...text.matchAll(/^\d+ states generated, (\d+) distinct states/gm)].at(-1)?.[1];
   return {
-    trace,
-    position,
-    kind,
-    findings: found.filter(isList),
-    decisions: decided.filter(isList),
+    // TLC takes a step once for each true side of a disjunction, and prints its verdict as often.
+    verdicts: [...new Set(text.match(VERDICT))].map(verdictOf),
+    errors: /^Error:.*/ms.exec(text)?.[0].split(/\r?\n/, MOST_ERROR_LINES) ?? [],
+    /** Undefined if TLC has not finished. */
+    distinctStates: states === undefined ? undefined : Number(states),
+    /** Of the whole process, with the feed "file" and -Dlockstep.cpuTime=true. */
+    cpuMilliseconds: Number(/^CPU time (\d+)/m.exec(text)?.[1]),
   };
 }
 
-function isList(value: Value | undefined): value is readonly Value[] {
-  return Array.isArray(value);
+/** With the number of its trace and of its event, both from 1. */
+function verdictOf(text: string): Refusal & { readonly trace: number; readonly position: number } {
+  const [, trace, position, kind, found, decided] = list(parseTlaValue(text));
+  if (typeof trace !== "number" || typeof position !== "number" || !Array.isArray(decided))
+    throw new EngineError(`TLC printed a verdict of another form: ${text}`);
+  return {
+    trace,
+    position,
+    kind: `${kind}`,
+    findings: list(found).map(list),
+    decisions: decided.map(list),
+  };
+}
+
+/** A set becomes an array, and a function an object. @throws EngineError where the text is no value */
+export function parseTlaValue(text: string): Value {
+  const plain = (value: PrintedValue): Value => {
+    if ("items" in value) return value.items.map(plain);
+    if (value.kind === "atom")
+      return JSON.parse(value.text.replace(/^[A-Z]+$/, (it) => it.toLowerCase()));
+    return Object.fromEntries(
+      [...value.parts].map(([key, part]) => [key.replaceAll('"', ""), plain(part)]),
+    );
+  };
+  try {
+    return plain(parseValue(text));
+  } catch {
+    throw new EngineError(`TLC printed a value that cannot be read: ${text}`);
+  }
 }

@@ -1,91 +1,91 @@
-/** Traces as TLC gets them: the records of the compiled spec, written out. */
-import { FunctionValue, SetValue, type Value } from "../../src/engine/values.ts";
-import { EngineError, type SafeRun } from "../judging/engine.ts";
+/** Traces as TLC gets them: the records of the compiled spec, written in TLA+. */
+import { setOf, tuple } from "../../src/engine/runtime.ts";
+import { show } from "../../src/engine/show.ts";
+import type { FunctionValue, Value } from "../../src/engine/values.ts";
+import { requireEvents, type SafeRun, STEP_FIELDS } from "../judging/engine.ts";
+import { EVENT_FIELDS } from "../judging/event-records.ts";
 import { Events } from "../judging/events.ts";
 import { initialVariables } from "../judging/initial-state.ts";
-import { loggedNames } from "../judging/logged-names.ts";
-import { Names } from "../judging/names.ts";
+import { Names, NIL } from "../judging/names.ts";
+import { loggedNames } from "../judging/walk.ts";
 import type { TraceToCheck } from "../reading/traces.ts";
 
-/**
- * A value as `spec/TraceData.tla` describes it: an array is a sequence, an object a record,
- * `{set: [...]}` a set. Strings need no quoting: they are the words of Raft and "s1", "s2", ...
- */
-export type PreparedValue =
-  | string
-  | number
-  | boolean
-  | readonly PreparedValue[]
-  | { readonly [field: string]: PreparedValue };
-
-/** A trace in the terms of `spec/TraceRaft.tla`. */
+/** A trace in the terms of `spec/traces/TraceData.tla`. */
 export interface PreparedTrace {
   readonly name: string;
-  /** How many servers the cluster has: s1 up to this one. */
-  readonly clusterSize: number;
-  readonly membersChange: boolean;
-  /** What LoggedVariables says, for s1, s2, ... */
-  readonly logged: readonly (readonly string[])[];
-  /** The variables with which it begins, by their names; null where it begins with nothing. */
-  readonly initial: PreparedValue | null;
-  /** Each event's values, in the order of EVENT_FIELDS. */
-  readonly events: readonly (readonly PreparedValue[])[];
-  /** How many bytes the events are as JSON. */
-  readonly bytes: number;
-  readonly names: Names;
+  /** The module that judges it, the configuration of all its traces, and the fields of an event. */
+  readonly spec: readonly [module: string, configuration: string, fields: readonly string[]];
+  /** One run of TLC takes only traces that have the same. */
+  readonly constants: string;
+  /** The record of what each server logs, and of what the trace begins with. */
+  readonly header: string;
+  /** Each is the sequence of its fields. */
+  readonly events: readonly string[];
 }
 
-/** @throws EngineError for a trace without events: nothing would be checked */
-export function prepare(trace: TraceToCheck): PreparedTrace {
-  if (trace.events.length === 0) {
-    throw new EngineError(`${trace.name} has no events, so that there is nothing to check`);
-  }
-  const { servers, voters } = trace.header;
+const recordOf = (fields: readonly (readonly [string, Value])[]) =>
+  `[${fields.map(([name, value]) => `${name} |-> ${show(value)}`).join(", ")}]`;
+
+/** @throws EngineError for a trace without events */
+export function prepare(trace: TraceToCheck): PreparedTrace & { readonly names: Names } {
+  const { name, header, events } = requireEvents(trace);
+  const { servers, voters } = header;
   const names = new Names(servers);
-  const records = new Events(trace.events, names);
-  const events = trace.events.map((_, place) => {
-    const event = records.at(place);
-    return event instanceof FunctionValue ? event.values.map(prepared) : [];
-  });
-  const initial = initialVariables(trace.header, names);
-  return {
-    name: trace.name,
-    clusterSize: servers.length,
-    membersChange: voters !== undefined,
-    logged: servers.map((server) => [
+  const records = new Events(events, names);
+  const initial = initialVariables(header, names);
+  const logged = servers.map((server) => {
+    const own = [
       ...loggedNames(trace, server),
-      ...(voters?.includes(server) === true ? ["firstVoter"] : []),
-    ]),
-    initial:
-      initial &&
-      Object.fromEntries(
-        Object.entries(initial).map(([name, value]) => [name, prepared(value as Value)]),
-      ),
-    events,
-    bytes: events.reduce((sum, event) => sum + JSON.stringify(event).length, 0),
+      ...(voters?.includes(server) ? ["firstVoter"] : []),
+    ];
+    return [names.server(server), setOf(own)] as const;
+  });
+  // Constants are literals, since TLC evaluates an operator in their place again and again.
+  const all = `{${logged.map(([server]) => show(server))}}`;
+  // Each trace has voters of its own, which FirstConfiguration finds.
+  const change = voters ? "TRUE InitialConfiguration <- FirstConfiguration" : "FALSE";
+  return {
+    name,
     names,
+    spec: ["TraceRaft", "TraceRaft.cfg", EVENT_FIELDS],
+    constants: `Server = ${all} InitialVoters = ${all} Nil = "${NIL}" NoOp = 0 WholeProperties = FALSE MembersChange = ${change}`,
+    header: `[logged |-> ${recordOf(logged)}, initial |-> <<${initial ? recordOf(Object.entries(initial)) : ""}>>]`,
+    events: events.map((_, place) => show(tuple((records.at(place) as FunctionValue).values))),
   };
 }
 
 /** A run of SafeRaft in the same form: its steps are the events. */
 export function prepareRun({ name, servers, header, steps }: SafeRun): PreparedTrace {
+  // Each trace has its own dialect and start, so the two constants only have to be valid.
+  const others =
+    "Dialect <- AnyDialect Start <- EmptyStart DialectOf <- TraceDialect StartOf <- TraceStart";
+  const all = Array.from({ length: servers }, (_, place) => place + 1);
   return {
     name,
-    clusterSize: servers,
-    membersChange: false,
-    logged: [[]],
-    initial: prepared(header),
-    events: steps.map((step) => step.map(prepared)),
-    bytes: 50 * steps.length,
-    names: new Names([]),
+    spec: ["TraceSafeRaft", "SafeSteps.cfg", STEP_FIELDS],
+    constants: `Server = {${all}} Nil = 0 Command = {} ${others}`,
+    header: `[initial |-> <<${show(header)}>>]`,
+    events: steps.map((step) => show(tuple(step))),
   };
 }
 
-function prepared(value: Value): PreparedValue {
-  if (typeof value !== "object") return value;
-  if (value instanceof SetValue) return { set: value.list().map(prepared) };
-  if (!(value instanceof FunctionValue)) throw new RangeError("no value of a trace");
-  const { domain, values } = value;
-  if (domain.kind === "tuple") return values.map(prepared);
-  return Object.fromEntries(values.map((each, i) => [String(domain.key(i)), prepared(each)]));
+/** Groups traces for runs of TLC, whose memory these limits bound. A larger trace has its own run. */
+export function batches<Trace extends PreparedTrace>(
+  traces: readonly Trace[],
+  limits: { events: number; bytes: number },
+) {
+  const all: Trace[][] = [];
+  let [events, bytes] = [0, 0];
+  for (const trace of traces.toSorted((a, b) => a.constants.localeCompare(b.constants))) {
+    const size = trace.events.reduce((sum, { length }) => sum + length, 0);
+    const isFull = events + trace.events.length > limits.events || bytes + size > limits.bytes;
+    if (isFull || all.at(-1)?.[0]?.constants !== trace.constants) {
+      all.push([]);
+      [events, bytes] = [0, 0];
+    }
+    all.at(-1)?.push(trace);
+    events += trace.events.length;
+    bytes += size;
+  }
+  return all;
 }

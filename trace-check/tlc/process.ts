@@ -1,49 +1,28 @@
-import { spawn } from "node:child_process";
-import { createInterface } from "node:readline";
+import { execFile } from "node:child_process";
 import { killAtExit } from "../../src/setup/scratch.ts";
 import { EngineError } from "../judging/engine.ts";
 
-/** A program to run to its end, without a shell. */
-export interface Invocation {
-  readonly program: string;
-  readonly args: readonly string[];
-  readonly cwd: string;
-  readonly timeoutMilliseconds: number;
-  /** Gets every line of standard output and standard error. */
-  line(line: string): void;
+/** How a program ended, and what it printed. */
+export interface Ended {
+  readonly code: number;
+  readonly text: string;
 }
 
-/** Runs a program. @returns its exit code @throws EngineError where it cannot start, is killed or takes too long */
-export function runProgram(invocation: Invocation): Promise<number> {
-  const { program, args, cwd, timeoutMilliseconds } = invocation;
-  return new Promise((resolve, reject) => {
-    const child = spawn(program, args, { cwd, stdio: ["ignore", "pipe", "pipe"] });
-    let failure: unknown;
-    const stop = killAtExit(child);
-    const timer = setTimeout(() => {
-      failure = new EngineError(
-        `${program} took more than ${Math.round(timeoutMilliseconds / 1000)} s and was stopped`,
-      );
-      stop();
-    }, timeoutMilliseconds);
-    for (const stream of [child.stdout, child.stderr]) {
-      createInterface({ input: stream }).on("line", (line) => {
-        try {
-          invocation.line(line);
-        } catch (error) {
-          failure ??= error;
-          stop();
-        }
-      });
-    }
-    child.on("error", (error) => {
-      failure ??= new EngineError(`${program} cannot be started: ${error.message}`);
+/** Runs a program without a shell. @throws EngineError where it cannot start, is killed or takes too long */
+export function runProgram(program: string, args: readonly string[], cwd: string, timeout: number) {
+  const options = { cwd, timeout, killSignal: "SIGKILL", maxBuffer: 2 ** 28 } as const;
+  return new Promise<Ended>((resolve, reject) => {
+    const child = execFile(program, args, options, (error, out, errors) => {
+      const { code = 0, killed, signal, message } = error ?? {};
+      if (typeof code === "number") return resolve({ code, text: out + errors });
+      const late = `took more than ${Math.round(timeout / 1000)} s and was stopped`;
+      const why = killed
+        ? late
+        : signal
+          ? `was stopped by ${signal}`
+          : `cannot be started: ${message}`;
+      reject(new EngineError(`${program} ${why}`));
     });
-    child.on("close", (code, signal) => {
-      clearTimeout(timer);
-      if (failure !== undefined) reject(failure);
-      else if (code === null) reject(new EngineError(`${program} was stopped by ${signal}`));
-      else resolve(code);
-    });
+    killAtExit(child);
   });
 }

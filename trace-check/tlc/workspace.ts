@@ -1,78 +1,81 @@
+/** The folder of a run of TLC. `Check.tla` is its module, `Check.cfg` its configuration. */
 import { copyFile, readFile, writeFile } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { specFile, specModules } from "../../src/setup/spec-folders.ts";
-import { STEP_FIELDS } from "../judging/engine.ts";
-import { EVENT_FIELDS } from "../judging/event-records.ts";
-import { NIL } from "../judging/names.ts";
-import type { Batch } from "./batch.ts";
-import { literal, literalModules, moduleText, preparedLines } from "./feeds.ts";
+import type { PreparedTrace } from "./prepare.ts";
 
-/** How traces come to TLC: a file read by TraceData.java, or literals of TLA+. */
-export type Feed = "file" | "literals";
-
-/** What a run of TLC is to check, and how. */
-export interface Run extends Omit<Batch, "places"> {
-  readonly feed: Feed;
-  /** Whether the events are steps of SafeRaft. */
-  readonly isSafeRaft?: boolean;
+export interface WorkspaceOptions {
+  /** How traces come to TLC: a file for TraceData.java, or without javac literals, which is slower. */
+  readonly feed: "file" | "literals";
   /** Operators of the spec by what takes their place, as a model forgets a rule. */
   readonly overrides?: Readonly<Record<string, string>>;
   /** The definitions that `overrides` name. */
   readonly definitions?: readonly string[];
 }
 
-/** Each spec has a module, a configuration for all traces, the fields of an event, and constants. */
-const STEPS = {
-  module: "TraceRaft",
-  shared: "TraceRaft.cfg",
-  fields: EVENT_FIELDS,
-  constants: constantsOfRaft,
-};
-const CALLS = {
-  module: "TraceSafeRaft",
-  shared: "SafeSteps.cfg",
-  fields: STEP_FIELDS,
-  constants: constantsOfSafeRaft,
-};
+/** SANY, the parser, needs about 0.5 kB of memory and 2 microseconds a byte. */
+const MOST_BYTES_A_MODULE = 5_000_000;
+/** A sequence is cut into pieces: one of a thousand events is a deep tree to SANY. */
+const EVENTS_A_PIECE = 100;
 
-/** Writes all that TLC needs into a folder: `Check.tla` is the module, `Check.cfg` its configuration. */
-export async function fillWorkspace(folder: string, run: Run): Promise<void> {
-  const { module, shared, fields, constants } = run.isSafeRaft ? CALLS : STEPS;
-  const { overrides = {}, definitions = [], traces } = run;
-  const path = (name: string) => join(folder, name);
-  for (const file of specModules()) await copyFile(file, path(basename(file)));
-  await writeFile(path("Check.tla"), moduleText("Check", [module], definitions));
+/** @param traces one batch */
+export async function fillWorkspace(
+  folder: string,
+  traces: readonly PreparedTrace[],
+  options: WorkspaceOptions,
+): Promise<void> {
+  const { spec, constants } = traces[0] as PreparedTrace;
+  const [module, shared, fields] = spec;
+  const { feed, overrides = {}, definitions = [] } = options;
+  const write = (name: string, lines: readonly string[]) =>
+    writeFile(join(folder, name), `${lines.join("\n")}\n`);
+  for (const file of specModules()) await copyFile(file, join(folder, basename(file)));
   const lines = (await readFile(specFile(shared), "utf8")).split("\n");
-  const configuration = [
+  await write("Check.cfg", [
     "INIT TraceInit NEXT TraceNext VIEW Place",
     ...lines.filter((line) => !Object.hasOwn(overrides, line.trim().split(" ")[0] ?? "")),
-    "CONSTANTS",
-    ...constants(run),
+    `CONSTANTS ${constants}`,
     ...Object.entries(overrides).map(([operator, other]) => `${operator} <- ${other}`),
-  ];
-  await writeFile(path("Check.cfg"), `${configuration.join("\n")}\n`);
-  // TraceData.java looks for this file.
-  if (run.feed === "file")
-    return await writeFile(path("traces.ndjson"), preparedLines(traces, fields));
-  for (const { name, text } of literalModules(traces, fields))
-    await writeFile(path(`${name}.tla`), text);
+  ]);
+  const modules = feed === "file" ? new Map<string, string[]>() : literalModules(traces);
+  for (const [name, body] of modules.set("Check", [`EXTENDS ${module}`, ...definitions]))
+    await write(`${name}.tla`, [`---- MODULE ${name} ----`, ...body, "===="]);
+  if (feed === "literals") return;
+  const data = traces.flatMap(({ header, events }) => [header, ...events]);
+  await write("traces.txt", [`<<"${fields.join('", "')}">>`, ...data]);
 }
 
-/** Constants are literals, since TLC evaluates an operator in their place again and again. */
-function constantsOfRaft({ clusterSize, membersChange }: Run): readonly string[] {
-  const servers = `{${Array.from({ length: clusterSize }, (_, place) => `"s${place + 1}"`)}}`;
-  return [
-    `Server = ${servers} Nil = "${NIL}" NoOp = 0 WholeProperties = FALSE`,
-    // Each trace has voters of its own, which FirstConfiguration finds.
-    `InitialVoters = ${servers} MembersChange = ${literal(membersChange)}`,
-    membersChange ? "InitialConfiguration <- FirstConfiguration" : "",
-  ];
-}
-
-/** Each trace has its own dialect and start, so the two constants only have to be valid. */
-function constantsOfSafeRaft({ clusterSize }: Run): readonly string[] {
-  return [
-    `Server = {${Array.from({ length: clusterSize }, (_, place) => place + 1)}} Nil = 0 Command = {}`,
-    "Dialect <- AnyDialect Start <- EmptyStart DialectOf <- TraceDialect StartOf <- TraceStart",
-  ];
+/** The lines of modules by their names: TraceData, and those that it extends. */
+export function literalModules(traces: readonly PreparedTrace[]): Map<string, string[]> {
+  const fields = traces[0]?.spec[2] ?? [];
+  const record = `E(${fields.map((_, k) => `v${k}`)}) == [${fields.map((name, k) => `${name} |-> v${k}`)}]`;
+  const modules = new Map([["TraceEvents", ["EXTENDS Naturals, Sequences", record]]]);
+  let bytes = MOST_BYTES_A_MODULE;
+  const whole = traces.map(({ events }, trace) => {
+    const pieces: string[] = [];
+    for (let start = 0; start < events.length; start += EVENTS_A_PIECE) {
+      const calls = events
+        .slice(start, start + EVENTS_A_PIECE)
+        .map((it) => `E(${it.slice(2, -2)})`);
+      const piece = `Trace${trace}_${start} == <<${calls.join(",\n")}>>`;
+      bytes += piece.length;
+      if (bytes > MOST_BYTES_A_MODULE) {
+        modules.set(`TraceLiterals${modules.size}`, ["EXTENDS TraceEvents"]);
+        bytes = piece.length;
+      }
+      modules.get(`TraceLiterals${modules.size - 1}`)?.push(piece);
+      pieces.push(`Trace${trace}_${start}`);
+    }
+    return pieces.join(" \\o ");
+  });
+  return modules.set("TraceData", [
+    `EXTENDS ${[...modules.keys()]}`,
+    `TraceTable == <<${whole.join(",\n")}>>`,
+    `HeaderTable == <<${traces.map(({ header }) => header).join(",\n")}>>`,
+    `TraceCount == ${traces.length}`,
+    "InitialVariables(trace) == HeaderTable[trace].initial",
+    "TraceLength(trace) == Len(TraceTable[trace])",
+    "LoggedVariables(trace, s) == HeaderTable[trace].logged[s]",
+    "EventAt(trace, position) == TraceTable[trace][position]",
+  ]);
 }

@@ -25,9 +25,7 @@ export async function refuseOverwriting(
   const reports = fileReports.flatMap(({ file }) => identityOf(file) ?? []);
   const folder = minimiseInto === null ? null : identityOf(minimiseInto);
   if (reports.length === 0 && folder === null) return;
-  for await (const trace of listTraces(paths)) {
-    if (trace.kind !== "file") continue;
-    const { file } = trace;
+  for (const { file } of (await listTraces(paths)).sources) {
     if (reports.includes(identityOf(file) ?? "")) {
       throw badInput(
         `--report ${file} would overwrite a trace that is checked: name another file.`,

@@ -6,13 +6,11 @@ import {
   type CheckResult,
   githubReport,
   htmlReport,
-  itfOfCalls,
   itfText,
   type Judged,
   jsonReport,
   junitReport,
-  lastLogsOf,
-  logsHtml,
+  lastLogsHtml,
   type PicturedDivergence,
   PLAIN,
   type Style,
@@ -112,7 +110,7 @@ export function picturesOf({ loaded, verdict, explanation, calls }: Judged): Pic
     {
       divergence: explanation,
       timeline,
-      ...(calls && { logs: logsHtml(lastLogsOf(calls), true) }),
+      ...(calls && { logs: lastLogsHtml(calls) }),
     },
   ];
 }
@@ -154,13 +152,7 @@ function itfTo(write: Write): Report {
     },
     finish: () => {
       if (only === null) return;
-      const {
-        loaded: { trace },
-        verdict,
-        calls,
-      } = only;
-      for (const piece of calls ? itfOfCalls(trace, verdict, calls) : itfText(trace, verdict))
-        write(piece);
+      for (const piece of itfText(only.loaded.trace, only.verdict, only.calls)) write(piece);
     },
   };
 }

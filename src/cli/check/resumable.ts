@@ -7,7 +7,6 @@ import {
   checkPaths,
   firstValueOf,
   listTraces,
-  type MalformedTrace,
   noAnswers,
   type PicturedDivergence,
   Tally,
@@ -84,15 +83,8 @@ export function specDigest(): string {
 
 /** The traces that the paths name, and what is wrong with the others. */
 export async function filesOf(paths: readonly string[]) {
-  const files: string[] = [];
-  const malformed: MalformedTrace[] = [];
-  const notes: string[] = [];
-  for await (const found of listTraces(paths)) {
-    if (found.kind === "file") files.push(found.file);
-    else if (found.kind === "malformed") malformed.push(found.malformed);
-    else notes.push(found.note);
-  }
-  return { files, malformed, notes };
+  const { sources, ...unread } = await listTraces(paths);
+  return { files: sources.map(({ file }) => file), ...unread };
 }
 
 function stillHolds({ files }: Part, digests: ReadonlyMap<string, string>): boolean {
@@ -151,7 +143,7 @@ function sizeOf(file: string): number {
 
 /** The execution that a file's header names; null where it names none, or is none. */
 async function executionOf(file: string): Promise<string | null> {
-  const execution: unknown = Reflect.get(Object(await firstValueOf(file)), "execution");
+  const execution: unknown = Reflect.get(Object(await firstValueOf({ file })), "execution");
   return execution === undefined ? null : String(execution);
 }
 

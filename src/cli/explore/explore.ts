@@ -113,8 +113,7 @@ function isPicture({ file }: Place): boolean {
 }
 
 async function refuseOverwriting(file: string, paths: readonly string[]): Promise<void> {
-  const traces = [...paths];
-  for await (const found of listTraces(paths)) if (found.kind === "file") traces.push(found.file);
+  const traces = [...paths, ...(await listTraces(paths)).sources.map((source) => source.file)];
   const written = identityOf(file);
   if (written === null || !traces.map(identityOf).includes(written)) return;
   throw badInput(`--out ${file} is the trace that the page shows: name another file.`);

@@ -2,10 +2,10 @@
 
 import {
   type Divergence,
+  divergenceOf,
   Events,
   type TraceToCheck,
   TraceWalk,
-  verdictOf,
 } from "../../../trace-check/browser.ts";
 import { commandOf } from "../../core/index.ts";
 import { EvaluationError } from "../../engine/errors.ts";
@@ -105,14 +105,14 @@ export class RecordedPath extends Path {
   #judge(): Divergence | null {
     const { trace, spec, fallen } = this;
     const events = new Events(trace.events, spec.names);
-    const walk = new TraceWalk(trace, spec.names, events);
+    const walk = new TraceWalk(trace, spec.names);
     this.#states.push(walk.initial());
     for (const [place, event] of trace.events.entries()) {
       const now = this.#states[place] as State;
-      const step = stepOf(walk, now, place);
+      const step = stepOf(walk, now, events.at(place));
       if (typeof step === "string") return withoutValue(event, place, step);
       if ("kind" in step && step.kind !== "VIOLATED")
-        return verdictOf(step, trace, spec).divergence;
+        return divergenceOf(step, event, place, spec.names);
       const after = "kind" in step ? spec.afterRecorded(now, events.at(place)) : step.after;
       if (after === null) break;
       if ("kind" in step && fallen.size === 0) {
@@ -154,9 +154,9 @@ export function flightsOf(events: readonly TraceEvent[]): ReadonlyMap<string, Fl
   return flights;
 }
 
-function stepOf(walk: TraceWalk, now: State, place: number) {
+function stepOf(walk: TraceWalk, now: State, event: Value) {
   try {
-    return walk.step(now, place);
+    return walk.step(now, event);
   } catch (error) {
     if (error instanceof EvaluationError) return error.message;
     throw error;

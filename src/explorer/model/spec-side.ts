@@ -2,11 +2,12 @@
 
 import {
   type Divergence,
+  divergenceOf,
   Events,
   Names,
   NIL,
+  type Operators as OfTraces,
   plainRows,
-  verdictOf,
 } from "../../../trace-check/browser.ts";
 import { EvaluationError } from "../../engine/errors.ts";
 import { ExplainedSpec, type Report } from "../../engine/explained.ts";
@@ -29,14 +30,8 @@ import { afterAsKeptBy, asKeptBy, withKept } from "./kept-members.ts";
 
 type Rows = ReturnType<typeof plainRows>;
 
-interface Operators {
-  readonly ProtocolInit: (state: State, then: () => void) => void;
-  readonly Take: (now: State, after: State, e: Value, s: Value, then: () => void) => void;
-  readonly Differences: (now: State, after: State, e: Value, s: Value) => Value;
-  readonly Broken: (now: State, after: State, s: Value) => Value;
-  readonly BrokenBesidesTypes: (now: State, after: State) => Value;
-  readonly Guards: (now: State, e: Value, s: Value) => Value;
-  readonly Decisions: (now: State, e: Value, s: Value) => Value;
+interface Operators extends OfTraces {
+  BrokenBesidesTypes(now: State, after: State): Value;
 }
 
 /** What the spec makes of a step. */
@@ -219,11 +214,7 @@ export class SpecSide {
   }
 
   #divergence(kind: string, event: TraceEvent, findings: Rows, decisions: Rows): Divergence {
-    const printed = { trace: 1, position: 1, kind, findings, decisions };
-    const header = { servers: this.servers } as never;
-    const { divergence } = verdictOf(printed, { name: "", header, events: [event] }, this);
-    if (divergence === null) throw new RangeError(`${kind} is no divergence`);
-    return divergence;
+    return divergenceOf({ kind, findings, decisions }, event, 0, this.names);
   }
 
   #take(spec: CompiledSpec, now: State, event: Value, isLogged: boolean): State | null {

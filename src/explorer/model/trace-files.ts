@@ -2,6 +2,7 @@
 import {
   isOfExecution,
   type MalformedTrace,
+  malformedBy,
   merge,
   senderOf,
   type TraceToCheck,
@@ -62,9 +63,11 @@ function traceOf(files: readonly ReadFile[]): TraceToCheck | string {
   if (!headed.every((file) => isOfExecution(file.header))) {
     return "One trace at a time; several files only where each is of one server of one execution.";
   }
-  const merged = merge(header.execution ?? "", upToWhatIsThere(headed));
-  if (merged.kind === "merged") return merged.loaded.trace;
-  return headed.find((file) => file.fault !== null)?.fault?.message ?? merged.malformed.message;
+  try {
+    return merge(upToWhatIsThere(headed)).trace;
+  } catch (error) {
+    return (headed.find((file) => file.fault !== null)?.fault ?? malformedBy(error, name)).message;
+  }
 }
 
 function hasHeader(file: ReadFile): file is HeadedFile {

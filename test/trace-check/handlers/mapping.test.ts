@@ -6,7 +6,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
 import { forgetRule } from "../../../src/sim/forgotten-rules.ts";
 import { parseTrace } from "../../../src/trace/reader.ts";
-import { judge } from "../../../trace-check/judging/compiled-engine.ts";
+import { judge } from "../../../trace-check/judging/watch.ts";
 import { record } from "../record.ts";
 import { byHandler } from "./by-handler.ts";
 import { filesOf, verdictOf } from "./lines.ts";

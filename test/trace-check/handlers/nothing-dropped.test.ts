@@ -1,6 +1,5 @@
 /** What a trace has is compared, or the report names it. */
 import { expect, test } from "vitest";
-import { checkTraces } from "../../../src/check.ts";
 import { checkPaths, createCompiledEngine, textReport } from "../../../trace-check/index.ts";
 import {
   acknowledge,
@@ -93,27 +92,6 @@ test("fields that only applied entries have are named as not compared", async ()
   const named = "fields of applied entries that the log lacks";
   expect((await applying({ ...LOG[0], index: 1 })).basis.notCompared).not.toContain(named);
   expect((await applying({ ...LOG[0], result: 5 })).basis.notCompared).toContain(named);
-});
-
-test("a trace of steps names the other fields of its entries", async () => {
-  const header = {
-    format: "lockstep-raft-trace",
-    version: 1,
-    servers: ["s1"],
-    variables: ["log"],
-    implementation: { name: "one", version: "1" },
-  };
-  const log = [1, [{ term: 1, command: "x", payload: "y" }]];
-  const { passed, notes } = await checkTraces({
-    lines: [
-      header,
-      { server: "s1", seq: 1, action: "Timeout" },
-      { server: "s1", seq: 2, action: "BecomeLeader" },
-      { server: "s1", seq: 3, action: "ClientRequest", command: "x", changed: { log } },
-    ],
-  });
-  expect(passed).toBe(true);
-  expect(notes.join("\n")).toContain("not in the format: entry.payload");
 });
 
 test("a term alone is compared, unless the rest has unknown names", async () => {

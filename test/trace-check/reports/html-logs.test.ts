@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { logsHtml } from "../../../trace-check/index.ts";
+import { logsHtml } from "../../../trace-check/reporting/html-tables.ts";
 import { lockstepAgain } from "../../cli/program.ts";
 
 const LONG = Array.from({ length: 100 }, () => ({ term: 1, command: "a" }));
@@ -42,4 +42,17 @@ test("the report of a wrong log has the marks", async () => {
   expect(stdout).toMatch(
     /first differ at index 1.*By the spec.*<mark>term 2.*In the trace.*<mark>term 1/,
   );
+});
+
+test("the report of an erased entry has the log before and after the call", async () => {
+  const trace = "test/trace-check/handlers/samples/corners/snapshot-goes-back.unsafe.ndjson";
+  const { stdout } = await lockstepAgain([
+    "check",
+    "--engine",
+    "compiled",
+    "--format",
+    "html",
+    trace,
+  ]);
+  expect(stdout).toMatch(/first differ at index 2.* before<.*<mark>term 1.* after<.*<mark>none/);
 });

@@ -140,7 +140,7 @@ describe.skipIf(CHROMIUM === null)(`the HTML report in a browser${WITHOUT_CHROMI
     await page.close();
   });
 
-  test("shows all that is said of the diverging event, with five servers, without scrolling", async () => {
+  test("shows all that is said of each event, with five servers, without scrolling", async () => {
     const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
     const said =
       "s2 acknowledged index 16 to s1's entries 13 to 16 of term 18, and cut its log before index 17, and sent more than WWWWWWWWWW";
@@ -148,7 +148,7 @@ describe.skipIf(CHROMIUM === null)(`the HTML report in a browser${WITHOUT_CHROMI
     await page.setContent(`<style>${STYLE}</style><main><div class="picture">${svg}</div></main>`);
     const picture = page.locator(".picture");
     expect(await picture.evaluate((each) => each.scrollWidth - each.clientWidth)).toBe(0);
-    expect(await picture.locator(".wrong-label").textContent()).toBe(said);
+    expect(await picture.locator(".label").allTextContents()).toEqual([said, said]);
     const isInside = await picture.locator("text").evaluateAll((all) =>
       all.map((each) => {
         const [label, edge] = [each, each.closest("svg") as Element].map((one) =>

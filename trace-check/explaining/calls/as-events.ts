@@ -5,7 +5,7 @@ import {
   type TraceEvent,
   VARIABLES,
 } from "../../../src/trace/format.ts";
-import type { Call, LoggedMessage } from "../../handlers/call.ts";
+import type { LoggedEntry, LoggedMessage } from "../../handlers/call.ts";
 import type { LoadedTrace } from "../../reading/traces.ts";
 import type { CallJudge, Failure, JudgedCall } from "../../safety/judge.ts";
 import { shownEnd } from "../../safety/logs.ts";
@@ -24,10 +24,8 @@ const ACTIONS: Readonly<Record<string, TraceAction>> = {
   applied: "Apply",
 };
 
-function actionOf(
-  { isRestart, received, sent, state }: Call,
-  { shown, kept }: Pick<JudgedCall, "shown" | "kept">,
-): TraceAction {
+function actionOf({ call, shown, kept }: JudgedCall): TraceAction {
+  const { isRestart, received, sent, state } = call;
   if (isRestart) return "Restart";
   if (received !== null && received.type !== "PreVote") return `Handle${received.type}`;
   if ((shownEnd(state) ?? 0) > kept) return "ClientRequest";
@@ -43,36 +41,18 @@ function failedCall(
 ): JudgedCall {
   const { from = 1, entries = [] } = call.state.log ?? {};
   const { lastIndex } = before;
-  const changed = entries.findIndex(
-    (entry, place) =>
-      from + place > lastIndex ||
-      from === 0 ||
-      !cluster.commands.shows(before.entryAt(from + place), entry, true),
-  );
-  const kept = Math.min(
-    lastIndex,
-    changed < 0 ? (shownEnd(call.state) ?? lastIndex) : Math.max(0, from + changed - 1),
-  );
-  const action =
-    ACTIONS[fault.kind === "notEnabled" ? fault.step.action : "name" in fault ? fault.name : ""];
-  return {
-    call,
-    number: calls,
-    seq: s.calls,
-    action,
-    shown: s.shown,
-    lastIndex,
-    kept,
-    after: cluster.spec.state,
-  };
+  const isOld = (entry: LoggedEntry, index: number) =>
+    from > 0 && index <= lastIndex && cluster.commands.shows(before.entryAt(index), entry, true);
+  const changed = entries.findIndex((entry, place) => !isOld(entry, from + place));
+  const end = changed < 0 ? (shownEnd(call.state) ?? lastIndex) : Math.max(0, from + changed - 1);
+  const action = ACTIONS[fault.kind === "notEnabled" ? fault.step.action : Object(fault).name];
+  const [kept, after] = [Math.min(lastIndex, end), cluster.spec.state];
+  return { call, number: calls, seq: s.calls, action, shown: s.shown, lastIndex, kept, after };
 }
 
 /** The calls that the judge has kept, and last the one that failed. */
-export function asEvents(judge: CallJudge, withHistory = true): LoadedTrace {
-  const calls = [
-    ...(withHistory ? judge.history : []),
-    ...(judge.failure === null ? [] : [failedCall(judge, judge.failure)]),
-  ];
+export function asEvents(judge: CallJudge): LoadedTrace {
+  const calls = [...judge.history, ...(judge.failure ? [failedCall(judge, judge.failure)] : [])];
   const routes = new Map<string, { readonly id: string; readonly message: LoggedMessage }[]>();
   const routeOf = ({ type, from, to, term }: LoggedMessage) => {
     const key = `${type} ${from} ${to} ${term}`;
@@ -80,21 +60,21 @@ export function asEvents(judge: CallJudge, withHistory = true): LoadedTrace {
     return routes.get(key) ?? [];
   };
   const events = calls.map((judged) => {
-    const { call, seq } = judged;
+    const { call, seq, action = actionOf(judged) } = judged;
     const { server, received } = call;
     const sending =
-      received && routeOf(received).findLast(({ message }) => isSameMessage(message, received));
+      received && routeOf(received).findLast((it) => isSameMessage(it.message, received));
     const sent = call.sent.map((message, place) => {
       const id = `${server}:${seq}:${place + 1}`;
       routeOf(message).push({ id, message });
       return { ...messageData(message), id };
     });
-    const action = judged.action ?? actionOf(call, judged);
+    const receipt = sending && { received: sending.id };
     return {
       server,
       seq,
       action,
-      ...(sending && { received: sending.id }),
+      ...receipt,
       sent,
       changed: changesOf(judged),
     } as unknown as TraceEvent;
@@ -103,16 +83,11 @@ export function asEvents(judge: CallJudge, withHistory = true): LoadedTrace {
   const implementation = { name: "by handler", version: "1" };
   const hasMatches = calls.some(({ call }) => call.state.matchIndex !== undefined);
   const variables = VARIABLES.filter(
-    (each) => each !== "votesGranted" && (each !== "matchIndex" || hasMatches),
+    (it) => it !== "votesGranted" && (it !== "matchIndex" || hasMatches),
   );
   const header = { format: TRACE_FORMAT, version: 1, servers, variables, implementation } as const;
-  return {
-    trace: { name: judge.name, header, events, summaries: calls.map(callText) },
-    placeOf: (event) => {
-      const { file, line } = (calls[event] as JudgedCall).call;
-      return { file, line };
-    },
-  };
+  const trace = { name: judge.name, header, events, summaries: calls.map(callText) };
+  return { trace, placeOf: (event) => (calls[event] as JudgedCall).call };
 }
 
 /** The variables that have one value, and what it is before the first call. */
@@ -137,10 +112,8 @@ function changesOf({ call: { state }, shown, kept, lastIndex }: JudgedCall): obj
   if (matches.length > 0) changed.matchIndex = Object.fromEntries(matches);
   if (kept < Math.max(lastIndex, shownEnd(state) ?? 0)) {
     const from = Math.max(kept + 1, state.log?.from ?? 0);
-    changed.log = [
-      from,
-      state.log?.entries.slice(from - state.log.from).map(({ term }) => ({ term })) ?? "…",
-    ];
+    const added = state.log?.entries.slice(from - state.log.from);
+    changed.log = [from, added?.map(({ term }) => ({ term })) ?? "…"];
   }
   return changed;
 }

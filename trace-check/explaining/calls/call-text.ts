@@ -3,11 +3,8 @@ import { counted } from "../../../src/trace/counted.ts";
 import type { LoggedMessage } from "../../handlers/call.ts";
 import type { JudgedCall } from "../../safety/judge.ts";
 import { shownEnd } from "../../safety/logs.ts";
+import { entriesText } from "../event-text.ts";
 import { joined } from "../text.ts";
-
-export function entriesText(first: number, last: number): string {
-  return first === last ? `entry ${first}` : `entries ${first} to ${last}`;
-}
 
 function messageText(message: LoggedMessage): string {
   const { term, prevLogIndex, entries = [], matchIndex, lastIncludedIndex } = message;
@@ -48,13 +45,11 @@ export function callText({ call, shown, lastIndex, kept }: JudgedCall): string {
   const isNewTerm = currentTerm !== undefined && currentTerm !== (shown.currentTerm ?? 0);
   if (isNewTerm && !isOld) parts.push(`moved to term ${currentTerm}`);
   const isNewVote = !isOld && votedFor !== (isNewTerm ? null : (shown.votedFor ?? null));
-  if (votedFor !== undefined && isNewVote) {
-    if (votedFor === null) parts.push("forgot its vote");
-    else
-      parts.push(
-        votedFor === shown.votedFor && role === "Leader" ? "kept its vote" : `voted for ${whom}`,
-      );
-  }
+  const keeps = votedFor === shown.votedFor && role === "Leader";
+  if (votedFor !== undefined && isNewVote)
+    parts.push(
+      votedFor === null ? "forgot its vote" : keeps ? "kept its vote" : `voted for ${whom}`,
+    );
   if (role !== undefined && role !== (shown.role ?? "Follower"))
     parts.push(`became ${role.toLowerCase()}`);
   else if (role === "Leader" && (isNewTerm || call.isRestart)) parts.push("stayed leader");
@@ -77,5 +72,5 @@ export function callText({ call, shown, lastIndex, kept }: JudgedCall): string {
     receivers.set(text, (receivers.get(text) ?? new Set<string>()).add(message.to));
   }
   for (const [text, all] of receivers) parts.push(`sent ${text} to ${[...all].join(", ")}`);
-  return `${call.server} ${joined(parts, "and") || "logged its state"}`;
+  return `${call.server} ${joined(parts) || "logged its state"}`;
 }

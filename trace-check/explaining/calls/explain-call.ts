@@ -5,43 +5,13 @@ import type { TraceEvent, TraceMessage } from "../../../src/trace/format.ts";
 import type { ServerState } from "../../judging/plain-values.ts";
 import type { LoadedTrace } from "../../reading/traces.ts";
 import type { CallJudge, Failure } from "../../safety/judge.ts";
-import type { ExplainedConjunct } from "../diagnose.ts";
+import { type ExplainedConjunct, located } from "../diagnose.ts";
 import { describeEvent } from "../event-text.ts";
 import { type Explanation, plainExplanation } from "../explain.ts";
-import type { Meaning, Words } from "../meanings.ts";
+import type { Words } from "../meanings.ts";
 import { diagnosisOf } from "./diagnosis.ts";
 import { hintsOf } from "./logging.ts";
 import { messageData } from "./written.ts";
-
-/** The rules that only SafeRaft has. */
-const SAFE_RULES: Readonly<Record<string, Meaning>> = {
-  VoteIsRecorded: {
-    section: "5.2",
-    sentence: "A server grants only the vote that it has recorded.",
-  },
-  IsCandidate: {
-    section: "5.2",
-    sentence: "Only a candidate asks for votes and becomes leader, once in a term.",
-  },
-  ClaimsOwnLog: { section: "5.4.1", sentence: "A candidate claims no newer log than it has." },
-  KeepsPromise: {
-    section: "5.3",
-    sentence:
-      "A server keeps the entries that it has acknowledged, until a leader shows a conflict.",
-  },
-  IsCommitted: {
-    section: "5.3",
-    sentence: "An index is committed only if a leader has counted a majority for it.",
-  },
-  ContinuesStart: {
-    section: "5.4",
-    sentence: "A leader has all committed entries, and is the only one of its term.",
-  },
-  UsesMajorities: {
-    section: "6",
-    sentence: "Changes of the voters are proved safe for majorities only.",
-  },
-};
 
 /** Rules that are true when they forbid something, or that give a value. */
 const NOT_CONDITIONS =
@@ -61,11 +31,10 @@ export function explainCall(
   const place = loaded.trace.events.length - 1;
   const event = loaded.trace.events[place] as TraceEvent;
   const [rule, facts, instead] = diagnosisOf(judge, failure);
-  const meaning = words.get(rule) ?? SAFE_RULES[rule];
+  const meaning = words.get(rule);
   const { expected, actual } = fault.kind === "mismatch" ? fault : { expected: null, actual: null };
-  const findings = [
-    { name: fault.kind === "notSent" ? "received" : rule, expected, actual, meaning },
-  ];
+  const name = fault.kind === "notSent" ? "received" : rule;
+  const findings = [{ name, expected, actual, meaning }];
   const kind = fault.kind === "note" ? "mismatch" : fault.kind;
   const divergence = { ...event, event: place, kind, findings, decisions: [] };
   const conjunct = fault.kind === "notEnabled" ? conjunctOf(fault.guard) : null;
@@ -84,20 +53,15 @@ export function explainCall(
     spec: conjunct?.place ?? null,
     conjunct,
     looksLike: sentence === undefined ? [] : [{ rule, sentence }],
-    replay: judge.cluster.header.replay,
+    replay: judge.cluster.header.replay ?? null,
   };
 }
 
-function conjunctOf({ place, name, text = name }: Conjunct): ExplainedConjunct {
-  const [, module, line] = /^module (\w+), line (\d+)/.exec(place) ?? [];
-  const file = `spec/${module === "SafeRaft" ? "" : "traces/"}${module}.tla`;
+function conjunctOf(conjunct: Conjunct): ExplainedConjunct {
+  const { place, text } = located(conjunct);
   const guard = text.replace(" /\\ UNCHANGED vars", "");
-  const isWhole = name === "" || guard.includes(name);
-  return {
-    place: `${file}:${line}`,
-    text: isWhole ? guard : `${guard}, a part of ${name}`,
-    values: null,
-  };
+  const whole = guard.includes(conjunct.name) ? "" : `, a part of ${conjunct.name}`;
+  return { place, text: guard + whole, values: null };
 }
 
 /** As the lines showed it. The spec fills in only what they did not show. */

@@ -1,13 +1,11 @@
 /** Mistakes of a logger that make a correct server look wrong. */
 import type { Call, LoggedMessage } from "../../handlers/call.ts";
+import type { LoggingMistake } from "../../reading/traces.ts";
 import type { CallJudge, Failure } from "../../safety/judge.ts";
 import { shownEnd } from "../../safety/logs.ts";
 import { routeOf } from "../../safety/receiving.ts";
-import { cut } from "../text.ts";
-import type { Diagnosis } from "./scene.ts";
+import { cut, isAlike } from "../text.ts";
 import { messageData } from "./written.ts";
-
-const THE_LOGGING = "the logging";
 
 const SENDERS = {
   PreVote: "the handlers of pre-votes",
@@ -22,59 +20,40 @@ const AS_IT_CAME =
   "Log each message as it was sent, and as it came: before the handler changes it.";
 
 /** Why there is no message that a call received: who should have logged what. */
-export function neverSent(judge: CallJudge, call: Call): Diagnosis {
+export function neverSent(judge: CallJudge, call: Call): LoggingMistake {
   const received = call.received as LoggedMessage;
-  const { from, to, type, term } = received;
-  const later = judge.order.waiting(from).map((each) => judge.counting.fromOne(each));
+  const { from, to, type } = received;
+  const later = judge.waiting(from);
   if (later.length === 0 && judge.cluster.server(from).calls === 0) {
-    return [
-      THE_LOGGING,
-      `There is no call of ${from}.`,
-      'Log the calls of every server. If each server writes a file of its own, give all files of a run the same "execution" in their headers, and check them together.',
-    ];
+    const remedy = `Log the calls of every server. If each server writes a file of its own, give all files of a run the same "execution" in their headers, and check them together.`;
+    return [`There is no call of ${from}.`, remedy];
   }
   const came = messageData(received);
+  const differing = (sent: typeof came) =>
+    Object.keys(came).filter(
+      (it) => it in sent && JSON.stringify(sent[it]) !== JSON.stringify(came[it]),
+    );
   const [nearest] = [...judge.history.map((each) => each.call).reverse(), ...later]
-    .flatMap((sender) =>
-      sender.sent
-        .filter(
-          (each) =>
-            each.type === type && each.from === from && each.to === to && each.term === term,
-        )
-        .map(messageData)
-        .map((sent) => {
-          const differs = (name: string) =>
-            name in sent && JSON.stringify(sent[name]) !== JSON.stringify(came[name]);
-          return { sender, sent, fields: Object.keys(came).filter(differs) };
-        }),
-    )
-    .sort((a, b) => a.fields.length - b.fields.length);
+    .flatMap((sender) => sender.sent.map((each) => ({ sender, sent: messageData(each) })))
+    .filter(({ sent }) => isAlike(["type", "from", "to", "term"], sent, received))
+    .sort((a, b) => differing(a.sent).length - differing(b.sent).length);
   if (nearest === undefined && routeOf(judge.cluster, received).isEmpty) {
-    return [
-      THE_LOGGING,
-      `No call of ${from} sends it.`,
-      `Log ${SENDERS[type]} of ${from} too, with the messages that it sends.`,
-    ];
+    const remedy = `Log ${SENDERS[type]} of ${from} too, with the messages that it sends.`;
+    return [`No call of ${from} sends it.`, remedy];
   }
-  if (nearest === undefined || (nearest.fields.length === 0 && !later.includes(nearest.sender))) {
-    return [THE_LOGGING, `${from} sent no message with these fields.`, AS_IT_CAME];
-  }
-  const { sender, sent, fields } = nearest;
+  const fields = differing(nearest?.sent ?? {});
+  if (nearest === undefined || (fields.length === 0 && !later.includes(nearest.sender)))
+    return [`${from} sent no message with these fields.`, AS_IT_CAME];
+  const { sender, sent } = nearest;
   const where = sender.file === call.file ? `line ${sender.line}` : `${sender.file}:${sender.line}`;
   if (fields.length === 0) {
-    return [
-      THE_LOGGING,
-      `${from} sends it on ${where}, which needs calls that come after this one.`,
-      "Log each call before its messages leave, and do not lose the end of a file.",
-    ];
+    const remedy = "Log each call before its messages leave, and do not lose the end of a file.";
+    return [`${from} sends it on ${where}, which needs calls that come after this one.`, remedy];
   }
   const valuesOf = (of: typeof sent) =>
     fields.map((name) => `${name} ${cut(JSON.stringify(of[name]), 200)}`).join(" and ");
-  return [
-    THE_LOGGING,
-    `${from} sent no such message. The nearest one, on ${where}, has ${valuesOf(sent)}. The one that ${to} received has ${valuesOf(came)}.`,
-    AS_IT_CAME,
-  ];
+  const facts = `${from} sent no such message. The nearest one, on ${where}, has ${valuesOf(sent)}. The one that ${to} received has ${valuesOf(came)}.`;
+  return [facts, AS_IT_CAME];
 }
 
 /** What else may be wrong with the logger or the header. */
@@ -95,10 +74,9 @@ export function hintsOf(
   const [next] = order.waiting(server);
   const told = next?.received?.leaderCommit ?? next?.received?.matchIndex ?? 0;
   const isUnprompted = received === null && call.sent.length === 0 && !isRestart;
-  const isCommit = fault.kind === "notEnabled" && fault.guard.name === "MayCommit";
-  const holders = isCommit
-    ? s.matches.filter((match) => match >= Number(fault.step.args[0])).length
-    : 0;
+  const counted =
+    fault.kind === "notEnabled" && fault.guard.name === "MayCommit" && fault.step.args[0];
+  const holders = s.matches.filter((match) => counted && match >= Number(counted)).length;
   const { voters, commitQuorum } = cluster.header;
   return [
     isRestart &&
@@ -117,7 +95,7 @@ export function hintsOf(
       !hasInitial &&
       `This is the first call of ${server}. If it began with a term, a log or a snapshot, log that before: a line with "initial":true (docs/your-own-raft.md).`,
     !s.showsLog &&
-      rule !== THE_LOGGING &&
+      fault.kind !== "notSent" &&
       `No line shows the log of ${server}, so only the entries in messages are known. Log it, or its lastLogIndex.`,
     (currentTerm ?? s.shown.currentTerm) === undefined &&
       `No line shows the term of ${server}, so it was taken from messages. That can be wrong: log currentTerm.`,

@@ -6,36 +6,26 @@ import { diagnosisOf } from "./diagnosis.ts";
 import { callsText } from "./written.ts";
 
 /** The judge must have kept all calls. */
-export function minimiseCalls(
-  judge: CallJudge,
-  failure: Failure,
-): { text: string; events: number } {
-  const header = {
-    ...judge.cluster.header,
-    servers: judge.cluster.servers.map(({ name }) => name),
-  };
+export function minimiseCalls(judge: CallJudge, failure: Failure) {
+  const { name, cluster } = judge;
+  const header = { ...cluster.header, servers: cluster.servers.map((s) => s.name) };
   const initial = judge.initial.map((call) => judge.counting.fromOne(call));
   // The same facts, so that no removed call is the reason why the last one fails.
-  const wanted = JSON.stringify(diagnosisOf(judge, failure));
+  const wanted = diagnosisOf(judge, failure).join();
   const history = judge.history.map(({ call }) => call);
   const calls = shrink(history, (fewer) => {
-    const again = new CallJudge(header, {
-      name: judge.name,
-      strict: failure.fault.kind === "note",
-    });
+    const again = new CallJudge(header, { name, strict: failure.fault.kind === "note" });
     try {
       for (const call of initial) again.admit(call);
       if (fewer.every((call) => again.take(call))) again.take(failure.call);
     } catch (error) {
       if (!(error instanceof TraceFormatError)) throw error;
     }
-    const isSame =
-      again.failure?.call === failure.call &&
-      JSON.stringify(diagnosisOf(again, again.failure)) === wanted;
-    return { left: isSame ? fewer : null, work: again.calls };
+    const found = again.failure?.call === failure.call && diagnosisOf(again, again.failure);
+    return { left: found && found.join() === wanted ? fewer : null, work: again.calls };
   });
   return {
-    text: callsText(header, [...initial, ...calls, failure.call]),
+    text: callsText(cluster, [...initial, ...calls, failure.call]),
     events: calls.length + 1,
   };
 }

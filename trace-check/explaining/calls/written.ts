@@ -3,18 +3,14 @@ import {
   type Call,
   HANDLER_FORMAT,
   HANDLER_VERSION,
-  type HandlerHeader,
   type LoggedMessage,
 } from "../../handlers/call.ts";
+import type { Cluster } from "../../safety/cluster.ts";
 import { entryJson } from "../../safety/commands.ts";
 
 /** An object whose fields are JSON already; those without a value are left out. */
-function objectJson(
-  plain: object,
-  json: Readonly<Record<string, string | null | undefined>>,
-): string {
-  const ofMap = (_: string, value: unknown) =>
-    value instanceof Map ? Object.fromEntries(value) : value;
+function objectJson(plain: object, json: Record<string, string | null | undefined>): string {
+  const ofMap = (_: string, it: unknown) => (it instanceof Map ? Object.fromEntries(it) : it);
   const own = Object.entries(plain).map(([name, value]) => [name, JSON.stringify(value, ofMap)]);
   const fields = [...own, ...Object.entries(json)].filter(([, text]) => text);
   return `{${fields.map(([name, text]) => `"${name}":${text}`)}}`;
@@ -44,17 +40,13 @@ function callJson(call: Call): string {
 }
 
 /** A file with these calls. The note of each line names the line that it came from. */
-export function callsText(
-  { servers, voters, goesByApplied, commitQuorum }: HandlerHeader,
-  calls: readonly Call[],
-): string {
-  const header = {
+export function callsText({ header, servers }: Cluster, calls: readonly Call[]): string {
+  const { voters, goesByApplied, commitQuorum } = header;
+  const first = {
     format: HANDLER_FORMAT,
     version: HANDLER_VERSION,
-    servers,
-    voters,
-    goesByApplied,
-    commitQuorum,
+    servers: servers.map(({ name }) => name),
   };
-  return [JSON.stringify(header), ...calls.map(callJson), ""].join("\n");
+  const headerLine = JSON.stringify({ ...first, voters, goesByApplied, commitQuorum });
+  return [headerLine, ...calls.map(callJson), ""].join("\n");
 }

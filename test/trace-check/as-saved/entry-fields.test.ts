@@ -1,0 +1,46 @@
+/** In a trace of steps too, the other fields of an entry are part of its command. */
+import { describe, expect, test } from "vitest";
+import type { TraceEvent } from "../../../src/trace/format.ts";
+import { checkTraces } from "../../../trace-check/index.ts";
+import { record } from "../record.ts";
+
+const { header, events } = record({ seed: 5, events: 400, timeouts: 60, crashes: 10 });
+
+/** A follower writes entries that it was sent. */
+const storing = events.findLast(
+  ({ action, changed }) => action === "HandleAppendEntriesRequest" && changed?.log?.[1].length,
+) as TraceEvent;
+
+/** Each entry gets a payload that follows from its command. */
+function lineOf(event: TraceEvent, wrong: TraceEvent | null): string {
+  return JSON.stringify(event, (key, value) => {
+    if (key === "" || Object(value).command === undefined) return value;
+    return { ...value, payload: event === wrong ? "another" : `of ${value.command}` };
+  });
+}
+
+describe.each(["one file", "a file for each server"])("in %s", (kind) => {
+  function check(wrong: TraceEvent | null) {
+    const linesOf = (some: readonly TraceEvent[]) => some.map((event) => lineOf(event, wrong));
+    if (kind === "one file") return checkTraces({ lines: [header, ...linesOf(events)] });
+    return checkTraces(
+      header.servers.map((server) => {
+        const own = events.filter((event) => event.server === server);
+        return { lines: [{ ...header, server, execution: "e" }, ...linesOf(own)] };
+      }),
+    );
+  }
+
+  test("fields that agree pass", async () => {
+    const { passed, notes } = await check(null);
+    expect(passed).toBe(true);
+    expect(notes.join()).toContain("entry.payload as a part of the command");
+  });
+
+  test("a follower that stores another payload fails there", async () => {
+    const { divergences } = await check(storing);
+    const { server, seq } = storing;
+    expect(divergences).toMatchObject([{ server, seq, kind: "mismatch", property: "log" }]);
+    expect(JSON.stringify(divergences[0]?.actual)).toContain('with payload \\"another\\"');
+  });
+});

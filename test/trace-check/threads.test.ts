@@ -1,0 +1,91 @@
+import { copyFile, mkdtemp, rm, truncate, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { traceText } from "../../src/trace/writer.ts";
+import { validCounts } from "../../trace-check/executions.ts";
+import { inThreads } from "../../trace-check/threads.ts";
+import { lockstepAgain, ROOT } from "../cli/program.ts";
+import { mutate } from "../engine/mutations.ts";
+import { record } from "./record.ts";
+
+/** Threads run what was built. */
+const WORKER = pathToFileURL(join(ROOT, "dist", "trace-check", "threads.js"));
+const CORNERS = join(ROOT, "test", "trace-check", "handlers", "samples", "corners");
+
+/** A worker that ends, or throws, on files of certain names, and answers for all others. */
+const FRAIL = `
+import { parentPort } from "node:worker_threads";
+parentPort.on("message", ({ files: [file] }) => {
+  if (file.includes("exit")) process.exit(3);
+  if (file.includes("throw")) throw new Error("this file is too much");
+  parentPort.postMessage({ file });
+});`;
+
+let folder = "";
+const files: string[] = [];
+
+async function add(name: string, text: string): Promise<string> {
+  files.push(join(folder, `${name}.ndjson`));
+  await writeFile(files.at(-1) ?? "", text);
+  return files.at(-1) ?? "";
+}
+
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), "lockstep-threads-"));
+  // Threads start only for many bytes.
+  await truncate(await add("zeros", ""), 20_000_000);
+  const base = record({ seed: 31, events: 300, timeouts: 60, crashes: 15 });
+  for (let seed = 1; seed <= 12; seed++) {
+    const { header, events } = seed % 3 === 0 ? base : mutate(base, seed);
+    await add(String(seed), traceText(header, events));
+  }
+  for (const name of ["base.safe", "applies-twice.unsafe"])
+    await copyFile(join(CORNERS, `${name}.ndjson`), await add(name, ""));
+  for (const [execution, { header, events }] of [base, mutate(base, 1)].entries()) {
+    for (const server of header.servers) {
+      const own = events.filter((event) => event.server === server);
+      await add(
+        execution + server,
+        traceText({ ...header, server, execution: `${execution}` }, own),
+      );
+    }
+  }
+});
+
+afterAll(() => rm(folder, { recursive: true, force: true }));
+
+const taskOf = (file: string) => ({ files: [file], execution: null, rules: null });
+
+test("threads find of each file what one thread finds", async () => {
+  const tasks = files.map(taskOf);
+  const answers = await Promise.all(await inThreads(tasks, 3, WORKER));
+  const alone = await Promise.all(tasks.map((task) => validCounts(task).catch(() => null)));
+  expect(answers).toEqual(alone);
+  expect(answers.filter((counts) => counts !== null).length).toBeGreaterThan(4);
+  expect(answers.filter((counts) => counts === null).length).toBeGreaterThan(8);
+});
+
+test("the report is the same with any number of threads", async () => {
+  const [one, three] = await Promise.all(
+    ["1", "3"].map((workers) =>
+      lockstepAgain(["check", "--engine", "compiled", "--coverage", "--workers", workers, folder]),
+    ),
+  );
+  expect(one?.stdout).toMatch(/FAILED: \d+ traces, [5-9] valid, [1-9] invalid/);
+  expect(three?.stdout).toBe(one?.stdout);
+});
+
+test("a thread that ends leaves its file to the main thread, and another one goes on", async () => {
+  const frail = join(folder, "frail.mjs");
+  await writeFile(frail, FRAIL);
+  const names = [files[0] ?? "", "exit-1", "b", "throw-1", "exit-2", "c", "throw-2", "d"];
+  const answers = await Promise.all(await inThreads(names.map(taskOf), 2, pathToFileURL(frail)));
+  expect(answers).toEqual(names.map((file) => (/^(exit|throw)/.test(file) ? null : { file })));
+});
+
+test("few bytes, or one worker, start no thread", async () => {
+  expect(await inThreads(files.slice(1).map(taskOf), 3, WORKER)).toEqual([]);
+  expect(await inThreads(files.map(taskOf), 1, WORKER)).toEqual([]);
+});

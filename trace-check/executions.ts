@@ -1,0 +1,48 @@
+/** What the header of a section chooses: its decoder, and the execution that it belongs to. */
+import { fieldNamed } from "./as-saved/spelling.ts";
+import { judgeCalls } from "./calls.ts";
+import { isHandlerHeader } from "./handlers/call.ts";
+import { firstValueOf, type Section, sectionsOf } from "./reading/sections.ts";
+import { countsOf } from "./safety/summary.ts";
+import { judgeSteps } from "./steps.ts";
+
+/** How traces are read and judged. */
+export interface Judging {
+  /** Whose own format the files have; by default that of spec/TRACE.md, or by handler. */
+  readonly from?: "etcd-raft" | undefined;
+  /** Whether a safe difference from the paper fails. */
+  readonly strict?: boolean | undefined;
+}
+
+/** Files that a thread may find to be one valid trace. */
+export interface Task extends Judging {
+  readonly files: readonly string[];
+  readonly execution: string | null;
+  /** Those whose answers are counted. */
+  readonly rules: readonly string[] | null;
+}
+
+export function hasCalls([first]: readonly Section[], { from }: Judging): boolean {
+  return from !== undefined || isHandlerHeader(first?.header.value);
+}
+
+/** What joins a section with those of other files; null if it is a trace by itself. */
+export function executionKey(header: unknown, { from }: Judging): string | null {
+  const isOfCalls = isHandlerHeader(header);
+  const name = isOfCalls ? Object(header).execution : fieldNamed(Object(header), "execution");
+  if (from !== undefined || name === undefined || name === null) return null;
+  return `${isOfCalls} ${typeof name === "object" ? JSON.stringify(name) : name}`;
+}
+
+/** What the files count if they are one valid trace; else null. @throws TraceFormatError */
+export async function validCounts(task: Task) {
+  const sections: Section[] = [];
+  for (const file of task.files) {
+    if (executionKey(await firstValueOf({ file }), task) !== task.execution) return null;
+    sections.push(...(await sectionsOf({ file })));
+  }
+  if (sections.length > task.files.length) return null;
+  if (!hasCalls(sections, task)) return await judgeSteps(sections, task.rules);
+  const { judge, notes } = await judgeCalls(sections, task);
+  return judge.failure === null ? { ...countsOf(judge), notes } : null;
+}

@@ -1,0 +1,54 @@
+/** Several threads find the traces that are valid. The main thread reads all others again. */
+import { existsSync } from "node:fs";
+import { stat } from "node:fs/promises";
+import { isMainThread, parentPort, Worker, workerData } from "node:worker_threads";
+import { type Task, validCounts } from "./executions.ts";
+
+/** Null also where a thread fails: the main thread then meets the fault, and reports it. */
+type Answer = Awaited<ReturnType<typeof validCounts>>;
+
+/** Less is checked as fast by one thread: the others take a while to start. */
+const WORTH_THREADS_BYTES = 16 * 1024 * 1024;
+
+const ROLE = "checks traces";
+
+if (!isMainThread && workerData === ROLE)
+  parentPort?.on("message", async (task: Task) =>
+    parentPort?.postMessage(await validCounts(task).catch(() => null)),
+  );
+
+/** An answer to come for each task; none where threads do not pay, or the package is not built. */
+export async function inThreads(
+  tasks: readonly Task[],
+  workers: number,
+  module = new URL("./threads.js", import.meta.url),
+): Promise<readonly Promise<Answer>[]> {
+  if (workers < 2 || tasks.length < 2 || !existsSync(module)) return [];
+  const files = tasks.flatMap((task) => task.files);
+  const stats = await Promise.all(files.map((file) => stat(file).catch(() => null)));
+  const bytes = stats.reduce((sum, each) => sum + (each?.size ?? 0), 0);
+  // A pipe can be read only once.
+  if (bytes < WORTH_THREADS_BYTES || stats.some((each) => each?.isFIFO())) return [];
+  const waiting: { readonly task: Task; readonly resolve: (answer: Answer) => void }[] = [];
+  const answers = tasks.map(
+    (task) => new Promise<Answer>((resolve) => waiting.push({ task, resolve })),
+  );
+  const start = () => {
+    const worker = new Worker(module, { workerData: ROLE });
+    let current: (typeof waiting)[number] | undefined;
+    const next = (answer: Answer) => {
+      current?.resolve(answer);
+      current = waiting.shift();
+      if (current === undefined) void worker.terminate();
+      else worker.postMessage(current.task);
+    };
+    worker.on("message", next).on("error", () => {});
+    worker.on("exit", () => {
+      current?.resolve(null);
+      if (waiting.length > 0) start();
+    });
+    next(null);
+  };
+  for (const _ of tasks.slice(0, workers)) start();
+  return answers;
+}
