@@ -120,7 +120,7 @@ class Check {
       strict,
       rules: this.#rules,
     }));
-    const answers = await inThreads(tasks, this.#workers);
+    const answers = inThreads(tasks, this.#workers);
     for (const [place, item] of items.entries()) {
       const counts = await answers[place];
       await (counts ? this.#report(counts) : read(item));

@@ -1,7 +1,7 @@
 /** Several threads find the traces that are valid. The main thread reads all others again. */
 import { existsSync } from "node:fs";
-import { stat } from "node:fs/promises";
 import { isMainThread, parentPort, Worker, workerData } from "node:worker_threads";
+import { statsOf } from "../src/setup/folders.ts";
 import { type Task, validCounts } from "./executions.ts";
 
 /** Null also where a thread fails: the main thread then meets the fault, and reports it. */
@@ -18,14 +18,13 @@ if (!isMainThread && workerData === ROLE)
   );
 
 /** An answer to come for each task; none where threads do not pay, or the package is not built. */
-export async function inThreads(
+export function inThreads(
   tasks: readonly Task[],
   workers: number,
   module = new URL("./threads.js", import.meta.url),
-): Promise<readonly Promise<Answer>[]> {
+): readonly Promise<Answer>[] {
   if (workers < 2 || tasks.length < 2 || !existsSync(module)) return [];
-  const files = tasks.flatMap((task) => task.files);
-  const stats = await Promise.all(files.map((file) => stat(file).catch(() => null)));
+  const stats = tasks.flatMap(({ files }) => files.map(statsOf));
   const bytes = stats.reduce((sum, each) => sum + (each?.size ?? 0), 0);
   // A pipe can be read only once.
   if (bytes < WORTH_THREADS_BYTES || stats.some((each) => each?.isFIFO())) return [];

@@ -1,4 +1,4 @@
-import { isUtf8 } from "node:buffer";
+import { isAscii, isUtf8 } from "node:buffer";
 import { FormFault } from "./error.ts";
 import { MAX_LINE_BYTES } from "./format.ts";
 
@@ -62,8 +62,8 @@ export class LineSplitter {
 
   /** Whole lines. Where a byte is a character, as in most traces, they are cut from one string. */
   #takeBlock(block: Buffer): void {
-    const text = isUtf8(block) ? block.toString("utf8") : "";
-    const isCut = text.length === block.length;
+    const isCut = isAscii(block);
+    const text = isCut ? block.toString("latin1") : "";
     let start = 0;
     while (start < block.length) {
       const end = isCut ? text.indexOf("\n", start) : block.indexOf(NEWLINE, start);

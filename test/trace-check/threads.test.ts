@@ -60,7 +60,7 @@ const taskOf = (file: string) => ({ files: [file], execution: null, rules: null 
 
 test("threads find of each file what one thread finds", async () => {
   const tasks = files.map(taskOf);
-  const answers = await Promise.all(await inThreads(tasks, 3, WORKER));
+  const answers = await Promise.all(inThreads(tasks, 3, WORKER));
   const alone = await Promise.all(tasks.map((task) => validCounts(task).catch(() => null)));
   expect(answers).toEqual(alone);
   expect(answers.filter((counts) => counts !== null).length).toBeGreaterThan(4);
@@ -81,11 +81,11 @@ test("a thread that ends leaves its file to the main thread, and another one goe
   const frail = join(folder, "frail.mjs");
   await writeFile(frail, FRAIL);
   const names = [files[0] ?? "", "exit-1", "b", "throw-1", "exit-2", "c", "throw-2", "d"];
-  const answers = await Promise.all(await inThreads(names.map(taskOf), 2, pathToFileURL(frail)));
+  const answers = await Promise.all(inThreads(names.map(taskOf), 2, pathToFileURL(frail)));
   expect(answers).toEqual(names.map((file) => (/^(exit|throw)/.test(file) ? null : { file })));
 });
 
 test("few bytes, or one worker, start no thread", async () => {
-  expect(await inThreads(files.slice(1).map(taskOf), 3, WORKER)).toEqual([]);
-  expect(await inThreads(files.map(taskOf), 1, WORKER)).toEqual([]);
+  expect(inThreads(files.slice(1).map(taskOf), 3, WORKER)).toEqual([]);
+  expect(inThreads(files.map(taskOf), 1, WORKER)).toEqual([]);
 });

@@ -29,8 +29,21 @@ const SMALL_BYTES = 512 * 1024;
 const NEWLINE = 0x0a;
 const RETURN = 0x0d;
 
+/** A file is read two or three times in a row. The lines of a small one are kept for that. */
+let last: { readonly source: Source; readonly batches: TextLine[][] } | undefined;
+
 /** Reads lines in batches. @param notices gets what is odd about the file @throws TraceFormatError */
 export async function* linesOf(source: Source, notices?: Set<string>): AsyncGenerator<TextLine[]> {
+  if (last?.source === source && notices === undefined) return yield* last.batches;
+  let batches: TextLine[][] | null = [];
+  for await (const lines of split(source, notices)) {
+    if (batches !== null && batches.push(lines) * PIECE_BYTES > SMALL_BYTES) batches = null;
+    yield lines;
+  }
+  if (batches !== null) last = { source, batches };
+}
+
+async function* split(source: Source, notices?: Set<string>): AsyncGenerator<TextLine[]> {
   const lines: TextLine[] = [];
   let line = 0;
   const splitter = new LineSplitter((whole, hasEnd) => {
@@ -79,7 +92,8 @@ async function* bytesOf({ file, content }: Source): AsyncGenerator<Uint8Array> {
   await setImmediate();
   let whole = content;
   try {
-    if (!whole && (statSync(file).size || Number.NaN) <= SMALL_BYTES) whole = readFileSync(file);
+    const { size } = whole ? { size: 0 } : statSync(file);
+    if (size > 0 && size <= SMALL_BYTES) whole = readFileSync(file);
   } catch {
     // The stream reports why the file cannot be read.
   }

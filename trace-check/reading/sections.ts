@@ -1,6 +1,7 @@
 /** The JSON values of a file, in sections: each header begins one. */
-import { readFile, stat } from "node:fs/promises";
+import { readFile } from "node:fs/promises";
 import { isDeepStrictEqual } from "node:util";
+import { statsOf } from "../../src/setup/folders.ts";
 import { counted } from "../../src/trace/counted.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
 import { emptyFile, parseLine } from "../../src/trace/parser.ts";
@@ -31,7 +32,8 @@ export interface Section {
 }
 
 /** Whether a line may be a header or an initial state. Most lines are not parsed for that. */
-const MAY_BEGIN = /"format"|nitial"\s*:\s*true/;
+const mayBegin = (text: string) =>
+  text.includes('format"') || (text.includes('nitial"') && /nitial"\s*:\s*true/.test(text));
 
 /** A program may write so many lines of text before the header. */
 const MAX_BANNER_LINES = 1000;
@@ -55,7 +57,7 @@ export async function firstValueOf(source: Source): Promise<unknown> {
 export async function sectionsOf(given: Source): Promise<readonly Section[]> {
   const { file } = given;
   // A pipe can be read only once.
-  const isPipe = !given.content && (await stat(file).catch(() => null))?.isFIFO();
+  const isPipe = !given.content && statsOf(file)?.isFIFO();
   const source = isPipe ? { file, content: await readFile(file) } : given;
   const notices = new Set<string>();
   const begun: Pick<Section, "header" | "initial">[] = [];
@@ -65,8 +67,8 @@ export async function sectionsOf(given: Source): Promise<readonly Section[]> {
     for (const each of lines) {
       const { text, line } = each;
       first ??= each;
+      if (begun.length > 0 && !mayBegin(text)) continue;
       const last = begun.at(-1);
-      if (last !== undefined && !MAY_BEGIN.test(text)) continue;
       const value = atLine(file, line, () => objectIn(text));
       const { initial, Initial, execution } = Object(value);
       // A server that restarts may write its header again: its execution continues.

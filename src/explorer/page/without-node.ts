@@ -1,5 +1,7 @@
 /** What src/trace asks of Node to read files: a page has the text of a trace already. */
 
+export const isAscii = isUtf8;
+
 export function isUtf8(): never {
   throw new Error("a page reads no bytes");
 }
