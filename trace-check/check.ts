@@ -72,9 +72,11 @@ export async function checkPaths(
   }));
   await check.each(alone, async ({ source }) => {
     const sections = (await check.guarded(source.file, () => sectionsOf(source))) ?? [];
-    for (const section of sections.slice(0, options.from && 1)) {
+    // A file of etcd's raft is one execution, whatever its lines look like.
+    if (options.from !== undefined && sections.length > 0) return await check.add(sections);
+    for (const section of sections) {
       const key = executionKey(section.header.value, options);
-      if (key === null) await check.add(options.from ? sections : [section]);
+      if (key === null) await check.add([section]);
       else executions.set(key, [...(executions.get(key) ?? []), section]);
     }
   });

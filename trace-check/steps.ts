@@ -65,7 +65,10 @@ export async function loadSteps(
 ): Promise<LoadedTrace & { notes: string[] }> {
   const { trace: head, read } = openSteps(sections);
   const [events, places]: [TraceEvent[], Place[]] = [[], []];
-  const notes = await read((event, place) => events.push(event) + places.push(place));
+  const notes = await read((event, place) => {
+    events.push(event);
+    places.push(place);
+  });
   const loaded = {
     trace: { ...head, events },
     placeOf: (at: number) => places[at] as Place,

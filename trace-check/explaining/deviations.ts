@@ -100,24 +100,21 @@ function weightOf(differences: readonly Pick<Difference, "weight">[]): number {
 /** The sets of rules that, forgotten, leave the least of `own` and bring nothing new; the smallest ones. */
 function combinationsFor(scene: Scene, compare: Compare, own: Deviation) {
   const asked: readonly string[] = rulesAskedBy(scene.event.action);
-  const best: { rules: readonly string[]; left: readonly { name: string; weight: number }[] }[] =
-    [];
+  const best: { rules: string[]; left: Pick<Difference, "name" | "weight">[] }[] = [];
   let least = sizeOf(own);
   // Smaller sets come first: a larger one has to leave less than they do.
   const sets = asked.map((rule) => [rule]);
   for (const rules of sets) {
     const isLarger = rules.length > (best[0]?.rules.length ?? MOST_RULES);
     if (least === 0 && isLarger) break;
-    const later =
-      rules.length < MOST_RULES ? asked.slice(asked.indexOf(rules.at(-1) ?? "") + 1) : [];
-    sets.push(...later.map((rule) => [...rules, rule]));
-    const left = leftOf(
-      own,
-      compare(scene.walkWithout(rules), scene.event, own.guards.length === 0),
-    );
-    const weight = left === null ? Number.POSITIVE_INFINITY : weightOf(left);
-    if (left === null || weight > least || (weight === least && (isLarger || best.length === 0)))
-      continue;
+    const later = asked.slice(asked.indexOf(rules.at(-1) ?? "") + 1);
+    if (rules.length < MOST_RULES) sets.push(...later.map((rule) => [...rules, rule]));
+    const without = compare(scene.walkWithout(rules), scene.event, own.guards.length === 0);
+    const left = leftOf(own, without);
+    if (left === null) continue;
+    const weight = weightOf(left);
+    const isAsGood = weight === least && best.length > 0 && !isLarger;
+    if (weight >= least && !isAsGood) continue;
     if (weight < least) best.length = 0;
     best.push({ rules, left });
     least = weight;

@@ -92,16 +92,32 @@ export function plainExplanation(
   const causes = causesOf(trace.events, place, MOST_EVENTS_BEFORE, trace.header.variables);
   const meant = (name: string) => (kind === "mismatch" ? undefined : meaningOf(name));
   return {
-    ...{ trace: trace.name, file, line, server, seq, action, kind, property, expected, actual },
+    trace: trace.name,
+    file,
+    line,
+    server,
+    seq,
+    action,
+    kind,
+    property,
+    expected,
+    actual,
     findings: findings.map((finding) => ({ ...finding, meaning: meant(finding.name) })),
     decisions: decisions.map((decision) => ({ ...decision, meaning: meaningOf(decision.rule) })),
     did: `${summaryAt(trace, place)}.`,
-    ...{ because: [], instead: "", hints: [], state },
+    because: [],
+    instead: "",
+    hints: [],
+    state,
     stateText: state && describeState(server, state),
     event: describeEvent(trace.events[place] as TraceEvent),
     received: receivedBy(trace.events, place) ?? null,
-    ...{ spec: null, conjunct: null, looksLike: [], becauseIsAll: true },
-    ...{ comesNearest: [], nearActions: [] },
+    spec: null,
+    conjunct: null,
+    looksLike: [],
+    becauseIsAll: true,
+    comesNearest: [],
+    nearActions: [],
     before: causes.map((cause) => {
       const { file, line } = placeOf(cause);
       return { file, line, text: summaryAt(trace, cause) };

@@ -48,71 +48,76 @@ export const FORBIDS_WHERE_TRUE: ReadonlySet<string> = new Set(
 
 /** Guards and rules come first. Where none of them says it all, whatever else differs follows. */
 export function reasonsFor(divergence: Divergence, grounds: Grounds): Reasons {
-  const { kind, findings, decisions } = divergence;
-  const { words, scene, deviations, particular } = grounds;
-  const answerOf = (name: string) => decisions.find(({ rule }) => rule === name)?.holds;
-  // The rules that were asked whole come before the parts of them.
-  const askedFirst = (rules: readonly string[]) =>
-    rules.toSorted((a, b) => Number(answerOf(a) === undefined) - Number(answerOf(b) === undefined));
-  const looksLike = askedFirst(grounds.looksLike);
+  const { words, deviations, particular } = grounds;
+  const looksLike = askedFirst(grounds.looksLike, divergence);
   const combinations = looksLike.length > 0 ? [] : (deviations?.combinations ?? []);
-  const guards = kind === "mismatch" ? [] : findings.filter(({ name }) => name !== "enabled");
-  // A rule that helps only with another may have allowed the event: a vote is free in a larger term.
-  const helpful = [
-    ...(kind === "mismatch" ? looksLike : []),
-    ...askedFirst(combinations.flatMap(({ rules }) => rules)),
-  ].filter((rule) => answerOf(rule) !== !FORBIDS_WHERE_TRUE.has(rule));
-  const names = new Set([
-    ...guards.map(({ name }) => name),
-    ...lostByRestart(divergence),
-    ...helpful,
-  ]);
-  const told = new Set<string | null>();
-  const rules = [...names].map((name): Reason => {
-    const guard = guards.find((each) => each.name === name);
-    const facts =
-      (scene && explainValues(name, scene)) ?? (kind === "notEnabled" ? needed(guard) : null);
-    const holds = kind === "notSent" ? null : guard ? false : (answerOf(name) ?? null);
-    // The same facts are told once.
-    return {
-      name,
-      holds,
-      meaning: words.get(name),
-      facts: told.size < told.add(facts).size ? facts : null,
-    };
-  });
-  const others =
-    looksLike.length > 0 && rules.length > 0 ? [] : (deviations?.own.differences ?? []);
+  const nearest = askedFirst(
+    combinations.flatMap(({ rules }) => rules),
+    divergence,
+  );
+  const helpful = divergence.kind === "mismatch" ? [...looksLike, ...nearest] : nearest;
+  const rules = rulesAgainst(divergence, helpful, grounds);
+  const isExplained = looksLike.length > 0 && rules.length > 0;
+  const others = isExplained ? [] : (deviations?.own.differences ?? []);
   const because = [...rules, ...others.map(({ name, text }) => reasonOf(name, text))];
   const forgotten = (rule: string) => words.get(rule)?.forgotten ?? "";
   const reasons: Reasons = {
-    because: because.map((reason) =>
-      reason.name === particular?.name ? withText(reason, particular.text) : reason,
-    ),
+    because: because.map((reason) => withParticular(reason, particular)),
     looksLike: looksLike.map((rule) => ({ rule, sentence: forgotten(rule) })),
-    becauseIsAll: kind === "violated" || deviations?.own.isWhole === true,
+    becauseIsAll: divergence.kind === "violated" || deviations?.own.isWhole === true,
     comesNearest: combinations.map(({ rules, left }) => ({
       rules,
       sentence: rules.map(forgotten).join(" "),
       left: [...new Set(left.map(({ name }) => name))],
     })),
-    nearActions: (deviations?.others ?? []).map(({ event, guards, differences }) => {
-      const against = guards.map(({ name, ...sides }): Reason => {
-        const facts =
-          scene && explainValues(name, { ...scene, event: { ...scene.event, ...event } });
-        return { name, holds: false, meaning: words.get(name), facts: facts ?? needed(sides) };
-      });
-      const rest = differences.map(({ name, text }) => reasonOf(name, text));
-      return { action: event.action, because: [...against, ...rest] };
-    }),
+    nearActions: nearActions(grounds),
   };
   if (!particular?.isAll || looksLike.length > 0) return reasons;
-  return {
-    ...reasons,
-    because: [reasonOf(particular.name, particular.text)],
-    comesNearest: [],
-    becauseIsAll: true,
-  };
+  const alone = [reasonOf(particular.name, particular.text)];
+  return { ...reasons, because: alone, comesNearest: [], becauseIsAll: true };
+}
+
+/** The rules that were asked whole come before the parts of them. */
+function askedFirst(rules: readonly string[], { decisions }: Divergence): readonly string[] {
+  const isAsked = (name: string) => decisions.some(({ rule }) => rule === name);
+  return [...rules.filter(isAsked), ...rules.filter((name) => !isAsked(name))];
+}
+
+/** The false guards or properties, and those of the helpful rules that forbid the event. */
+function rulesAgainst(
+  divergence: Divergence,
+  helpful: readonly string[],
+  { words, scene }: Grounds,
+) {
+  const { kind, findings, decisions } = divergence;
+  const answerOf = (name: string) => decisions.find(({ rule }) => rule === name)?.holds ?? null;
+  const guards = kind === "mismatch" ? [] : findings.filter(({ name }) => name !== "enabled");
+  // A rule that helps only with another may have allowed the event: a vote is free in a larger term.
+  const forbids = (rule: string) => [null, FORBIDS_WHERE_TRUE.has(rule)].includes(answerOf(rule));
+  const others = [...lostByRestart(divergence), ...helpful.filter(forbids)];
+  const told = new Set<string | null>();
+  return [...new Set([...guards.map(({ name }) => name), ...others])].map((name): Reason => {
+    const guard = guards.find((each) => each.name === name);
+    const own = scene && explainValues(name, scene);
+    const facts = own ?? (kind === "notEnabled" ? needed(guard) : null);
+    const holds = kind === "notSent" ? null : !guard && answerOf(name);
+    const isToldAlready = told.has(facts);
+    told.add(facts);
+    return { name, holds, meaning: words.get(name), facts: isToldAlready ? null : facts };
+  });
+}
+
+function nearActions({ deviations, words, scene }: Grounds): Reasons["nearActions"] {
+  if (deviations === null || scene === null) return [];
+  return deviations.others.map(({ event, guards, differences }) => {
+    const renamed = { ...scene, event: { ...scene.event, ...event } };
+    const against = guards.map(({ name, ...sides }): Reason => {
+      const facts = explainValues(name, renamed) ?? needed(sides);
+      return { name, holds: false, meaning: words.get(name), facts };
+    });
+    const rest = differences.map(({ name, text }) => reasonOf(name, text));
+    return { action: event.action, because: [...against, ...rest] };
+  });
 }
 
 /** A reason that is not a rule: a variable, or the logging. */
@@ -121,10 +126,11 @@ export function reasonOf(name: string, facts: string): Reason {
 }
 
 /** What leads to the bug stands beside the values of a variable or a count, and in place of other facts. */
-function withText(reason: Reason, text: string): Reason {
-  const adds =
-    (reason.meaning === undefined && reason.name !== "sent") || reason.name === "IsMajority";
-  return { ...reason, facts: adds ? `${reason.facts ?? ""} ${text}`.trim() : text };
+function withParticular(reason: Reason, particular: Particular | null): Reason {
+  const { name, meaning, facts } = reason;
+  if (name !== particular?.name) return reason;
+  const adds = facts && ((meaning === undefined && name !== "sent") || name === "IsMajority");
+  return { ...reason, facts: adds ? `${facts} ${particular.text}` : particular.text };
 }
 
 /** Of a guard that has no words of its own: what it needs, and what is there. */

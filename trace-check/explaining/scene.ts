@@ -19,7 +19,12 @@ export function sceneAt(trace: TraceToCheck, place: number) {
   const messages = network.take(event);
   const record = eventRecord(names, event, messages);
   return {
-    ...{ trace, place, event, names, walk, before },
+    trace,
+    place,
+    event,
+    names,
+    walk,
+    before,
     received: receivedBy(trace.events, place),
     /** Its server before the event. */
     state: serverState(before, event.server, names),

@@ -14,9 +14,6 @@ import { given, integer, listOf, member, serverName, within } from "../as-saved/
 export const HANDLER_FORMAT = "lockstep-raft-handlers";
 export const HANDLER_VERSION = 1;
 
-/** The most servers of one execution. */
-export const MAX_TRACED_SERVERS = 1000;
-
 /** The most entries that a call may append without showing them. Each is a step. */
 export const MAX_UNSHOWN_ENTRIES = 100_000;
 

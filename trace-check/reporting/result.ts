@@ -77,7 +77,12 @@ export class Tally {
     const { traces, events } = this;
     const invalid = this.#divergences.length;
     return {
-      ...{ engine: this.#engine, traces, events, valid: traces - invalid, invalid, ...this.#tried },
+      engine: this.#engine,
+      traces,
+      events,
+      valid: traces - invalid,
+      invalid,
+      ...this.#tried,
       eventsPerSecond: seconds === 0 ? 0 : Math.round(events / seconds),
       divergences: this.#divergences,
       malformed: this.#malformed,

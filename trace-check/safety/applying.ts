@@ -1,7 +1,6 @@
 /** What a call gave to the state machine must be the next committed entries of its log. */
-import type { Value } from "../../src/engine/values.ts";
 import type { AppliedValue, Call } from "../handlers/call.ts";
-import type { Cluster, Server } from "./cluster.ts";
+import type { Server } from "./cluster.ts";
 import { entryJson } from "./commands.ts";
 import { commitUpTo } from "./commits.ts";
 import { mismatch } from "./faults.ts";
@@ -17,68 +16,56 @@ interface Reading {
 }
 
 /** Comes before the log changes, since Drop lowers lastApplied too. @throws LineFails */
-export function unapply({ spec, notes }: Cluster, s: Server, { state, isRestart }: Call): void {
+export function unapply(s: Server, { state, isRestart }: Call): void {
   const { lastApplied = s.lastApplied } = state;
   if (isRestart) {
     s.appliedOnDisk = Math.max(s.lastApplied, s.delivered ?? s.appliedOnDisk);
     s.delivered = null;
     s.unlisted = 0;
-    spec.take("Apply", s.id, 0);
+    s.take("Apply", 0);
   } else if (lastApplied < s.lastApplied) {
-    if (lastApplied === s.unloaded?.index) spec.use("LoadSnapshot", s.id, s.unloaded);
-    else spec.take("ApplyMore", s.id, lastApplied);
-    notes.add("SnapshotIsNews");
+    if (lastApplied === s.unloaded?.index) s.use("LoadSnapshot", s.unloaded);
+    else s.take("ApplyMore", lastApplied);
+    s.cluster.notes.add("SnapshotIsNews");
     s.delivered = lastApplied;
     s.unloaded = null;
   }
 }
 
 /** @throws LineFails */
-export function apply(cluster: Cluster, s: Server, call: Call): void {
-  const {
-    state: { lastApplied },
-    applied,
-  } = call;
+export function apply(s: Server, call: Call): void {
+  const { applied } = call;
+  const { lastApplied } = call.state;
   const until = lastApplied !== undefined && lastApplied > s.lastApplied ? lastApplied : null;
-  if (until !== null) applyUpTo(cluster, s, until);
+  if (until !== null) applyUpTo(s, until);
   if (applied === undefined || applied.length === 0) {
     if (until !== null && (applied === undefined || until === s.snapshotReceived))
       s.unlisted = until;
     if (call.isRestart && lastApplied !== undefined) s.appliedOnDisk = lastApplied;
     return;
   }
-  const end = readList(cluster, s, call, until);
+  const end = readList(s, call, until);
   s.delivered = end;
-  if ((lastApplied ?? s.shown.lastApplied) === undefined || end > s.commitIndex)
-    applyUpTo(cluster, s, end);
+  if ((lastApplied ?? s.shown.lastApplied) === undefined || end > s.commitIndex) applyUpTo(s, end);
 }
 
 /** Whether lastApplied has passed commands that no list of this server has. */
-export function hasUnlisted({ commands }: Cluster, s: Server, end = s.lastApplied): boolean {
-  const start = Math.max(
-    s.delivered ?? Math.max(s.appliedOnDisk, s.shown.snapshotIndex ?? 0),
-    s.snapshotReceived,
-    s.snapshotInstalled,
-  );
+export function hasUnlisted(s: Server, end = s.lastApplied): boolean {
+  const listed = s.delivered ?? Math.max(s.appliedOnDisk, s.shown.snapshotIndex ?? 0);
+  const start = Math.max(listed, s.snapshotReceived, s.snapshotInstalled);
   for (let index = start + 1; index <= end; index++)
-    if (!commands.maySkip(s.entryAt(index))) return true;
+    if (!s.cluster.commands.maySkip(s.entryAt(index))) return true;
   return false;
 }
 
-function applyUpTo(cluster: Cluster, s: Server, index: number): void {
+function applyUpTo(s: Server, index: number): void {
   if (index === s.lastApplied) return;
-  if (index > s.commitIndex)
-    commitUpTo(cluster, s, s.termAt(index) === s.term ? index : s.lastIndex);
-  cluster.spec.take("ApplyMore", s.id, index);
+  if (index > s.commitIndex) commitUpTo(s, s.termAt(index) === s.term ? index : s.lastIndex);
+  s.take("ApplyMore", index);
 }
 
 /** The index of the last entry of the list. */
-function readList(
-  cluster: Cluster,
-  s: Server,
-  { state, applied = [] }: Call,
-  until: number | null,
-): number {
+function readList(s: Server, { state, applied = [] }: Call, until: number | null): number {
   const { delivered } = s;
   const snapshots = [state.snapshotIndex ?? 0, s.shown.snapshotIndex ?? 0];
   // After a restart, the state machine begins at its snapshot, or where it was if it is on disk.
@@ -93,29 +80,28 @@ function readList(
   }
   let first: Reading | undefined;
   for (const start of starts) {
-    const reading = readFrom(cluster, s, start, applied, until);
+    const reading = readFrom(s, start, applied, until);
     if (reading.wrong === undefined) {
-      compareWithOthers(cluster, s, start, reading.given);
-      cluster.hasUnlisted ||= hasUnlisted(cluster, s, start);
+      compareWithOthers(s, start, reading.given);
+      s.cluster.hasUnlisted ||= hasUnlisted(s, start);
       return reading.end;
     }
     if (first === undefined || reading.end > first.end) first = reading;
   }
   const { end, wrong = null } = first as Reading;
   const isThere = end < (until ?? s.lastIndex);
-  const expected = isThere ? entryJson(cluster.commands.logged(s.entryAt(end + 1))) : null;
+  const expected = isThere ? entryJson(s.cluster.commands.logged(s.entryAt(end + 1))) : null;
   return mismatch({ name: "applied", part: `entry ${end + 1}`, expected, actual: wrong });
 }
 
 /** @param until the index that the list must reach; null if the line does not say */
 function readFrom(
-  cluster: Cluster,
   s: Server,
   start: number,
   applied: readonly AppliedValue[],
   until: number | null,
 ): Reading {
-  const { commands } = cluster;
+  const { commands } = s.cluster;
   const last = until ?? s.lastIndex;
   let end = start;
   let next = 0;
@@ -124,17 +110,11 @@ function readFrom(
     const entry = s.entryAt(end + 1);
     const value = applied[next];
     // An entry without a command among entries with commands is an empty one.
+    const following = end + 1 < last && commands.isUnknown(entry) && s.entryAt(end + 2);
     const isEmpty =
-      value !== undefined &&
-      commands.isUnknown(entry) &&
-      end + 1 < last &&
-      !commands.isUnknown(s.entryAt(end + 2)) &&
-      commands.isApplied(s.entryAt(end + 2), value);
+      value && following && !commands.isUnknown(following) && commands.isApplied(following, value);
     const fits =
-      value !== undefined &&
-      !isEmpty &&
-      commands.isApplied(entry, value) &&
-      hasIndex(cluster, value, entry, end + 1);
+      !!value && !isEmpty && commands.isApplied(entry, value) && hasIndex(s, value, end + 1);
     if (!fits && !commands.maySkip(entry)) return { end, given, wrong: value?.json ?? null };
     given.push(fits ? value.json : null);
     next += Number(fits);
@@ -144,51 +124,31 @@ function readFrom(
 }
 
 /** What the log leaves open must still be the same on all servers. */
-function compareWithOthers(
-  { commands, applied }: Cluster,
-  s: Server,
-  start: number,
-  given: readonly (string | null)[],
-): void {
+function compareWithOthers(s: Server, start: number, given: readonly (string | null)[]): void {
+  const { commands, applied } = s.cluster;
   // If entries are unknown and some were left out, nothing shows which.
   const isComplete = !given.includes(null);
   given.forEach((json, place) => {
     const index = start + 1 + place;
     const entry = s.entryAt(index);
     const isUnknown = commands.isUnknown(entry);
-    if (
-      isUnknown
-        ? !isComplete
-        : !commands.maySkip(entry) || commands.logged(entry).command === "null"
-    )
-      return;
+    const maySkip = () => commands.maySkip(entry) && commands.logged(entry).command !== "null";
+    if (isUnknown ? !isComplete : !maySkip()) return;
     if (!applied.has(index)) applied.set(index, json);
     const expected = applied.get(index) ?? null;
     if (isUnknown ? expected === json : (expected === null) === (json === null)) return;
-    mismatch({
-      name: "applied",
-      part: `entry ${index}, like the other servers`,
-      expected,
-      actual: json,
-    });
+    const part = `entry ${index}, like the other servers`;
+    mismatch({ name: "applied", part, expected, actual: json });
   });
 }
 
 /** An applied entry may name its index. A field of that name inside the command is not one. */
-function hasIndex(
-  { commands, counting }: Cluster,
-  value: AppliedValue,
-  entry: Value,
-  index: number,
-): boolean {
+function hasIndex(s: Server, value: AppliedValue, index: number): boolean {
+  const { commands, counting } = s.cluster;
   const named = value.entry?.fields?.get("index");
-  if (named === undefined) return true;
-  const { command, fields } = commands.logged(entry);
-  if (
-    fields?.has("index") ||
-    [command, ...(fields?.values() ?? [])].includes(value.json) ||
-    commands.isUnknown(entry)
-  )
+  if (named === undefined || commands.isUnknown(s.entryAt(index))) return true;
+  const { command, fields } = commands.logged(s.entryAt(index));
+  if (fields?.has("index") || [command, ...(fields?.values() ?? [])].includes(value.json))
     return true;
   return Number(named.replaceAll('"', "")) + counting.shift === index;
 }

@@ -4,7 +4,7 @@
  */
 import type { Call, LoggedEntry, LoggedState } from "../handlers/call.ts";
 import { apply, unapply } from "./applying.ts";
-import type { Cluster, Server } from "./cluster.ts";
+import type { Server } from "./cluster.ts";
 import { commitUpTo, reachCommit } from "./commits.ts";
 import { mismatch } from "./faults.ts";
 import { followLog, propose } from "./logs.ts";
@@ -20,71 +20,65 @@ import type { Sent } from "./wire.ts";
  * @returns the received message in the spec
  * @throws LineFails
  */
-export function takeSteps(
-  cluster: Cluster,
-  s: Server,
-  call: Call,
-  found: Sent | undefined,
-): Message | null {
+export function takeSteps(s: Server, call: Call, found: Sent | undefined): Message | null {
   const { state, received, sent } = call;
-  if (call.isRestart) restart(cluster, s, call);
+  if (call.isRestart) restart(s, call);
   if (received !== null && received.to !== s.name) {
     mismatch({ name: "received", part: "to", expected: s.name, actual: received.to });
   }
-  const request = received === null ? null : receive(cluster, s, call, found);
+  const request = received === null ? null : receive(s, call, found);
   const term =
     state.currentTerm ??
     sent.reduce((most, each) => Math.max(most, each.term), Math.max(s.term, received?.term ?? 0));
 
-  unapply(cluster, s, call);
+  unapply(s, call);
   // A leader may append and commit, and then learn of a later term.
   if (term > s.term && s.role === "Leader") {
     const { from = 1, entries = [] } = state.log ?? {};
     const next = () => entries[s.lastIndex + 1 - from];
     const brought = request?.type === "Entries" ? request.index : Number.POSITIVE_INFINITY;
     while (s.lastIndex < brought && next()?.term === s.term)
-      propose(cluster, s, next() as LoggedEntry, call);
-    commitUpTo(cluster, s, state.commitIndex ?? 0);
+      propose(s, next() as LoggedEntry, call);
+    commitUpTo(s, state.commitIndex ?? 0);
   }
   // The call may handle its message, and then move to a later term.
   if (request !== null && request.term >= s.term && request.term < term) {
-    raiseTerm(cluster, s, request.term);
-    if (request.type === "Entries") followLog(cluster, s, call, request);
-    learnCommits(cluster, s);
-    recordVote(cluster, s, voteInMessages(cluster, s, call));
+    raiseTerm(s, request.term);
+    if (request.type === "Entries") followLog(s, call, request);
+    learnCommits(s);
+    recordVote(s, voteInMessages(s, call));
   }
 
-  raiseTerm(cluster, s, term);
-  learnCommits(cluster, s);
-  const own = followLog(cluster, s, call, request);
-  learnCommits(cluster, s);
+  raiseTerm(s, term);
+  learnCommits(s);
+  const own = followLog(s, call, request);
+  learnCommits(s);
 
-  recordVote(cluster, s, voteOf(cluster, s, call));
-  if (sent.some((each) => each.type === "RequestVoteRequest" && each.term === term))
-    campaign(cluster, s);
-  if (leads(s, call, own)) lead(cluster, s);
-  claimCounts(cluster, s, state);
-  for (const entry of own) propose(cluster, s, entry, call);
-  claimCommit(cluster, s, state);
-  for (const message of sent) send(cluster, s, message, call, request);
-  apply(cluster, s, call);
+  recordVote(s, voteOf(s, call));
+  if (sent.some((each) => each.type === "RequestVoteRequest" && each.term === term)) campaign(s);
+  if (leads(s, call, own)) lead(s);
+  claimCounts(s, state);
+  for (const entry of own) propose(s, entry, call);
+  claimCommit(s, state);
+  for (const message of sent) send(s, message, call, request);
+  apply(s, call);
   compareEnds(s, state);
-  if (s.role === "Leader" && (state.role ?? "Leader") !== "Leader") stepDown(cluster, s);
+  if (s.role === "Leader" && (state.role ?? "Leader") !== "Leader") stepDown(s);
   return request;
 }
 
-function voteOf(cluster: Cluster, s: Server, call: Call): number {
+function voteOf(s: Server, call: Call): number {
   const { votedFor, role = "Follower" } = call.state;
-  if (votedFor !== undefined) return votedFor === null ? NOBODY : cluster.server(votedFor).id;
-  return voteInMessages(cluster, s, call) || (role === "Follower" ? NOBODY : s.id);
+  if (votedFor !== undefined) return votedFor === null ? NOBODY : s.cluster.idOf(votedFor);
+  return voteInMessages(s, call) || (role === "Follower" ? NOBODY : s.id);
 }
 
-function voteInMessages(cluster: Cluster, s: Server, { sent }: Call): number {
+function voteInMessages(s: Server, { sent }: Call): number {
   if (s.vote !== NOBODY) return s.vote;
   for (const { type, term, to, voteGranted } of sent) {
     if (term !== s.term) continue;
     if (type === "RequestVoteRequest") return s.id;
-    if (voteGranted === true) return cluster.server(to).id;
+    if (voteGranted === true) return s.cluster.idOf(to);
   }
   return NOBODY;
 }
@@ -93,46 +87,38 @@ function voteInMessages(cluster: Cluster, s: Server, { sent }: Call): number {
 function leads(s: Server, { state, sent }: Call, own: readonly LoggedEntry[]): boolean {
   if (state.role !== undefined) return state.role === "Leader";
   if (s.role !== "Candidate") return false;
-  return (
-    own.length > 0 ||
-    sent.some(({ type, term }) => type === "AppendEntriesRequest" && term === s.term)
-  );
+  const replicates = sent.some((it) => it.type === "AppendEntriesRequest" && it.term === s.term);
+  return own.length > 0 || replicates;
 }
 
-function claimCounts(cluster: Cluster, s: Server, state: LoggedState): void {
-  const { spec } = cluster;
+function claimCounts(s: Server, state: LoggedState): void {
   if (state.role === "Candidate" && s.role === "Candidate") {
-    for (const voter of state.votesGranted ?? [])
-      spec.take("ClaimVote", s.id, cluster.server(voter).id);
+    for (const voter of state.votesGranted ?? []) s.take("ClaimVote", s.cluster.idOf(voter));
   }
   if (s.role !== "Leader") return;
   const shown = (state.role ?? "Leader") === "Leader" ? state.matchIndex : undefined;
   s.heard.bareAcks.forEach((highest, peer) => {
-    const index = shown?.get(cluster.nameOf(peer) ?? "") ?? highest.index;
+    const index = shown?.get(s.cluster.nameOf(peer) ?? "") ?? highest.index;
     if (index <= (s.matches[peer - 1] ?? 0)) return;
     const { bare } = s.inbox.route("AppendEntriesResponse", peer, s.term);
     const exact = index < highest.index && bare !== undefined ? bare.get(index) : highest;
-    if (exact === undefined) cluster.notes.add("MatchIndexOfNoReply");
-    spec.use("CountAck", s.id, exact ?? highest);
+    if (exact === undefined) s.cluster.notes.add("MatchIndexOfNoReply");
+    s.use("CountAck", exact ?? highest);
   });
   shown?.forEach((index, name) => {
-    const { id } = cluster.server(name);
+    const { id } = s.cluster.server(name);
     const isRepeated = index === s.shown.matchIndex?.get(name) && index <= (s.matches[id - 1] ?? 0);
-    if (id !== s.id && index > 0 && !isRepeated) spec.take("ClaimMatch", s.id, id, index);
+    if (id !== s.id && index > 0 && !isRepeated) s.take("ClaimMatch", id, index);
   });
 }
 
-function claimCommit(
-  cluster: Cluster,
-  s: Server,
-  { commitIndex, snapshotIndex = 0 }: LoggedState,
-): void {
-  if (commitIndex === undefined) commitUpTo(cluster, s, s.lastIndex);
-  else if (commitIndex > s.commitIndex) reachCommit(cluster, s, commitIndex);
-  else if (commitIndex !== s.shown.commitIndex) cluster.spec.take("ClaimCommit", s.id, commitIndex);
+function claimCommit(s: Server, { commitIndex, snapshotIndex = 0 }: LoggedState): void {
+  if (commitIndex === undefined) commitUpTo(s, s.lastIndex);
+  else if (commitIndex > s.commitIndex) reachCommit(s, commitIndex);
+  else if (commitIndex !== s.shown.commitIndex) s.take("ClaimCommit", commitIndex);
   if (snapshotIndex <= s.commitIndex) return;
-  commitUpTo(cluster, s, snapshotIndex);
-  cluster.spec.take("ClaimCommit", s.id, snapshotIndex);
+  commitUpTo(s, snapshotIndex);
+  s.take("ClaimCommit", snapshotIndex);
 }
 
 function compareEnds(s: Server, state: LoggedState): void {

@@ -3,12 +3,7 @@
 import { record, recordShape, setOf } from "../../src/engine/runtime.ts";
 import type { Value } from "../../src/engine/values.ts";
 import { FormFault } from "../../src/trace/error.ts";
-import {
-  type Call,
-  type HandlerHeader,
-  type LoggedState,
-  MAX_TRACED_SERVERS,
-} from "../handlers/call.ts";
+import type { Call, HandlerHeader, LoggedState } from "../handlers/call.ts";
 import { Counting } from "../handlers/counting.ts";
 import { Commands } from "./commands.ts";
 import { Notes } from "./notes.ts";
@@ -16,6 +11,9 @@ import { type Moment, SafeSpec } from "./spec.ts";
 import { Start } from "./start.ts";
 import { configurationOf, type Message, ServerView } from "./state.ts";
 import { Inbox } from "./wire.ts";
+
+/** The most servers of one execution. */
+export const MAX_TRACED_SERVERS = 1000;
 
 /** What a server received in one term. */
 export class Term {
@@ -41,6 +39,7 @@ export interface PastTerm {
 
 /** A server's variables in the spec, and the messages that its next steps can rest on. */
 export class Server extends ServerView {
+  readonly cluster: Cluster;
   readonly name: string;
   readonly inbox = new Inbox();
   calls = 0;
@@ -68,9 +67,30 @@ export class Server extends ServerView {
   /** The last snapshot that it received, until its state machine goes back to it. */
   unloaded: Message | null = null;
 
-  constructor(spec: SafeSpec, id: number, name: string) {
-    super(spec, id);
+  constructor(cluster: Cluster, id: number, name: string) {
+    super(cluster.spec, id);
+    this.cluster = cluster;
     this.name = name;
+  }
+
+  /** The latest configuration in its log. */
+  configuration(index = this.lastIndex): Value {
+    return index === 0 ? this.cluster.start.configuration : configurationOf(this.entryAt(index));
+  }
+
+  /** Takes a step, and gives the message if it sends one. @throws LineFails if the spec refuses */
+  take(action: string, ...args: Value[]): Message {
+    return this.cluster.spec.must({ action, server: this.id, message: null, args }) as Message;
+  }
+
+  /** The same of a step that rests on a message. */
+  use(action: string, message: Message, ...args: Value[]): Message | null {
+    return this.cluster.spec.must({ action, server: this.id, message, args });
+  }
+
+  /** The value of a rule in the present state. */
+  holds(rule: string, ...args: Value[]): boolean {
+    return this.cluster.spec.holds(rule, this.id, ...args);
   }
 }
 
@@ -89,8 +109,8 @@ export class Cluster {
   leaders = 0;
   /** Whether any request was logged with its entries. Then a request without that field has none. */
   showsEntries = false;
+  readonly start: Start;
   readonly #byName = new Map<string, Server>();
-  readonly #start: Start;
 
   constructor(header: HandlerHeader, recordsSteps: boolean) {
     const { servers, goesByApplied, commitQuorum } = header;
@@ -101,7 +121,7 @@ export class Cluster {
     const dialect = record(DIALECT, [voters, goesByApplied, electionQuorum, commitQuorum ?? 0]);
     this.header = header;
     this.spec = new SafeSpec(dialect, recordsSteps);
-    this.#start = new Start(header, voters, this.commands);
+    this.start = new Start(header, voters, this.commands);
     for (const name of servers) this.#add(name);
     this.#begin();
   }
@@ -115,19 +135,18 @@ export class Cluster {
     return added;
   }
 
-  nameOf(id: number): string | null {
-    return this.servers[id - 1]?.name ?? null;
+  idOf(name: string): number {
+    return this.server(name).id;
   }
 
-  /** The latest configuration in a server's log. */
-  configurationOf(s: ServerView, index = s.lastIndex): Value {
-    return index === 0 ? this.#start.configuration : configurationOf(s.entryAt(index));
+  nameOf(id: number): string | null {
+    return this.servers[id - 1]?.name ?? null;
   }
 
   /** Gives servers their initial states. @throws TraceFormatError, FormFault */
   beginWith(calls: readonly Call[]): void {
     const servers = calls.map(({ server }) => this.server(server));
-    this.#start.add(calls, this.leaders > 0);
+    this.start.add(calls, this.leaders > 0);
     this.#begin();
     calls.forEach(({ state }, place) => {
       const s = servers[place] as Server;
@@ -138,21 +157,17 @@ export class Cluster {
   }
 
   #add(name: string): Server {
-    if (this.servers.length >= MAX_TRACED_SERVERS) {
-      throw new FormFault(
-        "",
-        `there are more than ${MAX_TRACED_SERVERS} servers`,
-        "Trace a smaller cluster",
-      );
-    }
-    const server = new Server(this.spec, this.servers.length + 1, name);
+    const problem = `there are more than ${MAX_TRACED_SERVERS} servers`;
+    if (this.servers.length >= MAX_TRACED_SERVERS)
+      throw new FormFault("", problem, "Trace a smaller cluster");
+    const server = new Server(this, this.servers.length + 1, name);
     this.servers.push(server);
     this.#byName.set(name, server);
     return server;
   }
 
   #begin(): void {
-    const start = this.#start.value(this.servers.map(({ name }) => name));
+    const start = this.start.value(this.servers.map(({ name }) => name));
     const hasBegun = this.servers.map(({ calls }) => calls > 0);
     if (this.spec.begin(start, hasBegun, this.leaders > 0)) return;
     throw new FormFault(

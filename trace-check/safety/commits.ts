@@ -1,44 +1,43 @@
 /** A leader's commits. Counting itself is a promise, so it commits only as far as a line shows. */
-import type { Cluster, Server } from "./cluster.ts";
+import type { Server } from "./cluster.ts";
 import { indexOf } from "./state.ts";
 
 /** The steps by which a server knows an index to be committed. @throws LineFails */
-export function reachCommit(cluster: Cluster, s: Server, index: number): void {
+export function reachCommit(s: Server, index: number): void {
   if (index <= s.commitIndex) return;
-  const { spec } = cluster;
   if (s.role !== "Leader" || index > s.lastIndex) {
-    spec.take("ClaimCommit", s.id, index);
+    s.take("ClaimCommit", index);
     return;
   }
   // An entry of an earlier term is committed together with the first entry of this term.
   let own = index;
   while (own < s.lastIndex && s.termAt(own) !== s.term) own++;
-  if (own > index || indexOf(cluster.configurationOf(s)) > s.commitIndex) {
-    commitUpTo(cluster, s, own);
+  if (own > index || indexOf(s.configuration()) > s.commitIndex) {
+    commitUpTo(s, own);
   }
-  if (index > s.commitIndex) commit(cluster, s, index);
+  if (index > s.commitIndex) commit(s, index);
 }
 
 /** Commits all that the spec allows, up to a limit. */
-export function commitUpTo(cluster: Cluster, s: Server, limit: number): void {
+export function commitUpTo(s: Server, limit: number): void {
   const end = Math.min(limit, s.lastIndex);
   while (s.role === "Leader" && s.commitIndex < end) {
-    const highest = [end, indexOf(cluster.configurationOf(s)), ...s.matches]
+    const highest = [end, indexOf(s.configuration()), ...s.matches]
       .filter((index) => index > s.commitIndex && index <= end && s.termAt(index) === s.term)
       .sort((a, b) => b - a)
-      .find((index) => cluster.spec.couldCommit(s.id, index));
+      .find((index) => s.cluster.spec.couldCommit(s.id, index));
     if (highest === undefined) return;
-    commit(cluster, s, highest);
+    commit(s, highest);
   }
 }
 
-function commit(cluster: Cluster, s: Server, index: number): void {
-  const { spec, header } = cluster;
-  if (!spec.holds("MayCommit", s.id, index)) {
-    spec.use("CountAck", s.id, spec.send("Acknowledge", s.id, s.id, index));
+function commit(s: Server, index: number): void {
+  const { notes, header } = s.cluster;
+  if (!s.holds("MayCommit", index)) {
+    s.use("CountAck", s.take("Acknowledge", s.id, index));
   }
-  spec.take("Commit", s.id, index);
-  const change = indexOf(cluster.configurationOf(s));
+  s.take("Commit", index);
+  const change = indexOf(s.configuration());
   const isInForce = change > 0 && (!header.goesByApplied || change <= s.lastApplied);
-  if (isInForce && !spec.holds("LatestCommits", s.id, index)) cluster.notes.add("ConfigurationOf");
+  if (isInForce && !s.holds("LatestCommits", index)) notes.add("ConfigurationOf");
 }

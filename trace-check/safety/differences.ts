@@ -21,7 +21,7 @@ export function noteDifferences(taken: TakenCall): void {
 }
 
 function ofElections({ cluster, call, s, before, request }: TakenCall): void {
-  const { notes, spec } = cluster;
+  const { notes } = cluster;
   const { received, sent, state, isRestart } = call;
   if (received !== null && received.term > s.term && sent.length > 0) notes.add("TermIsLarger");
   if (s.campaigned > before.campaigned && s.vote !== s.id) notes.add("LeaderVotedForItself");
@@ -39,16 +39,15 @@ function ofElections({ cluster, call, s, before, request }: TakenCall): void {
     notes.add("RoleUnderLeader");
   if (request.type !== "Ask" || !sent.some(({ voteGranted }) => voteGranted === false)) return;
   const isFree = s.vote === NOBODY || cluster.nameOf(s.vote) === received?.from;
-  if (isFree && spec.holds("LogIsUpToDate", s.id, request.value)) notes.add("NeedlessVoteRefusal");
+  if (isFree && s.holds("LogIsUpToDate", request.value)) notes.add("NeedlessVoteRefusal");
 }
 
 function ofReplication({ cluster: { notes }, call, s, before, request, kept }: TakenCall): void {
   const isRequest = request?.type === "Entries" && request.term === s.term;
   const follows = isRequest && before.termAt(request.index) === request.indexTerm;
   if (kept < before.lastIndex && kept === s.lastIndex) {
-    notes.add(
-      call.isRestart ? "RecoveredLog" : isRequest && !follows ? "CutsAtRefusal" : "EntriesAgree",
-    );
+    const cause = isRequest && !follows ? "CutsAtRefusal" : "EntriesAgree";
+    notes.add(call.isRestart ? "RecoveredLog" : cause);
   }
   if (!isRequest || call.isRestart) return;
   const reply = call.sent.find(({ type }) => type === "AppendEntriesResponse");
@@ -59,11 +58,8 @@ function ofReplication({ cluster: { notes }, call, s, before, request, kept }: T
   if (call.received?.prevLogIndex === undefined) return;
   if ((reply?.matchIndex ?? request.last) !== request.last) notes.add("AcknowledgedIndex");
   const covered = follows ? Math.min(request.leaderCommit, request.last) : 0;
-  if (
-    (call.state.commitIndex ?? 0) > Math.max(covered, s.shown.commitIndex ?? before.commitIndex)
-  ) {
-    notes.add("CommitIndexWithin");
-  }
+  const known = Math.max(covered, s.shown.commitIndex ?? before.commitIndex);
+  if ((call.state.commitIndex ?? 0) > known) notes.add("CommitIndexWithin");
 }
 
 function ofIndexes({ cluster: { notes }, call, s, before }: TakenCall): void {
@@ -79,13 +75,8 @@ function ofIndexes({ cluster: { notes }, call, s, before }: TakenCall): void {
   const isCompacted = snapshotIndex > Math.max(shown.snapshotIndex ?? 0, s.snapshotReceived);
   if (isCompacted && snapshotIndex > (lastApplied ?? snapshotIndex)) notes.add("MayCompact");
   if (s.role !== "Leader") return;
-  if (
-    commitIndex !== undefined &&
-    commitIndex > before.commitIndex &&
-    before.role === "Leader" &&
-    s.termAt(commitIndex) !== s.term
-  )
-    notes.add("EntryIsOfThisTerm");
+  const hasCounted = (commitIndex ?? 0) > before.commitIndex && before.role === "Leader";
+  if (hasCounted && s.termAt(commitIndex ?? 0) !== s.term) notes.add("EntryIsOfThisTerm");
   for (const { leaderCommit } of call.sent) {
     if (leaderCommit !== undefined && leaderCommit < (shown.commitIndex ?? 0))
       notes.add("SmallerLeaderCommit");

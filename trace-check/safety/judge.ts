@@ -3,7 +3,7 @@ import type { State } from "../../src/engine/spec.ts";
 import { noActions, type TraceAction } from "../../src/trace/format.ts";
 import type { Call, HandlerHeader, LoggedMessage, LoggedState } from "../handlers/call.ts";
 import type { Counting } from "../handlers/counting.ts";
-import { noAnswers, type RuleCounts } from "../judging/coverage.ts";
+import { addAnswers, noAnswers, type RuleCounts } from "../judging/coverage.ts";
 import { CausalOrder, type Wait } from "../reading/causal-order.ts";
 import { atLine, refuse } from "../reading/traces.ts";
 import { takeSteps } from "./call-steps.ts";
@@ -98,9 +98,8 @@ export class CallJudge {
 
   /** The calls that are kept, in their order. */
   get history(): readonly JudgedCall[] {
-    return [...new Set([...this.#ballots.values(), ...this.#recent])].sort(
-      (a, b) => a.number - b.number,
-    );
+    const all = new Set([...this.#ballots.values(), ...this.#recent]);
+    return [...all].sort((a, b) => a.number - b.number);
   }
 
   /** The lines of a server that were read and not judged, with indexes from 1. */
@@ -161,7 +160,7 @@ export class CallJudge {
     this.events++;
     s.showsLog ||= call.state.log !== undefined || call.state.lastLogIndex !== undefined;
     try {
-      const request = takeSteps(cluster, s, call, found);
+      const request = takeSteps(s, call, found);
       let kept = Math.min(before.lastIndex, s.lastIndex);
       while (kept > 0 && before.termAt(kept) !== s.termAt(kept)) kept--;
       const taken = { cluster, call, s, before, request, kept };
@@ -222,11 +221,7 @@ export class CallJudge {
     this.events += Math.max(0, actions.length - 1);
     for (const action of actions) {
       this.coverage[action]++;
-      if (!rules) continue;
-      for (const [rule, answer] of Object.entries(answersOf(action, taken))) {
-        const count = rules[rule];
-        if (count !== undefined) count[answer ? "granted" : "refused"]++;
-      }
+      if (rules) addAnswers(rules, Object.entries(answersOf(action, taken)));
     }
     return actions[0];
   }

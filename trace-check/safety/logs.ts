@@ -9,21 +9,20 @@ import {
   type LoggedState,
   MAX_UNSHOWN_ENTRIES,
 } from "../handlers/call.ts";
-import type { Cluster, Server } from "./cluster.ts";
+import type { Server } from "./cluster.ts";
 import { entryJson } from "./commands.ts";
 import { commitUpTo } from "./commits.ts";
 import { mismatch } from "./faults.ts";
 import { indexOf, type Message, voterSets } from "./state.ts";
 import { stepDown } from "./terms.ts";
 
-const NONE: readonly LoggedEntry[] = [];
+type Entries = readonly LoggedEntry[];
+
+const NONE: Entries = [];
 
 /** The last index of the log that a line shows; undefined if it shows none. */
-export function shownEnd({
-  log,
-  lastLogIndex,
-  snapshotIndex = 0,
-}: LoggedState): number | undefined {
+export function shownEnd(state: LoggedState): number | undefined {
+  const { log, lastLogIndex, snapshotIndex = 0 } = state;
   const end = log === undefined ? lastLogIndex : log.from + log.entries.length - 1;
   return end === undefined ? undefined : Math.max(end, snapshotIndex);
 }
@@ -35,19 +34,14 @@ export function shownEnd({
  * @returns the entries at its end that no message brought
  * @throws LineFails
  */
-export function followLog(
-  cluster: Cluster,
-  s: Server,
-  call: Call,
-  request: Message | null,
-): readonly LoggedEntry[] {
+export function followLog(s: Server, call: Call, request: Message | null): Entries {
   const { log, lastLogTerm, snapshotIndex = 0, commitIndex = 0 } = call.state;
   const end = shownEnd(call.state);
-  const editor = new LogEditor(cluster, s, call);
+  const editor = new LogEditor(s, call);
   let own = NONE;
   if (log !== undefined) {
     if (s.commits.length > 0)
-      editor.install((snapshot) => isShownInstalled(s, call, snapshot, request));
+      editor.install((snapshot) => isInstalled(s, call.state, snapshot, request));
     // The call may have compacted entries that it received.
     if (request?.type === "Entries") editor.takeUpTo(Math.min(snapshotIndex, request.last));
     own = editor.write(log);
@@ -68,12 +62,7 @@ export function followLog(
 }
 
 /** Whether a line that shows a log has the snapshot in the place of the old entries. */
-function isShownInstalled(
-  s: Server,
-  { state }: Call,
-  snapshot: Message,
-  request: Message | null,
-): boolean {
+function isInstalled(s: Server, state: LoggedState, snapshot: Message, request: Message | null) {
   const { from, entries } = state.log as LoggedLog;
   const { index } = snapshot;
   if (from <= s.confirmed + 1 && entries[index - from]?.term === snapshot.indexTerm) return true;
@@ -86,49 +75,33 @@ function acceptedBy(s: Server, { sent }: Call, request: Message | null): number 
   const offered = request?.type === "Entries" || request?.type === "Commit" ? request.last : 0;
   const replies = sent.filter(({ type }) => type === "AppendEntriesResponse");
   if (replies.length === 0) return s.showsLog ? 0 : offered;
-  return replies.reduce(
-    (most, { success, matchIndex }) =>
-      success === false ? most : Math.max(most, matchIndex ?? offered),
-    0,
-  );
+  const accepted = replies.map((it) => (it.success === false ? 0 : (it.matchIndex ?? offered)));
+  return Math.max(...accepted);
 }
 
 /** What a leader has appended, by the end of its log or else by what it sends. */
-function unshownEntries(
-  s: Server,
-  { sent }: Call,
-  end: number | undefined,
-): readonly LoggedEntry[] {
-  const requests = sent.filter(
-    ({ type, term }) => type === "AppendEntriesRequest" && term === s.term,
-  );
-  const last =
-    end ??
-    requests.reduce(
-      (most, { prevLogIndex = 0, entries = NONE }) => Math.max(most, prevLogIndex + entries.length),
-      0,
-    );
+function unshownEntries(s: Server, { sent }: Call, end: number | undefined): Entries {
+  const requests = sent.filter((it) => it.type === "AppendEntriesRequest" && it.term === s.term);
+  const endOf = ({ prevLogIndex = 0, entries = NONE }: Call["sent"][number]) =>
+    prevLogIndex + entries.length;
+  const last = end ?? Math.max(0, ...requests.map(endOf));
   if (last <= s.lastIndex) return NONE;
   if (last - s.lastIndex > MAX_UNSHOWN_ENTRIES) {
     const problem = `the log grows by more than ${withCommas(MAX_UNSHOWN_ENTRIES)} entries in one call`;
     throw new FormFault("state.lastLogIndex", problem, "Check the index, or log an initial state");
   }
   return Array.from({ length: last - s.lastIndex }, (_, place) => {
-    const shown = requests.map(
-      ({ prevLogIndex = 0, entries }) => entries?.[s.lastIndex + place - prevLogIndex],
-    );
+    const shown = requests.map((it) => it.entries?.[s.lastIndex + place - (it.prevLogIndex ?? 0)]);
     return { configuration: shown.find((entry) => entry !== undefined)?.configuration };
   });
 }
 
 class LogEditor {
   hasTaken = false;
-  readonly #cluster: Cluster;
   readonly #s: Server;
   readonly #call: Call;
 
-  constructor(cluster: Cluster, s: Server, call: Call) {
-    this.#cluster = cluster;
+  constructor(s: Server, call: Call) {
     this.#s = s;
     this.#call = call;
   }
@@ -141,7 +114,7 @@ class LogEditor {
       .sort((a, b) => b.index - a.index);
     if (snapshot === undefined) return;
     this.#follow();
-    this.#cluster.spec.use("InstallSnapshot", s.id, snapshot);
+    s.use("InstallSnapshot", snapshot);
     s.snapshotInstalled = snapshot.index;
   }
 
@@ -151,47 +124,38 @@ class LogEditor {
     for (let index = s.confirmed + 1; index <= end; index++) {
       const request = this.#carrierOf(index);
       if (request === undefined) return;
-      if (s.termAt(index) === request.termAt(index))
-        this.#cluster.spec.use("Agree", s.id, request, index);
+      if (s.termAt(index) === request.termAt(index)) s.use("Agree", request, index);
       else this.#take(index, request);
     }
   }
 
-  write({ from, entries }: LoggedLog): readonly LoggedEntry[] {
+  write({ from, entries }: LoggedLog): Entries {
     const s = this.#s;
-    const { commands, spec } = this.#cluster;
+    const { commands } = s.cluster;
     if (from === 0) {
       const actual = entryJson(entries[0] ?? {});
       mismatch({ name: "log", part: "the placeholder", expected: "of term 0", actual });
     }
     if (from > s.lastIndex + 1) {
+      const { role, snapshotIndex = 0 } = this.#call.state;
       // A leader that is the only voter can append, commit and compact in one call.
-      if (
-        s.role !== "Follower" &&
-        this.#call.state.role === "Leader" &&
-        from - 1 === this.#call.state.snapshotIndex
-      )
+      if (s.role !== "Follower" && role === "Leader" && from - 1 === snapshotIndex)
         return [...unshownEntries(s, this.#call, from - 1), ...entries];
-      spec.take("ClaimCommit", s.id, this.#call.state.snapshotIndex ?? 0);
-      mismatch({
-        name: "log",
-        part: "the index after its old entries",
-        expected: s.lastIndex + 1,
-        actual: from,
-      });
+      s.take("ClaimCommit", snapshotIndex);
+      const part = "the index after its old entries";
+      mismatch({ name: "log", part, expected: s.lastIndex + 1, actual: from });
     }
     for (let place = 0, index = from; place < entries.length; place++, index++) {
       const entry = entries[place] as LoggedEntry;
       if (index <= s.lastIndex && commands.shows(s.entryAt(index), entry, true)) continue;
-      if (index <= s.lastIndex && s.termAt(index) === entry.term)
-        requireEntry(this.#cluster, s, index, entry);
+      if (index <= s.lastIndex && s.termAt(index) === entry.term) requireEntry(s, index, entry);
       const request = this.#carrierOf(index);
       if (request === undefined) {
         this.drop(index - 1);
         return entries.slice(place);
       }
       this.#take(index, request);
-      requireEntry(this.#cluster, s, index, entry);
+      requireEntry(s, index, entry);
     }
     return NONE;
   }
@@ -199,7 +163,7 @@ class LogEditor {
   drop(kept: number): void {
     if (kept >= this.#s.lastIndex) return;
     this.#follow();
-    this.#cluster.spec.take("Drop", this.#s.id, kept);
+    this.#s.take("Drop", kept);
   }
 
   #carrierOf(index: number): Message | undefined {
@@ -209,33 +173,34 @@ class LogEditor {
   #take(index: number, request: Message): void {
     this.drop(index - 1);
     this.#follow();
-    this.#cluster.spec.use("Take", this.#s.id, request);
+    this.#s.use("Take", request);
     this.hasTaken = true;
   }
 
   /** A server whose log others change has stepped down, unless the line says that it leads. */
   #follow(): void {
     const s = this.#s;
-    if (s.role === "Candidate" || this.#call.state.role !== "Leader") stepDown(this.#cluster, s);
+    if (s.role === "Candidate" || this.#call.state.role !== "Leader") stepDown(s);
   }
 }
 
-function requireEntry({ commands }: Cluster, s: Server, index: number, entry: LoggedEntry): void {
+function requireEntry(s: Server, index: number, entry: LoggedEntry): void {
+  const { commands } = s.cluster;
   if (commands.shows(s.entryAt(index), entry, true)) return;
   const expected = entryJson(commands.logged(s.entryAt(index)));
   mismatch({ name: "log", part: `entry ${index}`, expected, actual: entryJson(entry) });
 }
 
 /** Appends an entry of the server's own. @throws LineFails */
-export function propose(cluster: Cluster, s: Server, entry: LoggedEntry, { state }: Call): void {
-  const { spec, commands } = cluster;
-  const idsOf = (names: readonly string[]) => setOf(names.map((name) => cluster.server(name).id));
+export function propose(s: Server, entry: LoggedEntry, { state }: Call): void {
+  const { commands } = s.cluster;
+  const idsOf = (names: readonly string[]) => setOf(names.map((name) => s.cluster.idOf(name)));
   const next =
     entry.configuration && [entry.configuration.voters, entry.configuration.newVoters].map(idsOf);
-  const now = cluster.configurationOf(s);
+  const now = s.configuration();
   if (next?.some((voters, place) => `${voters.list()}` !== `${voterSets(now)[place]}`)) {
-    commitUpTo(cluster, s, Math.max(state.commitIndex ?? s.lastIndex, indexOf(now)));
-    spec.take("ChangeConfiguration", s.id, commands.add(entry), ...next);
-  } else spec.take("Propose", s.id, commands.add(entry));
-  requireEntry(cluster, s, s.lastIndex, entry);
+    commitUpTo(s, Math.max(state.commitIndex ?? s.lastIndex, indexOf(now)));
+    s.take("ChangeConfiguration", commands.add(entry), ...next);
+  } else s.take("Propose", commands.add(entry));
+  requireEntry(s, s.lastIndex, entry);
 }

@@ -2,7 +2,7 @@
 import type { Call, LoggedMessage } from "../handlers/call.ts";
 import type { Cluster, Server } from "./cluster.ts";
 import { LineFails } from "./faults.ts";
-import { acknowledgeLate, untruthIn } from "./sending.ts";
+import { owedBy, sendAck, untruthIn } from "./sending.ts";
 import { type Message, NOBODY } from "./state.ts";
 import type { Route, Sent } from "./wire.ts";
 
@@ -12,7 +12,7 @@ const MAX_UNUSED = 1000;
 const NOTHING: Sent = { message: null, commit: null };
 
 export function routeOf(cluster: Cluster, { type, from, to, term }: LoggedMessage): Route {
-  return cluster.server(to).inbox.route(type, cluster.server(from).id, term);
+  return cluster.server(to).inbox.route(type, cluster.idOf(from), term);
 }
 
 export function isRefusal({ success, voteGranted }: LoggedMessage): boolean {
@@ -28,66 +28,51 @@ export function isBare({ type, success, matchIndex }: LoggedMessage): boolean {
 export function sentAs(cluster: Cluster, logged: LoggedMessage): Sent | undefined {
   if (isRefusal(logged) && logged.commit === undefined) return NOTHING;
   const route = routeOf(cluster, logged);
+  const claimsNothing =
+    isRefusal(logged) ||
+    logged.type === "PreVote" ||
+    (logged.success ?? logged.voteGranted) === undefined;
   const isTrue = ({ message }: Sent) =>
-    message === null
-      ? isRefusal(logged) ||
-        logged.type === "PreVote" ||
-        (logged.success ?? logged.voteGranted) === undefined
-      : !isRefusal(logged) && untruthIn(cluster, logged, message) === null;
+    message === null ? claimsNothing : !isRefusal(logged) && !untruthIn(cluster, logged, message);
   const exact = route.exactly(logged);
   if (exact !== undefined && (logged.entries === undefined || isTrue(exact))) return exact;
   const unlogged = route.isEmpty ? route.ready : route.bare?.get(logged.matchIndex ?? -1);
   const others =
-    unlogged === undefined || logged.commit !== undefined
-      ? []
-      : [{ message: unlogged, commit: null }];
+    unlogged && logged.commit === undefined ? [{ message: unlogged, commit: null }] : [];
   return [...route.alike(logged), ...others].find(isTrue);
 }
 
 /** The index that a reply acknowledges if its sender owed it and did not log it; else null. */
 export function unloggedAck(cluster: Cluster, logged: LoggedMessage): number | null {
   if (logged.type !== "AppendEntriesResponse" || isRefusal(logged)) return null;
-  const sender = cluster.server(logged.from);
-  const owed =
-    sender.term === logged.term
-      ? Math.min(sender.heard.owed.get(cluster.server(logged.to).id) ?? -1, sender.confirmed)
-      : (sender.past.get(logged.term)?.owed?.get(cluster.server(logged.to).id) ?? -1);
+  const owed = owedBy(cluster.server(logged.from), logged.term, cluster.idOf(logged.to), -1) ?? -1;
   return owed >= (logged.matchIndex ?? 0) ? (logged.matchIndex ?? owed) : null;
 }
 
 /** Hands a line's message to its server. @throws LineFails if nobody sent it */
-export function receive(
-  cluster: Cluster,
-  s: Server,
-  call: Call,
-  found: Sent | undefined,
-): Message | null {
+export function receive(s: Server, call: Call, found: Sent | undefined): Message | null {
+  const { cluster } = s;
   const logged = call.received as LoggedMessage;
   const sender = cluster.server(logged.from);
   const { message, commit } = found ?? sentAs(cluster, logged) ?? sendUnlogged(cluster, logged);
-  if (commit !== null) hear(cluster, s, commit, sender.id);
+  if (commit !== null) hear(s, commit, sender.id);
   if (message === null) return null;
   // The matchIndex that the line shows tells which of the replies that look alike it was.
   if (isBare(logged) && message.term === s.term && call.state.matchIndex?.has(logged.from)) {
     const known = s.heard.bareAcks.get(sender.id)?.index ?? -1;
     if (message.index > known) s.heard.bareAcks.set(sender.id, message);
-  } else hear(cluster, s, message, sender.id);
+  } else hear(s, message, sender.id);
   return message;
 }
 
 function sendUnlogged(cluster: Cluster, logged: LoggedMessage): Sent {
   const index = unloggedAck(cluster, logged);
   if (index === null) throw new LineFails({ kind: "notSent" });
-  const sender = cluster.server(logged.from);
-  const message =
-    sender.term === logged.term
-      ? cluster.spec.send("Acknowledge", sender.id, cluster.server(logged.to).id, index)
-      : acknowledgeLate(cluster, sender, logged, index);
-  return { message, commit: null };
+  return { message: sendAck(cluster.server(logged.from), logged, index), commit: null };
 }
 
 /** Takes the steps that only add to what a server may do. */
-export function hear(cluster: Cluster, s: Server, message: Message, from: number): void {
+export function hear(s: Server, message: Message, from: number): void {
   const { type, term } = message;
   if (type === "Commit") keep(s.commits, message);
   if (type === "Commit" && message.count > 0) {
@@ -103,25 +88,25 @@ export function hear(cluster: Cluster, s: Server, message: Message, from: number
   }
   if (term < s.term) return;
   if (type === "Ask") s.heard.asks.set(from, message);
-  else if (type === "Vote") cluster.spec.use("CountVote", s.id, message);
+  else if (type === "Vote") s.use("CountVote", message);
   else if (type === "Ack") {
-    if (message.index > (s.matches[from - 1] ?? 0)) cluster.spec.use("CountAck", s.id, message);
+    if (message.index > (s.matches[from - 1] ?? 0)) s.use("CountAck", message);
   } else if (type === "Entries" || message.count > 0) {
     s.heard.owed.set(from, Math.max(message.last, s.heard.owed.get(from) ?? 0));
     if (type !== "Entries") return;
     if (from !== NOBODY) s.heard.leader ??= { message, from };
-    compareLogs(cluster, s, message);
+    compareLogs(s, message);
   }
 }
 
-function compareLogs({ spec }: Cluster, s: Server, request: Message): void {
+function compareLogs(s: Server, request: Message): void {
   const { index: previous, last } = request;
   if (last <= s.agreed) return;
   const end = Math.min(last, s.lastIndex);
   let index = Math.max(previous, s.agreed);
   while (index <= end && request.termAt(index) === s.termAt(index)) index++;
-  if (index > previous && index - 1 > s.agreed) spec.use("Agree", s.id, request, index - 1);
-  if (index <= end) spec.use("Release", s.id, request, index);
+  if (index > previous && index - 1 > s.agreed) s.use("Agree", request, index - 1);
+  if (index <= end) s.use("Release", request, index);
   if (last > Math.max(previous, s.agreed)) keep(s.heard.requests, request);
 }
 
@@ -130,11 +115,12 @@ function keep<Item>(unused: Item[], item: Item): void {
 }
 
 /** Raises the commit index in the spec as far as the received messages allow. */
-export function learnCommits({ spec }: Cluster, s: Server): void {
+export function learnCommits(s: Server): void {
   const told = s.toldCommit === null ? 0 : Math.min(s.toldCommit.leaderCommit, s.agreed);
-  if (told > s.commitIndex) spec.use("LearnCommit", s.id, s.toldCommit as Message, told);
+  if (told > s.commitIndex) s.use("LearnCommit", s.toldCommit as Message, told);
   if (s.commits.length === 0) return;
   s.commits = s.commits.filter(
-    (message) => message.index > s.commitIndex && !spec.offer("MatchCommit", s.id, message),
+    (message) =>
+      message.index > s.commitIndex && !s.cluster.spec.offer("MatchCommit", s.id, message),
   );
 }

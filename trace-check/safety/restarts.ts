@@ -1,6 +1,6 @@
 /** A process can be killed after it stored entries and before it logged the call. */
 import type { Call } from "../handlers/call.ts";
-import type { Cluster, Server } from "./cluster.ts";
+import type { Server } from "./cluster.ts";
 import { followLog, propose, shownEnd } from "./logs.ts";
 import { hear, learnCommits } from "./receiving.ts";
 import { type Message, NOBODY } from "./state.ts";
@@ -13,12 +13,9 @@ function unloggedEntry(s: Server, { state, received }: Call) {
   const brought = (received?.prevLogIndex ?? 0) + (received?.entries?.length ?? 0);
   if (received?.lastIncludedIndex === index) return null;
   let term = log?.entries.at(-1)?.term ?? state.lastLogTerm;
-  if (
-    received?.type === "AppendEntriesRequest" &&
-    brought >= index &&
-    (received.prevLogIndex ?? 0) < index
-  ) {
-    index = received.prevLogIndex ?? 0;
+  const after = received?.prevLogIndex ?? 0;
+  if (received?.type === "AppendEntriesRequest" && brought >= index && after < index) {
+    index = after;
     term = log?.entries[index - log.from]?.term;
   }
   const isKnown = index <= s.lastIndex && (term ?? s.termAt(index)) === s.termAt(index);
@@ -49,34 +46,28 @@ export function unloggedReceipts(s: Server, call: Call): readonly Message[] | nu
 }
 
 /** The steps of an unlogged last call, and those of the crash. @throws LineFails */
-export function restart(cluster: Cluster, s: Server, call: Call): void {
+export function restart(s: Server, call: Call): void {
   const entry = unloggedEntry(s, call);
-  if (entry !== null) {
-    const messages = unloggedReceipts(s, call) ?? [];
-    raiseTerm(cluster, s, messages[0]?.term ?? s.term);
-    for (const message of messages) hear(cluster, s, message, NOBODY);
-    const isOwn =
-      s.role !== "Follower" &&
-      (entry.term ?? s.term) === s.term &&
-      messages.every(({ type }) => type === "Vote");
-    if (isOwn || messages.length > 0) {
-      const { log } = call.state;
-      const stored = log && {
-        from: log.from,
-        entries: log.entries.slice(0, Math.max(0, entry.index + 1 - log.from)),
-      };
-      const state = {
-        log: stored,
-        lastLogIndex: entry.index,
-        lastLogTerm: entry.term,
-        snapshotIndex: call.state.snapshotIndex,
-      };
-      const own = followLog(cluster, s, { ...call, sent: [], state }, null);
-      if (isOwn) lead(cluster, s);
-      for (const each of own) propose(cluster, s, each, call);
-      learnCommits(cluster, s);
-    }
-  }
-  if (s.role === "Leader") stepDown(cluster, s);
+  if (entry !== null) storeUnlogged(s, call, entry.index, entry.term);
+  if (s.role === "Leader") stepDown(s);
   s.heard.owed.clear();
+}
+
+function storeUnlogged(s: Server, call: Call, lastLogIndex: number, lastLogTerm?: number): void {
+  const messages = unloggedReceipts(s, call) ?? [];
+  raiseTerm(s, messages[0]?.term ?? s.term);
+  for (const message of messages) hear(s, message, NOBODY);
+  const isOfTerm = s.role !== "Follower" && (lastLogTerm ?? s.term) === s.term;
+  const isOwn = isOfTerm && messages.every(({ type }) => type === "Vote");
+  if (!isOwn && messages.length === 0) return;
+  const { log: all, snapshotIndex } = call.state;
+  const log = all && {
+    ...all,
+    entries: all.entries.filter((_, at) => all.from + at <= lastLogIndex),
+  };
+  const state = { log, lastLogIndex, lastLogTerm, snapshotIndex };
+  const own = followLog(s, { ...call, sent: [], state }, null);
+  if (isOwn) lead(s);
+  for (const each of own) propose(s, each, call);
+  learnCommits(s);
 }

@@ -106,21 +106,6 @@ export class SafeSpec {
     return true;
   }
 
-  /** Takes a step. @throws LineFails if the spec does not allow it */
-  take(action: string, server: number, ...args: Value[]): void {
-    this.#must({ action, server, message: null, args });
-  }
-
-  /** Takes a step that rests on a message. @throws LineFails */
-  use(action: string, server: number, message: Message, ...args: Value[]): Message | null {
-    return this.#must({ action, server, message, args });
-  }
-
-  /** Takes a step that sends a message. @throws LineFails */
-  send(action: string, server: number, ...args: Value[]): Message {
-    return this.#must({ action, server, message: null, args }) as Message;
-  }
-
   /** Takes a step if the spec allows it. */
   offer(action: string, server: number, message: Message): boolean {
     const step = { action, server, message, args: [] };
@@ -137,22 +122,14 @@ export class SafeSpec {
    * Sends a message at an earlier moment: to the spec, the network has delayed it since.
    * Null if the step was not allowed then, or would have forbidden one that followed.
    */
-  sendAt(
-    { state, time }: Moment,
-    action: string,
-    server: number,
-    ...args: Value[]
-  ): Message | null {
+  sendAt(then: Moment | undefined, action: string, server: number, args: Value[]): Message | null {
     const step = { action, server, message: null, args };
-    const after = this.#after(state, step);
-    if (after === null) return null;
-    if (
-      after.promised !== state.promised &&
-      !this.#carryPromise(server, promiseIn(after, server), time)
-    )
-      return null;
+    const after = then && this.#after(then.state, step);
+    if (!after) return null;
+    const promises = after.promised !== then.state.promised;
+    if (promises && !this.#carryPromise(server, promiseIn(after, server), then.time)) return null;
     const sent = sentIn(after);
-    this.steps?.push({ ...step, sent, time });
+    this.steps?.push({ ...step, sent, time: then.time });
     return sent;
   }
 
@@ -162,11 +139,8 @@ export class SafeSpec {
     if (cuts.length === MAX_CUTS && (cuts[0]?.time ?? 0) >= since) return false;
     let index = promise;
     const withPromise = (state: State): State => {
-      const promised = replaced(
-        state.promised as FunctionValue,
-        server - 1,
-        Math.max(index, promiseIn(state, server)),
-      );
+      const most = Math.max(index, promiseIn(state, server));
+      const promised = replaced(state.promised as FunctionValue, server - 1, most);
       return Object.assign(this.#spec.copy(state), { promised });
     };
     for (const { state, step } of cuts.filter(({ time }) => time >= since)) {
@@ -185,19 +159,15 @@ export class SafeSpec {
 
   /** Whether a leader may commit an index once it has acknowledged it to itself. */
   couldCommit(server: number, index: number): boolean {
-    const args = [server, index];
-    const promised = this.#after(this.state, {
-      action: "Acknowledge",
-      server,
-      message: null,
-      args,
-    });
+    const own = { action: "Acknowledge", server, message: null, args: [server, index] };
+    const promised = this.#after(this.state, own);
     if (promised === null) return false;
     const step = { action: "CountAck", server, message: sentIn(promised), args: [] };
     return this.#operators().MayCommit?.(this.#after(promised, step), server, index) === true;
   }
 
-  #must(step: Step): Message | null {
+  /** Takes a step, and gives the message that it sends. @throws LineFails if it is not allowed */
+  must(step: Step): Message | null {
     const after = this.#after(this.state, step);
     if (after !== null) return this.#moveTo(after, step);
     const again = () => this.#after(this.state, step);

@@ -14,14 +14,7 @@ import { termOf } from "./state.ts";
 /** The spec holds an entry for each index of a snapshot. */
 export const MAX_INITIAL_INDEX = 2_000_000;
 
-const START = recordShape([
-  "currentTerm",
-  "votedFor",
-  "log",
-  "commitIndex",
-  "committed",
-  "firstTerm",
-]);
+const START = recordShape("currentTerm votedFor log commitIndex committed firstTerm".split(" "));
 const ENTRY = recordShape(["term", "command", "configuration"]);
 const CONFIGURATION = recordShape(["index", "voters", "newVoters"]);
 
@@ -80,10 +73,9 @@ export class Start {
   }
 
   value(servers: readonly string[]): Value {
+    const none: InitialState = { currentTerm: 0, log: [1, []] };
     const each = (read: (state: InitialState) => Value) =>
-      tuple(
-        servers.map((name) => read(this.#states.get(name) ?? { currentTerm: 0, log: [1, []] })),
-      );
+      tuple(servers.map((name) => read(this.#states.get(name) ?? none)));
     return record(START, [
       each(({ currentTerm }) => currentTerm),
       each(({ votedFor }) => servers.indexOf(votedFor ?? "") + 1),
@@ -130,20 +122,16 @@ function initialState({ received, sent, state }: Call, { voters }: HandlerHeader
     throw new FormFault("state.snapshotIndex", problem, "Trace a younger cluster");
   }
   const members = log.entries.findLast((entry) => entry.configuration)?.configuration;
-  if (
-    members !== undefined &&
-    (members.newVoters.length > 0 || !sameServers(members.voters, voters))
-  ) {
+  if (members && (members.newVoters.length > 0 || !sameServers(members.voters, voters))) {
     const problem = `its last configuration differs from the first voters, ${voters.join(", ")}`;
     throw new FormFault("state.log", problem, 'List the same servers as "voters" in the header');
   }
-  const entries = log.entries.map((entry) => ({
-    term: entry.term ?? 0,
-    command: entryJson(entry),
-  }));
-  return {
-    ...{ currentTerm, votedFor, commitIndex, lastApplied, snapshotIndex },
-    ...(snapshotTerm === undefined ? {} : { snapshotTerm }),
-    log: [log.from, entries],
+  const entries = log.entries.map((it) => ({ term: it.term ?? 0, command: entryJson(it) }));
+  const indexes = {
+    commitIndex,
+    lastApplied,
+    snapshotIndex,
+    ...(snapshotTerm !== undefined && { snapshotTerm }),
   };
+  return { currentTerm, votedFor, ...indexes, log: [log.from, entries] };
 }

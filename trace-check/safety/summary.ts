@@ -24,7 +24,7 @@ export function basisOf({ cluster, coverage, seen, failure }: CallJudge): Basis 
   const active = cluster.servers.filter(({ calls }) => calls > 0);
   const hasSnapshots = coverage.SendInstallSnapshot + coverage.CompactLog > 0;
   const { commands, header } = cluster;
-  const isUnlisted = () => cluster.hasUnlisted || active.some((s) => hasUnlisted(cluster, s));
+  const isUnlisted = () => cluster.hasUnlisted || active.some((s) => hasUnlisted(s));
   const notCompared = [
     ...EXPECTED.filter((name) => !active.every((s) => shows(s, name))),
     commands.unknown > 0 && "entries whose commands are not logged",

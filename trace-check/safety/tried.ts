@@ -13,7 +13,7 @@ export function actionsOf({ cluster, call, s, before, kept }: TakenCall): readon
     if (before.role !== "Leader" || s.term > before.term) actions.push("BecomeLeader");
     for (let index = kept + 1; index <= s.lastIndex; index++) {
       const isEmpty = s.termAt(index - 1) !== s.term && cluster.commands.maySkip(s.entryAt(index));
-      if (indexOf(cluster.configurationOf(s, index)) === index) actions.push("ChangeConfiguration");
+      if (indexOf(s.configuration(index)) === index) actions.push("ChangeConfiguration");
       else actions.push(isEmpty ? "AppendNoOp" : "ClientRequest");
     }
     if (s.commitIndex > before.commitIndex) actions.push("AdvanceCommitIndex");
@@ -32,10 +32,10 @@ type Answers = Record<string, boolean>;
 
 /** Which rules an action of the call met, as `RuleAnswers` of TraceDiagnosis.tla has it for steps. */
 export function answersOf(action: TraceAction, taken: TakenCall): Answers {
-  const { cluster, s, before, call } = taken;
+  const { s, before, call } = taken;
   switch (action) {
     case "Timeout":
-      return { TermOfElection: true, IsMajority: cluster.spec.holds("MayElect", s.id) };
+      return { TermOfElection: true, IsMajority: s.holds("MayElect") };
     case "ClientRequest":
       return { TakesCommands: true, MayApply: s.commitIndex === s.lastIndex };
     case "SendAppendEntries":
@@ -76,7 +76,7 @@ function ofRequest({ cluster, call, s, before, request, kept }: TakenCall): Answ
   }
   if (request.type === "Ask") {
     answers.VoteIsFree = s.vote === NOBODY || cluster.nameOf(s.vote) === call.received?.from;
-    answers.LogIsUpToDate = cluster.spec.holds("LogIsUpToDate", s.id, request.value);
+    answers.LogIsUpToDate = s.holds("LogIsUpToDate", request.value);
     answers.LastTermsDiffer = indexTerm !== s.termAt(s.lastIndex);
     return answers.LastTermsDiffer
       ? answers
@@ -101,7 +101,7 @@ function ofResponse({ cluster, call: { received }, s, before, request }: TakenCa
   const isOfThisTerm = received?.term === before.term;
   if (received?.type === "RequestVoteResponse") {
     if (before.role !== "Candidate") return {};
-    const IsMajority = cluster.spec.holds("MayElect", s.id);
+    const IsMajority = s.holds("MayElect");
     return { VoteIsOfThisTerm: isOfThisTerm, VoteIsGranted: request !== null, IsMajority };
   }
   if (received === null || s.role !== "Leader") return {};
@@ -112,7 +112,7 @@ function ofResponse({ cluster, call: { received }, s, before, request }: TakenCa
     index > s.commitIndex && s.termAt(index) !== s.term && cluster.spec.couldCommit(s.id, index);
   return {
     ...answers,
-    MatchIndexAfter: index < (before.matches[cluster.server(received.from).id - 1] ?? 0),
+    MatchIndexAfter: index < (before.matches[cluster.idOf(received.from) - 1] ?? 0),
     HoldersOf: cluster.spec.couldCommit(s.id, s.lastIndex),
     ...(waits ? { EntryIsOfThisTerm: false } : {}),
   };

@@ -78,11 +78,11 @@ function voteFromNowhere(scene: Scene): Diagnosis {
 }
 
 function tooFewVotes(scene: Scene): Diagnosis {
-  const { who, s, received, earlier, cluster } = scene;
+  const { who, s, received, earlier } = scene;
   const { rule, text } = votersOf(scene, s.votes);
   const facts = `In term ${s.term}, ${who} has the votes of ${namesOf(scene, s.votes)}. ${text}`;
   const own = `${facts} ${who} has not voted for itself.`;
-  if (s.vote !== s.id && voterSets(cluster.configurationOf(s)).flat().includes(s.id))
+  if (s.vote !== s.id && voterSets(s.configuration()).flat().includes(s.id))
     return ["LeaderVotedForItself", own, "record its own vote before it counts it"];
   const voter = received?.voteGranted === true ? received.from : null;
   const twice = `${facts} ${who} heard ${voter}'s vote twice: a voter counts once.`;

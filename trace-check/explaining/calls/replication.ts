@@ -141,9 +141,9 @@ function notCommitted(scene: Scene): Diagnosis {
 }
 
 function changeTooFar(scene: Scene): Diagnosis {
-  const { cluster, who, s, step } = scene;
+  const { who, s, step } = scene;
   const [, voters = [], newVoters = []] = (step?.args.map(plainValue) ?? []) as number[][];
-  const [old, joint] = voterSets(cluster.configurationOf(s));
+  const [old, joint] = voterSets(s.configuration());
   const facts = `${votersOf(scene, []).text} The new entry names ${namesOf(scene, voters)}.`;
   const order = "In a joint configuration, voters should be the old set and newVoters the new one.";
   if (joint.length + newVoters.length > 0) return ["MayFollow", facts, order];
@@ -184,8 +184,8 @@ export const REPLICATION: Suspects = {
     const facts = `${who}'s lastApplied went back from ${s.lastApplied} to ${args[0]}.`;
     return ["LastAppliedGrows", facts, "apply each entry once"];
   },
-  LatestChangeIsCommitted({ cluster, s }) {
-    const facts = `The change at index ${indexOf(cluster.configurationOf(s))} is not committed.`;
+  LatestChangeIsCommitted({ s }) {
+    const facts = `The change at index ${indexOf(s.configuration())} is not committed.`;
     return ["LatestChangeIsCommitted", facts, "wait for that commit"];
   },
   UsesMajorities() {

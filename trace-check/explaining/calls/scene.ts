@@ -36,7 +36,7 @@ export function namesOf({ cluster }: Scene, ids: readonly number[]): string {
 /** The voters of the server's latest configuration, and the rule by which they decide. */
 export function votersOf(scene: Scene, counted: readonly number[]): { rule: string; text: string } {
   const { cluster, s } = scene;
-  const [voters, newVoters] = voterSets(cluster.configurationOf(s));
+  const [voters, newVoters] = voterSets(s.configuration());
   const text = `The voters are ${namesOf(scene, voters)}`;
   if (newVoters.length > 0)
     return { rule: "VoterSets", text: `${text}, and the new voters ${namesOf(scene, newVoters)}.` };
