@@ -36,6 +36,8 @@ export async function checkTraces(
   traces: string | TraceLines | readonly (string | TraceLines)[],
   { engine = "compiled", strict = false, from, coverage = false }: CheckTracesOptions = {},
 ): Promise<CheckReport> {
+  if (!["compiled", "tlc"].includes(engine) || ![undefined, "etcd-raft"].includes(from))
+    throw new TypeError('checkTraces takes engine "compiled" or "tlc", and from "etcd-raft"');
   const sources = [traces].flat().map((trace, place) => {
     if (typeof trace === "string") return trace;
     if (trace?.lines === undefined)

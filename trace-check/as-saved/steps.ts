@@ -216,7 +216,7 @@ export class StepReader {
     const { fields, unknown } = ENTRY.read(value);
     const entry = { term: numberOf(fields.term), command: this.#command(fields.command) };
     for (const name of unknown) {
-      this.#otherwise.add(`entry.${name} as a part of the command`);
+      this.#otherwise.add(`entry.${name} (compared like the command)`);
       this.#references.addField(entry, name, Object(value)[name]);
     }
     return entry;

@@ -33,7 +33,7 @@ export function without(some: readonly Value[], others: readonly Value[]): Value
 export function entryText(entry: Value): string {
   const { term, command } = Object(entry);
   if (term === 0) return "a gap";
-  return `${command === null ? "the empty entry" : `the command ${oneLine(command)}`} of term ${term}`;
+  return `${command === null ? "the empty entry" : `the command ${oneLine(command, MOST_VALUE)}`} of term ${term}`;
 }
 
 /** A paragraph as lines of at most so many characters; a longer word is a line of its own. */
@@ -61,8 +61,8 @@ export function quoteValue(value: Value): string {
 }
 
 /** In one line, as it is: most commands bring quotes of their own. */
-export function oneLine(command: unknown): string {
-  return cut(String(command).replaceAll(/\s+/g, " "), MOST_COMMAND);
+export function oneLine(command: unknown, most = MOST_COMMAND): string {
+  return cut(String(command).replaceAll(/\s+/g, " "), most);
 }
 
 export function cut(text: string, most: number): string {

@@ -12,16 +12,17 @@ const storing = events.findLast(
 ) as TraceEvent;
 
 /** Each entry gets a payload that follows from its command. */
-function lineOf(event: TraceEvent, wrong: TraceEvent | null): string {
+function lineOf(event: TraceEvent, wrong: TraceEvent | null, payload?: string): string {
   return JSON.stringify(event, (key, value) => {
     if (key === "" || Object(value).command === undefined) return value;
-    return { ...value, payload: event === wrong ? "another" : `of ${value.command}` };
+    return { ...value, payload: event === wrong ? payload : `of ${value.command}` };
   });
 }
 
 describe.each(["one file", "a file for each server"])("in %s", (kind) => {
-  function check(wrong: TraceEvent | null) {
-    const linesOf = (some: readonly TraceEvent[]) => some.map((event) => lineOf(event, wrong));
+  function check(wrong: TraceEvent | null, payload?: string) {
+    const linesOf = (some: readonly TraceEvent[]) =>
+      some.map((event) => lineOf(event, wrong, payload));
     if (kind === "one file") return checkTraces({ lines: [header, ...linesOf(events)] });
     return checkTraces(
       header.servers.map((server) => {
@@ -34,13 +35,21 @@ describe.each(["one file", "a file for each server"])("in %s", (kind) => {
   test("fields that agree pass", async () => {
     const { passed, notes } = await check(null);
     expect(passed).toBe(true);
-    expect(notes.join()).toContain("entry.payload as a part of the command");
+    expect(notes.join()).toContain("entry.payload (compared like the command)");
   });
 
-  test("a follower that stores another payload fails there", async () => {
-    const { divergences } = await check(storing);
+  test.each([
+    ["another", 'is "another", not "of '],
+    [undefined, 'is missing, not "of '],
+  ])("a follower that stores the payload %s fails there", async (payload, said) => {
+    const { divergences } = await check(storing, payload);
     const { server, seq } = storing;
     expect(divergences).toMatchObject([{ server, seq, kind: "mismatch", property: "log" }]);
-    expect(JSON.stringify(divergences[0]?.actual)).toContain('with payload \\"another\\"');
+    expect(divergences[0]?.because[0]?.facts).toContain(`(payload ${said}`);
   });
+});
+
+test("requests may leave out a field that every log has", async () => {
+  const lines = events.map(({ sent, ...event }) => ({ ...JSON.parse(lineOf(event, null)), sent }));
+  expect(await checkTraces({ lines: [header, ...lines] })).toMatchObject({ passed: true });
 });

@@ -167,3 +167,12 @@ test("if TLC disagrees on one trace, that trace is named and the others keep the
     malformed: [{ file: files[0], isInternal: true }],
   });
 });
+
+test.each([{ engine: "tcl" }, { from: "etcd" }])(
+  "checkTraces refuses the option %j",
+  async (option) => {
+    await expect(checkTraces("spec/examples", option as object)).rejects.toThrow(
+      "checkTraces takes",
+    );
+  },
+);
