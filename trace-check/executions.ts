@@ -41,6 +41,7 @@ export async function validCounts(task: Task) {
     if (executionKey(await firstValueOf({ file }), task) !== task.execution) return null;
     sections.push(...(await sectionsOf({ file })));
   }
+  // A file with several headers holds several traces.
   if (sections.length > task.files.length) return null;
   if (!hasCalls(sections, task)) return await judgeSteps(sections, task.rules);
   const { judge, notes } = await judgeCalls(sections, task);

@@ -1,4 +1,5 @@
 /** From the lines of an execution in steps to its events, and to its verdict while they are read. */
+import { Readable } from "node:stream";
 import { noActions, type TraceEvent, type TraceHeader } from "../src/trace/format.ts";
 import { isSeveralSteps } from "../src/trace/lint-steps.ts";
 import { References } from "./as-saved/references.ts";
@@ -13,7 +14,7 @@ import { executionOf, isOfExecution, refuseEmpty, type StepLine } from "./readin
 import type { Section } from "./reading/sections.ts";
 import type { LoadedTrace, Place } from "./reading/traces.ts";
 
-/** Decodes the headers. `read` then gives each event in its turn, until `take` answers false. */
+/** Decodes the headers of an execution. @throws TraceFormatError */
 export function openSteps(sections: readonly Section[]) {
   const references = new References();
   const readers = sections.map((section) => new StepReader(section, references));
@@ -21,19 +22,35 @@ export function openSteps(sections: readonly Section[]) {
   const { file, name, header } = files[0] as (typeof files)[number];
   const alone = { trace: { name, header }, order: null, notes: [] };
   const { trace, order, notes } = isOfExecution(header) ? executionOf(files) : alone;
-  async function read(take: (event: TraceEvent, place: Place) => unknown) {
+  /** Gives each event in its turn, until `take` answers false. @returns the notes on the files */
+  async function read(
+    take: (event: TraceEvent, place: Place) => unknown,
+    streams: readonly AsyncIterable<readonly StepLine[]>[] = readers.map((it) => it.lines()),
+  ) {
     let isEmpty = true;
     const takeLine = (line: StepLine) => {
       isEmpty = false;
-      return references.eventsOf(line).every((event) => take(event, line) !== false);
+      references.compareEntries(line.events);
+      return line.events.every((event) => take(event, line) !== false);
     };
-    const streams = readers.map((reader) => reader.lines());
     if (order !== null) await mergeStreams(streams, order, takeLine);
     else for await (const lines of streams[0] ?? []) if (!lines.every(takeLine)) break;
     if (isEmpty) refuseEmpty(file, trace.name);
     return [...sections.flatMap(({ notices }) => [...notices]), ...notes];
   }
-  return { trace, read, references };
+  return { trace, readers, references, read };
+}
+
+/** All lines of each file, with the format's ids in their receipts. @throws TraceFormatError */
+export async function wholeFiles(readers: readonly StepReader[], references: References) {
+  const files: StepLine[][] = [];
+  for (const reader of readers) {
+    const own: StepLine[] = [];
+    for await (const lines of reader.lines()) own.push(...lines);
+    files.push(own);
+  }
+  references.resolveIds(files.flat());
+  return files;
 }
 
 /** Counts what the events of a trace try and show. @param rules those whose answers are counted */
@@ -47,35 +64,40 @@ export function stepCounter(header: TraceHeader, rules: readonly string[] | null
   return { counts: Object.assign(counts, { rules: rules && noAnswers(rules) }), count };
 }
 
-/** What a valid trace counts; null if it diverges. It holds no event. @throws TraceFormatError */
+/**
+ * What a valid trace counts. It holds no event. Null if the trace must be loaded: it diverges, or its
+ * messages have ids of their own, which only the whole trace resolves.
+ *
+ * @throws TraceFormatError
+ */
 export async function judgeSteps(sections: readonly Section[], rules: readonly string[] | null) {
   const { trace, read, references } = openSteps(sections);
   const { counts, count } = stepCounter(trace.header, rules);
-  const written = await Receipts.in(sections);
-  const receipts = { count: (id: string) => written.count(references.writtenIds.get(id) ?? id) };
-  const options = { ...trace, rules: counts.rules, receipts };
+  const options = { ...trace, rules: counts.rules, receipts: await Receipts.in(sections) };
   const watch = new Watch(trace.name, trace.header, options);
-  const notes = await read((event) => watch.take(event) && count(event));
-  return watch.divergence === null ? { ...counts, notes } : null;
+  const isValid = () => watch.divergence === null && references.writtenIds.size === 0;
+  const notes = await read((event) => isValid() && watch.take(event) && count(event));
+  return isValid() ? { ...counts, notes } : null;
 }
 
 /** The whole trace. If it diverges at an event that is several steps, such events are taken apart. */
 export async function loadSteps(
   sections: readonly Section[],
 ): Promise<LoadedTrace & { notes: string[] }> {
-  const { trace: head, read } = openSteps(sections);
+  const { trace: head, readers, references, read } = openSteps(sections);
+  const streams = (await wholeFiles(readers, references)).map((lines) => Readable.from([lines]));
   const [events, places]: [TraceEvent[], Place[]] = [[], []];
   const notes = await read((event, place) => {
     events.push(event);
     places.push(place);
-  });
+  }, streams);
   const loaded = {
     trace: { ...head, events },
     placeOf: (at: number) => places[at] as Place,
     notes,
   };
-  const first = events.some(isSeveralSteps) && events[judge(loaded.trace).divergence?.event ?? -1];
-  if (!first || !isSeveralSteps(first)) return loaded;
+  const divergence = events.some(isSeveralSteps) ? judge(loaded.trace).divergence : null;
+  if (divergence === null || !isSeveralSteps(events[divergence.event] as TraceEvent)) return loaded;
   const { origins, ...split } = splitSteps(loaded.trace);
   const trace = { ...head, ...split };
   const origin = origins[judge(trace).divergence?.event ?? -1];

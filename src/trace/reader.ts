@@ -125,7 +125,8 @@ async function* readFile(path: string): AsyncGenerator<Uint8Array> {
   }
 }
 
-function cannotRead(error: unknown): FormFault {
+/** Why the system refuses a file. */
+export function cannotRead(error: unknown): FormFault {
   const code = error instanceof Error && "code" in error ? String(error.code) : "";
   switch (code) {
     case "ENOENT":

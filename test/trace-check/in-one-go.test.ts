@@ -63,7 +63,11 @@ test.each(
     "in UTF-16": Buffer.from(`\ufeff${text}`, "utf16le"),
     "behind a logger's prefix": text.replace(/^\{/gm, "12:00 INFO {"),
     "in snake case": text.replaceAll('"prevLogIndex"', '"prev_log_index"'),
-    "with ids of its own": text.replace(/"(n\d):(\d+):(\d)"/g, '"$1:$2$3$3:1"'),
+    "compressed twice": gzipSync(gzipSync(text)),
+    "in UTF-16 with CR alone": Buffer.from(
+      `\ufeff${text}`.replaceAll("\n", "\r").replace('"name":"', "$&上"),
+      "utf16le",
+    ),
   }),
 )("a trace %s is judged while it is read", async (_, content) => {
   expect(await judgeSteps(await sectionsIn(content), null)).toMatchObject({ events: 2500 });

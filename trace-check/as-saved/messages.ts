@@ -13,28 +13,37 @@ export function fieldsOfMessage(type: MessageName): string {
   return ["id", "type", ...formsOf(type).flatMap(Object.keys)].join(" ");
 }
 
-/** What programs call each type of message, and the fields that only that type has. */
-const SIGNS: readonly (readonly [MessageType, name: RegExp, ...fields: string[]])[] = [
-  ["RequestVoteResponse", /^(request)?vote(response|reply|result)$/, "votegranted", "granted"],
-  [
-    "AppendEntriesResponse",
-    /^(append(entries)?|heartbeat|installsnapshot)(response|reply|result)$/,
-    "success",
-  ],
-  ["AppendEntriesRequest", /^(appendentries|append(entries)?request|heartbeat)$/, "prevlogterm"],
-  ["InstallSnapshotRequest", /^installsnapshot(request)?$/, "lastincludedindex"],
-  ["RequestVoteRequest", /^(requestvote|(request)?voterequest)$/, "lastlogterm"],
-];
+/** What programs call each type of message, without case and punctuation. */
+const NAMES: Readonly<Record<MessageType, string>> = {
+  RequestVoteRequest: "requestvote requestvoterequest voterequest",
+  RequestVoteResponse:
+    "requestvoteresponse requestvotereply requestvoteresult voteresponse votereply",
+  AppendEntriesRequest: "appendentries appendentriesrequest appendrequest heartbeat",
+  AppendEntriesResponse: `appendentriesresponse appendentriesreply appendentriesresult appendresponse
+    appendreply heartbeatresponse installsnapshotresponse installsnapshotreply`,
+  InstallSnapshotRequest: "installsnapshot installsnapshotrequest",
+};
+const TYPES = new Map(
+  MESSAGE_TYPES.flatMap((type) => NAMES[type].split(/\s+/).map((name) => [name, type])),
+);
+
+/** Fields that only one type of message has. */
+const TOLD_BY = Object.entries({
+  votegranted: "RequestVoteResponse",
+  granted: "RequestVoteResponse",
+  success: "AppendEntriesResponse",
+  prevlogterm: "AppendEntriesRequest",
+  lastincludedindex: "InstallSnapshotRequest",
+  lastlogterm: "RequestVoteRequest",
+} as const);
 
 /** The type of a message, by its name or else by its fields; null where Raft has none such. */
 export function messageType(message: Readonly<Record<string, unknown>>): MessageType | null {
   if (isPreVote(message)) return null;
   const type = message.type ?? fieldNamed(message, "type");
-  const has = (field: string) => fieldNamed(message, field) !== undefined;
-  const [found = null] =
-    SIGNS.find(([, name]) => typeof type === "string" && name.test(plain(type))) ??
-    SIGNS.find(([, , ...fields]) => fields.some(has)) ??
-    [];
+  const named = typeof type === "string" ? TYPES.get(plain(type)) : undefined;
+  const found =
+    named ?? TOLD_BY.find(([field]) => fieldNamed(message, field) !== undefined)?.[1] ?? null;
   if (found !== null || typeof type === "string") return found;
   const problem =
     type === undefined ? "the field is missing from a message" : `${told(type)} is not a type`;

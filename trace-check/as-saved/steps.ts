@@ -10,7 +10,7 @@ import {
   messageToPeer,
   VARIABLE,
 } from "../../src/protocol/index.ts";
-import { FormFault, TraceFormatError } from "../../src/trace/error.ts";
+import { TraceFormatError } from "../../src/trace/error.ts";
 import { checkEvent } from "../../src/trace/event.ts";
 import { ACTIONS, type TraceEvent, type TraceHeader, VARIABLES } from "../../src/trace/format.ts";
 import { checkHeader } from "../../src/trace/header.ts";
@@ -60,6 +60,8 @@ export class StepReader {
   readonly #otherwise = new Set<string>();
   /** How many events a server has more than it numbered. */
   readonly #added = new Map<unknown, number>();
+  /** The format's ids of the messages that are written with another one. */
+  readonly #ids = new Map<string, string>();
   /** Where the log of a server begins behind its snapshot. */
   readonly #logStarts = new Map<unknown, number>();
   /** Whether all lines so far have the format's own spelling, which is read three times as fast. */
@@ -100,12 +102,12 @@ export class StepReader {
     }
     if (events === undefined) {
       written = this.#event(value);
-      events = this.#numbered(written as Fields).map((event) => checkEvent(event, this.#form));
+      events = this.#numbered(written as Fields).map((event) => this.#checked(event));
     }
-    const { server, seq, received, changed } = written as TraceEvent;
+    const { server, seq, changed } = written as TraceEvent;
     if (changed?.snapshotIndex !== undefined)
       this.#logStarts.set(server, changed.snapshotIndex + 1);
-    return { file: this.section.file, line, server, seq, received, events };
+    return { file: this.section.file, line, server, seq, events };
   }
 
   #event(value: unknown): Fields {
@@ -121,32 +123,29 @@ export class StepReader {
 
   /** An event for each request of a broadcast, with the numbers and ids that the format gives them. */
   #numbered(whole: Fields): readonly Fields[] {
-    const { server, received } = whole;
-    const { ids, writtenIds } = this.#references;
+    const { server } = whole;
     const isBroadcast = ACTIONS.some((name) => name === whole.action && messageToPeer(name));
     const added = this.#added.get(server) ?? 0;
     const events = isBroadcast ? oneForEachMessage(whole) : [whole];
     this.#added.set(server, added + events.length - 1);
-    const own = new Set<unknown>();
     return events.map((event, place) => {
       const seq = typeof event.seq === "number" ? event.seq + added + place : event.seq;
       const withId = (message: Fields, k: number) => {
         const id = `${server}:${seq}:${k + 1}`;
         const written = String(message.id ?? id);
-        if (own.has(written) || ids.has(written)) {
-          const remedy = "Give each message of a broadcast an id of its own, server:seq:k";
-          throw new FormFault("sent", `two messages have the id ${told(written)}`, remedy);
-        }
-        own.add(written);
-        if (written === id) return { ...message, id };
-        ids.set(written, id);
-        writtenIds.set(id, written);
+        if (written !== id) this.#references.writtenIds.set(id, written);
+        if (written !== id) this.#ids.set(written, id);
         return { ...message, id };
       };
-      const sent = Array.isArray(event.sent) && { sent: event.sent.map(withId) };
-      const receipt = ids.has(String(received)) && { received: ids.get(String(received)) };
-      return { ...event, seq, ...sent, ...receipt };
+      return { ...event, seq, ...(Array.isArray(event.sent) && { sent: event.sent.map(withId) }) };
     });
+  }
+
+  /** A receipt may have any id that a message of this file has. It keeps that until all files are read. */
+  #checked(event: Fields): TraceEvent {
+    const received = String(event.received);
+    if (!this.#ids.has(received)) return checkEvent(event, this.#form);
+    return { ...checkEvent({ ...event, received: this.#ids.get(received) }, this.#form), received };
   }
 
   #fieldsOf(value: unknown, spelling: Spelling, where = ""): Fields {

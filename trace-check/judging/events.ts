@@ -19,13 +19,13 @@ const EVENTS_A_MAP = 1024;
 /** Takes events one after the other. It holds only the messages that are still to be received. */
 export class Network {
   readonly #names: Names;
-  readonly #receipts: Pick<Receipts, "count"> | undefined;
+  readonly #receipts: Receipts | undefined;
   #byId = new Map<string, { readonly content: Content; outstanding: number }>();
   #byHash = new Map<number, readonly Content[]>();
   #age = 0;
 
   /** @param receipts of the whole trace; without them no message is forgotten */
-  constructor(names: Names, receipts?: Pick<Receipts, "count">) {
+  constructor(names: Names, receipts?: Receipts) {
     this.#names = names;
     this.#receipts = receipts;
   }

@@ -21,7 +21,7 @@ import { type SpecOptions, type TraceToWalk, TraceWalk } from "./walk.ts";
 
 interface WatchOptions extends SpecOptions, Pick<TraceToWalk, "loggedBy"> {
   /** What will be received, where that is known: else no message is forgotten. */
-  readonly receipts?: Pick<Receipts, "count">;
+  readonly receipts?: Receipts;
   /** Gets what the rules answer on each step. */
   readonly rules?: RuleCounts | null;
 }

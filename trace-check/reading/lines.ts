@@ -1,11 +1,12 @@
 /** The lines of a file as people save it: compressed, in UTF-16, with any line ends, or unfinished. */
-import { readFileSync, statSync } from "node:fs";
+import { closeSync, openSync, readSync } from "node:fs";
 import { pipeline } from "node:stream";
+import { finished } from "node:stream/promises";
 import { setImmediate } from "node:timers/promises";
 import { constants, createGunzip } from "node:zlib";
 import { FormFault, TraceFormatError } from "../../src/trace/error.ts";
 import { LineSplitter } from "../../src/trace/lines.ts";
-import { chunksOf } from "../../src/trace/reader.ts";
+import { cannotRead } from "../../src/trace/reader.ts";
 import { refuse } from "./traces.ts";
 
 /** A file, or bytes in memory under a name. It can be read more than once. */
@@ -24,26 +25,12 @@ export interface TextLine {
 
 /** Lines are made of so many bytes at a time, so that they are garbage while they are young. */
 const PIECE_BYTES = 32 * 1024;
-/** Up to this size, one read without the thread pool is much cheaper than a stream. */
-const SMALL_BYTES = 512 * 1024;
+const CHUNK_BYTES = 256 * 1024;
 const NEWLINE = 0x0a;
 const RETURN = 0x0d;
 
-/** A file is read two or three times in a row. The lines of a small one are kept for that. */
-let last: { readonly source: Source; readonly batches: TextLine[][] } | undefined;
-
 /** Reads lines in batches. @param notices gets what is odd about the file @throws TraceFormatError */
 export async function* linesOf(source: Source, notices?: Set<string>): AsyncGenerator<TextLine[]> {
-  if (last?.source === source && notices === undefined) return yield* last.batches;
-  let batches: TextLine[][] | null = [];
-  for await (const lines of split(source, notices)) {
-    if (batches !== null && batches.push(lines) * PIECE_BYTES > SMALL_BYTES) batches = null;
-    yield lines;
-  }
-  if (batches !== null) last = { source, batches };
-}
-
-async function* split(source: Source, notices?: Set<string>): AsyncGenerator<TextLine[]> {
   const lines: TextLine[] = [];
   let line = 0;
   const splitter = new LineSplitter((whole, hasEnd) => {
@@ -54,7 +41,7 @@ async function* split(source: Source, notices?: Set<string>): AsyncGenerator<Tex
   });
   let decode: ReturnType<typeof decoderFor> | undefined;
   try {
-    for await (const bytes of unzipped(source, notices)) {
+    for await (const bytes of unzipped(() => bytesOf(source), source.file, notices)) {
       decode ??= decoderFor(bytes);
       const chunk = decode(bytes);
       for (let start = 0; start < chunk.length; start += PIECE_BYTES) {
@@ -80,48 +67,54 @@ function decoderFor(first: Uint8Array): (bytes: Uint8Array) => Uint8Array {
   const start = Buffer.from(first.subarray(0, 2)).toString("hex");
   const order = /fffe|7b00/.test(start) ? "le" : /feff|007b/.test(start) ? "be" : null;
   const utf16 = order && new TextDecoder(`utf-16${order}`);
-  const endsWithReturns = !first.includes(NEWLINE) && first.subarray(0, -2).includes(RETURN);
+  let endsWithReturns: boolean | undefined;
   return (bytes) => {
     const chunk = utf16 ? Buffer.from(utf16.decode(bytes, { stream: true })) : bytes;
+    endsWithReturns ??= !chunk.includes(NEWLINE) && chunk.subarray(0, -1).includes(RETURN);
     return endsWithReturns ? chunk.map((byte) => (byte === RETURN ? NEWLINE : byte)) : chunk;
   };
 }
 
-async function* bytesOf({ file, content }: Source): AsyncGenerator<Uint8Array> {
-  // Ctrl-C needs a turn between files that are read without waiting.
-  await setImmediate();
-  let whole = content;
-  try {
-    const { size } = whole ? { size: 0 } : statSync(file);
-    if (size > 0 && size <= SMALL_BYTES) whole = readFileSync(file);
-  } catch {
-    // The stream reports why the file cannot be read.
+type Bytes = AsyncIterable<Uint8Array>;
+
+/** The file is not open between two chunks, so a reader may be left at any time. */
+async function* bytesOf({ file, content }: Source): Bytes {
+  if (content !== undefined) return yield content;
+  for (let position = 0, size = CHUNK_BYTES; size > 0; position += size) {
+    // Reading without the thread pool is much cheaper, but Ctrl-C then needs a turn of its own.
+    await setImmediate();
+    const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
+    let descriptor: number | undefined;
+    try {
+      descriptor = openSync(file, "r");
+      size = readSync(descriptor, chunk, 0, CHUNK_BYTES, position);
+    } catch (error) {
+      throw new TraceFormatError(file, 0, cannotRead(error));
+    } finally {
+      if (descriptor !== undefined) closeSync(descriptor);
+    }
+    yield chunk.subarray(0, size);
   }
-  yield* whole === undefined ? chunksOf(file) : [whole];
 }
 
-async function* unzipped(source: Source, notices?: Set<string>): AsyncGenerator<Uint8Array> {
+async function* unzipped(open: () => Bytes, file: string, notices?: Set<string>): Bytes {
   let isZipped: boolean | undefined;
-  for await (const bytes of bytesOf(source)) {
+  for await (const bytes of open()) {
     isZipped ??= bytes[0] === 0x1f && bytes[1] === 0x8b;
     if (isZipped) break;
     yield bytes;
   }
   if (!isZipped) return;
-  const { file } = source;
-  const gunzip = (finishFlush: number) =>
-    pipeline(bytesOf(source), createGunzip({ finishFlush }), () => {});
+  const gunzip = (finishFlush: number) => pipeline(open(), createGunzip({ finishFlush }), () => {});
   try {
-    yield* gunzip(constants.Z_SYNC_FLUSH);
+    yield* unzipped(() => gunzip(constants.Z_SYNC_FLUSH), file, notices);
   } catch (error) {
+    if (error instanceof TraceFormatError) throw error;
     const problem = `the file is compressed, and cannot be decompressed (${Object(error).message})`;
     refuse({ file, line: 0 }, "", problem, "Decompress it first");
   }
   if (notices === undefined) return;
   // An error discards what a stream has buffered, so a second one looks for the end.
-  await new Promise((resolve) => {
-    const notice = `${file}: the compressed file is incomplete, so only its beginning was read: let its writer close it, or copy it again`;
-    const strict = gunzip(constants.Z_FINISH).resume();
-    strict.on("end", resolve).on("error", () => resolve(notices.add(notice)));
-  });
+  const notice = `${file}: the compressed file is incomplete, so only its beginning was read: let its writer close it, or copy it again`;
+  await finished(gunzip(constants.Z_FINISH).resume()).catch(() => notices.add(notice));
 }

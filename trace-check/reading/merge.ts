@@ -6,10 +6,8 @@ import { sameServers } from "../../src/trace/same-servers.ts";
 import { CausalOrder } from "./causal-order.ts";
 import { atLine, type LoadedTrace, type Place, refuse } from "./traces.ts";
 
-/** A line of steps, with the numbers that are written in it. */
+/** A line of steps. */
 export interface StepLine extends Place, Pick<TraceEvent, "server"> {
-  readonly seq: number;
-  readonly received: string | undefined;
   /** One, or one for each request of a broadcast. */
   readonly events: readonly TraceEvent[];
 }
@@ -68,9 +66,9 @@ export function executionOf(files: readonly Headed<TraceHeader>[]) {
   const reached = new Map<string, number>();
   const order = new CausalOrder<StepLine>({
     rankOf: ({ server }) => servers.indexOf(server),
-    taken: ({ server, seq }) => reached.set(server, seq),
+    taken: ({ server, events }) => reached.set(server, events.at(-1)?.seq ?? 0),
     waitOf(line) {
-      const { received = "" } = line;
+      const received = line.events[0]?.received ?? "";
       const server = senderOf(received);
       if (missing.includes(server)) {
         const problem = `${received} was sent by ${server}, and there is no file of ${server} in ${name} that can be read`;
@@ -92,7 +90,7 @@ export function merge(files: readonly Trace[]): LoadedTrace & { notes: readonly 
   const { trace, order, notes } = executionOf(files.map((each) => ({ ...each, line: 1 })));
   for (const { file, events } of files) {
     for (const [place, event] of events.entries())
-      order.add({ received: undefined, ...event, file, line: lineOfEvent(place), events: [event] });
+      order.add({ server: event.server, file, line: lineOfEvent(place), events: [event] });
   }
   const lines: StepLine[] = [];
   for (let line = order.take(); line; line = order.take()) lines.push(line);

@@ -38,6 +38,12 @@ const mayBegin = (text: string) =>
 /** A program may write so many lines of text before the header. */
 const MAX_BANNER_LINES = 1000;
 
+/** The lines of a file of so many batches are kept, if it is judged at once. */
+const FEW_BATCHES = 16;
+
+/** So many readers of one file may wait for a later section. */
+const MAX_IDLE_READERS = 32;
+
 /** The first JSON value of a file, which is the header of a trace; undefined if there is none. */
 export async function firstValueOf(source: Source): Promise<unknown> {
   try {
@@ -63,7 +69,10 @@ export async function sectionsOf(given: Source): Promise<readonly Section[]> {
   const begun: Pick<Section, "header" | "initial">[] = [];
   let first: TextLine | undefined;
   let banner = 0;
+  let kept: TextLine[][] | null = [];
   for await (const lines of linesOf(source, notices)) {
+    kept?.push(lines);
+    if (kept?.length === FEW_BATCHES) kept = null;
     for (const each of lines) {
       const { text, line } = each;
       first ??= each;
@@ -83,45 +92,52 @@ export async function sectionsOf(given: Source): Promise<readonly Section[]> {
   if (first === undefined) throw new TraceFormatError(file, 1, emptyFile());
   if (begun.length === 0) refuseText(file, first);
   if (banner > 0) notices.add(`${file}: ${counted(banner, "line")} before the header left out`);
-  const between = readerOf(source);
-  const isLog = !first.text.startsWith("{");
+  if (begun.some(({ header }) => "execution" in Object(header.value))) kept = null;
+  const between = readerOf(() => kept?.values() ?? linesOf(source));
+  const kind = { file, isLog: !first.text.startsWith("{") };
   return begun.map(({ header, initial }, place) => {
     const own = place === 0 ? notices : new Set<string>();
     const name = place === 0 ? file : `${file}:${header.line}`;
     const lines = () => between(header.line, begun[place + 1]?.header.line);
-    const read = () => valuesIn(lines(), file, isLog, own);
+    const read = () => valuesIn(lines(), kind, own);
     return { file, name, header, initial, notices: own, lines, read };
   });
 }
 
-/** Reads between two lines. A file whose sections are read in their order is opened once. */
-function readerOf(source: Source) {
-  let left: { lines: readonly TextLine[]; rest: AsyncGenerator<TextLine[]> } | undefined;
+type Batches = Iterator<TextLine[]> | AsyncIterator<TextLine[]>;
+
+/** Reads between two lines. It continues where an earlier section ended, so its cost stays linear. */
+function readerOf(open: () => Batches) {
+  const idle: { lines: readonly TextLine[]; readonly rest: Batches }[] = [];
+  const lineOf = ({ lines }: (typeof idle)[number]) => lines[0]?.line ?? 0;
   return async function* (after: number, end = Number.POSITIVE_INFINITY) {
-    const goesOn = left !== undefined && (left.lines[0]?.line ?? 0) <= after;
-    if (!goesOn) await left?.rest.return(null);
-    let { lines, rest } = (goesOn && left) || { lines: [], rest: linesOf(source) };
-    left = undefined;
+    idle.sort((a, b) => lineOf(a) - lineOf(b));
+    const nearest = idle.findLastIndex((each) => lineOf(each) <= after);
+    const [reader = { lines: [], rest: open() }] = nearest < 0 ? [] : idle.splice(nearest, 1);
+    let mayContinue = false;
     try {
-      for (; lines; lines = (await rest.next()).value) {
-        yield lines.filter(({ line }) => after < line && line < end);
-        if ((lines.at(-1)?.line ?? 0) < end) continue;
-        left = { lines, rest };
-        return;
+      for (;;) {
+        mayContinue = true;
+        yield reader.lines.filter(({ line }) => after < line && line < end);
+        if ((reader.lines.at(-1)?.line ?? 0) >= end) return;
+        mayContinue = false;
+        const next = await reader.rest.next();
+        if (next.done) return;
+        reader.lines = next.value;
       }
     } finally {
-      if (left?.rest !== rest) await rest.return(null);
+      if (mayContinue && idle.length < MAX_IDLE_READERS) idle.push(reader);
     }
   };
 }
 
-/** @param isLog whether the file is a program's log, in which lines of text are expected */
+/** @param kind in a program's log, lines of text are expected */
 async function* valuesIn(
   batches: AsyncIterable<readonly TextLine[]>,
-  file: string,
-  isLog: boolean,
+  kind: { readonly file: string; isLog: boolean },
   notices: Set<string>,
 ): AsyncGenerator<readonly SavedLine[]> {
+  const { file } = kind;
   let skipped = 0;
   for await (const lines of batches) {
     const values: SavedLine[] = [];
@@ -129,12 +145,12 @@ async function* valuesIn(
       const { text, line } = each;
       const value = atLine(file, line, () => objectIn(text));
       if (value !== undefined) {
-        isLog ||= !text.startsWith("{");
+        kind.isLog ||= !text.startsWith("{");
         if (!isHeader(value)) values.push({ value, line });
       } else if (!each.hasEnd) {
         const why = "it is still being written, or its writer was stopped";
         notices.add(`${file}:${line}: the last line is cut off, so it was left out: ${why}`);
-      } else if (isLog && !text.includes("{")) skipped++;
+      } else if (kind.isLog && !text.includes("{")) skipped++;
       else refuseText(file, each);
     }
     yield values;

@@ -40,7 +40,7 @@ describe.each(["one file", "a file for each server"])("in %s", (kind) => {
 
   test.each([
     ["another", 'is "another", not "of '],
-    [undefined, 'is missing, not "of '],
+    [undefined, 'is empty, not "of '],
   ])("a follower that stores the payload %s fails there", async (payload, said) => {
     const { divergences } = await check(storing, payload);
     const { server, seq } = storing;
@@ -51,5 +51,21 @@ describe.each(["one file", "a file for each server"])("in %s", (kind) => {
 
 test("requests may leave out a field that every log has", async () => {
   const lines = events.map(({ sent, ...event }) => ({ ...JSON.parse(lineOf(event, null)), sent }));
+  expect(await checkTraces({ lines: [header, ...lines] })).toMatchObject({ passed: true });
+});
+
+test("a number as a string, and an empty value of another kind, are the same field", async () => {
+  const lines = events.map(({ sent, ...event }) => {
+    const withFields = (value: unknown, fields: object) =>
+      JSON.parse(
+        JSON.stringify(value ?? null, (key, it) =>
+          key !== "" && it?.command !== undefined ? { ...it, ...fields } : it,
+        ),
+      );
+    return {
+      ...withFields(event, { client: 7, tag: null }),
+      sent: withFields(sent, { client: "7", tag: "" }),
+    };
+  });
   expect(await checkTraces({ lines: [header, ...lines] })).toMatchObject({ passed: true });
 });
