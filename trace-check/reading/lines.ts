@@ -80,7 +80,7 @@ type Bytes = AsyncIterable<Uint8Array>;
 /** The file is not open between two chunks, so a reader may be left at any time. */
 async function* bytesOf({ file, content }: Source): Bytes {
   if (content !== undefined) return yield content;
-  for (let position = 0, size = CHUNK_BYTES; size > 0; position += size) {
+  for (let position = 0, size = CHUNK_BYTES; size === CHUNK_BYTES; position += size) {
     // Reading without the thread pool is much cheaper, but Ctrl-C then needs a turn of its own.
     await setImmediate();
     const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
