@@ -16,7 +16,7 @@ import { type LoadedTrace, malformedBy } from "./reading/traces.ts";
 import { type CheckResult, Tally } from "./reporting/result.ts";
 import type { CallJudge } from "./safety/judge.ts";
 import { countsOf, runOf } from "./safety/summary.ts";
-import { judgeSteps, loadSteps, stepCounter } from "./steps.ts";
+import { faultsOf, judgeSteps, loadSteps, stepCounter } from "./steps.ts";
 import { inThreads } from "./threads.ts";
 
 export interface CheckOptions extends Judging {
@@ -133,8 +133,9 @@ class Check {
   async add(sections: readonly Section[]): Promise<void> {
     const { engine, needsEvents, minimise } = this.#options;
     const rules = this.#rules;
-    await this.guarded(sections[0]?.name ?? "", async () => {
-      if (hasCalls(sections, this.#options)) {
+    const isOfCalls = hasCalls(sections, this.#options);
+    const read = async () => {
+      if (isOfCalls) {
         const keeps = { recordsSteps: !!engine.confirm, keepsCalls: needsEvents || !!minimise };
         const { judge, notes } = await judgeCalls(sections, { ...this.#options, ...keeps, rules });
         this.tally.add({ notes });
@@ -148,6 +149,11 @@ class Check {
       this.tally.add({ notes: loaded.notes });
       this.#steps.push({ ...loaded, name: loaded.trace.name });
       this.#eventsWaiting += loaded.trace.events.length;
+    };
+    await read().catch(async (error: unknown) => {
+      const faults = isOfCalls || sections.length === 1 ? [] : await faultsOf(sections);
+      for (const each of faults.length > 0 ? faults : [error])
+        this.#fail(each, sections[0]?.name ?? "");
     });
     if (!engine.confirm || this.#eventsWaiting >= EVENTS_AT_ONCE) await this.endBatch();
   }

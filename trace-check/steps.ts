@@ -53,6 +53,19 @@ export async function wholeFiles(readers: readonly StepReader[], references: Ref
   return files;
 }
 
+/** The first fault of each file, so that a user can mend them all at once. */
+export async function faultsOf(sections: readonly Section[]): Promise<readonly unknown[]> {
+  const faults: unknown[] = [];
+  for (const section of sections) {
+    try {
+      for await (const _ of new StepReader(section, new References()).lines());
+    } catch (error) {
+      faults.push(error);
+    }
+  }
+  return faults;
+}
+
 /** Counts what the events of a trace try and show. @param rules those whose answers are counted */
 export function stepCounter(header: TraceHeader, rules: readonly string[] | null) {
   const counts = { events: 0, coverage: noActions(), basis: emptyBasis(header) };
