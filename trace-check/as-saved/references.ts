@@ -5,26 +5,28 @@ import { canonicalJson } from "../reading/json.ts";
 import type { StepLine } from "../reading/merge.ts";
 import { refuse } from "../reading/traces.ts";
 import { plain } from "./spelling.ts";
-import { numberOf } from "./values.ts";
 
 /** Encoders write an empty value in several ways, or leave it out. */
 const EMPTY = /^(null|""|\[\]|\{\})$/;
 
+const QUOTED_NUMBER = /^"(0|[1-9]\d*)"$/;
+
 export class References {
   /** By the format's id of a message, the one that it is written with, if that is another. */
   readonly writtenIds = new Map<string, string>();
-  /** What entries have beside their term and command: JSON by plain names. */
+  /** The other fields of each entry, as JSON, by their names without case and punctuation. */
   readonly #fields = new WeakMap<object, Map<string, string>>();
-  /** By index and term, the fields that such an entry had first, and whether in a log. */
-  #first: Map<string, Map<string, { json: string; isInLog: boolean }>> | undefined;
+  /** By index and term: the first value of each such field, and whether a log had it. */
+  readonly #first = new Map<string, Map<string, { json: string; isInLog: boolean }>>();
+  /** By term, the highest index of an entry that a log has shown. */
+  readonly #logged = new Map<number, number>();
+  #hasFields = false;
 
   addField(entry: object, name: string, value: unknown): void {
-    this.#first ??= new Map();
+    this.#hasFields = true;
+    const json = canonicalJson(value).replace(EMPTY, "empty").replace(QUOTED_NUMBER, "$1");
     const fields = this.#fields.get(entry) ?? new Map<string, string>();
-    this.#fields.set(
-      entry,
-      fields.set(plain(name) || name, canonicalJson(numberOf(value)).replace(EMPTY, "empty")),
-    );
+    this.#fields.set(entry, fields.set(plain(name) || name, json));
   }
 
   /** Gives each receipt the format's id. @param lines all of the execution @throws TraceFormatError */
@@ -53,32 +55,40 @@ export class References {
 
   /** Takes the events of the next line of the execution. */
   compareEntries(events: readonly TraceEvent[]): void {
-    for (const { changed, sent = [] } of this.#first === undefined ? [] : events) {
-      if (changed?.log !== undefined) this.#compare(...changed.log, true);
-      for (const message of sent)
-        if ("entries" in message) this.#compare(message.prevLogIndex + 1, message.entries, false);
+    for (const { changed, sent } of events) {
+      if (changed?.log !== undefined) {
+        const [from, entries] = changed.log;
+        for (const [place, entry] of entries.entries()) this.#compare(from + place, entry, true);
+      }
+      for (const message of (this.#hasFields && sent) || []) {
+        if (!("entries" in message)) continue;
+        for (const [place, entry] of message.entries.entries())
+          this.#compare(message.prevLogIndex + 1 + place, entry, false);
+      }
     }
   }
 
   /**
-   * An entry whose field is not as it was first gets another command, which the spec then finds.
-   * A message may have fewer fields than a log.
+   * If a field differs from its first value, the entry gets a different command. The spec then
+   * rejects it. All logs must have the same fields. A message may have fewer or more.
    */
-  #compare(from: number, entries: readonly TraceEntry[], isInLog: boolean): void {
-    for (const [place, entry] of entries.entries()) {
-      const key = `${from + place} ${entry.term}`;
-      const own = this.#fields.get(entry) ?? new Map<string, string>();
-      const first = this.#first?.get(key) ?? new Map();
-      this.#first?.set(key, first);
-      for (const [name, json] of own) if (!first.has(name)) first.set(name, { json, isInLog });
-      for (const [name, known] of first) {
-        const json = own.get(name) ?? (isInLog && known.isInLog ? "empty" : null);
-        known.isInLog ||= isInLog && json !== null;
-        if (json === null || json === known.json) continue;
-        Object.assign(entry, {
-          command: `${entry.command} (${name} is ${json}, not ${known.json})`,
-        });
-      }
+  #compare(index: number, entry: TraceEntry, isInLog: boolean): void {
+    const wasInLog = isInLog && index <= (this.#logged.get(entry.term) ?? 0);
+    if (isInLog && !wasInLog) this.#logged.set(entry.term, index);
+    if (!this.#hasFields) return;
+    const key = `${index} ${entry.term}`;
+    const own = this.#fields.get(entry) ?? new Map<string, string>();
+    const first = this.#first.get(key) ?? new Map();
+    this.#first.set(key, first);
+    for (const [name, json] of own) {
+      if (wasInLog && !first.get(name)?.isInLog) first.set(name, { json: "empty", isInLog });
+      else if (!first.has(name)) first.set(name, { json, isInLog });
+    }
+    for (const [name, known] of first) {
+      const json = own.get(name) ?? (isInLog && known.isInLog ? "empty" : null);
+      known.isInLog ||= isInLog && json !== null;
+      if (json === null || json === known.json) continue;
+      Object.assign(entry, { command: `${entry.command} (${name} is ${json}, not ${known.json})` });
     }
   }
 }

@@ -69,3 +69,19 @@ test("a number as a string, and an empty value of another kind, are the same fie
   });
   expect(await checkTraces({ lines: [header, ...lines] })).toMatchObject({ passed: true });
 });
+
+test.each([
+  ["007", "07"],
+  [undefined, "only here"],
+  [null, "only here"],
+  [0, ""],
+])("the payload %j is not the follower's %j", async (usual, own) => {
+  const lines = events.map((event) =>
+    JSON.stringify(event, (key, value) => {
+      if (key === "" || Object(value).command === undefined) return value;
+      return { ...value, payload: event === storing ? own : usual };
+    }),
+  );
+  const { divergences } = await checkTraces({ lines: [header, ...lines] });
+  expect(divergences).toMatchObject([{ server: storing.server, seq: storing.seq }]);
+});
