@@ -19,5 +19,5 @@ export { isOfExecution, merge, senderOf } from "./reading/merge.ts";
 export { type MalformedTrace, malformedBy, type TraceToCheck } from "./reading/traces.ts";
 export type { ShownEntry } from "./reporting/html-tables.ts";
 export { changeLog, type Recording } from "./reporting/recording.ts";
-export { type ReportSection, reportSections } from "./reporting/sections.ts";
+export { reportSections } from "./reporting/sections.ts";
 export type { Difference } from "./safety/notes.ts";

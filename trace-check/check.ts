@@ -94,7 +94,7 @@ class Check {
   readonly tally: Tally;
   readonly #options: CheckOptions;
   readonly #rules: readonly string[] | null;
-  /** With none, traces of steps are held in memory for the engine. */
+  /** 0 if traces of steps must be loaded whole for the engine. */
   readonly #workers: number;
   /** The batch: steps to be judged, and calls whose steps another engine has to confirm. */
   readonly #steps: (LoadedTrace & { readonly name: string })[] = [];
@@ -109,7 +109,7 @@ class Check {
     this.tally = new Tally(options.engine.name, this.#rules && noAnswers(this.#rules));
   }
 
-  /** Reads in this thread what the other threads do not find valid. */
+  /** Worker threads try each item first. This thread reads those that they do not find valid. */
   async each<Item extends { files: string[]; execution: string | null }>(
     items: readonly Item[],
     read: (item: Item) => Promise<void>,

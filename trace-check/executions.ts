@@ -14,7 +14,7 @@ export interface Judging {
   readonly strict?: boolean | undefined;
 }
 
-/** Files that a thread may find to be one valid trace. */
+/** The files of one trace, for a worker thread. */
 export interface Task extends Judging {
   readonly files: readonly string[];
   readonly execution: string | null;
@@ -26,7 +26,7 @@ export function hasCalls([first]: readonly Section[], { from }: Judging): boolea
   return from !== undefined || isHandlerHeader(first?.header.value);
 }
 
-/** What joins a section with those of other files; null if it is a trace by itself. */
+/** The key that the sections of one execution share; null for a trace of one section. */
 export function executionKey(header: unknown, { from }: Judging): string | null {
   const isOfCalls = isHandlerHeader(header);
   const name = isOfCalls ? Object(header).execution : fieldNamed(Object(header), "execution");
@@ -34,7 +34,7 @@ export function executionKey(header: unknown, { from }: Judging): string | null 
   return `${isOfCalls} ${typeof name === "object" ? JSON.stringify(name) : name}`;
 }
 
-/** What the files count if they are one valid trace; else null. @throws TraceFormatError */
+/** The counts of the trace; null unless the files are one valid trace. @throws TraceFormatError */
 export async function validCounts(task: Task) {
   const sections: Section[] = [];
   for (const file of task.files) {

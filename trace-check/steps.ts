@@ -78,8 +78,8 @@ export function stepCounter(header: TraceHeader, rules: readonly string[] | null
 }
 
 /**
- * What a valid trace counts. It holds no event. Null if the trace must be loaded: it diverges, or its
- * messages have ids of their own, which only the whole trace resolves.
+ * Judges a trace while it is read, and gives its counts. Null means that it must be loaded whole:
+ * it diverges, or its logger has its own message ids.
  *
  * @throws TraceFormatError
  */

@@ -7,7 +7,7 @@ import { type Task, validCounts } from "./executions.ts";
 /** Null also where a thread fails: the main thread then meets the fault, and reports it. */
 type Answer = Awaited<ReturnType<typeof validCounts>>;
 
-/** Less is checked as fast by one thread: the others take a while to start. */
+/** Below this size one thread is as fast, because workers are slow to start. */
 const WORTH_THREADS_BYTES = 16 * 1024 * 1024;
 
 const ROLE = "checks traces";
@@ -17,7 +17,7 @@ if (!isMainThread && workerData === ROLE)
     parentPort?.postMessage(await validCounts(task).catch(() => null)),
   );
 
-/** An answer to come for each task; none where threads do not pay, or the package is not built. */
+/** One answer for each task. Empty if the files are small, or the package is not built. */
 export function inThreads(
   tasks: readonly Task[],
   workers: number,

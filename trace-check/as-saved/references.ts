@@ -1,4 +1,4 @@
-/** What a line of steps means by the lines of all servers: its message, and its entries. */
+/** Compares message ids and entry fields across the lines of all servers. */
 import type { TraceEntry, TraceEvent } from "../../src/trace/format.ts";
 import { told } from "../../src/trace/shape.ts";
 import { canonicalJson } from "../reading/json.ts";
@@ -12,7 +12,7 @@ const EMPTY = /^(null|""|\[\]|\{\})$/;
 const QUOTED_NUMBER = /^"(0|[1-9]\d*)"$/;
 
 export class References {
-  /** By the format's id of a message, the one that it is written with, if that is another. */
+  /** From the format's id of a message to the logger's own id, where they differ. */
   readonly writtenIds = new Map<string, string>();
   /** The other fields of each entry, as JSON, by their names without case and punctuation. */
   readonly #fields = new WeakMap<object, Map<string, string>>();

@@ -38,7 +38,7 @@ export function renumbered(events: readonly TraceEvent[]): readonly TraceEvent[]
   return events.map((event) => {
     const seq = (counts.get(event.server) ?? 0) + 1;
     counts.set(event.server, seq);
-    // What nobody has sent must not get the id of another message.
+    // A message that nobody sent must not get the id of a real one.
     const unsent = taken.has(event.received ?? "") ? `${event.server}:0:1` : event.received;
     const received = ids.get(event.received ?? "") ?? unsent;
     const sent = event.sent?.map((message, place) => {

@@ -55,16 +55,16 @@ export class StepReader {
   readonly section: Section;
   readonly #references: References;
   readonly #form: TraceForm;
-  /** Fields that mean nothing here, and what is not written as the format has it. */
+  /** For the notes: unknown fields, and spellings that were converted. */
   readonly #ignored = new Set<string>();
   readonly #otherwise = new Set<string>();
   /** How many events a server has more than it numbered. */
   readonly #added = new Map<unknown, number>();
-  /** The format's ids of the messages that are written with another one. */
+  /** From the logger's own id of a message to the format's id. */
   readonly #ids = new Map<string, string>();
   /** Where the log of a server begins behind its snapshot. */
   readonly #logStarts = new Map<unknown, number>();
-  /** Whether all lines so far have the format's own spelling, which is read three times as fast. */
+  /** Whether all lines so far have the format's own spelling. Such lines need no conversion. */
   #isExact = true;
 
   /** @param references shared by the files of an execution @throws TraceFormatError */
@@ -141,7 +141,7 @@ export class StepReader {
     });
   }
 
-  /** A receipt may have any id that a message of this file has. It keeps that until all files are read. */
+  /** A receipt may use the logger's own id. `resolveIds` converts it after all files are read. */
   #checked(event: Fields): TraceEvent {
     const received = String(event.received);
     if (!this.#ids.has(received)) return checkEvent(event, this.#form);

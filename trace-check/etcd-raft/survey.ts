@@ -4,7 +4,7 @@ import { Deliveries, Life } from "./crashes.ts";
 import type { EtcdEvent, EtcdMessage } from "./event.ts";
 
 /** What the first pass knows of a server. */
-export interface Surveyed {
+interface Surveyed {
   /** The last line of its first start. It has the state that the server begins with. */
   start: EtcdEvent;
   readonly lives: Life[];
@@ -25,7 +25,7 @@ export class Survey {
   readonly #openChanges = new Set<EtcdEvent>();
   readonly #voters = new Map<string, readonly string[]>();
 
-  /** The voters with which the first server begins that has any. */
+  /** The first voters of the cluster. A server that joins later begins with none. */
   get voters(): readonly string[] {
     return [...this.#voters.values()][0] ?? [...this.servers.keys()];
   }

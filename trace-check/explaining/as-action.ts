@@ -8,8 +8,8 @@ import { oneLine } from "./text.ts";
 const PARAMETERS = ["received", "command", "index", "round"] as const;
 
 /**
- * The event under the name of another action, and what it says that has no place there. Null where it
- * does not tell what that action is about.
+ * The event as another action, and its fields that this action does not have. Null if the event
+ * lacks a parameter of that action.
  *
  * @param received the message that it received, where one was sent
  */

@@ -97,7 +97,7 @@ function weightOf(differences: readonly Pick<Difference, "weight">[]): number {
   return differences.reduce((sum, { weight }) => sum + weight, 0);
 }
 
-/** The sets of rules that, forgotten, leave the least of `own` and bring nothing new; the smallest ones. */
+/** The smallest sets of rules whose removal leaves the fewest differences. */
 function combinationsFor(scene: Scene, compare: Compare, own: Deviation) {
   const asked: readonly string[] = rulesAskedBy(scene.event.action);
   const best: { rules: string[]; left: Pick<Difference, "name" | "weight">[] }[] = [];
@@ -122,7 +122,7 @@ function combinationsFor(scene: Scene, compare: Compare, own: Deviation) {
   return best;
 }
 
-/** What is left of a deviation in another one; null where that has something new. */
+/** The differences that remain without some rules; null if new ones appear. */
 function leftOf(own: Deviation, left: Deviation | null) {
   const isKnown = ({ name, part }: Difference) =>
     own.differences.some((each) => each.name === name && each.part === part);
@@ -145,7 +145,7 @@ function othersWithin({ walk, event, received }: Scene, compare: Compare, most: 
     const found = renamed && compare(walk, renamed.event, false);
     if (!renamed || !found?.isWhole) return [];
     const other = { ...found, differences: [...renamed.surplus, ...found.differences] };
-    // The event must be more of that action than not. A restart is about what it recovers.
+    // Less than half of the event may differ. A restart must match in what it recovers.
     const isRecovered = ({ name }: Difference) => ACTION.Restart.reads.some((it) => it === name);
     if (action === "Restart" && other.differences.some(isRecovered)) return [];
     return sizeOf(other) === 0 || 2 * sizeOf(other) < countDetails(event) ? other : [];

@@ -25,7 +25,7 @@ const AS_WRITTEN: Readonly<Record<string, string>> = { "\\leq": "<=", "\\geq": "
 /** A value is told as long as a reader takes it in. */
 const MOST_VALUE = 80;
 
-/** `looksLike` has the rules of which one, forgotten, makes the event a step of the spec. */
+/** `looksLike` has each rule whose removal alone makes the event a step of the spec. */
 export function diagnose(
   trace: TraceToCheck,
   divergence: Divergence,

@@ -40,7 +40,7 @@ export function minimise(whole: TraceToCheck, divergence: Divergence): TraceToCh
   return partOf(trace, [...kept, last]);
 }
 
-/** The event, and its variables, that keep these from diverging as the whole trace does; null for none. */
+/** Null if these events diverge like the whole trace. Otherwise the event that prevents it. */
 function obstacleIn(trace: TraceToCheck, places: Places, wanted: Divergence) {
   const part = partOf(trace, places);
   const found = judge(part).divergence;

@@ -125,7 +125,7 @@ export function reasonOf(name: string, facts: string): Reason {
   return { name, holds: null, meaning: undefined, facts };
 }
 
-/** What leads to the bug stands beside the values of a variable or a count, and in place of other facts. */
+/** The particular is added to the facts of a variable or a majority. It replaces other facts. */
 function withParticular(reason: Reason, particular: Particular | null): Reason {
   const { name, meaning, facts } = reason;
   if (name !== particular?.name) return reason;
@@ -139,7 +139,7 @@ function needed({ expected = null, actual = null }: Partial<Finding> = {}): stri
   return `It needs ${quoteValue(expected)}, and there is ${quoteValue(actual)}.`;
 }
 
-/** The rules of what a restart lost. Each holds whatever there is in place of what was lost. */
+/** The rule of each variable that a restart lost, whatever value replaced it. */
 function lostByRestart({ action, kind, findings }: Divergence): readonly string[] {
   const lost = findings.map(({ name }) => `recovered${name}`.toLowerCase());
   const rules = action === "Restart" && kind === "mismatch" ? ACTION.Restart.rules : [];

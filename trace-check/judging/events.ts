@@ -72,7 +72,7 @@ export class Network {
   }
 }
 
-/** A small number that messages which say the same have in common, and few others. */
+/** A small hash of the content. Equal messages have the same one. */
 function hashOf(message: TraceMessage): number {
   const { from, to, term, prevLogIndex, matchIndex, leaderCommit, round, entries } =
     Object(message);

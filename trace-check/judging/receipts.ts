@@ -7,7 +7,7 @@ import type { Section } from "../reading/sections.ts";
 
 /** The first four messages of an event have a byte each. Other ids are kept as they are. */
 const ID = /^(.+):(\d+):([1-4])$/;
-/** A count that is not told from larger ones: such a message is not forgotten. */
+/** A saturated count. Such a message is never dropped. */
 const MANY = 255;
 
 const RECEIVED = /"[Rr]eceived"\s*:\s*"([^"]*)"/;
@@ -25,7 +25,7 @@ export class Receipts {
     return receipts;
   }
 
-  /** In lines that are not parsed. A wrong count only keeps a message, or makes it seem unsent. */
+  /** Counts without parsing. A wrong count cannot cause a pass: it keeps or drops a message. */
   static async in(sections: readonly Section[]): Promise<Receipts> {
     const receipts = new Receipts();
     for (const section of sections) {

@@ -9,7 +9,7 @@ export interface Wait {
 }
 
 /** What a format knows about the order of its lines. */
-export interface Ordering<Line> {
+interface Ordering<Line> {
   waitOf(line: Line): Wait | null;
   /** Of lines that do not wait, the one with the lowest rank comes first. */
   rankOf(line: Line): number;

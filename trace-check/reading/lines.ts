@@ -61,7 +61,7 @@ export async function* linesOf(source: Source, notices?: Set<string>): AsyncGene
   if (lines.length > 0) yield lines;
 }
 
-/** What makes UTF-8 with newlines of the bytes of a file that begins with these. */
+/** Chooses by the first bytes of a file how to convert it to UTF-8 with newlines. */
 function decoderFor(first: Uint8Array): (bytes: Uint8Array) => Uint8Array {
   // UTF-16 shows in its byte-order mark, or in the zero beside the brace with which a trace begins.
   const start = Buffer.from(first.subarray(0, 2)).toString("hex");

@@ -13,7 +13,7 @@ export interface StepLine extends Place, Pick<TraceEvent, "server"> {
 }
 
 /** A header, and where it is written. */
-export type Headed<Header> = Place & { readonly header: Header };
+type Headed<Header> = Place & { readonly header: Header };
 
 /** Whether the file is one of several that together are an execution. */
 export function isOfExecution(header: TraceHeader): boolean {
@@ -42,8 +42,8 @@ export function requireSame<Header>(
 }
 
 /**
- * What the headers say of an execution, and the order of its lines: a receipt after its send. Of
- * lines that may come next, that of the server named first does, so the order is always the same.
+ * Joins the headers of an execution, and orders its lines: a receipt comes after its send. If several
+ * lines are ready, the header's first server goes first. So the order is always the same.
  * A server's file may be missing as long as nobody received a message of it.
  *
  * @throws TraceFormatError

@@ -38,7 +38,7 @@ const mayBegin = (text: string) =>
 /** A program may write so many lines of text before the header. */
 const MAX_BANNER_LINES = 1000;
 
-/** The lines of a file of so many batches are kept, if it is judged at once. */
+/** A file with fewer batches stays in memory, because it is read again at once. */
 const FEW_BATCHES = 16;
 
 /** So many readers of one file may wait for a later section. */

@@ -11,7 +11,7 @@ interface Sentence {
   readonly reason?: Reason;
 }
 
-export interface ReportSection {
+interface ReportSection {
   readonly label: "why not" | "instead" | "looks like" | "nearest" | "or logged";
   readonly said: readonly Sentence[];
 }

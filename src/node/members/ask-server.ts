@@ -3,7 +3,7 @@ import { ClusterClient } from "../client/cluster-client.ts";
 import type { ServerStatus } from "../running-server.ts";
 import type { NodeServerOptions } from "../settings/options.ts";
 import { parseAddress } from "../transport/address.ts";
-import { assertMayDial } from "../transport/tcp.ts";
+import { assertMayDial } from "../transport/address-rules.ts";
 
 /**
  * Asks for the status of a server at an address; null if that server does not answer there.

@@ -9,7 +9,7 @@ import {
   bindTo,
   parseAddress,
 } from "../transport/address.ts";
-import { addressOf } from "../transport/tcp.ts";
+import { addressOf } from "../transport/address-rules.ts";
 import type { NodeServerOptions } from "./options.ts";
 import { SettingError } from "./settings.ts";
 

@@ -1,4 +1,3 @@
-import { isIP } from "node:net";
 import type { InstallSnapshotRequest, Message, ServerId } from "../../core/index.ts";
 import {
   announce,
@@ -12,14 +11,13 @@ import {
 } from "../codec/index.ts";
 import { type Log, type QuietLog, quietLog, shorten } from "../monitoring/log.ts";
 import type { TlsOptions } from "../settings/options.ts";
-import { SettingError } from "../settings/settings.ts";
 import { type Address, addressText, assertTlsBeyondLoopback, parseAddress } from "./address.ts";
+import { addressOf } from "./address-rules.ts";
 import type { Admission } from "./admission.ts";
 import { IncomingPeer } from "./incoming-peer.ts";
 import { type Accepted, Listener, type Refusal } from "./listener.ts";
 import { PeerLink } from "./peer-link.ts";
 import type { ReceiveSnapshot } from "./snapshot-arrival.ts";
-import { isDnsName, secureContextOf } from "./tls.ts";
 import {
   DEFAULT_LIMITS,
   type LogEnd,
@@ -137,49 +135,6 @@ export class TcpTransport implements Transport {
     clearInterval(this.#timer);
     await this.#parts.close();
   }
-}
-
-/** Where a server is to listen. Throws a SettingError for what cannot be: what, and what to do. */
-export function addressOf({
-  id,
-  listen,
-  servers,
-  tls,
-}: Pick<TcpTransportOptions, "id" | "listen" | "servers" | "tls">): Address {
-  const address = parseAddress(listen);
-  assertTlsBeyondLoopback(address, tls !== null);
-  const byAddress = new Map<string, ServerId>();
-  for (const [peer, text] of Object.entries(servers)) {
-    const dialled = parseAddress(text);
-    assertMayDial(peer, dialled, tls !== null);
-    if (peer !== id && dialled.port === 0) {
-      throw new SettingError(`server ${peer} has port 0, at which it cannot be reached.`);
-    }
-    const reached = addressText(dialled);
-    const other = byAddress.get(reached);
-    if (other !== undefined) {
-      throw new SettingError(`servers ${other} and ${peer} have the same address, ${text}.`);
-    }
-    byAddress.set(reached, peer);
-  }
-  if (tls !== null) {
-    assertCertifiable(id);
-    secureContextOf(tls);
-  }
-  return address;
-}
-
-/** The rule for every address of a server, at a start and in a change. Throws a SettingError. */
-export function assertMayDial(id: ServerId, address: Address, hasTls: boolean): void {
-  assertTlsBeyondLoopback(address, hasTls);
-  if (hasTls) assertCertifiable(id);
-}
-
-function assertCertifiable(id: ServerId): void {
-  if (isDnsName(id) && isIP(id) === 0) return;
-  throw new SettingError(
-    `server ${id}: with TLS the id must be a valid DNS name, for the certificate: letters and digits, with "-" and "." between them.`,
-  );
 }
 
 /** The connections in either direction. */

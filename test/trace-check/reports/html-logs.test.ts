@@ -29,30 +29,20 @@ test("a shorter log differs from the spec's, but not from another server's", () 
   expect(logsHtml(logs, true)).toBe("");
 });
 
+async function reportOn(trace: string): Promise<string> {
+  return (await lockstepAgain(["check", "--engine", "compiled", "--format", "html", trace])).stdout;
+}
+
 test("the report of a wrong log has the marks", async () => {
   const trace = "spec/counterexamples/ForgetLogBeforeConflict.ndjson";
-  const { stdout } = await lockstepAgain([
-    "check",
-    "--engine",
-    "compiled",
-    "--format",
-    "html",
-    trace,
-  ]);
-  expect(stdout).toMatch(
+  expect(await reportOn(trace)).toMatch(
     /first differ at index 1.*By the spec.*<mark>term 2.*In the trace.*<mark>term 1/,
   );
 });
 
 test("the report of an erased entry has the log before and after the call", async () => {
   const trace = "test/trace-check/handlers/samples/corners/snapshot-goes-back.unsafe.ndjson";
-  const { stdout } = await lockstepAgain([
-    "check",
-    "--engine",
-    "compiled",
-    "--format",
-    "html",
-    trace,
-  ]);
-  expect(stdout).toMatch(/first differ at index 2.* before<.*<mark>term 1.* after<.*<mark>none/);
+  expect(await reportOn(trace)).toMatch(
+    /first differ at index 2.* before<.*<mark>term 1.* after<.*<mark>none/,
+  );
 });
