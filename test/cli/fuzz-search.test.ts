@@ -10,14 +10,14 @@ const cwd = mkdtempSync(join(tmpdir(), "lockstep-search-"));
 afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 
 const SCRIPT = join(ROOT, "test", "fuzz", "adapter", "misbehaving.mjs");
-const exec = (way: string) => [
+const exec = (mode: string) => [
   "--exec",
-  `"${process.execPath}" "${SCRIPT}" ${way}`,
+  `"${process.execPath}" "${SCRIPT}" ${mode}`,
   "--timeout",
   "600",
 ];
 // The runs from this seed on are short.
-const ALONE = ["--servers", "1", "--seed", "2648"];
+const ONE_SERVER = ["--servers", "1", "--seed", "2648"];
 const filesOf = (folder: string) => readdirSync(join(cwd, folder)).sort();
 
 async function fuzz(...args: string[]) {
@@ -26,7 +26,7 @@ async function fuzz(...args: string[]) {
 }
 
 test("two workers give the report and the corpus that one gives", async () => {
-  const args = [...exec("correct"), ...ALONE, "--runs", "6", "--corpus"];
+  const args = [...exec("correct"), ...ONE_SERVER, "--runs", "6", "--corpus"];
   const one = await fuzz(...args, "one");
   const two = await fuzz(...args, "two", "--workers", "2");
   expect(one).toMatchObject({ exitCode: 0, report: { runs: 6 } });
@@ -35,7 +35,7 @@ test("two workers give the report and the corpus that one gives", async () => {
 });
 
 test("a search begins with the corpora of others, and leaves foreign files alone", async () => {
-  const args = [...ALONE, "--runs", "4", "--corpus"];
+  const args = [...ONE_SERVER, "--runs", "4", "--corpus"];
   await fuzz(...args, "core");
   const ofCore = filesOf("core");
   const first = await fuzz(...exec("correct"), ...args, "shared");
@@ -51,18 +51,18 @@ test("a search begins with the corpora of others, and leaves foreign files alone
 });
 
 test("--for ends a search that has no number of runs", async () => {
-  const { exitCode, report } = await fuzz(...ALONE, "--for", "0.001s", "--workers", "1");
+  const { exitCode, report } = await fuzz(...ONE_SERVER, "--for", "0.001s", "--workers", "1");
   expect(exitCode).toBe(0);
   expect(report.runs).toBeGreaterThan(0);
 });
 
 test("a failure survives a kill while it is shrunk", async () => {
-  const args = [MAIN, "fuzz", ...exec("throws-then-hangs"), ...ALONE, "--out", "killed"];
+  const args = [MAIN, "fuzz", ...exec("throws-then-hangs"), ...ONE_SERVER, "--out", "killed"];
   const program = spawn(process.execPath, args, { cwd });
-  let said = "";
+  let stderrText = "";
   for await (const text of program.stderr) {
-    said += text;
-    if (said.includes(".schedule.json")) break;
+    stderrText += text;
+    if (stderrText.includes(".schedule.json")) break;
   }
   program.kill("SIGKILL");
   await once(program, "exit");

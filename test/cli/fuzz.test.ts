@@ -7,8 +7,8 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { nightly } from "../nightly.ts";
 import { lockstepAgain, MAIN, type ProgramResult, ROOT, runProgram } from "./program.ts";
 
-/** No Java and no TLC: what the simulator sees by itself. */
-const BARE = { PATH: "/nowhere", HOME: "/nowhere" };
+/** An environment without Java. */
+const NO_JAVA = { PATH: "/nowhere", HOME: "/nowhere" };
 
 let folder = "";
 beforeAll(async () => {
@@ -18,25 +18,25 @@ afterAll(async () => {
   await rm(folder, { recursive: true });
 });
 
-/** In a process of its own. */
-function fuzzAnew(...args: readonly string[]): Promise<ProgramResult> {
-  return runProgram(process.execPath, [MAIN, "fuzz", ...args], { env: BARE, cwd: folder });
+/** Runs the command in a new process. */
+function fuzzInNewProcess(...args: readonly string[]): Promise<ProgramResult> {
+  return runProgram(process.execPath, [MAIN, "fuzz", ...args], { env: NO_JAVA, cwd: folder });
 }
 
 function fuzz(...args: readonly string[]): Promise<ProgramResult> {
-  return lockstepAgain(["fuzz", ...args], { env: BARE, cwd: folder });
+  return lockstepAgain(["fuzz", ...args], { env: NO_JAVA, cwd: folder });
 }
 
 async function hashesIn(name: string): Promise<readonly string[]> {
   const files = (await readdir(join(folder, name))).toSorted();
   const texts = files.map((file) => readFile(join(folder, name, file)));
   return (await Promise.all(texts)).map(
-    (text, at) => `${files[at]} ${createHash("sha256").update(text).digest("hex")}`,
+    (text, index) => `${files[index]} ${createHash("sha256").update(text).digest("hex")}`,
   );
 }
 
 describe("lockstep fuzz", () => {
-  it("finds nothing wrong, and needs no Java for it; TLC may be asked for and does", async () => {
+  it("passes without Java, and needs Java only for --engine tlc", async () => {
     const { exitCode, stdout, stderr } = await fuzz("--runs", "5", "--servers", "3,5", "--json");
     expect(exitCode).toBe(0);
     const document = JSON.parse(stdout);
@@ -62,7 +62,7 @@ describe("lockstep fuzz", () => {
 
   it("writes the same traces for the same seed, whatever the process did before", async () => {
     const args = ["--runs", "5", "--servers", "3", "--seed", "7", "--out"];
-    expect((await fuzzAnew(...args, "one")).exitCode).toBe(0);
+    expect((await fuzzInNewProcess(...args, "one")).exitCode).toBe(0);
     expect((await fuzz(...args, "other")).exitCode).toBe(0);
     const hashes = await hashesIn("one");
     expect(hashes.length).toBe(5);
@@ -81,15 +81,15 @@ describe("lockstep fuzz", () => {
     expect(again.stdout).toContain("OneVoteATerm");
   });
 
-  it("tells a failure without what says nothing, or says it twice", async () => {
-    const { stdout } = await fuzz("--forget", "VoteIsFree", "--servers", "3", "--out", "told");
+  it("reports a failure without empty counts, wrong plurals or a repeated replay command", async () => {
+    const { stdout } = await fuzz("--forget", "VoteIsFree", "--servers", "3", "--out", "reported");
     expect(stdout).not.toMatch(/\b0 traces/);
     expect(stdout).not.toMatch(/\b1 (traces|runs|events|commands|moves)/);
     expect(stdout.match(/npx lockstep fuzz/g)).toHaveLength(1);
     expect(stdout).toMatch(/^replay +npx lockstep fuzz --replay \S+$/m);
   });
 
-  it("says where a forgotten rule was not caught", async () => {
+  it("says when a forgotten rule was not caught", async () => {
     const { exitCode, stdout } = await fuzz("--forget", "MayBeOverwritten", "--runs", "2");
     expect(exitCode).toBe(0);
     expect(stdout).toContain("2 runs without MayBeOverwritten show nothing wrong");
@@ -107,7 +107,7 @@ describe("lockstep fuzz", () => {
       dials: {},
       moves: ["timeout s1"],
     };
-    const file = join(folder, "calm.schedule.json");
+    const file = join(folder, "fault-free.schedule.json");
     await writeFile(file, JSON.stringify(schedule));
     const { exitCode, stdout } = await fuzz("--replay", file);
     expect(exitCode).toBe(0);
@@ -115,7 +115,7 @@ describe("lockstep fuzz", () => {
   });
 
   // `npm test` has TLC judge executions of the simulator in test/cli/start.test.ts.
-  nightly("has TLC judge every trace where it is asked to", async () => {
+  nightly("checks every trace with TLC on request", async () => {
     const args = ["fuzz", "--engine", "both", "--runs", "3", "--servers", "3,5", "--json"];
     const { exitCode, stdout } = await runProgram(process.execPath, [MAIN, ...args], {
       cwd: folder,
@@ -135,9 +135,9 @@ describe("lockstep fuzz", () => {
       env: { ...process.env, TMPDIR: temporary },
       stdio: ["ignore", "ignore", "pipe"],
     });
-    let told = "";
+    let message = "";
     child.stderr.setEncoding("utf8").on("data", (text: string) => {
-      told += text;
+      message += text;
     });
     const ended = new Promise((resolve) => child.once("close", resolve));
     while (child.exitCode === null && (await readdir(temporary)).length === 0) {
@@ -145,9 +145,9 @@ describe("lockstep fuzz", () => {
     }
     child.kill("SIGINT");
     await ended;
-    if (told.includes("No Java")) context.skip();
+    if (message.includes("No Java")) context.skip();
     expect(child.exitCode).toBe(130);
-    expect(told).toContain("stopped by SIGINT");
+    expect(message).toContain("stopped by SIGINT");
     expect(await readdir(temporary)).toEqual([]);
   });
 
@@ -191,9 +191,9 @@ describe("lockstep fuzz", () => {
     ],
     [["--replay", "."], "cannot be read (EISDIR: illegal operation on a directory): name a file"],
     [["--quick"], "--quick"],
-  ] as const)("refuses %j", async (args, told) => {
+  ] as const)("refuses %j", async (args, message) => {
     const { exitCode, stderr } = await fuzz(...args);
-    expect(stderr).toContain(told);
+    expect(stderr).toContain(message);
     expect(stderr.trimEnd().split("\n")).toHaveLength(1);
     expect(exitCode).toBe(2);
   });
@@ -203,17 +203,17 @@ describe("lockstep fuzz", () => {
     [{ moves: ["timeout s9"] }, "names a server beyond s3"],
     [{ forgotten: undefined }, '"forgotten"'],
     [{ mvoes: [] }, '"mvoes" is not a field'],
-  ])("refuses a schedule with %j", async (fault, told) => {
-    const calm = {
+  ])("refuses a schedule with %j", async (change, message) => {
+    const valid = {
       format: "lockstep-schedule",
       version: 1,
       forgotten: null,
       dials: { servers: 3 },
     };
     const file = join(folder, "faulty.schedule.json");
-    await writeFile(file, JSON.stringify({ ...calm, moves: ["timeout s1"], ...fault }));
+    await writeFile(file, JSON.stringify({ ...valid, moves: ["timeout s1"], ...change }));
     const { exitCode, stderr } = await fuzz("--replay", file);
-    expect(stderr).toContain(told);
+    expect(stderr).toContain(message);
     expect(exitCode).toBe(2);
   });
 
@@ -243,7 +243,7 @@ describe("lockstep fuzz", () => {
     expect(stdout).toContain("1 of 2 moves could be made");
   });
 
-  it("refuses a file that is no schedule", async () => {
+  it("refuses a file that is not a schedule", async () => {
     const file = join(folder, "other.json");
     await writeFile(file, "{}");
     const { exitCode, stderr } = await fuzz("--replay", file);

@@ -7,7 +7,7 @@ import type { CommandIo } from "../../src/cli/command.ts";
 import { fuzzCommand } from "../../src/cli/fuzz/fuzz.ts";
 import { runLoop } from "../../src/cli/start/loop.ts";
 import { summaryText } from "../../src/cli/start/summary.ts";
-import { defaultDials } from "../../src/fuzz/sim/campaign.ts";
+import { defaultParameters } from "../../src/fuzz/sim/campaign.ts";
 import { recordSchedule } from "../../src/fuzz/sim/schedule.ts";
 import { formatSchedule } from "../../src/fuzz/sim/schedule-file.ts";
 
@@ -58,9 +58,9 @@ test("so it does where a rule is forgotten and not noticed, and with --replay", 
   const unnoticed = await fuzz("--runs", "2", "--forget", "RoleUnderLeader", "--servers", "1");
   expect(unnoticed.exitCode).toBe(3);
   expect(unnoticed.stdout).toMatch(NOT_EVERYTHING);
-  const dials = defaultDials({ sizes: [3], forgotten: null })(7);
+  const parameters = defaultParameters({ sizes: [3], forgotten: null })(7);
   const file = join(folder, "run.schedule.json");
-  writeFileSync(file, formatSchedule(recordSchedule(dials, 7, null)));
+  writeFileSync(file, formatSchedule(recordSchedule(parameters, 7, null)));
   const replayed = await fuzz("--replay", file, "--out", folder);
   expect(replayed.exitCode).toBe(3);
   expect(replayed.stdout).toMatch(

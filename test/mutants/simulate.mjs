@@ -10,7 +10,7 @@ const [runs, seed] = process.argv.slice(2).map(Number);
 const load = (module) => import(pathToFileURL(join(process.cwd(), "dist", module)).href);
 
 const { runCampaign } = await load("src/fuzz/sim/campaign.js");
-const { comesToAnEnd } = await load("src/cli/fuzz/time-limit.js");
+const { runUnlessEndless } = await load("src/cli/fuzz/time-limit.js");
 const { Watch } = await load("trace-check/index.js");
 
 const { failure } = await runCampaign({
@@ -20,7 +20,7 @@ const { failure } = await runCampaign({
   forgotten: null,
   judge: null,
   judgeEvery: 1,
-  comesToAnEnd,
+  runUnlessEndless,
   watch: (/** @type {string} */ name, /** @type {unknown} */ header) => new Watch(name, header),
 });
 if (failure !== null) {

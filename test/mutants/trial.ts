@@ -5,8 +5,8 @@
  */
 import { join } from "node:path";
 import { setFlagsFromString } from "node:v8";
-import { comesToAnEnd } from "../../src/cli/fuzz/time-limit.ts";
-import { defaultDials } from "../../src/fuzz/sim/campaign.ts";
+import { runUnlessEndless } from "../../src/cli/fuzz/time-limit.ts";
+import { defaultParameters } from "../../src/fuzz/sim/campaign.ts";
 import { executionHeader } from "../../src/fuzz/sim/execution-header.ts";
 import type { RunResult } from "../../src/fuzz/sim/run.ts";
 import type { RunOptions } from "../../src/fuzz/sim/seeded-run.ts";
@@ -84,20 +84,20 @@ async function runTrial({ folder, observer, events, rules }: TrialRequest): Prom
   const module = await import(join(folder, "src/fuzz/sim/run.js")).catch(() => null);
   if (module === null) return { seen: seenAs("NothingThrows"), runs: 0, events: 0 };
   const { runExecution } = module as { readonly runExecution: Simulation };
-  const dialsOf = defaultDials({ sizes: SIZES, steps: STEPS, forgotten: null });
+  const parametersOf = defaultParameters({ sizes: SIZES, steps: STEPS, forgotten: null });
   let before = 0;
   for (let seed = 1; ; seed++) {
-    const dials = dialsOf(seed);
+    const parameters = parametersOf(seed);
     const isJudged = observer === "trace check";
     let run: Run = { trace: [], events: 0, property: null };
-    await comesToAnEnd(() => {
+    await runUnlessEndless(() => {
       const trace: TraceEvent[] = [];
       // A busy machine may end it sooner than an idle one: what there is of it is judged all the same.
       run = { trace, events: MOST_EVENTS, property: "EndsInTime" };
       const note = isJudged ? (event: TraceEvent) => trace.push(event) : () => {};
-      run = { trace, ...runToItsEnd(note, (trace) => runExecution({ dials, seed, trace })) };
+      run = { trace, ...runToItsEnd(note, (trace) => runExecution({ parameters, seed, trace })) };
     }, MOST_CPU_MICROSECONDS);
-    const header = executionHeader(dials, { seed, forgotten: null });
+    const header = executionHeader(parameters, { seed, forgotten: null });
     const found = isJudged
       ? await judge({ name: `seed ${seed}`, header, events: run.trace }, rules)
       : seenInSimulation(run, observer);

@@ -1,9 +1,9 @@
 import { cpSync, existsSync } from "node:fs";
 import { join } from "node:path";
-import { ADAPTER_SIZES, meet } from "../../fuzz/adapter/campaign.ts";
+import { ADAPTER_SIZES, connectAdapter } from "../../fuzz/adapter/campaign.ts";
 import { ChildAdapter } from "../../fuzz/adapter/child.ts";
 import type { Judging } from "../../fuzz/adapter/judged-trace.ts";
-import { adapterDials, runSeed } from "../../fuzz/adapter/run.ts";
+import { adapterParameters, runSeed } from "../../fuzz/adapter/run.ts";
 import { packageFolder } from "../../support/environment.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
 import { LANGUAGES } from "../../teach/lab/languages.ts";
@@ -31,15 +31,15 @@ export const execBenchmark: Benchmark = {
         seconds: 30,
       }),
     );
-    const subject = await meet(child, "safety").catch(({ message }: Error) => {
+    const subject = await connectAdapter(child, "safety").catch(({ message }: Error) => {
       throw new EnvironmentError(`This benchmark needs Python. ${message}`);
     });
-    const dialsOf = adapterDials(ADAPTER_SIZES, subject.offers);
+    const parametersOf = adapterParameters(ADAPTER_SIZES, subject.offers);
     const speed = async (judging: Judging) => {
       let moves = 0;
       const seconds = await secondsOf(async () => {
         for (let seed = 1; seed <= SEEDS; seed++) {
-          const { world } = await runSeed({ ...subject, judging }, dialsOf(seed), seed);
+          const { world } = await runSeed({ ...subject, judging }, parametersOf(seed), seed);
           const { turns, violation } = world;
           if (violation !== null) throw new Error(`seed ${seed}: ${violation.explanation}`);
           moves += turns.length;

@@ -1,7 +1,7 @@
 import { Watch } from "../../../trace-check/index.ts";
-import { defaultDials } from "../../fuzz/sim/campaign.ts";
-import type { Dials } from "../../fuzz/sim/dials.ts";
+import { defaultParameters } from "../../fuzz/sim/campaign.ts";
 import { executionHeader } from "../../fuzz/sim/execution-header.ts";
+import type { SimulationParameters } from "../../fuzz/sim/parameters.ts";
 import { runExecution } from "../../fuzz/sim/run.ts";
 import type { TraceEvent } from "../../trace/format.ts";
 import { eventLine } from "../../trace/writer.ts";
@@ -23,10 +23,12 @@ export const simBenchmark: Benchmark = {
     let steps = 0;
     let bytes = 0;
     const without = () =>
-      stepsPerSecond(sized(bench, SEEDS), (dials, seed) => execute(dials, seed, undefined));
+      stepsPerSecond(sized(bench, SEEDS), (parameters, seed) =>
+        execute(parameters, seed, undefined),
+      );
     const withTrace = () =>
-      stepsPerSecond(sized(bench, SEEDS), (dials, seed) => {
-        const taken = execute(dials, seed, (event) => {
+      stepsPerSecond(sized(bench, SEEDS), (parameters, seed) => {
+        const taken = execute(parameters, seed, (event) => {
           bytes += eventLine(event).length;
         });
         steps += taken;
@@ -51,9 +53,12 @@ export const simBenchmark: Benchmark = {
 /** Steps a second of CPU time with the compiled spec looking at each: the median over the runs. */
 export async function measureWatching(bench: Bench): Promise<number> {
   const measure = () =>
-    stepsPerSecond(sized(bench, WATCHED_SEEDS), (dials, seed) => {
-      const watch = new Watch(`seed ${seed}`, executionHeader(dials, { seed, forgotten: null }));
-      execute(dials, seed, (event) => watch.take(event));
+    stepsPerSecond(sized(bench, WATCHED_SEEDS), (parameters, seed) => {
+      const watch = new Watch(
+        `seed ${seed}`,
+        executionHeader(parameters, { seed, forgotten: null }),
+      );
+      execute(parameters, seed, (event) => watch.take(event));
       if (watch.divergence !== null) throw new Error(`seed ${seed} diverges: nothing was measured`);
       return watch.events;
     });
@@ -62,21 +67,24 @@ export async function measureWatching(bench: Bench): Promise<number> {
 }
 
 /** Over executions of 3 and 5 servers, the same each time; `take` gives the steps of one. */
-function stepsPerSecond(seeds: number, take: (dials: Dials, seed: number) => number): number {
-  const dialsOf = defaultDials({ sizes: [3, 5], forgotten: null });
-  const dials = Array.from({ length: seeds }, (_, seed) => dialsOf(seed));
+function stepsPerSecond(
+  seeds: number,
+  take: (parameters: SimulationParameters, seed: number) => number,
+): number {
+  const parametersOf = defaultParameters({ sizes: [3, 5], forgotten: null });
+  const parameters = Array.from({ length: seeds }, (_, seed) => parametersOf(seed));
   const cpuSeconds = startCpuClock();
-  const steps = dials.reduce((sum, each, seed) => sum + take(each, seed), 0);
+  const steps = parameters.reduce((sum, each, seed) => sum + take(each, seed), 0);
   return Math.round(steps / cpuSeconds());
 }
 
 /** @returns how many steps it had */
 function execute(
-  dials: Dials,
+  parameters: SimulationParameters,
   seed: number,
   trace: ((event: TraceEvent) => void) | undefined,
 ): number {
-  const { violation, steps } = runExecution({ dials, seed, trace });
+  const { violation, steps } = runExecution({ parameters, seed, trace });
   if (violation !== null) throw new Error(`seed ${seed}: ${violation.explanation}`);
   return steps;
 }

@@ -1,6 +1,7 @@
 /** Traces of simulated executions under faults, on which the trace check is measured. */
-import { calmDials, type Dials } from "../../fuzz/sim/dials.ts";
+
 import { executionHeader } from "../../fuzz/sim/execution-header.ts";
+import { faultFreeParameters, type SimulationParameters } from "../../fuzz/sim/parameters.ts";
 import { SeededRun } from "../../fuzz/sim/seeded-run.ts";
 import type { TraceEvent, TraceHeader } from "../../trace/format.ts";
 
@@ -14,8 +15,8 @@ export interface Shape {
 }
 
 /** Leaders append no empty entries, so that logs stay short where clients seldom ask. */
-const DIALS: Dials = {
-  ...calmDials,
+const PARAMETERS: SimulationParameters = {
+  ...faultFreeParameters,
   appendsNoOp: false,
   maxEntriesPerRequest: 3,
   delaySpread: 10,
@@ -34,7 +35,7 @@ const DIALS: Dials = {
 };
 
 export function headerOf({ servers }: Shape, seed: number): TraceHeader {
-  return executionHeader({ ...DIALS, servers }, { seed, forgotten: null });
+  return executionHeader({ ...PARAMETERS, servers }, { seed, forgotten: null });
 }
 
 /**
@@ -57,7 +58,7 @@ export function simulate(
   };
   // The simulator stops a run that goes on far beyond its `steps`.
   const run = SeededRun.ofCore({
-    dials: { ...DIALS, servers, thinkTime, steps: eventsEach },
+    parameters: { ...PARAMETERS, servers, thinkTime, steps: eventsEach },
     seed,
     trace,
   });

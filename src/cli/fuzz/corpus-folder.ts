@@ -16,33 +16,37 @@ import { codeOf, reasonOf } from "../../support/system-error.ts";
 import { outFolder } from "../out-folder.ts";
 import { counted } from "../progress.ts";
 
-const ENDING = ".schedule.json";
-const LARGEST_FILE = 4 * 1024 * 1024;
+const SUFFIX = ".schedule.json";
+const MAX_FILE_BYTES = 4 * 1024 * 1024;
 
+/** Loads a corpus from a folder, and keeps the folder up to date. */
 export class CorpusFolder {
   readonly #folder: string;
-  readonly #say: (text: string) => void;
+  readonly #warn: (text: string) => void;
   /** The files that a search has written, by their schedules. Other files are never removed. */
   readonly #names = new Map<Schedule, string>();
-  /** Files whose features the corpus knows after so many runs. It may then do without them. */
+  /**
+   * By file: the number of runs after which the corpus has its features. From then on, the file is
+   * removed if the corpus does not keep its schedule.
+   */
   readonly #knownAfter = new Map<string, number>();
-  #hasComplained = false;
+  #hasWarned = false;
 
   /** @throws CommandError if the folder cannot be made or written */
-  constructor(folder: string, say: (text: string) => void) {
+  constructor(folder: string, warn: (text: string) => void) {
     outFolder(folder, "--corpus");
     this.#folder = folder;
-    this.#say = say;
+    this.#warn = warn;
   }
 
   /** The schedules that fit, in the order of their names. A damaged file is reported and skipped. */
   read(fits: (schedule: Schedule) => boolean): readonly Schedule[] {
-    const names = readdirSync(this.#folder).filter((name) => name.endsWith(ENDING));
+    const names = readdirSync(this.#folder).filter((name) => name.endsWith(SUFFIX));
     const all = names.sort().flatMap((name) => this.#readFile(name) ?? []);
     const schedules = all.filter(fits);
     const others = all.length - schedules.length;
     const skipped = others === 0 ? "" : `; ${others} more are for another Raft or other options`;
-    this.#say(
+    this.#warn(
       `${this.#folder} has ${counted(schedules.length, "schedule")} to begin with${skipped}\n`,
     );
     return schedules;
@@ -70,15 +74,15 @@ export class CorpusFolder {
       }
     } catch (error) {
       // The search may still find a failure, which matters more.
-      if (!this.#hasComplained)
-        this.#say(
+      if (!this.#hasWarned)
+        this.#warn(
           `--corpus ${this.#folder} cannot be written (${reasonOf(error)}). The search goes on.\n`,
         );
-      this.#hasComplained = true;
+      this.#hasWarned = true;
     }
   }
 
-  /** Another search may read the folder at any time, so it never sees half a file. */
+  /** Writes atomically, because another search may read the folder at any time. */
   #write(name: string, text: string): void {
     const temporary = join(this.#folder, `.${name}.${process.pid}.tmp`);
     writeFileSync(temporary, text);
@@ -89,7 +93,7 @@ export class CorpusFolder {
     const file = join(this.#folder, name);
     try {
       const stats = statSync(file);
-      if (!stats.isFile() || stats.size > LARGEST_FILE)
+      if (!stats.isFile() || stats.size > MAX_FILE_BYTES)
         throw new ScheduleFormatError("it is not a file of at most 4 MiB");
       const schedule = parseSchedule(readFileSync(file, "utf8").replace(/^\uFEFF/, ""));
       if (name === nameOf(formatSchedule(schedule))) this.#names.set(schedule, name);
@@ -98,12 +102,12 @@ export class CorpusFolder {
       // Another search has just removed it.
       if (codeOf(error) === "ENOENT") return null;
       const reason = error instanceof ScheduleFormatError ? error.message : reasonOf(error);
-      this.#say(`${file} is skipped: ${reason}. Correct or remove it.\n`);
+      this.#warn(`${file} is skipped: ${reason}. Correct or remove it.\n`);
       return null;
     }
   }
 }
 
 function nameOf(text: string): string {
-  return `${createHash("sha256").update(text).digest("hex").slice(0, 16)}${ENDING}`;
+  return `${createHash("sha256").update(text).digest("hex").slice(0, 16)}${SUFFIX}`;
 }

@@ -1,4 +1,4 @@
-/** The reports of `lockstep fuzz --exec`. All are made of one result, so they agree. */
+/** The reports of `lockstep fuzz --exec`. All are made from one result, so they agree. */
 import {
   allowedLines,
   githubReport,
@@ -31,7 +31,7 @@ export type ExecResult =
   | { readonly report: FuzzReport; readonly saved: SavedStory | undefined }
   | { readonly error: unknown };
 
-/** @param io says whether to colour */
+/** The report in one format. @param io decides whether it has colours */
 export function execReport(format: ExecFormat, result: ExecResult, io: CommandIo): string {
   if (format === "json") return jsonText(documentOf(result));
   if (format === "text") return textOf(result, io);
@@ -64,7 +64,8 @@ function pageOf(result: ExecResult, io: CommandIo): string {
 function outlineOf(result: ExecResult): Outline {
   const command = "lockstep fuzz";
   if ("error" in result) {
-    const [title, text] = ["the runs did not reach their end", messageOf(result.error)];
+    const title = "the runs did not reach their end";
+    const text = messageOf(result.error);
     const verdict = `FAILED: ${title}`;
     const failures = [{ file: "", line: 0, kind: "stopped", title, text }];
     const summary = `${verdict}\n`;
@@ -107,12 +108,12 @@ function coverageLines(report: FuzzReport): readonly string[] {
     counted(commands, "committed entry", "committed entries"),
     counted(snapshots, "snapshot"),
   ];
-  const seen = Object.entries(faults).flatMap(([kind, count]) =>
+  const faultCounts = Object.entries(faults).flatMap(([kind, count]) =>
     count > 0 ? `${kind} ${count}` : [],
   );
   return [
     counts.join(", "),
-    ...wrap("faults", seen),
+    ...wrap("faults", faultCounts),
     ...(reach !== undefined && verdict === "holds" ? reachLines(reach) : []),
     ...notes.map((note) => `note     ${note}`),
     ...allowedLines(report.allowed),

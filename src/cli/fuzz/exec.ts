@@ -2,14 +2,14 @@
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import {
+  connectAdapter,
   type FuzzReport,
-  meet,
   replayReport,
   runAdapterCampaign,
 } from "../../fuzz/adapter/campaign.ts";
 import { ChildAdapter, type ChildOptions } from "../../fuzz/adapter/child.ts";
 import { AdapterError } from "../../fuzz/adapter/protocol.ts";
-import { adapterDials } from "../../fuzz/adapter/run.ts";
+import { adapterParameters } from "../../fuzz/adapter/run.ts";
 import { adapterRunner, type RunSummary } from "../../fuzz/adapter/runner.ts";
 import { type Story, storyText } from "../../fuzz/adapter/story.ts";
 import { storyPage } from "../../fuzz/adapter/story-page.ts";
@@ -35,7 +35,7 @@ export async function withChild<Result>(
 ): Promise<Result> {
   const child = new ChildAdapter(options);
   try {
-    return await use(await meet(child, isStrict ? "strict" : "safety"));
+    return await use(await connectAdapter(child, isStrict ? "strict" : "safety"));
   } catch (error) {
     throw error instanceof AdapterError ? badInput(error.message) : error;
   } finally {
@@ -51,7 +51,7 @@ export function saveStory(
   replayOf: (scheduleFile: string | null) => string,
   io: CommandIo,
 ) {
-  const { schedule, trace, pictures: _, ...told } = story;
+  const { schedule, trace, pictures: _, ...fields } = story;
   const stem = writeFailureFiles(
     folder,
     name,
@@ -61,8 +61,9 @@ export function saveStory(
   const scheduleFile = stem && `${stem}.schedule.json`;
   const traceFile = stem && `${stem}.ndjson`;
   const replay = replayOf(scheduleFile);
-  const text = `${storyText(story)}\n${traceFile === null ? "" : `trace     ${traceFile}\n`}replay    ${replay}\n`;
-  return { text, json: { ...told, scheduleFile, traceFile, replay } };
+  const traceLine = traceFile === null ? "" : `trace     ${traceFile}\n`;
+  const text = `${storyText(story)}\n${traceLine}replay    ${replay}\n`;
+  return { text, json: { ...fields, scheduleFile, traceFile, replay } };
 }
 
 /** Plays a failure in the browser. */
@@ -82,14 +83,14 @@ export async function fuzzAdapter(
 ): Promise<ExitCode> {
   const { format, fileReports } = options;
   const files = new ReportFiles("fuzz", io);
-  const inFiles: (readonly [ExecFormat, Write])[] = [];
-  const report = (result: ExecResult, isPrinted: boolean) => {
-    if (!isPrinted) printerOf(format, io)(execReport(format, result, io));
-    for (const [each, write] of inFiles) write(execReport(each, result, { ...io, color: false }));
+  const writers: (readonly [ExecFormat, Write])[] = [];
+  const report = (result: ExecResult, isPrintedByDispatch: boolean) => {
+    if (!isPrintedByDispatch) printerOf(format, io)(execReport(format, result, io));
+    for (const [each, write] of writers) write(execReport(each, result, { ...io, color: false }));
     files.close();
   };
   const run = async () => {
-    for (const each of fileReports) inFiles.push([each.format, files.open(each)]);
+    for (const each of fileReports) writers.push([each.format, files.open(each)]);
     return await runAdapter(command, options, schedule, io);
   };
   const result = await run().catch((error: unknown) => {
@@ -121,23 +122,16 @@ async function runAdapter(
   );
   const replayOf = (written: string | null) => {
     const file = options.replay ?? written;
-    const what =
+    const selection =
       file === null
         ? `--seed ${seed} --runs ${report.runs} --servers ${sizes.join(",")}`
         : `--replay ${quoted(file)}`;
-    return execCommand(command, options, what);
+    return execCommand(command, options, selection);
   };
   const [story] = report.failures;
-  const saved =
-    story &&
-    saveStory(
-      story,
-      out ?? FAILURE_FOLDER,
-      schedule ? "replayed" : `failure-seed-${story.seed}`,
-      replayOf,
-      io,
-    );
-  return { report, saved };
+  if (story === undefined) return { report, saved: undefined };
+  const name = schedule ? "replayed" : `failure-seed-${story.seed}`;
+  return { report, saved: saveStory(story, out ?? FAILURE_FOLDER, name, replayOf, io) };
 }
 
 function execCommand(command: string, { isStrict, allow }: FuzzOptions, rest: string): string {
@@ -154,15 +148,15 @@ function searchAdapter(
   const { adapter: _, offers, ...judge } = subject;
   const runner = { repeatedSeed: options.seed, keepsTraces: out !== null };
   const setup: SearchSetup<RunSummary> = {
-    fits: ({ adapter, dials }) =>
-      adapter !== undefined && (dials.firstVoters === 0 || offers.members !== undefined),
+    fits: ({ adapter, parameters }) =>
+      adapter !== undefined && (parameters.firstVoters === 0 || offers.members !== undefined),
     runner: adapterRunner(subject, runner),
     job: { kind: "adapter", child, judge, runner },
   };
   return withSearch(options, setup, io, (search) =>
     runAdapterCampaign(subject, {
       ...search,
-      dialsOf: adapterDials(sizes, offers),
+      parametersOf: adapterParameters(sizes, offers),
       onRun: (run, plan) => {
         if (run.story !== null) {
           const replay = (file: string) =>

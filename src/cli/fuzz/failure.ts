@@ -32,62 +32,65 @@ import { LOCKSTEP, quoted } from "../quoted.ts";
 import { FAILURE_FOLDER, type FuzzOptions, replayBySeed } from "./options.ts";
 import { endsWithin, nextTurn } from "./time-limit.ts";
 
-/** A schedule takes a few milliseconds, and many are tried. */
-const briefly: Attempt = (run) => endsWithin(500, run);
-const atLength: Attempt = (run) => endsWithin(30_000, run);
+/** For shrinking: a schedule takes a few milliseconds, and many are tried. */
+const shortAttempt: Attempt = (run) => endsWithin(500, run);
+const longAttempt: Attempt = (run) => endsWithin(30_000, run);
 
-/** What a schedule leads to, once more, and what the spec says of it. */
+/** The result of replaying a schedule, and the spec's verdict on its trace. */
 export interface ReplayedFailure {
-  /** The property that an oracle saw fall; null where none did. */
+  /** The property that an oracle found violated; null if there is none. */
   readonly property: string | null;
   readonly explanation: string | null;
-  /** Keys whose history was too much for the linearizability check. */
+  /** Keys whose history was too large for the linearizability check. */
   readonly undecided: readonly string[];
   readonly moves: readonly string[];
   readonly events: number;
-  /** What the trace check says of the trace; null where none could be made. */
+  /** The result of checking the trace; null if there is no trace file. */
   readonly check: CheckResult | null;
-  /** Null where the moves alone do not show it, as with a lack of progress, or nothing can be written. */
+  /**
+   * Null if the moves alone do not show the failure, as with a lack of progress, or if writing
+   * failed.
+   */
   readonly scheduleFile: string | null;
-  /** Null where nothing can be written. */
+  /** Null if writing failed. */
   readonly traceFile: string | null;
-  /** The command that shows all this again. */
+  /** The command that repeats the failure. */
   readonly replay: string;
 }
 
-/** Where what is replayed comes from and goes to. */
-export interface ReplayPlaces {
+/** Where a replay writes its files. */
+export interface ReplayOutput {
   readonly folder: string;
-  /** Of the files in the folder, without their endings. */
+  /** The name of the files, without their extensions. */
   readonly name: string;
-  /** Where the schedule lies already; null: it is written. */
+  /** The file that has the schedule already; null to write a new one. */
   readonly scheduleFile: string | null;
-  /** The command that shows the same where the schedule cannot be written. */
+  /** The command that repeats the failure if the schedule cannot be written. */
   readonly replayWithoutFile: string;
-  /** Is told where a folder cannot be written. */
-  readonly say: (text: string) => void;
+  /** Prints a warning if a folder cannot be written. */
+  readonly warn: (text: string) => void;
 }
 
-/** Replays a schedule, writes it and its trace to a folder, and has the trace checked. */
+/** Replays a schedule, writes it and its trace to a folder, and checks the trace. */
 export async function replayAndWrite(
   schedule: Schedule,
-  places: ReplayPlaces,
+  output: ReplayOutput,
   engine: Engine,
 ): Promise<ReplayedFailure> {
-  const { folder, name, say } = places;
-  const { violation, undecided, applied, events } = replaySchedule(schedule, true, atLength);
-  const scheduleFileAt = (stem: string) => places.scheduleFile ?? `${stem}.schedule.json`;
+  const { folder, name, warn } = output;
+  const { violation, undecided, applied, events } = replaySchedule(schedule, true, longAttempt);
+  const scheduleFileAt = (stem: string) => output.scheduleFile ?? `${stem}.schedule.json`;
   const replayAt = (stem: string) => `${LOCKSTEP} fuzz --replay ${quoted(scheduleFileAt(stem))}`;
   const headerAt = (stem: string) =>
-    executionHeader(schedule.dials, { forgotten: schedule.forgotten, replay: replayAt(stem) });
+    executionHeader(schedule.parameters, { forgotten: schedule.forgotten, replay: replayAt(stem) });
   const stem = writeFailureFiles(
     folder,
     name,
     (at) => ({
-      ...(places.scheduleFile === null ? { ".schedule.json": formatSchedule(schedule) } : {}),
+      ...(output.scheduleFile === null ? { ".schedule.json": formatSchedule(schedule) } : {}),
       ".ndjson": traceText(headerAt(at), events),
     }),
-    say,
+    warn,
   );
   const traceFile = stem === null ? null : `${stem}.ndjson`;
   return {
@@ -97,54 +100,52 @@ export async function replayAndWrite(
     moves: applied.map(formatMove),
     events: events.length,
     check: traceFile === null || events.length === 0 ? null : await checkFile(traceFile, engine),
-    scheduleFile: stem === null ? places.scheduleFile : scheduleFileAt(stem),
+    scheduleFile: stem === null ? output.scheduleFile : scheduleFileAt(stem),
     traceFile,
-    replay: stem === null ? places.replayWithoutFile : replayAt(stem),
+    replay: stem === null ? output.replayWithoutFile : replayAt(stem),
   };
 }
 
-/** A failure as it is told, and what it was shrunk from. */
+/** A failure for the report, with the run that it was shrunk from. */
 export interface ReportedFailure extends ReplayedFailure {
   readonly seed: number;
   /** How many moves the run had before it was shrunk. */
   readonly movesBefore: number;
 }
 
-/** Shrinks a failure of a campaign, writes it down, and has its first wrong step explained. */
+/** Shrinks a failure of a campaign, writes its files, and explains its first wrong step. */
 export async function reportFailure(
   failure: CampaignFailure<Divergence>,
   options: FuzzOptions,
   engine: Engine,
-  say: (text: string) => void,
+  warn: (text: string) => void,
 ): Promise<ReportedFailure> {
   const folder = options.out ?? FAILURE_FOLDER;
-  const attempt = failure.violation?.property === NEVER_RETURNS.property ? briefly : atLength;
+  const attempt =
+    failure.violation?.property === NEVER_RETURNS.property ? shortAttempt : longAttempt;
   const whole = scheduleOfFailure(failure, options.forgotten, attempt);
-  const isShown =
+  const doMovesShowIt =
     failure.violation === null || replaySchedule(whole, false, attempt).violation !== null;
-  if (isShown) {
+  if (doMovesShowIt) {
     const replayOf = (file: string) => `${LOCKSTEP} fuzz --replay ${quoted(file)}`;
-    saveUnshrunk(formatSchedule(whole), failure.seed, folder, replayOf, say);
-  } else say(`Seed ${failure.seed} fails. Repeat it: ${replayBySeed(failure.seed, options)}\n`);
+    saveUnshrunk(formatSchedule(whole), failure.seed, folder, replayOf, warn);
+  } else warn(`Seed ${failure.seed} fails. Repeat it: ${replayBySeed(failure.seed, options)}\n`);
   const unshrunk = { seed: failure.seed, schedule: whole, movesBefore: whole.moves.length };
   // Its seed alone does not repeat a run that has schedules.
   const shrunk =
     (await shrink(failure, options, engine)) ?? (failure.schedules?.length ? unshrunk : null);
   const { seed } = shrunk ?? failure;
-  const places = {
+  const needsEarlierRuns = seed === failure.seed && failure.schedules?.length;
+  const output = {
     folder,
     name: `failure-seed-${seed}`,
     scheduleFile: null,
-    replayWithoutFile: replayBySeed(
-      seed,
-      options,
-      seed === failure.seed && failure.schedules?.length ? options.seed : seed,
-    ),
-    say,
+    replayWithoutFile: replayBySeed(seed, options, needsEarlierRuns ? options.seed : seed),
+    warn,
   };
-  if (shrunk === null) return await reportWholeRun(failure, options.forgotten, places, engine);
+  if (shrunk === null) return await reportWholeRun(failure, options.forgotten, output, engine);
   const { schedule, movesBefore } = shrunk;
-  return { seed, movesBefore, ...(await replayAndWrite(schedule, places, engine)) };
+  return { seed, movesBefore, ...(await replayAndWrite(schedule, output, engine)) };
 }
 
 async function shrink(
@@ -152,34 +153,35 @@ async function shrink(
   options: FuzzOptions,
   engine: Engine,
 ): Promise<ShrunkFailure | null> {
-  const { seed, dials, violation } = failure;
+  const { seed, parameters, violation } = failure;
   const { forgotten } = options;
   const judge = (traces: readonly ExecutionTrace[]) => engine.check(traces);
   if (violation === null) return await shrinkDivergence(failure, forgotten, judge);
   const shrunk = await shrinkViolation({ ...failure, violation }, forgotten, options.sizes, {
-    attempt: briefly,
+    attempt: shortAttempt,
     nextTurn,
   });
   if (shrunk !== null || failure.schedules?.length) return shrunk;
-  // What shows only in the whole run may have begun with one wrong step.
+  // The moves alone do not show the violation. But the trace may have a wrong step that can be
+  // shrunk.
   const [verdict] = await engine.check([traceOf(failure, forgotten)]);
   const divergence = verdict?.divergence ?? null;
   if (divergence === null) return null;
-  return await shrinkDivergence({ seed, dials, divergence }, forgotten, judge);
+  return await shrinkDivergence({ seed, parameters, divergence }, forgotten, judge);
 }
 
-/** A failure that no list of moves shows: told by its seed. */
+/** Reports a failure by its seed, because no list of moves shows it. */
 async function reportWholeRun(
   failure: CampaignFailure<Divergence>,
   forgotten: string | null,
-  { folder, name, replayWithoutFile: replay, say }: ReplayPlaces,
+  { folder, name, replayWithoutFile: replay, warn }: ReplayOutput,
   engine: Engine,
 ): Promise<ReportedFailure> {
-  const { seed, dials, violation } = failure;
+  const { seed, parameters, violation } = failure;
   const { events } = traceOf(failure, forgotten);
-  const header = executionHeader(dials, { seed, forgotten, replay });
+  const header = executionHeader(parameters, { seed, forgotten, replay });
   const text = traceText(header, events);
-  const stem = writeFailureFiles(folder, name, () => ({ ".ndjson": text }), say);
+  const stem = writeFailureFiles(folder, name, () => ({ ".ndjson": text }), warn);
   const traceFile = stem === null ? null : `${stem}.ndjson`;
   return {
     seed,
@@ -196,14 +198,14 @@ async function reportWholeRun(
   };
 }
 
-/** The run once more, with its trace. */
+/** Repeats the run to get its trace. */
 function traceOf(failure: CampaignFailure<Divergence>, forgotten: string | null): ExecutionTrace {
-  const { seed, dials } = failure;
+  const { seed, parameters } = failure;
   const events: TraceEvent[] = [];
   const rules = forgotten === null ? null : forgetRule(forgotten);
   const trace = (event: TraceEvent) => events.push(event);
-  atLength(() => runExecution({ dials, seed, rules: rules ?? undefined, trace }));
-  const header = executionHeader(dials, { seed, forgotten });
+  longAttempt(() => runExecution({ parameters, seed, rules: rules ?? undefined, trace }));
+  const header = executionHeader(parameters, { seed, forgotten });
   return { name: `run of seed ${seed}`, header, events };
 }
 
@@ -221,56 +223,60 @@ export function saveUnshrunk(
   seed: number,
   folder: string,
   replayOf: (file: string) => string,
-  say: (text: string) => void,
+  warn: (text: string) => void,
 ): void {
   const files = () => ({ ".schedule.json": schedule });
-  const stem = writeFailureFiles(folder, `unshrunk-seed-${seed}`, files, say);
+  const stem = writeFailureFiles(folder, `unshrunk-seed-${seed}`, files, warn);
   const saved = stem === null ? "" : `It is saved: ${replayOf(`${stem}.schedule.json`)}\n`;
-  say(`Seed ${seed} fails. Looking for the fewest moves.\n${saved}`);
+  warn(`Seed ${seed} fails. Looking for the fewest moves.\n${saved}`);
 }
 
-/** The endings of files, and what is in each; a text may name the files by their common stem. */
+/**
+ * Gives the text of each file by its extension. `stem` is their path without it, which a text may
+ * mention.
+ */
 export type FilesOf = (stem: string) => Readonly<Record<string, string>>;
 
 /**
- * Writes files into a folder, or where that cannot be written into a new one among the system's
- * temporary ones. A file of another content is left alone: then the name gets a number.
+ * Writes files into a folder. If that fails, it writes them into a new temporary folder. It never
+ * overwrites a file with different content, but adds a number to the name.
  *
- * @param say is told where they are instead, or that they are nowhere
- * @returns the path that all of them begin with; null where nothing could be written
+ * @param warn prints a warning if the wanted folder cannot be written
+ * @returns the path of the files without their extensions; null if nothing could be written
  */
 export function writeFailureFiles(
   wanted: string,
   name: string,
   filesOf: FilesOf,
-  say: (text: string) => void,
+  warn: (text: string) => void,
 ): string | null {
   try {
     makeFolder(wanted);
-    return writeNew(wanted, name, filesOf);
+    return writeWithFreeName(wanted, name, filesOf);
   } catch (error) {
     const why = `${wanted} cannot be written (${reasonOf(error)})`;
     try {
-      const stem = writeNew(mkdtempSync(join(tmpdir(), "lockstep-fuzz-")), name, filesOf);
-      say(`${why}: the failure is in ${stem}.* instead\n`);
+      const stem = writeWithFreeName(mkdtempSync(join(tmpdir(), "lockstep-fuzz-")), name, filesOf);
+      warn(`${why}: the failure is in ${stem}.* instead\n`);
       return stem;
     } catch (other) {
-      say(`${why}, nor can ${tmpdir()} (${reasonOf(other)}): name another folder with --out\n`);
+      warn(`${why}, nor can ${tmpdir()} (${reasonOf(other)}): name another folder with --out\n`);
       return null;
     }
   }
 }
 
-function writeNew(folder: string, name: string, filesOf: FilesOf): string {
+function writeWithFreeName(folder: string, name: string, filesOf: FilesOf): string {
   for (let number = 1; ; number++) {
     const stem = join(folder, number === 1 ? name : `${name}-${number}`);
     const files = Object.entries(filesOf(stem));
-    if (files.every(([ending, text]) => isWritten(`${stem}${ending}`, text))) return stem;
+    if (files.every(([extension, text]) => writeUnlessDifferent(`${stem}${extension}`, text)))
+      return stem;
   }
 }
 
-/** Writes the file; false where one of another content is there. */
-function isWritten(file: string, text: string): boolean {
+/** Writes the file. @returns false if a file with different content exists */
+function writeUnlessDifferent(file: string, text: string): boolean {
   try {
     writeFileSync(file, text, { flag: "wx" });
     return true;

@@ -58,9 +58,9 @@ import {
 import { campaignJson, campaignText, failureJson, failureText } from "./report.ts";
 import { readRules, rulesText } from "./rules.ts";
 import { type SearchSetup, withSearch } from "./search.ts";
-import { comesToAnEnd, nextTurn } from "./time-limit.ts";
+import { nextTurn, runUnlessEndless } from "./time-limit.ts";
 
-const MOST_SCHEDULE = 64 * 1024 * 1024;
+const MAX_SCHEDULE_LENGTH = 64 * 1024 * 1024;
 
 const HELP = `Runs the implementation in simulated clusters under random faults: lost, repeated and reordered
 messages, partitions, crashes, wrong clocks. It checks the properties at every step, the clients'
@@ -128,14 +128,14 @@ async function replay(options: FuzzOptions, file: string, io: CommandIo): Promis
     throw badInput(`${file} is a schedule of another Raft: add --exec with its command.`);
   }
   const engine = await findEngine(options, io);
-  const places = {
+  const output = {
     folder: options.out ?? FAILURE_FOLDER,
     name: "replayed",
     scheduleFile: file,
     replayWithoutFile: `${LOCKSTEP} fuzz --replay ${quoted(file)}`,
-    say: io.stderr,
+    warn: io.stderr,
   };
-  const failure = await replayAndWrite(schedule, places, engine);
+  const failure = await replayAndWrite(schedule, output, engine);
   const fails = failure.property !== null || (failure.check?.invalid ?? 0) > 0;
   const verdict = runVerdict(!fails, failure.undecided);
   if (options.isJson) io.stdout(jsonText({ verdict, fails, ...failureJson(failure) }));
@@ -155,17 +155,19 @@ function undecidedKeys({ undecided }: ReplayedFailure): string {
   return `; the ${histories} of ${undecided.join(", ")} ${are} too large to check for linearizability`;
 }
 
-/** How many moves of a schedule could be made: one whose message was never sent cannot. */
+/**
+ * Says how many moves of a schedule could be made. A message that was never sent cannot be
+ * delivered.
+ */
 function madeText(made: number, all: number): string {
-  return made === all
-    ? `${all === 1 ? "the 1 move" : `all ${all} moves`} made`
-    : `${made} of ${all} moves could be made`;
+  if (made !== all) return `${made} of ${all} moves could be made`;
+  return all === 1 ? "the 1 move made" : `all ${all} moves made`;
 }
 
 /** @throws CommandError for a file that is not a schedule */
 export async function readSchedule(file: string) {
   try {
-    return parseSchedule(await textOf(file));
+    return parseSchedule(await readScheduleText(file));
   } catch (error) {
     if (error instanceof ScheduleFormatError) {
       throw badInput(
@@ -179,15 +181,16 @@ export async function readSchedule(file: string) {
   }
 }
 
-/** Read in pieces, since what is no schedule may have no end. */
-async function textOf(file: string): Promise<string> {
+/** Reads in chunks and with a limit, because a wrong file, such as /dev/zero, may be endless. */
+async function readScheduleText(file: string): Promise<string> {
   let text = "";
   let decoder: TextDecoder | undefined;
-  for await (const piece of createReadStream(file)) {
+  for await (const chunk of createReadStream(file)) {
     // It drops a byte order mark.
-    decoder ??= new TextDecoder(encodingOf(piece));
-    text += decoder.decode(piece, { stream: true });
-    if (text.length > MOST_SCHEDULE) throw new ScheduleFormatError("it is too long for a schedule");
+    decoder ??= new TextDecoder(encodingOf(chunk));
+    text += decoder.decode(chunk, { stream: true });
+    if (text.length > MAX_SCHEDULE_LENGTH)
+      throw new ScheduleFormatError("it is too long for a schedule");
   }
   return text;
 }
@@ -196,17 +199,17 @@ async function fuzz(options: FuzzOptions, io: CommandIo): Promise<ExitCode> {
   tuneV8();
   const engine = await findEngine(options, io);
   const started = performance.now();
-  let judging = 0;
+  let judgingMilliseconds = 0;
   const judge = async (traces: readonly ExecutionTrace[]) => {
     const judgingStarted = performance.now();
     const verdicts = await engine.check(traces);
-    judging += performance.now() - judgingStarted;
+    judgingMilliseconds += performance.now() - judgingStarted;
     return verdicts;
   };
   if (options.out !== null) outFolder(options.out);
   const traces = traceWriter(options, io);
   const result = await runAll(options, judge, traces.write, io);
-  const milliseconds = Math.max(1, performance.now() - started - judging);
+  const milliseconds = Math.max(1, performance.now() - started - judgingMilliseconds);
   const eventsPerSecond = Math.round((1000 * result.events) / milliseconds);
   const verdict = runVerdict(result.failure === null, result.undecided);
   const failure =
@@ -216,7 +219,7 @@ async function fuzz(options: FuzzOptions, io: CommandIo): Promise<ExitCode> {
   if (options.isJson) io.stdout(jsonText(campaignJson(options, result, failure, eventsPerSecond)));
   else {
     io.stdout(campaignText(result, eventsPerSecond));
-    io.stdout(failure === null ? standsText(options, verdict, io) : failureText(failure, io));
+    io.stdout(failure === null ? noFailureText(options, verdict, io) : failureText(failure, io));
   }
   return verdict === "holds" ? traces.exitCode() : exitCodeOfVerdict(verdict);
 }
@@ -226,9 +229,9 @@ function watch(name: string, header: TraceHeader): Watch {
 }
 
 /**
- * Runs the executions. Where a rule is forgotten, invariants and oracles look on alone at first:
- * what they see costs a thousandth, and shrinks as much faster. What they miss is left to the
- * judge.
+ * Runs the executions. With a forgotten rule, a first pass uses only the invariants and oracles,
+ * because their failures are much faster to find and to shrink. If they find nothing, a second pass
+ * also checks against the spec.
  */
 async function runAll(
   options: FuzzOptions,
@@ -246,14 +249,14 @@ async function runAll(
     judgeEvery: options.checkEvery,
     ...(options.out === null ? {} : { onTrace }),
     betweenRuns: nextTurn,
-    comesToAnEnd,
+    runUnlessEndless,
   };
   // A second pass would take the time of --for again.
   if (options.forgotten === null || options.duration !== null)
     return await searchCore(campaign, options, io);
   const { onTrace: _, watch: __, ...untraced } = campaign;
-  const alone = await searchCore({ ...untraced, judge: null }, options, io);
-  return alone.failure === null ? await searchCore(campaign, options, io) : alone;
+  const firstPass = await searchCore({ ...untraced, judge: null }, options, io);
+  return firstPass.failure === null ? await searchCore(campaign, options, io) : firstPass;
 }
 
 function searchCore(campaign: CampaignOptions<Divergence>, options: FuzzOptions, io: CommandIo) {
@@ -266,7 +269,9 @@ function searchCore(campaign: CampaignOptions<Divergence>, options: FuzzOptions,
   return withSearch(options, setup, io, (search) => runCampaign({ ...campaign, search }));
 }
 
-/** The engine that judges whole traces: of a failure, and of TLC's of every run. */
+/**
+ * The engine that checks whole traces: the trace of a failure, and with TLC also those of the runs.
+ */
 async function findEngine({ engine }: FuzzOptions, io: CommandIo): Promise<Engine> {
   if (engine === "compiled") return createCompiledEngine();
   const tlc = createTlcEngine(
@@ -275,30 +280,35 @@ async function findEngine({ engine }: FuzzOptions, io: CommandIo): Promise<Engin
   return engine === "tlc" ? tlc : crossCheck(tlc, createCompiledEngine());
 }
 
-/** Writes traces to `--out`. One that cannot be is told, and what the others show is not lost. */
+/**
+ * Writes traces to `--out`. After a write error it prints a warning and stops writing, but the runs
+ * continue.
+ */
 function traceWriter(options: FuzzOptions, io: CommandIo) {
   const { out } = options;
-  let fault: CommandError | null = null;
+  let writeError: CommandError | null = null;
   return {
     write: async ({ header, events }: ExecutionTrace) => {
-      if (out === null || fault !== null) return;
+      if (out === null || writeError !== null) return;
       const replay = replayBySeed(Number(header.seed), options, options.seed);
       const file = join(out, `seed-${header.seed}.ndjson`);
       try {
         writeFileSync(file, traceText({ ...header, replay }, events));
       } catch (error) {
-        fault = cannotWrite(file, error, "name another folder with --out");
+        writeError = cannotWrite(file, error, "name another folder with --out");
         io.stderr(
-          `lockstep fuzz: ${fault.message} The runs continue, but no more traces are written.\n`,
+          `lockstep fuzz: ${writeError.message} The runs continue, but no more traces are written.\n`,
         );
       }
     },
-    /** Of a campaign in which nothing went wrong: other than 0 where a trace could not be written. */
-    exitCode: () => fault?.exitCode ?? EXIT.holds,
+    /**
+     * The exit code for a campaign without a failure. It is not 0 if a trace could not be written.
+     */
+    exitCode: () => writeError?.exitCode ?? EXIT.holds,
   };
 }
 
-function standsText(options: FuzzOptions, verdict: RunVerdict, io: CommandIo): string {
+function noFailureText(options: FuzzOptions, verdict: RunVerdict, io: CommandIo): string {
   if (verdict === "undecided") {
     return `${verdictWord(io, verdict)}  nothing wrong was found, but some histories are too large to check\n`;
   }

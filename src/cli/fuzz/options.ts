@@ -19,15 +19,15 @@ export type ExecFormat = (typeof EXEC_FORMATS)[number];
 
 export const FAILURE_FOLDER = "fuzz-failures";
 const DEFAULT_RUNS = 200;
-/** Where a rule is forgotten: what it takes to go wrong may be rare. */
-const DEFAULT_RUNS_FORGETFUL = 500;
+/** More runs with a forgotten rule, because the failure may be rare. */
+const DEFAULT_RUNS_WITH_FORGET = 500;
 /** All sizes, the usual ones more often. */
 export const DEFAULT_SIZES: readonly number[] = [1, 2, 3, 3, 3, 3, 4, 4, 5, 5, 5, 6, 7];
 
 /** With more runs than this, TLC checks a sample of so many traces and not every one. */
-const MOST_CHECKED = 1000;
-const LARGEST_SEED = 2 ** 31 - 1;
-const MOST_RUNS = 100_000_000;
+const MAX_CHECKED_BY_TLC = 1000;
+const MAX_SEED = 2 ** 31 - 1;
+const MAX_RUNS = 100_000_000;
 const SEARCH_OPTIONS = ["for", "workers", "corpus"];
 const SECONDS_OF_UNIT: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600 };
 
@@ -66,12 +66,12 @@ export const EXEC_OPTIONS = {
 
 export const FUZZ_OPTIONS = { ...COMMON_OPTIONS, ...EXEC_OPTIONS };
 
-/** @throws CommandError, or parseArgs' own error, for what makes no sense */
+/** @throws CommandError, or an error of `parseArgs`, for bad usage */
 export function parseOptions(args: readonly string[]) {
   const values = parseFlags(args, FUZZ_OPTIONS);
   refuseEmpty("--out", values.out);
   refuseEmpty("--corpus", values.corpus);
-  const [passedOver] = given(values, [
+  const [conflicting] = given(values, [
     ...SEARCH_OPTIONS,
     "runs",
     "seed",
@@ -79,26 +79,27 @@ export function parseOptions(args: readonly string[]) {
     "forget",
     "check-every",
   ]);
-  if (values.replay !== undefined && passedOver !== undefined) {
-    throw badInput(`--replay takes everything from its schedule: leave --${passedOver} out.`);
+  if (values.replay !== undefined && conflicting !== undefined) {
+    throw badInput(`--replay takes everything from its schedule: leave --${conflicting} out.`);
   }
   const engine = oneOf("--engine", values.engine ?? "compiled", ENGINES);
   checkExec(values, engine);
-  const [ofCore] =
+  const [coreOption] =
     engine === "compiled"
       ? given(values, [...SEARCH_OPTIONS, "forget", "replay", "check-every", "list-rules"])
       : ["engine"];
-  if (values["whole-servers"] && ofCore !== undefined) {
-    throw badInput(`--whole-servers does not take --${ofCore}: leave one of them out.`);
+  if (values["whole-servers"] && coreOption !== undefined) {
+    throw badInput(`--whole-servers does not take --${coreOption}: leave one of them out.`);
   }
   const forgotten = parseRule(values.forget);
-  const defaultRuns = forgotten === null ? DEFAULT_RUNS : DEFAULT_RUNS_FORGETFUL;
+  const defaultRuns = forgotten === null ? DEFAULT_RUNS : DEFAULT_RUNS_WITH_FORGET;
   const duration = parseDuration(values.for);
   const runs =
-    integerOption("--runs", values.runs, 1, MOST_RUNS) ??
-    (duration === null ? defaultRuns : MOST_RUNS);
-  // The compiled spec looks on as the run goes: it can look at every one.
-  const everyHowMany = engine === "compiled" ? 1 : Math.max(1, Math.ceil(runs / MOST_CHECKED));
+    integerOption("--runs", values.runs, 1, MAX_RUNS) ??
+    (duration === null ? defaultRuns : MAX_RUNS);
+  // The compiled spec is fast enough to check every run.
+  const defaultCheckEvery =
+    engine === "compiled" ? 1 : Math.max(1, Math.ceil(runs / MAX_CHECKED_BY_TLC));
   return {
     engine,
     runs,
@@ -110,7 +111,7 @@ export function parseOptions(args: readonly string[]) {
       (duration === null ? 1 : availableParallelism()),
     /** The folder of the schedules that searches share; null for none. */
     corpus: values.corpus ?? null,
-    seed: integerOption("--seed", values.seed, 0, LARGEST_SEED - runs) ?? 1,
+    seed: integerOption("--seed", values.seed, 0, MAX_SEED - runs) ?? 1,
     /** Sizes of clusters to draw from. */
     sizes:
       parseSizes(values.servers) ?? (values.exec === undefined ? DEFAULT_SIZES : ADAPTER_SIZES),
@@ -127,9 +128,9 @@ export function parseOptions(args: readonly string[]) {
     forgotten,
     /** A schedule's file to replay; null for none. */
     replay: values.replay ?? null,
-    /** The trace of every how manyth run is checked. */
+    /** The trace of every Nth run is checked. */
     checkEvery:
-      integerOption("--check-every", values["check-every"], 1, LARGEST_SEED) ?? everyHowMany,
+      integerOption("--check-every", values["check-every"], 1, MAX_SEED) ?? defaultCheckEvery,
     listsRules: values["list-rules"],
     runsWholeServers: values["whole-servers"],
     isJson: values.json,
@@ -185,7 +186,7 @@ function parseRule(name: string | undefined): string | null {
 /**
  * The command that repeats one run of a campaign, and shrinks it if it fails.
  *
- * @param first the seed of the first run, if this one has learned from those before it
+ * @param first the seed of the campaign's first run, if this run depends on the runs before it
  */
 export function replayBySeed(
   seed: number,

@@ -1,4 +1,4 @@
-/** What `lockstep fuzz` tells people. */
+/** The text and JSON reports of `lockstep fuzz`. */
 import { type CheckResult, PLAIN, textReport } from "../../../trace-check/index.ts";
 import type { CampaignResult, UndecidedHistory } from "../../fuzz/sim/campaign.ts";
 import { FAULT_KINDS } from "../../fuzz/sim/faults.ts";
@@ -8,8 +8,8 @@ import { counted, withCommas } from "../progress.ts";
 import type { ReplayedFailure, ReportedFailure } from "./failure.ts";
 import type { FuzzOptions } from "./options.ts";
 
-/** Histories that were not decided, and are named in the text. */
-const MOST_NAMED = 5;
+/** The text names at most this many undecided histories. */
+const MAX_NAMED = 5;
 
 /** What was run, in a few lines. */
 export function campaignText(result: CampaignResult, eventsPerSecond: number): string {
@@ -35,16 +35,17 @@ function checkedText({ judgedTraces, judgedEvents }: CampaignResult): string {
 
 function undecidedText(undecided: readonly UndecidedHistory[]): string {
   const histories = counted(undecided.length, "history is", "histories are");
-  const named = undecided.slice(0, MOST_NAMED).map(({ seed, key }) => `${key} of seed ${seed}`);
+  const named = undecided.slice(0, MAX_NAMED).map(({ seed, key }) => `${key} of seed ${seed}`);
   const more = undecided.length > named.length ? ", ..." : "";
   return `undecided  ${histories} too large to check for linearizability: ${named.join(", ")}${more}`;
 }
 
-/** Several to a line, under a title. */
+/** Lists five items on each line. The first line begins with the title. */
 export function wrap(title: string, items: readonly string[]): readonly string[] {
   const lines: string[] = [];
-  for (let at = 0; at < items.length; at += 5) {
-    lines.push(`${at === 0 ? title.padEnd(7) : "       "}  ${items.slice(at, at + 5).join(", ")}`);
+  for (let start = 0; start < items.length; start += 5) {
+    const label = start === 0 ? title : "";
+    lines.push(`${label.padEnd(7)}  ${items.slice(start, start + 5).join(", ")}`);
   }
   return lines;
 }
@@ -70,7 +71,7 @@ export function failureText(failure: ReplayedFailure, io: CommandIo): string {
   ].join("\n");
 }
 
-/** The command is told once, at the end. */
+/** Removes the replay command, because the report prints it once, at the end. */
 function withoutReplay(check: CheckResult): CheckResult {
   const divergences = check.divergences.map((divergence) => ({ ...divergence, replay: null }));
   return { ...check, divergences };
@@ -78,11 +79,11 @@ function withoutReplay(check: CheckResult): CheckResult {
 
 function movesText(moves: readonly string[]): readonly string[] {
   if (moves.length === 0) return [];
-  const lines = moves.map((move, place) => `${String(place + 1).padStart(4)}  ${move}`);
+  const lines = moves.map((move, index) => `${String(index + 1).padStart(4)}  ${move}`);
   return [`It takes ${counted(moves.length, "move")}:`, ...lines, ""];
 }
 
-/** A failure as `--json` has it. */
+/** A failure for `--json`. */
 export function failureJson({ check, ...failure }: ReplayedFailure) {
   return { ...failure, firstWrongStep: check?.divergences[0] ?? null };
 }

@@ -5,23 +5,23 @@ import { readPackageFile } from "../../support/environment.ts";
 /** A rule that can be forgotten. */
 export interface RuleInfo {
   readonly name: string;
-  /** What is lost with it: safety, liveness, or no more than some work. */
+  /** What is lost without the rule: safety, liveness, or only efficiency. */
   readonly kind: "safety" | "liveness" | "cost";
-  /** Of the Raft paper. */
+  /** The section of the Raft paper. */
   readonly section: string;
   readonly sentence: string;
 }
 
 /** The rules in the order of `spec/Raft.tla`. */
 export function readRules(): readonly RuleInfo[] {
-  // It comes with the package; a test holds it against the rules of the core.
+  // The file is part of the package. A test compares it with the rules of the core.
   const { rules }: { readonly rules: readonly RuleInfo[] } = JSON.parse(
     readPackageFile("spec/rules.json"),
   );
   return rules.filter(({ name }) => RULE_NAMES.includes(name));
 }
 
-/** A line a rule. */
+/** One line for each rule. */
 export function rulesText(rules: readonly RuleInfo[]): string {
   const width = Math.max(...rules.map(({ name }) => name.length));
   return rules

@@ -1,4 +1,4 @@
-/** What a search needs of the machine: a clock, a folder, and more processes. */
+/** Gives a search its clock, its corpus folder and its worker processes. */
 import type { Schedule } from "../../fuzz/sim/schedule.ts";
 import { Corpus } from "../../fuzz/sim/search/corpus.ts";
 import type { Outcome, Runner, SearchOptions } from "../../fuzz/sim/search/search.ts";
@@ -35,10 +35,11 @@ export async function withSearch<Result extends Outcome, Report>(
   const started = performance.now();
   const corpus = new Corpus();
   const folder = options.corpus === null ? null : new CorpusFolder(options.corpus, io.stderr);
-  const earlier = folder?.read((each) => sizes.includes(each.dials.servers) && fits(each)) ?? [];
+  const earlier =
+    folder?.read((each) => sizes.includes(each.parameters.servers) && fits(each)) ?? [];
   const save = () => folder?.save(corpus);
-  const count = options.workers > 1 ? options.workers : 0;
-  const workers = Array.from({ length: count }, () => new WorkerProcess<Result>(job));
+  const workerCount = options.workers > 1 ? options.workers : 0;
+  const workers = Array.from({ length: workerCount }, () => new WorkerProcess<Result>(job));
   const closeWorkers = () => {
     for (const worker of workers) worker.close();
   };
@@ -62,8 +63,12 @@ export async function withSearch<Result extends Outcome, Report>(
   process.on("exit", save);
   try {
     return await use({
-      ...{ seed, runs, corpus, earlier, onRun },
-      runners: count === 0 ? [runner] : workers.map((worker) => worker.run),
+      seed,
+      runs,
+      corpus,
+      earlier,
+      onRun,
+      runners: workerCount === 0 ? [runner] : workers.map((worker) => worker.run),
       isOver: () => duration !== null && performance.now() - started >= 1000 * duration,
     });
   } finally {

@@ -1,4 +1,4 @@
-/** Runs that may never end, and can be ended all the same. */
+/** Time limits for synchronous code that may loop for ever. */
 import { createContext, Script } from "node:vm";
 
 const SIGNALS = ["SIGHUP", "SIGINT", "SIGQUIT", "SIGTERM"] as const;
@@ -18,49 +18,51 @@ export function endsWithin(milliseconds: number, run: () => void): boolean {
     script.runInContext(context, { timeout: milliseconds });
     return true;
   } catch (error) {
-    // The error is one of the context: to this program it is an object like any other.
+    // The error comes from another V8 context, so `instanceof Error` is false.
     const { code } = error as { readonly code?: unknown };
     if (code === "ERR_SCRIPT_EXECUTION_TIMEOUT") return false;
     throw error;
   }
 }
 
-/** How long a run may take at first, and by how much more when it is tried again. */
+/** The time limit of the first attempt. Each retry multiplies it by `RETRY_FACTOR`. */
 const FIRST_MILLISECONDS = 1000;
-const MORE = 4;
+const RETRY_FACTOR = 4;
 
-/** A run that needs more of the processor than this has no end. The longest take a second or two. */
-const MOST_CPU_MICROSECONDS = 10_000_000;
+/** A run that needs more CPU time than this counts as endless. The longest take a second or two. */
+const MAX_CPU_MICROSECONDS = 10_000_000;
 
 /**
- * Calls `run`, again from its beginning with more time if the machine was too busy, until it has
- * ended or has had far more of the processor than it needs.
+ * Calls `run` with a time limit. The machine may be busy, so after a timeout it starts `run` again
+ * with a longer limit. It gives up when one attempt has used `maxCpuMicroseconds`.
  *
- * @param most what is far more than it needs
  * @returns whether it ended
  */
-export async function comesToAnEnd(
+export async function runUnlessEndless(
   run: () => void,
-  most = MOST_CPU_MICROSECONDS,
+  maxCpuMicroseconds = MAX_CPU_MICROSECONDS,
 ): Promise<boolean> {
   if (endsWithin(FIRST_MILLISECONDS, run)) return true;
-  for (let milliseconds = FIRST_MILLISECONDS * MORE; ; milliseconds *= MORE) {
-    // Signals that came meanwhile are heard here.
+  for (let milliseconds = FIRST_MILLISECONDS * RETRY_FACTOR; ; milliseconds *= RETRY_FACTOR) {
+    // Handle the signals that arrived during the attempt.
     await nextTurn();
     const before = process.cpuUsage();
-    if (endsAtSignals(() => endsWithin(milliseconds, run))) return true;
+    if (withDefaultSignalHandling(() => endsWithin(milliseconds, run))) return true;
     const { user, system } = process.cpuUsage(before);
-    if (user + system >= most) return false;
+    if (user + system >= maxCpuMicroseconds) return false;
   }
 }
 
-/** Lets the process hear signals, and whatever else waits. */
+/** Yields to the event loop, so that signals and timers are handled. */
 export function nextTurn(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }
 
-/** Has signals end the process at once, as they do by default: while a loop runs, no listener is called. */
-function endsAtSignals<Result>(act: () => Result): Result {
+/**
+ * Calls `act` without signal listeners. A listener cannot run during a loop, but the default action
+ * still ends the process.
+ */
+function withDefaultSignalHandling<Result>(act: () => Result): Result {
   const listeners = SIGNALS.map((signal) => [signal, process.rawListeners(signal)] as const);
   for (const signal of SIGNALS) process.removeAllListeners(signal);
   try {

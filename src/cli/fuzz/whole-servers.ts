@@ -42,7 +42,7 @@ interface Summary {
 }
 
 const PROGRESS_RUNS = 50;
-const MOST_STORY_LINES = 60;
+const MAX_STORY_LINES = 60;
 
 /** Runs seed after seed, up to the first failure. */
 export async function fuzzWholeServers(options: Options, io: CommandIo): Promise<ExitCode> {
@@ -90,12 +90,12 @@ async function runNext(simulator: Simulator, options: Options, traces: string, s
   const violation =
     result.violation ?? (result.isTraced ? await checkTraces(traces, summary) : null);
   if (violation === null && out === null) return;
-  const kept = join(out ?? FAILURE_FOLDER, `whole-servers-seed-${seed}`);
-  const log = await keep(result, traces, kept);
+  const folder = join(out ?? FAILURE_FOLDER, `whole-servers-seed-${seed}`);
+  const log = await saveRun(result, traces, folder);
   if (violation === null) return;
   const servers = sizes === DEFAULT_SIZES ? "" : ` --servers ${sizes.join(",")}`;
   const replay = `npx lockstep fuzz --whole-servers --seed ${seed} --runs 1${servers}`;
-  const what = violation.what.replaceAll(traces, join(kept, "traces"));
+  const what = violation.what.replaceAll(traces, join(folder, "traces"));
   summary.failure = { ...violation, what, seed, story: result.story, log, replay };
 }
 
@@ -112,8 +112,12 @@ async function checkTraces(traces: string, summary: Summary): Promise<Violation 
   return { property: "TraceIsOfTheSpec", what: `\n${textReport(result)}` };
 }
 
-/** @returns the file of the log */
-async function keep({ log, isTraced }: RunResult, traces: string, folder: string): Promise<string> {
+/** Saves the log and the traces of a run. @returns the path of the log */
+async function saveRun(
+  { log, isTraced }: RunResult,
+  traces: string,
+  folder: string,
+): Promise<string> {
   outFolder(folder);
   const file = join(folder, "servers.log");
   await writeFile(file, `${log.join("\n")}\n`);
@@ -127,8 +131,8 @@ function textOf(summary: Summary): string {
     const { property, what, seed, story, log, replay } = failure;
     return [
       `${property} is violated with seed ${seed}: ${what}\n`,
-      ...story.slice(0, MOST_STORY_LINES),
-      ...(story.length > MOST_STORY_LINES ? ["…"] : []),
+      ...story.slice(0, MAX_STORY_LINES),
+      ...(story.length > MAX_STORY_LINES ? ["…"] : []),
       `\nThe whole story, with the logs of the servers: ${log}\nTo repeat it: ${replay}`,
     ].join("\n");
   }

@@ -1,4 +1,7 @@
-/** A process that makes runs for this one. Unlike a thread, it ends its adapter whenever this one ends. */
+/**
+ * A worker process that makes runs. A thread would not do: it could not end its adapter when the
+ * main process is killed.
+ */
 import { type ChildProcess, fork } from "node:child_process";
 import { join } from "node:path";
 import { AdapterError } from "../../fuzz/adapter/protocol.ts";
@@ -7,7 +10,7 @@ import type { Runner } from "../../fuzz/sim/search/search.ts";
 import { packageFolder } from "../../support/environment.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
 import { FUZZ_WORKER, SINGLE_FILE } from "../../support/single-file.ts";
-import type { Job, Order, Reply } from "./worker.ts";
+import type { Job, Reply, WorkerMessage } from "./worker.ts";
 
 function workerProgram(): string | URL {
   if (SINGLE_FILE !== null) return new URL(import.meta.url);
@@ -17,7 +20,7 @@ function workerProgram(): string | URL {
 export class WorkerProcess<Result> {
   readonly #child: ChildProcess;
   #waiting: { resolve(result: Result): void; reject(error: Error): void } | null = null;
-  #fault: Error | null = null;
+  #error: Error | null = null;
   #experience: Experience | null = null;
   readonly #hasAdapter: boolean;
 
@@ -33,16 +36,18 @@ export class WorkerProcess<Result> {
       else
         this.#fail(reply.isAdapterError ? new AdapterError(reply.error) : new Error(reply.error));
     });
-    const lost = (how: string) =>
+    const failWorker = (how: string) =>
       this.#fail(new EnvironmentError(`A worker process ${how}. Try fewer with --workers.`));
-    this.#child.on("error", ({ message }) => lost(`failed: ${message}`));
-    this.#child.on("exit", (code, signal) => lost(`ended with ${signal ?? `exit code ${code}`}`));
+    this.#child.on("error", ({ message }) => failWorker(`failed: ${message}`));
+    this.#child.on("exit", (code, signal) =>
+      failWorker(`ended with ${signal ?? `exit code ${code}`}`),
+    );
     this.#send({ job });
   }
 
   readonly run: Runner<Result> = ({ experience, ...plan }) =>
     new Promise((resolve, reject) => {
-      if (this.#fault !== null) return reject(this.#fault);
+      if (this.#error !== null) return reject(this.#error);
       this.#waiting = { resolve, reject };
       // It is large, and the same for a whole generation.
       if (experience !== this.#experience) this.#send({ experience });
@@ -52,16 +57,17 @@ export class WorkerProcess<Result> {
 
   close(): void {
     if (this.#child.connected) this.#child.disconnect();
-    // What an adapter writes at its end must be there when Lockstep has ended.
+    // With an adapter, wait for the worker, so that the adapter can write its last files before
+    // Lockstep ends.
     if (!this.#hasAdapter) this.#child.unref();
   }
 
-  #send(order: Order): void {
-    if (this.#child.connected) this.#child.send(order);
+  #send(message: WorkerMessage): void {
+    if (this.#child.connected) this.#child.send(message);
   }
 
   #fail(error: Error): void {
-    this.#fault ??= error;
-    this.#waiting?.reject(this.#fault);
+    this.#error ??= error;
+    this.#waiting?.reject(this.#error);
   }
 }

@@ -1,7 +1,7 @@
 /** The program of a `WorkerProcess`. Import only its types. */
 
 import { Watch } from "../../../trace-check/index.ts";
-import { meet } from "../../fuzz/adapter/campaign.ts";
+import { connectAdapter } from "../../fuzz/adapter/campaign.ts";
 import { ChildAdapter, type ChildOptions } from "../../fuzz/adapter/child.ts";
 import { AdapterError } from "../../fuzz/adapter/protocol.ts";
 import { adapterRunner, type RunnerOptions } from "../../fuzz/adapter/runner.ts";
@@ -11,7 +11,7 @@ import type { Experience } from "../../fuzz/sim/search/features.ts";
 import type { Plan, Runner } from "../../fuzz/sim/search/search.ts";
 import type { TraceHeader } from "../../trace/format.ts";
 import { tuneV8 } from "../tune-v8.ts";
-import { comesToAnEnd } from "./time-limit.ts";
+import { runUnlessEndless } from "./time-limit.ts";
 
 /** Which Raft a worker runs, and how. */
 export type Job =
@@ -23,8 +23,8 @@ export type Job =
       readonly runner: RunnerOptions;
     };
 
-/** The job comes first. An experience holds for the plans after it. */
-export type Order =
+/** A message to a worker. The job comes first. An experience applies to the plans after it. */
+export type WorkerMessage =
   | { readonly job: Job }
   | { readonly experience: Experience }
   | { readonly plan: Omit<Plan, "experience"> };
@@ -36,10 +36,14 @@ export type Reply<Result> =
 async function runnerOf(job: Job): Promise<Runner<unknown>> {
   if (job.kind === "core") {
     const watch = (name: string, header: TraceHeader) => new Watch(name, header);
-    return coreRunner({ ...job.settings, comesToAnEnd, watch: job.isWatched ? watch : undefined });
+    return coreRunner({
+      ...job.settings,
+      runUnlessEndless,
+      watch: job.isWatched ? watch : undefined,
+    });
   }
   adapter = new ChildAdapter(job.child);
-  const subject = await meet(adapter, job.judge.judging);
+  const subject = await connectAdapter(adapter, job.judge.judging);
   return adapterRunner({ ...subject, ...job.judge }, job.runner);
 }
 
@@ -54,16 +58,17 @@ async function replyTo(plan: Plan): Promise<Reply<unknown>> {
     return { result: await runner(plan) };
   } catch (error) {
     if (error instanceof AdapterError) return { error: error.message, isAdapterError: true };
-    return { error: (error instanceof Error && error.stack) || `${error}`, isAdapterError: false };
+    const stack = error instanceof Error ? error.stack : undefined;
+    return { error: stack || `${error}`, isAdapterError: false };
   }
 }
 
 tuneV8();
-process.on("message", async (order: Order) => {
-  if ("job" in order) job = order.job;
-  else if ("experience" in order) experience = order.experience;
+process.on("message", async (message: WorkerMessage) => {
+  if ("job" in message) job = message.job;
+  else if ("experience" in message) experience = message.experience;
   // If the search has ended meanwhile, nobody needs the reply.
-  else process.send?.(await replyTo({ ...order.plan, experience }), () => {});
+  else process.send?.(await replyTo({ ...message.plan, experience }), () => {});
 });
 process.on("disconnect", async () => {
   await adapter?.end();

@@ -1,4 +1,4 @@
-/** Reads of an answer what the simulator needs. The judge reads the rest. */
+/** Reads the parts of an adapter's answer that the simulator needs. The judge reads the rest. */
 import { parseJson } from "../../../trace-check/index.ts";
 import { suggestion } from "../../support/suggest.ts";
 import { FormFault } from "../../trace/error.ts";
@@ -6,7 +6,7 @@ import { AdapterError, type ClientAnswer, excerpt } from "./protocol.ts";
 
 export type Fields = Readonly<Record<string, unknown>>;
 
-/** A server's state in short. */
+/** The parts of a server's state that the simulator uses. */
 export interface Summary {
   /** A pre-candidate counts as a candidate. */
   readonly role: string;
@@ -32,7 +32,7 @@ export const NEW_SERVER: Summary = {
   snapshotIndex: 0,
 };
 
-const ANSWER = [
+const ANSWER_FIELDS = [
   "state",
   "sent",
   "applied",
@@ -46,27 +46,27 @@ const ANSWER = [
   "error",
   "offers",
 ];
-const PLAIN_ANSWER = new Set(["server", ...ANSWER].map((name) => name.toLowerCase()));
+const NORMALIZED_FIELDS = new Set(["server", ...ANSWER_FIELDS].map((name) => name.toLowerCase()));
 const MAX_MESSAGES = 1000;
-const plainNames = new Map<string, string>();
+const normalizedNames = new Map<string, string>();
 
 /** Whether a value of JSON is an object, and not a list. */
 export function isObject(value: unknown): value is Fields {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-function plainName(name: string): string {
-  const known = plainNames.get(name);
+function normalizeName(name: string): string {
+  const known = normalizedNames.get(name);
   if (known !== undefined) return known;
-  const plain = name.toLowerCase().replace(/[^a-z0-9]/g, "");
-  if (plainNames.size < 1000) plainNames.set(name, plain);
-  return plain;
+  const normalized = name.toLowerCase().replace(/[^a-z0-9]/g, "");
+  if (normalizedNames.size < 1000) normalizedNames.set(name, normalized);
+  return normalized;
 }
 
-/** The fields by their names without case and punctuation. */
-export function byPlainName(value: Fields): Fields {
+/** The same fields, with their names in lower case and without punctuation. */
+export function withNormalizedNames(value: Fields): Fields {
   const fields: Record<string, unknown> = {};
-  for (const name in value) fields[plainName(name)] = value[name];
+  for (const name in value) fields[normalizeName(name)] = value[name];
   return fields;
 }
 
@@ -87,15 +87,19 @@ export function readAnswer(line: string): Fields {
     );
   }
   for (const name in value) {
-    if (PLAIN_ANSWER.has(plainName(name))) continue;
+    if (NORMALIZED_FIELDS.has(normalizeName(name))) continue;
     throw new AdapterError(
-      `An answer has no field "${excerpt(name)}"${suggestion(name, ANSWER)}. Its fields are ${ANSWER.join(", ")}.`,
+      `An answer has no field "${excerpt(name)}"${suggestion(name, ANSWER_FIELDS)}. Its fields are ${ANSWER_FIELDS.join(", ")}.`,
     );
   }
-  return byPlainName(value);
+  return withNormalizedNames(value);
 }
 
-/** How many writes, or how many pieces of work for the state machine, wait after a call. */
+/**
+ * Reads the number of pending writes or pending applies.
+ *
+ * @param offer the offer that a number above 0 needs; null if the adapter has made that offer
+ */
 export function readPending(value: unknown, name: string, offer: string | null): number {
   if (value === undefined || value === null || value === 0) return 0;
   if (!Number.isSafeInteger(value) || Number(value) < 0)
@@ -112,11 +116,11 @@ export function readCoverage(value: unknown): readonly (number | string)[] {
   throw new AdapterError('"coverage" must be a list of numbers or strings.');
 }
 
-/** What a call told clients. */
+/** Reads the answers that a call gave to clients. */
 export function readAnswered(value: unknown): readonly ClientAnswer[] {
   if (!Array.isArray(value)) throw new AdapterError('"answered" must be a list.');
   return value.map((each: unknown) => {
-    const { id, index, refused } = isObject(each) ? byPlainName(each) : ({} as Fields);
+    const { id, index, refused } = isObject(each) ? withNormalizedNames(each) : ({} as Fields);
     if (typeof id === "string" && refused === true) return { id, refused };
     if (typeof id === "string" && Number.isSafeInteger(index)) return { id, index: Number(index) };
     throw new AdapterError(
@@ -128,39 +132,50 @@ export function readAnswered(value: unknown): readonly ClientAnswer[] {
 /** The state after a call. Only `start` must show all of it; `before` is null there. */
 export function readSummary(value: unknown, before: Summary | null): Summary {
   if (!isObject(value)) throw new AdapterError('The answer has no object "state".');
-  const state = byPlainName(value);
-  const need = (name: string, found: unknown) => {
+  const state = withNormalizedNames(value);
+  const required = (name: string, found: unknown) => {
     if (found !== undefined) return found;
     throw new AdapterError(
       `The state has no ${name}. Give currentTerm, votedFor, role, log and commitIndex.`,
     );
   };
-  const role = String(need("role", state.role ?? state.state ?? before?.role));
+  const role = String(required("role", state.role ?? state.state ?? before?.role));
   const snapshotIndex = Number(state.snapshotindex ?? before?.snapshotIndex ?? 0);
   const log = state.log === null ? [] : (state.log ?? state.entries);
+  // A vote of null is a value, so `??` would be wrong here.
   const vote = [state.votedfor, state.vote, before?.vote].find((each) => each !== undefined);
   const lastApplied = state.lastapplied ?? before?.lastApplied ?? null;
+  const showsRole = (state.role ?? state.state) !== undefined;
+  const lastIndex = lastIndexOf(log, snapshotIndex) ?? state.lastlogindex ?? before?.lastIndex;
   return {
-    role: /leader/i.test(role) ? "Leader" : /candidate/i.test(role) ? "Candidate" : "Follower",
-    isPreCandidate:
-      (state.role ?? state.state) === undefined
-        ? before?.isPreCandidate === true
-        : /pre.?cand/i.test(role),
-    term: Number(need("currentTerm", state.currentterm ?? state.term ?? before?.term)),
-    vote: vote === undefined || (typeof vote === "string" && vote !== "") ? vote : null,
-    lastIndex: Number(
-      need("log", endOf(log, snapshotIndex) ?? state.lastlogindex ?? before?.lastIndex),
-    ),
-    commitIndex: Number(need("commitIndex", state.commitindex ?? before?.commitIndex)),
+    role: standardRole(role),
+    isPreCandidate: showsRole ? /pre.?cand/i.test(role) : before?.isPreCandidate === true,
+    term: Number(required("currentTerm", state.currentterm ?? state.term ?? before?.term)),
+    vote: standardVote(vote),
+    lastIndex: Number(required("log", lastIndex)),
+    commitIndex: Number(required("commitIndex", state.commitindex ?? before?.commitIndex)),
     lastApplied: lastApplied === null ? null : Number(lastApplied),
     snapshotIndex,
   };
 }
 
-function endOf(log: unknown, snapshotIndex: number): number | undefined {
+function standardRole(role: string): string {
+  if (/leader/i.test(role)) return "Leader";
+  return /candidate/i.test(role) ? "Candidate" : "Follower";
+}
+
+/** Anything but a name, such as "" or -1, means that the server has not voted. */
+function standardVote(vote: unknown): Summary["vote"] {
+  if (vote === undefined) return undefined;
+  return typeof vote === "string" && vote !== "" ? vote : null;
+}
+
+/** A log is a list of all entries after the snapshot, or a change: `[firstIndex, entries]`. */
+function lastIndexOf(log: unknown, snapshotIndex: number): number | undefined {
   if (!Array.isArray(log)) return undefined;
   const [from, entries] = log;
-  return typeof from === "number" ? from - 1 + (entries?.length ?? 0) : snapshotIndex + log.length;
+  if (typeof from === "number") return from - 1 + (entries?.length ?? 0);
+  return snapshotIndex + log.length;
 }
 
 /** One message of an answer. */
@@ -171,7 +186,10 @@ export interface Outgoing {
   readonly content: Fields;
 }
 
-/** The messages, by receiver: a Raft that loops over a hash map is then deterministic too. */
+/**
+ * Reads the sent messages. They are sorted by receiver, so that a Raft that loops over a hash map
+ * is deterministic too.
+ */
 export function readMessages(value: unknown, servers: readonly string[]): readonly Outgoing[] {
   const sent = value ?? [];
   if (!Array.isArray(sent) || !sent.every(isObject) || sent.length > MAX_MESSAGES) {
@@ -179,7 +197,9 @@ export function readMessages(value: unknown, servers: readonly string[]): readon
   }
   const messages = sent.map((content) => {
     const fields =
-      content.to !== undefined && content.type !== undefined ? content : byPlainName(content);
+      content.to !== undefined && content.type !== undefined
+        ? content
+        : withNormalizedNames(content);
     const to =
       fields.to ??
       fields.receiver ??
@@ -197,12 +217,13 @@ export function readMessages(value: unknown, servers: readonly string[]): readon
   return messages.sort((one, other) => servers.indexOf(one.to) - servers.indexOf(other.to));
 }
 
-/** A message as the trace has it. The simulator's id lets the judge tell equal replies apart. */
+/** A message for the trace. It gets an id, so that the judge can distinguish equal replies. */
 export function withId(content: Fields, from: string, id: number): Fields {
   const logged: Record<string, unknown> = {};
   for (const name in content) {
-    const plain = plainName(name);
-    if (plain !== "id" && plain !== "from" && plain !== "wire") logged[name] = content[name];
+    const normalized = normalizeName(name);
+    if (normalized !== "id" && normalized !== "from" && normalized !== "wire")
+      logged[name] = content[name];
   }
   logged.from = from;
   logged.id = id;

@@ -1,7 +1,7 @@
 /** Many runs of another Raft, up to the first failure. */
 import { type AllowedRule, isCoveredByProof, joinAllowed } from "../../../trace-check/index.ts";
-import type { Dials } from "../sim/dials.ts";
 import { addFaults, type FaultCounts, noFaults } from "../sim/faults.ts";
+import type { SimulationParameters } from "../sim/parameters.ts";
 import type { Schedule } from "../sim/schedule.ts";
 import { parseSchedule } from "../sim/schedule-file.ts";
 import { Corpus } from "../sim/search/corpus.ts";
@@ -15,17 +15,18 @@ import { type Reach, ReachCounter } from "./reach.ts";
 import { replay, scheduleOf } from "./replay.ts";
 import { emptySchedule } from "./run.ts";
 import { adapterRunner, countsOf, type RunCounts, type RunSummary } from "./runner.ts";
-import { shortestFailure } from "./shorten.ts";
+import { shortestFailure } from "./shrink.ts";
 import { type Story, storyOf } from "./story.ts";
 import type { AdapterWorld, Subject } from "./world.ts";
 
 /** Many Rafts do not support one or two servers, so those must be asked for. */
 export const ADAPTER_SIZES: readonly number[] = [3, 3, 3, 3, 3, 4, 4, 5];
 
+/** Which runs to make. */
 export interface Campaign extends Partial<Omit<SearchOptions<RunSummary>, "clusterOf">> {
   readonly seed: number;
   readonly runs: number;
-  dialsOf(seed: number): Dials;
+  parametersOf(seed: number): SimulationParameters;
 }
 
 /** What the runs covered, and the first failure. */
@@ -44,7 +45,7 @@ export interface FuzzReport {
   readonly notes: readonly string[];
   /** What the runs reached, and what they did not. A replay has none. */
   readonly reach?: Reach;
-  /** The rules that may be false, and how often they were. A file is named by its seed. */
+  /** The allowed rules, and how often each was false. File names contain the seed of the run. */
   readonly allowed: readonly AllowedRule[];
   /** False if an allowed rule was false. */
   readonly coveredByProof: boolean;
@@ -52,7 +53,7 @@ export interface FuzzReport {
 }
 
 /** Starts one server, to learn what the adapter offers. */
-export async function meet(adapter: Adapter, judging: Judging): Promise<Subject> {
+export async function connectAdapter(adapter: Adapter, judging: Judging): Promise<Subject> {
   const request = JSON.stringify({
     do: "start",
     server: "s1",
@@ -75,7 +76,7 @@ export async function runAdapterCampaign(
   subject: Subject,
   campaign: Campaign,
 ): Promise<FuzzReport> {
-  const { seed, dialsOf, corpus = new Corpus() } = campaign;
+  const { seed, parametersOf, corpus = new Corpus() } = campaign;
   const totals = noTotals();
   const notes = new Map<string, string>();
   const found: Story[] = [];
@@ -85,7 +86,7 @@ export async function runAdapterCampaign(
     runners: [adapterRunner(subject, { repeatedSeed: seed, keepsTraces: false })],
     ...campaign,
     corpus,
-    clusterOf: (each) => emptySchedule(dialsOf(each), each),
+    clusterOf: (each) => emptySchedule(parametersOf(each), each),
     onRun: (run, plan) => {
       addRun(totals, run, plan.seed);
       addFaults(totals.faults, run.faults);
@@ -98,33 +99,33 @@ export async function runAdapterCampaign(
       campaign.onRun?.(run, plan);
     },
   });
-  const [whole] = found;
-  if (!hasDisk && whole === undefined)
+  const [unshrunk] = found;
+  if (!hasDisk && unshrunk === undefined)
     notes.set("disk", 'No server was restarted, because no answer had "disk".');
   return {
-    verdict: whole === undefined ? "holds" : "violated",
+    verdict: unshrunk === undefined ? "holds" : "violated",
     ...totals,
     features: corpus.features,
     notes: [...notes.values()],
     reach: reach.result(),
-    failures: whole === undefined ? [] : [await shrinkStory(subject, whole, dialsOf)],
+    failures: unshrunk === undefined ? [] : [await shrinkStory(subject, unshrunk, parametersOf)],
   };
 }
 
 /** The failing run may have been in another process, so its schedule is replayed here first. */
 async function shrinkStory(
   subject: Subject,
-  whole: Story,
-  dialsOf: Campaign["dialsOf"],
+  unshrunk: Story,
+  parametersOf: Campaign["parametersOf"],
 ): Promise<Story> {
-  if (whole.property === "NeverHangs") return whole;
+  if (unshrunk.property === "NeverHangs") return unshrunk;
   try {
-    const world = await replay(subject, parseSchedule(whole.schedule));
-    if (world.violation === null) return { ...whole, warning: DID_NOT_REPEAT };
-    return await explainFailure(subject, world, dialsOf);
+    const world = await replay(subject, parseSchedule(unshrunk.schedule));
+    if (world.violation === null) return { ...unshrunk, warning: DID_NOT_REPEAT };
+    return await explainFailure(subject, world, parametersOf);
   } catch (error) {
     if (!(error instanceof AdapterError)) throw error;
-    return { ...whole, warning: `The failure could not be shrunk. ${error.message}` };
+    return { ...unshrunk, warning: `The failure could not be shrunk. ${error.message}` };
   }
 }
 
@@ -136,10 +137,8 @@ export async function replayReport(subject: Subject, schedule: Schedule): Promis
   if (world.violation !== null)
     return { verdict: "violated", ...totals, notes: [], failures: [await storyOf(world)] };
   const made = (world.healedAt ?? world.turns.length) - world.hosts.length;
-  const notes =
-    made < schedule.moves.length
-      ? [`Only ${made} of ${schedule.moves.length} moves could be made.`]
-      : [];
+  const total = schedule.moves.length;
+  const notes = made < total ? [`Only ${made} of ${total} moves could be made.`] : [];
   return { verdict: "holds", ...totals, notes, failures: [] };
 }
 
@@ -161,21 +160,24 @@ function addRun(totals: ReturnType<typeof noTotals>, run: RunCounts, seed: numbe
   totals.snapshots += run.snapshots;
 }
 
-/** The shortest story of a failed run. With `dialsOf`, other runs may give a shorter one. */
+/**
+ * Shrinks a failed run and describes it. With `parametersOf`, it also tries other seeds for a
+ * shorter failure.
+ */
 export async function explainFailure(
   subject: Subject,
   world: AdapterWorld,
-  dialsOf?: Campaign["dialsOf"],
+  parametersOf?: Campaign["parametersOf"],
 ): Promise<Story> {
   // Every attempt to shrink a hang would take the whole timeout.
   if (world.violation?.property === "NeverHangs") return storyOf(world);
   const difference = await differenceOnRepeat(subject, world);
   if (difference !== null) return { ...(await storyOf(world)), warning: difference };
-  const short = await shortestFailure(subject, world, dialsOf);
+  const short = await shortestFailure(subject, world, parametersOf);
   for (const schedule of [short, scheduleOf(world)]) {
     await subject.adapter.takeOutput();
-    const told = await replay({ ...subject, keepsOutput: true }, schedule);
-    if (told.violation !== null) return storyOf(told);
+    const replayed = await replay({ ...subject, keepsOutput: true }, schedule);
+    if (replayed.violation !== null) return storyOf(replayed);
   }
   return { ...(await storyOf(world)), warning: DID_NOT_REPEAT };
 }

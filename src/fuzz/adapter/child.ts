@@ -4,15 +4,16 @@ import { once } from "node:events";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { type Adapter, AdapterError, excerpt } from "./protocol.ts";
 
-const MAX_LINE = 16 * 1024 * 1024;
-const KEPT_OUTPUT = 8000;
-const KEPT_LINES = 50;
+const MAX_LINE_LENGTH = 16 * 1024 * 1024;
+const MAX_OUTPUT_LENGTH = 8000;
+const MAX_OUTPUT_LINES = 50;
 const TRIAL_REQUESTS = 3;
 const TRIAL_SECONDS = 2;
 /** How long an adapter may take to clean up, once its input has ended. */
 const CLEAN_UP_SECONDS = 2;
 const IS_WINDOWS = process.platform === "win32";
 
+/** How to start an adapter, and how long to wait for it. */
 export interface ChildOptions {
   /** For the system's shell. */
   readonly command: string;
@@ -22,7 +23,7 @@ export interface ChildOptions {
   readonly seconds: number;
   /** The same for the first answer, which may wait for a compiler. By default six times as long. */
   readonly startSeconds?: number;
-  /** What to do if it ends before its first answer. By default, to check the command. */
+  /** The advice to print if it ends before its first answer. By default: check the command. */
   readonly startAdvice?: string | undefined;
 }
 
@@ -41,11 +42,11 @@ export class ChildAdapter implements Adapter {
   #child: ChildProcessWithoutNullStreams | null = null;
   #timer: NodeJS.Timeout | undefined;
   #waiting: Batch | null = null;
-  #readsAhead = false;
-  /** What went wrong between two calls. */
-  #fault: AdapterError | null = null;
+  #acceptsBatches = false;
+  /** An error between two calls. The next call gets it. */
+  #pendingError: AdapterError | null = null;
   #hasAnswered = false;
-  #partial = "";
+  #partialLine = "";
   #output = "";
 
   constructor(options: ChildOptions) {
@@ -60,33 +61,31 @@ export class ChildAdapter implements Adapter {
 
   /** Without a successful `tryBatches` it sends only the first request. The caller then asks again. */
   readonly callAll = (requests: readonly string[]): Promise<Answers> =>
-    this.#send(this.#readsAhead ? requests : requests.slice(0, 1));
+    this.#send(this.#acceptsBatches ? requests : requests.slice(0, 1));
 
   /**
-   * Finds out whether the adapter takes several lines in one write. One that takes each read of its
-   * input for one request does not, and is started again.
+   * Tests whether the adapter accepts several lines in one write. Some adapters treat each read of
+   * their input as one request. They fail this test, and are restarted.
    *
-   * @param request one that can be repeated, and that the adapter has answered before
+   * @param request a repeatable request that the adapter has answered before
    */
   async tryBatches(request: string): Promise<boolean> {
     const { seconds } = this.#options;
     const requests = new Array<string>(TRIAL_REQUESTS).fill(request);
-    this.#watch(Math.min(seconds, TRIAL_SECONDS));
+    this.#setTimeout(Math.min(seconds, TRIAL_SECONDS));
     const answers = await this.#send(requests);
-    this.#readsAhead = answers.every(
-      (each) => typeof each === "string" && !/"error"\s*:\s*"[^"]/i.test(each),
-    );
-    if (this.#readsAhead) this.#watch(seconds);
+    this.#acceptsBatches = answers.every(isSuccess);
+    if (this.#acceptsBatches) this.#setTimeout(seconds);
     else await this.end();
     await this.takeOutput();
-    return this.#readsAhead;
+    return this.#acceptsBatches;
   }
 
   #send(requests: readonly string[]): Promise<Answers> {
     return new Promise((resolve) => {
-      const fault = this.#fault;
-      this.#fault = null;
-      if (fault !== null) return resolve([fault]);
+      const pendingError = this.#pendingError;
+      this.#pendingError = null;
+      if (pendingError !== null) return resolve([pendingError]);
       this.#child ??= this.#start();
       this.#waiting = { size: requests.length, answers: [], resolve };
       this.#timer?.refresh();
@@ -98,9 +97,9 @@ export class ChildAdapter implements Adapter {
     // Standard error is another pipe. The event loop reads it within one full turn.
     await nextTurn();
     await nextTurn();
-    const lines = excerpt(this.#output, KEPT_OUTPUT).trimEnd().split("\n");
+    const lines = excerpt(this.#output, MAX_OUTPUT_LENGTH).trimEnd().split("\n");
     this.#output = "";
-    return lines.slice(-KEPT_LINES).join("\n");
+    return lines.slice(-MAX_OUTPUT_LINES).join("\n");
   }
 
   /** Closes the adapter's input, so that it can clean up. Kills it if it does not end soon. */
@@ -108,7 +107,7 @@ export class ChildAdapter implements Adapter {
     const child = this.#child;
     if (child !== null && child.exitCode === null && child.signalCode === null) {
       clearTimeout(this.#timer);
-      // From now on, neither its output nor its end is a fault.
+      // From now on, its output and its exit are not errors.
       child.stdout.removeAllListeners("data").resume();
       child.removeAllListeners("close");
       child.stdin.end();
@@ -139,17 +138,19 @@ export class ChildAdapter implements Adapter {
     const child = spawn(command, { shell: true, detached: !IS_WINDOWS, cwd, env: { ...env } });
     process.on("exit", this.close);
     this.#hasAnswered = false;
-    this.#partial = "";
-    this.#watch(startSeconds);
+    this.#partialLine = "";
+    this.#setTimeout(startSeconds);
     child.stdout.setEncoding("utf8").on("data", (text: string) => this.#read(text));
     child.stderr.setEncoding("utf8").on("data", (text: string) => {
-      this.#output = (this.#output + text).slice(-KEPT_OUTPUT);
+      this.#output = (this.#output + text).slice(-MAX_OUTPUT_LENGTH);
     });
     // A broken pipe is reported as the exit that caused it.
     child.stdin.on("error", () => {});
     child.on("error", ({ message }) => this.#fail(`The adapter cannot be started: ${message}.`));
     // A descendant could hold the pipes open.
-    child.on("exit", () => child === this.#child && killTree(child.pid));
+    child.on("exit", () => {
+      if (child === this.#child) killTree(child.pid);
+    });
     child.on("close", (code, signal) => {
       if (child !== this.#child) return;
       const how = signal === null ? `with exit code ${code}` : `by ${signal}`;
@@ -159,7 +160,7 @@ export class ChildAdapter implements Adapter {
     return child;
   }
 
-  #watch(seconds: number): void {
+  #setTimeout(seconds: number): void {
     clearTimeout(this.#timer);
     this.#timer = setTimeout(async () => {
       const waiting = this.#waiting;
@@ -168,39 +169,46 @@ export class ChildAdapter implements Adapter {
       await nextTurn();
       if (waiting === null || waiting !== this.#waiting || waiting.answers.length !== answered)
         return;
-      const late = `gave no answer within ${seconds} s`;
-      if (this.#partial !== "")
-        this.#fail(
-          `The adapter ${late}. End this line with a newline, and flush it: ${excerpt(this.#partial)}`,
-        );
-      else if (this.#hasAnswered)
-        this.#fail(
-          `the adapter ${late}. Look for an endless loop or a deadlock, or raise --timeout`,
-          "NeverHangs",
-        );
-      else
-        this.#fail(
-          `The adapter ${late}. Read one line at a time, and flush standard output after each answer. If it starts slowly, raise --timeout.`,
-        );
+      this.#failByTimeout(seconds);
     }, 1000 * seconds);
+  }
+
+  #failByTimeout(seconds: number): void {
+    const late = `gave no answer within ${seconds} s`;
+    if (this.#partialLine !== "") {
+      this.#fail(
+        `The adapter ${late}. End this line with a newline, and flush it: ${excerpt(this.#partialLine)}`,
+      );
+    } else if (this.#hasAnswered) {
+      this.#fail(
+        `the adapter ${late}. Look for an endless loop or a deadlock, or raise --timeout`,
+        "NeverHangs",
+      );
+    } else {
+      this.#fail(
+        `The adapter ${late}. Read one line at a time, and flush standard output after each answer. If it starts slowly, raise --timeout.`,
+      );
+    }
   }
 
   #read(text: string): void {
     const pieces = text.split("\n");
-    pieces[0] = this.#partial + pieces[0];
-    this.#partial = pieces.pop() ?? "";
+    pieces[0] = this.#partialLine + pieces[0];
+    this.#partialLine = pieces.pop() ?? "";
     const lines = pieces.map((line) => line.trim()).filter((line) => line !== "");
     const waiting = this.#waiting;
     const missing = waiting === null ? 0 : waiting.size - waiting.answers.length;
-    if (this.#partial.length > MAX_LINE) {
-      this.#fail(`The adapter wrote more than 16 MiB without a newline: ${excerpt(this.#partial)}`);
-    } else if (lines.length > missing) {
-      const other = lines.find((each) => !each.startsWith('{"')) ?? lines.at(-1) ?? "";
+    if (this.#partialLine.length > MAX_LINE_LENGTH) {
       this.#fail(
-        `The adapter wrote more than one line for a request: ${excerpt(other)}\nPrint all other text to standard error.`,
+        `The adapter wrote more than 16 MiB without a newline: ${excerpt(this.#partialLine)}`,
+      );
+    } else if (lines.length > missing) {
+      const extraLine = lines.find((each) => !each.startsWith('{"')) ?? lines.at(-1) ?? "";
+      this.#fail(
+        `The adapter wrote more than one line for a request: ${excerpt(extraLine)}\nPrint all other text to standard error.`,
       );
     } else if (waiting !== null && lines.length > 0) {
-      if (!this.#hasAnswered) this.#watch(this.#options.seconds);
+      if (!this.#hasAnswered) this.#setTimeout(this.#options.seconds);
       this.#hasAnswered = true;
       waiting.answers.push(...lines);
       if (lines.length < missing) this.#timer?.refresh();
@@ -213,11 +221,15 @@ export class ChildAdapter implements Adapter {
 
   #fail(message: string, property: AdapterError["property"] = null): void {
     const error = new AdapterError(message, property);
-    if (this.#waiting === null) this.#fault = error;
+    if (this.#waiting === null) this.#pendingError = error;
     else this.#waiting.resolve([...this.#waiting.answers, error]);
     this.#waiting = null;
     this.close();
   }
+}
+
+function isSuccess(answer: string | AdapterError): boolean {
+  return typeof answer === "string" && !/"error"\s*:\s*"[^"]/i.test(answer);
 }
 
 function killTree(pid: number | undefined): void {

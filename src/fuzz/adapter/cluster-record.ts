@@ -1,8 +1,8 @@
 import type { Call } from "../../../trace-check/index.ts";
 import { serverNames } from "../sim/cluster.ts";
-import type { Dials } from "../sim/dials.ts";
 import { SentMessages } from "../sim/network.ts";
 import type { Violation } from "../sim/oracles/violation.ts";
+import type { SimulationParameters } from "../sim/parameters.ts";
 import {
   type Fields,
   readAnswered,
@@ -23,16 +23,16 @@ import { type Situation, SituationObserver } from "./situations.ts";
 import type { Subject } from "./subject.ts";
 import type { Packet, Turn } from "./turn.ts";
 
-/** All that an adapter's answers have shown in one run. Each answer is judged when it is taken. */
+/** Everything that an adapter's answers have shown in one run. Each answer is judged on arrival. */
 export class ClusterRecord {
-  readonly dials: Dials;
+  readonly parameters: SimulationParameters;
   readonly seed: number;
   readonly offers: AdapterOffers;
   readonly hosts: readonly AdapterHost[];
   readonly members: Members;
   readonly requests = new ClientRequests();
   readonly messages: SentMessages<Packet>;
-  /** By server: whether a call has reset its election timer since this was last cleared. */
+  /** By server: whether a call has reset its election timer. The reader clears the flag. */
   readonly timerReset: boolean[];
   readonly trace: JudgedTrace;
   readonly turns: Turn[] = [];
@@ -45,12 +45,16 @@ export class ClusterRecord {
   readonly #machines = new StateMachines();
   readonly #observer: SituationObserver;
   #reportsTimers = false;
-  #packets = 0;
+  #packetCount = 0;
 
-  constructor({ offers, judging, allow = [] }: Subject, dials: Dials, seed: number) {
-    const servers = serverNames(dials.servers);
-    const voters = servers.slice(0, dials.firstVoters || dials.servers);
-    this.dials = dials;
+  constructor(
+    { offers, judging, allow = [] }: Subject,
+    parameters: SimulationParameters,
+    seed: number,
+  ) {
+    const servers = serverNames(parameters.servers);
+    const voters = servers.slice(0, parameters.firstVoters || parameters.servers);
+    this.parameters = parameters;
     this.seed = seed;
     this.offers = offers;
     this.servers = servers;
@@ -58,11 +62,11 @@ export class ClusterRecord {
     this.hosts = servers.map((id, index) => new AdapterHost(id, index, voters));
     this.members = new Members(voters, offers.members ?? "append");
     this.#observer = new SituationObserver(this.hosts, this.members);
-    this.messages = new SentMessages(dials.servers);
+    this.messages = new SentMessages(parameters.servers);
     this.timerReset = servers.map(() => false);
     const header = {
       servers,
-      ...(dials.firstVoters > 0 && { voters, goesByApplied: offers.members === "apply" }),
+      ...(parameters.firstVoters > 0 && { voters, goesByApplied: offers.members === "apply" }),
       ...(offers.reads === "lease" && { reads: "lease" }),
       ...(allow.length > 0 && { allow }),
     };
@@ -74,7 +78,7 @@ export class ClusterRecord {
     return this.#observer.reached;
   }
 
-  /** The messages that were sent since the last time. */
+  /** The messages that were sent since the last call of this method. */
   takeSent(): readonly Packet[] {
     return this.#sent.splice(0);
   }
@@ -93,11 +97,11 @@ export class ClusterRecord {
     this.#observer.beforeMove(turn);
   }
 
-  /** Takes an answer. @returns whether the server did anything that can be seen */
+  /** Records and judges an answer. @returns whether the server did anything visible */
   protected takeAnswer(turn: Turn, answer: Fields): boolean {
     const { host } = turn;
     if (answer.coverage !== undefined && answer.coverage !== null)
-      turn.coverage = joined(turn.coverage, readCoverage(answer.coverage));
+      turn.coverage = concatenated(turn.coverage, readCoverage(answer.coverage));
     if (answer.error) {
       const text = typeof answer.error === "string" ? answer.error : JSON.stringify(answer.error);
       this.fail({
@@ -118,17 +122,17 @@ export class ClusterRecord {
     const sent = this.#takeMessages(turn, answer.sent);
     const answered = answer.answered ? readAnswered(answer.answered) : [];
     this.requests.noteAnswers(answered);
-    if (answered.length > 0) turn.answered = joined(turn.answered, answered);
+    if (answered.length > 0) turn.answered = concatenated(turn.answered, answered);
     this.#judge(turn, answer, sent, answered);
     const { call } = this.trace;
     if (call?.server === host.id) {
       turn.log = call.state.log;
-      if (this.dials.firstVoters > 0) this.#followMembers(host, call.state);
+      if (this.parameters.firstVoters > 0) this.#trackMembers(host, call.state);
     }
     if (answer.machine !== undefined)
       this.violation ??= this.#machines.compare(host, answer.machine);
     this.#takeStorage(turn, answer);
-    this.#followTimer(turn, before, answer.timerreset);
+    this.#trackTimer(turn, before, answer.timerreset);
     this.requests.noteCommits(host, before, turn.asked);
     this.#observer.afterMove(turn, before, { pendingWrites, pendingApplies });
     return (
@@ -148,9 +152,9 @@ export class ClusterRecord {
       content,
       leaderTerm: state.role === "Leader" ? state.term : null,
       sentIn: this.turns.length - 1,
-      logged: withId(content, id, ++this.#packets),
+      logged: withId(content, id, ++this.#packetCount),
     }));
-    turn.sent = joined(turn.sent, sent);
+    turn.sent = concatenated(turn.sent, sent);
     for (const packet of sent) this.messages.add(packet);
     // A server that crashes in this call has written its disk, but its messages never leave.
     if (isUp) this.#sent.push(...sent);
@@ -175,23 +179,29 @@ export class ClusterRecord {
     turn.pendingWrites = host.pendingWrites;
   }
 
-  #followMembers(host: AdapterHost, state: Call["state"]): void {
+  #trackMembers(host: AdapterHost, state: Call["state"]): void {
     this.members.note(host, state);
     host.voters = this.members.lastInLog(host).voterSets.at(-1) ?? [];
   }
 
-  /** Without `timerReset` in the answers, a vote or a message from the leader resets the election timer. */
-  #followTimer({ host, received }: Turn, before: Summary, isReset: unknown): void {
+  /**
+   * If the adapter does not report `timerReset`, a vote or a message from the leader counts as a
+   * reset.
+   */
+  #trackTimer({ host, received }: Turn, before: Summary, isReset: unknown): void {
     const { state } = host;
     this.#reportsTimers ||= typeof isReset === "boolean";
     const hasVoted =
       typeof state.vote === "string" && (state.vote !== before.vote || state.term !== before.term);
-    this.timerReset[host.place] ||= this.#reportsTimers
+    this.timerReset[host.serverIndex] ||= this.#reportsTimers
       ? isReset === true
       : hasVoted || received?.leaderTerm === state.term;
   }
 
-  /** A turn may have several calls, so `sent` and `answered` are those of the last one. */
+  /**
+   * Adds one call to the trace. A turn may have several calls; `sent` and `answered` belong to this
+   * one.
+   */
   #judge(
     { move, host, received, asked }: Turn,
     { state, applied }: Fields,
@@ -215,7 +225,7 @@ export class ClusterRecord {
   }
 }
 
-function joined<Item>(
+function concatenated<Item>(
   earlier: readonly Item[] | undefined,
   more: readonly Item[],
 ): readonly Item[] {

@@ -1,6 +1,6 @@
 /** Checks that an adapter gives the same answers to the same requests. */
 import { replay } from "./replay.ts";
-import { tellTurn } from "./story-moves.ts";
+import { describeTurn } from "./story-moves.ts";
 import type { AdapterWorld, Subject, Turn } from "./world.ts";
 
 const BE_DETERMINISTIC =
@@ -9,26 +9,28 @@ const BE_DETERMINISTIC =
 /** The warning for a failure that a replay does not show. */
 export const DID_NOT_REPEAT = `The adapter is not deterministic: the failure did not repeat.\n${BE_DETERMINISTIC}`;
 
-/** Makes the same moves again. Gives the first different answer, or null. */
+/** Makes the same moves again. @returns a message about the first different answer, or null */
 export async function differenceOnRepeat(
   subject: Subject,
-  { dials, seed, turns }: AdapterWorld,
+  { parameters, seed, turns }: AdapterWorld,
 ): Promise<string | null> {
   const moves = turns.flatMap(({ move }) => move ?? []);
   const again = await replay(
     { ...subject, judging: "off" },
-    { dials, moves, forgotten: null, adapter: { seed, heals: false } },
+    { parameters, moves, forgotten: null, adapter: { seed, heals: false } },
   );
   const resultOf = (turn: Turn | undefined) =>
-    turn === undefined ? "no answer" : tellTurn(turn).result;
-  const at = turns.findIndex((turn, place) => resultOf(turn) !== resultOf(again.turns[place]));
-  const turn = turns[at];
+    turn === undefined ? "no answer" : describeTurn(turn).result;
+  const firstDifference = turns.findIndex(
+    (turn, index) => resultOf(turn) !== resultOf(again.turns[index]),
+  );
+  const turn = turns[firstDifference];
   if (turn === undefined) return null;
   const output = await subject.adapter.takeOutput();
   return [
-    `The adapter is not deterministic. Move ${Math.max(0, at + 1 - dials.servers)} of seed ${seed} (${tellTurn(turn).move}) had two results:`,
+    `The adapter is not deterministic. Move ${Math.max(0, firstDifference + 1 - parameters.servers)} of seed ${seed} (${describeTurn(turn).move}) had two results:`,
     `  ${resultOf(turn)}`,
-    `  ${resultOf(again.turns[at])}`,
+    `  ${resultOf(again.turns[firstDifference])}`,
     BE_DETERMINISTIC,
     ...(output === "" ? [] : ["Its last output:", output.replace(/^/gm, "  | ")]),
   ].join("\n");

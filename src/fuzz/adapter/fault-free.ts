@@ -1,21 +1,24 @@
 /** Runs an adapter's cluster without faults: every message arrives, and every clock is right. */
-import { placeOf } from "../sim/cluster.ts";
+import { serverIndexOf } from "../sim/cluster.ts";
 import type { Move } from "../sim/moves.ts";
 import { Random } from "../sim/random.ts";
 import type { AdapterHost } from "./host.ts";
 import { electionTicksOf } from "./offers.ts";
 import type { AdapterWorld } from "./world.ts";
 
-/** The unit of time is what one message takes. This is the time between two heartbeats or ticks. */
+/** The time between two heartbeats or ticks. In one unit of time, one message is delivered. */
 export const HEARTBEAT = 8;
 /** For an adapter without ticks: the shortest election timeout, in heartbeats. */
 const ELECTION_HEARTBEATS = 4;
-/** The clock of a removed server runs and stands still in turn, for so many election timeouts. */
-const REMOVED_PERIOD = 3;
+/**
+ * A removed server's clock runs for this many election timeouts, then pauses for as many, and so
+ * on.
+ */
+const REMOVED_SERVER_PAUSE = 3;
 
 /**
- * The messages that are under way when it begins are lost. So what happens depends only on the
- * moves before it, which can then be shrunk.
+ * A phase without faults. Messages that are in flight at its start are dropped. So its result
+ * depends only on the moves before it, and those can be shrunk.
  */
 export class FaultFreeRun {
   now = 0;
@@ -27,7 +30,7 @@ export class FaultFreeRun {
   readonly electionTimeout: number;
   /** The servers that take part: those that are up, without the removed ones that were stopped. */
   running: readonly AdapterHost[] = [];
-  /** Of those, the ones that are members or may become members. */
+  /** The running servers that are members or may become members. */
   members: readonly AdapterHost[] = [];
   readonly #world: AdapterWorld;
   readonly #random: Random;
@@ -57,7 +60,7 @@ export class FaultFreeRun {
     return leader;
   }
 
-  /** Whether the servers keep each other so busy that the run must end. */
+  /** Whether the servers have sent so many messages that the run must end. */
   get isFlooded(): boolean {
     return this.calls > this.#maxCalls;
   }
@@ -65,10 +68,12 @@ export class FaultFreeRun {
   /** Makes the moves that the caller has queued, and lets one unit of time pass. */
   async step(): Promise<void> {
     const world = this.#world;
-    const turns = world.turns.length;
+    const turnsBefore = world.turns.length;
     this.now++;
     for (const packet of world.takeSent()) {
-      const isRunning = this.running.some(({ place }) => place === placeOf(packet.to));
+      const isRunning = this.running.some(
+        ({ serverIndex }) => serverIndex === serverIndexOf(packet.to),
+      );
       if (isRunning && !this.isFlooded && world.deliver(packet)) this.calls++;
     }
     // Each flush is a wait for the adapter. Unlike a timer, a tick does not depend on the deliveries.
@@ -78,12 +83,21 @@ export class FaultFreeRun {
       if (move !== null) world.apply(move);
     }
     if (!world.isIdle) await this.#flush();
-    while (this.running.filter((host) => this.#queueWork(host)).length > 0) await this.#flush();
-    if (world.dials.firstVoters > 0 && world.turns.length > turns) this.#chooseServers();
+    while (this.#queueAllWork()) await this.#flush();
+    if (world.parameters.firstVoters > 0 && world.turns.length > turnsBefore) this.#chooseServers();
+  }
+
+  /** @returns whether any server had pending work */
+  #queueAllWork(): boolean {
+    let hasWork = false;
+    for (const host of this.running) {
+      if (this.#queueWork(host)) hasWork = true;
+    }
+    return hasWork;
   }
 
   /** Queues the pending writes, or else the pending applies. @returns whether there were any */
-  #queueWork({ place: server, pendingWrites, pendingApplies }: AdapterHost): boolean {
+  #queueWork({ serverIndex: server, pendingWrites, pendingApplies }: AdapterHost): boolean {
     if (pendingWrites + pendingApplies === 0 || this.#world.violation || this.isFlooded)
       return false;
     const type = pendingWrites > 0 ? "flush" : "apply";
@@ -92,11 +106,12 @@ export class FaultFreeRun {
   }
 
   #timerMove(host: AdapterHost): Move | null {
-    const server = host.place;
+    const server = host.serverIndex;
     if (this.now < (this.#timers[server]?.at ?? 0)) return null;
     this.#timers[server] = this.#newTimer(host);
-    // Raft does not protect the members from the elections of a removed server. But they may need it.
-    const isPaused = Math.floor(this.now / (REMOVED_PERIOD * this.electionTimeout)) % 2 === 1;
+    // A removed server's elections disturb the members, so its clock must pause. But the members
+    // may need that server, so its clock must also run.
+    const isPaused = Math.floor(this.now / (REMOVED_SERVER_PAUSE * this.electionTimeout)) % 2 === 1;
     if (isPaused && !this.members.includes(host)) return null;
     if (this.#world.offers.ticks) return { type: "tick", server };
     if (!host.leads && this.#expectsHeartbeats(host)) this.lastElectionAt = this.now;
@@ -140,9 +155,9 @@ export class FaultFreeRun {
     const { hosts, members } = this.#world;
     const up = hosts.filter(({ isUp }) => isUp);
     this.members = members.possibleMembers(up);
-    const isKnown = this.members.every(
+    const allKnowTheChange = this.members.every(
       (host) => !this.#expectsHeartbeats(host) || members.isUpToDate(host),
     );
-    this.running = isKnown ? this.members : up;
+    this.running = allKnowTheChange ? this.members : up;
   }
 }

@@ -5,20 +5,20 @@ import { MAX_SERVERS } from "../sim/cluster.ts";
 import { parseSchedule } from "../sim/schedule-file.ts";
 import {
   ADAPTER_SIZES,
+  connectAdapter,
   type FuzzReport,
-  meet,
   replayReport,
   runAdapterCampaign,
 } from "./campaign.ts";
 import { type Adapter, type AdapterAnswer, AdapterError, type AdapterRequest } from "./protocol.ts";
-import { adapterDials } from "./run.ts";
+import { adapterParameters } from "./run.ts";
 import { storyText } from "./story.ts";
 
 /** The options of `fuzzRaft`. */
 export interface FuzzRaftOptions {
   /** 200 by default. */
   readonly runs?: number;
-  /** Of the first run; 1 by default. */
+  /** The seed of the first run; 1 by default. */
   readonly seed?: number;
   /** Sizes of clusters to choose from; 3 to 5 by default. */
   readonly servers?: readonly number[];
@@ -45,13 +45,16 @@ export async function fuzzRaft<Message = unknown, Disk = unknown>(
   checkRange("seed", [seed], 0, 2 ** 31 - 1 - runs);
   checkRange("servers", servers, 1, MAX_SERVERS);
   requireAllowable(allow);
-  const subject = { ...(await meet(adapterOf(answer), strict ? "strict" : "safety")), allow };
+  const subject = {
+    ...(await connectAdapter(adapterOf(answer), strict ? "strict" : "safety")),
+    allow,
+  };
   const report =
     replay === undefined
       ? await runAdapterCampaign(subject, {
           runs,
           seed,
-          dialsOf: adapterDials(servers, subject.offers),
+          parametersOf: adapterParameters(servers, subject.offers),
         })
       : await replayReport(subject, parseSchedule(replay));
   const [story] = report.failures;
@@ -61,11 +64,11 @@ export async function fuzzRaft<Message = unknown, Disk = unknown>(
   throw new Error(storyText(story) + repeat, { cause: report });
 }
 
-function checkRange(name: string, values: readonly number[], least: number, most: number): void {
-  const fits = (value: number) => Number.isInteger(value) && value >= least && value <= most;
+function checkRange(name: string, values: readonly number[], min: number, max: number): void {
+  const fits = (value: number) => Number.isInteger(value) && value >= min && value <= max;
   if (Array.isArray(values) && values.length > 0 && values.every(fits)) return;
   const what = name === "servers" ? "a list of whole numbers" : "a whole number";
-  throw new RangeError(`${name}: expected ${what} from ${least} to ${most}.`);
+  throw new RangeError(`${name}: expected ${what} from ${min} to ${max}.`);
 }
 
 function adapterOf<Request>(answer: (request: Request) => unknown): Adapter {
@@ -79,12 +82,10 @@ function adapterOf<Request>(answer: (request: Request) => unknown): Adapter {
       try {
         result = await answer(JSON.parse(request));
       } catch (error) {
-        result = {
-          error: (error instanceof Error && error.stack?.split("\n", 4).join("\n")) || `"${error}"`,
-        };
+        result = { error: shortStackOf(error) };
       }
       try {
-        return JSON.stringify(result, withCollections) ?? "undefined";
+        return JSON.stringify(result, replaceCollections) ?? "undefined";
       } catch (error) {
         throw new AdapterError(`The answer cannot be written as JSON: ${error}`);
       }
@@ -92,7 +93,13 @@ function adapterOf<Request>(answer: (request: Request) => unknown): Adapter {
   };
 }
 
-function withCollections(_key: string, value: unknown): unknown {
+function shortStackOf(error: unknown): string {
+  if (error instanceof Error && error.stack) return error.stack.split("\n", 4).join("\n");
+  return `"${error}"`;
+}
+
+/** JSON would write a Map or a Set as an empty object. */
+function replaceCollections(_key: string, value: unknown): unknown {
   if (value instanceof Map) return Object.fromEntries(value);
   return value instanceof Set ? [...value] : value;
 }

@@ -1,22 +1,22 @@
 import { NEW_SERVER, type Summary } from "./answer.ts";
 
-/** What the simulator keeps of one server of an adapter. */
+/** The simulator's record of one server of an adapter. */
 export class AdapterHost {
   readonly id: string;
-  readonly place: number;
+  readonly serverIndex: number;
   isUp = true;
   state: Summary = NEW_SERVER;
   disk: unknown = null;
   pendingWrites = 0;
   pendingApplies = 0;
-  /** The voters that its log names last. */
+  /** The voters of the last configuration in its log. */
   voters: readonly string[];
   /** The applied index at which it was last asked for a snapshot. */
   snapshotAskedAt = 0;
 
-  constructor(id: string, place: number, voters: readonly string[]) {
+  constructor(id: string, serverIndex: number, voters: readonly string[]) {
     this.id = id;
-    this.place = place;
+    this.serverIndex = serverIndex;
     this.voters = voters;
   }
 

@@ -14,8 +14,8 @@ import { AdapterError, excerpt, writeExactly } from "./protocol.ts";
 /** "off" only records: for runs that were judged before, and for the benchmark. */
 export type Judging = "safety" | "strict" | "off";
 
-const NAME = "the run";
-const PLACE = /^the run(:\d+)?: /;
+const TRACE_NAME = "the run";
+const LOCATION_PREFIX = /^the run(:\d+)?: /;
 
 /** The handler trace of one run. Each line is judged when it is added. */
 export class JudgedTrace {
@@ -29,7 +29,7 @@ export class JudgedTrace {
     this.#judge =
       judging === "off"
         ? null
-        : new HandlerJudge(header, { name: NAME, strict: judging === "strict" });
+        : new HandlerJudge(header, { name: TRACE_NAME, strict: judging === "strict" });
   }
 
   /** The last line, as the judge has read it. */
@@ -42,7 +42,10 @@ export class JudgedTrace {
     return violationOf(asAdapterError(() => this.#judge?.take(line)));
   }
 
-  /** Comes after the last line. Only then is a command known to be missing from every list. */
+  /**
+   * Call it after the last line. Only then can the judge know that a command was never listed as
+   * applied.
+   */
   finish(): Violation | null {
     return violationOf(this.#judge?.finish());
   }
@@ -52,10 +55,16 @@ export class JudgedTrace {
     return this.#judge?.allowed ?? [];
   }
 
-  /** Keeps the line of a first start until the last server has started: initial states come before all calls. */
+  /**
+   * Holds back a server's first line until all servers have started, because initial states must
+   * come before all calls.
+   */
   addStart(line: object, isLast: boolean): Violation | null {
     this.#firstCalls.push(line);
-    return isLast ? (this.#firstCalls.map((each) => this.add(each)).at(-1) ?? null) : null;
+    if (!isLast) return null;
+    let violation: Violation | null = null;
+    for (const each of this.#firstCalls) violation = this.add(each);
+    return violation;
   }
 
   /** Safe differences from the paper, and what was not compared. */
@@ -63,12 +72,12 @@ export class JudgedTrace {
     const judge = this.#judge;
     if (judge === null) return [];
     const notices = asAdapterError(() => judge.end()).map((text) =>
-      excerpt(text.replace(PLACE, "")),
+      excerpt(text.replace(LOCATION_PREFIX, "")),
     );
     return [
       ...judge.notes.map((note) => ({
         kind: note.kind,
-        text: differenceText(note).replace(PLACE, ""),
+        text: differenceText(note).replace(LOCATION_PREFIX, ""),
       })),
       ...notices.map((text) => ({ kind: text.split(":")[0] ?? "", text })),
     ];
@@ -92,6 +101,8 @@ function asAdapterError<Result>(read: () => Result): Result {
     return read();
   } catch (error) {
     if (!(error instanceof TraceFormatError)) throw error;
-    throw new AdapterError(`The answer cannot be read: ${error.message.replace(PLACE, "")}`);
+    throw new AdapterError(
+      `The answer cannot be read: ${error.message.replace(LOCATION_PREFIX, "")}`,
+    );
   }
 }

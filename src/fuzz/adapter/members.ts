@@ -11,7 +11,10 @@ export interface Configuration {
   readonly members: readonly string[];
 }
 
-/** Follows the entries that change the members. Snapshots do not hide them, since each was in a log first. */
+/**
+ * Tracks the configuration entries. It also knows those in snapshots, since each was in a log
+ * first.
+ */
 export class Members {
   readonly #takesEffect: "append" | "apply";
   /** In the order of the log. */
@@ -35,14 +38,14 @@ export class Members {
     return this.#latest;
   }
 
-  /** Takes the state that a call has logged. */
+  /** Records the state that a call has logged. */
   note(host: AdapterHost, { log, snapshotTerm }: Call["state"]): void {
-    const { place, state } = host;
+    const { serverIndex, state } = host;
     const { from = Infinity, entries = [] } = log ?? {};
-    const terms = this.#terms[place] ?? [];
-    this.#terms[place] = terms;
+    const terms = this.#terms[serverIndex] ?? [];
+    this.#terms[serverIndex] = terms;
     if (snapshotTerm !== undefined) terms[state.snapshotIndex] = snapshotTerm;
-    const changes = (this.#uncommitted[place] ?? []).filter(
+    const changes = (this.#uncommitted[serverIndex] ?? []).filter(
       ({ index }) => index < from && index > state.snapshotIndex,
     );
     entries.forEach(({ term = 0, configuration }, offset) => {
@@ -60,12 +63,12 @@ export class Members {
       this.#latest = change;
     }
     this.#commitIndex = Math.max(this.#commitIndex, state.commitIndex);
-    this.#uncommitted[place] = changes.filter(({ index }) => index > state.commitIndex);
+    this.#uncommitted[serverIndex] = changes.filter(({ index }) => index > state.commitIndex);
   }
 
   /** The last configuration in a server's log. */
-  lastInLog({ place, state }: AdapterHost): Configuration {
-    return this.#uncommitted[place]?.at(-1) ?? this.#committedAt(state.commitIndex);
+  lastInLog({ serverIndex, state }: AdapterHost): Configuration {
+    return this.#uncommitted[serverIndex]?.at(-1) ?? this.#committedAt(state.commitIndex);
   }
 
   /** The configuration by which a server counts votes. */
@@ -80,8 +83,8 @@ export class Members {
   }
 
   /** How many changes in a server's log it has not applied. */
-  countUnapplied({ place, applied, state }: AdapterHost): number {
-    let count = this.#uncommitted[place]?.length ?? 0;
+  countUnapplied({ serverIndex, applied, state }: AdapterHost): number {
+    let count = this.#uncommitted[serverIndex]?.length ?? 0;
     for (const { index } of this.#committed)
       if (index > applied && index <= state.commitIndex) count++;
     return count;
@@ -93,8 +96,8 @@ export class Members {
   }
 
   /**
-   * Whether the Raft has shown that it makes changes, and a further one is open to it. Some Rafts
-   * only add servers, and some never add a server again that they have removed.
+   * Whether a further change can be demanded of this Raft. It must have made a change before. Some
+   * Rafts only add servers, and some never add a server again that they have removed.
    */
   canChange(hosts: readonly AdapterHost[]): boolean {
     const earlier = this.#committed.flatMap(({ members }) => members);
@@ -107,20 +110,24 @@ export class Members {
 
   /** The servers that are members now, or become members if an entry of some log is committed. */
   possibleMembers(hosts: readonly AdapterHost[]): readonly AdapterHost[] {
-    const open = this.#uncommitted.flat().filter(({ index }) => index > this.#commitIndex);
-    const names = [this.#latest, ...open].flatMap(({ members }) => members);
+    const uncommitted = this.#uncommitted.flat().filter(({ index }) => index > this.#commitIndex);
+    const names = [this.#latest, ...uncommitted].flatMap(({ members }) => members);
     return hosts.filter(({ id }) => names.includes(id));
   }
 
   /**
-   * Every set of voters that a leader among these servers may need a majority of. A leader has all
-   * committed entries, so an older set matters only to one that began its election under it.
+   * Every set of voters in which a leader among these servers may need a majority. A leader has all
+   * committed entries. So an older set matters only to a server that began its election with that
+   * set.
    */
   voterSetsOf(hosts: readonly AdapterHost[]): readonly (readonly string[])[] {
-    const rivals = hosts.filter(({ state }) => state.role !== "Follower");
-    const oldest = Math.min(this.#latest.index, ...rivals.map((host) => this.inUse(host).index));
-    const open = hosts.flatMap(({ place }) => this.#uncommitted[place] ?? []);
-    return [...this.#committed, ...open]
+    const contenders = hosts.filter(({ state }) => state.role !== "Follower");
+    const oldest = Math.min(
+      this.#latest.index,
+      ...contenders.map((host) => this.inUse(host).index),
+    );
+    const uncommitted = hosts.flatMap(({ serverIndex }) => this.#uncommitted[serverIndex] ?? []);
+    return [...this.#committed, ...uncommitted]
       .filter(({ index }) => index >= oldest)
       .flatMap(({ voterSets }) => voterSets);
   }
@@ -138,9 +145,10 @@ export class Members {
   }
 
   #mayVoteFor(voter: AdapterHost, candidate: AdapterHost): boolean {
-    const lastTerm = ({ place, state }: AdapterHost) => this.#terms[place]?.[state.lastIndex] ?? 0;
-    const lead = lastTerm(candidate) - lastTerm(voter);
-    return lead > 0 || (lead === 0 && candidate.state.lastIndex >= voter.state.lastIndex);
+    const lastTerm = ({ serverIndex, state }: AdapterHost) =>
+      this.#terms[serverIndex]?.[state.lastIndex] ?? 0;
+    if (lastTerm(candidate) !== lastTerm(voter)) return lastTerm(candidate) > lastTerm(voter);
+    return candidate.state.lastIndex >= voter.state.lastIndex;
   }
 
   #committedAt(last: number): Configuration {

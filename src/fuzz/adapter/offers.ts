@@ -6,19 +6,19 @@ import { AdapterError, type AdapterOffers, excerpt } from "./protocol.ts";
 /** An offer that makes the simulator try something more. */
 export type Offer = Exclude<keyof AdapterOffers, "electionTicks">;
 
-const YES_OR_NO = [true, false];
+const BOOLEANS = [true, false];
 
 /** Each offer, with its values and with what it adds to the runs. */
 export const OFFERS: Readonly<Record<Offer, { values: readonly unknown[]; adds: string }>> = {
-  snapshots: { values: YES_OR_NO, adds: "snapshots" },
+  snapshots: { values: BOOLEANS, adds: "snapshots" },
   members: { values: ["append", "apply"], adds: "changes of members" },
-  handover: { values: YES_OR_NO, adds: "transfers of leadership" },
-  answers: { values: YES_OR_NO, adds: "answers to clients' commands" },
+  handover: { values: BOOLEANS, adds: "transfers of leadership" },
+  answers: { values: BOOLEANS, adds: "answers to clients' commands" },
   reads: { values: ["quorum", "lease"], adds: "reads" },
-  writesLater: { values: YES_OR_NO, adds: "crashes between two writes" },
-  appliesLater: { values: YES_OR_NO, adds: "entries that are applied later" },
-  ticks: { values: YES_OR_NO, adds: "your own timers" },
-  seed: { values: YES_OR_NO, adds: "other settings of your Raft in each run" },
+  writesLater: { values: BOOLEANS, adds: "crashes between two writes" },
+  appliesLater: { values: BOOLEANS, adds: "entries that are applied later" },
+  ticks: { values: BOOLEANS, adds: "your own timers" },
+  seed: { values: BOOLEANS, adds: "other settings of your Raft in each run" },
 };
 
 const DEFAULT_ELECTION_TICKS = 10;
@@ -29,7 +29,7 @@ export function electionTicksOf(offers: AdapterOffers): number {
   return offers.electionTicks ?? DEFAULT_ELECTION_TICKS;
 }
 
-/** What an answer to `start` offers. */
+/** Reads and validates the offers in an answer to `start`. */
 export function readOffers(value: unknown): AdapterOffers {
   const offers = value ?? {};
   if (!isObject(offers)) {

@@ -8,12 +8,15 @@ import type { AdapterWorld } from "./world.ts";
 export interface ProgressLimits {
   /** Election timeouts. */
   readonly timeouts: number;
-  /** Servers that answer each message with several others would keep the time from passing. */
+  /**
+   * Calls. Without this limit, servers that answer each message with several others would never
+   * reach the timeout.
+   */
   readonly calls: number;
 }
 
 /** Whether progress can still be judged in this run. */
-export function canGoOn({ violation, progressExcuse }: AdapterWorld): boolean {
+export function canJudgeProgress({ violation, progressExcuse }: AdapterWorld): boolean {
   return violation === null && progressExcuse === null;
 }
 
@@ -29,7 +32,7 @@ export class ProgressPhase {
   readonly #deadline: number;
   readonly #commands: ClientRequest[] = [];
   #proposedAt = Number.NEGATIVE_INFINITY;
-  #proposedIn = -1;
+  #proposedInTerm = -1;
 
   constructor(world: AdapterWorld, limits: ProgressLimits) {
     this.#world = world;
@@ -44,11 +47,11 @@ export class ProgressPhase {
     const world = this.#world;
     const run = this.#run;
     await this.#expect("LeaderIsElected", () => (run.leader ? null : "no server leads"));
-    if (world.dials.clients > 0) await this.#expectService();
+    if (world.parameters.clients > 0) await this.#expectService();
     const areAllUp = world.hosts.every(({ isUp }) => isUp);
     await this.#expectCatchUp();
     if (!areAllUp) return;
-    if (world.dials.firstVoters > 0) {
+    if (world.parameters.firstVoters > 0) {
       await this.#expectChange();
       await this.#expectCatchUp();
     }
@@ -57,7 +60,7 @@ export class ProgressPhase {
         ? null
         : "election timers still elapse. A leader must send heartbeats, and they must reset the timer",
     );
-    if (world.offers.handover && world.dials.handoverEvery > 0) await this.#expectTransfer();
+    if (world.offers.handover && world.parameters.handoverEvery > 0) await this.#expectTransfer();
   }
 
   async #expectCatchUp(): Promise<void> {
@@ -97,11 +100,11 @@ export class ProgressPhase {
   async #expectReads(): Promise<void> {
     const world = this.#world;
     const run = this.#run;
-    const atLeader: ClientRequest[] = [];
-    const atOther: ClientRequest[] = [];
+    const readsAtLeader: ClientRequest[] = [];
+    const readsAtOther: ClientRequest[] = [];
     const learner = run.running.find((host) => this.#isMember(host) && !this.#isVoter(host));
-    const isServed = () => atLeader.some(isAcknowledged);
-    const isAnswered = () => atOther.some(({ answer }) => answer !== null);
+    const isServed = () => readsAtLeader.some(isAcknowledged);
+    const isAnswered = () => readsAtOther.some(({ answer }) => answer !== null);
     await this.#expect(
       "ReadsAreServed",
       () => {
@@ -110,10 +113,10 @@ export class ProgressPhase {
           ? null
           : `a ${learner ? "learner" : "follower"} neither serves a read nor refuses it`;
       },
-      this.#nowAndThen(2 * HEARTBEAT, (leader) => {
-        if (!isServed()) atLeader.push(world.read(0, leader));
+      this.#throttled(2 * HEARTBEAT, (leader) => {
+        if (!isServed()) readsAtLeader.push(world.read(0, leader));
         const other = learner && this.#isMember(learner) ? learner : (this.#follower() ?? leader);
-        if (!isAnswered()) atOther.push(world.read(0, other));
+        if (!isAnswered()) readsAtOther.push(world.read(0, other));
       }),
     );
   }
@@ -132,20 +135,29 @@ export class ProgressPhase {
     await this.#expect(
       "ChangesComplete",
       () => (isDone() ? null : "the leader completes no change of members"),
-      this.#nowAndThen(run.electionTimeout / 2, (leader) => {
+      this.#throttled(run.electionTimeout / 2, (leader) => {
         const current = world.members.committed.voterSets.at(-1) ?? [];
         const others = world.hosts.filter((host) => host !== leader);
         const toggled = others[attempts++ % others.length];
         const voters = world.hosts
           .filter((host) => current.includes(host.id) !== (host === toggled))
-          .map(({ place }) => place);
+          .map(({ serverIndex }) => serverIndex);
         if (voters.length === 0) return;
-        world.apply({ type: "change", server: leader.place, voters, learners: [], held: false });
+        world.apply({
+          type: "change",
+          server: leader.serverIndex,
+          voters,
+          learners: [],
+          held: false,
+        });
       }),
     );
   }
 
-  /** A leader may refuse a transfer by sending nothing. One that it begins must end its term at last. */
+  /**
+   * A leader may refuse a transfer by sending nothing. But if it begins transfers, one of them must
+   * lead to a new leader.
+   */
   async #expectTransfer(): Promise<void> {
     const world = this.#world;
     const run = this.#run;
@@ -154,13 +166,13 @@ export class ProgressPhase {
     if (leader === undefined || targets.length === 0) return;
     const { term } = leader.state;
     let attempts = 0;
-    let seen = world.turns.length;
+    let turnsSeen = world.turns.length;
     let hasBegun = false;
     const isRefused = () => {
       hasBegun ||= world.turns
-        .slice(seen)
+        .slice(turnsSeen)
         .some(({ move, sent }) => move?.type === "handover" && sent?.length);
-      seen = world.turns.length;
+      turnsSeen = world.turns.length;
       return attempts > 0 && !hasBegun;
     };
     const hasNewLeader = () => (run.leader?.state.term ?? term) > term;
@@ -170,12 +182,12 @@ export class ProgressPhase {
         hasNewLeader() || isRefused()
           ? null
           : "the leader begins transfers, but none leads to an election",
-      this.#nowAndThen(run.electionTimeout / 2, ({ place: server }) => {
-        const to = targets[attempts++ % targets.length]?.place ?? server;
+      this.#throttled(run.electionTimeout / 2, ({ serverIndex: server }) => {
+        const to = targets[attempts++ % targets.length]?.serverIndex ?? server;
         world.apply({ type: "handover", server, to, held: false });
       }),
     );
-    if (hasNewLeader() && world.dials.clients > 0) await this.#expectCommit();
+    if (hasNewLeader() && world.parameters.clients > 0) await this.#expectCommit();
   }
 
   #isMember({ id }: AdapterHost): boolean {
@@ -190,8 +202,8 @@ export class ProgressPhase {
     return this.#run.running.find((host) => !host.leads && this.#isVoter(host));
   }
 
-  /** Gives a function that asks at once if there is a leader, and then again after each interval. */
-  #nowAndThen(interval: number, ask: (leader: AdapterHost) => void): () => void {
+  /** Returns a function that calls `ask` with the leader, at most once in each interval. */
+  #throttled(interval: number, ask: (leader: AdapterHost) => void): () => void {
     const run = this.#run;
     let askedAt = Number.NEGATIVE_INFINITY;
     return () => {
@@ -202,14 +214,17 @@ export class ProgressPhase {
     };
   }
 
-  /** Runs until nothing is `missing`. `ask` may queue a request before each step. */
+  /**
+   * Runs until `missing` returns null, or fails at the deadline. `ask` may queue a request before
+   * each step.
+   */
   async #expect(property: string, missing: () => string | null, ask?: () => void): Promise<void> {
     const world = this.#world;
     const run = this.#run;
-    while (canGoOn(world)) {
-      const what = missing();
-      if (what === null) return;
-      if (run.now > this.#deadline || run.isFlooded) return this.#fail(property, what);
+    while (canJudgeProgress(world)) {
+      const problem = missing();
+      if (problem === null) return;
+      if (run.now > this.#deadline || run.isFlooded) return this.#fail(property, problem);
       this.#propose();
       ask?.();
       await run.step();
@@ -219,16 +234,16 @@ export class ProgressPhase {
   /** Each new leader gets a command: without an empty entry, it needs one to commit older entries (§5.4.2). */
   #propose(): void {
     const { leader, now, electionTimeout } = this.#run;
-    if (leader === undefined || this.#world.dials.clients === 0) return;
+    if (leader === undefined || this.#world.parameters.clients === 0) return;
     const isRecent =
-      leader.state.term === this.#proposedIn && now - this.#proposedAt < electionTimeout;
+      leader.state.term === this.#proposedInTerm && now - this.#proposedAt < electionTimeout;
     if (isRecent && this.#commands.length > 0) return;
-    this.#proposedIn = leader.state.term;
+    this.#proposedInTerm = leader.state.term;
     this.#proposedAt = now;
     this.#commands.push(this.#world.propose(leader));
   }
 
-  #fail(property: string, what: string): void {
+  #fail(property: string, problem: string): void {
     const world = this.#world;
     const run = this.#run;
     const hasChanged = world.members.committed.index > 0;
@@ -245,6 +260,6 @@ export class ProgressPhase {
     const time = run.isFlooded ? `${calls} calls` : `${timeouts} election timeouts`;
     const down = world.hosts.filter(({ isUp }) => !isUp).map(({ id }) => id);
     const without = down.length === 0 ? "" : `, with ${down.join(" and ")} down`;
-    world.fail({ property, explanation: `after ${time} without faults${without}, ${what}` });
+    world.fail({ property, explanation: `after ${time} without faults${without}, ${problem}` });
   }
 }

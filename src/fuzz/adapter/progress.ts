@@ -1,18 +1,21 @@
 /** Judges whether another Raft makes progress once the faults have ended. */
 import type { Minority } from "../sim/search/cluster.ts";
 import { isMajority } from "./members.ts";
-import { canGoOn, type ProgressLimits, ProgressPhase } from "./progress-phase.ts";
+import { canJudgeProgress, type ProgressLimits, ProgressPhase } from "./progress-phase.ts";
 import type { AdapterWorld } from "./world.ts";
 
 export type { ProgressLimits };
 
 /** So many split votes in a row do not happen by chance. */
 export const PROGRESS_LIMITS: ProgressLimits = { timeouts: 40, calls: 40_000 };
-/** Five servers need so many turns. A larger cluster gets no more. */
-const MOST_TURNS = 11;
+/**
+ * Five servers need this many phases: ten minorities, and one with all up. A larger cluster gets no
+ * more.
+ */
+const MAX_PHASES = 11;
 
 /** The properties that are judged after the faults end, in their order. */
-export const PROGRESS = [
+export const PROGRESS_PROPERTIES = [
   "LeaderIsElected",
   "CommandsCommit",
   "ClientsAreAnswered",
@@ -23,29 +26,33 @@ export const PROGRESS = [
   "TransfersComplete",
 ];
 
-/** What happens between two phases without faults, and who is down in the next one. */
-export interface Turns {
-  /** May make faults. */
+/**
+ * Decides what happens between two phases without faults, and which servers are down in the next.
+ */
+export interface PhasePlan {
+  /** May inject faults. */
   between?(): Promise<void>;
   choose(untried: readonly Minority[]): Minority;
 }
 
-/** Each minority takes its turn at being down, and once all servers are up. */
+/**
+ * Judges progress in several phases: once with each minority down, and once with all servers up.
+ */
 export async function judgeProgress(
   world: AdapterWorld,
-  turns: Turns = { choose: (untried) => untried[0] ?? [] },
+  plan: PhasePlan = { choose: (untried) => untried[0] ?? [] },
   limits = PROGRESS_LIMITS,
 ): Promise<void> {
   const tried = new Set<string>();
   const untried = () => [...minoritiesOf(world), []].filter((down) => !tried.has(down.join()));
-  while (canGoOn(world)) {
+  while (canJudgeProgress(world)) {
     const choices = untried();
-    // The faults may have removed the servers whose turn was still to come.
-    const down = choices.length > 0 ? turns.choose(choices) : [];
+    // A change of members may have removed the servers of all untried minorities.
+    const down = choices.length > 0 ? plan.choose(choices) : [];
     tried.add(down.join());
     await judgeProgressWithout(world, down, limits);
-    if (!canGoOn(world) || tried.size === MOST_TURNS || untried().length === 0) return;
-    await turns.between?.();
+    if (!canJudgeProgress(world) || tried.size === MAX_PHASES || untried().length === 0) return;
+    await plan.between?.();
   }
 }
 
@@ -55,7 +62,7 @@ export async function judgeProgressWithout(
   down: readonly string[],
   limits = PROGRESS_LIMITS,
 ): Promise<void> {
-  for (const { id, place: server, isUp } of world.hosts) {
+  for (const { id, serverIndex: server, isUp } of world.hosts) {
     if (isUp && down.includes(id)) world.apply({ type: "crash", server, survive: 0 });
     if (!isUp && !down.includes(id)) world.apply({ type: "restart", server });
   }
@@ -63,14 +70,17 @@ export async function judgeProgressWithout(
   await judgeProgressAsLeft(world, limits);
 }
 
-/** Judges progress once. The servers that are down stay down, as far as the others can do without them. */
+/**
+ * Judges progress once. The servers that are down stay down, unless the others need them for a
+ * quorum.
+ */
 export async function judgeProgressAsLeft(
   world: AdapterWorld,
   limits = PROGRESS_LIMITS,
 ): Promise<void> {
-  if (!canGoOn(world)) return;
+  if (!canJudgeProgress(world)) return;
   const down = world.hosts.filter(({ isUp }) => !isUp).map(({ id }) => id);
-  // A restart can lose entries, or show some. So the question is asked again after each one.
+  // Restart one server and check again, because a restart can change which entries a log shows.
   if (down.length > 0 && !canDoWithout(world, down))
     return await judgeProgressWithout(world, down.slice(0, -1), limits);
   world.healedAt = world.turns.length;
@@ -80,7 +90,7 @@ export async function judgeProgressAsLeft(
 /** The largest sets of voters that can be down. */
 function minoritiesOf(world: AdapterWorld): readonly Minority[] {
   // The first stages of the lab have no crashes, since a student's Raft cannot restart yet.
-  if (!world.hasDisk || world.dials.crashEvery === 0) return [];
+  if (!world.hasDisk || world.parameters.crashEvery === 0) return [];
   const voters = [...new Set(world.members.committed.voterSets.flat())].sort();
   for (let size = Math.floor((voters.length - 1) / 2); size > 0; size--) {
     const sets = subsetsOf(voters, size).filter((down) => canDoWithout(world, down));

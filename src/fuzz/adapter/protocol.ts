@@ -1,4 +1,4 @@
-/** What the simulator and an adapter say to each other. docs/adapters.md describes it. */
+/** The protocol between the simulator and an adapter. docs/adapters.md describes it. */
 
 /** What the simulator asks of one server. */
 export type AdapterRequest<Message = unknown, Disk = unknown> = { readonly server: string } & (
@@ -40,7 +40,7 @@ export interface AdapterOffers {
   readonly electionTicks?: number;
 }
 
-/** What a client is told: an index, or that its request is refused. */
+/** An answer to a client: an index, or a refusal. */
 export interface ClientAnswer {
   readonly id: string;
   readonly index?: number;
@@ -68,21 +68,22 @@ export interface Adapter {
   /** Sends one line of JSON, and gives the line of the answer. Rejects with an AdapterError. */
   call(request: string): Promise<string>;
   /**
-   * Sends several lines at once, which saves the wait for each answer. It gives the answers to the
-   * first ones, at least one. The others were not sent, unless the last answer is an error.
+   * Sends several lines at once, which saves the wait for each answer. It may return fewer answers
+   * than requests, but at least one. If the last answer is not an error, the other requests were
+   * not sent.
    */
   readonly callAll?: (requests: readonly string[]) => Promise<(string | AdapterError)[]>;
-  /** Sends a request that can be repeated several times at once. @returns whether that works */
+  /** Tests `callAll` with copies of a repeatable request. @returns whether batches work */
   tryBatches?(request: string): Promise<boolean>;
   /** Ends the process. The next call starts it again. */
   close?(): void;
-  /** What it printed since the last time. */
+  /** What it printed since the last call of this method. */
   takeOutput(): Promise<string>;
 }
 
-/** The adapter does not keep the protocol, or has stopped answering. */
+/** The adapter has violated the protocol, or has stopped answering. */
 export class AdapterError extends Error {
-  /** The property that the Raft violates by this. Null where only the adapter is wrong. */
+  /** The property that the Raft violates. Null if only the adapter is wrong. */
   readonly property: "NeverExits" | "NeverHangs" | null;
 
   constructor(message: string, property: AdapterError["property"] = null) {
@@ -98,7 +99,7 @@ export function writeExactly(value: unknown): string {
   return text.includes("\\u0000") ? text.replace(/"\\u0000(-?\d{16,})"/g, "$1") : text;
 }
 
-/** The start of a text of the adapter, without characters that control a terminal. */
+/** The start of a text from the adapter, without terminal control characters. */
 export function excerpt(text: string, length = 300): string {
   const start = text.length > length ? `${text.slice(0, length)}…` : text;
   return start.replace(/[^\P{Cc}\n\t]/gu, "");

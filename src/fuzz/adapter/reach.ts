@@ -1,4 +1,4 @@
-/** What the runs of another Raft have reached, and what they have not. A pass says no more than that. */
+/** Which hard situations the runs of another Raft have reached. A pass covers only those. */
 import { counted } from "../../support/counted.ts";
 import { OFFERS, type Offer } from "./offers.ts";
 import type { AdapterOffers } from "./protocol.ts";
@@ -36,7 +36,8 @@ export class ReachCounter {
     this.#hasDisk ||= hasDisk;
     for (const each of situations) this.#counts.set(each, (this.#counts.get(each) ?? 0) + 1);
     if (reason === null) return;
-    this.#notJudged = { seed, reason, ...this.#notJudged, runs: (this.#notJudged?.runs ?? 0) + 1 };
+    const first = this.#notJudged ?? { seed, reason, runs: 0 };
+    this.#notJudged = { ...first, runs: first.runs + 1 };
   }
 
   result(): Reach {
@@ -52,7 +53,7 @@ export class ReachCounter {
   }
 }
 
-const RAREST = 3;
+const RAREST_SHOWN = 3;
 
 /** The lines of a report that say how far the runs reached. */
 export function reachLines({ lacks, situations, notJudged }: Reach): readonly string[] {
@@ -70,7 +71,7 @@ export function reachLines({ lacks, situations, notJudged }: Reach): readonly st
     ...list(
       "reached",
       `${reached.length} of the ${all.length} hard situations that the adapter allows. The rarest:`,
-      reached.slice(0, RAREST).map(({ text, runs }) => `${text} (${counted(runs, "run")})`),
+      reached.slice(0, RAREST_SHOWN).map(({ text, runs }) => `${text} (${counted(runs, "run")})`),
     ),
     ...list(
       "never",

@@ -1,10 +1,10 @@
-/** From a run of another Raft to its schedule, and back. */
+/** Turns a run of another Raft into a schedule, and replays a schedule. */
 import type { Schedule } from "../sim/schedule.ts";
 import {
   judgeProgressAsLeft,
   judgeProgressWithout,
-  PROGRESS,
   PROGRESS_LIMITS,
+  PROGRESS_PROPERTIES,
   subsetsOf,
 } from "./progress.ts";
 import { AdapterWorld, type Subject } from "./world.ts";
@@ -15,7 +15,7 @@ export async function replay(
   schedule: Schedule,
   limits = PROGRESS_LIMITS,
 ): Promise<AdapterWorld> {
-  const { dials, adapter } = schedule;
+  const { parameters, adapter } = schedule;
   let world = await makeMoves(subject, schedule);
   if (!adapter?.heals) {
     world.violation ??= world.trace.finish();
@@ -25,9 +25,10 @@ export async function replay(
     await judgeProgressAsLeft(world, limits);
     return world;
   }
-  // An older schedule says only how many servers stay down. Each choice gets the same start.
+  // An older schedule says only how many servers stay down. So try each set of that size, from the
+  // same start.
   await judgeProgressWithout(world, [], limits);
-  const count = Math.min(dials.downForGood, Math.floor((dials.servers - 1) / 2));
+  const count = Math.min(parameters.downForGood, Math.floor((parameters.servers - 1) / 2));
   for (const down of count === 0 ? [] : subsetsOf(world.hosts, count)) {
     if (world.violation !== null) break;
     world = await makeMoves(subject, schedule);
@@ -41,7 +42,7 @@ export async function replay(
 }
 
 async function makeMoves(subject: Subject, schedule: Schedule): Promise<AdapterWorld> {
-  const world = new AdapterWorld(subject, schedule.dials, schedule.adapter?.seed ?? 0);
+  const world = new AdapterWorld(subject, schedule.parameters, schedule.adapter?.seed ?? 0);
   await world.flush();
   for (const move of schedule.moves) {
     if (world.violation === null && world.apply(move)) await world.flush();
@@ -50,9 +51,16 @@ async function makeMoves(subject: Subject, schedule: Schedule): Promise<AdapterW
 }
 
 /** The schedule that repeats a failure. A lack of progress needs only the moves before the phase that failed. */
-export function scheduleOf({ dials, seed, turns, healedAt, violation }: AdapterWorld): Schedule {
-  const heals = healedAt !== null && PROGRESS.includes(violation?.property ?? "");
-  const moves = (heals ? turns.slice(0, healedAt) : turns).flatMap(({ move }) => move ?? []);
+export function scheduleOf({
+  parameters,
+  seed,
+  turns,
+  healedAt,
+  violation,
+}: AdapterWorld): Schedule {
+  const heals = healedAt !== null && PROGRESS_PROPERTIES.includes(violation?.property ?? "");
+  const needed = heals ? turns.slice(0, healedAt) : turns;
+  const moves = needed.flatMap(({ move }) => move ?? []);
   const adapter = heals ? { seed, heals, staysDown: true } : { seed, heals };
-  return { dials, forgotten: null, adapter, moves };
+  return { parameters, forgotten: null, adapter, moves };
 }

@@ -43,7 +43,7 @@ export class ClientRequests {
     return this.#lastReads.get(client);
   }
 
-  /** Notes what a call told clients. */
+  /** Records the answers that a call gave to clients. */
   noteAnswers(answers: readonly ClientAnswer[]): void {
     for (const answer of answers) {
       const request = this.#byId.get(answer.id);
@@ -58,16 +58,19 @@ export class ClientRequests {
 
   /** Infers from a leader's log which commands are committed. That needs no offer. */
   noteCommits(host: AdapterHost, before: Summary, asked: ClientRequest | undefined): void {
-    let appended = this.#appended[host.place] ?? [];
+    let appended = this.#appended[host.serverIndex] ?? [];
     if (asked !== undefined && asked.command !== null)
       appended = [...appended, { request: asked, index: before.lastIndex + 1 }];
     if (appended.length === 0) return;
-    this.#appended[host.place] = appended.filter(({ request, index }) => {
-      if (!host.leads) return false;
-      if (index > host.state.commitIndex) return true;
-      request.isCommitted = true;
-      return false;
-    });
+    const waiting: Appended[] = [];
+    // Once the server no longer leads, other entries may take these indexes.
+    if (host.leads) {
+      for (const each of appended) {
+        if (each.index > host.state.commitIndex) waiting.push(each);
+        else each.request.isCommitted = true;
+      }
+    }
+    this.#appended[host.serverIndex] = waiting;
   }
 
   #add(id: string, command: string | null): ClientRequest {

@@ -1,7 +1,11 @@
-/** One run of another Raft: a schedule to begin with, then faults and phases without faults in turn. */
-import { calmDials, type Dials } from "../sim/dials.ts";
+/**
+ * One run of another Raft. It replays a schedule, and then alternates between phases with and
+ * without faults.
+ */
+
 import type { FaultCounts } from "../sim/faults.ts";
 import type { Move } from "../sim/moves.ts";
+import { faultFreeParameters, type SimulationParameters } from "../sim/parameters.ts";
 import { Random, scatter } from "../sim/random.ts";
 import type { Schedule } from "../sim/schedule.ts";
 import { Corpus } from "../sim/search/corpus.ts";
@@ -12,24 +16,24 @@ import type { AdapterOffers } from "./protocol.ts";
 import { scheduledCluster } from "./scheduled-cluster.ts";
 import { AdapterWorld, type Subject } from "./world.ts";
 
-/** The moves with faults between two phases without faults. */
-const MOVES_BETWEEN = [20, 60, 120, 200];
+/** How many moves with faults come between two phases without faults. One number is drawn. */
+const MOVES_BETWEEN_PHASES = [20, 60, 120, 200];
 
 /**
- * The cluster of each seed, without what the adapter does not offer. Of the parameters that end in
- * `Every`, the scheduler reads only whether they are 0; `compactEvery` counts entries.
+ * The simulation parameters for each seed, limited to what the adapter offers. Of the parameters
+ * that end in `Every`, the scheduler reads only whether they are 0; `compactEvery` counts entries.
  */
-export function adapterDials(
+export function adapterParameters(
   sizes: readonly number[],
   offers: AdapterOffers,
-): (seed: number) => Dials {
+): (seed: number) => SimulationParameters {
   return (seed) => {
     const random = new Random(scatter(seed));
     const servers = random.pick(sizes);
     const changesMembers = offers.members !== undefined && random.happens(700);
     const firstVoters = Math.max(1, servers - random.pick([0, 0, 0, 1, 1, 2, 3]));
     return {
-      ...calmDials,
+      ...faultFreeParameters,
       servers,
       steps: random.pick([40, 100, 200, 300, 450]),
       crashEvery: 1,
@@ -43,10 +47,11 @@ export function adapterDials(
 }
 
 /** The schedule of a run that begins with no moves. */
-export function emptySchedule(dials: Dials, seed: number): Schedule {
-  return { dials, forgotten: null, moves: [], adapter: { seed, heals: false } };
+export function emptySchedule(parameters: SimulationParameters, seed: number): Schedule {
+  return { parameters, forgotten: null, moves: [], adapter: { seed, heals: false } };
 }
 
+/** A finished run. */
 export interface AdapterRun extends Outcome {
   readonly world: AdapterWorld;
   readonly faults: FaultCounts;
@@ -54,12 +59,17 @@ export interface AdapterRun extends Outcome {
 
 /** Makes one run of a search, and judges its progress. */
 export async function runPlan(subject: Subject, plan: Plan): Promise<AdapterRun> {
-  const { dials, adapter, moves: prefix } = plan.start;
-  const world = new AdapterWorld(subject, dials, adapter?.seed ?? 0);
-  const scheduler = new Scheduler(scheduledCluster(world), dials, plan.choices, plan.experience);
+  const { parameters, adapter, moves: prefix } = plan.start;
+  const world = new AdapterWorld(subject, parameters, adapter?.seed ?? 0);
+  const scheduler = new Scheduler(
+    scheduledCluster(world),
+    parameters,
+    plan.choices,
+    plan.experience,
+  );
   world.onTurn = ({ host, move, received, sent, coverage, answered }) =>
     scheduler.observe({
-      server: host.place,
+      server: host.serverIndex,
       move,
       received,
       sent,
@@ -67,7 +77,7 @@ export async function runPlan(subject: Subject, plan: Plan): Promise<AdapterRun>
       hasAnswered: answered !== undefined,
     });
   const random = new Random(~plan.choices);
-  const makeFaults = async (count: number) => {
+  const injectFaults = async (count: number) => {
     scheduler.addMoves(count);
     while (world.violation === null && scheduler.round()) {
       if (!world.isIdle) await world.flush();
@@ -79,13 +89,13 @@ export async function runPlan(subject: Subject, plan: Plan): Promise<AdapterRun>
     reached: scheduler.reached,
   });
   await makeMoves(world, prefix);
-  await makeFaults(plan.newMoves);
+  await injectFaults(plan.newMoves);
   // A schedule that is only repeated must stay as it is in the corpus.
   const repeated = plan.newMoves === 0 ? outcome() : null;
   // A saved failure of progress may be in a corpus.
   if (adapter?.staysDown) await judgeProgressAsLeft(world);
   await judgeProgress(world, {
-    between: () => makeFaults(repeated ? 0 : random.pick(MOVES_BETWEEN)),
+    between: () => injectFaults(repeated ? 0 : random.pick(MOVES_BETWEEN_PHASES)),
     choose: (untried) => scheduler.chooseDown(untried),
   });
   world.violation ??= world.trace.finish();
@@ -97,15 +107,19 @@ export async function runPlan(subject: Subject, plan: Plan): Promise<AdapterRun>
   };
 }
 
-/** Makes one run that knows of no other. */
-export function runSeed(subject: Subject, dials: Dials, seed: number): Promise<AdapterRun> {
-  const start = emptySchedule(dials, seed);
+/** Makes one run from a seed alone, with an empty corpus. */
+export function runSeed(
+  subject: Subject,
+  parameters: SimulationParameters,
+  seed: number,
+): Promise<AdapterRun> {
+  const start = emptySchedule(parameters, seed);
   const { experience } = new Corpus();
   return runPlan(subject, {
     seed,
     choices: scatter(seed, 1),
     start,
-    newMoves: dials.steps,
+    newMoves: parameters.steps,
     experience,
   });
 }

@@ -36,8 +36,9 @@ export interface RunnerOptions {
 }
 
 /**
- * An adapter gets several requests at once where it can. One that works on them at the same time
- * may go wrong only because of that. So a failure is confirmed with one request at a time.
+ * Makes runs with batches of requests where the adapter accepts them. An adapter that handles a
+ * batch concurrently may fail only because of that. So a failure is confirmed with one request at a
+ * time.
  */
 export function adapterRunner(subject: Subject, options: RunnerOptions): Runner<RunSummary> {
   const { adapter } = subject;
@@ -62,11 +63,12 @@ export function adapterRunner(subject: Subject, options: RunnerOptions): Runner<
     const second = await summarize(oneAtATime, plan, options);
     if (second.hasFailed) return second;
     if (!passes(await inBatches(plan))) {
+      // Only batches make it fail.
       adapter.close?.();
       usesBatches = false;
       return second;
     }
-    // It went wrong only once. That is a find too.
+    // The failure did not repeat. Report it anyway: the adapter is not deterministic.
     if (first instanceof AdapterError) throw first;
     return first;
   };
@@ -86,13 +88,16 @@ async function summarize(
   return {
     ...run,
     ...countsOf(world),
-    ...{ situations, hasDisk, progressExcuse },
+    situations,
+    hasDisk,
+    progressExcuse,
     notes: run.hasFailed ? [] : trace.notes(),
     trace: keepsTraces ? trace.text() : null,
     story: run.hasFailed ? await storyOf(world) : null,
   };
 }
 
+/** The numbers that one run adds to a report. */
 export function countsOf({ turns, hosts, trace }: AdapterWorld): RunCounts {
   return {
     allowed: trace.allowed,

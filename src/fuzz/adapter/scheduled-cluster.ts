@@ -5,6 +5,7 @@ import type { Members } from "./members.ts";
 import { electionTicksOf } from "./offers.ts";
 import type { AdapterWorld, Packet } from "./world.ts";
 
+/** Lets the scheduler read the servers of a world and queue its moves. */
 export function scheduledCluster(world: AdapterWorld): ScheduledCluster<Packet> {
   const { offers, hosts, members } = world;
   return {

@@ -50,34 +50,34 @@ export type Situation = keyof typeof SITUATIONS;
 type Pending = Pick<AdapterHost, "pendingWrites" | "pendingApplies">;
 
 /** What the observer remembers of one server. */
-interface Memory {
+interface ServerHistory {
   lastTerm: number | undefined;
   /** The length of its log before it won its last election. */
-  inherited: number;
+  lastIndexAtElection: number;
   /** Whether its last write left another one pending. */
   isBetweenWrites: boolean;
   /** The term in which a leader was last asked to hand over to it. */
-  chosenIn: number | null;
-  /** The reads that it took since it last led. */
+  transferTargetInTerm: number | null;
+  /** The reads that it received since it was last the leader. */
   readonly reads: Set<string>;
 }
 
-/** Looks at each move, and collects the situations. */
+/** Observes each move, and collects the situations that occur. */
 export class SituationObserver {
   readonly reached = new Set<Situation>();
   readonly #hosts: readonly AdapterHost[];
   readonly #members: Members;
-  readonly #memories: readonly Memory[];
+  readonly #histories: readonly ServerHistory[];
   #latestLeaderTerm = 0;
 
   constructor(hosts: readonly AdapterHost[], members: Members) {
     this.#hosts = hosts;
     this.#members = members;
-    this.#memories = hosts.map(() => ({
+    this.#histories = hosts.map(() => ({
       lastTerm: undefined,
-      inherited: 0,
+      lastIndexAtElection: 0,
       isBetweenWrites: false,
-      chosenIn: null,
+      transferTargetInTerm: null,
       reads: new Set(),
     }));
   }
@@ -85,7 +85,7 @@ export class SituationObserver {
   /** Call it before the adapter is asked, while the host has its old state. */
   beforeMove({ move, host, received, asked }: Turn): void {
     const { state, pendingWrites } = host;
-    const memory = this.#memoryOf(host.place);
+    const history = this.#historyOf(host.serverIndex);
     const leads = state.role === "Leader";
     const isReplaced = leads && state.term < this.#latestLeaderTerm;
     switch (move?.type) {
@@ -93,7 +93,7 @@ export class SituationObserver {
       case "restart":
         this.#note("leaderCrash", leads);
         this.#note("writeLost", pendingWrites > 0);
-        this.#note("crashBetweenWrites", pendingWrites > 0 && memory.isBetweenWrites);
+        this.#note("crashBetweenWrites", pendingWrites > 0 && history.isBetweenWrites);
         break;
       case "timeout":
         this.#noteTimeout(host);
@@ -102,7 +102,7 @@ export class SituationObserver {
         this.#note("lateMessage", (received?.leaderTerm ?? Infinity) < state.term);
         break;
       case "handover":
-        this.#memoryOf(move.to).chosenIn = state.term;
+        this.#historyOf(move.to).transferTargetInTerm = state.term;
         this.#note("transferDuringChange", this.#members.isChanging(host));
         break;
       case "ask":
@@ -111,8 +111,8 @@ export class SituationObserver {
       case "read":
         this.#note("readRepeated", move.again);
         this.#note("readAtOldLeader", isReplaced);
-        this.#note("readAtNewLeader", leads && state.commitIndex <= memory.inherited);
-        if (asked !== undefined) memory.reads.add(asked.id);
+        this.#note("readAtNewLeader", leads && state.commitIndex <= history.lastIndexAtElection);
+        if (asked !== undefined) history.reads.add(asked.id);
         break;
     }
   }
@@ -121,10 +121,10 @@ export class SituationObserver {
   afterMove(turn: Turn, before: Summary, pendingBefore: Pending): void {
     const { move, host } = turn;
     const { state } = host;
-    const memory = this.#memoryOf(host.place);
+    const history = this.#historyOf(host.serverIndex);
     const hasStarted = move === null || move.type === "restart";
-    memory.isBetweenWrites =
-      host.pendingWrites > 0 && (move?.type === "flush" || memory.isBetweenWrites);
+    history.isBetweenWrites =
+      host.pendingWrites > 0 && (move?.type === "flush" || history.isBetweenWrites);
     this.#note("restartFromSnapshot", move?.type === "restart" && state.snapshotIndex > 0);
     this.#noteLog(turn, hasStarted ? state : before);
     if (hasStarted) return;
@@ -138,7 +138,7 @@ export class SituationObserver {
       this.#note("snapshotBeforeApply", isInstalled && pendingBefore.pendingApplies > 0);
       this.#note("snapshotDuringChange", isInstalled && this.#isAnyLeaderChanging());
     }
-    if (state.role === "Leader") memory.reads.clear();
+    if (state.role === "Leader") history.reads.clear();
     // A leader that commits its own removal may step down in the same call.
     const hasLed =
       state.role === "Leader" || (before.role === "Leader" && before.term === state.term);
@@ -146,7 +146,7 @@ export class SituationObserver {
     for (const { id, index } of turn.answered ?? []) {
       if (index === undefined) continue;
       this.reached.add(id.startsWith("r") ? "readServed" : "commandAnswered");
-      this.#note("readServedByFollower", memory.reads.has(id));
+      this.#note("readServedByFollower", history.reads.has(id));
     }
   }
 
@@ -157,7 +157,7 @@ export class SituationObserver {
 
   #noteRole(host: AdapterHost, before: Summary): void {
     const { role, term } = host.state;
-    const memory = this.#memoryOf(host.place);
+    const history = this.#historyOf(host.serverIndex);
     const others = this.#hosts.filter((other) => other !== host && other.isUp);
     if (role === "Candidate") {
       const isRival = ({ state }: AdapterHost) => state.role === "Candidate" && state.term === term;
@@ -171,13 +171,16 @@ export class SituationObserver {
       "twoLeaders",
       others.some(({ leads }) => leads),
     );
-    this.#note("transfer", memory.chosenIn === term - 1);
+    this.#note("transfer", history.transferTargetInTerm === term - 1);
     this.#latestLeaderTerm = Math.max(this.#latestLeaderTerm, term);
-    memory.inherited = before.lastIndex;
+    history.lastIndexAtElection = before.lastIndex;
   }
 
   #noteCommit(leader: AdapterHost, before: Summary): void {
-    this.#note("oldEntryCommitted", before.commitIndex < this.#memoryOf(leader.place).inherited);
+    this.#note(
+      "oldEntryCommitted",
+      before.commitIndex < this.#historyOf(leader.serverIndex).lastIndexAtElection,
+    );
     const { index, voterSets } = this.#members.committed;
     if (index <= before.commitIndex || index > leader.state.commitIndex) return;
     this.reached.add("changeCommitted");
@@ -185,22 +188,22 @@ export class SituationObserver {
   }
 
   #noteLog({ host, log }: Turn, before: Summary): void {
-    const memory = this.#memoryOf(host.place);
+    const history = this.#historyOf(host.serverIndex);
     const termNow = log?.entries[before.lastIndex - log.from]?.term;
     const isReplaced =
-      host.state !== before && termNow !== undefined && termNow !== (memory.lastTerm ?? termNow);
+      host.state !== before && termNow !== undefined && termNow !== (history.lastTerm ?? termNow);
     this.#note("overwrite", isReplaced || host.state.lastIndex < before.lastIndex);
-    if (log !== undefined) memory.lastTerm = log.entries.at(-1)?.term;
+    if (log !== undefined) history.lastTerm = log.entries.at(-1)?.term;
   }
 
   #isAnyLeaderChanging(): boolean {
     return this.#hosts.some((host) => host.leads && this.#members.isChanging(host));
   }
 
-  #memoryOf(server: number): Memory {
-    const memory = this.#memories[server];
-    if (memory === undefined) throw new RangeError(`there is no server ${server + 1}`);
-    return memory;
+  #historyOf(server: number): ServerHistory {
+    const history = this.#histories[server];
+    if (history === undefined) throw new RangeError(`there is no server ${server + 1}`);
+    return history;
   }
 
   #note(situation: Situation, isReached: boolean): void {

@@ -1,5 +1,5 @@
 /** Finds what repeats in a list of moves, so that a story can show it once. */
-import { byPlainName } from "./answer.ts";
+import { withNormalizedNames } from "./answer.ts";
 import type { Turn } from "./turn.ts";
 
 /** Moves that come several times in a row, with the same results. */
@@ -7,25 +7,25 @@ export interface Repeat {
   /** The index of the first move. */
   readonly start: number;
   readonly length: number;
-  /** How often they come in all. The last time may be incomplete, and is not counted. */
+  /** How often they occur in total. An incomplete last round is not counted. */
   readonly times: number;
 }
 
-const LONGEST_REPEAT = 24;
+const MAX_REPEAT_LENGTH = 24;
 /** Two rounds are easier to read as they are. */
-const FEWEST_TIMES = 3;
+const MIN_TIMES = 3;
 
 /** The repeats in a list, from its start, without overlaps. */
 export function repeatsIn(keys: readonly string[]): readonly Repeat[] {
   const repeats: Repeat[] = [];
   for (let start = 0; start < keys.length; start++) {
     let best: Repeat | null = null;
-    for (let length = 1; length <= LONGEST_REPEAT; length++) {
+    for (let length = 1; length <= MAX_REPEAT_LENGTH; length++) {
       let end = start + length;
       while (end < keys.length && keys[end] === keys[end - length]) end++;
       const times = Math.floor((end - start) / length);
-      if (times >= FEWEST_TIMES && times * length > (best ? best.times * best.length : 0))
-        best = { start, length, times };
+      const bestSpan: number = best === null ? 0 : best.times * best.length;
+      if (times >= MIN_TIMES && times * length > bestSpan) best = { start, length, times };
     }
     if (best === null) continue;
     repeats.push(best);
@@ -50,11 +50,13 @@ export function loopIn(turns: readonly Turn[]): Loop {
   const shapes = turns.map(shapeOf);
   const recurring = new Set(shapes.slice(Math.floor(shapes.length / 2)));
   const settled = shapes.findLastIndex((shape) => !recurring.has(shape)) + 1;
-  // A round reads best from a timer or a client on. A flood of messages may have neither.
+  // A round is easiest to read if it begins with a timer or a client. A flood of messages may have
+  // neither.
   const cause = turns.findIndex((turn, index) => index >= settled && isCause(turn));
   const start = cause < 0 || cause > turns.length / 2 ? settled : cause;
   const all = turns.slice(start);
-  const round = all.filter((_, index) => recurring.delete(shapes[start + index] ?? ""));
+  // `delete` is true only the first time, so the round has one move of each shape.
+  const round = all.filter((turn) => recurring.delete(shapeOf(turn)));
   return { leadIn: turns.slice(0, start), round, all };
 }
 
@@ -70,13 +72,13 @@ function shapeOf({ move, host, received, state, sent = [] }: Turn): string {
   return `${move?.type} ${host.id} ${state?.role} ${[...new Set(messages)].join()}`;
 }
 
-/** What is plainly wrong with the moves of a loop; null if nothing stands out. */
+/** Describes the symptoms that repeat in a loop; null if there are none. */
 export function diagnosisOf(turns: readonly Turn[]): string | null {
   const counts = new Map<string, number>();
   for (const sentence of turns.flatMap(symptomsOf)) {
     counts.set(sentence, (counts.get(sentence) ?? 0) + 1);
   }
-  const repeated = [...counts].flatMap(([text, count]) => (count >= FEWEST_TIMES ? text : []));
+  const repeated = [...counts].flatMap(([text, count]) => (count >= MIN_TIMES ? text : []));
   return repeated.length === 0 ? null : repeated.slice(0, 4).join(" ");
 }
 
@@ -84,8 +86,10 @@ function symptomsOf({ host, received, sent = [] }: Turn): readonly string[] {
   if (received === undefined) return [];
   const replies = sent
     .filter(({ to }) => to === received.from)
-    .map(({ logged }) => byPlainName(logged));
-  const { prevlogindex: previous, lastincludedindex: snapshot } = byPlainName(received.logged);
+    .map(({ logged }) => withNormalizedNames(logged));
+  const { prevlogindex: previous, lastincludedindex: snapshot } = withNormalizedNames(
+    received.logged,
+  );
   const request = `${received.type} of ${received.from}`;
   if (replies.some(({ votegranted }) => votegranted === false))
     return [`${host.id} refuses the ${request} again and again.`];

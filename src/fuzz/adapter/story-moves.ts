@@ -15,10 +15,10 @@ export interface TurnText {
   readonly output: string;
 }
 
-const ENVELOPE = ["type", "from", "to", "id"];
+const ENVELOPE_FIELDS = ["type", "from", "to", "id"];
 
-/** What a move was, and what came of it. */
-export function tellTurn(turn: Turn): TurnText {
+/** Describes a move and its result. */
+export function describeTurn(turn: Turn): TurnText {
   return { move: moveText(turn), result: resultText(turn), output: turn.output ?? "" };
 }
 
@@ -35,7 +35,7 @@ function moveText({ move, host, request, received }: Turn): string {
 
 function deliveryText({ from, to, type, logged }: Packet): string {
   const fields = Object.entries(logged)
-    .filter(([name]) => !ENVELOPE.includes(name))
+    .filter(([name]) => !ENVELOPE_FIELDS.includes(name))
     .map(([name, value]) => {
       // Go writes an empty list as null.
       if (/^entries$/i.test(name) && (value === null || Array.isArray(value)))

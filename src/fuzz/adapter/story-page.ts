@@ -3,10 +3,16 @@
  * Raft may take other steps.
  */
 import { escapeXml } from "../../support/xml.ts";
-import { headlineOf, reasonLines, type ServerPicture, type Story, type ToldMove } from "./story.ts";
+import {
+  headlineOf,
+  reasonLines,
+  type ServerPicture,
+  type Story,
+  type StoryMove,
+} from "./story.ts";
 
-const MOST_MOVES = 200;
-const MOST_ENTRIES = 40;
+const MAX_MOVES = 200;
+const MAX_ENTRIES = 40;
 
 const STYLE = `
 body { font: 16px/1.4 system-ui, sans-serif; margin: 1.5rem auto; max-width: 80rem; padding: 0 1rem; color: #1b1b1b; background: #fff }
@@ -24,23 +30,23 @@ const [frames, moves, [back, play, next]] = ["section", "li button", "nav button
 let at = 0, timer;
 function show(wanted, plays) {
   at = Math.max(0, Math.min(frames.length - 1, wanted));
-  frames.forEach((frame, place) => { frame.hidden = place !== at; moves[place].setAttribute("aria-current", place === at); });
+  frames.forEach((frame, index) => { frame.hidden = index !== at; moves[index].setAttribute("aria-current", index === at); });
   moves[at].scrollIntoView({ block: "nearest" });
   clearTimeout(timer);
   timer = plays && at < frames.length - 1 ? setTimeout(show, 1200, at + 1, true) : undefined;
   play.textContent = timer ? "Pause" : "Play";
 }
-moves.forEach((move, place) => { move.onclick = () => show(place); });
+moves.forEach((move, index) => { move.onclick = () => show(index); });
 back.onclick = () => show(at - 1);
 next.onclick = () => show(at + 1);
 play.onclick = () => show(at === frames.length - 1 ? 0 : at, !timer);
 onkeydown = ({ key }) => ({ ArrowLeft: back, ArrowRight: next })[key]?.click();
 show(0);`;
 
-/** One file that needs no network. */
+/** The page as one HTML file that needs no network. */
 export function storyPage(story: Story): string {
   const all = [...story.moves, ...(story.ending?.moves ?? [])];
-  const skipped = Math.max(0, all.length - MOST_MOVES);
+  const skipped = Math.max(0, all.length - MAX_MOVES);
   const moves = all.slice(skipped);
   const reasons = [
     story.explanation,
@@ -50,31 +56,36 @@ export function storyPage(story: Story): string {
     .map((line) => `<p>${escapeXml(line)}</p>`)
     .join("");
   const title = escapeXml(`FAILED: ${story.property}`);
-  const label = (at: number) => {
-    const inEnding = skipped + at - story.moves.length;
+  const label = (index: number) => {
+    const inEnding = skipped + index - story.moves.length;
     if (inEnding === story.ending?.loopStart) return "<b>The loop that repeats:</b> ";
     return inEnding === 0 ? "<b>Without faults:</b> " : "";
   };
+  const items = moves.map((move, index) => {
+    const button = `<button>${label(index)}${escapeXml(headlineOf(move))}</button>`;
+    return `<li value="${move.number}">${button}</li>`;
+  });
+  const frames = moves.map((move, index) => frameHtml(move, story.pictures[skipped + index] ?? []));
   return `<!doctype html>
 <html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${title}</title><style>${STYLE}</style>
 <main><h1>${title}</h1><div class="wrong">${reasons}</div>
 <nav><button>Back</button> <button>Play</button> <button>Next</button></nav>
-<div class="columns"><ol>${moves.map((move, at) => `<li value="${move.number}"><button>${label(at)}${escapeXml(headlineOf(move))}</button></li>`).join("")}</ol>
-<div aria-live="polite">${moves.map((move, at) => frameHtml(move, story.pictures[skipped + at] ?? [])).join("\n")}
+<div class="columns"><ol>${items.join("")}</ol>
+<div aria-live="polite">${frames.join("\n")}
 <p>An entry has the colour of its term. Its border is solid once the server has committed it.</p></div></div></main>
 <script>{${SCRIPT}}</script></html>
 `;
 }
 
-function frameHtml({ move, result, output }: ToldMove, servers: readonly ServerPicture[]): string {
+function frameHtml({ move, result, output }: StoryMove, servers: readonly ServerPicture[]): string {
   const printed = output === "" ? "" : `<pre>${escapeXml(output)}</pre>`;
   return `<section>${servers.map(serverHtml).join("")}<h2>${escapeXml(move)}</h2><p>${escapeXml(result)}</p>${printed}</section>`;
 }
 
 function serverHtml({ text, acts, commitIndex, log }: ServerPicture): string {
-  const entries = log.slice(-MOST_ENTRIES).map(({ index, term, command }) => {
-    const look = `class="entry${index <= commitIndex ? " committed" : ""}" style="background:hsl(${term * 67} 70% 85%)"`;
-    return `<span ${look}>${index}: term ${term}<br>${escapeXml(command)}</span>`;
+  const entries = log.slice(-MAX_ENTRIES).map(({ index, term, command }) => {
+    const attributes = `class="entry${index <= commitIndex ? " committed" : ""}" style="background:hsl(${term * 67} 70% 85%)"`;
+    return `<span ${attributes}>${index}: term ${term}<br>${escapeXml(command)}</span>`;
   });
   return `<div class="server${acts ? " acts" : ""}">${escapeXml(text)}<br>${entries.join("")}</div>`;
 }

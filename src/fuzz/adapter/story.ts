@@ -1,18 +1,18 @@
-/** A failure of another Raft, told move by move. */
+/** A failure of another Raft, described move by move. This is called its story. */
 import type { Explanation } from "../../../trace-check/index.ts";
 import { counted } from "../../support/counted.ts";
 import { formatSchedule } from "../sim/schedule-file.ts";
 import { excerpt } from "./protocol.ts";
 import { scheduleOf } from "./replay.ts";
-import { diagnosisOf, loopIn, repeatsIn } from "./story-loops.ts";
-import { stateText, type TurnText, tellTurn } from "./story-moves.ts";
+import { diagnosisOf, type Loop, loopIn, repeatsIn } from "./story-loops.ts";
+import { describeTurn, stateText, type TurnText } from "./story-moves.ts";
 import type { AdapterWorld, Turn } from "./world.ts";
 
 /** One move of a story. */
-export interface ToldMove extends TurnText {
+export interface StoryMove extends TurnText {
   /** Its position in the run, from 1. */
   readonly number: number;
-  /** Of a delivery: the number of the move that sent the message; 0 for the first start. */
+  /** For a delivery: the number of the move that sent the message; 0 for the first start. */
   readonly sentIn?: number;
 }
 
@@ -34,11 +34,11 @@ export interface Story {
   readonly servers: number;
   readonly property: string;
   readonly explanation: string;
-  readonly moves: readonly ToldMove[];
+  readonly moves: readonly StoryMove[];
   /** For a lack of progress: what happened after the faults ended, and each server's last state. */
   readonly ending: {
     /** The moves that lead into the loop, and then one round of it. */
-    readonly moves: readonly ToldMove[];
+    readonly moves: readonly StoryMove[];
     /** How many of `moves` come before the loop. */
     readonly loopStart: number;
     readonly states: readonly string[];
@@ -56,33 +56,40 @@ export interface Story {
   readonly trace: string;
 }
 
-const MOST_MOVES_INTO_LOOP = 30;
-const MOST_MOVES_OF_LOOP = 30;
-const MOST_MOVES_PRINTED = 80;
+const MAX_MOVES_BEFORE_LOOP = 30;
+const MAX_MOVES_OF_LOOP = 30;
+const MAX_MOVES_PRINTED = 80;
 
 /** The story of a world that has failed. */
 export async function storyOf(world: AdapterWorld): Promise<Story> {
   const schedule = scheduleOf(world);
   const turns = world.turns.filter(({ move, state }) => move !== null || state === undefined);
   const numbers = new Map(turns.map((turn, index) => [turn, index + 1]));
-  const tell = (turn: Turn): ToldMove => {
+  const describe = (turn: Turn): StoryMove => {
     const sender = turn.received && world.turns[turn.received.sentIn];
     const sentIn = sender && { sentIn: numbers.get(sender) ?? 0 };
-    return { number: numbers.get(turn) ?? 0, ...tellTurn(turn), ...sentIn };
+    return { number: numbers.get(turn) ?? 0, ...describeTurn(turn), ...sentIn };
   };
-  const loop = schedule.adapter?.heals
-    ? loopIn(turns.splice(schedule.moves.length).filter((turn) => !isSilentTick(turn)))
-    : null;
-  const leadIn = loop?.leadIn.slice(-MOST_MOVES_INTO_LOOP) ?? [];
-  const ending = [...leadIn, ...(loop?.round.slice(0, MOST_MOVES_OF_LOOP) ?? [])];
-  const moves = turns.map(tell);
+  let loop: Loop | null = null;
+  if (schedule.adapter?.heals) {
+    // `turns` keeps only the moves of the schedule. The others are shown as the ending.
+    const faultFreeTurns = turns.splice(schedule.moves.length);
+    loop = loopIn(faultFreeTurns.filter((turn) => !isSilentTick(turn)));
+  }
+  const leadIn = loop?.leadIn.slice(-MAX_MOVES_BEFORE_LOOP) ?? [];
+  const ending = [...leadIn, ...(loop?.round.slice(0, MAX_MOVES_OF_LOOP) ?? [])];
+  const moves = turns.map(describe);
   return {
     seed: world.seed,
     servers: world.hosts.length,
     property: world.violation?.property ?? "",
     explanation: world.violation?.explanation ?? "",
     moves,
-    ending: loop && { moves: ending.map(tell), loopStart: leadIn.length, states: statesOf(world) },
+    ending: loop && {
+      moves: ending.map(describe),
+      loopStart: leadIn.length,
+      states: statesOf(world),
+    },
     diagnosis: diagnosisOf(loop?.all ?? finalRepeatOf(turns, moves)),
     firstWrongStep: await world.trace.explain(),
     pictures: picturesOf(world, new Set([...turns, ...ending])),
@@ -96,35 +103,35 @@ function isSilentTick({ move, sent = [], pendingWrites = 0 }: Turn): boolean {
   return move?.type === "tick" && sent.length === 0 && pendingWrites === 0;
 }
 
-function keyOf({ move, result, output }: ToldMove): string {
+function keyOf({ move, result, output }: StoryMove): string {
   return `${move}\n${result}\n${output}`;
 }
 
 /** The moves of the repeat with which a story ends; none if it ends otherwise. */
-function finalRepeatOf(turns: readonly Turn[], moves: readonly ToldMove[]): readonly Turn[] {
+function finalRepeatOf(turns: readonly Turn[], moves: readonly StoryMove[]): readonly Turn[] {
   const last = repeatsIn(moves.map(keyOf)).at(-1);
   const isFinal = last !== undefined && last.start + last.length * (last.times + 1) > turns.length;
   return isFinal ? turns.slice(last.start) : [];
 }
 
-function statesOf({ hosts, members, dials }: AdapterWorld): readonly string[] {
+function statesOf({ hosts, members, parameters }: AdapterWorld): readonly string[] {
   return hosts.map((host) => {
     if (!host.isUp) return `${host.id}: down`;
     const voters = members.inUse(host).voterSets.map((each) => each.join(","));
-    const configuration = dials.firstVoters > 0 ? `; voters ${voters.join(" and ")}` : "";
+    const configuration = parameters.firstVoters > 0 ? `; voters ${voters.join(" and ")}` : "";
     return `${host.id}: ${stateText(host.state)}${configuration}`;
   });
 }
 
-function picturesOf({ hosts, turns }: AdapterWorld, told: ReadonlySet<Turn>): Story["pictures"] {
+function picturesOf({ hosts, turns }: AdapterWorld, shown: ReadonlySet<Turn>): Story["pictures"] {
   let servers = hosts.map(
     ({ id }): ServerPicture => ({ text: id, acts: false, commitIndex: 0, log: [] }),
   );
   return turns.flatMap((turn) => {
-    servers = servers.map((server, place) =>
-      place === turn.host.place ? pictureAfter(server, turn) : { ...server, acts: false },
+    servers = servers.map((server, index) =>
+      index === turn.host.serverIndex ? pictureAfter(server, turn) : { ...server, acts: false },
     );
-    return told.has(turn) ? [servers] : [];
+    return shown.has(turn) ? [servers] : [];
   });
 }
 
@@ -132,8 +139,8 @@ function pictureAfter(before: ServerPicture, { host, state, log }: Turn): Server
   if (state === undefined) return { ...before, acts: true, text: `${host.id}: down` };
   const { from = Infinity, entries = [] } = log ?? {};
   const kept = before.log.filter(({ index }) => index > state.snapshotIndex && index < from);
-  const added = entries.map(({ term = 0, command = "" }, at) => ({
-    index: from + at,
+  const added = entries.map(({ term = 0, command = "" }, offset) => ({
+    index: from + offset,
     term,
     command: excerpt(command, 20),
   }));
@@ -146,40 +153,41 @@ function pictureAfter(before: ServerPicture, { host, state, log }: Turn): Server
 }
 
 /** A move, with the move that sent its message. */
-export function headlineOf({ move, sentIn }: ToldMove): string {
+export function headlineOf({ move, sentIn }: StoryMove): string {
   if (sentIn === undefined) return move;
   return `${move}, sent ${sentIn === 0 ? "at the start" : `in move ${sentIn}`}`;
 }
 
-function moveLines(told: ToldMove): readonly string[] {
-  const { number, result, output } = told;
+function moveLines(move: StoryMove): readonly string[] {
+  const { number, result, output } = move;
   const printed = output === "" ? [] : output.split("\n").map((line) => `        | ${line}`);
   return [
-    `${String(number).padStart(4)}  ${headlineOf(told)}`,
+    `${String(number).padStart(4)}  ${headlineOf(move)}`,
     ...printed,
     ...(result === "" ? [] : [`        ${result}`]),
   ];
 }
 
 /** The lines of a list of moves. What repeats is shown once. */
-function foldedLines(moves: readonly ToldMove[]): readonly string[] {
+function foldedLines(moves: readonly StoryMove[]): readonly string[] {
   const blocks = moves.map(moveLines);
   for (const { start, length, times } of repeatsIn(moves.map(keyOf)).toReversed()) {
-    const [first, last, end] = [0, length - 1, length * times - 1].map(
-      (offset) => moves[start + offset]?.number,
-    );
+    const first = moves[start]?.number;
+    const last = moves[start + length - 1]?.number;
+    const end = moves[start + length * times - 1]?.number;
     const what = length === 1 ? `Move ${first} repeats` : `Moves ${first} to ${last} repeat`;
     const note = `      ${what} ${times - 1} more times with the same result, up to move ${end}.`;
     blocks.splice(start + length, length * (times - 1), [note]);
   }
-  const skipped = blocks.length > MOST_MOVES_PRINTED ? ["   …"] : [];
-  return [...skipped, ...blocks.slice(-MOST_MOVES_PRINTED).flat()];
+  const skipped = blocks.length > MAX_MOVES_PRINTED ? ["   …"] : [];
+  return [...skipped, ...blocks.slice(-MAX_MOVES_PRINTED).flat()];
 }
 
 function endingLines(ending: NonNullable<Story["ending"]>, movesBefore: number): readonly string[] {
   const { moves, loopStart, states } = ending;
-  const [leadIn, round] = [moves.slice(0, loopStart), moves.slice(loopStart)];
-  const isCut = leadIn.length === MOST_MOVES_INTO_LOOP;
+  const leadIn = moves.slice(0, loopStart);
+  const round = moves.slice(loopStart);
+  const isCut = leadIn.length === MAX_MOVES_BEFORE_LOOP;
   return [
     movesBefore > 0
       ? "The messages under way are lost. From here on, every message arrives."

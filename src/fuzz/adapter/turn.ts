@@ -11,13 +11,13 @@ import type { ClientRequest } from "./requests.ts";
 export interface Packet extends Envelope {
   readonly content: Fields;
   readonly logged: Fields;
-  /** The term that its sender led; null if it did not lead. */
+  /** The sender's term if it was the leader, otherwise null. */
   readonly leaderTerm: number | null;
   /** The index of the turn that sent it. */
   readonly sentIn: number;
 }
 
-/** A move, and what came of it. The first start of a server has no move, and a crash has no request. */
+/** A move and its result. The first start of a server has no move, and a crash has no request. */
 export interface Turn {
   move: Move | null;
   readonly host: AdapterHost;

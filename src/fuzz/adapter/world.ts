@@ -1,6 +1,6 @@
-import { placeOf } from "../sim/cluster.ts";
-import type { Dials } from "../sim/dials.ts";
+import { serverIndexOf } from "../sim/cluster.ts";
 import type { Move } from "../sim/moves.ts";
+import type { SimulationParameters } from "../sim/parameters.ts";
 import { readAnswer } from "./answer.ts";
 import { Calls } from "./calls.ts";
 import { ClusterRecord } from "./cluster-record.ts";
@@ -14,27 +14,27 @@ import type { Packet, Turn } from "./turn.ts";
 export type { Packet, Subject, Turn };
 
 /**
- * A cluster whose servers live behind an adapter. The simulator does not wait, so a move is only
- * queued. `flush` then calls the adapter, and has each answer judged.
+ * A cluster whose servers run behind an adapter. The scheduler is synchronous, so a move is only
+ * queued. `flush` then calls the adapter and judges each answer.
  */
 export class AdapterWorld extends ClusterRecord {
   /** How many turns there were when the last phase without faults began; null before the first. */
   healedAt: number | null = null;
   /** Why progress could not be demanded in this run; null if it could. */
   progressExcuse: string | null = null;
-  /** Gets each turn when it is made. */
+  /** Is called after each turn. */
   onTurn: ((turn: Turn) => void) | null = null;
   readonly #subject: Subject;
   readonly #queue: Turn[] = [];
   /** By server: how often its clock has ticked. */
   readonly #clocks: number[];
 
-  constructor(subject: Subject, dials: Dials, seed: number) {
-    super(subject, dials, seed);
+  constructor(subject: Subject, parameters: SimulationParameters, seed: number) {
+    super(subject, parameters, seed);
     this.#subject = subject;
     this.#clocks = this.hosts.map(() => 0);
     for (const host of this.hosts)
-      this.#queue.push({ move: null, host, request: this.#start(host) });
+      this.#queue.push({ move: null, host, request: this.#startRequest(host) });
   }
 
   get isIdle(): boolean {
@@ -72,7 +72,7 @@ export class AdapterWorld extends ClusterRecord {
       case "change":
         return offers.members !== undefined && host.leads;
       case "handover":
-        return offers.handover === true && host.leads && move.to !== host.place;
+        return offers.handover === true && host.leads && move.to !== host.serverIndex;
       case "crash":
       case "restart":
         return this.hasDisk;
@@ -109,7 +109,8 @@ export class AdapterWorld extends ClusterRecord {
       case "flush":
       case "apply":
         // Counted now, so that no more are queued than are pending.
-        host[move.type === "flush" ? "pendingWrites" : "pendingApplies"]--;
+        if (move.type === "flush") host.pendingWrites--;
+        else host.pendingApplies--;
         queue({ do: move.type, server });
         break;
       case "ask":
@@ -130,15 +131,15 @@ export class AdapterWorld extends ClusterRecord {
         break;
       default:
         host.isUp = move.type === "restart";
-        this.#clocks[host.place] = Math.max(...this.#clocks);
-        queue(host.isUp ? this.#start(host) : null);
+        this.#clocks[host.serverIndex] = Math.max(...this.#clocks);
+        queue(host.isUp ? this.#startRequest(host) : null);
     }
     return true;
   }
 
   /** Queues the arrival of a message. @returns whether its receiver is up */
   deliver(received: Packet): boolean {
-    const host = this.hosts[placeOf(received.to)];
+    const host = this.hosts[serverIndexOf(received.to)];
     if (!host?.isUp) return false;
     this.#queue.push({
       move: this.messages.deliveryOf(received, false),
@@ -154,7 +155,7 @@ export class AdapterWorld extends ClusterRecord {
     const asked = this.requests.newCommand();
     const id = this.offers.answers && { id: asked.id };
     this.#queue.push({
-      move: { type: "ask", clients: [0], server: host.place, held: false },
+      move: { type: "ask", clients: [0], server: host.serverIndex, held: false },
       host,
       asked,
       request: { do: "propose", server: host.id, command: asked.command ?? "", ...id },
@@ -164,9 +165,10 @@ export class AdapterWorld extends ClusterRecord {
 
   /** Queues a read for a server that is up. */
   read(client: number, host: AdapterHost, again = false): ClientRequest {
-    const asked = (again && this.requests.lastReadOf(client)) || this.requests.newRead(client);
+    const repeated = again ? this.requests.lastReadOf(client) : undefined;
+    const asked = repeated ?? this.requests.newRead(client);
     this.#queue.push({
-      move: { type: "read", client, server: host.place, again },
+      move: { type: "read", client, server: host.serverIndex, again },
       host,
       asked,
       request: { do: "read", server: host.id, id: asked.id },
@@ -175,7 +177,7 @@ export class AdapterWorld extends ClusterRecord {
   }
 
   /** Makes the queued moves, up to the first violation. `onAnswer` may queue more. */
-  async flush(onAnswer?: (place: number) => void): Promise<void> {
+  async flush(onAnswer?: (serverIndex: number) => void): Promise<void> {
     const { adapter, keepsOutput } = this.#subject;
     const calls = new Calls(this.#subject, this.#queue);
     while (this.violation === null) {
@@ -185,28 +187,33 @@ export class AdapterWorld extends ClusterRecord {
       try {
         await calls.make(turn, (line) => {
           const hasActed = this.takeAnswer(turn, readAnswer(line));
-          return this.violation !== null ? "failed" : hasActed ? "acted" : "idle";
+          if (this.violation !== null) return "failed";
+          return hasActed ? "acted" : "idle";
         });
       } catch (error) {
         if (!(error instanceof AdapterError)) throw error;
         const { property, message } = error;
         const request = writeExactly(turn.request);
-        if (property === null) throw await withContext(error, adapter, request, this.#where(turn));
+        if (property === null)
+          throw await withContext(error, adapter, request, this.#describePosition(turn));
         this.fail({ property, explanation: message });
       }
       if (turn.request !== null && (keepsOutput || this.violation !== null))
         turn.output = await adapter.takeOutput();
       this.onTurn?.(turn);
-      onAnswer?.(turn.host.place);
+      onAnswer?.(turn.host.serverIndex);
     }
   }
 
-  /** Queues ticks. A lease assumes that clocks agree, so there no clock gets ahead by more than one tick. */
+  /**
+   * Queues ticks. A lease assumes that clocks agree. So with leases, no clock gets ahead by more
+   * than one tick.
+   */
   #tick(host: AdapterHost, count: number): void {
     const queue = (each: AdapterHost) => {
-      this.#clocks[each.place] = this.#clockOf(each) + 1;
+      this.#clocks[each.serverIndex] = this.#clockOf(each) + 1;
       const request = { do: "tick", server: each.id } as const;
-      this.#queue.push({ move: { type: "tick", server: each.place }, host: each, request });
+      this.#queue.push({ move: { type: "tick", server: each.serverIndex }, host: each, request });
     };
     for (let tick = 0; tick < count; tick++) {
       for (const other of this.offers.reads === "lease" ? this.hosts : []) {
@@ -216,15 +223,16 @@ export class AdapterWorld extends ClusterRecord {
     }
   }
 
-  #clockOf({ place }: AdapterHost): number {
-    return this.#clocks[place] ?? 0;
+  #clockOf({ serverIndex }: AdapterHost): number {
+    return this.#clocks[serverIndex] ?? 0;
   }
 
-  #where({ move }: Turn): string {
-    return `${move === null ? "the start" : `move ${this.turns.length - this.hosts.length}`} of seed ${this.seed}`;
+  #describePosition({ move }: Turn): string {
+    if (move === null) return `the start of seed ${this.seed}`;
+    return `move ${this.turns.length - this.hosts.length} of seed ${this.seed}`;
   }
 
-  #start({ id, disk }: AdapterHost): AdapterRequest {
+  #startRequest({ id, disk }: AdapterHost): AdapterRequest {
     const { members, seed } = this.offers;
     const offered = {
       ...(members && { voters: this.firstVoters }),

@@ -1,4 +1,4 @@
-import type { Dials } from "./dials.ts";
+import type { SimulationParameters } from "./parameters.ts";
 import type { SeededRun } from "./seeded-run.ts";
 
 /**
@@ -16,7 +16,10 @@ const ROUNDS_A_HEARTBEAT = 2;
  * operation and for each heartbeat, and an answer within a few round trips. A server whose steps are
  * all allowed may still resend, wait or elect for ever.
  */
-export function checkCalm(run: SeededRun, { clients, maxEntriesPerApply }: Dials): void {
+export function checkCalm(
+  run: SeededRun,
+  { clients, maxEntriesPerApply }: SimulationParameters,
+): void {
   const { world } = run;
   const entriesBefore = longestLog(run);
   const underWay = run.beginCalm();

@@ -6,11 +6,11 @@ import {
   type TraceHeader,
 } from "../../trace/format.ts";
 import { type CoreRun, type CoreRunSettings, coreRunner } from "./core-runner.ts";
-import { type Dials, dialsArbitrary, dialsOfRun } from "./dials.ts";
 import { NEVER_RETURNS } from "./endless.ts";
 import { executionHeader } from "./execution-header.ts";
 import { addFaults, type FaultCounts, noFaults } from "./faults.ts";
 import type { Violation } from "./oracles/violation.ts";
+import { parametersArbitrary, parametersOfRun, type SimulationParameters } from "./parameters.ts";
 import { scatter } from "./random.ts";
 import type { RunResult } from "./run.ts";
 import type { Schedule } from "./schedule.ts";
@@ -61,13 +61,13 @@ export interface CampaignOptions<Divergence extends JudgedDivergence = JudgedDiv
   /** Of how many runs one trace is judged. */
   readonly judgeEvery: number;
   /** The dials, for a test that wants its own; by default they follow from the seed. */
-  readonly dialsOf?: (seed: number) => Dials;
+  readonly parametersOf?: (seed: number) => SimulationParameters;
   /** Runners that aim, and their corpus. Without it, each run is made in virtual time from its seed. */
   readonly search?: Omit<SearchOptions<CoreRun<Divergence>>, "clusterOf">;
   /** Awaited after each run, so that the host can see to what else has come: a signal, say. */
   readonly betweenRuns?: () => Promise<void>;
   /** Calls a run, again from its beginning if need be. @returns whether it ended; absent: it waits */
-  readonly comesToAnEnd?: (run: () => void) => Promise<boolean>;
+  readonly runUnlessEndless?: (run: () => void) => Promise<boolean>;
   /** Given each trace that stood before the judge, where there is one. */
   readonly onTrace?: (trace: ExecutionTrace) => void | Promise<void>;
 }
@@ -75,7 +75,7 @@ export interface CampaignOptions<Divergence extends JudgedDivergence = JudgedDiv
 /** What repeats a run that went wrong. */
 export interface FailedRun {
   readonly seed: number;
-  readonly dials: Dials;
+  readonly parameters: SimulationParameters;
   /** Those of a `CoreRun`. Without any, the seed repeats the run. */
   readonly schedules?: readonly Schedule[];
 }
@@ -123,7 +123,7 @@ export async function runCampaign<Divergence extends JudgedDivergence = JudgedDi
 ): Promise<CampaignResult<Divergence>> {
   const { seed: firstSeed, forgotten, search: outer } = options;
   const total = new Totals();
-  const dialsOf = options.dialsOf ?? defaultDials(options);
+  const parametersOf = options.parametersOf ?? defaultParameters(options);
   const toJudge: JudgedRun[] = [];
   let failure: CampaignFailure<Divergence> | null = null;
   let batchSize = forgotten === null ? LARGEST_BATCH : FIRST_BATCH_FORGETFUL;
@@ -131,7 +131,7 @@ export async function runCampaign<Divergence extends JudgedDivergence = JudgedDi
   const onRun = async (run: CoreRun<Divergence>, plan: Plan) => {
     const { result, divergence, events, schedules } = run;
     const { seed } = plan;
-    const origin = { seed, dials: plan.start.dials, schedules };
+    const origin = { seed, parameters: plan.start.parameters, schedules };
     if (result !== null) total.add(seed, result, run.isWatched);
     const violation = result === null ? NEVER_RETURNS : result.violation;
     // A step that the spec forbids is the cause of a violation that follows it.
@@ -141,7 +141,7 @@ export async function runCampaign<Divergence extends JudgedDivergence = JudgedDi
     if (failure !== null) return;
     await options.betweenRuns?.();
     if (events.length > 0) {
-      const header = executionHeader(origin.dials, { seed, forgotten });
+      const header = executionHeader(origin.parameters, { seed, forgotten });
       toJudge.push({ ...origin, trace: { name: `run of seed ${seed}`, header, events } });
     }
     if (++runsInBatch < batchSize) return;
@@ -153,7 +153,7 @@ export async function runCampaign<Divergence extends JudgedDivergence = JudgedDi
     ...{ seed: firstSeed, runs: options.runs, corpus: new Corpus() },
     runners: [coreRunner({ ...options, ...settingsOf(options), aims: false })],
     ...outer,
-    clusterOf: (seed) => ({ dials: dialsOf(seed), forgotten, moves: [] }),
+    clusterOf: (seed) => ({ parameters: parametersOf(seed), forgotten, moves: [] }),
     isOver: () => failure !== null || outer?.isOver?.() === true,
     onRun,
   });
@@ -172,12 +172,12 @@ export function settingsOf<Divergence extends JudgedDivergence>({
 }
 
 /** Dials that follow from a run's seed, for clusters of the wanted sizes. */
-export function defaultDials(
+export function defaultParameters(
   options: Pick<CampaignOptions, "sizes" | "steps" | "forgotten">,
-): (seed: number) => Dials {
+): (seed: number) => SimulationParameters {
   const usual = options.forgotten === null ? STEPS : STEPS_FORGETFUL;
-  const arbitrary = dialsArbitrary(options.sizes, options.steps ?? usual);
-  return (seed) => dialsOfRun(arbitrary, scatter(seed));
+  const arbitrary = parametersArbitrary(options.sizes, options.steps ?? usual);
+  return (seed) => parametersOfRun(arbitrary, scatter(seed));
 }
 
 class Totals {

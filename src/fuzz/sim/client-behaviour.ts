@@ -1,7 +1,7 @@
-import type { Dials } from "./dials.ts";
 import type { EventQueue } from "./event-queue.ts";
 import type { FaultCounts } from "./faults.ts";
 import type { Happening } from "./happening.ts";
+import type { SimulationParameters } from "./parameters.ts";
 import type { Random } from "./random.ts";
 
 /**
@@ -9,7 +9,7 @@ import type { Random } from "./random.ts";
  * it, goes where it is redirected, and after a while asks again, maybe somebody else.
  */
 export class ClientBehaviour {
-  readonly #dials: Dials;
+  readonly #parameters: SimulationParameters;
   readonly #random: Random;
   readonly #faults: FaultCounts;
   readonly #queue: EventQueue<Happening>;
@@ -29,23 +29,23 @@ export class ClientBehaviour {
   readonly #answersLeft: number[];
 
   constructor(
-    dials: Dials,
+    parameters: SimulationParameters,
     random: Random,
     faults: FaultCounts,
     queue: EventQueue<Happening>,
     drawDelay: () => number,
   ) {
-    this.#dials = dials;
+    this.#parameters = parameters;
     this.#random = random;
     this.#faults = faults;
     this.#queue = queue;
     this.#drawDelay = drawDelay;
-    this.#patience = dials.patience;
-    this.#attempts = new Array<number>(dials.clients).fill(0);
+    this.#patience = parameters.patience;
+    this.#attempts = new Array<number>(parameters.clients).fill(0);
     this.#answersLeft = this.#attempts.map(() => Number.POSITIVE_INFINITY);
-    this.#favourites = this.#attempts.map(() => random.below(dials.servers));
-    this.#gathered = Array.from({ length: dials.servers }, () => []);
-    for (let client = 0; client < dials.clients; client++) this.#planNextRequest(client, 0);
+    this.#favourites = this.#attempts.map(() => random.below(parameters.servers));
+    this.#gathered = Array.from({ length: parameters.servers }, () => []);
+    for (let client = 0; client < parameters.clients; client++) this.#planNextRequest(client, 0);
   }
 
   /**
@@ -54,7 +54,7 @@ export class ClientBehaviour {
    * what an earlier leader left behind waits for a command of the new term (§5.4.2).
    */
   heal(roundTrip: number, answers: number): void {
-    this.#patience = Math.max(this.#dials.patience, 3 * roundTrip);
+    this.#patience = Math.max(this.#parameters.patience, 3 * roundTrip);
     this.#answersLeft.fill(answers);
     this.#pause = 10 * roundTrip;
   }
@@ -82,7 +82,7 @@ export class ClientBehaviour {
   }
 
   #planNextRequest(client: number, pause: number): void {
-    const delay = pause + 1 + this.#random.below(this.#dials.thinkTime + 1);
+    const delay = pause + 1 + this.#random.below(this.#parameters.thinkTime + 1);
     this.#planAsk(client, this.#favourites[client] ?? 0, delay);
     this.#planImpatience(client, delay);
   }
@@ -94,7 +94,9 @@ export class ClientBehaviour {
     // Many stay with whom they asked before, so that a leader who is cut off goes on taking
     // commands that it will have to give up.
     const stays = this.#random.happens(500);
-    const place = stays ? (this.#favourites[client] ?? 0) : this.#random.below(this.#dials.servers);
+    const place = stays
+      ? (this.#favourites[client] ?? 0)
+      : this.#random.below(this.#parameters.servers);
     this.#favourites[client] = place;
     this.#planAsk(client, place, this.#drawDelay());
     this.#planImpatience(client, 0);
@@ -113,7 +115,7 @@ export class ClientBehaviour {
     if (this.#restsAtLast && (this.#answersLeft[client] ?? 0) <= 0) return;
     gathered.push(client);
     if (gathered.length > 1) return;
-    const { proposalDelay } = this.#dials;
+    const { proposalDelay } = this.#parameters;
     const delay = proposalDelay === 0 ? 0 : this.#random.between(1, proposalDelay);
     this.#queue.schedule(delay, { type: "propose", place });
   }

@@ -4,7 +4,7 @@ import {
   type StoreAnswer,
 } from "../../server/state-machine/index.ts";
 import type { HistoryOperation } from "../history/linearizability.ts";
-import type { Dials } from "./dials.ts";
+import type { SimulationParameters } from "./parameters.ts";
 import { scatter } from "./random.ts";
 
 /** Tells the choice of reads without a log entry from the other choices of a workload. */
@@ -47,7 +47,7 @@ export class Clients {
   readonly #readRate: number;
   #moments = 0;
 
-  constructor(count: number, { workload, keys, readRate }: Dials) {
+  constructor(count: number, { workload, keys, readRate }: SimulationParameters) {
     this.#workload = workload;
     this.#keys = keys;
     this.#readRate = readRate;

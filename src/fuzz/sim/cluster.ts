@@ -9,6 +9,6 @@ export function serverNames(count: number): readonly ServerId[] {
 }
 
 /** The place, from 0, of a server by its name. */
-export function placeOf(server: ServerId): number {
+export function serverIndexOf(server: ServerId): number {
   return server.charCodeAt(1) - 49;
 }

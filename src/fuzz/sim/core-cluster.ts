@@ -1,9 +1,9 @@
 /** Our own core under the scheduler of the search. */
 import type { Message, Server } from "../../core/index.ts";
-import type { Dials } from "./dials.ts";
 import type { FaultCounts } from "./faults.ts";
 import type { Host } from "./host.ts";
 import type { Move } from "./moves.ts";
+import type { SimulationParameters } from "./parameters.ts";
 import { Random } from "./random.ts";
 import type { ScheduledCluster, ServerView } from "./search/cluster.ts";
 import type { Reached } from "./search/features.ts";
@@ -39,19 +39,19 @@ class CoreCluster implements ScheduledCluster<Message> {
   readonly hasLateApplies: boolean;
   readonly scheduler: Scheduler<Message>;
   readonly #world: World;
-  readonly #dials: Dials;
+  readonly #parameters: SimulationParameters;
   readonly #random: Random;
   readonly #record: (move: Move) => void;
 
   constructor(world: World, { start, choices, experience }: Plan, record: (move: Move) => void) {
-    const { dials } = start;
+    const { parameters } = start;
     this.#world = world;
-    this.#dials = dials;
+    this.#parameters = parameters;
     this.#random = new Random(~choices);
     this.#record = record;
-    this.hasLateWrites = dials.persistDelay > 0;
-    this.hasLateApplies = dials.executionDelay > 0;
-    this.scheduler = new Scheduler(this, dials, choices, experience);
+    this.hasLateWrites = parameters.persistDelay > 0;
+    this.hasLateApplies = parameters.executionDelay > 0;
+    this.scheduler = new Scheduler(this, parameters, choices, experience);
   }
 
   view(server: number): ServerView {
@@ -84,7 +84,7 @@ class CoreCluster implements ScheduledCluster<Message> {
 
   answerClients(): void {
     for (const client of this.#world.takeAnswered()) {
-      if (this.#random.happens(this.#dials.answerLossRate)) this.scheduler.faults.answerLost++;
+      if (this.#random.happens(this.#parameters.answerLossRate)) this.scheduler.faults.answerLost++;
       else this.repeat({ type: "answer", client });
     }
   }

@@ -26,7 +26,7 @@ export interface CoreRunSettings {
 
 export interface CoreRunOptions<Divergence extends JudgedDivergence> extends CoreRunSettings {
   readonly watch?: ((name: string, header: TraceHeader) => Watch<Divergence>) | undefined;
-  readonly comesToAnEnd?: ((run: () => void) => Promise<boolean>) | undefined;
+  readonly runUnlessEndless?: ((run: () => void) => Promise<boolean>) | undefined;
 }
 
 export interface CoreRun<Divergence extends JudgedDivergence> extends Outcome {
@@ -53,13 +53,13 @@ export function coreRunner<Divergence extends JudgedDivergence>(
 ): Runner<CoreRun<Divergence>> {
   return async (plan) => {
     const { seed, start } = plan;
-    const { dials, forgotten } = start;
+    const { parameters, forgotten } = start;
     const isAimed = options.aims && (start.moves.length > 0 || (seed - options.seed) % 2 === 1);
     const isTraced = (seed - options.seed) % options.judgeEvery === 0;
     const rules = (forgotten === null ? null : forgetRule(forgotten)) ?? undefined;
     let attempt = new Attempt<Divergence>(null);
     const run = (): void => {
-      const header = executionHeader(dials, { seed, forgotten });
+      const header = executionHeader(parameters, { seed, forgotten });
       const watch = (isTraced && options.watch?.(`run of seed ${seed}`, header)) || null;
       attempt = new Attempt(watch);
       const { events } = attempt;
@@ -69,18 +69,18 @@ export function coreRunner<Divergence extends JudgedDivergence>(
       };
       const trace = isTraced && (options.keepsEvents || watch !== null) ? take : undefined;
       const isStopped = () => watch !== null && watch.divergence !== null;
-      const runOptions = { dials, seed, rules, trace, isStopped };
+      const runOptions = { parameters, seed, rules, trace, isStopped };
       attempt.result = isAimed ? attempt.runAimed(plan, runOptions) : runExecution(runOptions);
     };
-    if (options.comesToAnEnd === undefined) run();
-    else await options.comesToAnEnd(run);
+    if (options.runUnlessEndless === undefined) run();
+    else await options.runUnlessEndless(run);
     const { result, watch, events, reached, recorded, faultyMoves } = attempt;
     const divergence = watch?.divergence ?? null;
     const moves = recorded.slice(0, faultyMoves);
     const hasFailed = result === null || result.violation !== null || divergence !== null;
     const schedules = [
-      { dials, forgotten, moves: recorded },
-      { dials, forgotten, moves, healingSeed: start.healingSeed ?? seed },
+      { parameters, forgotten, moves: recorded },
+      { parameters, forgotten, moves, healingSeed: start.healingSeed ?? seed },
     ];
     return {
       ...{ hasFailed, moves, reached, result, divergence, events },
@@ -104,8 +104,8 @@ class Attempt<Divergence extends JudgedDivergence> {
   }
 
   runAimed(plan: Plan, options: RunOptions & { isStopped(): boolean }): RunResult {
-    const { dials, rules, trace, isStopped } = options;
-    const world = new World({ dials, trace, keepsMessages: true, ...(rules && { rules }) });
+    const { parameters, rules, trace, isStopped } = options;
+    const world = new World({ parameters, trace, keepsMessages: true, ...(rules && { rules }) });
     const record = (move: Move) => this.recorded.push(move);
     const { faults, reached } = makePlannedMoves(world, plan, record, isStopped);
     this.reached = reached;

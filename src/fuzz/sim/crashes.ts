@@ -1,13 +1,13 @@
-import type { Dials } from "./dials.ts";
 import type { EventQueue } from "./event-queue.ts";
 import type { FaultCounts } from "./faults.ts";
 import type { Happening } from "./happening.ts";
 import type { Move } from "./moves.ts";
+import type { SimulationParameters } from "./parameters.ts";
 import type { Random } from "./random.ts";
 import type { World } from "./world.ts";
 
 export interface CrashesOptions {
-  readonly dials: Dials;
+  readonly parameters: SimulationParameters;
   readonly random: Random;
   readonly world: World;
   readonly faults: FaultCounts;
@@ -60,10 +60,10 @@ export class Crashes {
 
   /** From now on all servers are up but a minority that stays down. */
   heal(): void {
-    const { dials, random, world } = this.#options;
+    const { parameters, random, world } = this.#options;
     this.#isHealed = true;
     this.#isDoomed.fill(false);
-    const { servers, downForGood } = dials;
+    const { servers, downForGood } = parameters;
     const first = random.below(servers);
     for (const { place, pending } of world.hosts) {
       const staysDown = (place - first + servers) % servers < downForGood;
@@ -74,14 +74,14 @@ export class Crashes {
   }
 
   #kill(place: number, survive: number): void {
-    const { dials, random, world, queue, make, onCrash } = this.#options;
+    const { parameters, random, world, queue, make, onCrash } = this.#options;
     const pending = world.hosts[place]?.pending.length ?? 0;
     this.#isDoomed[place] = false;
     if (!make({ type: "crash", server: place, survive })) return;
     this.#count(pending, survive);
     onCrash(place);
     if (this.#isHealed) return;
-    queue.schedule(1 + random.below(2 * dials.downtime), { type: "restart", place });
+    queue.schedule(1 + random.below(2 * parameters.downtime), { type: "restart", place });
   }
 
   #count(pending: number, survive: number): void {

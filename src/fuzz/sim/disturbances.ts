@@ -1,9 +1,9 @@
 import type { Crashes } from "./crashes.ts";
-import type { Dials } from "./dials.ts";
 import type { EventQueue } from "./event-queue.ts";
 import type { FaultCounts } from "./faults.ts";
 import type { Happening } from "./happening.ts";
 import type { Move } from "./moves.ts";
+import type { SimulationParameters } from "./parameters.ts";
 import type { Random } from "./random.ts";
 import type { Timers } from "./timers.ts";
 import type { Transport } from "./transport.ts";
@@ -13,7 +13,7 @@ import type { World } from "./world.ts";
 export type Disturbance = "crash" | "partition" | "clockJump" | "change" | "handover";
 
 export interface DisturbancesOptions {
-  readonly dials: Dials;
+  readonly parameters: SimulationParameters;
   readonly random: Random;
   readonly world: World;
   readonly faults: FaultCounts;
@@ -37,13 +37,13 @@ export class Disturbances {
 
   constructor(options: DisturbancesOptions) {
     this.#options = options;
-    const { dials } = options;
+    const { parameters } = options;
     this.#every = {
-      crash: dials.crashEvery,
-      partition: dials.servers > 1 ? dials.partitionEvery : 0,
-      clockJump: dials.clockJumpEvery,
-      change: dials.changeEvery,
-      handover: dials.servers > 1 ? dials.handoverEvery : 0,
+      crash: parameters.crashEvery,
+      partition: parameters.servers > 1 ? parameters.partitionEvery : 0,
+      clockJump: parameters.clockJumpEvery,
+      change: parameters.changeEvery,
+      handover: parameters.servers > 1 ? parameters.handoverEvery : 0,
     };
     for (const type of ["crash", "partition", "clockJump", "change", "handover"] as const) {
       this.#plan(type);
@@ -87,10 +87,10 @@ export class Disturbances {
 
   /** Leaders are hit as often as all others together: their faults are the telling ones. */
   #chooseVictim(): number {
-    const { dials, random } = this.#options;
+    const { parameters, random } = this.#options;
     const leaders = this.#leaders;
     if (leaders.length > 0 && random.happens(500)) return random.pick(leaders).place;
-    return random.below(dials.servers);
+    return random.below(parameters.servers);
   }
 
   get #leaders() {
@@ -98,9 +98,9 @@ export class Disturbances {
   }
 
   #partition(): void {
-    const { dials, random, queue, transport } = this.#options;
+    const { parameters, random, queue, transport } = this.#options;
     transport.partition(this.#chooseVictim());
-    queue.schedule(1 + random.below(2 * dials.partitionLength), { type: "healPartition" });
+    queue.schedule(1 + random.below(2 * parameters.partitionLength), { type: "healPartition" });
   }
 
   /** Some leader is asked for any other members: one voter comes or goes, or all of them. */
@@ -126,11 +126,11 @@ export class Disturbances {
 
   /** Some leader is asked to hand over to any other server. */
   #handOver(): void {
-    const { dials, random, faults, make, holds, follow } = this.#options;
+    const { parameters, random, faults, make, holds, follow } = this.#options;
     const leaders = this.#leaders;
     if (leaders.length === 0) return;
     const { place } = random.pick(leaders);
-    const to = random.below(dials.servers);
+    const to = random.below(parameters.servers);
     const held = holds(place);
     if (!make({ type: "handover", server: place, to, held })) return;
     faults.handover++;

@@ -6,7 +6,7 @@ import {
   VARIABLES,
 } from "../../trace/format.ts";
 import { serverNames } from "./cluster.ts";
-import type { Dials } from "./dials.ts";
+import type { SimulationParameters } from "./parameters.ts";
 
 /** Where an execution comes from. */
 export interface Origin {
@@ -17,11 +17,11 @@ export interface Origin {
 }
 
 /** The header of a simulated execution's trace: every variable of every server is logged. */
-export function executionHeader(dials: Dials, origin: Origin): TraceHeader {
+export function executionHeader(parameters: SimulationParameters, origin: Origin): TraceHeader {
   const { seed, forgotten, replay } = origin;
   const without = forgotten === null ? "" : ` without ${forgotten}`;
-  const servers = serverNames(dials.servers);
-  const { firstVoters } = dials;
+  const servers = serverNames(parameters.servers);
+  const { firstVoters } = parameters;
   return {
     format: TRACE_FORMAT,
     version: firstVoters === 0 ? TRACE_VERSION : TRACE_VERSION_OF_CHANGES,

@@ -1,4 +1,4 @@
-import { placeOf } from "./cluster.ts";
+import { serverIndexOf } from "./cluster.ts";
 import type { Move } from "./moves.ts";
 
 /** What the network reads of a message. */
@@ -23,7 +23,9 @@ export class SentMessages<Message extends Envelope> {
   }
 
   add(message: Message): void {
-    this.#listOf(placeOf(message.from), placeOf(message.to), message.type).push(message);
+    this.#listOf(serverIndexOf(message.from), serverIndexOf(message.to), message.type).push(
+      message,
+    );
   }
 
   /** The message of this type on this link that `age` others were sent after; null for none. */
@@ -34,14 +36,14 @@ export class SentMessages<Message extends Envelope> {
 
   /** How many of its type were sent after the message on its link. */
   ageOf(message: Message): number {
-    const sent = this.#listOf(placeOf(message.from), placeOf(message.to), message.type);
+    const sent = this.#listOf(serverIndexOf(message.from), serverIndexOf(message.to), message.type);
     return sent.length - 1 - sent.lastIndexOf(message);
   }
 
   /** The move that delivers a message now. */
   deliveryOf(message: Message, held: boolean): Move {
-    const from = placeOf(message.from);
-    const to = placeOf(message.to);
+    const from = serverIndexOf(message.from);
+    const to = serverIndexOf(message.to);
     return { type: "deliver", from, to, message: message.type, age: this.ageOf(message), held };
   }
 

@@ -1,10 +1,10 @@
 import type { Action } from "../../core/index.ts";
 import { checkCalm } from "./calm.ts";
-import type { Dials } from "./dials.ts";
 import type { FaultCounts } from "./faults.ts";
 import { checkHistory, checkServersAlike } from "./oracles/ending.ts";
 import { whatIsMissing } from "./oracles/liveness.ts";
 import type { Violation } from "./oracles/violation.ts";
+import type { SimulationParameters } from "./parameters.ts";
 import { type RunOptions, SeededRun } from "./seeded-run.ts";
 import type { World } from "./world.ts";
 
@@ -37,24 +37,24 @@ const MOST_TICKS_A_STEP = 10_000;
 export function runExecution(options: RunOptions): RunResult {
   const run = SeededRun.ofCore(options);
   const { world } = run;
-  const deadline = options.dials.steps * MOST_TICKS_A_STEP;
-  while (world.steps < options.dials.steps && run.now < deadline && run.step()) {
+  const deadline = options.parameters.steps * MOST_TICKS_A_STEP;
+  while (world.steps < options.parameters.steps && run.now < deadline && run.step()) {
     // The safety phase is all in its condition.
   }
   if (goesOn(run)) run.heal();
-  return finish(run, options.dials);
+  return finish(run, options.parameters);
 }
 
 /** Ends the faults of a world that other moves have brought here. Messages under way are lost. */
 export function runWithoutFaults(world: World, options: RunOptions): RunResult {
   const run = new SeededRun(options, world);
   if (goesOn(run)) run.takeOverAndHeal();
-  return finish(run, options.dials);
+  return finish(run, options.parameters);
 }
 
-function finish(run: SeededRun, dials: Dials): RunResult {
+function finish(run: SeededRun, parameters: SimulationParameters): RunResult {
   const { world } = run;
-  if (goesOn(run)) awaitProgress(run, dials);
+  if (goesOn(run)) awaitProgress(run, parameters);
   const history = goesOn(run) ? checkHistory(world) : null;
   if (history !== null && history.violation !== null) world.fail(history.violation);
   return resultOf(run, world, history?.undecided ?? []);
@@ -83,7 +83,7 @@ function resultOf(run: SeededRun, world: World, undecided: readonly string[]): R
  * what it asked for before), and then all servers that are up come to hold and to have
  * applied the same.
  */
-function awaitProgress(run: SeededRun, dials: Dials): void {
+function awaitProgress(run: SeededRun, parameters: SimulationParameters): void {
   const { world } = run;
   const deadline = run.now + timeToHeal(run);
   goOnUntil(run, deadline, () => (run.areClientsServed() ? null : "a client waits for its answer"));
@@ -92,11 +92,11 @@ function awaitProgress(run: SeededRun, dials: Dials): void {
   if (!goesOn(run)) return;
   const difference = checkServersAlike(world, areLinked);
   if (difference !== null) world.fail(difference);
-  else if (dials.endsInCalm && isCalmAtLast(dials)) checkCalm(run, dials);
+  else if (parameters.endsInCalm && isCalmAtLast(parameters)) checkCalm(run, parameters);
 }
 
 /** Nothing stays broken, and nobody was removed who may not know it, and disturbs the others. */
-function isCalmAtLast({ firstVoters, brokenLink, slowDisk }: Dials): boolean {
+function isCalmAtLast({ firstVoters, brokenLink, slowDisk }: SimulationParameters): boolean {
   return firstVoters === 0 && brokenLink === 0 && slowDisk === 0;
 }
 

@@ -1,7 +1,7 @@
 import { MAX_SERVERS } from "./cluster.ts";
-import { calmDials, type Dials } from "./dials.ts";
 import { forgetRule } from "./forgotten-rules.ts";
 import { formatMove, type Move, parseMove } from "./moves.ts";
+import { faultFreeParameters, type SimulationParameters } from "./parameters.ts";
 import type { Schedule } from "./schedule.ts";
 
 const FORMAT = "lockstep-schedule";
@@ -18,14 +18,14 @@ export class ScheduleFormatError extends Error {
 
 /** A schedule as a JSON text that a person can read and change, a line a move. */
 export function formatSchedule(schedule: Schedule): string {
-  const { dials, forgotten, adapter, healingSeed, moves } = schedule;
+  const { parameters, forgotten, adapter, healingSeed, moves } = schedule;
   const document = {
     format: FORMAT,
     version: VERSION,
     forgotten,
     adapter,
     healingSeed,
-    dials,
+    dials: parameters,
     moves: moves.map(formatMove),
   };
   return `${JSON.stringify(document, null, 2)}\n`;
@@ -50,14 +50,14 @@ export function parseSchedule(text: string): Schedule {
   for (const name of Object.keys(document)) {
     if (!FIELDS.includes(name)) throw new ScheduleFormatError(`"${name}" is not a field of it`);
   }
-  const dials = parseDials(document.dials);
+  const parameters = parseParameters(document.dials);
   const forgotten = parseForgotten(document.forgotten);
   const healing = parseHealing(document.healingSeed);
   const isIdle =
     "healingSeed" in healing && Array.isArray(document.moves) && !document.moves.length;
   const moves = isIdle ? [] : parseMoves(document.moves, document.adapter !== undefined);
-  checkServers(moves, dials.servers);
-  return { dials, forgotten, moves, ...healing, ...parseAdapter(document.adapter) };
+  checkServers(moves, parameters.servers);
+  return { parameters, forgotten, moves, ...healing, ...parseAdapter(document.adapter) };
 }
 
 function parseHealing(value: unknown): Pick<Schedule, "healingSeed"> {
@@ -98,22 +98,23 @@ function parseForgotten(value: unknown): string | null {
   throw new ScheduleFormatError(`"forgotten": ${JSON.stringify(value)} is not a rule, nor null`);
 }
 
-function parseDials(value: unknown): Dials {
+function parseParameters(value: unknown): SimulationParameters {
   if (!isObject(value)) throw new ScheduleFormatError('"dials": an object is expected');
   for (const [name, setting] of Object.entries(value)) {
-    if (!(name in calmDials)) throw new ScheduleFormatError(`"dials.${name}" is not a dial`);
+    if (!(name in faultFreeParameters))
+      throw new ScheduleFormatError(`"dials.${name}" is not a dial`);
     const isRight =
-      typeof calmDials[name as keyof Dials] === "boolean"
+      typeof faultFreeParameters[name as keyof SimulationParameters] === "boolean"
         ? typeof setting === "boolean"
         : typeof setting === "number" && Number.isSafeInteger(setting) && setting >= 0;
     if (isRight) continue;
     throw new ScheduleFormatError(`"dials.${name}": ${JSON.stringify(setting)} is not a setting`);
   }
-  const dials: Dials = { ...calmDials, ...value };
-  if (dials.servers < 1 || dials.servers > MAX_SERVERS) {
+  const parameters: SimulationParameters = { ...faultFreeParameters, ...value };
+  if (parameters.servers < 1 || parameters.servers > MAX_SERVERS) {
     throw new ScheduleFormatError(`"dials.servers": 1 to ${MAX_SERVERS} are expected`);
   }
-  if (dials.firstVoters > dials.servers) {
+  if (parameters.firstVoters > parameters.servers) {
     throw new ScheduleFormatError('"dials.firstVoters": no more than "dials.servers" are expected');
   }
   for (const name of [
@@ -123,9 +124,10 @@ function parseDials(value: unknown): Dials {
     "maxRequestsInFlight",
     "maxEntriesPerApply",
   ] as const) {
-    if (dials[name] < 1) throw new ScheduleFormatError(`"dials.${name}": 1 or more is expected`);
+    if (parameters[name] < 1)
+      throw new ScheduleFormatError(`"dials.${name}": 1 or more is expected`);
   }
-  return dials;
+  return parameters;
 }
 
 /** A move of a server that the cluster does not have could never be made. */

@@ -1,16 +1,16 @@
 import type { TraceEvent } from "../../trace/format.ts";
-import type { Dials } from "./dials.ts";
 import { type Attempt, NEVER_RETURNS, withoutLimit } from "./endless.ts";
 import { forgetRule } from "./forgotten-rules.ts";
 import type { Move } from "./moves.ts";
 import { checkHistory } from "./oracles/ending.ts";
 import type { Violation } from "./oracles/violation.ts";
+import type { SimulationParameters } from "./parameters.ts";
 import { runExecution, runWithoutFaults } from "./run.ts";
 import { World } from "./world.ts";
 
 /** An execution that needs no seed: what the cluster is, and all that happens to it. */
 export interface Schedule {
-  readonly dials: Dials;
+  readonly parameters: SimulationParameters;
   /** The rule that the servers forget; null for none. */
   readonly forgotten: string | null;
   readonly moves: readonly Move[];
@@ -54,7 +54,7 @@ export function replaySchedule(
   const rules = schedule.forgotten === null ? null : forgetRule(schedule.forgotten);
   const events: TraceEvent[] = [];
   const world = new World({
-    dials: schedule.dials,
+    parameters: schedule.parameters,
     keepsMessages: true,
     ...(rules === null ? {} : { rules }),
     ...(isTraced ? { trace: (event: TraceEvent) => events.push(event) } : {}),
@@ -73,8 +73,8 @@ export function replaySchedule(
       eventsAfter.push(events.length);
     }
     current = null;
-    const { dials, healingSeed } = schedule;
-    if (healingSeed !== undefined) runWithoutFaults(world, { dials, seed: healingSeed });
+    const { parameters, healingSeed } = schedule;
+    if (healingSeed !== undefined) runWithoutFaults(world, { parameters, seed: healingSeed });
   });
   if (!hasEnded && current !== null) {
     applied.push(current);
@@ -89,7 +89,7 @@ export function replaySchedule(
 
 /** Runs a seed again and writes down its moves, also the one that never ends. */
 export function recordSchedule(
-  dials: Dials,
+  parameters: SimulationParameters,
   seed: number,
   forgotten: string | null,
   attempt: Attempt = withoutLimit,
@@ -97,6 +97,6 @@ export function recordSchedule(
   const moves: Move[] = [];
   const rules = forgotten === null ? null : forgetRule(forgotten);
   const record = (move: Move) => moves.push(move);
-  attempt(() => runExecution({ dials, seed, rules: rules ?? undefined, record }));
-  return { dials, forgotten, moves };
+  attempt(() => runExecution({ parameters, seed, rules: rules ?? undefined, record }));
+  return { parameters, forgotten, moves };
 }

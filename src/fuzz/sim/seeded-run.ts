@@ -2,22 +2,22 @@ import type { Message, Rules } from "../../core/index.ts";
 import type { TraceEvent } from "../../trace/format.ts";
 import { type CalmCounts, noCalm } from "./calm-counts.ts";
 import { ClientBehaviour } from "./client-behaviour.ts";
-import { placeOf } from "./cluster.ts";
+import { serverIndexOf } from "./cluster.ts";
 import { Crashes } from "./crashes.ts";
-import type { Dials } from "./dials.ts";
 import { Disturbances } from "./disturbances.ts";
 import { endless } from "./endless.ts";
 import { EventQueue } from "./event-queue.ts";
 import { type FaultCounts, noFaults } from "./faults.ts";
 import type { Happening } from "./happening.ts";
 import type { Move } from "./moves.ts";
+import type { SimulationParameters } from "./parameters.ts";
 import { Random } from "./random.ts";
 import { roundTripOf, Timers } from "./timers.ts";
 import { Transport } from "./transport.ts";
 import { World } from "./world.ts";
 
 export interface RunOptions {
-  readonly dials: Dials;
+  readonly parameters: SimulationParameters;
   readonly seed: number;
   readonly rules?: Rules | undefined;
   readonly trace?: ((event: TraceEvent) => void) | undefined;
@@ -49,7 +49,7 @@ export class SeededRun {
   readonly faults: FaultCounts = noFaults();
   /** Counted since the run began, or since `beginCalm`. */
   calm: CalmCounts = noCalm();
-  readonly #dials: Dials;
+  readonly #parameters: SimulationParameters;
   readonly #random: Random;
   readonly #queue = new EventQueue<Happening>();
   readonly #transport: Transport;
@@ -66,27 +66,29 @@ export class SeededRun {
 
   /** A run of our own core. */
   static ofCore(options: RunOptions): SeededRun {
-    const { dials, trace, rules, record } = options;
-    const world = { dials, trace, keepsMessages: record !== undefined };
+    const { parameters, trace, rules, record } = options;
+    const world = { parameters, trace, keepsMessages: record !== undefined };
     return new SeededRun(options, new World(rules === undefined ? world : { ...world, rules }));
   }
 
   constructor(options: RunOptions, world: World) {
-    const { dials } = options;
+    const { parameters } = options;
     const { faults } = this;
     const random = new Random(options.seed);
     const queue = this.#queue;
-    this.#dials = dials;
+    this.#parameters = parameters;
     this.#random = random;
     this.#record = options.record ?? null;
     this.#isStopped = options.isStopped ?? (() => false);
     this.world = world;
-    const transport = new Transport(dials, random, faults, queue);
+    const transport = new Transport(parameters, random, faults, queue);
     this.#transport = transport;
-    this.#timers = new Timers(dials, random, faults, queue);
-    this.#clients = new ClientBehaviour(dials, random, faults, queue, () => transport.drawDelay());
+    this.#timers = new Timers(parameters, random, faults, queue);
+    this.#clients = new ClientBehaviour(parameters, random, faults, queue, () =>
+      transport.drawDelay(),
+    );
     this.#crashes = new Crashes({
-      dials,
+      parameters,
       random,
       world: this.world,
       faults,
@@ -101,7 +103,7 @@ export class SeededRun {
     this.#isPersistPlanned = this.world.hosts.map(() => false);
     this.#isExecutionPlanned = this.world.hosts.map(() => false);
     this.#disturbances = new Disturbances({
-      dials,
+      parameters,
       random,
       world: this.world,
       faults,
@@ -135,7 +137,7 @@ export class SeededRun {
     if (this.isStopped) return false;
     const happening = this.#queue.take();
     if (happening === null || this.world.violation !== null) return false;
-    if (++this.#happenings > MOST_HAPPENINGS + MOST_A_STEP * this.#dials.steps) {
+    if (++this.#happenings > MOST_HAPPENINGS + MOST_A_STEP * this.#parameters.steps) {
       this.world.fail(
         endless(`after ${this.#happenings} happenings the servers still do not rest`),
       );
@@ -180,12 +182,12 @@ export class SeededRun {
 
   /** The longest that a message and its answer take where nothing goes wrong. */
   get roundTrip(): number {
-    return roundTripOf(this.#dials);
+    return roundTripOf(this.#parameters);
   }
 
   /** The longest that an operation of a leader takes then, also with a slow disk or state machine. */
   get answerTime(): number {
-    const { slowDisk, executionDelay } = this.#dials;
+    const { slowDisk, executionDelay } = this.#parameters;
     return this.roundTrip + 2 * slowDisk + executionDelay;
   }
 
@@ -254,8 +256,8 @@ export class SeededRun {
   #arrive(message: Message, order: number): void {
     if (!this.#transport.getsThrough(message, order)) return;
     if (this.#transport.isLate(order)) this.calm.late++;
-    const from = placeOf(message.from);
-    const to = placeOf(message.to);
+    const from = serverIndexOf(message.from);
+    const to = serverIndexOf(message.to);
     const age = this.#record === null ? 0 : (this.world.messages?.ageOf(message) ?? 0);
     const held = this.#holds(to);
     this.#record?.({ type: "deliver", from, to, message: message.type, age, held });
@@ -303,7 +305,7 @@ export class SeededRun {
   }
 
   #persistDelayOf(place: number): number {
-    const { persistDelay, slowDisk } = this.#dials;
+    const { persistDelay, slowDisk } = this.#parameters;
     return place === 0 ? persistDelay + slowDisk : persistDelay;
   }
 
@@ -327,7 +329,7 @@ export class SeededRun {
 
   /** A server that has applied enough since its last snapshot takes one. */
   #compact(place: number): void {
-    const { compactEvery } = this.#dials;
+    const { compactEvery } = this.#parameters;
     const host = this.world.hosts[place];
     const server = host?.server ?? null;
     if (compactEvery === 0 || host === undefined || server === null) return;
@@ -339,11 +341,11 @@ export class SeededRun {
 
   #takeEffects(): void {
     for (const message of this.world.takeSent()) {
-      if (this.world.hosts[placeOf(message.to)]?.server !== null) this.calm.messages++;
+      if (this.world.hosts[serverIndexOf(message.to)]?.server !== null) this.calm.messages++;
       this.#transport.send(message);
     }
     for (const client of this.world.takeAnswered()) {
-      if (!this.#isHealed && this.#random.happens(this.#dials.answerLossRate)) {
+      if (!this.#isHealed && this.#random.happens(this.#parameters.answerLossRate)) {
         this.faults.answerLost++;
         continue;
       }
@@ -368,7 +370,7 @@ export class SeededRun {
 
   /** The state machine gets a turn, where it does not execute all at once. */
   #planExecution(place: number): void {
-    const { executionDelay } = this.#dials;
+    const { executionDelay } = this.#parameters;
     if (executionDelay === 0 || this.#isExecutionPlanned[place] === true) return;
     if (this.world.hosts[place]?.isBehind !== true) return;
     this.#isExecutionPlanned[place] = true;

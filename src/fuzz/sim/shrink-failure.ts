@@ -1,4 +1,9 @@
-import { defaultDials, type FailedRun, type Judge, type JudgedDivergence } from "./campaign.ts";
+import {
+  defaultParameters,
+  type FailedRun,
+  type Judge,
+  type JudgedDivergence,
+} from "./campaign.ts";
 import { type Attempt, NEVER_RETURNS, withoutLimit } from "./endless.ts";
 import { executionHeader } from "./execution-header.ts";
 import { forgetRule } from "./forgotten-rules.ts";
@@ -60,7 +65,7 @@ export async function shrinkViolation(
   sizes: readonly number[],
   host: ShrinkHost = PATIENT,
 ): Promise<ShrunkFailure | null> {
-  const dialsOf = defaultDials({ sizes: [smallSizeOf(sizes)], forgotten });
+  const parametersOf = defaultParameters({ sizes: [smallSizeOf(sizes)], forgotten });
   let best = await shrinkOne(failure, forgotten, host);
   const { property } = failure.violation;
   if (property === NEVER_RETURNS.property) return best;
@@ -68,13 +73,13 @@ export async function shrinkViolation(
   for (let further = 1; further <= FURTHER_RUNS && found < FURTHER_FAILURES; further++) {
     if (best === null || best.schedule.moves.length <= FEW_MOVES) break;
     const seed = failure.seed + further;
-    const dials = dialsOf(seed);
+    const parameters = parametersOf(seed);
     await host.nextTurn();
     const rules = forgotten === null ? null : forgetRule(forgotten);
-    const { violation } = runExecution({ dials, seed, rules: rules ?? undefined });
+    const { violation } = runExecution({ parameters, seed, rules: rules ?? undefined });
     if (violation?.property !== property) continue;
     found++;
-    const other = await shrinkOne({ seed, dials, violation }, forgotten, host);
+    const other = await shrinkOne({ seed, parameters, violation }, forgotten, host);
     if (other !== null && other.schedule.moves.length < best.schedule.moves.length) best = other;
   }
   return best;
@@ -82,12 +87,17 @@ export async function shrinkViolation(
 
 /** The whole run as a schedule. That of a run in virtual time does not show a lack of progress. */
 export function scheduleOfFailure(
-  { seed, dials, schedules = [], violation }: FailedRun & { readonly violation?: Violation | null },
+  {
+    seed,
+    parameters,
+    schedules = [],
+    violation,
+  }: FailedRun & { readonly violation?: Violation | null },
   forgotten: string | null,
   attempt: Attempt = withoutLimit,
 ): Schedule {
   const [all, untilHealing] = schedules;
-  if (all === undefined) return recordSchedule(dials, seed, forgotten, attempt);
+  if (all === undefined) return recordSchedule(parameters, seed, forgotten, attempt);
   if (!violation || replaySchedule(all, false, attempt).violation !== null) return all;
   return untilHealing ?? all;
 }
@@ -143,7 +153,7 @@ function divergesLike<Divergence extends JudgedDivergence>(
   return async (schedules) => {
     const traces = schedules.map((schedule, place) => ({
       name: `candidate ${place}`,
-      header: executionHeader(schedule.dials, { forgotten: schedule.forgotten }),
+      header: executionHeader(schedule.parameters, { forgotten: schedule.forgotten }),
       events: replaySchedule(schedule, true).events,
     }));
     const judged = traces.filter(({ events }) => events.length > 0);

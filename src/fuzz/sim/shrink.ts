@@ -1,6 +1,6 @@
 import { deltaDebug } from "./delta-debugging.ts";
-import type { Dials } from "./dials.ts";
 import type { Move } from "./moves.ts";
+import type { SimulationParameters } from "./parameters.ts";
 import type { Schedule } from "./schedule.ts";
 
 /** Says of each schedule whether it still fails in the same way. */
@@ -113,28 +113,28 @@ function plainerMoves(move: Move): readonly Move[] {
 /** Numbers the servers in the order in which they appear, and drops those that do not. */
 async function renameServers(schedule: Schedule, failing: Failing): Promise<Schedule> {
   // Who votes at first is said by the numbers.
-  if (schedule.dials.firstVoters > 0) return schedule;
+  if (schedule.parameters.firstVoters > 0) return schedule;
   const order: number[] = [];
   for (const move of schedule.moves) {
     for (const place of serversOf(move)) if (!order.includes(place)) order.push(place);
   }
   const moves = schedule.moves.map((move) => withServers(move, (place) => order.indexOf(place)));
   const sizes: number[] = [];
-  for (let servers = Math.max(1, order.length); servers <= schedule.dials.servers; servers++) {
+  for (let servers = Math.max(1, order.length); servers <= schedule.parameters.servers; servers++) {
     sizes.push(servers);
   }
   const candidates = sizes.map((servers) => ({
     ...schedule,
-    dials: withSize(schedule.dials, servers),
+    parameters: withSize(schedule.parameters, servers),
     moves,
   }));
   const verdicts = await failing(candidates);
   return candidates.find((_, at) => verdicts[at] === true) ?? schedule;
 }
 
-function withSize(dials: Dials, servers: number): Dials {
-  const downForGood = Math.min(dials.downForGood, Math.floor((servers - 1) / 2));
-  return { ...dials, servers, downForGood };
+function withSize(parameters: SimulationParameters, servers: number): SimulationParameters {
+  const downForGood = Math.min(parameters.downForGood, Math.floor((servers - 1) / 2));
+  return { ...parameters, servers, downForGood };
 }
 
 function serversOf(move: Move): readonly number[] {

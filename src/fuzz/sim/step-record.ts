@@ -15,7 +15,7 @@ import type {
 } from "../../core/index.ts";
 import type { TraceEvent } from "../../trace/format.ts";
 import { ACTION, ACTIONS } from "../../trace/protocol/index.ts";
-import { placeOf } from "./cluster.ts";
+import { serverIndexOf } from "./cluster.ts";
 
 /**
  * One step of one server and the server's variables right after it: what the disk, the
@@ -85,7 +85,7 @@ export function recordStep(
     round: step.round,
     logChangedFrom,
     newEntries: logChangedFrom === 0 ? noEntries : log.slice(logChangedFrom, log.lastIndex),
-    peer: peer === null ? -1 : placeOf(peer),
+    peer: peer === null ? -1 : serverIndexOf(peer),
     nextIndex: peer === null ? 0 : (server.nextIndex.get(peer) ?? 0),
     matchIndex: peer === null ? 0 : (server.matchIndex.get(peer) ?? 0),
     event,

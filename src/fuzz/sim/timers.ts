@@ -1,13 +1,13 @@
 import { Clock } from "./clock.ts";
-import type { Dials } from "./dials.ts";
 import type { EventQueue } from "./event-queue.ts";
 import type { FaultCounts } from "./faults.ts";
 import type { Happening } from "./happening.ts";
+import type { SimulationParameters } from "./parameters.ts";
 import type { Random } from "./random.ts";
 
 /** The longest that a message and its answer take where nothing goes wrong. */
-export function roundTripOf(dials: Dials): number {
-  const { delayMin, delaySpread, persistDelay, proposalDelay, slowness } = dials;
+export function roundTripOf(parameters: SimulationParameters): number {
+  const { delayMin, delaySpread, persistDelay, proposalDelay, slowness } = parameters;
   return 2 * (delayMin + delaySpread + persistDelay + proposalDelay + 2 * slowness + 1);
 }
 
@@ -16,7 +16,7 @@ export function roundTripOf(dials: Dials): number {
  * else's for elections. Timeouts are drawn anew each time (§5.2).
  */
 export class Timers {
-  readonly #dials: Dials;
+  readonly #parameters: SimulationParameters;
   readonly #random: Random;
   readonly #faults: FaultCounts;
   readonly #queue: EventQueue<Happening>;
@@ -29,18 +29,23 @@ export class Timers {
   #electionSpread: number;
   #heartbeatEvery: number;
 
-  constructor(dials: Dials, random: Random, faults: FaultCounts, queue: EventQueue<Happening>) {
-    this.#dials = dials;
+  constructor(
+    parameters: SimulationParameters,
+    random: Random,
+    faults: FaultCounts,
+    queue: EventQueue<Happening>,
+  ) {
+    this.#parameters = parameters;
     this.#random = random;
     this.#faults = faults;
     this.#queue = queue;
-    this.#electionTimeout = dials.electionTimeout;
-    this.#electionSpread = dials.electionSpread;
-    this.#heartbeatEvery = dials.heartbeatEvery;
-    this.#clocks = Array.from({ length: dials.servers }, () => new Clock(this.#drawRate()));
+    this.#electionTimeout = parameters.electionTimeout;
+    this.#electionSpread = parameters.electionSpread;
+    this.#heartbeatEvery = parameters.heartbeatEvery;
+    this.#clocks = Array.from({ length: parameters.servers }, () => new Clock(this.#drawRate()));
     this.#leads = this.#clocks.map(() => false);
     this.#leaderDeadlines = this.#clocks.map(() => 0);
-    for (let place = 0; place < dials.servers; place++) this.startElection(place);
+    for (let place = 0; place < parameters.servers; place++) this.startElection(place);
   }
 
   /**
@@ -51,7 +56,7 @@ export class Timers {
    */
   heal(): void {
     for (const clock of this.#clocks) clock.repair();
-    const roundTrip = roundTripOf(this.#dials);
+    const roundTrip = roundTripOf(this.#parameters);
     this.#heartbeatEvery = Math.max(this.#heartbeatEvery, roundTrip);
     const least = Math.max(10 * roundTrip, 3 * this.#heartbeatEvery);
     this.#electionTimeout = Math.max(this.#electionTimeout, least);
@@ -121,7 +126,7 @@ export class Timers {
   jump(place: number): void {
     const clock = this.#clocks[place];
     if (clock === undefined) return;
-    const reach = 2 * this.#dials.electionTimeout;
+    const reach = 2 * this.#parameters.electionTimeout;
     this.#faults.clockJump++;
     clock.jump(this.#queue.now, this.#random.between(-reach, reach));
     this.#planEarlierLook(place, clock);
@@ -151,7 +156,7 @@ export class Timers {
   }
 
   #drawRate(): number {
-    const { clockDrift } = this.#dials;
+    const { clockDrift } = this.#parameters;
     const rate = this.#random.between(1000 - clockDrift, 1000 + clockDrift);
     if (rate > 1000) this.#faults.fastClock++;
     if (rate < 1000) this.#faults.slowClock++;

@@ -1,10 +1,10 @@
 import type { Message } from "../../core/index.ts";
-import { placeOf } from "./cluster.ts";
-import type { Dials } from "./dials.ts";
+import { serverIndexOf } from "./cluster.ts";
 import type { EventQueue } from "./event-queue.ts";
 import type { FaultCounts } from "./faults.ts";
 import type { Happening } from "./happening.ts";
 import { Links } from "./links.ts";
+import type { SimulationParameters } from "./parameters.ts";
 import type { Random } from "./random.ts";
 
 /**
@@ -12,7 +12,7 @@ import type { Random } from "./random.ts";
  * often and when it arrives. Once healed it loses, repeats and detains nothing.
  */
 export class Transport {
-  readonly #dials: Dials;
+  readonly #parameters: SimulationParameters;
   readonly #random: Random;
   readonly #faults: FaultCounts;
   readonly #queue: EventQueue<Happening>;
@@ -29,28 +29,34 @@ export class Transport {
   /** Deliveries that are due. */
   #underWay = 0;
 
-  constructor(dials: Dials, random: Random, faults: FaultCounts, queue: EventQueue<Happening>) {
-    this.#dials = dials;
+  constructor(
+    parameters: SimulationParameters,
+    random: Random,
+    faults: FaultCounts,
+    queue: EventQueue<Happening>,
+  ) {
+    this.#parameters = parameters;
     this.#random = random;
     this.#faults = faults;
     this.#queue = queue;
-    this.#links = new Links(dials.servers);
-    this.#latest = new Int32Array(dials.servers * dials.servers);
-    const first = random.below(dials.servers);
+    this.#links = new Links(parameters.servers);
+    this.#latest = new Int32Array(parameters.servers * parameters.servers);
+    const first = random.below(parameters.servers);
     this.#isSlow = Array.from(
-      { length: dials.servers },
-      (_, place) => (place - first + dials.servers) % dials.servers < dials.slowServers,
+      { length: parameters.servers },
+      (_, place) =>
+        (place - first + parameters.servers) % parameters.servers < parameters.slowServers,
     );
   }
 
   /** A message is sent: its arrivals are scheduled, none where it is lost. */
   send(message: Message): void {
-    const { lossRate, duplicateRate, detourRate, delaySpread, electionTimeout } = this.#dials;
+    const { lossRate, duplicateRate, detourRate, delaySpread, electionTimeout } = this.#parameters;
     const random = this.#random;
     const order = ++this.#sent;
     let delay = this.drawDelay();
-    if (this.#isSlow[placeOf(message.from)] === true) delay += this.#dials.slowness;
-    if (this.#isSlow[placeOf(message.to)] === true) delay += this.#dials.slowness;
+    if (this.#isSlow[serverIndexOf(message.from)] === true) delay += this.#parameters.slowness;
+    if (this.#isSlow[serverIndexOf(message.to)] === true) delay += this.#parameters.slowness;
     if (!this.#isHealed) {
       if (random.happens(lossRate)) {
         this.#faults.messageLost++;
@@ -77,13 +83,13 @@ export class Transport {
   /** Whether a message that is due gets through: not where a partition cuts its link. */
   getsThrough(message: Message, order: number): boolean {
     this.#underWay--;
-    const from = placeOf(message.from);
-    const to = placeOf(message.to);
+    const from = serverIndexOf(message.from);
+    const to = serverIndexOf(message.to);
     if (this.#links.isCut(from, to)) {
       this.#faults.messageLost++;
       return false;
     }
-    const link = from * this.#dials.servers + to;
+    const link = from * this.#parameters.servers + to;
     if (order < (this.#latest[link] ?? 0)) this.#faults.messageReordered++;
     else this.#latest[link] = order;
     return true;
@@ -104,7 +110,7 @@ export class Transport {
     this.#isHealed = true;
     this.#lastBeforeHealing = this.#sent;
     this.#links.heal();
-    const { brokenLink } = this.#dials;
+    const { brokenLink } = this.#parameters;
     if (brokenLink > 0) this.#links.breakOne(this.#random, brokenLink === 2);
   }
 
@@ -125,7 +131,7 @@ export class Transport {
   }
 
   drawDelay(): number {
-    const { delayMin, delaySpread } = this.#dials;
+    const { delayMin, delaySpread } = this.#parameters;
     return this.#isCalm ? delayMin : delayMin + this.#random.below(delaySpread + 1);
   }
 }

@@ -21,8 +21,7 @@ import {
 } from "../../core/index.ts";
 import { noActions, type TraceEvent } from "../../trace/format.ts";
 import { Clients } from "./clients.ts";
-import { placeOf, serverNames } from "./cluster.ts";
-import type { Dials } from "./dials.ts";
+import { serverIndexOf, serverNames } from "./cluster.ts";
 import { Execution } from "./execution.ts";
 import { Host } from "./host.ts";
 import type { Move } from "./moves.ts";
@@ -32,11 +31,12 @@ import { Invariants } from "./oracles/invariants.ts";
 import { checkOutput } from "./oracles/output.ts";
 import { Service } from "./oracles/service.ts";
 import { Verdict, type Violation } from "./oracles/violation.ts";
+import type { SimulationParameters } from "./parameters.ts";
 import { type Reception, RequestHandler } from "./request-handler.ts";
 import type { StepRecord } from "./step-record.ts";
 
 export interface WorldOptions {
-  readonly dials: Dials;
+  readonly parameters: SimulationParameters;
   readonly rules?: Rules;
   /** Takes the events of the trace, in one order of all servers; absent: nothing is traced. */
   readonly trace?: ((event: TraceEvent) => void) | undefined;
@@ -75,12 +75,12 @@ export class World {
   readonly #trace: ((event: TraceEvent) => void) | null;
 
   constructor(options: WorldOptions) {
-    const { dials } = options;
-    const servers = serverNames(dials.servers);
-    const membersChange = dials.firstVoters > 0;
-    const voters = membersChange ? servers.slice(0, dials.firstVoters) : servers;
+    const { parameters } = options;
+    const servers = serverNames(parameters.servers);
+    const membersChange = parameters.firstVoters > 0;
+    const voters = membersChange ? servers.slice(0, parameters.firstVoters) : servers;
     this.#trace = options.trace ?? null;
-    this.messages = options.keepsMessages === true ? new SentMessages(dials.servers) : null;
+    this.messages = options.keepsMessages === true ? new SentMessages(parameters.servers) : null;
     this.hosts = servers.map(
       (id, place) =>
         new Host(
@@ -91,13 +91,13 @@ export class World {
               servers: voters,
               joins: !voters.includes(id),
               rules: options.rules ?? raftRules,
-              maxEntriesPerRequest: dials.maxEntriesPerRequest,
-              maxRequestsInFlight: dials.maxRequestsInFlight,
-              appendsNoOp: dials.appendsNoOp,
-              maxEntriesPerApply: dials.maxEntriesPerApply,
+              maxEntriesPerRequest: parameters.maxEntriesPerRequest,
+              maxRequestsInFlight: parameters.maxRequestsInFlight,
+              appendsNoOp: parameters.appendsNoOp,
+              maxEntriesPerApply: parameters.maxEntriesPerApply,
             },
             cluster: servers,
-            maxSessions: dials.maxSessions,
+            maxSessions: parameters.maxSessions,
             isTraced: this.#trace !== null,
             entriesOf: (snapshot) => this.#entriesOf(snapshot),
           },
@@ -105,7 +105,7 @@ export class World {
         ),
     );
     this.timerReset = servers.map(() => false);
-    this.clients = new Clients(dials.clients, dials);
+    this.clients = new Clients(parameters.clients, parameters);
     this.#requests = new RequestHandler(this.clients, this.#service, (found) =>
       this.#failIf(found),
     );
@@ -114,7 +114,7 @@ export class World {
       onAnswer: (client) => this.answered.push(client),
       onViolation: (violation) => this.fail(violation),
     });
-    this.#executesLater = dials.executionDelay > 0;
+    this.#executesLater = parameters.executionDelay > 0;
     const isRaft = !membersChange && (options.rules ?? raftRules) === raftRules;
     this.#ownSteps = isRaft ? new OwnSteps(servers) : null;
     const logs = this.hosts.map((host) => host.disk.log);
@@ -177,7 +177,7 @@ export class World {
 
   /** A message arrives; whether it has arrived before makes no difference. */
   deliver(message: Message, held: boolean): boolean {
-    const place = placeOf(message.to);
+    const place = serverIndexOf(message.to);
     const server = this.#running(place);
     if (server === null) return false;
     return this.#drive(place, held, () => receive(server, message), message.type);
@@ -192,7 +192,7 @@ export class World {
     if (!server.rules.takesCommands(server) || server.successor !== null) {
       const leader = server.successor ?? server.knownLeader;
       this.#failIf(this.#service.namesLeader(server, this.#leaderOf(server.currentTerm)));
-      return { type: "redirected", leader: leader === null ? null : placeOf(leader) };
+      return { type: "redirected", leader: leader === null ? null : serverIndexOf(leader) };
     }
     const batch = this.#requests.sort(host, server, clients, requests);
     if (batch.commands.length + batch.readers.length === 0) return { type: "unheard" };

@@ -1,8 +1,8 @@
 /** The words in which the lab's scenarios are written. They fit any correct Raft. */
 import type { Summary } from "../../fuzz/adapter/answer.ts";
 import { AdapterWorld, type Packet, type Subject } from "../../fuzz/adapter/world.ts";
-import { placeOf } from "../../fuzz/sim/cluster.ts";
-import { calmDials } from "../../fuzz/sim/dials.ts";
+import { serverIndexOf } from "../../fuzz/sim/cluster.ts";
+import { faultFreeParameters } from "../../fuzz/sim/parameters.ts";
 
 /** One named situation. In its texts, a handler's name stands in braces, as TypeScript spells it. */
 export interface Scenario {
@@ -21,11 +21,15 @@ export class Script {
   readonly delivered: Packet[] = [];
 
   constructor(subject: Subject, servers = 3) {
-    this.world = new AdapterWorld({ ...subject, keepsOutput: true }, { ...calmDials, servers }, 0);
+    this.world = new AdapterWorld(
+      { ...subject, keepsOutput: true },
+      { ...faultFreeParameters, servers },
+      0,
+    );
   }
 
   state(server: string): Summary {
-    const host = this.world.hosts[placeOf(server)];
+    const host = this.world.hosts[serverIndexOf(server)];
     if (host === undefined) throw new RangeError(`the scenario has no server ${server}`);
     return host.state;
   }
@@ -35,13 +39,13 @@ export class Script {
   }
 
   async move(type: "timeout" | "heartbeat" | "restart" | "compact", server: string): Promise<void> {
-    this.world.apply({ type, server: placeOf(server), held: false });
+    this.world.apply({ type, server: serverIndexOf(server), held: false });
     await this.world.flush();
   }
 
   async propose(leader: string): Promise<void> {
     const before = this.state(leader).lastIndex;
-    this.world.apply({ type: "ask", clients: [0], server: placeOf(leader), held: false });
+    this.world.apply({ type: "ask", clients: [0], server: serverIndexOf(leader), held: false });
     await this.world.flush();
     this.expect(
       this.state(leader).lastIndex > before,

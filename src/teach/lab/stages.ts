@@ -1,5 +1,5 @@
 /** The stages of the lab. The judge checks every move, so a scenario states only the progress that it expects. */
-import type { Dials } from "../../fuzz/sim/dials.ts";
+import type { SimulationParameters } from "../../fuzz/sim/parameters.ts";
 import type { Scenario, Script } from "./script.ts";
 
 export interface Stage {
@@ -8,7 +8,7 @@ export interface Stage {
   readonly lesson: string;
   readonly scenarios: readonly Scenario[];
   /** What is fixed in its random runs. */
-  readonly dials: Partial<Dials>;
+  readonly parameters: Partial<SimulationParameters>;
 }
 
 const ELECTIONS: readonly Scenario[] = [
@@ -206,10 +206,10 @@ export const STAGES: readonly Stage[] = [
     name: "elections",
     lesson: "election",
     scenarios: ELECTIONS,
-    dials: { ...NO_CRASHES, clients: 0, steps: 150 },
+    parameters: { ...NO_CRASHES, clients: 0, steps: 150 },
   },
-  { name: "replication", lesson: "replication", scenarios: REPLICATION, dials: NO_CRASHES },
-  { name: "restarts", lesson: "restart", scenarios: RESTARTS, dials: { compactEvery: 0 } },
-  { name: "figure-8", lesson: "figure-8", scenarios: FIGURE_8, dials: SHORT_TERMS },
-  { name: "snapshots", lesson: "snapshots", scenarios: SNAPSHOTS, dials: {} },
+  { name: "replication", lesson: "replication", scenarios: REPLICATION, parameters: NO_CRASHES },
+  { name: "restarts", lesson: "restart", scenarios: RESTARTS, parameters: { compactEvery: 0 } },
+  { name: "figure-8", lesson: "figure-8", scenarios: FIGURE_8, parameters: SHORT_TERMS },
+  { name: "snapshots", lesson: "snapshots", scenarios: SNAPSHOTS, parameters: {} },
 ];

@@ -1,6 +1,6 @@
 /** The tests of a stage, and their results as JUnit XML. */
 import { ADAPTER_SIZES, explainFailure, runAdapterCampaign } from "../../fuzz/adapter/campaign.ts";
-import { adapterDials } from "../../fuzz/adapter/run.ts";
+import { adapterParameters } from "../../fuzz/adapter/run.ts";
 import { type Story, storyOf } from "../../fuzz/adapter/story.ts";
 import type { Subject } from "../../fuzz/adapter/world.ts";
 import { escapeXml } from "../../support/xml.ts";
@@ -25,12 +25,12 @@ export interface LabResult {
 /** The scenarios of a stage, and then its random runs. */
 export function testsOf(stage: Stage, runs: number, firstSeed: number): readonly LabTest[] {
   const random = async (subject: Subject) => {
-    const dials = adapterDials(ADAPTER_SIZES, subject.offers);
+    const parameters = adapterParameters(ADAPTER_SIZES, subject.offers);
     const seed = firstSeed + STAGES.indexOf(stage) * runs;
     const { failures, notes } = await runAdapterCampaign(subject, {
       runs,
       seed,
-      dialsOf: (each) => ({ ...dials(each), ...stage.dials }),
+      parametersOf: (each) => ({ ...parameters(each), ...stage.parameters }),
     });
     // The skeleton chooses the fields, so a note on them does not help the student.
     return { failures, notes: notes.filter((note) => !note.startsWith("ignored")) };

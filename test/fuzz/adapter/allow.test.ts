@@ -14,7 +14,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const reportOf = (run: Promise<FuzzReport>): Promise<FuzzReport> => run.catch(({ cause }) => cause);
 
-test("behind an allowed rule the run goes on, until the second judge finds the harm", async () => {
+test("the run continues after an allowed rule is false, until the second judge finds a violation", async () => {
   const rafts = new Map(["s1", "s2", "s3"].map((server) => [server, alone()]));
   const eachAlone = (request: Request) => rafts.get(request.server)?.(request) ?? {};
   const report = await reportOf(fuzzRaft(eachAlone, { allow: ["IsMajority"], servers: [3] }));
@@ -26,7 +26,7 @@ test("behind an allowed rule the run goes on, until the second judge finds the h
   expect(divergences[0]?.property).toBe(story?.property);
 });
 
-test("a command that no list has fails the run at its end", async () => {
+test("a command that is never listed as applied fails the run at its end", async () => {
   const raft = alone();
   const listed = new Set<string>();
   const listsOnce = (request: Request) => {

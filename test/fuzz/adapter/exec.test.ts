@@ -11,8 +11,8 @@ import { nightly } from "../../nightly.ts";
 const cwd = mkdtempSync(join(tmpdir(), "lockstep-exec-"));
 afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 
-const adapter = (way: string) =>
-  `"${process.execPath}" "${join(import.meta.dirname, "misbehaving.mjs")}" ${way}`;
+const adapter = (mode: string) =>
+  `"${process.execPath}" "${join(import.meta.dirname, "misbehaving.mjs")}" ${mode}`;
 
 async function fuzz(command: string, ...more: string[]) {
   const runs = more.includes("--replay") ? [] : ["--servers", "1", "--runs", "2"];
@@ -26,9 +26,9 @@ async function fuzz(command: string, ...more: string[]) {
 
 test.each(["windows", "large-integer", "reads-chunks", "overtakes"])(
   "a correct adapter passes: %s",
-  async (way) => {
+  async (mode) => {
     // The runs of this seed are short.
-    expect(await fuzz(adapter(way), "--seed", "2648")).toMatchObject({
+    expect(await fuzz(adapter(mode), "--seed", "2648")).toMatchObject({
       exitCode: 0,
       text: expect.stringMatching(/restart \d+/),
     });
@@ -47,11 +47,11 @@ test.each([
   ["random", 2, /not deterministic/],
 ])(
   "an adapter that misbehaves is reported with its move and output: %s",
-  async (way, code, message) => {
+  async (mode, code, message) => {
     const { exitCode, text } = await fuzz(
-      adapter(way),
+      adapter(mode),
       "--timeout",
-      /hangs|newline/.test(way) ? "1" : "30",
+      /hangs|newline/.test(mode) ? "1" : "30",
     );
     expect(text).toMatch(message);
     expect(text).toMatch(/move \d+ of seed|propose x\d+ to s1/i);
@@ -90,7 +90,7 @@ test("a failure is shrunk, repeated from its file, and played on a page", async 
   expect(readFileSync(/^page +(.*html)/m.exec(text)?.[1] ?? "", "utf8")).toContain(
     "my &lt;last&gt; words",
   );
-  expect((await fuzz(adapter("mended"), ...replay)).exitCode).toBe(0);
+  expect((await fuzz(adapter("correct"), ...replay)).exitCode).toBe(0);
   expect((await lockstepAgain(["fuzz", ...replay], { cwd })).stderr).toContain("add --exec");
 });
 

@@ -22,7 +22,7 @@ test("a failure rejects with its story, and its schedule repeats it", async () =
   await expect(fuzzRaft(alone(), { replay })).rejects.toThrow("timeout s1");
 });
 
-test("a failure with five servers is told in the moves that three need, with no vote that was not shown", async () => {
+test("a failure with five servers is shrunk to three, and shows no vote if the adapter logs none", async () => {
   const state = { currentTerm: 0, role: "Follower", log: [], commitIndex: 0 };
   const heard = new Map<string, Set<string>>();
   let servers: readonly string[] = [];

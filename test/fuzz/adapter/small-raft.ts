@@ -69,7 +69,10 @@ class Server {
   #commit = 0;
   #applied = 0;
   #ticksLeft = 0;
-  /** A leader numbers its requests, so that it knows which replies are younger than a read. */
+  /**
+   * A leader numbers its requests, so that it knows which replies answer requests sent after a
+   * read.
+   */
   #round = 0;
   #votes = new Set<string>();
   #peers = new Map<string, { next: number; match: number; round: number }>();
@@ -285,8 +288,10 @@ class Server {
     const isCurrent = m.term === this.#term;
     if (m.type === "RequestVoteRequest") {
       const last = this.#log.length;
-      const lead = m.lastLogTerm - this.#termAt(last) || m.lastLogIndex - last;
-      const voteGranted = isCurrent && (this.#vote ?? m.from) === m.from && lead >= 0;
+      const lastTerm = this.#termAt(last);
+      const isUpToDate =
+        m.lastLogTerm > lastTerm || (m.lastLogTerm === lastTerm && m.lastLogIndex >= last);
+      const voteGranted = isCurrent && (this.#vote ?? m.from) === m.from && isUpToDate;
       if (voteGranted) {
         this.#vote = m.from;
         this.#write();
@@ -316,11 +321,11 @@ class Server {
     this.#resetTimer();
     if (m.prevLogIndex > this.#log.length || this.#termAt(m.prevLogIndex) !== m.prevLogTerm)
       return false;
-    const known = m.entries.findIndex(
+    const firstNew = m.entries.findIndex(
       ({ term }, offset) => this.#termAt(m.prevLogIndex + offset + 1) !== term,
     );
-    if (known >= 0) {
-      this.#log.splice(m.prevLogIndex + known, Infinity, ...m.entries.slice(known));
+    if (firstNew >= 0) {
+      this.#log.splice(m.prevLogIndex + firstNew, Infinity, ...m.entries.slice(firstNew));
       this.#write();
     }
     const covered = Math.min(m.leaderCommit, m.prevLogIndex + m.entries.length);

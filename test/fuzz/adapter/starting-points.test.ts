@@ -68,8 +68,8 @@ function newProject(name: string): string {
 
 describe.each(Object.entries(LANGUAGES))("the starting point in %s", (name, language) => {
   const { probe, build, run, isSlow } = language;
-  const isHere = probe === undefined || spawnSync(probe, { shell: true }).status === 0;
-  const define = !isHere ? test.skip : isSlow ? nightly : test;
+  const isInstalled = probe === undefined || spawnSync(probe, { shell: true }).status === 0;
+  const define = !isInstalled ? test.skip : isSlow ? nightly : test;
 
   define("passes with one server, and sends and receives with three", async () => {
     const cwd = newProject(name);

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { type AdapterAnswer, fuzzRaft } from "../../../src/check.ts";
-import { meet } from "../../../src/fuzz/adapter/campaign.ts";
+import { connectAdapter } from "../../../src/fuzz/adapter/campaign.ts";
 import { judgeProgress } from "../../../src/fuzz/adapter/progress.ts";
 import { ReachCounter } from "../../../src/fuzz/adapter/reach.ts";
 import { replay, scheduleOf } from "../../../src/fuzz/adapter/replay.ts";
-import { adapterDials, runSeed } from "../../../src/fuzz/adapter/run.ts";
+import { adapterParameters, runSeed } from "../../../src/fuzz/adapter/run.ts";
 import { shortcutsThrough } from "../../../src/fuzz/adapter/shortcuts.ts";
 import { storyOf, storyText } from "../../../src/fuzz/adapter/story.ts";
 import { repeatsIn } from "../../../src/fuzz/adapter/story-loops.ts";
@@ -16,13 +16,20 @@ type Raft = (request: Request) => AdapterAnswer;
 
 function subjectOf(raft: Raft): Promise<Subject> {
   const call = async (line: string) => JSON.stringify(raft(JSON.parse(line)));
-  return meet({ call, takeOutput: async () => "" }, "safety");
+  return connectAdapter({ call, takeOutput: async () => "" }, "safety");
 }
 
 async function play(raft: Raft, moves: readonly string[], settings = {}, heals = false) {
-  const dials = { crashEvery: 1, ...settings };
+  const parameters = { crashEvery: 1, ...settings };
   const adapter = { seed: 1, heals };
-  const file = { format: "lockstep-schedule", version: 1, forgotten: null, adapter, dials, moves };
+  const file = {
+    format: "lockstep-schedule",
+    version: 1,
+    forgotten: null,
+    adapter,
+    dials: parameters,
+    moves,
+  };
   return replay(await subjectOf(raft), parseSchedule(JSON.stringify(file)));
 }
 
@@ -45,7 +52,7 @@ const CHANGED = [
 ];
 const WITH_MEMBERS = { servers: 5, firstVoters: 3 };
 
-describe("the moves of the new offers", () => {
+describe("the moves that offers add", () => {
   test("clients are in the trace, and a repeated read keeps its id", async () => {
     const world = await play(smallRaft(), [
       ...[...COMMITTED, "ask c1 s1", "flush s1", "read c1 s1", ...ROUND, "apply s1"],
@@ -83,7 +90,7 @@ describe("the moves of the new offers", () => {
     expect(world.violation?.property).toBe(property);
   });
 
-  test("a schedule with them is written as it was read", async () => {
+  test("a schedule with these moves is written as it was read", async () => {
     const moves = [...COMMITTED, "tick s3", "read c2 s1", "read c2 s2 again"];
     const schedule = formatSchedule(scheduleOf(await play(smallRaft(), moves)));
     expect(JSON.parse(schedule).moves).toEqual(moves);
@@ -122,7 +129,7 @@ describe("the moves of the new offers", () => {
 });
 
 describe("progress", () => {
-  test("each minority of five servers takes its turn at being down", async () => {
+  test("each minority of five servers is down once", async () => {
     const world = await play(smallRaft(), [], { servers: 5 });
     await judgeProgress(world);
     expect(world.violation).toBeNull();
@@ -136,14 +143,14 @@ describe("progress", () => {
     expect([...minorities].map((each) => each.length).sort()).toEqual([0, ...Array(10).fill(5)]);
   });
 
-  test("no server crashes in a run that is to have no crashes", async () => {
+  test("no server crashes when crashes are switched off", async () => {
     const world = await play(smallRaft(), [], { crashEvery: 0 });
     await judgeProgress(world);
     expect(world.hosts.some(({ leads }) => leads)).toBe(true);
     expect(world.turns.map(({ move }) => move?.type)).not.toContain("crash");
   });
 
-  test("a correct Raft goes on after it has removed its leader", async () => {
+  test("a correct Raft makes progress after it has removed its leader", async () => {
     const toS3 = ROUND.map((move) => move.replace("s2", "s3"));
     const removal = [
       "change s1 to s2,s3",
@@ -165,18 +172,21 @@ describe("progress", () => {
     ["forgets reads after a change", "ReadsAreServed", CHANGED, WITH_MEMBERS],
     ["makes only one change", "ChangesComplete", CHANGED, WITH_MEMBERS],
     ["ignores TimeoutNow", "TransfersComplete", [], { handoverEvery: 1 }],
-  ])("a Raft that %s violates %s, also in the replay", async (flaw, property, moves, dials) => {
-    const world = await play(smallRaft(flaw), moves, dials);
-    await judgeProgress(world, undefined, { timeouts: 5, calls: 5000 });
-    expect(world.violation?.property).toBe(property);
-    const saved = parseSchedule(formatSchedule(scheduleOf(world)));
-    const again = await replay(await subjectOf(smallRaft(flaw)), saved, {
-      timeouts: 5,
-      calls: 5000,
-    });
-    expect(again.violation).toEqual(world.violation);
-    expect((await replay(await subjectOf(smallRaft()), saved)).violation).toBeNull();
-  });
+  ])(
+    "a Raft that %s violates %s, also in the replay",
+    async (flaw, property, moves, parameters) => {
+      const world = await play(smallRaft(flaw), moves, parameters);
+      await judgeProgress(world, undefined, { timeouts: 5, calls: 5000 });
+      expect(world.violation?.property).toBe(property);
+      const saved = parseSchedule(formatSchedule(scheduleOf(world)));
+      const again = await replay(await subjectOf(smallRaft(flaw)), saved, {
+        timeouts: 5,
+        calls: 5000,
+      });
+      expect(again.violation).toEqual(world.violation);
+      expect((await replay(await subjectOf(smallRaft()), saved)).violation).toBeNull();
+    },
+  );
 
   test.each<[Flaw | undefined, boolean]>([
     [undefined, true],
@@ -190,9 +200,9 @@ describe("progress", () => {
 
   test("every run of a search has each minority down once", async () => {
     const subject = await subjectOf(smallRaft(undefined, false));
-    const dialsOf = adapterDials([3], {});
+    const parametersOf = adapterParameters([3], {});
     for (const seed of [1, 2]) {
-      const { world, faults } = await runSeed(subject, dialsOf(seed), seed);
+      const { world, faults } = await runSeed(subject, parametersOf(seed), seed);
       const down = new Set<string>();
       const served = new Set<string>();
       for (const { move, host, answered = [] } of world.turns) {
@@ -211,7 +221,7 @@ describe("progress", () => {
     expect(world.hosts.map(({ isUp }) => isUp)).toEqual([true, false, true]);
   });
 
-  test("random runs with every offer accuse no correct Raft", async () => {
+  test("random runs with every offer pass a correct Raft", async () => {
     const { reach } = await fuzzRaft(smallRaft(undefined, false), { runs: 2, servers: [3] });
     expect(reach).toMatchObject({
       notJudged: null,
@@ -221,7 +231,7 @@ describe("progress", () => {
   });
 });
 
-test("a shortcut leaves out the moves between two rests, and ends with the same leader", async () => {
+test("a shortcut leaves out the moves between two stable points, and ends with the same leader", async () => {
   const raft = smallRaft(undefined, false);
   const world = await play(raft, []);
   await judgeProgress(world);

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { raftRules } from "../../../src/core/index.ts";
 import { TraceReplay } from "../../../src/fuzz/replay/replay-trace.ts";
 import type { Replayed } from "../../../src/fuzz/replay/report.ts";
-import { defaultDials } from "../../../src/fuzz/sim/campaign.ts";
+import { defaultParameters } from "../../../src/fuzz/sim/campaign.ts";
 import { executionHeader } from "../../../src/fuzz/sim/execution-header.ts";
 import { runExecution } from "../../../src/fuzz/sim/run.ts";
 import type { TraceEvent, TraceHeader } from "../../../src/trace/format.ts";
@@ -20,14 +20,14 @@ function replay(header: TraceHeader, events: readonly TraceEvent[]): Replayed {
 }
 
 test("the core replays its own trace, with all faults, snapshots and new servers", () => {
-  const dialsOf = defaultDials({ sizes: [3, 5], forgotten: null });
+  const parametersOf = defaultParameters({ sizes: [3, 5], forgotten: null });
   const seen = { changes: 0, joined: 0 };
   for (let seed = 0; seed < 40; seed++) {
-    const dials = { ...dialsOf(seed), changeEvery: 30, compactEvery: 5 };
-    if (dials.firstVoters === 0) continue;
-    const header = executionHeader(dials, { seed, forgotten: null });
+    const parameters = { ...parametersOf(seed), changeEvery: 30, compactEvery: 5 };
+    if (parameters.firstVoters === 0) continue;
+    const header = executionHeader(parameters, { seed, forgotten: null });
     const events: TraceEvent[] = [];
-    runExecution({ dials, seed, trace: (event) => events.push(event) });
+    runExecution({ parameters, seed, trace: (event) => events.push(event) });
     expect(parseTrace(traceText(header, events), "t").events).toHaveLength(events.length);
     expect(replay(header, events).divergence).toBeNull();
     seen.changes += events.filter(({ action }) => action === "ChangeConfiguration").length;

@@ -2,15 +2,21 @@ import { describe, expect, it } from "vitest";
 import { DEFAULT_SIZES } from "../../../src/cli/fuzz/options.ts";
 import { propose, type Rules, raftRules } from "../../../src/core/index.ts";
 import { checkCalm } from "../../../src/fuzz/sim/calm.ts";
-import { defaultDials } from "../../../src/fuzz/sim/campaign.ts";
-import { calmDials, type Dials } from "../../../src/fuzz/sim/dials.ts";
+import { defaultParameters } from "../../../src/fuzz/sim/campaign.ts";
+import {
+  faultFreeParameters,
+  type SimulationParameters,
+} from "../../../src/fuzz/sim/parameters.ts";
 import { runExecution } from "../../../src/fuzz/sim/run.ts";
 import { SeededRun } from "../../../src/fuzz/sim/seeded-run.ts";
 import { World } from "../../../src/fuzz/sim/world.ts";
 
 /** The property that falls with these rules; null for none. */
-function fallen(rules: Partial<Rules>, dials: Partial<Dials> = {}): string | null {
-  const options = { dials: { ...calmDials, readRate: 500, ...dials }, seed: 1 };
+function fallen(
+  rules: Partial<Rules>,
+  parameters: Partial<SimulationParameters> = {},
+): string | null {
+  const options = { parameters: { ...faultFreeParameters, readRate: 500, ...parameters }, seed: 1 };
   const { violation } = runExecution({ ...options, rules: { ...raftRules, ...rules } });
   return violation?.property ?? null;
 }
@@ -21,13 +27,13 @@ function fallenOnceCalm(
   change: (world: World) => void = () => {},
 ): string | null {
   const mixed: Rules = { ...raftRules };
-  const run = SeededRun.ofCore({ dials: calmDials, seed: 1, rules: mixed });
-  while (run.world.steps < calmDials.steps) run.step();
+  const run = SeededRun.ofCore({ parameters: faultFreeParameters, seed: 1, rules: mixed });
+  while (run.world.steps < faultFreeParameters.steps) run.step();
   run.heal();
   while (!run.areClientsServed()) run.step();
   Object.assign(mixed, rules);
   change(run.world);
-  checkCalm(run, calmDials);
+  checkCalm(run, faultFreeParameters);
   return run.world.violation?.property ?? null;
 }
 
@@ -39,8 +45,8 @@ describe("where nothing goes wrong", () => {
 
   // In both runs a disk holds back what was begun before: a message in one, an entry in the other.
   it.each([6030, 900_103])("nor is what waited for a disk, seed %i", (seed) => {
-    const dials = defaultDials({ sizes: DEFAULT_SIZES, forgotten: null })(seed);
-    expect(runExecution({ dials, seed }).violation).toBeNull();
+    const parameters = defaultParameters({ sizes: DEFAULT_SIZES, forgotten: null })(seed);
+    expect(runExecution({ parameters, seed }).violation).toBeNull();
   });
 
   it("entries are not sent again and again", () => {
@@ -75,7 +81,7 @@ describe("where nothing goes wrong", () => {
   });
 
   it("who is named as the leader leads", () => {
-    const world = new World({ dials: calmDials });
+    const world = new World({ parameters: faultFreeParameters });
     world.timeout(0, false);
     for (const message of world.takeSent()) world.deliver(message, false);
     const follower = world.hosts[1]?.server;

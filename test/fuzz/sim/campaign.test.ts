@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { type ExecutionTrace, runCampaign } from "../../../src/fuzz/sim/campaign.ts";
-import { calmDials } from "../../../src/fuzz/sim/dials.ts";
 import { FAULT_KINDS } from "../../../src/fuzz/sim/faults.ts";
 import { forgetRule } from "../../../src/fuzz/sim/forgotten-rules.ts";
+import { faultFreeParameters } from "../../../src/fuzz/sim/parameters.ts";
 import { runExecution } from "../../../src/fuzz/sim/run.ts";
 import { isLong } from "../../nightly.ts";
 
@@ -51,9 +51,15 @@ describe("liveness", () => {
   it("holds with a minority down for good, for every size of cluster", () => {
     for (let servers = 1; servers <= 7; servers++) {
       const downForGood = Math.floor((servers - 1) / 2);
-      const dials = { ...calmDials, servers, downForGood, crashEvery: 60, downtime: 100 };
+      const parameters = {
+        ...faultFreeParameters,
+        servers,
+        downForGood,
+        crashEvery: 60,
+        downtime: 100,
+      };
       for (let seed = 0; seed < (isLong ? 10 : 4); seed++) {
-        const result = runExecution({ dials, seed });
+        const result = runExecution({ parameters, seed });
         expect(result.violation).toBe(null);
         expect(result.answered).toBeGreaterThan(0);
       }
@@ -62,25 +68,31 @@ describe("liveness", () => {
 
   it("holds with a link or a disk that stays broken, unless a majority needs it", () => {
     for (const broken of [{ brokenLink: 1 }, { brokenLink: 2 }, { slowDisk: 400 }] as const) {
-      const dials = { ...calmDials, ...broken, crashEvery: 100, downtime: 50 };
+      const parameters = { ...faultFreeParameters, ...broken, crashEvery: 100, downtime: 50 };
       for (let seed = 0; seed < 5; seed++) {
-        expect(runExecution({ dials, seed }).violation).toBe(null);
+        expect(runExecution({ parameters, seed }).violation).toBe(null);
       }
     }
-    const dials = { ...calmDials, servers: 2, brokenLink: 1 } as const;
-    expect(runExecution({ dials, seed: 1 }).violation?.property).toBe("Liveness");
+    const parameters = { ...faultFreeParameters, servers: 2, brokenLink: 1 } as const;
+    expect(runExecution({ parameters, seed: 1 }).violation?.property).toBe("Liveness");
   });
 
   it("is missed where a majority is down", () => {
-    const dials = { ...calmDials, servers: 3, downForGood: 2 };
-    expect(runExecution({ dials, seed: 1 }).violation?.property).toBe("Liveness");
+    const parameters = { ...faultFreeParameters, servers: 3, downForGood: 2 };
+    expect(runExecution({ parameters, seed: 1 }).violation?.property).toBe("Liveness");
   });
 
   it.each(["TermIsLarger", "VoteInLargerTerm"])("is missed without %s", (rule) => {
     const rules = forgetRule(rule) ?? undefined;
-    const dials = { ...calmDials, servers: 5, crashEvery: 100, downtime: 50, lossRate: 50 };
+    const parameters = {
+      ...faultFreeParameters,
+      servers: 5,
+      crashEvery: 100,
+      downtime: 50,
+      lossRate: 50,
+    };
     const properties = [1, 2, 3, 4, 5].map(
-      (seed) => runExecution({ dials, seed, rules }).violation?.property,
+      (seed) => runExecution({ parameters, seed, rules }).violation?.property,
     );
     expect(properties).toContain("Liveness");
   });

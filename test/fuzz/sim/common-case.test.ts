@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import type { Message } from "../../../src/core/index.ts";
-import { calmDials } from "../../../src/fuzz/sim/dials.ts";
+import { faultFreeParameters } from "../../../src/fuzz/sim/parameters.ts";
 import { World } from "../../../src/fuzz/sim/world.ts";
 
 /** A cluster whose first server has been elected, and all of whose messages have arrived. */
 function ledCluster(servers: number, down: readonly number[] = []): World {
-  const world = new World({ dials: { ...calmDials, servers, clients: 1 } });
+  const world = new World({ parameters: { ...faultFreeParameters, servers, clients: 1 } });
   for (const place of down) world.crash(place, 0);
   world.timeout(0, false);
   deliverAll(world);

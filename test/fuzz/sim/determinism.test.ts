@@ -1,9 +1,12 @@
 import { createHash } from "node:crypto";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { defaultDials } from "../../../src/fuzz/sim/campaign.ts";
-import { calmDials, type Dials } from "../../../src/fuzz/sim/dials.ts";
+import { defaultParameters } from "../../../src/fuzz/sim/campaign.ts";
 import { executionHeader } from "../../../src/fuzz/sim/execution-header.ts";
+import {
+  faultFreeParameters,
+  type SimulationParameters,
+} from "../../../src/fuzz/sim/parameters.ts";
 import { Random } from "../../../src/fuzz/sim/random.ts";
 import { runExecution } from "../../../src/fuzz/sim/run.ts";
 import { recordSchedule, replaySchedule } from "../../../src/fuzz/sim/schedule.ts";
@@ -13,8 +16,8 @@ import { traceText } from "../../../src/trace/writer.ts";
 import { isLong } from "../../nightly.ts";
 
 /** Every fault at once; written out, so that nothing but the simulator decides the trace. */
-const rough: Dials = {
-  ...calmDials,
+const rough: SimulationParameters = {
+  ...faultFreeParameters,
   ...{ servers: 5, steps: 600, maxEntriesPerRequest: 2, maxRequestsInFlight: 3, delaySpread: 12 },
   ...{ lossRate: 60, duplicateRate: 60, detourRate: 60, slowServers: 1, slowness: 15 },
   ...{ partitionEvery: 200, partitionLength: 100, persistDelay: 4, crashEvery: 150, downtime: 60 },
@@ -22,10 +25,10 @@ const rough: Dials = {
   ...{ maxSessions: 2, downForGood: 1 },
 };
 
-function trace(dials: Dials, seed: number): string {
+function trace(parameters: SimulationParameters, seed: number): string {
   const events: TraceEvent[] = [];
-  runExecution({ dials, seed, trace: (event) => events.push(event) });
-  return traceText(executionHeader(dials, { seed, forgotten: null }), events);
+  runExecution({ parameters, seed, trace: (event) => events.push(event) });
+  return traceText(executionHeader(parameters, { seed, forgotten: null }), events);
 }
 
 describe("the same seed", () => {
@@ -41,7 +44,7 @@ describe("the same seed", () => {
 
   it("gives the same dials", () => {
     const options = { sizes: [3, 5], forgotten: null };
-    const [one, other] = [defaultDials(options), defaultDials(options)];
+    const [one, other] = [defaultParameters(options), defaultParameters(options)];
     for (const seed of [0, 1, 2, 1000]) expect(other(seed)).toEqual(one(seed));
     expect(one(1)).not.toEqual(one(2));
   });
@@ -62,12 +65,12 @@ describe("the same seed", () => {
 
 describe("a recorded schedule", () => {
   it("gives the same trace as the seed that it was recorded from, without the seed", () => {
-    const dialsOf = defaultDials({ sizes: [1, 2, 3, 4, 5, 6, 7], forgotten: null });
+    const parametersOf = defaultParameters({ sizes: [1, 2, 3, 4, 5, 6, 7], forgotten: null });
     for (let seed = 0; seed < (isLong ? 40 : 14); seed++) {
-      const dials = dialsOf(seed);
+      const parameters = parametersOf(seed);
       const events: TraceEvent[] = [];
-      runExecution({ dials, seed, trace: (event) => events.push(event) });
-      const schedule = recordSchedule(dials, seed, null);
+      runExecution({ parameters, seed, trace: (event) => events.push(event) });
+      const schedule = recordSchedule(parameters, seed, null);
       const again = parseSchedule(formatSchedule(schedule));
       expect(again).toEqual(schedule);
       expect(replaySchedule(again, true).events).toEqual(events);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { endsWithin } from "../../../src/cli/fuzz/time-limit.ts";
 import { runCampaign } from "../../../src/fuzz/sim/campaign.ts";
-import { calmDials } from "../../../src/fuzz/sim/dials.ts";
+import { faultFreeParameters } from "../../../src/fuzz/sim/parameters.ts";
 import { replaySchedule } from "../../../src/fuzz/sim/schedule.ts";
 
 describe("a run that does not end", () => {
@@ -22,7 +22,7 @@ describe("a run that does not end", () => {
     let runs = 0;
     const { failure } = await runCampaign({
       ...options,
-      comesToAnEnd: async (run) => {
+      runUnlessEndless: async (run) => {
         if (++runs === 3) return false;
         run();
         return true;
@@ -37,7 +37,7 @@ describe("a run that does not end", () => {
       server: 0,
       held: false,
     }));
-    const schedule = { dials: calmDials, forgotten: null, moves } as Parameters<
+    const schedule = { parameters: faultFreeParameters, forgotten: null, moves } as Parameters<
       typeof replaySchedule
     >[0];
     const { violation, applied } = replaySchedule(schedule, false, (run) => {

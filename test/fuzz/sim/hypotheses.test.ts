@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { DEFAULT_SIZES } from "../../../src/cli/fuzz/options.ts";
 import { type Rules, raftRules, type Server } from "../../../src/core/index.ts";
-import { defaultDials } from "../../../src/fuzz/sim/campaign.ts";
+import { defaultParameters } from "../../../src/fuzz/sim/campaign.ts";
 import { SeededRun } from "../../../src/fuzz/sim/seeded-run.ts";
 
 type Fault = (server: Server) => object;
@@ -10,14 +10,14 @@ type Fault = (server: Server) => object;
 /** The first violation in some runs under faults, where each server gets these fields. */
 function violatedWith(fault: Fault): string | undefined {
   for (let seed = 1; seed <= 20; seed++) {
-    const random = defaultDials({ sizes: DEFAULT_SIZES, forgotten: null })(seed);
+    const random = defaultParameters({ sizes: DEFAULT_SIZES, forgotten: null })(seed);
     if (random.firstVoters > 0) continue;
-    const dials = { ...random, appendsNoOp: true };
-    const run = SeededRun.ofCore({ dials, seed });
+    const parameters = { ...random, appendsNoOp: true };
+    const run = SeededRun.ofCore({ parameters, seed });
     const { world } = run;
     do {
       for (const { server } of world.hosts) if (server) Object.assign(server, fault(server));
-    } while (world.steps < dials.steps && world.violation === null && run.step());
+    } while (world.steps < parameters.steps && world.violation === null && run.step());
     if (world.violation !== null) return world.violation.property;
   }
   return undefined;

@@ -1,11 +1,14 @@
 import { expect, it } from "vitest";
-import { calmDials, type Dials } from "../../../src/fuzz/sim/dials.ts";
+import {
+  faultFreeParameters,
+  type SimulationParameters,
+} from "../../../src/fuzz/sim/parameters.ts";
 import { type RunResult, runExecution } from "../../../src/fuzz/sim/run.ts";
 import { nightly } from "../../nightly.ts";
 
 /** So many clients that a leader commits thousands of commands before the state machine's next turn. */
-const burst: Dials = {
-  ...calmDials,
+const burst: SimulationParameters = {
+  ...faultFreeParameters,
   steps: 5000,
   clients: 1500,
   keys: 1500,
@@ -22,10 +25,10 @@ const burst: Dials = {
 };
 
 /** Runs it to its end. @returns the result, and the most entries that a state machine had to execute in a turn */
-function runBusy(dials: Dials): RunResult & { readonly mostBehind: number } {
+function runBusy(parameters: SimulationParameters): RunResult & { readonly mostBehind: number } {
   let mostBehind = 0;
   const result = runExecution({
-    dials,
+    parameters,
     seed: 1,
     record: (move) => {
       if (move.type === "execute") mostBehind = Math.max(mostBehind, move.entries);
@@ -48,7 +51,7 @@ it("nothing is lost where execution is thousands of commands behind, with reads,
 nightly("logs pass the index 65,536", { timeout: 900_000 }, () => {
   let committed = 0;
   const { violation } = runExecution({
-    dials: { ...burst, clients: 40, keys: 40, steps: 500_000 },
+    parameters: { ...burst, clients: 40, keys: 40, steps: 500_000 },
     seed: 1,
     trace: ({ changed }) => {
       committed = Math.max(committed, changed?.commitIndex ?? 0);

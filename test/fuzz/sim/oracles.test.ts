@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { calmDials } from "../../../src/fuzz/sim/dials.ts";
 import { Acknowledged } from "../../../src/fuzz/sim/oracles/acknowledged.ts";
 import { Replicas } from "../../../src/fuzz/sim/oracles/replicas.ts";
+import { faultFreeParameters } from "../../../src/fuzz/sim/parameters.ts";
 import { World } from "../../../src/fuzz/sim/world.ts";
 
 describe("acknowledged commands", () => {
@@ -47,7 +47,7 @@ describe("what a host is told to persist", () => {
     ["its snapshot", true, { snapshot: null }],
     ["whether the snapshot is the leader's", true, { snapshotInstalled: true }],
   ])("is seen to lack %s", (missing, isCompacted, wrong) => {
-    const world = new World({ dials: { ...calmDials, servers: 1 } });
+    const world = new World({ parameters: { ...faultFreeParameters, servers: 1 } });
     world.timeout(0, !isCompacted);
     if (isCompacted) world.compact(0, true);
     Object.assign(world.hosts[0]?.server?.output ?? {}, wrong);

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { deltaDebug } from "../../../src/fuzz/sim/delta-debugging.ts";
-import { calmDials } from "../../../src/fuzz/sim/dials.ts";
 import { formatMove, type Move, parseMove } from "../../../src/fuzz/sim/moves.ts";
+import { faultFreeParameters } from "../../../src/fuzz/sim/parameters.ts";
 import { replaySchedule, type Schedule } from "../../../src/fuzz/sim/schedule.ts";
 import { parseSchedule, ScheduleFormatError } from "../../../src/fuzz/sim/schedule-file.ts";
 import { shrinkSchedule } from "../../../src/fuzz/sim/shrink.ts";
@@ -50,7 +50,11 @@ const ELECTION = [
 function schedule(lines: readonly string[], forgotten: string | null = null): Schedule {
   const parsed = lines.map((line) => parseMove(line));
   if (parsed.includes(null)) throw new Error("a line is no move");
-  return { dials: calmDials, forgotten, moves: parsed.filter((move) => move !== null) };
+  return {
+    parameters: faultFreeParameters,
+    forgotten,
+    moves: parsed.filter((move) => move !== null),
+  };
 }
 
 describe("moves", () => {
@@ -74,8 +78,16 @@ describe("any schedule whatever", () => {
     const property = fc.property(lists, fc.integer({ min: 1, max: 5 }), (list, servers) => {
       // Of some the state machines execute only when a move has them do so.
       const executionDelay = servers % 2;
-      const dials = { ...calmDials, servers, maxEntriesPerRequest: 2, clients: 3, executionDelay };
-      expect(replaySchedule({ dials, forgotten: null, moves: list }, false).violation).toBe(null);
+      const parameters = {
+        ...faultFreeParameters,
+        servers,
+        maxEntriesPerRequest: 2,
+        clients: 3,
+        executionDelay,
+      };
+      expect(replaySchedule({ parameters, forgotten: null, moves: list }, false).violation).toBe(
+        null,
+      );
     });
     fc.assert(property, { numRuns: isLong ? 300 : 100 });
   });
@@ -83,9 +95,11 @@ describe("any schedule whatever", () => {
   it("is found and shrunk by fast-check where a rule is forgotten", () => {
     const lists = fc.array(moves, { minLength: 50, maxLength: 300, size: "max" });
     const property = fc.property(lists, (list) => {
-      const dials = { ...calmDials, servers: 3 };
+      const parameters = { ...faultFreeParameters, servers: 3 };
       const moves = list.filter((move) => !("server" in move) || move.server < 3);
-      return replaySchedule({ dials, forgotten: "VoteIsFree", moves }, false).violation === null;
+      return (
+        replaySchedule({ parameters, forgotten: "VoteIsFree", moves }, false).violation === null
+      );
     });
     const { failed, counterexample } = fc.check(property, { numRuns: 300, seed: 1 });
     expect(failed).toBe(true);
@@ -159,7 +173,7 @@ describe("shrinking", () => {
       "timeout s2",
       "deliver s2 to s1 RequestVoteRequest",
     ]);
-    expect(after.dials.servers).toBe(2);
+    expect(after.parameters.servers).toBe(2);
   });
 });
 

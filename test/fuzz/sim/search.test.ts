@@ -1,12 +1,12 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import {
-  defaultDials,
+  defaultParameters,
   type JudgedDivergence,
   runCampaign,
 } from "../../../src/fuzz/sim/campaign.ts";
 import { type CoreRun, coreRunner } from "../../../src/fuzz/sim/core-runner.ts";
-import { calmDials } from "../../../src/fuzz/sim/dials.ts";
+import { faultFreeParameters } from "../../../src/fuzz/sim/parameters.ts";
 import { Random } from "../../../src/fuzz/sim/random.ts";
 import { replaySchedule, type Schedule } from "../../../src/fuzz/sim/schedule.ts";
 import { formatSchedule, parseSchedule } from "../../../src/fuzz/sim/schedule-file.ts";
@@ -16,7 +16,11 @@ import { shrinkViolation } from "../../../src/fuzz/sim/shrink-failure.ts";
 
 type Run = CoreRun<JudgedDivergence>;
 const runner: Runner<Run> = coreRunner({ seed: 1, judgeEvery: 1, keepsEvents: false, aims: true });
-const dialsOf = defaultDials({ sizes: [3], steps: { min: 40, max: 80 }, forgotten: null });
+const parametersOf = defaultParameters({
+  sizes: [3],
+  steps: { min: 40, max: 80 },
+  forgotten: null,
+});
 
 async function searchCore(
   runners: readonly Runner<Run>[],
@@ -27,7 +31,7 @@ async function searchCore(
   const made: { plan: Plan; run: Run }[] = [];
   await search<Run>({
     ...{ seed: 1, runs, runners, corpus, earlier },
-    clusterOf: (seed) => ({ dials: dialsOf(seed), forgotten: null, moves: [] }),
+    clusterOf: (seed) => ({ parameters: parametersOf(seed), forgotten: null, moves: [] }),
     onRun: (run, plan) => void made.push({ plan, run }),
   });
   const summary = made.map(({ plan, run }) => [plan.seed, run.result?.steps, run.moves.length]);
@@ -76,7 +80,7 @@ describe("a search", () => {
 test("the corpus is bounded, and prefers the moves that lead to a rare feature", () => {
   const corpus = new Corpus();
   const move = { type: "restart", server: 0 } as const;
-  const schedule = { dials: calmDials, forgotten: null, moves: [move, move, move] };
+  const schedule = { parameters: faultFreeParameters, forgotten: null, moves: [move, move, move] };
   corpus.add(schedule, { slots: [1, 2], after: [1, 2] });
   for (let run = 0; run < 50; run++) corpus.add(schedule, { slots: [1], after: [1] });
   expect(corpus.schedules.map(({ moves }) => moves.length)).toEqual([2]);
@@ -94,7 +98,7 @@ test("a lack of progress in our core is shrunk to a schedule that shows it again
   const aimed = coreRunner({ seed: 0, judgeEvery: 1, keepsEvents: false, aims: true });
   const { failure } = await runCampaign({
     ...{ seed: 1, runs: 1, sizes: [3], forgotten, judge: null, judgeEvery: 1 },
-    dialsOf: () => ({ ...calmDials, steps: 10 }),
+    parametersOf: () => ({ ...faultFreeParameters, steps: 10 }),
     search: { seed: 1, runs: 1, runners: [aimed], corpus: new Corpus(), onRun: () => {} },
   });
   if (!failure?.violation) throw new Error("it was not caught");

@@ -112,16 +112,23 @@ async function scrub([events = 0, frames = 1]) {
  */
 async function writeTrace(file, servers, thinkTime) {
   const { SeededRun } = await import(join(ROOT, "dist/src/fuzz/sim/seeded-run.js"));
-  const { calmDials } = await import(join(ROOT, "dist/src/fuzz/sim/dials.js"));
+  const { faultFreeParameters } = await import(join(ROOT, "dist/src/fuzz/sim/parameters.js"));
   const { executionHeader } = await import(join(ROOT, "dist/src/fuzz/sim/execution-header.js"));
   const { traceText } = await import(join(ROOT, "dist/src/trace/writer.js"));
   /** @type {import("../../../src/trace/format.ts").TraceEvent[]} */
   const events = [];
   const faults = { delaySpread: 10, lossRate: 50, duplicateRate: 50, detourRate: 50 };
   const worse = { partitionEvery: 300, partitionLength: 100, crashEvery: 500, downtime: 100 };
-  const dials = { ...calmDials, ...faults, ...worse, servers, thinkTime, steps: 1_000_000 };
+  const parameters = {
+    ...faultFreeParameters,
+    ...faults,
+    ...worse,
+    servers,
+    thinkTime,
+    steps: 1_000_000,
+  };
   const run = new SeededRun({
-    dials,
+    parameters,
     seed: 1,
     trace: (/** @type {import("../../../src/trace/format.ts").TraceEvent} */ event) =>
       events.push(event),
@@ -129,7 +136,7 @@ async function writeTrace(file, servers, thinkTime) {
   while (events.length < EVENTS && run.step()) {
     // The run records its events.
   }
-  const header = executionHeader(dials, { seed: 1, forgotten: null });
+  const header = executionHeader(parameters, { seed: 1, forgotten: null });
   writeFileSync(file, traceText(header, events.slice(0, EVENTS)));
   return Math.max(
     ...events.map(({ changed }) => (changed?.log ? changed.log[0] - 1 + changed.log[1].length : 0)),

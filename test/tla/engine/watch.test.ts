@@ -27,12 +27,12 @@ test.each(["TermIsStale", "EntriesAgree", "AcknowledgedIndex", "LogIsAtLeastAsLo
       forgotten,
       watch,
     });
-    const { seed, dials, divergence } = failure ?? {};
-    if (seed === undefined || dials === undefined) throw new Error("nothing was noticed");
+    const { seed, parameters, divergence } = failure ?? {};
+    if (seed === undefined || parameters === undefined) throw new Error("nothing was noticed");
     const trace: TraceEvent[] = [];
     const rules = forgetRule(forgotten) ?? undefined;
-    runExecution({ dials, seed, rules, trace: (event) => trace.push(event) });
-    const header = executionHeader(dials, { seed, forgotten });
+    runExecution({ parameters, seed, rules, trace: (event) => trace.push(event) });
+    const header = executionHeader(parameters, { seed, forgotten });
     const whole: ExecutionTrace = { name: `run of seed ${seed}`, header, events: trace };
     const [verdict] = await createCompiledEngine().check([whole]);
     expect(divergence).toEqual(verdict?.divergence);

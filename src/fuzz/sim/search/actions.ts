@@ -43,7 +43,7 @@ export function act(run: RunState, action: Action, server: number, length?: numb
       act(run, "isolate", server);
       if (run.style.weights.toggle > 0 && random.happens(400))
         act(run, "toggle", random.pick(run.servers));
-      for (let count = run.dials.clients > 0 ? random.below(5) : 0; count > 0; count--)
+      for (let count = run.parameters.clients > 0 ? random.below(5) : 0; count > 0; count--)
         ask(run, server);
       if (random.happens(500))
         run.make({ type: "timeout", server: random.pick(run.servers), held });
@@ -67,7 +67,7 @@ export function act(run: RunState, action: Action, server: number, length?: numb
 /** A client sends a command. */
 export function ask(run: RunState, server: number): void {
   if (!run.takeCommand()) return;
-  const clients = [run.random.below(run.dials.clients)];
+  const clients = [run.random.below(run.parameters.clients)];
   run.make({ type: "ask", clients, server, held: false });
 }
 

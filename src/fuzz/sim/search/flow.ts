@@ -38,7 +38,7 @@ export function flow(run: RunState): boolean {
 
 function work(run: RunState, server: number): boolean {
   const { isUp, pendingWrites, pendingApplies, applied, snapshotIndex } = run.view(server);
-  const { compactEvery } = run.dials;
+  const { compactEvery } = run.parameters;
   const isNow = () => !run.random.happens(run.style.lagRate);
   if (!isUp) return run.hasEnded(run.downtimeEnds[server]) && run.make({ type: "restart", server });
   if (compactEvery > 0 && applied - snapshotIndex >= compactEvery && isNow()) {

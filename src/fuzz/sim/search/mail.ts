@@ -1,5 +1,5 @@
 /** The scheduler's network. It has no time: a message is under way, or it is kept for later. */
-import { placeOf } from "../cluster.ts";
+import { serverIndexOf } from "../cluster.ts";
 import type { FaultCounts } from "../faults.ts";
 import type { Envelope } from "../network.ts";
 import type { Random } from "../random.ts";
@@ -61,8 +61,8 @@ export class Mail<Message extends Envelope> {
     this.#counts.set(kind, orderInKind);
     const letter = {
       message,
-      from: placeOf(message.from),
-      to: placeOf(message.to),
+      from: serverIndexOf(message.from),
+      to: serverIndexOf(message.to),
       kind,
       followsRead,
       term,

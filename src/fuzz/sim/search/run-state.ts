@@ -1,9 +1,10 @@
 /** What the parts of the scheduler share during one run. */
-import type { Dials } from "../dials.ts";
+
 import { type FaultCounts, noFaults } from "../faults.ts";
 import { Links } from "../links.ts";
 import type { Move } from "../moves.ts";
 import type { Envelope } from "../network.ts";
+import type { SimulationParameters } from "../parameters.ts";
 import { Random } from "../random.ts";
 import type { ScheduledCluster, ServerView } from "./cluster.ts";
 import { type Experience, Features } from "./features.ts";
@@ -20,7 +21,7 @@ const COMMANDS_AN_ACTION = 0.15;
 export class RunState {
   readonly faults: FaultCounts = noFaults();
   readonly cluster: ScheduledCluster<Envelope>;
-  readonly dials: Dials;
+  readonly parameters: SimulationParameters;
   readonly random: Random;
   style: Style;
   readonly features: Features;
@@ -47,26 +48,26 @@ export class RunState {
 
   constructor(
     cluster: ScheduledCluster<Envelope>,
-    dials: Dials,
+    parameters: SimulationParameters,
     seed: number,
     experience: Experience,
   ) {
     this.cluster = cluster;
-    this.dials = dials;
+    this.parameters = parameters;
     this.random = new Random(seed);
-    this.style = drawStyle(this.random, dials, cluster);
-    this.servers = Array.from({ length: dials.servers }, (_, server) => server);
+    this.style = drawStyle(this.random, parameters, cluster);
+    this.servers = Array.from({ length: parameters.servers }, (_, server) => server);
     const views = this.servers.map((server) => cluster.view(server));
     this.features = new Features(experience, views);
-    this.mail = new Mail(dials.servers, this.random, this.faults);
-    this.links = new Links(dials.servers);
+    this.mail = new Mail(parameters.servers, this.random, this.faults);
+    this.links = new Links(parameters.servers);
     this.downtimeEnds = this.servers.map(() => 0);
     this.writesResume = this.servers.map(() => 0);
     this.appliesResume = this.servers.map(() => 0);
   }
 
   changeStyle(): void {
-    this.style = drawStyle(this.random, this.dials, this.cluster);
+    this.style = drawStyle(this.random, this.parameters, this.cluster);
     const followers = this.servers.filter((server) => this.view(server).role !== "Leader");
     this.focus = this.random.pick(
       followers.length > 0 && this.random.happens(600) ? followers : this.servers,

@@ -1,8 +1,8 @@
 /** Chooses the moves of one run. */
-import { placeOf } from "../cluster.ts";
-import type { Dials } from "../dials.ts";
+import { serverIndexOf } from "../cluster.ts";
 import type { FaultCounts } from "../faults.ts";
 import type { Envelope } from "../network.ts";
+import type { SimulationParameters } from "../parameters.ts";
 import { act, ask } from "./actions.ts";
 import { actAtRandom, aimAt } from "./choosing.ts";
 import type { MadeMove, Minority, ScheduledCluster } from "./cluster.ts";
@@ -42,11 +42,11 @@ export class Scheduler<Message extends Envelope> {
 
   constructor(
     cluster: ScheduledCluster<Message>,
-    dials: Dials,
+    parameters: SimulationParameters,
     seed: number,
     experience: Experience,
   ) {
-    this.#run = new RunState(cluster, dials, seed, experience);
+    this.#run = new RunState(cluster, parameters, seed, experience);
   }
 
   get faults(): FaultCounts {
@@ -127,7 +127,7 @@ export class Scheduler<Message extends Envelope> {
     const run = this.#run;
     const server = this.#rewritten;
     this.#rewritten = null;
-    if (server !== null && run.dials.crashEvery > 0 && run.random.happens(RESTART_RATE))
+    if (server !== null && run.parameters.crashEvery > 0 && run.random.happens(RESTART_RATE))
       act(run, "restart", server);
   }
 
@@ -168,9 +168,9 @@ export class Scheduler<Message extends Envelope> {
   /** Chooses which servers stay down when the faults end. It prefers those that leave a rare state. */
   chooseDown(choices: readonly Minority[]): Minority {
     const { features, random } = this.#run;
-    const rarityOf = (down: Minority) => features.rarityOfEnding(down.map(placeOf));
+    const rarityOf = (down: Minority) => features.rarityOfEnding(down.map(serverIndexOf));
     const down = random.pickWeighted(choices, (each) => rarityOf(each) + Number.EPSILON);
-    features.noteEnding(down.map(placeOf));
+    features.noteEnding(down.map(serverIndexOf));
     return down;
   }
 }

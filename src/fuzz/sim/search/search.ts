@@ -1,5 +1,5 @@
 /** Plans runs, hands them out, and learns from their results. */
-import type { Dials } from "../dials.ts";
+import type { SimulationParameters } from "../parameters.ts";
 import { Random, scatter } from "../random.ts";
 import type { Schedule } from "../schedule.ts";
 import type { Corpus } from "./corpus.ts";
@@ -96,13 +96,13 @@ function planOf(
   const isVaried = number >= FIRST_VARIED && random.happens(VARIED_RATE);
   const prefix = isVaried ? corpus.pick(random) : null;
   if (prefix !== null)
-    return { ...common, start: prefix, newMoves: newMovesOf(prefix.dials, random) };
+    return { ...common, start: prefix, newMoves: newMovesOf(prefix.parameters, random) };
   const start = options.clusterOf(seed);
-  return { ...common, start, newMoves: start.dials.steps };
+  return { ...common, start, newMoves: start.parameters.steps };
 }
 
 /** Progress is judged where a run ends, so some runs end close to the rare feature. */
-function newMovesOf({ steps }: Dials, random: Random): number {
+function newMovesOf({ steps }: SimulationParameters, random: Random): number {
   return random.between(0, random.pick([10, 100, Math.min(steps, 600)]));
 }
 

@@ -2,7 +2,7 @@
  * How one run chooses its moves. Each run leaves out some kinds of actions and favours others, which
  * finds more than one even mix does (Groce et al., "Swarm Testing", 2012).
  */
-import type { Dials } from "../dials.ts";
+import type { SimulationParameters } from "../parameters.ts";
 import type { Random } from "../random.ts";
 import { hashOf } from "./hash.ts";
 
@@ -104,23 +104,27 @@ interface Abilities {
 }
 
 /** Draws a style. A kind of fault whose parameter is 0 does not occur. */
-export function drawStyle(random: Random, dials: Dials, abilities: Abilities): Style {
-  const hasPeers = dials.servers > 1;
+export function drawStyle(
+  random: Random,
+  parameters: SimulationParameters,
+  abilities: Abilities,
+): Style {
+  const hasPeers = parameters.servers > 1;
   const isAllowed: Partial<Record<Action, boolean>> = {
-    ask: dials.clients > 0,
-    read: dials.clients > 0 && abilities.hasReads,
-    readAgain: dials.clients > 0 && abilities.hasReads,
-    compact: dials.compactEvery > 0,
-    crash: dials.crashEvery > 0,
-    restart: dials.crashEvery > 0,
-    isolate: dials.partitionEvery > 0 && hasPeers,
-    depose: dials.partitionEvery > 0 && hasPeers,
-    partition: dials.partitionEvery > 0 && hasPeers,
+    ask: parameters.clients > 0,
+    read: parameters.clients > 0 && abilities.hasReads,
+    readAgain: parameters.clients > 0 && abilities.hasReads,
+    compact: parameters.compactEvery > 0,
+    crash: parameters.crashEvery > 0,
+    restart: parameters.crashEvery > 0,
+    isolate: parameters.partitionEvery > 0 && hasPeers,
+    depose: parameters.partitionEvery > 0 && hasPeers,
+    partition: parameters.partitionEvery > 0 && hasPeers,
     stallWrites: abilities.hasLateWrites,
     stallApplies: abilities.hasLateApplies,
-    handover: dials.handoverEvery > 0 && hasPeers,
-    toggle: dials.changeEvery > 0,
-    change: dials.changeEvery > 0,
+    handover: parameters.handoverEvery > 0 && hasPeers,
+    toggle: parameters.changeEvery > 0,
+    change: parameters.changeEvery > 0,
   };
   const weights = { ...USUAL_WEIGHTS };
   // In a quiet run a leader lasts, and logs grow.
@@ -145,7 +149,7 @@ export function drawStyle(random: Random, dials: Dials, abilities: Abilities): S
     repeatRate: random.pick([0, 0, 0, 150]),
     rareHoldRate: random.pick([0, 0, 400, 800]),
     lateRate: random.pick([0, 0, 200, 800]),
-    loadRate: dials.clients > 0 ? random.pick([0, 0, 100, 400]) : 0,
+    loadRate: parameters.clients > 0 ? random.pick([0, 0, 100, 400]) : 0,
     spareCommands: random.pick([2, 4, 4, 8, 8, 30]),
     burstRate: random.pick([0, 100, 300]),
     chainRate: random.pick([0, 300, 600]),

@@ -3,7 +3,7 @@
  * of what goes on, so that logs part, and what is out of date arrives late.
  */
 import type { Message as Sent, ServerId } from "../../../../core/index.ts";
-import { placeOf } from "../../../../fuzz/sim/cluster.ts";
+import { serverIndexOf } from "../../../../fuzz/sim/cluster.ts";
 import { SentMessages } from "../../../../fuzz/sim/network.ts";
 import type { Random } from "../../../../fuzz/sim/random.ts";
 import type { TraceMessage } from "../../../../trace/format.ts";
@@ -73,7 +73,7 @@ export class Mail {
 
   /** What goes by the same name now; null where nothing does. */
   named({ from, to, type }: TraceMessage, age: number): TraceMessage | null {
-    return this.#all.find(placeOf(from), placeOf(to), type, age);
+    return this.#all.find(serverIndexOf(from), serverIndexOf(to), type, age);
   }
 
   /** Whether what two servers send each other in a term arrives soon. */

@@ -15,7 +15,7 @@ import {
   takeOutput,
 } from "../../../../core/index.ts";
 import { takeStep } from "../../../../fuzz/replay/take-step.ts";
-import { placeOf } from "../../../../fuzz/sim/cluster.ts";
+import { serverIndexOf } from "../../../../fuzz/sim/cluster.ts";
 import { Disk } from "../../../../fuzz/sim/disk.ts";
 import { forgetRule } from "../../../../fuzz/sim/forgotten-rules.ts";
 import { Invariants } from "../../../../fuzz/sim/oracles/invariants.ts";
@@ -88,7 +88,7 @@ export class Trial {
   }
 
   server(id: ServerId): Server {
-    const server = this.running[placeOf(id)];
+    const server = this.running[serverIndexOf(id)];
     if (server === undefined) throw new RangeError(`there is no server ${id}`);
     return server;
   }
@@ -113,7 +113,7 @@ export class Trial {
   }
 
   #restart(id: ServerId): void {
-    const place = placeOf(id);
+    const place = serverIndexOf(id);
     const { servers } = this.start;
     const stored = this.#disks[place]?.read();
     if (stored === undefined) return;
@@ -123,7 +123,7 @@ export class Trial {
   }
 
   #observe(server: Server, step: Step): void {
-    const place = placeOf(server.id);
+    const place = serverIndexOf(server.id);
     const record = recordStep(place, server, step, null);
     this.#disks[place]?.write(record);
     this.#invariants.check(record);
@@ -152,7 +152,9 @@ export class Trial {
     if (match === 0 || this.running.some(({ currentTerm }) => currentTerm > leader.currentTerm)) {
       return false;
     }
-    const [own, its] = [placeOf(leader.id), peer].map((at) => this.#disks[at]?.log[match - 1]);
+    const [own, its] = [serverIndexOf(leader.id), peer].map(
+      (at) => this.#disks[at]?.log[match - 1],
+    );
     if (own !== undefined && own.term !== leader.currentTerm) return false;
     return own?.term !== its?.term;
   }

@@ -4,7 +4,7 @@ import fc from "fast-check";
  * What varies from run to run. Times are in ticks of virtual time, rates in thousandths;
  * all are integers. Every one of them has made some defect of a real Raft visible.
  */
-export interface Dials {
+export interface SimulationParameters {
   /** Servers in the cluster, 1 to 7. */
   readonly servers: number;
   /** Steps of the safety phase, after which all faults heal. */
@@ -100,7 +100,7 @@ export interface Dials {
 export type BrokenLink = 0 | 1 | 2;
 
 /** A cluster in which nothing goes wrong: the start of a test's own dials. */
-export const calmDials: Dials = {
+export const faultFreeParameters: SimulationParameters = {
   servers: 3,
   steps: 300,
   maxEntriesPerRequest: 8,
@@ -174,10 +174,10 @@ function every(min: number, max: number): fc.Arbitrary<number> {
 }
 
 /** All dials, for a cluster of one of the given sizes and a safety phase of given length. */
-export function dialsArbitrary(
+export function parametersArbitrary(
   sizes: readonly number[],
   steps: { readonly min: number; readonly max: number },
-): fc.Arbitrary<Dials> {
+): fc.Arbitrary<SimulationParameters> {
   return fc
     .record({
       servers: fc.constantFrom(...sizes),
@@ -226,12 +226,12 @@ export function dialsArbitrary(
       endsInCalm: fc.constantFrom(true, false, false),
       executionDelay: seldom(100),
     })
-    .map((dials) => ({
-      ...dials,
-      slowServers: Math.min(dials.slowServers, minorityOf(dials.servers)),
-      firstVoters: Math.min(dials.firstVoters, dials.servers),
-      changeEvery: dials.firstVoters === 0 ? 0 : dials.changeEvery,
-      ...brokenForGood(dials),
+    .map((parameters) => ({
+      ...parameters,
+      slowServers: Math.min(parameters.slowServers, minorityOf(parameters.servers)),
+      firstVoters: Math.min(parameters.firstVoters, parameters.servers),
+      changeEvery: parameters.firstVoters === 0 ? 0 : parameters.changeEvery,
+      ...brokenForGood(parameters),
     }));
 }
 
@@ -240,21 +240,27 @@ export function dialsArbitrary(
  * stay down may come to be a majority, and so may those that a broken link or a slow disk hinders.
  */
 function brokenForGood(
-  dials: Pick<Dials, "servers" | "firstVoters" | "downForGood" | "brokenLink" | "slowDisk">,
-): Pick<Dials, "downForGood" | "brokenLink" | "slowDisk"> {
-  const minority = minorityOf(dials.servers);
-  if (dials.firstVoters > 0 || minority === 0) {
+  parameters: Pick<
+    SimulationParameters,
+    "servers" | "firstVoters" | "downForGood" | "brokenLink" | "slowDisk"
+  >,
+): Pick<SimulationParameters, "downForGood" | "brokenLink" | "slowDisk"> {
+  const minority = minorityOf(parameters.servers);
+  if (parameters.firstVoters > 0 || minority === 0) {
     return { downForGood: 0, brokenLink: 0, slowDisk: 0 };
   }
-  const { brokenLink } = dials;
-  const slowDisk = brokenLink === 0 ? dials.slowDisk : 0;
+  const { brokenLink } = parameters;
+  const slowDisk = brokenLink === 0 ? parameters.slowDisk : 0;
   const left = brokenLink === 0 && slowDisk === 0 ? minority : minority - 1;
-  return { downForGood: Math.min(dials.downForGood, left), brokenLink, slowDisk };
+  return { downForGood: Math.min(parameters.downForGood, left), brokenLink, slowDisk };
 }
 
 /** The dials of one run: they follow from the seed alone. */
-export function dialsOfRun(arbitrary: fc.Arbitrary<Dials>, seed: number): Dials {
-  const [dials] = fc.sample(arbitrary, { seed, numRuns: 1 });
-  if (dials === undefined) throw new RangeError("fast-check gave no dials");
-  return dials;
+export function parametersOfRun(
+  arbitrary: fc.Arbitrary<SimulationParameters>,
+  seed: number,
+): SimulationParameters {
+  const [parameters] = fc.sample(arbitrary, { seed, numRuns: 1 });
+  if (parameters === undefined) throw new RangeError("fast-check gave no dials");
+  return parameters;
 }
