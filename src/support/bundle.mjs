@@ -1,5 +1,5 @@
-// Makes dist/lockstep.mjs: the commands that judge other people's Rafts, in one file that needs only
-// Node. Plain JavaScript, since it is a part of the build; see prepare.mjs.
+// Makes dist/lockstep.mjs: the commands that judge other people's Rafts, in one file that needs
+// only Node. This is plain JavaScript, because it is part of the build; see prepare.mjs.
 // @ts-check
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
@@ -8,7 +8,7 @@ import { gzipSync } from "node:zlib";
 import { build, transform } from "esbuild";
 import { ROOT } from "./prepare.mjs";
 
-/** The commands that it has, and their modules in src/cli. */
+/** The bundled commands, and their modules in src/cli. */
 const COMMANDS = {
   check: "check/check.ts",
   fuzz: "fuzz/fuzz.ts",
@@ -86,8 +86,8 @@ const leaveOut = {
  * Makes each compiled specification a part of its own. They are large, and a trace needs only one.
  * @type {import("esbuild").Plugin}
  */
-const specsApart = {
-  name: "specs-apart",
+const separateSpecs = {
+  name: "separate-specs",
   setup({ onLoad }) {
     onLoad({ filter: /engine[\\/]generated[\\/]/ }, async ({ path }) => {
       const name = basename(path, ".ts");
@@ -95,8 +95,8 @@ const specsApart = {
       const options = /** @type {const} */ ({ loader: "ts", minify: true });
       parts[name] ??= packed(`${(await transform(body, options)).code};return build`);
       const contents = `import * as runtime from "../runtime.ts";
-        let own;
-        export const build = (...args) => (own ??= runPart("${name}", { runtime }))(...args);`;
+        let loaded;
+        export const build = (...args) => (loaded ??= runPart("${name}", { runtime }))(...args);`;
       return { contents };
     });
   },
@@ -119,10 +119,11 @@ async function program(name) {
     minify: true,
     define: { "import.meta.url": "BUNDLE_URL" },
     logLevel: "warning",
-    plugins: [leaveOut, specsApart],
+    plugins: [leaveOut, separateSpecs],
   });
   const code = outputFiles[0]?.text ?? "";
-  // Any other import copies the fields of its module, and a module that loads on demand lists none.
+  // Any other import copies the fields of its module. A module that loads on demand has none to
+  // copy.
   if (/=\w+\(require\(/.test(code)) throw new Error("Import from Node's modules only by name.");
   return { code, inputs: Object.keys(metafile.inputs) };
 }

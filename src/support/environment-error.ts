@@ -1,4 +1,4 @@
-/** Something of the machine is missing (Java, the network, a tool): exit code 3. */
+/** The machine lacks something, such as Java, the network or a tool. The exit code is 3. */
 export class EnvironmentError extends Error {
   constructor(message: string) {
     super(message);

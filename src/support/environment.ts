@@ -1,4 +1,4 @@
-/** Where things lie on this machine: the package, the cache folder, programs on the PATH. */
+/** Finds the package, the cache folder, and programs on the PATH. */
 import { accessSync, constants, existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, delimiter, dirname, join } from "node:path";
@@ -11,13 +11,13 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 const PACKAGE_NAME = "lockstep-raft";
 
 /**
- * The folder of package.json, with `spec/` below it: of the clone, or of the installed package.
- * The single file must write to the cache folder for that, so prefer `readPackageFile`.
+ * The folder with package.json and `spec/`, in a clone or in the installed package. The single file
+ * must unpack itself into the cache folder for this, so prefer `readPackageFile`.
  */
 export function packageFolder(): string {
   if (SINGLE_FILE !== null) return unpack(SINGLE_FILE, cacheFolder());
   let folder = dirname(fileURLToPath(import.meta.url));
-  while (!isOwnPackage(folder)) {
+  while (!isLockstepPackage(folder)) {
     const parent = dirname(folder);
     if (parent === folder) {
       throw new EnvironmentError("lockstep's own package.json is missing: install lockstep again.");
@@ -43,7 +43,7 @@ export function packageFilesIn(folder: string): readonly string[] {
   return entries.filter((entry) => entry.isFile()).map(({ name }) => name);
 }
 
-function isOwnPackage(folder: string): boolean {
+function isLockstepPackage(folder: string): boolean {
   const file = join(folder, "package.json");
   return existsSync(file) && JSON.parse(readFileSync(file, "utf8"))?.name === PACKAGE_NAME;
 }
@@ -54,8 +54,8 @@ export function homeFolder(env: Environment = process.env): string {
 }
 
 /**
- * The folder for what was fetched or compiled and can be had again. LOCKSTEP_CACHE names it;
- * else it lies where the operating system keeps such things. It may not exist yet.
+ * The folder for downloads and compiled files. It is LOCKSTEP_CACHE, or else the operating system's
+ * usual cache folder. It may not exist yet.
  */
 export function cacheFolder(env: Environment = process.env): string {
   if (env.LOCKSTEP_CACHE) return env.LOCKSTEP_CACHE;
@@ -68,11 +68,11 @@ export function cacheFolder(env: Environment = process.env): string {
 
 /** The path of a program on the PATH, or undefined. */
 export function findProgram(name: string, env: Environment = process.env): string | undefined {
-  const endings = process.platform === "win32" ? [".exe", ".cmd", ".bat"] : [""];
+  const extensions = process.platform === "win32" ? [".exe", ".cmd", ".bat"] : [""];
   for (const folder of (env.PATH ?? "").split(delimiter)) {
     if (folder === "") continue;
-    for (const ending of endings) {
-      const file = join(folder, name + ending);
+    for (const extension of extensions) {
+      const file = join(folder, name + extension);
       if (isExecutable(file)) return file;
     }
   }

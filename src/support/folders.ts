@@ -1,12 +1,12 @@
-/** Folders that are made where they are missing. */
+/** Creates and inspects folders. */
 import { mkdirSync, mkdtempSync, readdirSync, rmdirSync, type Stats, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { EnvironmentError } from "./environment-error.ts";
 import { reasonOf } from "./system-error.ts";
 
 /**
- * Makes a folder and those above it. Node's own recursive mkdir does not come back where the system
- * says that a folder cannot be there, as in /proc.
+ * Creates a folder and its parents. Node's recursive mkdir hangs where the system allows no folder,
+ * as in /proc.
  *
  * @throws the system's error, with its code
  */
@@ -20,7 +20,7 @@ export function makeFolder(folder: string): void {
   } catch (error) {
     // Another process may have been first.
     if (isFolder(path)) return;
-    // Of a file in the way, that it is no folder says more than that it exists.
+    // If a file is in the way, throw ENOTDIR, which is clearer than EEXIST.
     if (statsOf(path) !== null) readdirSync(path);
     throw error;
   }
@@ -30,7 +30,7 @@ function isFolder(path: string): boolean {
   return statsOf(path)?.isDirectory() ?? false;
 }
 
-/** What is at a path; null where nothing is, or nothing that this process may look at. */
+/** The stats of a path. Null if it does not exist, or this process may not look at it. */
 export function statsOf(path: string): Stats | null {
   try {
     return statSync(path);
@@ -40,9 +40,9 @@ export function statsOf(path: string): Stats | null {
 }
 
 /**
- * Makes the cache folder, and sees that it can be written.
+ * Creates the cache folder, and checks that it is writable.
  *
- * @throws EnvironmentError where it cannot, with what to do
+ * @throws EnvironmentError if it is not, with advice
  */
 export function makeCacheFolder(folder: string): void {
   try {
@@ -56,7 +56,10 @@ export function makeCacheFolder(folder: string): void {
   }
 }
 
-/** What is the same for all paths of one file or folder; null where neither is there. */
+/**
+ * The device and inode, which are the same for all paths of one file or folder. Null if there is
+ * none.
+ */
 export function identityOf(path: string): string | null {
   const stats = statsOf(path);
   return stats?.isFile() || stats?.isDirectory() ? `${stats.dev}:${stats.ino}` : null;

@@ -1,10 +1,14 @@
-/** V8 aborts the process when its heap is full. This finds that out earlier, while an error can say so. */
+/**
+ * V8 aborts the process when its heap is full. This detects it earlier, while an error can still be
+ * reported.
+ */
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
 const MIB = 1024 * 1024;
-/** Above this share of the heap, garbage is collected. If more than the second is left, it is full. */
+/** Above this share of the heap, garbage is collected. */
 const COLLECT_ABOVE = 0.85;
+/** If more than this share is still used after that, the heap counts as full. */
 const FULL_ABOVE = 0.75;
 
 /** The work needs more memory than Node may take. */
@@ -21,7 +25,10 @@ export class HeapFullError extends Error {
 
 let limit: number | undefined;
 
-/** @param more bytes that are about to be taken @throws HeapFullError */
+/**
+ * @param more the bytes that are about to be allocated
+ * @throws HeapFullError
+ */
 export function requireHeap(more = 0): void {
   limit ??= oldGenerationLimit();
   if (oldGenerationBytes() + more < COLLECT_ABOVE * limit) return;

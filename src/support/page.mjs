@@ -1,5 +1,5 @@
-// The page of `lockstep explore`: one file with all that it needs. Plain JavaScript, since it is
-// a part of the build; see prepare.mjs.
+// Builds the page of `lockstep explore` as one self-contained file. This is plain JavaScript,
+// because it is part of the build; see prepare.mjs.
 // @ts-check
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -8,10 +8,10 @@ import { fileURLToPath } from "node:url";
 
 const ROOT = resolve(dirname(fileURLToPath(import.meta.url)), "../..");
 
-/** What the page is, in the package. */
+/** The path of the built page. */
 export const PAGE = join(ROOT, "dist", "src", "teach", "explorer", "page.html");
 
-/** What stands for Node in the page. */
+/** Stubs that replace Node's modules in the page. */
 const WITHOUT_NODE = join(ROOT, "src", "teach", "explorer", "page", "without-node.ts");
 
 /** The modules of the spec that the page shows. */
@@ -38,7 +38,7 @@ export const MANUAL = ["running-a-cluster", "your-own-raft"].map((name) =>
 /** The book, which the page shows together with the lessons. */
 export const BOOK = join(ROOT, "docs", "book");
 
-/** Bundles the page. Throws where esbuild does. */
+/** Bundles the page. Throws if esbuild fails. */
 export async function buildPage() {
   const { build } = await import("esbuild");
   const result = await build({
@@ -68,7 +68,7 @@ export async function buildPage() {
   );
 }
 
-/** Whether the page's TypeScript is right: esbuild only leaves the types out. */
+/** Checks the page's types, because esbuild only strips them. */
 export function checkPageTypes() {
   const tsc = join(ROOT, "node_modules", "typescript", "bin", "tsc");
   const args = [tsc, "-p", join(ROOT, "src", "teach", "explorer", "tsconfig.json")];
@@ -85,18 +85,22 @@ function textOf(files, ending) {
   return file.text.trimEnd();
 }
 
-/** `lockstep:sources`: the texts of spec and code, as src/teach/explorer/model/sources.ts has them. */
+/**
+ * The folder of a module, below spec/.
+ * @param {string} name
+ */
+function folderOfModule(name) {
+  if (name.startsWith("Trace")) return "traces";
+  return name.startsWith("Forgotten") ? "models" : "";
+}
+
+/** `lockstep:sources`: the texts of spec and code, for src/teach/explorer/model/sources.ts. */
 export function readSources() {
   /** @type {Record<string, string>} */
   const spec = {};
   for (const name of MODULES) {
-    // The lines of its headings are not shown: the others keep their numbers.
-    const folder = name.startsWith("Trace")
-      ? "traces"
-      : name.startsWith("Forgotten")
-        ? "models"
-        : "";
-    spec[name] = read("spec", folder, `${name}.tla`).replaceAll(/^\(\*.*\*\)$/gm, "");
+    // Headings become empty lines, so that the other lines keep their numbers.
+    spec[name] = read("spec", folderOfModule(name), `${name}.tla`).replaceAll(/^\(\*.*\*\)$/gm, "");
   }
   /** @type {Record<string, string>} */
   const core = {};
@@ -144,7 +148,7 @@ function modulesOfPage() {
         contents: JSON.stringify(path === "lockstep:book" ? readBook() : readSources()),
         loader: "json",
       }));
-      // The readers of traces ask Node for what a page does not need: files, and chunks of bytes.
+      // The trace readers import Node's files and buffers, which the page never uses.
       build.onResolve({ filter: /^node:(buffer|fs)$/ }, () => ({ path: WITHOUT_NODE }));
     },
   };

@@ -1,6 +1,6 @@
-// What a clone needs before anything of it can run: packages, and the compiled TypeScript.
-// Plain JavaScript, since it runs before anything is installed. `npm start`, `npm test` and
-// `npm run build` begin here; an installed package never needs it.
+// Installs the packages of a clone, and builds it. This is plain JavaScript, because it runs before
+// anything is installed. `npm start`, `npm test` and `npm run build` begin here. An installed
+// package never needs it.
 // @ts-check
 import { spawnSync } from "node:child_process";
 import {
@@ -29,7 +29,7 @@ const OLDEST_NODE = new Map([
 
 const SOURCES = ["src", "trace-check"];
 
-/** What is built into the page or the single file, and is no part of what tsc compiles. */
+/** Other inputs of the page and the single file, which tsc does not compile. */
 const OTHER_SOURCES = [
   "src/teach/explorer",
   "docs/book",
@@ -47,16 +47,13 @@ const SINGLE_FILE = join(ROOT, "dist", "lockstep.mjs");
 const MAIN = join(ROOT, "dist", "src", "cli", "main.js");
 const PAGE = join(ROOT, "dist", "src", "teach", "explorer", "page.html");
 
-/** Exit code for what the machine lacks, as in src/cli/command.ts. */
+/** The exit code for a problem of the environment, as in src/cli/command.ts. */
 const ENVIRONMENT = 3;
 
-/**
- * Installs and builds what is missing or out of date; ends the process, with clear words, where
- * it cannot.
- */
+/** Installs and builds what is missing or out of date. If that fails, it exits with a message. */
 export function prepare() {
   requireNode();
-  if (!arePackagesThere()) installPackages();
+  if (!arePackagesInstalled()) installPackages();
   if (isBuildStale()) build();
 }
 
@@ -78,7 +75,10 @@ function build() {
   writeFileSync(STAMP, stamp);
 }
 
-/** The page of `lockstep explore`, by a program of its own, since esbuild may not be there yet. */
+/**
+ * Builds the page in another process, because esbuild may not have been installed when this one
+ * started.
+ */
 function buildPage() {
   const { status } = run(process.execPath, [join(ROOT, "src", "support", "page.mjs")]);
   if (status !== 0) fail(1, "The explorer's page could not be built: it says above what is wrong.");
@@ -116,7 +116,7 @@ function requireNode() {
 }
 
 /** Whether every package that package-lock.json asks for is installed, in that version. */
-function arePackagesThere() {
+function arePackagesInstalled() {
   const installed = lockedPackages(join(ROOT, "node_modules", ".package-lock.json"));
   const wanted = lockedPackages(join(ROOT, "package-lock.json"));
   if (installed === undefined || wanted === undefined) return false;
@@ -138,7 +138,7 @@ function lockedPackages(file) {
 function installPackages() {
   say("installing packages (npm ci)");
   const npm = process.env.npm_execpath;
-  // Without scripts: ours would begin here anew, and no package needs its own.
+  // Without scripts: ours would start this program again, and no dependency needs its own.
   const args = ["ci", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"];
   const { status } = npm?.endsWith(".js")
     ? run(process.execPath, [npm, ...args])
@@ -156,7 +156,9 @@ function isBuildStale() {
   return !isComplete || readFileSync(STAMP, "utf8") !== sourceStamp();
 }
 
-/** Every source by name, size and time: another text means that something changed. */
+/**
+ * The name, size and modification time of every source. If this text changes, the build is stale.
+ */
 function sourceStamp() {
   const others = OTHER_SOURCES.flatMap((folder) => filesUnder(join(ROOT, folder)));
   const files = new Set([
@@ -192,7 +194,7 @@ function filesUnder(folder) {
   });
 }
 
-/** Removes what was compiled from sources that are no more: it would be packed as well. */
+/** Removes the output of deleted sources, which would otherwise be packed too. */
 function removeLeftovers() {
   const expected = new Set(
     sources().map((file) => join(ROOT, "dist", relative(ROOT, file)).replace(/\.ts$/, "")),
@@ -222,7 +224,7 @@ function linkProgram() {
 }
 
 /**
- * Runs a program in the clone, its output shown, and waits for it.
+ * Runs a program in the clone's folder, shows its output, and waits for it.
  * @param {string} program
  * @param {readonly string[]} args
  */

@@ -7,12 +7,12 @@
 /** The one character of each such command that is replaced. */
 const TRIGGER = /:(?<=^(?:[^\S\r\n]|\x85)*:)(?=:[^\r\n]*::)|#(?<=##)(?=(?:vso)?\[)/gm;
 
-/** As JSON writes a character, so a JSON document keeps its meaning. */
+/** Escapes as JSON does, so that a JSON document keeps its meaning. */
 function unicodeEscape(character: string): string {
   return `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
 }
 
-/** The text with one character escaped wherever a runner would see a command. */
+/** Escapes one character wherever a runner would see a command. */
 export function withoutRunnerCommands(text: string, escaped = unicodeEscape): string {
   return text.replace(TRIGGER, (character) => escaped(character));
 }

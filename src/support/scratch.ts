@@ -6,23 +6,23 @@ import { join } from "node:path";
 import { EnvironmentError } from "./environment-error.ts";
 import { reasonOf } from "./system-error.ts";
 
-/** A folder for the time of one run. */
+/** A temporary folder for one run. */
 export interface ScratchFolder {
   readonly folder: string;
   remove(): Promise<void>;
 }
 
 /**
- * Makes a folder among the system's temporary ones. It goes with `remove`, or at the latest
- * when the process exits: an interrupted run leaves nothing behind. So there is no moment at which
- * it is there and not yet, or no longer, to be removed at the exit.
+ * Creates a temporary folder. It is removed by `remove`, or at the latest when the process exits,
+ * so an interrupted run leaves nothing behind. The exit handler is registered for as long as the
+ * folder exists.
  *
  * @param prefix what the folder's name begins with
- * @throws EnvironmentError where none can be made
+ * @throws EnvironmentError if it cannot be created
  */
 export function makeScratchFolder(prefix: string): ScratchFolder {
-  const folder = made(prefix);
-  const removeAtExit = (): void => removeAtLast(folder);
+  const folder = createTemporaryFolder(prefix);
+  const removeAtExit = (): void => removeWithRetries(folder);
   process.once("exit", removeAtExit);
   return {
     folder,
@@ -33,7 +33,7 @@ export function makeScratchFolder(prefix: string): ScratchFolder {
   };
 }
 
-/** Does some work in a scratch folder, which goes when the work ends. */
+/** Does some work in a scratch folder, and then removes the folder. */
 export async function withScratchFolder<Result>(
   prefix: string,
   work: (folder: string) => Promise<Result>,
@@ -47,11 +47,11 @@ export async function withScratchFolder<Result>(
 }
 
 /**
- * Removes the folder although files are still being made in it: by a program that was killed a
- * moment ago, or by what this process has asked of the system and does not wait for any more.
- * What cannot be removed within half a second stays: an exit does not fail for that.
+ * Removes the folder, and retries while files still appear in it. They may come from a program that
+ * was just killed, or from this process's unfinished writes. After half a second it gives up,
+ * because that must not make the exit fail.
  */
-function removeAtLast(folder: string): void {
+function removeWithRetries(folder: string): void {
   for (let attempt = 0; attempt < 50; attempt++) {
     try {
       rmSync(folder, { recursive: true, force: true });
@@ -62,7 +62,7 @@ function removeAtLast(folder: string): void {
   }
 }
 
-function made(prefix: string): string {
+function createTemporaryFolder(prefix: string): string {
   try {
     return mkdtempSync(join(tmpdir(), prefix));
   } catch (error) {
@@ -73,9 +73,9 @@ function made(prefix: string): string {
 }
 
 /**
- * Has a child killed when this process exits, before the scratch folders go in which it writes.
+ * Kills a child when this process exits, before the scratch folders that it writes to are removed.
  *
- * @returns what kills it earlier, and waits for its end
+ * @returns a function that kills it earlier, and waits for it to end
  */
 export function killAtExit(child: ChildProcess): () => Promise<void> {
   const kill = (): void => void child.kill("SIGKILL");
@@ -91,15 +91,15 @@ export function killAtExit(child: ChildProcess): () => Promise<void> {
 const SIGNALS = { SIGHUP: 1, SIGINT: 2, SIGQUIT: 3, SIGTERM: 15 } as const;
 
 /**
- * Lets a signal end the process by way of its exit handlers, which stop the programs that it
- * has started and remove its scratch folders; by default it would end without them.
+ * Makes a signal run the exit handlers, which stop child processes and remove scratch folders. By
+ * default Node would skip them.
  *
- * @param say is told that the run was interrupted
+ * @param print gets the message that the run was interrupted
  */
-export function exitOnSignals(say: (text: string) => void): void {
+export function exitOnSignals(print: (text: string) => void): void {
   for (const [signal, number] of Object.entries(SIGNALS)) {
     process.once(signal, () => {
-      say(`lockstep: stopped by ${signal}; what was not finished has no result\n`);
+      print(`lockstep: stopped by ${signal}; what was not finished has no result\n`);
       process.exit(128 + number);
     });
   }

@@ -1,4 +1,4 @@
-/** What `lockstep.mjs`, the program in one file, knows of itself. `bundle.mjs` makes that file. */
+/** The contents of `lockstep.mjs`, the program in one file. `bundle.mjs` makes that file. */
 import { existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";

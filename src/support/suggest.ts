@@ -1,6 +1,6 @@
 /**
- * The known name that was probably meant: the same but for case and punctuation, or one or
- * two letters away. Null where none is close.
+ * The known name that was probably meant. It differs only in case and punctuation, or by one or two
+ * letters. Null if none is close.
  */
 export function closestName(name: string, known: Iterable<string>): string | null {
   if (name.length > 64) return null;

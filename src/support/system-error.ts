@@ -1,12 +1,12 @@
-/** What the operating system refuses, as it is told to people. */
+/** Explains errors of the operating system to users. */
 
-/** Node's words for it without the call and the path, which the message names by itself. */
+/** Node's message without the system call and the path. The caller names the path itself. */
 export function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   return error.message.replace(/, [a-z]+(?: '.*')?$/s, "");
 }
 
-/** That a file cannot be read, in one line: which, why, and what can be done. */
+/** One line that says which file cannot be read, why, and what to do. */
 export function cannotBeRead(file: string, error: unknown): string {
   const remedy = remedyOf(error);
   return `${file} cannot be read (${reasonOf(error)})${remedy === "" ? "" : `: ${remedy}`}.`;
@@ -17,7 +17,7 @@ export function codeOf(error: unknown): string {
   return error instanceof Error && "code" in error ? String(error.code) : "";
 }
 
-/** Whether the machine has no more of something, so that another path would help as little. */
+/** Whether the machine has run out of a resource, so that another path would not help. */
 export function isExhaustion(error: unknown): boolean {
   return EXHAUSTED.has(codeOf(error));
 }
@@ -27,7 +27,7 @@ const EXHAUSTED: ReadonlySet<string> = new Set([
   ...["EMFILE", "ENFILE", "ENOMEM", "EAGAIN"],
 ]);
 
-/** What can be done about an error of the system; empty where that depends. */
+/** Advice for a system error. Empty if there is no general advice. */
 export function remedyOf(error: unknown): string {
   return REMEDIES[codeOf(error)] ?? "";
 }

@@ -8,7 +8,9 @@ const ENTITIES: Readonly<Record<string, string>> = {
   "'": "&#39;",
 };
 
-/** Text for XML and HTML, also in attributes, whatever a trace may hold: not every character may be there. */
+/**
+ * Escapes any text for XML and HTML, also in attributes. Characters that XML forbids are replaced.
+ */
 export function escapeXml(text: string): string {
   const escaped = text
     .replaceAll(/[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu, "\ufffd")

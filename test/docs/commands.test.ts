@@ -28,7 +28,7 @@ const ELSEWHERE: readonly (readonly [command: RegExp, test: string])[] = [
   [/^npx lockstep model (Smoke|ForgetVoteIsFree|--list)/, "test/cli/lockstep.test.ts"],
   [
     /^npx lockstep .*(My(Model|Scenario|Bounds)|Small)\b/,
-    "test/tla/model-check/own-models.test.ts",
+    "test/tla/model-check/custom-models.test.ts",
   ],
   [
     /^cd docs\/book|^npx lockstep .*\b(Copies|Exercise\d+|mystery)\./,

@@ -6,7 +6,7 @@ import { withScratchFolder } from "../../src/support/scratch.ts";
 import { folderOf, type Model, readManifest } from "../../src/tla/model-check/manifest.ts";
 import { runTlc } from "../../src/tla/model-check/run-tlc.ts";
 import { specFile } from "../../src/tla/setup/spec-folders.ts";
-import { TlcInTurn } from "../../src/tla/setup/tlc-in-turn.ts";
+import { TlcPool } from "../../src/tla/setup/tlc-pool.ts";
 import { nightly } from "../nightly.ts";
 import { findChecker } from "./checker.ts";
 import { CLIENT_RULES } from "./client-rules.ts";
@@ -25,8 +25,8 @@ test("each rule of SafeClients can be forgotten", () => {
 
 describe.skipIf(typeof checker === "string")("TLC", () => {
   if (typeof checker === "string") return;
-  const inTurn = new TlcInTurn(checker);
-  afterAll(() => inTurn.close());
+  const pool = new TlcPool(checker);
+  afterAll(() => pool.close());
 
   // `npm test` has the same rules in traces, by both engines: test/trace-check/clients.
   nightly.each(Object.entries(CLIENT_RULES))("shows the harm without %s", (rule, { violated }) =>
@@ -35,7 +35,7 @@ describe.skipIf(typeof checker === "string")("TLC", () => {
       const text = readFileSync(specFile(model.config), "utf8");
       writeFileSync(config, `${text}CONSTANT ${rule} <- Forgotten${rule}\n`);
       const run = { folder: folderOf(model), model: { ...model, config }, coverage: false };
-      expect(await runTlc({ ...checker, ...run, inTurn, workers: 1 })).toMatchObject({ violated });
+      expect(await runTlc({ ...checker, ...run, pool, workers: 1 })).toMatchObject({ violated });
     }),
   );
 });

@@ -18,7 +18,7 @@ import { folderOf, type Model, readManifest } from "../../src/tla/model-check/ma
 import { runTlc } from "../../src/tla/model-check/run-tlc.ts";
 import type { PrintedState } from "../../src/tla/model-check/tlc-report.ts";
 import { judge, type ModelVerdict } from "../../src/tla/model-check/verdict.ts";
-import { TlcInTurn } from "../../src/tla/setup/tlc-in-turn.ts";
+import { TlcPool } from "../../src/tla/setup/tlc-pool.ts";
 import { atMost, findChecker, TLC_MILLISECONDS } from "./checker.ts";
 import { counterexampleText } from "./counterexample-text.ts";
 import { counterexampleTrace } from "./counterexample-trace.ts";
@@ -47,7 +47,7 @@ const askUnlessKnown = onRecord("counterexamples", [
 ]);
 const measured: Measurement[] = [];
 // A start of Java takes longer than most of these searches; what is measured has one of its own.
-const inTurn = typeof checker === "string" || isMeasuring ? undefined : new TlcInTurn(checker);
+const pool = typeof checker === "string" || isMeasuring ? undefined : new TlcPool(checker);
 let scratch = "";
 
 describe
@@ -104,7 +104,7 @@ beforeAll(() => {
 });
 
 afterAll(async () => {
-  await inTurn?.close();
+  await pool?.close();
   rmSync(scratch, { recursive: true, force: true });
   if (isMeasuring) writeMeasurements(measured);
 });
@@ -123,7 +123,7 @@ async function check(model: Model): Promise<Checked> {
     const begin = performance.now();
     const report = await runTlc({
       ...found,
-      inTurn,
+      pool,
       folder: folderOf(model),
       model: { ...model, seconds: 1 },
       workers: 1,

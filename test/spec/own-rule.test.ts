@@ -49,7 +49,7 @@ test("the rule that is forgotten so loses the property that the table names", as
   expect(stdout).toContain("ElectionSafety is violated");
 });
 
-// Each command starts a JVM. `npm test` has the same steps in test/tla/model-check/own-models.test.ts.
+// Each command starts a JVM. `npm test` has the same steps in test/tla/model-check/custom-models.test.ts.
 nightly.each(["spec/README.md", "docs/models.md"])(
   "the commands of %s run as they are pasted",
   { timeout: 600_000 },

@@ -9,7 +9,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { folderOf, type Model, readManifest } from "../../src/tla/model-check/manifest.ts";
 import { runTlc } from "../../src/tla/model-check/run-tlc.ts";
 import { judge } from "../../src/tla/model-check/verdict.ts";
-import { TlcInTurn } from "../../src/tla/setup/tlc-in-turn.ts";
+import { TlcPool } from "../../src/tla/setup/tlc-pool.ts";
 import { findChecker, TLC_MILLISECONDS } from "./checker.ts";
 import { isMeasuring, type Measurement, writeMeasurements } from "./measurements.ts";
 import { onRecord } from "./on-record.ts";
@@ -18,14 +18,14 @@ import { forgottenIn, rememberedConfig } from "./rule-names.ts";
 const checker = await findChecker();
 const models = readManifest().filter(({ module }) => module === "MCSafeHarm");
 const askUnlessKnown = onRecord("safe-rules", []);
-const inTurn = typeof checker === "string" ? undefined : new TlcInTurn(checker);
+const pool = typeof checker === "string" ? undefined : new TlcPool(checker);
 const scratch = mkdtempSync(join(tmpdir(), "lockstep-models-"));
 const measured: Measurement[] = [];
 
 async function verdictOn(model: Model) {
   if (typeof checker === "string") throw new Error(checker);
   const options = { folder: folderOf(model), workers: 1 };
-  const report = await runTlc({ ...checker, ...options, inTurn, model, coverage: false });
+  const report = await runTlc({ ...checker, ...options, pool, model, coverage: false });
   return judge(model, { ...options, report, seconds: model.seconds ?? 0 });
 }
 
@@ -46,7 +46,7 @@ describe.skipIf(typeof checker === "string")("SafeRaft", () => {
 });
 
 afterAll(async () => {
-  await inTurn?.close();
+  await pool?.close();
   rmSync(scratch, { recursive: true, force: true });
   if (isMeasuring) writeMeasurements(measured);
 });

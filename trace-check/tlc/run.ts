@@ -3,7 +3,7 @@ import { delimiter } from "node:path";
 import { withScratchFolder } from "../../src/support/scratch.ts";
 import { codeOf } from "../../src/support/system-error.ts";
 import { startTlc } from "../../src/tla/setup/start-tlc.ts";
-import { FOR_SHORT_SEARCHES, TlcInTurn } from "../../src/tla/setup/tlc-in-turn.ts";
+import { SHORT_SEARCH_FLAGS, TlcPool } from "../../src/tla/setup/tlc-pool.ts";
 import { EngineError } from "../judging/engine.ts";
 import { compileTraceData, type TlcInstallation } from "./installation.ts";
 import { readOutput, type TlcOutput } from "./output.ts";
@@ -11,7 +11,7 @@ import type { PreparedTrace } from "./prepare.ts";
 import { fillWorkspace, type WorkspaceOptions } from "./workspace.ts";
 
 /** The flags for Java, and the arguments for TLC. */
-const FLAGS = [...FOR_SHORT_SEARCHES, "-Xss16m", "-Xmx2g"];
+const FLAGS = [...SHORT_SEARCH_FLAGS, "-Xss16m", "-Xmx2g"];
 const ARGUMENTS = ["-workers", "1", "-deadlock", "-nowarning", "-config", "Check.cfg", "Check.tla"];
 
 /** Up to this many runs, a new JVM for each is faster than one that stays warm. */
@@ -21,7 +21,7 @@ const FEW_RUNS = 2;
 const TIMEOUT_MILLISECONDS = 600_000;
 
 /** The warm JVMs of this process, by Java and class path. */
-const jvms = new Map<string, TlcInTurn>();
+const jvms = new Map<string, TlcPool>();
 let runs = 0;
 
 type RunOptions = TlcInstallation & WorkspaceOptions & { readonly javaFlags?: readonly string[] };
@@ -51,10 +51,10 @@ async function runIn(folder: string, options: RunOptions) {
   // For literals, TLC must not find the Java module. Extra flags need a JVM of their own.
   const classes = feed === "file" ? [await compileTraceData(options)] : [];
   const flags = [...FLAGS, ...javaFlags];
-  const jvm = { java, jar, classes, flags, mostMilliseconds: TIMEOUT_MILLISECONDS };
+  const jvm = { java, jar, classes, flags, timeoutMilliseconds: TIMEOUT_MILLISECONDS };
   const key = [java, jar, ...classes].join(delimiter);
   const mayBeWarm = feed === "file" && javaFlags.length === 0 && ++runs > FEW_RUNS;
-  if (mayBeWarm && !jvms.has(key)) jvms.set(key, new TlcInTurn(jvm));
+  if (mayBeWarm && !jvms.has(key)) jvms.set(key, new TlcPool(jvm));
   const job = {
     ...jvm,
     classPath: [jar, ...classes],
@@ -62,8 +62,8 @@ async function runIn(folder: string, options: RunOptions) {
     library: folder,
     arguments: ARGUMENTS,
   };
-  const warm = mayBeWarm ? jvms.get(key) : undefined;
-  return await startTlc({ ...job, warm }, collector, ({ code }) => code !== 0).catch((error) => {
+  const pool = mayBeWarm ? jvms.get(key) : undefined;
+  return await startTlc({ ...job, pool }, collector, ({ code }) => code !== 0).catch((error) => {
     throw codeOf(error) ? new EngineError(`${java} cannot be started: ${error.message}`) : error;
   });
 }

@@ -13,7 +13,7 @@ import {
 } from "../../../trace-check/index.ts";
 import { type NamedText, readTraceFiles } from "../../teach/explorer/model/trace-files.ts";
 import { textOfTrace } from "../../teach/explorer/model/trace-text.ts";
-import { isModelFile } from "../../tla/model-check/own/own-model.ts";
+import { isModelFile } from "../../tla/model-check/custom/find-model.ts";
 import { badInput, type CommandIo } from "../command.ts";
 import { findCounterexample, findViolation } from "../model/find-counterexample.ts";
 import { counterexampleSvg } from "./counterexample-svg.ts";

@@ -1,23 +1,23 @@
-/** What `lockstep model` is asked on the command line. */
+/** The command line of `lockstep model`. */
 
 import { resolve } from "node:path";
 import { statsOf } from "../../support/folders.ts";
 import { closestName } from "../../support/suggest.ts";
 import { type Checkpoints, latestCheckpoint } from "../../tla/model-check/checkpoints.ts";
+import { isModelFile } from "../../tla/model-check/custom/find-model.ts";
 import { LOOPBACK } from "../../tla/model-check/distributed.ts";
 import { type Model, readManifest, SIZES } from "../../tla/model-check/manifest.ts";
-import { isModelFile } from "../../tla/model-check/own/own-model.ts";
 import { badInput } from "../command.ts";
 import { parseWords } from "../option-table.ts";
 import { ENGINES, given, integerOption, oneOf, refuseEmpty } from "../options.ts";
 
-/** What `lockstep model` was asked. */
+/** The parsed options of `lockstep model`. */
 export type ModelArguments = Readonly<ReturnType<typeof parseModelArguments>>;
 
-/** Several machines, and states on the disk: only TLC has them, for the models of the manifest. */
-const OF_LONG_RUNS = ["join", "listen", "distributed", "checkpoints", "every", "resume"];
+/** Options for several machines and for checkpoints. They need TLC and a model of the manifest. */
+const LONG_RUN_OPTIONS = ["join", "listen", "distributed", "checkpoints", "every", "resume"];
 
-export const OWN_MODEL_OPTIONS = {
+export const CUSTOM_MODEL_OPTIONS = {
   "expect RESULT...": `with violated:NAME, succeed only if this property is violated; with states:N,
     fail unless there are N distinct states`,
   "library PATH...": "a folder or jar with more modules, such as the Community Modules",
@@ -49,9 +49,9 @@ export const COMMON_OPTIONS = {
     generatedStates, depth, seconds, ok; of the compiled engine also leftOut[] of name, why`,
 };
 
-export const MODEL_OPTIONS = { ...OWN_MODEL_OPTIONS, ...COMMON_OPTIONS };
+export const MODEL_OPTIONS = { ...CUSTOM_MODEL_OPTIONS, ...COMMON_OPTIONS };
 
-/** @throws CommandError for what cannot be meant. */
+/** @throws CommandError for invalid options */
 export function parseModelArguments(args: readonly string[]) {
   const { values, positionals } = parseWords(args, MODEL_OPTIONS);
   const refuse = (names: readonly string[], why: string): void => {
@@ -60,12 +60,12 @@ export function parseModelArguments(args: readonly string[]) {
   };
   const engine = oneOf("--engine", values.engine ?? "tlc", ENGINES);
   if (engine !== "tlc") {
-    const why = "is of TLC: the compiled engine explores a model in one thread, in memory";
-    refuse(["workers", ...OF_LONG_RUNS, "simulate"], why);
+    const why = "needs TLC: the compiled engine explores a model in one thread, in memory";
+    refuse(["workers", ...LONG_RUN_OPTIONS, "simulate"], why);
   }
   if (values.format !== undefined) oneOf("--format", values.format, ["itf"]);
   if (positionals.some(isModelFile)) {
-    refuse(["size", "list", ...OF_LONG_RUNS, "new"], "does not go with a model's file");
+    refuse(["size", "list", ...LONG_RUN_OPTIONS, "new"], "does not go with a model's file");
   } else {
     refuse(
       ["expect", "format", "out", "simulate", "library"],
@@ -78,10 +78,10 @@ export function parseModelArguments(args: readonly string[]) {
   for (const name of ["checkpoints", "resume", "join", "listen"] as const) {
     refuseEmpty(`--${name}`, values[name]);
   }
-  // Each of these is a way of its own to run TLC, or to run none; --listen is a form of --distributed.
+  // These modes exclude each other. --listen is a form of --distributed.
   const distributed = values.listen === undefined ? "distributed" : "listen";
-  const [way, other] = given(values, ["join", distributed, "checkpoints", "resume", "list"]);
-  if (other !== undefined) throw badInput(`--${way} and --${other} do not go together.`);
+  const [mode, other] = given(values, ["join", distributed, "checkpoints", "resume", "list"]);
+  if (other !== undefined) throw badInput(`--${mode} and --${other} do not go together.`);
   if (values.join !== undefined && positionals.length > 0) {
     throw badInput("--join takes no NAME: the server says which model it is.");
   }
@@ -91,11 +91,11 @@ export function parseModelArguments(args: readonly string[]) {
     workers: integerOption("--workers", values.workers, 1, 9999),
     list: values.list,
     json: values.json,
-    /** TLC's distributed mode, with a server that workers reach by this name; null: without. */
+    /** The host name under which workers reach the server. Null unless the run is distributed. */
     listen: values.listen ?? (values.distributed ? LOOPBACK : null),
-    /** Whether workers of other machines are meant to come. */
-    isOpen: values.listen !== undefined,
-    /** The server to be a worker of. */
+    /** Whether workers on other machines may join. */
+    acceptsRemoteWorkers: values.listen !== undefined,
+    /** The server that this process joins as a worker. */
     join: values.join ?? null,
     checkpoints: checkpointsOf(values),
     engine,
@@ -103,16 +103,16 @@ export function parseModelArguments(args: readonly string[]) {
     /** Folders and jars with modules. */
     libraries: values.library ?? [],
     isItf: values.format === "itf",
-    /** Where the counterexample of a model of one's own goes; null: to `counterexamples`. */
+    /** The folder for a custom model's counterexample. Null means `counterexamples`. */
     out: values.out ?? null,
-    /** How many random behaviours to take in place of all states; null: all states. */
+    /** How many random behaviours to explore. Null means an exhaustive search. */
     simulate: integerOption("--simulate", values.simulate, 1, 1_000_000_000) ?? null,
-    /** The name of a model to begin. */
-    begin: values.new ?? null,
+    /** The name of the model that `--new` creates. */
+    newModel: values.new ?? null,
   };
 }
 
-/** What `--expect violated:Name` and `--expect states:N` say. Without the first, all must hold. */
+/** Parses `--expect violated:Name` and `--expect states:N`. By default all properties must hold. */
 function expectationOf(texts: readonly string[]) {
   let expected: string | null = null;
   let expectedStates: number | null = null;
@@ -127,7 +127,7 @@ function expectationOf(texts: readonly string[]) {
   return { expected, expectedStates };
 }
 
-/** Where states are saved and gone on from. */
+/** Where checkpoints are saved, and which one is resumed. */
 function checkpointsOf(values: {
   readonly checkpoints?: string | undefined;
   readonly every?: string | undefined;
@@ -150,7 +150,7 @@ function checkpointsOf(values: {
   }
   const saved = latestCheckpoint(resolve(resume));
   if (saved === null) {
-    const why = `${resume} holds nothing that \`lockstep model NAME --checkpoints ${resume}\` saved.`;
+    const why = `${resume} holds no checkpoint. \`lockstep model NAME --checkpoints ${resume}\` saves one.`;
     throw badInput(why);
   }
   return { folder: resolve(resume), minutes: Number(every), resume: saved };
@@ -159,7 +159,7 @@ function checkpointsOf(values: {
 /**
  * The models that were asked for, in the order of the manifest.
  *
- * @throws CommandError for a name that is none
+ * @throws CommandError for an unknown name
  */
 export function selectModels({ names, size, list }: ModelArguments): readonly Model[] {
   const models = readManifest();
@@ -176,7 +176,7 @@ export function selectModels({ names, size, list }: ModelArguments): readonly Mo
     const named = models.filter(({ name }) => names.includes(name));
     const other = named.find((model) => size !== undefined && model.size !== size);
     if (other === undefined) return named;
-    throw badInput(`${other.name} is of the size ${other.size}: leave --size ${size} out.`);
+    throw badInput(`${other.name} has the size ${other.size}: leave --size ${size} out.`);
   }
   const wanted = size ?? (list ? undefined : "smoke");
   return models.filter((model) => wanted === undefined || model.size === wanted);

@@ -10,9 +10,9 @@ import type { Model } from "../../tla/model-check/manifest.ts";
 import { badInput, type CommandIo } from "../command.ts";
 import type { ModelArguments } from "./arguments.ts";
 import { locateChecker } from "./locate.ts";
-import { progressOf } from "./text.ts";
+import { modelProgressReporter } from "./text.ts";
 
-/** A model that the compiled engine does not take, and why. */
+/** A model that the compiled engine refuses, and why. */
 export interface LeftOut {
   readonly name: string;
   readonly why: string;
@@ -21,7 +21,7 @@ export interface LeftOut {
 /**
  * Explores the models one after the other, each in this thread.
  *
- * @throws CommandError for a model that was asked for by name and that the engine refuses
+ * @throws CommandError if the engine refuses a model that the user named
  */
 export async function* compiledVerdicts(
   models: readonly Model[],
@@ -29,18 +29,18 @@ export async function* compiledVerdicts(
   io: CommandIo,
 ): AsyncGenerator<CompiledVerdict | LeftOut> {
   const whyJava =
-    "The spec is not the one in spec/generated/parsed.json: SANY, the parser of TLC, has to read it anew.";
+    "The spec differs from spec/generated/parsed.json, so SANY, the parser of TLC, must read it again.";
   const compiler = new ModelCompiler(() => locateChecker(io, whyJava));
   for (const model of models) {
     try {
       const spec = await compiler.compile(model);
-      const onProgress = progressOf(model, 1, io);
+      const onProgress = modelProgressReporter(model, 1, io);
       yield exploreModel(model, spec, { onProgress });
     } catch (error) {
       if (!(error instanceof RefusedError)) throw error;
       const why = error.message;
       if (names.length > 0) {
-        const remedy = `lockstep model ${model.name} has TLC check it.`;
+        const remedy = `Use TLC: lockstep model ${model.name}`;
         throw badInput(`${model.name} is not run: ${why} ${remedy}`);
       }
       yield { name: model.name, why };

@@ -7,8 +7,8 @@ import {
   freePort,
   joinDistributed,
   LOOPBACK,
-  type Meeting,
   runDistributed,
+  type ServerAddress,
   whyNotDistributed,
 } from "../../tla/model-check/distributed.ts";
 import { folderOf, type Model } from "../../tla/model-check/manifest.ts";
@@ -16,12 +16,12 @@ import { judge, type ModelVerdict } from "../../tla/model-check/verdict.ts";
 import { badInput, CommandError, type CommandIo, EXIT, type ExitCode } from "../command.ts";
 import { counted } from "../progress.ts";
 import type { ModelArguments } from "./arguments.ts";
-import { progressOf } from "./text.ts";
+import { modelProgressReporter } from "./text.ts";
 
 /**
  * Runs the models one after the other, each with a server and workers.
  *
- * @throws CommandError for a model that the distributed mode cannot judge, before any is run
+ * @throws CommandError before any model runs, if the distributed mode cannot judge one of them
  */
 export async function* distributedVerdicts(
   models: readonly Model[],
@@ -34,10 +34,10 @@ export async function* distributedVerdicts(
     if (why === null) continue;
     throw badInput(`${model.name} cannot be distributed: ${why}. Run it without --distributed.`);
   }
-  if (options.isOpen && models.length !== 1) {
+  if (options.acceptsRemoteWorkers && models.length !== 1) {
     throw badInput("--listen takes the name of one model.");
   }
-  const workers = options.workers ?? (options.isOpen ? 0 : 2);
+  const workers = options.workers ?? (options.acceptsRemoteWorkers ? 0 : 2);
   for (const model of models) {
     const folder = folderOf(model);
     const begin = performance.now();
@@ -46,43 +46,43 @@ export async function* distributedVerdicts(
       folder,
       model,
       workers,
-      meeting: {
+      server: {
         host: options.listen,
-        port: options.isOpen ? DISTRIBUTED_PORT : await freePort(),
+        port: options.acceptsRemoteWorkers ? DISTRIBUTED_PORT : await freePort(),
       },
-      onProgress: progressOf(model, workers, io),
+      onProgress: modelProgressReporter(model, workers, io),
       onReady: () => {
-        if (!options.isOpen) return;
+        if (!options.acceptsRemoteWorkers) return;
         io.stderr(`on the other machines: lockstep model --join ${options.listen} --workers N\n`);
       },
       onWorker: () => io.stderr(`  ${model.name}: a worker has joined\n`),
     });
     const seconds = (performance.now() - begin) / 1000;
     const measured = { report, seconds, workers: Math.max(workers, 2), folder };
-    yield named(judge(comparable(model), measured));
+    yield withAdvice(judge(withStableCounts(model), measured));
   }
 }
 
 /**
- * What of the manifest the distributed mode repeats: the distinct states. A state that two
- * workers generate at once is counted for each, and what is generated from one of several
- * symmetric states depends on which came first.
+ * Drops the counts that vary between distributed runs. Only the number of distinct states is
+ * stable. If two workers generate the same state at once, it is counted twice. And the successors
+ * of symmetric states depend on which of them came first.
  */
-function comparable({ generatedStates, depth, ...model }: Model): Model {
+function withStableCounts({ generatedStates, depth, ...model }: Model): Model {
   return model;
 }
 
-/** TLC does not say which invariant fell: then the verdict says how to learn it. */
-function named(verdict: ModelVerdict): ModelVerdict {
+/** Distributed TLC does not name the violated invariant, so the verdict says how to find it. */
+function withAdvice(verdict: ModelVerdict): ModelVerdict {
   if (verdict.result !== "fail") return verdict;
-  const problem = `an invariant falls; lockstep model ${verdict.name} says which, and the way there`;
+  const problem = `an invariant is violated; lockstep model ${verdict.name} names it and shows the steps`;
   return { ...verdict, problems: [problem], counterexample: [] };
 }
 
 /**
  * Works for the server on HOST, or HOST:PORT, until it is done.
  *
- * @throws CommandError where there is no such server, or it went away
+ * @throws CommandError if there is no such server, or the connection is lost
  */
 export async function join(
   target: string,
@@ -90,23 +90,23 @@ export async function join(
   checker: ModelChecker,
   io: CommandIo,
 ): Promise<ExitCode> {
-  const meeting = meetingOf(target);
+  const server = parseServerAddress(target);
   io.stderr(
-    `working for ${meeting.host}, port ${meeting.port}, with ${counted(threads, "thread")}\n`,
+    `working for ${server.host}, port ${server.port}, with ${counted(threads, "thread")}\n`,
   );
-  // TLC's worker ends as if all were well where nobody knows the name.
-  await lookup(meeting.host).catch(() => {
-    throw new CommandError(EXIT.environment, `no machine is known by the name ${meeting.host}.`);
+  // TLC's worker exits with 0 if the host name is unknown.
+  await lookup(server.host).catch(() => {
+    throw new CommandError(EXIT.environment, `no machine is known by the name ${server.host}.`);
   });
-  const exitCode = await joinDistributed(checker, meeting, threads);
+  const exitCode = await joinDistributed(checker, server, threads);
   if (exitCode === 0) return EXIT.holds;
   throw new CommandError(
     EXIT.environment,
-    `the work for ${target} ended early. There, lockstep model NAME --listen ${meeting.host} must be running.`,
+    `the work for ${target} ended early. There, lockstep model NAME --listen ${server.host} must be running.`,
   );
 }
 
-function meetingOf(target: string): Meeting {
+function parseServerAddress(target: string): ServerAddress {
   const match = /^([^\s:]+)(?::([1-9]\d{0,4}))?$/.exec(target);
   const host = match?.[1];
   if (host === undefined) {

@@ -1,20 +1,20 @@
-/** The counterexample of a model on Raft.tla, for the page on which it is played. */
+/** Finds the counterexample of a model on Raft.tla, for the explorer's page. */
 
-import type { OwnModel } from "../../tla/model-check/own/types.ts";
-import { overridesToDrop } from "../../tla/model-check/own/without-overrides.ts";
+import type { CustomModel } from "../../tla/model-check/custom/types.ts";
+import { overridesToDrop } from "../../tla/model-check/custom/without-overrides.ts";
 import type { TlcReport } from "../../tla/model-check/tlc-report.ts";
 import { judge } from "../../tla/model-check/verdict.ts";
 import { RULES, type RuleName } from "../../trace/protocol/index.ts";
 import { badInput, type CommandIo } from "../command.ts";
 import { quotedAll } from "../quoted.ts";
-import { foundModel } from "./own.ts";
+import { modelFromFiles } from "./custom.ts";
 import { traceOfCounterexample } from "./save-counterexample.ts";
-import { searchOwn, withNamedSteps } from "./search-own.ts";
-import { progressOf } from "./text.ts";
+import { searchCustomModel, withNamedSteps } from "./search-custom.ts";
+import { modelProgressReporter } from "./text.ts";
 
 /** What TLC found in a model that fails. */
 export interface Violation {
-  readonly own: OwnModel;
+  readonly custom: CustomModel;
   readonly report: TlcReport;
   /** The property; null if TLC does not name it. */
   readonly violated: string | null;
@@ -22,49 +22,52 @@ export interface Violation {
 
 export interface FoundCounterexample {
   readonly name: string;
-  /** A trace. */
+  /** The counterexample as a trace. */
   readonly text: string;
-  /** The one rule that the model replaces; null for none, absent where it replaces something else. */
+  /**
+   * The one rule that the model replaces. Null if it replaces nothing. Absent if it replaces
+   * anything other than one rule.
+   */
   readonly forgotten?: RuleName | null;
 }
 
 /**
- * Has TLC search a model for a violation.
+ * Searches a model for a violation with TLC.
  *
  * @throws CommandError if it finds none
  */
 export async function findViolation(files: readonly string[], io: CommandIo): Promise<Violation> {
-  const own = foundModel(files);
-  const onProgress = progressOf(own.model, 1, io);
-  const searched = await searchOwn(own, { engine: "tlc", workers: 1, onProgress }, io);
+  const custom = modelFromFiles(files);
+  const onProgress = modelProgressReporter(custom.model, 1, io);
+  const searched = await searchCustomModel(custom, { engine: "tlc", workers: 1, onProgress }, io);
   const { report } = searched;
   if (report.result === "error") {
     throw badInput(report.problem ?? `npx lockstep model ${quotedAll(files)} says what is wrong.`);
   }
   if (report.result === "pass") {
     throw badInput(
-      `every property of ${own.model.name} holds: there is no counterexample to show.`,
+      `every property of ${custom.model.name} holds: there is no counterexample to show.`,
     );
   }
-  const { violated } = judge(own.model, { ...searched, folder: own.folder });
-  return { own, report, violated };
+  const { violated } = judge(custom.model, { ...searched, folder: custom.folder });
+  return { custom, report, violated };
 }
 
-/** @throws CommandError where TLC finds none, or none of Raft */
+/** @throws CommandError if TLC finds no counterexample, or its steps are not those of Raft.tla */
 export async function findCounterexample(
   files: readonly string[],
   io: CommandIo,
 ): Promise<FoundCounterexample> {
-  const { own, report, violated } = await findViolation(files, io);
+  const { custom, report, violated } = await findViolation(files, io);
   const command = `npx lockstep model ${quotedAll(files)}`;
-  const trace = traceOfCounterexample(own, violated, await withNamedSteps(own, report, io));
+  const trace = traceOfCounterexample(custom, violated, await withNamedSteps(custom, report, io));
   if (trace === null) {
     throw badInput(
-      `the page shows steps of Raft.tla, but the counterexample of ${own.model.name} has other steps: ${command} prints it, and --out FILE.svg draws it.`,
+      `the page shows steps of Raft.tla, but the counterexample of ${custom.model.name} has other steps: ${command} prints it, and --out FILE.svg draws it.`,
     );
   }
-  const [replaced, ...others] = overridesToDrop(own).map(({ name }) => name);
-  const found = { name: `${own.model.name}: ${violated ?? "a property"}`, text: trace };
+  const [replaced, ...others] = overridesToDrop(custom).map(({ name }) => name);
+  const found = { name: `${custom.model.name}: ${violated ?? "a property"}`, text: trace };
   if (replaced === undefined) return { ...found, forgotten: null };
   const rule = RULES.find((each) => each === replaced);
   return rule === undefined || others.length > 0 ? found : { ...found, forgotten: rule };

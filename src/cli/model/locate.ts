@@ -1,16 +1,20 @@
-/** Finds what a model is read and checked with. */
+/** Finds Java and TLC for `lockstep model`. */
 
 import { EnvironmentError } from "../../support/environment-error.ts";
 import { locateModelChecker, type ModelChecker } from "../../tla/model-check/check-model.ts";
 import type { CommandIo } from "../command.ts";
 
-/** Finds TLC. Where it cannot run, says `why` it is needed, or else what can run without it. */
+/**
+ * Finds TLC. If it cannot run, the error says `why` it is needed, or else names the alternative.
+ */
 export async function locateChecker(io: CommandIo, why?: string): Promise<ModelChecker> {
   try {
     return await locateModelChecker(io.env, (line) => io.stderr(`${line}\n`));
   } catch (error) {
     if (!(error instanceof EnvironmentError)) throw error;
     if (why !== undefined) throw new EnvironmentError(`${why} ${error.message}`);
-    throw new EnvironmentError(`${error.message} Without: lockstep model --engine compiled.`);
+    throw new EnvironmentError(
+      `${error.message} Without Java, use lockstep model --engine compiled.`,
+    );
   }
 }

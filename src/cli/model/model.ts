@@ -1,4 +1,4 @@
-/** `lockstep model`: an engine on the models of the spec, held against the manifest. */
+/** `lockstep model`: checks models of the spec, and compares the results with the manifest. */
 
 import { availableParallelism } from "node:os";
 import { checkModel, type ModelChecker } from "../../tla/model-check/check-model.ts";
@@ -7,12 +7,12 @@ import {
   isCheckpointOf,
   workersOfCheckpoint,
 } from "../../tla/model-check/checkpoints.ts";
+import { isModelFile } from "../../tla/model-check/custom/find-model.ts";
 import type { Model } from "../../tla/model-check/manifest.ts";
-import { isModelFile } from "../../tla/model-check/own/own-model.ts";
-import { isForTurn } from "../../tla/model-check/run-tlc.ts";
+import { suitsPool } from "../../tla/model-check/run-tlc.ts";
 import { shareCores, type Task } from "../../tla/model-check/share-cores.ts";
 import type { ModelVerdict } from "../../tla/model-check/verdict.ts";
-import { TlcInTurn } from "../../tla/setup/tlc-in-turn.ts";
+import { TlcPool } from "../../tla/setup/tlc-pool.ts";
 import { badInput, type Command, type CommandIo, EXIT, type ExitCode } from "../command.ts";
 import { jsonText } from "../io.ts";
 import { optionsHelp } from "../option-table.ts";
@@ -20,18 +20,18 @@ import { outFolder } from "../out-folder.ts";
 import { counted, duration } from "../progress.ts";
 import {
   COMMON_OPTIONS,
+  CUSTOM_MODEL_OPTIONS,
   MODEL_OPTIONS,
   type ModelArguments,
-  OWN_MODEL_OPTIONS,
   parseModelArguments,
   selectModels,
 } from "./arguments.ts";
 import { compiledVerdicts, type LeftOut } from "./compiled.ts";
+import { checkCustomModel } from "./custom.ts";
 import { distributedVerdicts, join } from "./distributed.ts";
 import { locateChecker } from "./locate.ts";
-import { beginModel } from "./new.ts";
-import { checkOwnModel } from "./own.ts";
-import { listing, progressOf, verdictText } from "./text.ts";
+import { createModel } from "./new.ts";
+import { listing, modelProgressReporter, verdictText } from "./text.ts";
 
 const HELP = `Runs TLC, the TLA+ model checker, on models of the spec: every behaviour within a model's
 bounds. It compares the result, the violated property and the number of states with
@@ -45,7 +45,7 @@ NAME is a model of the manifest; without any, all models of the size. FILE.cfg i
 own, with FILE.tla beside it; or name both files. It may extend the modules of the spec.
 
 Options of a model of your own:
-${optionsHelp(OWN_MODEL_OPTIONS)}
+${optionsHelp(CUSTOM_MODEL_OPTIONS)}
 
 Options:
 ${optionsHelp(COMMON_OPTIONS)}
@@ -73,8 +73,8 @@ export const modelCommand: Command = {
   options: MODEL_OPTIONS,
   run: async (args, io) => {
     const options = parseModelArguments(args);
-    if (options.begin !== null) return beginModel(options.begin, io);
-    if (options.names.some(isModelFile)) return await checkOwnModel(options, io);
+    if (options.newModel !== null) return createModel(options.newModel, io);
+    if (options.names.some(isModelFile)) return await checkCustomModel(options, io);
     const models = selectModels(options);
     if (options.list) {
       io.stdout(options.json ? `${JSON.stringify({ models })}\n` : listing(models));
@@ -94,17 +94,20 @@ export const modelCommand: Command = {
     const checker = await locateChecker(io);
     if (options.join !== null) return await join(options.join, options.workers ?? 1, checker, io);
     const { listen } = options;
-    const inTurn = new TlcInTurn(checker);
-    const checkers = models.length === 1 ? checker : { ...checker, inTurn };
+    const pool = new TlcPool(checker);
+    const checkers = models.length === 1 ? checker : { ...checker, pool };
     const verdicts =
       listen === null
         ? shareCores(tasksOf(models, options, checkers, io), CORES)
         : distributedVerdicts(models, { ...options, listen }, checker, io);
-    return await report(models, verdicts, options, io).finally(() => inTurn.close());
+    return await report(models, verdicts, options, io).finally(() => pool.close());
   },
 };
 
-/** What was saved is of one model and of so many workers; TLC would go on with others, wrongly. */
+/**
+ * A checkpoint belongs to one model and one number of workers. With others, TLC gives wrong
+ * results.
+ */
 function refuseOtherRun(run: string, [model]: readonly Model[], workers: number | undefined): void {
   if (model !== undefined && !isCheckpointOf(run, model.module)) {
     throw badInput(`${run} was not saved by the model ${model.name}.`);
@@ -118,10 +121,10 @@ function refuseOtherRun(run: string, [model]: readonly Model[], workers: number 
 
 const CORES = availableParallelism();
 
-/** One worker is at so many states for longer than another is at most of the small models. */
+/** With one worker, a model with this many states takes longer than most small models together. */
 const LONG_STATES = 100_000;
 
-/** Models that TLC searches with one worker share the cores; the others take them all. */
+/** Models with one worker share the cores. The others take all cores. */
 function tasksOf(
   models: readonly Model[],
   options: ModelArguments,
@@ -130,15 +133,15 @@ function tasksOf(
 ): readonly Task<ModelVerdict>[] {
   const { checkpoints } = options;
   return models.map((model) => {
-    const isOneOfMany = models.length > 1 && isForTurn(model);
+    const isOneOfMany = models.length > 1 && suitsPool(model);
     const workers = options.workers ?? (isOneOfMany ? 1 : workersOf(model, checkpoints));
     return {
       cores: workers,
       isLong: isOneOfMany && (model.generatedStates ?? 0) > LONG_STATES,
       run: () => {
-        const onProgress = progressOf(model, workers, io);
-        const saving = checkpoints === null ? {} : { checkpoints };
-        return checkModel(model, checker, { workers, onProgress, ...saving });
+        const onProgress = modelProgressReporter(model, workers, io);
+        const checkpointOption = checkpoints === null ? {} : { checkpoints };
+        return checkModel(model, checker, { workers, onProgress, ...checkpointOption });
       },
     };
   });
@@ -175,11 +178,13 @@ async function report(
     io.stdout(jsonText({ models: verdicts, ...(engine === "compiled" ? { leftOut } : {}) }));
   } else if (verdicts.length !== 1) {
     const states = verdicts.reduce((sum, { distinctStates }) => sum + (distinctStates ?? 0), 0);
-    io.stdout(
-      `${counted(verdicts.length, "model")}, ${failed.length === 0 ? "all as the manifest says" : `${failed.length} not as the manifest says: ${failed.join(", ")}`}; ` +
-        `${leftOut.length === 0 ? "" : `${leftOut.length} left out; `}` +
-        `${counted(states, "distinct state")}, ${duration(seconds)}\n`,
-    );
+    const result =
+      failed.length === 0
+        ? "all as the manifest says"
+        : `${failed.length} not as the manifest says: ${failed.join(", ")}`;
+    const skipped = leftOut.length === 0 ? "" : `${leftOut.length} left out; `;
+    const work = `${counted(states, "distinct state")}, ${duration(seconds)}`;
+    io.stdout(`${counted(verdicts.length, "model")}, ${result}; ${skipped}${work}\n`);
   }
   return failed.length === 0 ? EXIT.holds : EXIT.violated;
 }

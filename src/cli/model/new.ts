@@ -1,4 +1,4 @@
-/** `lockstep model --new NAME`: a pair of files to begin with. */
+/** `lockstep model --new NAME`: writes a module and its configuration to start from. */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { makeFolder } from "../../support/folders.ts";
@@ -6,12 +6,12 @@ import { modelsFolder } from "../../tla/model-check/manifest.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode } from "../command.ts";
 import { cannotWrite } from "../out-folder.ts";
 
-/** The model whose bounds the new one has: small, and enough to lose a rule of elections. */
-const PATTERN = "MCForgetVoteIsFree.cfg";
-const FORGETS = /^ *VoteIsFree <- .*$/m;
+/** The new model copies these bounds. They are small, but expose a missing election rule. */
+const TEMPLATE = "MCForgetVoteIsFree.cfg";
+const OVERRIDE_LINE = /^ *VoteIsFree <- .*$/m;
 
-/** @throws CommandError where a file is there already, or cannot be written */
-export function beginModel(path: string, io: CommandIo): ExitCode {
+/** @throws CommandError if a file already exists, or cannot be written */
+export function createModel(path: string, io: CommandIo): ExitCode {
   const name = basename(path);
   if (!/^[A-Za-z]\w*$/.test(name)) {
     throw badInput(
@@ -19,8 +19,8 @@ export function beginModel(path: string, io: CommandIo): ExitCode {
     );
   }
   const files = { [`${path}.tla`]: moduleText(name), [`${path}.cfg`]: configurationText() };
-  const taken = Object.keys(files).find((file) => existsSync(file));
-  if (taken !== undefined) throw badInput(`${taken} already exists: choose another name.`);
+  const existing = Object.keys(files).find((file) => existsSync(file));
+  if (existing !== undefined) throw badInput(`${existing} already exists: choose another name.`);
   for (const [file, text] of Object.entries(files)) {
     try {
       makeFolder(dirname(file));
@@ -52,9 +52,9 @@ AtMostOneCandidate == Cardinality({s \\in Server : role[s] = Candidate}) <= 1
 }
 
 function configurationText(): string {
-  const pattern = readFileSync(join(modelsFolder(), PATTERN), "utf8");
-  return pattern.replace(
-    FORGETS,
+  const template = readFileSync(join(modelsFolder(), TEMPLATE), "utf8");
+  return template.replace(
+    OVERRIDE_LINE,
     "  \\* Without the first two characters of the next line, a server votes for whoever asks:\n" +
       "  \\* VoteIsFree <- MyVoteIsFree",
   );

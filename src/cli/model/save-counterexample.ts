@@ -1,12 +1,12 @@
-/** Keeps the counterexample of a model on Raft.tla as a trace, which other commands take. */
+/** Saves the counterexample of a model on Raft.tla as a trace, for other commands to read. */
 import { writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { behaviourTrace } from "../../fuzz/replay/behaviour-trace.ts";
 import { ReplayInputError } from "../../fuzz/replay/inputs.ts";
 import { makeFolder } from "../../support/folders.ts";
 import { parseState } from "../../tla/engine/printed-value.ts";
-import { isOfRaft } from "../../tla/model-check/own/name-steps.ts";
-import type { OwnModel } from "../../tla/model-check/own/types.ts";
+import { hasRaftVariables } from "../../tla/model-check/custom/name-steps.ts";
+import type { CustomModel } from "../../tla/model-check/custom/types.ts";
 import type { PrintedState } from "../../tla/model-check/tlc-report.ts";
 import type { CommandIo } from "../command.ts";
 import { cannotWrite } from "../out-folder.ts";
@@ -16,21 +16,21 @@ import { quotedAll } from "../quoted.ts";
 const COUNTEREXAMPLE_FOLDER = "counterexamples";
 
 /**
- * The text of the trace; null where the states are not of Raft.tla, or do not say by which of its
- * actions they came about.
+ * The text of the trace. Null if the states are not those of Raft.tla, or do not name the action of
+ * each step.
  */
 export function traceOfCounterexample(
-  own: OwnModel,
+  custom: CustomModel,
   violated: string | null,
   printed: readonly PrintedState[],
 ): string | null {
   const states = printed.filter(({ ending }) => ending === null);
   const [initial] = states;
-  const files = quotedAll(own.files);
-  if (initial === undefined || !isOfRaft(parseState(initial.text))) return null;
+  const files = quotedAll(custom.files);
+  if (initial === undefined || !hasRaftVariables(parseState(initial.text))) return null;
   try {
     return behaviourTrace(files, states, {
-      implementation: { name: own.model.module, version: "1" },
+      implementation: { name: custom.model.module, version: "1" },
       replay: `npx lockstep model ${files}`,
       note: `${violated ?? "A property"} is violated in state ${states.length} of ${files}.`,
     });
@@ -40,10 +40,13 @@ export function traceOfCounterexample(
   }
 }
 
-/** Writes the trace, and gives its path; null where it cannot be: what was found is still told. */
+/**
+ * Writes the trace and returns its path. If that fails, it warns and returns null, so the result is
+ * still reported.
+ */
 export function saveCounterexample(
   folder: string | null,
-  { model }: OwnModel,
+  { model }: CustomModel,
   trace: string,
   io: CommandIo,
 ): string | null {

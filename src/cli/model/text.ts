@@ -1,4 +1,4 @@
-/** What `lockstep model` prints of models, while TLC works on them and after. */
+/** What `lockstep model` prints about models: the list, the progress and the verdicts. */
 
 import type { CompiledVerdict } from "../../tla/model-check/compiled/explore-model.ts";
 import { showSteps } from "../../tla/model-check/counterexample.ts";
@@ -22,17 +22,17 @@ export function listing(models: readonly Model[]): string {
   return `${table([header, ...rows], [3])}\n`;
 }
 
-/** Tells how far TLC is with the model, now and then. */
-export function progressOf(
+/** Returns a function that reports the progress of the search from time to time. */
+export function modelProgressReporter(
   model: Model,
   workers: number,
   io: CommandIo,
 ): (progress: TlcProgress) => void {
   io.stderr(`${model.name}: ${model.bounds} (${counted(workers, "worker")})\n`);
   const begin = performance.now();
-  const tell = progressTeller(io, 2);
+  const report = progressTeller(io, 2);
   return (progress) =>
-    tell(() => `  ${model.name}: ${progressText(model, progress, performance.now() - begin)}`);
+    report(() => `  ${model.name}: ${progressText(model, progress, performance.now() - begin)}`);
 }
 
 function progressText(model: Model, progress: TlcProgress, milliseconds: number): string {
@@ -44,7 +44,7 @@ function progressText(model: Model, progress: TlcProgress, milliseconds: number)
   );
 }
 
-/** Below this share of the states the rate is that of a JVM that is starting, and no guide. */
+/** Before this share of the states, the JVM is still warming up and its rate predicts nothing. */
 const SHARE_TO_GUESS_FROM = 0.02;
 
 function timeLeft(model: Model, { generatedStates }: TlcProgress, rate: number): string {
@@ -55,7 +55,7 @@ function timeLeft(model: Model, { generatedStates }: TlcProgress, rate: number):
   return `, ${duration(left / rate)} left`;
 }
 
-/** What became of a model; of the only one with its steps and its actions. */
+/** The verdict as text. If the model is the only one, its steps and action counts are shown too. */
 export function verdictText(
   model: Model,
   verdict: ModelVerdict & Partial<CompiledVerdict>,
@@ -69,8 +69,8 @@ export function verdictText(
   ];
   for (const problem of verdict.problems) lines.push(`  ${styled(io, "red", problem)}`);
   if (isOnly || verdict.warnings.length > 0) lines.push(...checkedLines(verdict));
-  const tellsAll = isOnly || !verdict.ok;
-  if (tellsAll && verdict.counterexample.length > 0) {
+  const showsSteps = isOnly || !verdict.ok;
+  if (showsSteps && verdict.counterexample.length > 0) {
     lines.push(`  ${model.shows} The steps:`, showSteps(verdict.counterexample));
   }
   if (isOnly && Object.keys(verdict.actions).length > 0) lines.push(actionsText(verdict));
@@ -78,7 +78,7 @@ export function verdictText(
   return `${lines.join("\n")}\n`;
 }
 
-/** Random behaviours may come by the same state again and again: TLC does not count distinct ones. */
+/** Random behaviours may revisit states, and TLC does not count the distinct ones then. */
 export function countsText({ distinctStates, generatedStates }: ModelVerdict): string {
   if (generatedStates === null) return "";
   const states = counted(generatedStates, "state");

@@ -1,52 +1,52 @@
-/** What comes of a model of one's own without the operators that it replaces. */
+/** Checks a custom model again without the operators that it replaces. */
 import { writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { withScratchFolder } from "../../support/scratch.ts";
-import type { OwnModel } from "../../tla/model-check/own/types.ts";
+import type { CustomModel } from "../../tla/model-check/custom/types.ts";
 import {
   configurationWithout,
   overridesToDrop,
-} from "../../tla/model-check/own/without-overrides.ts";
+} from "../../tla/model-check/custom/without-overrides.ts";
 import type { CommandIo } from "../command.ts";
 import { counted } from "../progress.ts";
-import { type Searched, searchOwn } from "./search-own.ts";
+import { type SearchResult, searchCustomModel } from "./search-custom.ts";
 
-/** A rule in place again may leave far more states than were searched without it. */
-const MOST_SECONDS = 60;
+/** With the rule restored, the search may have far more states than before. */
+const MAX_SECONDS = 60;
 
 export interface WithoutOverrides {
-  /** What was taken out: `VoteIsFree <- MyVoteIsFree`. */
+  /** The overrides that were removed: `VoteIsFree <- MyVoteIsFree`. */
   readonly overrides: readonly string[];
-  /** `unfinished` where nothing was violated until the search was given up. */
+  /** `unfinished` if the search timed out without a violation. */
   readonly result: "pass" | "fail" | "error" | "unfinished";
   readonly violated: string | null;
   readonly distinctStates: number | null;
 }
 
-/** Null where the model replaces nothing that it can do without. */
+/** Returns null if the model has no override that can be removed. */
 export async function searchWithoutOverrides(
-  own: OwnModel,
-  { engine, workers }: Searched,
+  custom: CustomModel,
+  { engine, workers }: SearchResult,
   io: CommandIo,
 ): Promise<WithoutOverrides | null> {
-  const dropped = overridesToDrop(own);
+  const dropped = overridesToDrop(custom);
   if (dropped.length === 0) return null;
   const overrides = dropped.map(({ name, target }) => `${name} <- ${target}`);
-  io.stderr(`${own.model.name}: the same without ${overrides.join(", ")}\n`);
+  io.stderr(`${custom.model.name}: the same without ${overrides.join(", ")}\n`);
   return await withScratchFolder("lockstep-without-", async (scratch) => {
     const file = join(scratch, "Without.cfg");
-    writeFileSync(file, configurationWithout(own, dropped));
-    const options = { engine, workers, mostSeconds: MOST_SECONDS, onProgress: () => undefined };
-    const model = { ...own.model, config: relative(own.folder, file) };
-    const { report, seconds } = await searchOwn({ ...own, model }, options, io);
+    writeFileSync(file, configurationWithout(custom, dropped));
+    const options = { engine, workers, timeoutSeconds: MAX_SECONDS, onProgress: () => undefined };
+    const model = { ...custom.model, config: relative(custom.folder, file) };
+    const { report, seconds } = await searchCustomModel({ ...custom, model }, options, io);
     const { violated, distinctStates } = report;
-    const isUnfinished = report.result === "error" && seconds >= MOST_SECONDS;
+    const isUnfinished = report.result === "error" && seconds >= MAX_SECONDS;
     const result = isUnfinished ? "unfinished" : report.result;
     return { overrides, result, violated, distinctStates };
   });
 }
 
-/** In one line; none where it could not be checked. */
+/** The result as one line, or no line if the search failed. */
 export function withoutOverridesText({
   overrides,
   result,
@@ -57,7 +57,7 @@ export function withoutOverridesText({
   const outcome = {
     pass: `every property holds${states}`,
     fail: `${violated ?? "a property"} is violated`,
-    unfinished: `nothing was violated within ${MOST_SECONDS} s${states}`,
+    unfinished: `nothing was violated within ${MAX_SECONDS} s${states}`,
     error: null,
   }[result];
   return outcome === null ? [] : [`  Without ${overrides.join(", ")}: ${outcome}.`];

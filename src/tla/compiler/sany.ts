@@ -4,7 +4,7 @@ import { delimiter, dirname, join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { packageFolder } from "../../support/environment.ts";
 import { makeScratchFolder } from "../../support/scratch.ts";
-import { WarmJvms } from "../setup/warm-jvm.ts";
+import { JvmPool } from "../setup/jvm-pool.ts";
 
 const execute = promisify(execFile);
 
@@ -103,7 +103,7 @@ const FLAGS = ["-Xmx1g", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"];
 const PROGRAM = join(packageFolder(), "src", "tla", "compiler", "SanyInTurn.java");
 
 /** Those of this process, by the Java and the jar that they run on. */
-const jvms = new Map<string, WarmJvms>();
+const jvms = new Map<string, JvmPool>();
 let specs = 0;
 
 /**
@@ -119,7 +119,7 @@ async function exportInTurn(
   if (++specs <= 2) return null;
   const key = `${java}\n${jar}`;
   const mine =
-    jvms.get(key) ?? new WarmJvms({ java, classPath: [jar], flags: FLAGS, program: PROGRAM });
+    jvms.get(key) ?? new JvmPool({ java, classPath: [jar], flags: FLAGS, program: PROGRAM });
   jvms.set(key, mine);
   const written: string[] = [];
   const done = await mine.run(() => args.join("\t"), {

@@ -2,22 +2,22 @@
 
 import type { Environment } from "../../support/environment.ts";
 import { locateJava, locateTlc } from "../setup/tlc.ts";
-import type { TlcInTurn } from "../setup/tlc-in-turn.ts";
+import type { TlcPool } from "../setup/tlc-pool.ts";
 import { folderOf, type Model } from "./manifest.ts";
 import { runTlc, type TlcRun } from "./run-tlc.ts";
 import { judge, type ModelVerdict } from "./verdict.ts";
 
-/** What TLC runs on. */
+/** The paths of Java and of TLC's jar. */
 export interface ModelChecker {
   readonly java: string;
   readonly jar: string;
-  /** For who checks many models: JVMs that take small ones in turn. */
-  readonly inTurn?: TlcInTurn;
+  /** Warm JVMs, for a caller that checks many small models. */
+  readonly pool?: TlcPool;
 }
 
 /**
  * Finds Java, and finds or fetches TLC.
- * @throws EnvironmentError where one of them is missing.
+ * @throws EnvironmentError if either is missing
  */
 export async function locateModelChecker(
   env: Environment,
@@ -32,7 +32,7 @@ interface CheckModelOptions extends Pick<TlcRun, "workers" | "onProgress" | "che
   readonly folder?: string;
 }
 
-/** Runs TLC on the model and holds what it reports against the manifest. */
+/** Runs TLC on the model, and compares its report with the manifest. */
 export async function checkModel(
   model: Model,
   checker: ModelChecker,
@@ -48,8 +48,8 @@ export async function checkModel(
 }
 
 /**
- * Actions are counted where it says something: in an exhaustive search that ought to pass, unless
- * a smaller model does it for this one.
+ * Actions are counted only in an exhaustive search that should pass, and only if no smaller model
+ * counts them for this one.
  */
 function countsActions(model: Model): boolean {
   if (model.actionsCountedBy !== undefined) return false;

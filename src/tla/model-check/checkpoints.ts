@@ -1,22 +1,21 @@
-/** Long runs of TLC that may be stopped, and gone on with later. */
+/** Checkpoints let a long run of TLC be stopped and resumed. */
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { statsOf } from "../../support/folders.ts";
 
 /** Where TLC keeps the states it has found. */
 export interface Checkpoints {
-  /** The folder in which each run makes one of its own, named after its begin. */
+  /** Each run creates a subfolder here, named after its start time. */
   readonly folder: string;
-  /** They are saved every so many minutes. */
+  /** The time between two checkpoints. */
   readonly minutes: number;
-  /** The folder of the run to go on with; null to begin anew. */
+  /** The folder of the run to resume. Null starts a new run. */
   readonly resume: string | null;
 }
 
 /**
- * With how many workers the run in the folder was saved: each has a file of its own for the states
- * that it found. TLC goes on rightly with as many only
- * (https://github.com/tlaplus/tlaplus/issues/1444).
+ * The number of workers that saved a checkpoint. Each has its own file of states. TLC resumes
+ * correctly only with the same number (https://github.com/tlaplus/tlaplus/issues/1444).
  *
  * @param run a folder that `latestCheckpoint` found
  */
@@ -24,16 +23,15 @@ export function workersOfCheckpoint(run: string): number {
   return readdirSync(run).filter((name) => /-\d+\.chkpt$/.test(name)).length;
 }
 
-/** Whether what is saved in the folder is of the model's module. */
+/** Whether the checkpoint belongs to this module. */
 export function isCheckpointOf(run: string, module: string): boolean {
   return existsSync(join(run, `${module}.st.chkpt`));
 }
 
 /**
- * The folder of the run that was saved last. TLC writes `queue.chkpt` where it has saved its
- * queue, and then the states behind it.
+ * The folder of the latest checkpoint. TLC saves its queue as `queue.chkpt`, and then the states.
  *
- * @returns null where nothing was saved
+ * @returns null if nothing was saved
  */
 export function latestCheckpoint(folder: string): string | null {
   if (statsOf(folder)?.isDirectory() !== true) return null;

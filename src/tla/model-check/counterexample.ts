@@ -8,7 +8,7 @@ export interface Change {
   readonly place: string;
   readonly before: string;
   readonly after: string;
-  /** For sets and sequences that only grew or shrank: by what; else null. */
+  /** The items that a set or sequence gained and lost. Null for any other change. */
   readonly added: readonly string[] | null;
   readonly removed: readonly string[] | null;
 }
@@ -18,29 +18,29 @@ export interface CounterexampleStep {
   /** The number of the state that the step leads to; 1 is the initial state. */
   readonly number: number;
   readonly action: string;
-  /** Name and value in TLA+; empty where the model does not say them. */
+  /** Their names and TLA+ values. Empty if the model does not record them. */
   readonly parameters: Readonly<Record<string, string>>;
   readonly changes: readonly Change[];
 }
 
 /**
- * A model may have a variable `step`, a record of the last step's action and parameters, and then a
- * variable `sent`, what the last step sent: both describe a step, so they are no change of their own.
+ * A model may record the last step in two variables: `step` has its action and parameters, and
+ * `sent` its messages. They describe the step, so they are not shown as changes.
  */
-const ABOUT_THE_STEP = ["step", "sent"];
+const STEP_VARIABLES = ["step", "sent"];
 
 function describesSteps(variables: ReadonlyMap<string, PrintedValue>): boolean {
   const step = variables.get("step");
   return step?.kind === "record" && step.parts.has("action");
 }
 
-/** The steps of what TLC printed, the initial state as the first. */
+/** Turns the states that TLC printed into steps. The first is the initial state. */
 export function explain(states: readonly PrintedState[]): readonly CounterexampleStep[] {
   let before: ReadonlyMap<string, PrintedValue> = new Map();
   return states.map((state) => {
     const after = state.text === "" ? before : parseState(state.text);
     const changes = changesBetween(before, after).filter(
-      ({ place }) => !describesSteps(after) || !ABOUT_THE_STEP.includes(place),
+      ({ place }) => !describesSteps(after) || !STEP_VARIABLES.includes(place),
     );
     before = after;
     return { number: state.number, ...actionOf(state, after), changes };
@@ -68,7 +68,7 @@ function actionOf(
   };
 }
 
-/** The steps as text: a line a step, and a line a change below it. */
+/** The steps as text: one line for each step, and below it one for each change. */
 export function showSteps(steps: readonly CounterexampleStep[]): string {
   // Only models on our modules name the parameters, and have a network in `messages`.
   const hasNetwork = steps.some(({ parameters }) => Object.keys(parameters).length > 0);
@@ -87,16 +87,19 @@ function showStep(
   ].join("\n");
 }
 
-/** Of a leader of Raft: no guard reads it, so that it would only be in a reader's way. */
-const HINT = /^nextIndex\b/;
+/** No guard of Raft reads `nextIndex`, so its changes would only distract the reader. */
+const NEXT_INDEX = /^nextIndex\b/;
 
-/** What joins the messages was sent; what leaves them was received or lost, which the step says. */
+/**
+ * New messages are shown as sent. Removed ones are not shown: the step says that they were received
+ * or lost.
+ */
 function showChange(
   { place, before, after, added, removed }: Change,
   hasNetwork: boolean,
 ): readonly string[] {
   const indent = "        ";
-  if (hasNetwork && HINT.test(place)) return [];
+  if (hasNetwork && NEXT_INDEX.test(place)) return [];
   if (added === null || removed === null) {
     return [`${indent}${place}: ${plain(before)} → ${plain(after)}`];
   }
@@ -124,18 +127,18 @@ export function changesBetween(
   });
 }
 
-function changesOf(place: string, before: PrintedValue, after: PrintedValue): readonly Change[] {
+function changesOf(path: string, before: PrintedValue, after: PrintedValue): readonly Change[] {
   if (showValue(before) === showValue(after)) return [];
   if (before.kind === "function" && after.kind === "function") {
     const same = [...before.parts.keys()].join() === [...after.parts.keys()].join();
     if (same) {
       return [...after.parts].flatMap(([argument, value]) => {
         const old = before.parts.get(argument);
-        return old === undefined ? [] : changesOf(`${place}[${argument}]`, old, value);
+        return old === undefined ? [] : changesOf(`${path}[${argument}]`, old, value);
       });
     }
   }
-  const change = { place, before: showValue(before), after: showValue(after) };
+  const change = { place: path, before: showValue(before), after: showValue(after) };
   const replaced = [{ ...change, added: null, removed: null }];
   if (!("items" in before && "items" in after) || before.kind !== after.kind) return replaced;
   const old = before.items.map(showValue);
@@ -147,8 +150,8 @@ function changesOf(place: string, before: PrintedValue, after: PrintedValue): re
     return added.length + removed.length === 0 ? [] : [{ ...change, added, removed }];
   }
   const kept = Math.min(old.length, now.length);
-  const isCutOrGrown = old.slice(0, kept).every((item, index) => item === now[index]);
-  return isCutOrGrown
+  const isTruncatedOrExtended = old.slice(0, kept).every((item, index) => item === now[index]);
+  return isTruncatedOrExtended
     ? [{ ...change, added: now.slice(kept), removed: old.slice(kept) }]
     : replaced;
 }

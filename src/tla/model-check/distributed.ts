@@ -1,6 +1,6 @@
 /**
- * TLC's own distributed mode: one server holds the states, workers on this machine and on others
- * work on them. It judges invariants only, and takes no notice of anything else.
+ * TLC's distributed mode: one server holds the states, and workers on any machine explore them. It
+ * checks only invariants, and ignores all other properties.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -19,13 +19,13 @@ import { TLC_CODE, type TlcMessage } from "./tlc-messages.ts";
 import type { TlcProgress, TlcReport } from "./tlc-report.ts";
 
 /** Where the server of a distributed run is. */
-export interface Meeting {
+export interface ServerAddress {
   /** The name or address by which the workers reach the server. */
   readonly host: string;
   readonly port: number;
 }
 
-/** TLC's own port, and so that of a run which workers on other machines join. */
+/** TLC's default port. It is used when workers on other machines may join. */
 export const DISTRIBUTED_PORT = 10997;
 
 export const LOOPBACK = "127.0.0.1";
@@ -33,8 +33,8 @@ export const LOOPBACK = "127.0.0.1";
 export interface DistributedRun extends ModelChecker {
   readonly folder: string;
   readonly model: Model;
-  readonly meeting: Meeting;
-  /** How many workers are started here, each a process of one thread. */
+  readonly server: ServerAddress;
+  /** How many workers to start on this machine. Each is a process with one thread. */
   readonly workers: number;
   readonly onProgress?: (progress: TlcProgress) => void;
   /** The server waits for workers. */
@@ -44,9 +44,9 @@ export interface DistributedRun extends ModelChecker {
 }
 
 /**
- * Why the distributed mode must not be asked about a model, in words; null where it may. It
- * evaluates no property of steps or behaviours, has no random behaviours, and of a property that
- * falls it says neither the name nor the way there.
+ * Why the distributed mode cannot check a model, or null if it can. It evaluates no property of
+ * steps or behaviours, and has no random behaviours. It gives neither the name of a violated
+ * property nor a counterexample.
  */
 export async function whyNotDistributed(
   folder: string,
@@ -54,7 +54,7 @@ export async function whyNotDistributed(
 ): Promise<string | null> {
   if (model.simulate !== undefined) return "its behaviours are random, and not shared out";
   if (model.expected !== "pass") {
-    return `TLC's distributed mode does not say which property falls, and ${model.expected} must`;
+    return `TLC's distributed mode does not name a violated property, and this model must violate ${model.expected}`;
   }
   const { properties } = parseConfiguration(await readFile(join(folder, model.config), "utf8"));
   if (properties.length === 0) return null;
@@ -70,33 +70,33 @@ export async function freePort(): Promise<number> {
   return port;
 }
 
-/** How often a search is run that TLC's server loses at its end. */
-const MOST_RUNS = 3;
+/** How often a search is tried if TLC's server crashes at its end. */
+const MAX_ATTEMPTS = 3;
 
 /**
- * Runs the server to the end of the search, with as many workers as are asked for here. Where they
- * are all from here, a search that the server loses at its end is run again.
+ * Runs the server and the local workers until the search ends. If the server crashes at the end and
+ * there are local workers, the search is run again.
  */
 export async function runDistributed(run: DistributedRun): Promise<TlcReport> {
   for (let runs = 1; ; runs++) {
     const report = await withScratchFolder("lockstep-distributed-", (scratch) =>
       runOnce(run, scratch),
     );
-    if (!isLostAtItsEnd(report)) return report;
-    if (runs < MOST_RUNS && run.workers > 0) continue;
-    return { ...report, problem: `${LOST_AT_ITS_END}\n${report.problem}` };
+    if (!crashedAtEnd(report)) return report;
+    if (runs < MAX_ATTEMPTS && run.workers > 0) continue;
+    return { ...report, problem: `${CRASH_MESSAGE}\n${report.problem}` };
   }
 }
 
-const LOST_AT_ITS_END =
+const CRASH_MESSAGE =
   "TLC's server lost a whole search at its end, by a fault of its own. Run it again.";
 
 /**
- * TLC's server reads the work of each worker to print its progress, and throws where a worker has
- * just been told that there is no more: TLCServer.getNewStates, of TLC 2.18. The search is
- * over then, but nothing was said of what it found.
+ * A race in TLC 2.18, in TLCServer.getNewStates. To print its progress, the server reads each
+ * worker's states. It throws if a worker has just learned that no work is left. The search is
+ * complete then, but its result is lost.
  */
-function isLostAtItsEnd({ result, problem }: TlcReport): boolean {
+function crashedAtEnd({ result, problem }: TlcReport): boolean {
   return result === "error" && problem !== null && problem.includes('"this.states" is null');
 }
 
@@ -118,17 +118,17 @@ async function runOnce(run: DistributedRun, scratch: string): Promise<TlcReport>
 }
 
 /**
- * Works for a server until it is done. The worker is given the model by the server.
+ * Works for a server until it is done. The server sends the model.
  *
- * @returns the exit code of TLC; null where it was killed
+ * @returns the exit code of TLC, or null if it was killed
  */
 export async function joinDistributed(
   checker: ModelChecker,
-  meeting: Meeting,
+  server: ServerAddress,
   threads: number,
 ): Promise<number | null> {
   return await withScratchFolder("lockstep-worker-", async (scratch) => {
-    const worker = startWorker({ ...checker, meeting }, threads, scratch, "shown");
+    const worker = startWorker({ ...checker, server }, threads, scratch, "shown");
     killAtExit(worker);
     await once(worker, "exit");
     return worker.exitCode;
@@ -136,7 +136,7 @@ export async function joinDistributed(
 }
 
 function startWorker(
-  { java, jar, meeting }: ModelChecker & { readonly meeting: Meeting },
+  { java, jar, server }: ModelChecker & { readonly server: ServerAddress },
   threads: number,
   folder: string,
   output: "shown" | "hidden" = "hidden",
@@ -147,29 +147,29 @@ function startWorker(
     [
       "-XX:+UseParallelGC",
       `-Djava.io.tmpdir=${folder}`,
-      ...(meeting.host === LOOPBACK ? [`-Djava.rmi.server.hostname=${LOOPBACK}`] : []),
-      `-Dtlc2.tool.distributed.TLCServer.port=${meeting.port}`,
+      ...(server.host === LOOPBACK ? [`-Djava.rmi.server.hostname=${LOOPBACK}`] : []),
+      `-Dtlc2.tool.distributed.TLCServer.port=${server.port}`,
       `-Dtlc2.tool.distributed.TLCWorker.threadCount=${threads}`,
-      ...["-cp", jar, "tlc2.tool.distributed.TLCWorker", meeting.host],
+      ...["-cp", jar, "tlc2.tool.distributed.TLCWorker", server.host],
     ],
-    // What a worker says goes to stderr, since stdout is for the result.
+    // A worker's output goes to stderr, because stdout is for the result.
     { stdio: output === "shown" ? ["ignore", 2, 2] : "ignore" },
   );
-  // The run goes on without a worker that could not be started; nobody else may be told.
+  // The run continues without a worker that could not start.
   worker.on("error", () => undefined);
   return worker;
 }
 
-function serverJob({ java, jar, folder, model, meeting }: DistributedRun): TlcJob {
+function serverJob({ java, jar, folder, model, server }: DistributedRun): TlcJob {
   return {
     ...{ java, classPath: [jar], folder, main: "tlc2.tool.distributed.TLCServer" },
     flags: [
       "-XX:+UseParallelGC",
-      `-Djava.rmi.server.hostname=${meeting.host}`,
-      `-Dtlc2.tool.distributed.TLCServer.port=${meeting.port}`,
+      `-Djava.rmi.server.hostname=${server.host}`,
+      `-Dtlc2.tool.distributed.TLCServer.port=${server.port}`,
     ],
     library: specFolders().join(delimiter),
-    // This mode takes no notice of CHECK_DEADLOCK FALSE, which all of our models have.
+    // This mode ignores CHECK_DEADLOCK FALSE, which all of our models have.
     arguments: ["-tool", "-deadlock", "-config", model.config, `${model.module}.tla`],
   };
 }

@@ -1,4 +1,4 @@
-/** Reads spec/models/manifest.json: the models, and what TLC must report of each. */
+/** Reads spec/models/manifest.json: the models, and the result that each must have. */
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { packageFolder } from "../../support/environment.ts";
@@ -20,7 +20,7 @@ export interface Model {
   /** The rule that is forgotten. */
   readonly rule?: string;
   readonly bounds: string;
-  /** `pass`, or the property that must fall. */
+  /** `pass`, or the property that must be violated. */
   readonly expected: string;
   readonly size: Size;
   /** The number of workers at which the figures hold; absent: any. */
@@ -31,18 +31,18 @@ export interface Model {
   readonly depth?: number;
   /** Measured once; never compared. */
   readonly seconds?: number;
-  /** Of a model that passes: the situations that it exists for, from spec/models/situations. */
+  /** For a model that passes: the situations that it must reach, from spec/models/situations. */
   readonly reaches?: readonly string[];
   /** The faults that happen in it, for a reader. */
   readonly faults?: string;
   /** Actions that the model leaves out on purpose. */
   readonly notTaken?: readonly string[];
   /**
-   * The smaller model that counts how often each action is taken: counting doubles the time. It is
-   * the same but for its bounds, so what it can do this one can.
+   * The smaller model that counts how often each action is taken, because counting doubles the
+   * time. It differs only in its bounds, so this model can take every action that it takes.
    */
   readonly actionsCountedBy?: string;
-  /** Of a model that forgets a rule: what TLC must report where it does not. */
+  /** For a model that forgets a rule: the result that it must have with the rule restored. */
   readonly remembered?: Remembered;
 }
 
@@ -70,9 +70,9 @@ export function modelsFolder(): string {
 }
 
 /**
- * The models of a manifest, in its order. Its form is what the schema says, and a test holds the
- * manifest against the schema; here only what would mislead this program is looked at.
- * @throws Error when the file is no manifest.
+ * The models of the manifest, in order. A test checks the manifest against its schema, so only the
+ * essential fields are checked here.
+ * @throws Error if the file is not a manifest
  */
 export function readManifest(): readonly Model[] {
   const file = join(modelsFolder(), "manifest.json");

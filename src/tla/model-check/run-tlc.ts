@@ -1,8 +1,8 @@
-/** Runs TLC: on one model, or whatever else its jar does. */
+/** Runs TLC on one model. */
 import { delimiter, join, relative, resolve } from "node:path";
 import { specFolders } from "../setup/spec-folders.ts";
 import { startTlc, type TlcJob } from "../setup/start-tlc.ts";
-import { FOR_SHORT_SEARCHES, TlcInTurn } from "../setup/tlc-in-turn.ts";
+import { SHORT_SEARCH_FLAGS, TlcPool } from "../setup/tlc-pool.ts";
 import type { Checkpoints } from "./checkpoints.ts";
 import type { Model, Simulation } from "./manifest.ts";
 import { type Observer, type TlcReport, TlcReportBuilder } from "./tlc-report.ts";
@@ -13,74 +13,75 @@ export interface TlcRun extends Observer {
   readonly jar: string;
   /** The folder of the model's module. */
   readonly folder: string;
-  /** Where other modules are; absent: in spec/. */
+  /** The folders of other modules. By default, those in spec/. */
   readonly libraries?: readonly string[];
   readonly model: Pick<
     Model,
     "module" | "config" | "kind" | "simulate" | "seconds" | "generatedStates"
   >;
   readonly workers: number;
-  /** Counts how often each action is taken, for up to twice the time. */
+  /** Counts how often each action is taken. This takes up to twice the time. */
   readonly coverage: boolean;
-  /** Where TLC keeps its states, to go on from after it was stopped; absent: it does not. */
+  /** Where TLC saves checkpoints. By default it saves none. */
   readonly checkpoints?: Checkpoints | undefined;
-  /** Where TLC writes the random behaviours that it takes; absent: nowhere. */
+  /** The folder to which TLC writes its random behaviours. By default it writes none. */
   readonly behaviours?: string | undefined;
-  /** TLC is ended after so long; absent: it comes to its end. */
-  readonly mostSeconds?: number;
-  /** JVMs that are warm, for a model whose search is short; absent: it has one of its own. */
-  readonly inTurn?: TlcInTurn | undefined;
+  /** TLC is killed after this time. By default there is no limit. */
+  readonly timeoutSeconds?: number;
+  /** Warm JVMs for a short search. By default TLC gets a new JVM. */
+  readonly pool?: TlcPool | undefined;
 }
 
-/** A model that takes less than either is over before an optimising compiler has paid off. */
+/** Below either limit, a search ends before an optimising compiler pays off. */
 const SHORT_SECONDS = 5;
 const FEW_STATES = 20_000;
 
-/** Up to here a search gains more from a JVM that is warm than from a second worker. */
+/** Up to this size, a search gains more from a warm JVM than from a second worker. */
 const MANY_STATES = 500_000;
 
 /** Coverage is printed every so many minutes, and at the end: only the end matters. */
 const COVERAGE_MINUTES = "100000";
 
-/** Runs TLC to its end. What goes wrong inside of TLC is in the report; it leaves no file behind. */
+/** Runs TLC to its end, and leaves no file behind. Errors inside TLC are in the report. */
 export async function runTlc(run: TlcRun): Promise<TlcReport> {
-  const { java, jar, folder, model, checkpoints, coverage, mostSeconds } = run;
+  const { java, jar, folder, model, checkpoints, coverage, timeoutSeconds } = run;
   const flags = jvmFlags(model);
   const mayBeWarm = checkpoints === undefined && model.simulate === undefined;
-  const shared = mayBeWarm && isForTurn(model) ? run.inTurn : undefined;
-  // A long search that counts actions gains from `TlcInTurn` too.
+  const shared = mayBeWarm && suitsPool(model) ? run.pool : undefined;
+  // A long search that counts actions gains from a pool too: see `TlcLoop.java`.
   const isLongCount = coverage && !isShort(model) && model.generatedStates !== undefined;
-  const own = mayBeWarm && isLongCount && !shared ? new TlcInTurn({ java, jar, flags }) : undefined;
-  const warm = shared ?? own;
+  const privatePool =
+    mayBeWarm && isLongCount && !shared ? new TlcPool({ java, jar, flags }) : undefined;
+  const pool = shared ?? privatePool;
   // In a warm JVM, TLC looks for each file from the model's folder.
-  const config = warm ? relative(folder, resolve(folder, model.config)) : model.config;
+  const config = pool ? relative(folder, resolve(folder, model.config)) : model.config;
   const job: TlcJob = {
-    ...{ java, classPath: [jar], flags, folder, warm },
+    ...{ java, classPath: [jar], flags, folder, pool },
     library: (run.libraries ?? specFolders()).join(delimiter),
     arguments: modelArguments({ ...run, model: { ...model, config } }),
     states: checkpoints && checkpointArguments(checkpoints),
-    mostMilliseconds: mostSeconds && mostSeconds * 1000,
+    timeoutMilliseconds: timeoutSeconds && timeoutSeconds * 1000,
   };
-  return await reportOn(job, run).finally(() => own?.close());
+  return await reportOn(job, run).finally(() => privatePool?.close());
 }
 
-/** Runs TLC on a model. What goes wrong inside of TLC is in the report. */
+/** Runs a job of TLC, and reads its output. Errors inside TLC are in the report. */
 export function reportOn(job: TlcJob, run: Observer & Pick<TlcRun, "model">): Promise<TlcReport> {
   const newReader = () => new TlcReportBuilder(run, run.model.simulate !== undefined);
   return startTlc(job, newReader, ({ result }) => result === "error");
 }
 
-/** Whether one worker searches the model in a JVM that others have warmed, where there is one. */
-export function isForTurn({ simulate, ...model }: TlcRun["model"]): boolean {
+/** Whether the model is small enough to run with one worker in a warm JVM. */
+export function suitsPool({ simulate, ...model }: TlcRun["model"]): boolean {
   return simulate === undefined && (isShort(model) || (model.generatedStates ?? 0) < MANY_STATES);
 }
 
-/** What TLC is told of the model, and of how to go through it. */
+/** TLC's arguments for the model and the kind of search. */
 function modelArguments(run: TlcRun): string[] {
   const { model } = run;
   return [
     ...["-tool", "-workers", String(run.workers)],
-    // A liveness property judged once, on the whole graph: so its counts and verdict repeat.
+    // Check liveness once, on the whole graph, so that the counts and the verdict repeat.
     ...(model.kind === "liveness" ? ["-lncheck", "final"] : []),
     ...(run.coverage ? ["-coverage", COVERAGE_MINUTES] : []),
     ...(model.simulate === undefined ? [] : simulationArguments(model.simulate, run.behaviours)),
@@ -88,19 +89,19 @@ function modelArguments(run: TlcRun): string[] {
   ];
 }
 
-/** Where the states are kept, how often they are saved and from which ones TLC goes on. */
+/** TLC's arguments for saving or resuming checkpoints. */
 function checkpointArguments(checkpoints: Checkpoints): string[] {
-  // TLC draws the polynomial of its fingerprints anew for each run, which would make strangers of
-  // the states that another run has saved: they would be found, and counted, again.
+  // By default TLC picks a random fingerprint polynomial for each run. A resumed run would then not
+  // recognise the saved states, and would count them again.
   const every = ["-checkpoint", String(checkpoints.minutes), "-fp", "0"];
   return checkpoints.resume === null
     ? [...every, "-metadir", checkpoints.folder]
     : [...every, "-recover", checkpoints.resume];
 }
 
-/** Java that starts fast for what takes seconds, and Java that works fast for the rest. */
+/** Flags for a fast start if the search takes seconds, and for throughput otherwise. */
 function jvmFlags(model: TlcRun["model"]): readonly string[] {
-  return isShort(model) ? FOR_SHORT_SEARCHES : ["-XX:+UseParallelGC"];
+  return isShort(model) ? SHORT_SEARCH_FLAGS : ["-XX:+UseParallelGC"];
 }
 
 function isShort({ seconds = Infinity, generatedStates = Infinity }: TlcRun["model"]): boolean {

@@ -1,16 +1,16 @@
-/** Runs tasks of known width at the same time, as many as fit on the cores. */
+/** Runs as many tasks at the same time as fit on the cores. */
 
 export interface Task<Result> {
-  /** How many cores it takes; one that takes more than there are runs alone. */
+  /** How many cores it needs. A task that needs more than the machine has runs alone. */
   readonly cores: number;
-  /** It takes so long that it is begun before the others, which end meanwhile. */
+  /** A long task starts first, so that the short ones finish while it runs. */
   readonly isLong?: boolean;
   run(): Promise<Result>;
 }
 
 /**
- * Runs the tasks, the long ones first, and yields their results in the order of the tasks.
- * The first error ends it: nothing more is begun, and what runs comes to its end.
+ * Runs the tasks, the long ones first, and yields their results in the order of the tasks. After an
+ * error no more tasks start, and the running ones finish.
  */
 export async function* shareCores<Result>(
   tasks: readonly Task<Result>[],
@@ -24,15 +24,15 @@ export async function* shareCores<Result>(
   let free = cores;
   let isOver = false;
 
-  const beginWhatFits = (): void => {
+  const startWhatFits = (): void => {
     for (let next = waiting[0]; next !== undefined; next = waiting[0]) {
-      const [place, task] = next;
+      const [index, task] = next;
       if (isOver || (task.cores > free && running.size > 0)) return;
       waiting.shift();
-      results.set(place, begin(task));
+      results.set(index, start(task));
     }
   };
-  const begin = (task: Task<Result>): Promise<Result> => {
+  const start = (task: Task<Result>): Promise<Result> => {
     const result = task.run();
     const end = result.then(
       () => undefined,
@@ -43,17 +43,17 @@ export async function* shareCores<Result>(
     end.then(() => {
       free += task.cores;
       running.delete(end);
-      beginWhatFits();
+      startWhatFits();
     });
     return result;
   };
 
   try {
-    beginWhatFits();
-    for (let told = 0; told < tasks.length; told++) {
-      // What is not begun yet is, by the time that all that runs now has ended.
-      while (!results.has(told)) await Promise.race(running);
-      yield await (results.get(told) as Promise<Result>);
+    startWhatFits();
+    for (let index = 0; index < tasks.length; index++) {
+      // A task that has not started yet will start when enough running tasks have ended.
+      while (!results.has(index)) await Promise.race(running);
+      yield await (results.get(index) as Promise<Result>);
     }
   } finally {
     isOver = true;

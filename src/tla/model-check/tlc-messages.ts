@@ -39,7 +39,7 @@ const SEVERITIES = ["none", "error", "bug", "warning", "state"] as const;
 const START = /^@!@!@STARTMSG (\d+)(?::(\d))? @!@!@$/;
 const END = /^@!@!@ENDMSG \d+ @!@!@$/;
 
-/** Takes TLC's output in pieces, and gives its messages as they end. */
+/** Takes TLC's output in chunks, and reports each message when it is complete. */
 export class TlcMessageReader {
   readonly #onMessage: (message: TlcMessage) => void;
   readonly #onOther: (line: string) => void;

@@ -1,5 +1,5 @@
-/** Gathers TLC's messages into what one run has shown. */
-import { complaintOfParser, withPlaces } from "./complaints.ts";
+/** Collects TLC's messages into the report of one run. */
+import { parserErrorText, plainErrorText } from "./error-text.ts";
 import { TLC_CODE, type TlcMessage, TlcMessageReader } from "./tlc-messages.ts";
 
 /** A state of a counterexample, as TLC prints it. */
@@ -8,7 +8,7 @@ export interface PrintedState {
   readonly number: number;
   /** The action that led here, as the spec or the model names it; null for the initial state. */
   readonly action: string | null;
-  /** `/\ variable = value` lines; empty where the state is only named (stuttering, a loop). */
+  /** `/\ variable = value` lines. Empty for stuttering and for a loop. */
   readonly text: string;
   /** For a liveness counterexample: the run stutters here, or goes back to an earlier state. */
   readonly ending: "stuttering" | "loop" | null;
@@ -20,14 +20,14 @@ export interface TlcProgress {
   readonly queue: number;
 }
 
-/** What one run of TLC has shown. */
+/** The result of one run of TLC. */
 export interface TlcReport {
   /** `error`: TLC could not do its work; `problem` says why. */
   readonly result: "pass" | "fail" | "error";
-  /** The property that fell, as TLC names it; null where it names none. */
+  /** The violated property. Null if TLC does not name it. */
   readonly violated: string | null;
   readonly problem: string | null;
-  /** What TLC warned of, each once. */
+  /** TLC's warnings, without duplicates. */
   readonly warnings?: readonly string[];
   readonly counterexample: readonly PrintedState[];
   readonly distinctStates: number | null;
@@ -44,7 +44,7 @@ const STATISTICS = new RegExp(
 
 const SIMULATED = new RegExp(`${NUMBER} states (?:generated|checked)`);
 
-/** What is told of a run of TLC while it goes on. */
+/** Callbacks for a running TLC. */
 export interface Observer {
   readonly onProgress?: (progress: TlcProgress) => void;
   /** Is given each line that the spec prints, by `Print` and `PrintT`. */
@@ -53,14 +53,14 @@ export interface Observer {
   readonly onMessage?: (message: TlcMessage) => void;
 }
 
-/** Lines that say what goes on, or where in its own code the parser was. */
+/** Progress lines, and the parser's stack trace. */
 const NOISE =
   /^(Parsing file|Semantic processing|@!@!@ENDRUN|Residual stack trace)| starting at line \d+, column \d+\.$/;
 
 /** A warning about the flags that we chose. */
 const ABOUT_JAVA = /garbage collector/;
 
-/** How much of what TLC prints outside of messages is kept, to tell of a failure. */
+/** How many lines outside of messages are kept, to explain a failure. */
 const KEPT_LINES = 30;
 
 /** Reads what one run of TLC prints, with `-tool`, into a report. */
@@ -89,7 +89,10 @@ export class TlcReportBuilder {
   #counts: TlcProgress | null = null;
   #depth: number | null = null;
 
-  /** @param simulates whether TLC takes random behaviours, of which it says only that it ended */
+  /**
+   * @param simulates whether TLC explores random behaviours. It then reports no success, only its
+   * end.
+   */
   constructor(observer: Observer, simulates = false) {
     this.#observer = observer;
     this.#simulates = simulates;
@@ -114,7 +117,7 @@ export class TlcReportBuilder {
     switch (message.code) {
       case TLC_CODE.invariantViolatedInitially:
       case TLC_CODE.propertyViolatedInitially:
-        this.#fall(/(?:Invariant|Property) (\S+)/.exec(message.text)?.[1]);
+        this.#recordViolation(/(?:Invariant|Property) (\S+)/.exec(message.text)?.[1]);
         this.#states.push({
           number: 1,
           action: null,
@@ -123,19 +126,19 @@ export class TlcReportBuilder {
         });
         break;
       case TLC_CODE.invariantViolated:
-        this.#fall(/Invariant (\S+) is violated/.exec(message.text)?.[1]);
+        this.#recordViolation(/Invariant (\S+) is violated/.exec(message.text)?.[1]);
         break;
       case TLC_CODE.actionPropertyViolated:
-        this.#fall(/Action property (.+) is violated/s.exec(message.text)?.[1]);
+        this.#recordViolation(/Action property (.+) is violated/s.exec(message.text)?.[1]);
         break;
       case TLC_CODE.deadlock:
-        this.#fall("Deadlock");
+        this.#recordViolation("Deadlock");
         break;
       case TLC_CODE.temporalPropertyViolated:
-      // The distributed mode says no more than these of what fell.
+      // The distributed mode reports a violation only by these two codes.
       case TLC_CODE.behaviorUpToHere:
       case TLC_CODE.counterexample:
-        this.#fall(undefined);
+        this.#recordViolation(undefined);
         break;
       case TLC_CODE.starting:
         this.#hasStarted = true;
@@ -156,13 +159,13 @@ export class TlcReportBuilder {
         break;
       case TLC_CODE.statistics:
       case TLC_CODE.progress:
-        this.#count(message.text);
+        this.#readCounts(message.text);
         break;
       case TLC_CODE.simulationProgress:
         this.#simulated = numberIn(message.text, SIMULATED) ?? this.#simulated;
         break;
       case TLC_CODE.actionCoverage:
-        this.#cover(message.text);
+        this.#readCoverage(message.text);
         break;
       case TLC_CODE.parsingFailed:
         this.#isUnparsed = true;
@@ -170,7 +173,9 @@ export class TlcReportBuilder {
         break;
       default:
         if (message.severity === "warning" && !ABOUT_JAVA.test(message.text)) {
-          this.#warnings.add(withPlaces(message.text.replace(/\(Use the -nowarning.*/, "")).trim());
+          this.#warnings.add(
+            plainErrorText(message.text.replace(/\(Use the -nowarning.*/, "")).trim(),
+          );
         }
         if (message.severity === "error" || message.severity === "bug") {
           this.#problems.push(message.text);
@@ -183,7 +188,8 @@ export class TlcReportBuilder {
     this.#reader.end();
     const isSilent = !this.#succeeded || (this.#simulates && !this.#simulated);
     const isBroken = this.#problems.length > 0 || (isSilent && !this.#failed);
-    const result = isBroken ? "error" : this.#failed ? "fail" : "pass";
+    let result: TlcReport["result"] = this.#failed ? "fail" : "pass";
+    if (isBroken) result = "error";
     return {
       result,
       violated: this.#violated,
@@ -198,19 +204,19 @@ export class TlcReportBuilder {
   }
 
   #problem(exitCode: number | null, otherOutput: string): string {
-    if (this.#isUnparsed) return complaintOfParser(otherOutput);
-    const told = this.#problems.join("\n").trim();
-    return told === ""
+    if (this.#isUnparsed) return parserErrorText(otherOutput);
+    const problems = this.#problems.join("\n").trim();
+    return problems === ""
       ? `TLC ended with exit code ${exitCode}:\n${otherOutput.trim()}`
-      : withPlaces(told);
+      : plainErrorText(problems);
   }
 
-  #fall(property: string | undefined): void {
+  #recordViolation(property: string | undefined): void {
     this.#failed = true;
     this.#violated ??= property ?? null;
   }
 
-  #count(text: string): void {
+  #readCounts(text: string): void {
     const match = STATISTICS.exec(text);
     if (match === null) return;
     this.#counts = {
@@ -221,8 +227,11 @@ export class TlcReportBuilder {
     this.#observer.onProgress?.(this.#counts);
   }
 
-  /** `<Action line … of module …>: distinct:generated`; an action may be in several places. */
-  #cover(text: string): void {
+  /**
+   * Reads `<Action line … of module …>: distinct:generated`. One action may have several such
+   * lines.
+   */
+  #readCoverage(text: string): void {
     const match = /^<(\S+) .*>: [0-9]+:([0-9]+)$/.exec(text.trim());
     const name = match?.[1];
     if (name === undefined) return;
@@ -234,12 +243,12 @@ function printedState(text: string): PrintedState {
   const [first = "", ...rest] = text.split("\n");
   const number = Number(/^(\d+): /.exec(first)?.[1] ?? 0);
   const action = /^\d+: <(\S+) line /.exec(first)?.[1] ?? null;
-  const ending = first.includes("Stuttering")
-    ? "stuttering"
-    : first.includes("Back to state")
-      ? "loop"
-      : null;
-  return { number, action, text: rest.join("\n").trim(), ending };
+  return { number, action, text: rest.join("\n").trim(), ending: endingOf(first) };
+}
+
+function endingOf(heading: string): PrintedState["ending"] {
+  if (heading.includes("Stuttering")) return "stuttering";
+  return heading.includes("Back to state") ? "loop" : null;
 }
 
 function numberIn(text: string, pattern: RegExp): number | null {

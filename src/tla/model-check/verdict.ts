@@ -1,4 +1,4 @@
-/** Holds what TLC reported of a model against what the manifest says of it. */
+/** Compares TLC's report on a model with the manifest. */
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseConfiguration } from "../compiler/configuration.ts";
@@ -6,31 +6,31 @@ import { type CounterexampleStep, explain } from "./counterexample.ts";
 import type { Model } from "./manifest.ts";
 import type { TlcReport } from "./tlc-report.ts";
 
-/** What became of one model. */
+/** The verdict on one model. */
 export interface ModelVerdict {
   readonly name: string;
   readonly size: Model["size"];
-  /** `pass`, or the property that must fall. */
+  /** `pass`, or the property that must be violated. */
   readonly expected: string;
   readonly result: TlcReport["result"];
-  /** The property that fell. */
+  /** The violated property. */
   readonly violated: string | null;
   readonly distinctStates: number | null;
   readonly generatedStates: number | null;
   readonly depth: number | null;
   readonly seconds: number;
   readonly workers: number;
-  /** How often each action was taken; empty where it was not counted. */
+  /** How often each action was taken. Empty if that was not counted. */
   readonly actions: Readonly<Record<string, number>>;
   /** The invariants and properties of the configuration, and `Deadlock` if it is looked for. */
   readonly checked: readonly string[];
-  /** What the engine warned of. */
+  /** The engine's warnings. */
   readonly warnings: readonly string[];
-  /** Whether all is as the manifest says. */
+  /** Whether the result matches the manifest. */
   readonly ok: boolean;
-  /** What is not. */
+  /** Each difference from the manifest. */
   readonly problems: readonly string[];
-  /** Of a model in which a property fell. */
+  /** Empty unless a property is violated. */
   readonly counterexample: readonly CounterexampleStep[];
 }
 
@@ -39,13 +39,13 @@ export interface Measured {
   readonly seconds: number;
   readonly workers: number;
   readonly folder: string;
-  /** What found it; TLC where it is not said. */
+  /** The engine's name in messages. By default, TLC. */
   readonly engine?: string;
-  /** Whether TLC went on with what another run had saved, and has generated the rest only. */
+  /** Whether TLC resumed a checkpoint. It has then generated only the remaining states. */
   readonly isResumed?: boolean;
 }
 
-/** Everything that is not as the manifest says is a problem; without any the model is ok. */
+/** Each difference from the manifest is a problem. A model without problems is ok. */
 export function judge(model: Model, measured: Measured): ModelVerdict {
   const { report, seconds, workers, engine = "TLC" } = measured;
   const configuration = parseConfiguration(
@@ -79,15 +79,15 @@ export function judge(model: Model, measured: Measured): ModelVerdict {
   };
 }
 
-/** The depth of the search; where a property fell, the number of states that lead there. */
+/** The depth of the search, or the length of the counterexample if there is one. */
 function depthOf(report: TlcReport): number | null {
   if (report.result !== "fail") return report.depth;
   return report.counterexample.filter(({ ending }) => ending === null).length;
 }
 
 /**
- * TLC names an invariant, and an action property that has a name; of a temporal property it says
- * that one fell, and of a refinement where its formula stands. Both are sure only where the
+ * TLC names a violated invariant, and an action property that has a name. For a temporal property
+ * it gives no name, and for a refinement only a location. Those two are known only if the
  * configuration has one PROPERTY.
  */
 function violatedProperty(report: TlcReport, properties: readonly string[]): string | null {
@@ -107,18 +107,19 @@ function resultProblems(
   if (model.expected === "pass") {
     return report.result === "pass" ? [] : [`${violated ?? "a property"} does not hold`];
   }
-  if (report.result === "pass") return [`${model.expected} should have fallen, and nothing did`];
+  if (report.result === "pass")
+    return [`${model.expected} should be violated, but every property holds`];
   if (violated === model.expected) return [];
   return [
     violated === null
-      ? `TLC does not say which property fell: give the model one PROPERTY (${model.expected})`
-      : `${model.expected} should have fallen, and ${violated} did`,
+      ? `TLC does not say which property is violated: give the model one PROPERTY (${model.expected})`
+      : `${model.expected} should be violated, but ${violated} is`,
   ];
 }
 
 /**
- * The counts of a model that passes are those of its states, however many workers there are.
- * Those of a model that fails, and any depth, repeat at one worker only.
+ * The counts of a passing model do not depend on the number of workers. The depth, and the counts
+ * of a failing model, repeat only with one worker.
  */
 function countProblems(model: Model, measured: Measured, engine: string): string[] {
   const { report, workers, isResumed = false } = measured;
@@ -137,7 +138,7 @@ function countProblems(model: Model, measured: Measured, engine: string): string
   return problems;
 }
 
-/** An action that is never taken is not checked: a model that passes must take all of its own. */
+/** An action that is never taken is not checked, so a passing model must take all its actions. */
 function coverageProblems(model: Model, report: TlcReport): string[] {
   if (report.result !== "pass") return [];
   return [...report.actions]

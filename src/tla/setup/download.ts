@@ -1,4 +1,4 @@
-/** Downloads a small file, and gives a file its name only where its SHA-256 is the right one. */
+/** Downloads a small file, and saves it only if its SHA-256 is correct. */
 import { createHash } from "node:crypto";
 import { readFile, rename, rm, writeFile } from "node:fs/promises";
 import { EnvironmentError } from "../../support/environment-error.ts";
@@ -8,9 +8,9 @@ export interface Download {
   readonly url: string;
   /** The value of the header Authorization. */
   readonly authorization?: string | undefined;
-  /** Told how far it is, now and then. */
+  /** Called as the data arrives. */
   readonly onProgress?: (received: number, total: number) => void;
-  /** How long the other side may be silent. */
+  /** How long the server may be silent. */
   readonly stallMilliseconds?: number;
   /** The wait before the second attempt; it doubles with each. */
   readonly retryMilliseconds?: number;
@@ -19,8 +19,8 @@ export interface Download {
 const ATTEMPTS = 4;
 
 /**
- * Fetches the file by HTTP, again where asking again may help.
- * @throws EnvironmentError when it cannot be had.
+ * Fetches the file by HTTP, and retries after errors that may be temporary.
+ * @throws EnvironmentError if it cannot be fetched
  */
 export async function download(wanted: Download): Promise<Buffer> {
   let wait = wanted.retryMilliseconds ?? 500;
@@ -29,7 +29,7 @@ export async function download(wanted: Download): Promise<Buffer> {
       return await fetchOnce(wanted);
     } catch (error) {
       if (error instanceof EnvironmentError) throw error;
-      if (attempt === ATTEMPTS) throw failed(wanted, reasonOf(error));
+      if (attempt === ATTEMPTS) throw downloadError(wanted, reasonOf(error));
       await new Promise((resolve) => setTimeout(resolve, wait));
       wait *= 2;
     }
@@ -48,8 +48,8 @@ async function fetchOnce(wanted: Download): Promise<Buffer> {
     const response = await fetch(url, { headers, signal: stall.signal });
     if (!response.ok) {
       const answer = `the server answered ${response.status} ${response.statusText}`.trim();
-      const mayPass = response.status >= 500 || [408, 429].includes(response.status);
-      throw mayPass ? new Error(answer) : failed(wanted, answer);
+      const isTemporary = response.status >= 500 || [408, 429].includes(response.status);
+      throw isTemporary ? new Error(answer) : downloadError(wanted, answer);
     }
     const total = Number(response.headers.get("content-length"));
     const chunks: Uint8Array[] = [];
@@ -66,7 +66,7 @@ async function fetchOnce(wanted: Download): Promise<Buffer> {
   }
 }
 
-function failed({ url }: Download, reason: string): EnvironmentError {
+function downloadError({ url }: Download, reason: string): EnvironmentError {
   return new EnvironmentError(`${url} could not be fetched: ${reason}`);
 }
 
@@ -77,10 +77,10 @@ function reasonOf(error: unknown): string {
 }
 
 /**
- * Writes what came from somewhere under a name, in one step: whoever finds the file finds all of it.
- * @throws EnvironmentError where it is another file than the one that was meant.
+ * Verifies the bytes, and writes them atomically: a reader never sees part of the file.
+ * @throws EnvironmentError if their SHA-256 is wrong
  */
-export async function keep(
+export async function saveVerified(
   bytes: Buffer,
   { from, file, sha256 }: { readonly from: string; readonly file: string; readonly sha256: string },
 ): Promise<void> {

@@ -11,9 +11,9 @@ export const OLDEST_JAVA = 11;
 export interface Java {
   /** The path of `java`. */
   readonly java: string;
-  /** The path of `javac`, where there is one: a JRE has none. */
+  /** The path of `javac`. A JRE has none. */
   readonly javac: string | undefined;
-  /** As `java -version` words it: "17.0.15". */
+  /** As `java -version` prints it: "17.0.15". */
   readonly version: string;
   /** 17 of "17.0.15", 8 of "1.8.0_392". */
   readonly major: number;
@@ -21,7 +21,7 @@ export interface Java {
 
 /**
  * The Java of JAVA_HOME, else of the PATH.
- * @throws EnvironmentError where there is none, or it is too old.
+ * @throws EnvironmentError if there is none, or it is too old
  */
 export async function locateJava(env: Environment = process.env): Promise<Java> {
   const java = findTool("java", env);

@@ -33,11 +33,14 @@ export function modulePath(module: string): string {
   return relative(packageFolder(), file).replaceAll(sep, "/");
 }
 
-/** The paths of the modules that are not models. With the ending `.cfg`, of their configurations. */
-export function specModules(ending = ".tla", folders = specFolders()): readonly string[] {
+/**
+ * The paths of the modules that are not models. With the extension `.cfg`, those of their
+ * configurations.
+ */
+export function specModules(extension = ".tla", folders = specFolders()): readonly string[] {
   return folders.flatMap((folder) =>
     readdirSync(folder)
-      .filter((name) => name.endsWith(ending) && !name.startsWith("MC"))
+      .filter((name) => name.endsWith(extension) && !name.startsWith("MC"))
       .sort()
       .map((name) => join(folder, name)),
   );

@@ -1,25 +1,27 @@
-/** The one place that starts TLC: in a JVM that is warm already, or else in one of its own. */
+/** Starts TLC, in a warm JVM if possible and otherwise in a new one. No other file starts it. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { delimiter, join } from "node:path";
 import { killAtExit, withScratchFolder } from "../../support/scratch.ts";
-import type { TlcInTurn, TurnOfTlc } from "./tlc-in-turn.ts";
-import type { Listener } from "./warm-jvm.ts";
+import type { Listener } from "./jvm-pool.ts";
+import type { TlcInvocation, TlcPool } from "./tlc-pool.ts";
 
-export interface TlcJob extends TurnOfTlc {
+export interface TlcJob extends TlcInvocation {
   readonly java: string;
   /** TLC's jar, and folders with further classes. */
   readonly classPath: readonly string[];
-  /** For a JVM of its own. */
+  /** Java's flags, if a new JVM is started. */
   readonly flags: readonly string[];
   /** The class to run, if it is not the usual one. */
   readonly main?: string;
-  /** TLC's arguments that say where it keeps its states. By default they go with the run. */
+  /**
+   * TLC's arguments that say where it keeps its states. By default they are deleted after the run.
+   */
   readonly states?: readonly string[] | undefined;
-  /** A JVM of its own is killed after so long. */
-  readonly mostMilliseconds?: number | undefined;
-  /** Tried first. */
-  readonly warm?: TlcInTurn | undefined;
+  /** A new JVM is killed after this time. */
+  readonly timeoutMilliseconds?: number | undefined;
+  /** This pool is tried first. */
+  readonly pool?: TlcPool | undefined;
 }
 
 /** Reads the output of one attempt. */
@@ -31,7 +33,8 @@ export interface Reader<Result> extends Listener {
 /**
  * Runs TLC to its end, and leaves no file behind. It is killed if this process exits.
  *
- * @param isFailure an earlier run in a warm JVM may be the cause of a failure, so TLC then runs again
+ * @param isFailure if it is true for the result of a warm JVM, TLC runs again in a new one, because
+ * an earlier run may have caused the failure
  * @throws the system's error if Java cannot be started
  */
 export async function startTlc<Result>(
@@ -39,9 +42,9 @@ export async function startTlc<Result>(
   newReader: () => Reader<Result>,
   isFailure: (result: Result) => boolean,
 ): Promise<Result> {
-  if (job.warm !== undefined) {
+  if (job.pool !== undefined) {
     const reader = newReader();
-    const done = await job.warm.run(job, reader);
+    const done = await job.pool.run(job, reader);
     const result = done && reader.report(done.code);
     if (result !== null && !isFailure(result)) return result;
   }
@@ -54,7 +57,7 @@ export async function startTlc<Result>(
     const reader = newReader();
     const child = spawn(job.java, args, { cwd: job.folder, stdio: ["ignore", "pipe", "pipe"] });
     const kill = killAtExit(child);
-    const timer = job.mostMilliseconds && setTimeout(kill, job.mostMilliseconds);
+    const timer = job.timeoutMilliseconds && setTimeout(kill, job.timeoutMilliseconds);
     child.stdout.setEncoding("utf8").on("data", (text: string) => reader.onText(text));
     child.stderr.setEncoding("utf8").on("data", (text: string) => reader.onError(text));
     await once(child, "close").finally(() => clearTimeout(timer));

@@ -13,7 +13,7 @@ import {
 import { EnvironmentError } from "../../support/environment-error.ts";
 import { makeCacheFolder, statsOf } from "../../support/folders.ts";
 import { makeScratchFolder } from "../../support/scratch.ts";
-import { type Download, download, keep, sha256Of } from "./download.ts";
+import { type Download, download, saveVerified, sha256Of } from "./download.ts";
 
 export { locateJava } from "./java.ts";
 
@@ -34,20 +34,20 @@ const FALLBACK_MILLISECONDS = 180_000;
 
 export interface TlcJar {
   readonly jar: string;
-  /** Who says so: TLA2TOOLS_JAR, our cache, or the user's Maven repository. */
+  /** Where it was found: TLA2TOOLS_JAR, our cache, or the user's Maven repository. */
   readonly from: "TLA2TOOLS_JAR" | "cache" | "maven";
 }
 
 export interface LocateOptions {
   readonly env?: Environment;
-  /** Told what goes on while the jar is fetched: whole lines without a newline. */
+  /** Gets progress lines, without a newline, while the jar is fetched. */
   readonly onProgress?: ((line: string) => void) | undefined;
 }
 
 /**
- * The path of TLC's jar: TLA2TOOLS_JAR, else of the cache folder, where it is fetched from Maven
- * Central when it is not there yet. Safe to call from several processes at once.
- * @throws EnvironmentError when there is none and none can be fetched, with what to do.
+ * The path of TLC's jar: TLA2TOOLS_JAR, or else the cached one. A missing jar is fetched from Maven
+ * Central. Several processes may call this at once.
+ * @throws EnvironmentError if there is none and none can be fetched, with advice
  */
 export async function locateTlc(options: LocateOptions = {}): Promise<string> {
   const env = options.env ?? process.env;
@@ -56,7 +56,7 @@ export async function locateTlc(options: LocateOptions = {}): Promise<string> {
 }
 
 /**
- * The jar that is here already, its SHA-256 verified; undefined where it has to be fetched.
+ * Finds a jar on this machine, and verifies its SHA-256. Undefined if it must be fetched.
  * @throws EnvironmentError when TLA2TOOLS_JAR names no file.
  */
 export async function findTlc(env: Environment = process.env): Promise<TlcJar | undefined> {
@@ -87,25 +87,25 @@ async function isTlc(file: string): Promise<boolean> {
   return statsOf(file)?.isFile() === true && (await sha256Of(file)) === TLC.sha256;
 }
 
-/** By Node itself; by curl, which knows proxies; or by mvn, which knows company mirrors. */
-async function fetchTlc(env: Environment, say = (_line: string): void => {}): Promise<string> {
+/** Tries Node's fetch, curl (which knows proxies) and mvn (which knows company mirrors). */
+async function fetchTlc(env: Environment, report = (_line: string): void => {}): Promise<string> {
   const jar = cachedJar(env);
   makeCacheFolder(dirname(jar));
   const { url, authorization } = addressOfJar(env.LOCKSTEP_MAVEN_REPOSITORY || MAVEN_CENTRAL);
-  say(`fetching TLC ${TLC.version} (2.6 MB, once) into ${dirname(jar)}`);
+  report(`fetching TLC ${TLC.version} (2.6 MB, once) into ${dirname(jar)}`);
   // Other users of the machine can read a command line, so curl gets the password as its input.
   const config = authorization === undefined ? "" : `header = "Authorization: ${authorization}"\n`;
-  const byNode = () => download({ url, authorization, onProgress: quarterly(say) });
+  const byNode = () => download({ url, authorization, onProgress: reportQuarters(report) });
   const byCurl = () => fetchBy("curl", env, (file) => [...CURL, file, url], config);
   const byMaven = () =>
     fetchBy("mvn", env, (file) => [...MVN, `-DoutputDirectory=${dirname(file)}`]);
   // Node's fetch ignores a proxy, and takes minutes to find that there is no direct way.
   const hasProxy = Object.keys(env).some((name) => /^(https?|all)_proxy$/i.test(name) && env[name]);
-  const ways = hasProxy ? [byCurl, byNode, byMaven] : [byNode, byCurl, byMaven];
+  const methods = hasProxy ? [byCurl, byNode, byMaven] : [byNode, byCurl, byMaven];
   const reasons: string[] = [];
-  for (const way of ways) {
+  for (const method of methods) {
     try {
-      await keep(await way(), { from: url, file: jar, sha256: TLC.sha256 });
+      await saveVerified(await method(), { from: url, file: jar, sha256: TLC.sha256 });
       return jar;
     } catch (error) {
       if (!(error instanceof EnvironmentError)) throw error;
@@ -120,7 +120,7 @@ async function fetchTlc(env: Environment, say = (_line: string): void => {}): Pr
   );
 }
 
-/** The address of the jar, and apart from it the name and password that a mirror's address may have. */
+/** Splits a mirror's address into the jar's URL and the credentials. */
 function addressOfJar(repository: string): Pick<Download, "url" | "authorization"> {
   const text = `${repository.replace(/\/+$/, "")}/${TLC.path}`;
   const url = URL.canParse(text) ? new URL(text) : null;
@@ -142,18 +142,18 @@ function addressOfJar(repository: string): Pick<Download, "url" | "authorization
 const CURL = "--config - --fail --silent --show-error --location --retry 2 --output".split(" ");
 const MVN = ["--batch-mode", "--quiet", "dependency:copy", `-Dartifact=${TLC.artifact}`];
 
-/** Tells of every quarter of the file. */
-function quarterly(say: (line: string) => void): NonNullable<Download["onProgress"]> {
-  let told = 0;
+/** Reports progress after each quarter of the file. */
+function reportQuarters(report: (line: string) => void): NonNullable<Download["onProgress"]> {
+  let reported = 0;
   return (received, total) => {
     const quarter = total > 0 ? Math.floor((received * 4) / total) : 0;
-    if (quarter <= told) return;
-    told = quarter;
-    say(`fetching TLC: ${quarter * 25} %`);
+    if (quarter <= reported) return;
+    reported = quarter;
+    report(`fetching TLC: ${quarter * 25} %`);
   };
 }
 
-/** What another program has put into a file of this name. */
+/** Runs a program that downloads the jar, and returns the jar's bytes. */
 async function fetchBy(
   name: string,
   env: Environment,

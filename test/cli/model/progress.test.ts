@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { CommandIo } from "../../../src/cli/command.ts";
-import { progressOf } from "../../../src/cli/model/text.ts";
+import { modelProgressReporter } from "../../../src/cli/model/text.ts";
 import { readManifest } from "../../../src/tla/model-check/manifest.ts";
 
 const model = readManifest().find(({ name }) => name === "Reduced3x2");
@@ -25,7 +25,7 @@ function toldAt(generatedStates: number): string {
     env: {},
     color: false,
   };
-  const tell = progressOf(model, 2, io);
+  const tell = modelProgressReporter(model, 2, io);
   vi.advanceTimersByTime(10_000);
   tell({ generatedStates, distinctStates: 100_000, queue: 5_000 });
   return told;

@@ -12,7 +12,7 @@ import { BOOK } from "../../../src/support/page.mjs";
 import type { TlcRun } from "../../../src/tla/model-check/run-tlc.ts";
 import type { TlcReport } from "../../../src/tla/model-check/tlc-report.ts";
 import { TLC } from "../../../src/tla/setup/tlc.ts";
-import { TlcInTurn } from "../../../src/tla/setup/tlc-in-turn.ts";
+import { TlcPool } from "../../../src/tla/setup/tlc-pool.ts";
 import { lockstepAgain } from "../../cli/program.ts";
 import { isLong } from "../../nightly.ts";
 import { recordOfDigests } from "../../spec/on-record.ts";
@@ -45,7 +45,7 @@ const WRONG: Readonly<Record<string, readonly string[]>> = {
 };
 
 const shared = vi.hoisted(() => ({
-  jvm: undefined as TlcInTurn | undefined,
+  jvm: undefined as TlcPool | undefined,
   reports: new Map<string, Promise<TlcReport>>(),
 }));
 
@@ -53,9 +53,9 @@ const shared = vi.hoisted(() => ({
 vi.mock("../../../src/tla/model-check/run-tlc.ts", async (importOriginal) => {
   const real = await importOriginal<typeof import("../../../src/tla/model-check/run-tlc.ts")>();
   const runTlc = (run: TlcRun): Promise<TlcReport> => {
-    shared.jvm ??= new TlcInTurn({ java: run.java, jar: run.jar });
+    shared.jvm ??= new TlcPool({ java: run.java, jar: run.jar });
     const key = join(run.folder, run.model.config);
-    const report = shared.reports.get(key) ?? real.runTlc({ ...run, inTurn: shared.jvm });
+    const report = shared.reports.get(key) ?? real.runTlc({ ...run, pool: shared.jvm });
     shared.reports.set(key, report);
     return report;
   };

@@ -12,7 +12,7 @@ import { exploreCompiled } from "../../../src/tla/model-check/compiled/explore-m
 import { parseModule } from "../../../src/tla/model-check/compiled/parsed-models.ts";
 import { runTlc } from "../../../src/tla/model-check/run-tlc.ts";
 import type { TlcReport } from "../../../src/tla/model-check/tlc-report.ts";
-import { FOR_SHORT_SEARCHES, TlcInTurn } from "../../../src/tla/setup/tlc-in-turn.ts";
+import { SHORT_SEARCH_FLAGS, TlcPool } from "../../../src/tla/setup/tlc-pool.ts";
 import { isLong } from "../../nightly.ts";
 import { randomModel } from "./random-models.ts";
 
@@ -39,9 +39,9 @@ test.for(STARTS)(
   { timeout: 3_600_000 },
   async (start) => {
     const checker = await locateModelChecker(process.env);
-    const inTurn = new TlcInTurn({
+    const pool = new TlcPool({
       ...checker,
-      flags: [...FOR_SHORT_SEARCHES, "-Xmx128m", "-XX:+DisableExplicitGC"],
+      flags: [...SHORT_SEARCH_FLAGS, "-Xmx128m", "-XX:+DisableExplicitGC"],
     });
     const last = Math.min(LAST, start + BATCH - 1);
     const counts = { pass: 0, fail: 0, error: 0, refused: 0 };
@@ -61,7 +61,7 @@ test.for(STARTS)(
           const ours = exploreCompiled(spec);
           const tlc = await runTlc({
             ...checker,
-            inTurn,
+            pool,
             folder,
             libraries: [folder],
             model: MODEL,
@@ -83,7 +83,7 @@ test.for(STARTS)(
           `LOCKSTEP_RANDOM_MODELS=${seed} npx vitest run random-models\n${difference}\n${Object.values(files).join("")}\n`,
         );
       }
-    }).finally(() => inTurn.close());
+    }).finally(() => pool.close());
     if (isLong) process.stderr.write(`seeds ${start} to ${last}: ${JSON.stringify(counts)}\n`);
     expect(disagreements).toEqual([]);
     // Refusals and errors compare nothing.

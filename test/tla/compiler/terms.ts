@@ -25,7 +25,7 @@ import { show } from "../../../src/tla/engine/show.ts";
 import { FunctionValue, SetValue, type Value, whole } from "../../../src/tla/engine/values.ts";
 import type { ModelChecker } from "../../../src/tla/model-check/check-model.ts";
 import { parseModule } from "../../../src/tla/model-check/compiled/parsed-models.ts";
-import { FOR_SHORT_SEARCHES } from "../../../src/tla/setup/tlc-in-turn.ts";
+import { SHORT_SEARCH_FLAGS } from "../../../src/tla/setup/tlc-pool.ts";
 import {
   DEFINITIONS,
   EXPRESSIONS,
@@ -161,7 +161,7 @@ export class Evaluators {
     );
     writeFileSync(join(this.#folder, "questions.txt"), `${lines.join("\n")}\n`);
     const { java, jar } = this.#checker;
-    const flags = [...FOR_SHORT_SEARCHES, "-XX:-StackTraceInThrowable", "-Djava.io.tmpdir=."];
+    const flags = [...SHORT_SEARCH_FLAGS, "-XX:-StackTraceInThrowable", "-Djava.io.tmpdir=."];
     const program = join(import.meta.dirname, "TlcEvaluates.java");
     await promisify(execFile)(java, [...flags, "-cp", jar, program], { cwd: this.#folder });
     return readFileSync(join(this.#folder, "answers.txt"), "utf8").split("\n").slice(0, -1);

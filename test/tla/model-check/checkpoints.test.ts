@@ -44,7 +44,7 @@ test("the run that was saved last is gone on with", () => {
 test("where nothing was saved, --resume says so", async () => {
   const { exitCode, stderr } = await lockstepAgain(["model", "Reduced3x2", "--resume", folder]);
   expect(exitCode).toBe(2);
-  expect(stderr).toContain("holds nothing that");
+  expect(stderr).toContain("holds no checkpoint");
 });
 
 test("what another model saved, or as many workers as are not asked for, is not gone on with", async () => {

@@ -115,7 +115,7 @@ describe("the compiled engine on a model", () => {
       [{ distinctStates: 60 }, /distinct states: the manifest says 60, the compiled engine 59/],
       [{ generatedStates: 1 }, /generated states: the manifest says 1, the compiled engine 290/],
       [{ depth: 16 }, /depth: the manifest says 16, the compiled engine 15/],
-      [{ expected: "LogMatching" }, /LogMatching should have fallen, and nothing did/],
+      [{ expected: "LogMatching" }, /LogMatching should be violated, but every property holds/],
       [{ notTaken: [] }, /the action TakeApply was never taken/],
     ];
     for (const [other, problem] of others) {

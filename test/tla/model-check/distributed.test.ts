@@ -85,7 +85,7 @@ async function distribute(config: Config, settings: Partial<DistributedRun> = {}
     ...checker,
     folder,
     model: model(config),
-    meeting: { host: LOOPBACK, port: await freePort() },
+    server: { host: LOOPBACK, port: await freePort() },
     workers: 2,
     onWorker: () => {
       workers++;
@@ -145,16 +145,16 @@ describe.skipIf(typeof checker === "string")("two workers", () => {
     "of one process that comes from elsewhere find them too",
     async () => {
       if (typeof checker === "string") return;
-      const meeting = { host: LOOPBACK, port: await freePort() };
+      const server = { host: LOOPBACK, port: await freePort() };
       let joined: Promise<number | null> | undefined;
       const report = await runDistributed({
         ...checker,
         folder,
         model: model("passes"),
-        meeting,
+        server,
         workers: 0,
         onReady: () => {
-          joined = joinDistributed(checker, meeting, 2);
+          joined = joinDistributed(checker, server, 2);
         },
       });
       expect(report).toMatchObject({ result: "pass", distinctStates: 512, problem: null });
@@ -213,7 +213,7 @@ describe("what the distributed mode would pass unseen", () => {
 
   test("is named: a property that must fall, and random behaviours", async () => {
     const falling = { ...model("falls"), expected: "Smaller" };
-    expect(await whyNotDistributed(folder, falling)).toContain("which property falls");
+    expect(await whyNotDistributed(folder, falling)).toContain("does not name a violated");
     const random = { ...model("passes"), simulate: { behaviours: 1, depth: 1, seed: 1 } };
     expect(await whyNotDistributed(folder, random)).toContain("random");
   });

@@ -9,7 +9,7 @@ import {
 } from "../../../src/tla/model-check/check-model.ts";
 import type { Model } from "../../../src/tla/model-check/manifest.ts";
 import type { ModelVerdict } from "../../../src/tla/model-check/verdict.ts";
-import { TlcInTurn } from "../../../src/tla/setup/tlc-in-turn.ts";
+import { TlcPool } from "../../../src/tla/setup/tlc-pool.ts";
 import { isLong } from "../../nightly.ts";
 
 // A counter from 0 to 3 that may be set back once: 5 states in all.
@@ -56,11 +56,11 @@ const CONFIGS = {
 
 let folder: string;
 let checker: ModelChecker;
-let inTurn: TlcInTurn;
+let pool: TlcPool;
 
 beforeAll(async () => {
   checker = await locateModelChecker(process.env);
-  inTurn = new TlcInTurn(checker);
+  pool = new TlcPool(checker);
   folder = join(mkdtempSync(join(tmpdir(), "lockstep-models-")), "models");
   mkdirSync(folder);
   writeFileSync(join(folder, "MCCounter.tla"), COUNTER);
@@ -70,7 +70,7 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  await inTurn.close();
+  await pool.close();
   rmSync(join(folder, ".."), { recursive: true, force: true });
 });
 
@@ -91,7 +91,7 @@ async function check(
     seconds: 1,
     ...more,
   };
-  const runsOn = start === "warm" ? { ...checker, inTurn } : checker;
+  const runsOn = start === "warm" ? { ...checker, pool } : checker;
   return await checkModel(model, runsOn, { workers: 1, folder });
 }
 
@@ -135,7 +135,7 @@ describe("a model that passes", () => {
 
   test("is not ok where a property ought to have fallen", async () => {
     const verdict = await check("passes", { expected: "Small" });
-    expect(verdict.problems).toEqual(["Small should have fallen, and nothing did"]);
+    expect(verdict.problems).toEqual(["Small should be violated, but every property holds"]);
   });
 
   test("leaves no file behind", async () => {
@@ -172,7 +172,7 @@ describe("a model in which a property falls", () => {
     expect((await check("invariant")).problems).toEqual(["Small does not hold"]);
     const other = await check("invariant", { expected: "Grows" });
     expect(other).toMatchObject({ ok: false });
-    expect(other.problems[0]).toBe("Grows should have fallen, and Small did");
+    expect(other.problems[0]).toBe("Grows should be violated, but Small is");
   });
 
   test("a deadlock is a failure", async () => {

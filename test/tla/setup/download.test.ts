@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
 import { EnvironmentError } from "../../../src/support/environment-error.ts";
-import { type Download, download, keep } from "../../../src/tla/setup/download.ts";
+import { type Download, download, saveVerified } from "../../../src/tla/setup/download.ts";
 import { type Answer, type FileServer, serve } from "./file-server.ts";
 
 const BYTES = Buffer.from(Array.from({ length: 300_000 }, (_, index) => (index * 31) % 251));
@@ -75,9 +75,11 @@ test("a file is kept under its name where its SHA-256 is right, and else not at 
   const folder = mkdtempSync(join(tmpdir(), "lockstep-download-"));
   const place = { from: "http://here", file: join(folder, "file.jar"), sha256: SHA256 };
   try {
-    await expect(keep(BYTES.subarray(1), place)).rejects.toThrow(/SHA-256 is [0-9a-f]{64}, not /);
+    await expect(saveVerified(BYTES.subarray(1), place)).rejects.toThrow(
+      /SHA-256 is [0-9a-f]{64}, not /,
+    );
     expect(readdirSync(folder)).toEqual([]);
-    await keep(BYTES, place);
+    await saveVerified(BYTES, place);
     expect(readdirSync(folder)).toEqual(["file.jar"]);
     expect(readFileSync(place.file).equals(BYTES)).toBe(true);
   } finally {

@@ -208,7 +208,7 @@ describe("TLC", () => {
 });
 
 describe("the start of TLC", () => {
-  function start(script: string | null, mostMilliseconds?: number) {
+  function start(script: string | null, timeoutMilliseconds?: number) {
     if (script !== null) plant("java", script);
     const job = { java: join(folder, "bin", "java"), classPath: [], flags: [], arguments: [] };
     const texts: string[] = [];
@@ -219,7 +219,7 @@ describe("the start of TLC", () => {
       report: (code: number | null) => [code, ...texts.sort()],
     };
     return startTlc(
-      { ...job, folder, library: folder, mostMilliseconds },
+      { ...job, folder, library: folder, timeoutMilliseconds },
       () => reader,
       () => false,
     );

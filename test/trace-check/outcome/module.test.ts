@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { withScratchFolder } from "../../../src/support/scratch.ts";
 import { specFile } from "../../../src/tla/setup/spec-folders.ts";
-import { FOR_SHORT_SEARCHES } from "../../../src/tla/setup/tlc-in-turn.ts";
+import { SHORT_SEARCH_FLAGS } from "../../../src/tla/setup/tlc-pool.ts";
 import { locateTlcInstallation } from "../../../trace-check/index.ts";
 import { OUTCOME_PROPERTIES } from "../../../trace-check/outcome/violation.ts";
 import { runProgram } from "../../cli/program.ts";
@@ -44,7 +44,7 @@ async function byTlc(traces: readonly (readonly ModuleLine[])[]) {
     await writeFile(join(folder, "Check.tla"), module.join("\n"));
     await writeFile(join(folder, "Check.cfg"), "");
     await copyFile(specFile("Outcome.tla"), join(folder, "Outcome.tla"));
-    const flags = [...FOR_SHORT_SEARCHES, `-Djava.io.tmpdir=${folder}`, "-cp", jar];
+    const flags = [...SHORT_SEARCH_FLAGS, `-Djava.io.tmpdir=${folder}`, "-cp", jar];
     return await runProgram(java, [...flags, "tlc2.TLC", "Check.tla"], { cwd: folder });
   });
   const verdicts = [...text.matchAll(/<<\s*(\d+),\s*\{([^}]*)\}\s*>>/g)];

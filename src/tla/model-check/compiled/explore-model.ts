@@ -8,13 +8,13 @@ import { folderOf, type Model, type Simulation } from "../manifest.ts";
 import type { Observer, PrintedState, TlcProgress, TlcReport } from "../tlc-report.ts";
 import { judge, type ModelVerdict } from "../verdict.ts";
 
-/** What the compiled engine found of a model, and what of the manifest it could not compare. */
+/** The compiled engine's result for a model. */
 export interface CompiledVerdict extends ModelVerdict {
-  /** Why its counts are not those of TLC; null where they are, and were compared. */
+  /** Why its counts were not compared with the manifest. Null if they were. */
   readonly notCompared: string | null;
 }
 
-/** Explores the states of a compiled model and holds what comes of it against the manifest. */
+/** Explores a compiled model, and compares the result with the manifest. */
 export function exploreModel(
   model: Model,
   spec: CompiledSpec,
@@ -33,25 +33,25 @@ export function exploreModel(
   return { ...judge(notCompared === null ? model : uncounted, measured), notCompared };
 }
 
-/** A search that ends early ends within a level, whose order is each engine's own. */
+/** A failing search stops inside a level, and each engine visits a level in its own order. */
 function whyNotCompared(model: Model, found: TlcReport, countsAsTlc = true): string | null {
   const { distinctStates, generatedStates } = model;
   if (distinctStates === undefined || model.simulate !== undefined) return null;
   if (found.result !== "pass") {
-    return "its counts are not held against the manifest: each engine has an order of its own in which it comes to the last level";
+    return "its counts are not compared with the manifest: each engine visits the last level in its own order";
   }
   const isSame =
     distinctStates === found.distinctStates && generatedStates === found.generatedStates;
   if (isSame || countsAsTlc) return null;
   return (
-    "its counts are not held against the manifest: where VIEW leaves out a variable that the others " +
-    "do not determine, TLC tells apart states that are alike under SYMMETRY, by the order in which " +
-    "its parser met the names"
+    "its counts are not compared with the manifest: VIEW leaves out a variable that the others do " +
+    "not determine, so TLC distinguishes some states that are equal under SYMMETRY, depending on " +
+    "the order in which its parser met the names"
   );
 }
 
 /** Ends a search that takes too long. */
-class TimeIsUp extends Error {
+class SearchTimeout extends Error {
   readonly progress: TlcProgress;
 
   constructor(progress: TlcProgress) {
@@ -63,38 +63,38 @@ class TimeIsUp extends Error {
 interface SearchOptions extends Pick<Observer, "onProgress"> {
   /** Random behaviours, in place of all states. */
   readonly simulate?: Simulation | undefined;
-  /** The search ends with an error after so long. */
-  readonly mostSeconds?: number;
+  /** The search ends with an error after this time. */
+  readonly timeoutSeconds?: number;
 }
 
 /** Runs a compiled model, of the manifest or a user's, and reports as TLC does. */
 export function exploreCompiled(
   spec: CompiledSpec,
-  { simulate, onProgress, mostSeconds = Infinity }: SearchOptions = {},
+  { simulate, onProgress, timeoutSeconds = Infinity }: SearchOptions = {},
 ): TlcReport & { readonly countsAsTlc?: boolean } {
-  if (simulate !== undefined) return simulated(spec, simulate);
-  const end = performance.now() + mostSeconds * 1000;
+  if (simulate !== undefined) return simulateBehaviours(spec, simulate);
+  const end = performance.now() + timeoutSeconds * 1000;
   const checkTime = (progress: TlcProgress): void => {
-    if (performance.now() > end) throw new TimeIsUp(progress);
+    if (performance.now() > end) throw new SearchTimeout(progress);
     onProgress?.(progress);
   };
   try {
     const found = explore(spec, { onProgress: checkTime });
     const { violation, distinctStates, generatedStates, depth, countsAsTlc } = found;
     return {
-      ...fallOf(violation),
-      counterexample: printed(violation?.trace ?? []),
+      ...resultOf(violation),
+      counterexample: printedStates(violation?.trace ?? []),
       ...{ distinctStates, generatedStates, depth, countsAsTlc },
       actions: violation === null ? found.actions : new Map(),
     };
   } catch (error) {
-    if (!(error instanceof TimeIsUp)) throw error;
+    if (!(error instanceof SearchTimeout)) throw error;
     const nothing = { violated: null, counterexample: [], depth: null, actions: new Map() };
     return { result: "error", problem: error.message, ...nothing, ...error.progress };
   }
 }
 
-function fallOf(violation: Violation | null): Pick<TlcReport, "result" | "violated" | "problem"> {
+function resultOf(violation: Violation | null): Pick<TlcReport, "result" | "violated" | "problem"> {
   if (violation === null) return { result: "pass", violated: null, problem: null };
   switch (violation.kind) {
     case "error":
@@ -108,9 +108,9 @@ function fallOf(violation: Violation | null): Pick<TlcReport, "result" | "violat
   }
 }
 
-function printed(trace: Violation["trace"]): readonly PrintedState[] {
-  return trace.map(({ action, state }, place) => ({
-    number: place + 1,
+function printedStates(trace: Violation["trace"]): readonly PrintedState[] {
+  return trace.map(({ action, state }, index) => ({
+    number: index + 1,
     action,
     text: stateText(state),
     ending: null,
@@ -124,8 +124,11 @@ function stateText(state: State): string {
     .join("\n");
 }
 
-/** Random behaviours, each with a seed of its own, until one breaks a property. */
-function simulated(spec: CompiledSpec, { behaviours, depth, seed }: Simulation): TlcReport {
+/** Explores random behaviours, each with its own seed, until one violates a property. */
+function simulateBehaviours(
+  spec: CompiledSpec,
+  { behaviours, depth, seed }: Simulation,
+): TlcReport {
   let generatedStates = 0;
   let violation: Violation | null = null;
   for (let i = 0; i < behaviours && violation === null; i++) {
@@ -134,8 +137,8 @@ function simulated(spec: CompiledSpec, { behaviours, depth, seed }: Simulation):
     if (violated !== null) violation = { kind: "property", name: violated, trace };
   }
   return {
-    ...fallOf(violation),
-    counterexample: printed(violation?.trace ?? []),
+    ...resultOf(violation),
+    counterexample: printedStates(violation?.trace ?? []),
     ...{ distinctStates: null, generatedStates, depth: null, actions: new Map() },
   };
 }

@@ -1,6 +1,6 @@
 /**
- * The models' modules as SANY, the parser of TLC, resolved them: committed, so that the compiled
- * engine runs the models where there is no Java. Each is held to the text that it was read from.
+ * The models' modules as SANY, the parser of TLC, resolved them. They are committed, so that the
+ * compiled engine runs the models without Java. A digest ties each to its source text.
  */
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
@@ -13,17 +13,20 @@ import { exportXml } from "../../compiler/sany.ts";
 import type { SpecTree } from "../../compiler/tree.ts";
 import { specFile, specFolders } from "../../setup/spec-folders.ts";
 import type { ModelChecker } from "../check-model.ts";
-import { readModules } from "../own/definitions.ts";
+import { readModules } from "../custom/definitions.ts";
 
 export interface ParsedModels extends PackedSpecs {
-  /** Of each root module, the SHA-256 of its text and of those that it extends or instantiates. */
+  /**
+   * For each root module, the SHA-256 of its text and of the modules that it extends or
+   * instantiates.
+   */
   readonly digests: Readonly<Record<string, string>>;
 }
 
 /** The file that holds what SANY resolved, from the package's folder. */
 export const PARSED_FILE = "spec/generated/parsed.json";
 
-/** What was committed; null where nothing was. */
+/** Reads the committed file. Null if there is none. */
 export async function readParsed(): Promise<ParsedModels | null> {
   const file = join(packageFolder(), PARSED_FILE);
   if (!existsSync(file)) return null;
@@ -37,7 +40,7 @@ function isParsed(value: unknown): value is ParsedModels {
   return ["forms", "entries", "specs", "digests"].every((field) => field in value);
 }
 
-/** Whether a root module, and what it rests on, have the text that was parsed. */
+/** Whether a root module and its dependencies still have the text that was parsed. */
 export async function isCurrent(
   parsed: ParsedModels | null,
   module: string,
@@ -46,7 +49,7 @@ export async function isCurrent(
   return parsed?.digests[module] === digestOf(module, folders);
 }
 
-/** A root module as it was parsed; null where its text, or one it rests on, is another since. */
+/** A root module as it was parsed. Null if it or a dependency has changed since. */
 export async function currentTree(
   parsed: ParsedModels | null,
   module: string,
@@ -57,7 +60,11 @@ export async function currentTree(
     : null;
 }
 
-/** Has SANY resolve a root module. @throws ParseError for what is no TLA+ */
+/**
+ * Parses a root module with SANY.
+ *
+ * @throws ParseError for invalid TLA+
+ */
 export async function parseModule(
   module: string,
   { java, jar }: ModelChecker,
@@ -67,7 +74,7 @@ export async function parseModule(
   return readSpec(await exportXml({ java, jar, file, libraries }));
 }
 
-/** The text of the file for root modules, as it is to be committed. */
+/** The text of `PARSED_FILE` for these root modules. */
 export async function parsedText(
   modules: readonly string[],
   treeOf: (module: string) => Promise<SpecTree>,
@@ -95,7 +102,7 @@ function textOf({ specs, digests, ...tables }: ParsedModels): string {
   return `{\n${[...lists, ...maps].join(",\n")}\n}\n`;
 }
 
-/** The digest of a root module and of what it rests on, the standard modules aside. */
+/** The digest of a root module and its dependencies, except the standard modules. */
 function digestOf(module: string, folders: readonly string[]): string {
   const modules = readModules(module, folders);
   const hash = createHash("sha256");

@@ -17,7 +17,7 @@ export class ModelCompiler {
   readonly #trees = new Map<string, Promise<SpecTree>>();
   #parsed: Promise<ParsedModels | null> | null = null;
 
-  /** `parser` is asked for only where a module's text is not the one that was committed parsed. */
+  /** `parser` is called only if a module differs from its committed parse. */
   constructor(parser: () => Promise<ModelChecker>, folders = specFolders()) {
     this.#folders = folders;
     this.#parser = parser;
@@ -26,7 +26,7 @@ export class ModelCompiler {
   /**
    * The model's spec under its configuration.
    *
-   * @throws RefusedError for what the engine does not cover, by name and place
+   * @throws RefusedError with the name and location of a construct that the engine does not support
    */
   async compile({ module, config }: Pick<Model, "module" | "config">): Promise<CompiledSpec> {
     const configuration = parseConfiguration(

@@ -1,8 +1,8 @@
 import type { Configuration } from "../../compiler/configuration.ts";
 import type { Model } from "../manifest.ts";
 
-/** A model that the manifest does not know, with what is needed to run it. */
-export interface OwnModel {
+/** A model that the manifest does not list, with all that is needed to run it. */
+export interface CustomModel {
   readonly model: Model;
   /** As it was named on the command line: its configuration, its module or both. */
   readonly files: readonly string[];

@@ -4,10 +4,10 @@ import type { PrintedState } from "../tlc-report.ts";
 
 /** The document of https://apalache-mc.org/docs/adr/015adr-trace.html; a lasso has its `loop`. */
 export function itfOf(source: string, states: readonly PrintedState[]): object {
-  const own = states.filter(({ ending }) => ending === null);
-  const parsed = own.map(({ text }) => parseState(text));
+  const realStates = states.filter(({ ending }) => ending === null);
+  const parsed = realStates.map(({ text }) => parseState(text));
   const last = states.at(-1);
-  const loop = last?.ending === "loop" ? last.number - 1 : own.length - 1;
+  const loop = last?.ending === "loop" ? last.number - 1 : realStates.length - 1;
   return {
     "#meta": {
       format: "ITF",
@@ -16,7 +16,7 @@ export function itfOf(source: string, states: readonly PrintedState[]): object {
     },
     vars: [...(parsed[0]?.keys() ?? [])],
     states: parsed.map((variables, index) => ({
-      "#meta": { index, event: own[index]?.action ?? "Init" },
+      "#meta": { index, event: realStates[index]?.action ?? "Init" },
       ...Object.fromEntries([...variables].map(([name, value]) => [name, itfValue(value)])),
     })),
     ...(last === undefined || last.ending === null ? {} : { loop }),

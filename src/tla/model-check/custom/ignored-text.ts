@@ -1,6 +1,6 @@
-/** What TLC would ignore in a configuration that it can read. */
+/** Finds the parts of a valid configuration that TLC would silently ignore. */
 import { readModules } from "./definitions.ts";
-import type { OwnModel } from "./types.ts";
+import type { CustomModel } from "./types.ts";
 
 /** What would be ignored, and what to do; null if nothing would. */
 export function ignoredText({
@@ -9,7 +9,7 @@ export function ignoredText({
   folder,
   libraries,
   jars,
-}: OwnModel): string | null {
+}: CustomModel): string | null {
   const { specification, init, next, invariants, properties, constants } = configuration;
   if (specification !== null && (init ?? next) !== null) {
     return "It has SPECIFICATION, and also INIT or NEXT. Keep one of the two forms.";

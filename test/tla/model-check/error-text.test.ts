@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { complaintOfParser, withPlaces } from "../../../src/tla/model-check/complaints.ts";
+import { parserErrorText, plainErrorText } from "../../../src/tla/model-check/error-text.ts";
 
 test("an expression without a value is told in words, with its place", () => {
   const said = `TLC threw an unexpected exception.
@@ -15,7 +15,7 @@ The error occurred when TLC was evaluating the nested
 expressions at the following positions:
 0. Line 8, column 8 to line 8, column 37 in Counter
 1. Line 8, column 13 to line 8, column 21 in Counter`;
-  expect(withPlaces(said)).toBe(
+  expect(plainErrorText(said)).toBe(
     "It has a string where a number is needed.\nThe expression is at Counter.tla, line 8, column 13.",
   );
 });
@@ -23,7 +23,5 @@ expressions at the following positions:
 test("a module that is not found is named, and who names it", () => {
   const said = `Unknown location
 Cannot find source file for module Naturls imported in module Counter.`;
-  expect(complaintOfParser(said)).toMatch(
-    /^Counter\.tla names the module Naturls, and there is no/,
-  );
+  expect(parserErrorText(said)).toMatch(/^Counter\.tla names the module Naturls, and there is no/);
 });

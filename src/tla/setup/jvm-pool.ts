@@ -1,21 +1,21 @@
-/** JVMs that stay warm for one piece of work after the other: a start takes more than a small one. */
+/** A pool of warm JVMs. Starting a JVM takes longer than a small job. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { delimiter } from "node:path";
 import { killAtExit, makeScratchFolder } from "../../support/scratch.ts";
 
 export interface JvmOptions {
   readonly java: string;
-  /** Of Java. */
+  /** Java's flags. */
   readonly flags: readonly string[];
   /** TLC's jar, and folders with further classes. */
   readonly classPath: readonly string[];
   /**
-   * The source of a program that says READY, takes a line of standard input as a piece of work, and
-   * ends what it prints of it by "@!@!@ENDRUN code @!@!@", on a line of its own.
+   * The path of a Java source file. The program prints READY, and then takes each line of standard
+   * input as a job. It ends the output of a job with the line "@!@!@ENDRUN code @!@!@".
    */
   readonly program: string;
-  /** Work that takes longer ends with its JVM; absent: none does. */
-  readonly mostMilliseconds?: number | undefined;
+  /** A job that takes longer is killed with its JVM. By default there is no limit. */
+  readonly timeoutMilliseconds?: number | undefined;
 }
 
 /** Gets what the program prints, as it comes. */
@@ -28,10 +28,10 @@ const READY = /@!@!@READY @!@!@/;
 const END = /\n@!@!@ENDRUN (-?\d+) @!@!@/;
 
 /**
- * Starts a JVM whenever work comes while all others are busy, and keeps it for what comes next: until
- * `close`, or the end of this process, which idle ones do not put off.
+ * Starts a JVM when a job arrives and all others are busy, and keeps it for later jobs. The JVMs
+ * end with `close`, or with this process. Idle ones do not keep this process alive.
  */
-export class WarmJvms {
+export class JvmPool {
   readonly #options: JvmOptions;
   readonly #idle: WarmJvm[] = [];
   readonly #all = new Set<WarmJvm>();
@@ -42,11 +42,11 @@ export class WarmJvms {
   }
 
   /**
-   * Does one piece of work.
+   * Runs one job.
    *
-   * @param line what the program is told, given a folder for temporary files
-   * @returns the program's code, or null for it where the JVM was killed; null alone where this
-   * Java, or this jar of TLC, cannot do it: a JRE has no compiler
+   * @param line makes the job's input line, given a folder for temporary files
+   * @returns `{ code }`, where the code is null if the JVM was killed. Returns null if the program
+   * cannot start with this Java or this jar: a JRE has no compiler.
    */
   async run(
     line: (folder: string) => string,
@@ -55,7 +55,7 @@ export class WarmJvms {
     const jvm = this.#idle.pop() ?? (await this.#start());
     if (jvm === null) return null;
     const code = await jvm.run(line(jvm.folder), listener);
-    if (jvm.isOver) this.#all.delete(jvm);
+    if (jvm.hasExited) this.#all.delete(jvm);
     else this.#idle.push(jvm);
     return { code };
   }
@@ -79,25 +79,25 @@ export class WarmJvms {
 
 /** It is killed when this process exits. */
 class WarmJvm {
-  /** False where it ended before it could take anything: a JRE, for one, cannot compile. */
+  /** False if the JVM ended before it was ready, for example because a JRE cannot compile. */
   readonly isReady: Promise<boolean>;
   readonly #scratch = makeScratchFolder("lockstep-jvm-");
   readonly #child: ChildProcess;
   readonly #kill: () => Promise<void>;
   readonly #closed: Promise<null>;
-  readonly #mostMilliseconds: number | undefined;
+  readonly #timeoutMilliseconds: number | undefined;
   #listener: Listener | undefined;
 
-  constructor({ java, flags, classPath, program, mostMilliseconds }: JvmOptions) {
+  constructor({ java, flags, classPath, program, timeoutMilliseconds }: JvmOptions) {
     const { folder } = this.#scratch;
     const classes = ["-cp", classPath.join(delimiter)];
-    const its = [...flags, `-Djava.io.tmpdir=${folder}`, ...classes, program];
-    const child = spawn(java, its, { cwd: folder, stdio: "pipe" });
+    const args = [...flags, `-Djava.io.tmpdir=${folder}`, ...classes, program];
+    const child = spawn(java, args, { cwd: folder, stdio: "pipe" });
     this.#child = child;
     this.#kill = killAtExit(child);
-    this.#mostMilliseconds = mostMilliseconds;
+    this.#timeoutMilliseconds = timeoutMilliseconds;
     this.#closed = new Promise((resolve) => child.once("close", () => resolve(null)));
-    // One that cannot be started closes as well.
+    // A process that cannot start also emits "close", which is handled above.
     child.on("error", () => undefined);
     child.stdin.on("error", () => undefined);
     child.stdout.setEncoding("utf8").on("data", (text: string) => this.#listener?.onText(text));
@@ -105,27 +105,27 @@ class WarmJvm {
     this.isReady = this.#becomesReady();
   }
 
-  get isOver(): boolean {
+  get hasExited(): boolean {
     return this.#child.exitCode !== null || this.#child.signalCode !== null;
   }
 
-  /** Its folder for temporary files, which goes with it. */
+  /** Its folder for temporary files, which is removed when it ends. */
   get folder(): string {
     return this.#scratch.folder;
   }
 
   async run(line: string, listener: Listener): Promise<number | null> {
-    const most = this.#mostMilliseconds;
-    const timer = most === undefined ? undefined : setTimeout(this.#kill, most);
-    this.#keepProcess(true);
+    const timeout = this.#timeoutMilliseconds;
+    const timer = timeout === undefined ? undefined : setTimeout(this.#kill, timeout);
+    this.#keepProcessAlive(true);
     this.#child.stdin?.write(`${line}\n`);
     const end = await this.#until(END, listener);
     clearTimeout(timer);
-    this.#keepProcess(false);
+    this.#keepProcessAlive(false);
     return end === null ? this.#child.exitCode : Number(end[1]);
   }
 
-  /** Waits until the program prints a marker; null where it ends first. */
+  /** Waits until the program prints a marker. Null if it exits first. */
   #until(marker: RegExp, listener?: Listener): Promise<RegExpExecArray | null> {
     const printed = new Promise<RegExpExecArray>((resolve) => {
       let last = "";
@@ -142,27 +142,27 @@ class WarmJvm {
     return Promise.race([printed, this.#closed]);
   }
 
-  /** Whether this process goes on for it, with nothing else to do. */
-  #keepProcess(doesKeep: boolean): void {
+  /** Sets whether this JVM keeps Node's event loop alive. */
+  #keepProcessAlive(isAlive: boolean): void {
     const { stdin, stdout, stderr } = this.#child;
     for (const each of [this.#child, stdin, stdout, stderr]) {
       // The streams of a child are sockets, which Node's types do not say.
       const handle = each as { ref?(): void; unref?(): void } | null;
-      if (doesKeep) handle?.ref?.();
+      if (isAlive) handle?.ref?.();
       else handle?.unref?.();
     }
   }
 
   async end(): Promise<void> {
-    // Who waits for its end must not end before.
-    this.#keepProcess(true);
+    // Node must not exit while it waits for the JVM to end.
+    this.#keepProcessAlive(true);
     await this.#kill();
     await this.#scratch.remove();
   }
 
   async #becomesReady(): Promise<boolean> {
     const isReady = (await this.#until(READY)) !== null;
-    if (isReady) this.#keepProcess(false);
+    if (isReady) this.#keepProcessAlive(false);
     else await this.#scratch.remove();
     return isReady;
   }

@@ -1,9 +1,9 @@
-/** What `lockstep model FILE.cfg` prints of a model of one's own. */
+/** What `lockstep model FILE.cfg` prints about a custom model. */
 import { relative } from "node:path";
 import { RULE_NAMES } from "../../fuzz/sim/forgotten-rules.ts";
 import { showSteps } from "../../tla/model-check/counterexample.ts";
-import type { Reason } from "../../tla/model-check/own/reason.ts";
-import type { OwnModel } from "../../tla/model-check/own/types.ts";
+import type { Reason } from "../../tla/model-check/custom/reason.ts";
+import type { CustomModel } from "../../tla/model-check/custom/types.ts";
 import type { ModelVerdict } from "../../tla/model-check/verdict.ts";
 import type { CommandIo } from "../command.ts";
 import { mark, styled } from "../io.ts";
@@ -12,51 +12,57 @@ import { quoted, quotedAll } from "../quoted.ts";
 import { actionsText, checkedLines, countsText, resultText } from "./text.ts";
 import { type WithoutOverrides, withoutOverridesText } from "./without-overrides.ts";
 
-/** What an engine found of a model of one's own. */
-export interface OwnVerdict extends ModelVerdict {
+/** One engine's result for a custom model. */
+export interface CustomVerdict extends ModelVerdict {
   readonly engine: "tlc" | "compiled";
-  /** False where the compiled engine may count other states than TLC. */
+  /** False if the compiled engine may count states differently from TLC. */
   readonly countsAsTlc: boolean;
   /** Actions that no state allowed. */
   readonly neverTaken: readonly string[];
-  /** What the configuration puts in the place of what: `VoteIsFree <- MyVoteIsFree`. */
+  /** The operators that the configuration replaces: `VoteIsFree <- MyVoteIsFree`. */
   readonly overrides: readonly string[];
-  /** Null where nothing is violated. */
+  /** Null if nothing is violated. */
   readonly why: Reason | null;
-  /** What comes of it without them; null where nothing unexpected was found, or there are none. */
+  /** The result without the overrides. Null if there are none, or nothing unexpected was found. */
   readonly without: WithoutOverrides | null;
-  /** The file with the counterexample as a trace; null where there is none of Raft. */
+  /** The file with the counterexample as a trace. Null unless its steps are those of Raft.tla. */
   readonly trace: string | null;
 }
 
-export const OTHER_COUNTS = "With both SYMMETRY and VIEW, the engines may count different states.";
+export const COUNTS_MAY_DIFFER =
+  "With both SYMMETRY and VIEW, the engines may count different states.";
 
-export function ownVerdictText(own: OwnModel, verdict: OwnVerdict, io: CommandIo): string {
+export function customVerdictText(
+  custom: CustomModel,
+  verdict: CustomVerdict,
+  io: CommandIo,
+): string {
   const { name, engine, ok, counterexample, why, overrides, actions, neverTaken } = verdict;
-  const by = engine === "tlc" ? "TLC" : "the compiled engine";
-  const isDoubtful = ok && verdict.result === "pass" && verdict.warnings.length > 0;
-  const lines = [
-    `${isDoubtful ? "?" : mark(io, ok)} ${name}: ${ownResultText(own, verdict)}${countsText(verdict)}, ${duration(verdict.seconds)}, by ${by}`,
-    ...problemsOf(verdict).map((problem) => `  ${styled(io, "red", problem)}`),
-    ...checkedLines(verdict),
-    ...(verdict.result === "pass" && !verdict.countsAsTlc ? [`  ${OTHER_COUNTS}`] : []),
-    ...(why === null ? [] : whyLines(why)),
-    ...(counterexample.length > 0 ? ["  The steps:", showSteps(counterexample)] : []),
-    ...(verdict.result === "pass" && Object.keys(actions).length > 0 ? [actionsText(verdict)] : []),
-    ...(neverTaken.length > 0
-      ? [
-          `  Never taken, and so not checked: ${neverTaken.join(", ")}. See their guards, and the bounds.`,
-        ]
-      : []),
-    ...(overrides.length > 0
-      ? [`  ${own.model.config} replaces operators: ${overrides.join(", ")}`]
-      : []),
-    ...nextLines(own, verdict),
-  ];
+  const hasPassed = verdict.result === "pass";
+  const isDoubtful = ok && hasPassed && verdict.warnings.length > 0;
+  const sign = isDoubtful ? "?" : mark(io, ok);
+  const result = customResultText(custom, verdict) + countsText(verdict);
+  const engineName = engine === "tlc" ? "TLC" : "the compiled engine";
+  const lines = [`${sign} ${name}: ${result}, ${duration(verdict.seconds)}, by ${engineName}`];
+  for (const problem of problemsOf(verdict)) lines.push(`  ${styled(io, "red", problem)}`);
+  lines.push(...checkedLines(verdict));
+  if (hasPassed && !verdict.countsAsTlc) lines.push(`  ${COUNTS_MAY_DIFFER}`);
+  if (why !== null) lines.push(...whyLines(why));
+  if (counterexample.length > 0) lines.push("  The steps:", showSteps(counterexample));
+  if (hasPassed && Object.keys(actions).length > 0) lines.push(actionsText(verdict));
+  if (neverTaken.length > 0) {
+    lines.push(
+      `  Never taken, and so not checked: ${neverTaken.join(", ")}. See their guards, and the bounds.`,
+    );
+  }
+  if (overrides.length > 0) {
+    lines.push(`  ${custom.model.config} replaces operators: ${overrides.join(", ")}`);
+  }
+  lines.push(...adviceLines(custom, verdict));
   return `${lines.join("\n")}\n`;
 }
 
-function ownResultText({ configuration, model }: OwnModel, verdict: OwnVerdict): string {
+function customResultText({ configuration, model }: CustomModel, verdict: CustomVerdict): string {
   if (verdict.result === "pass" && model.simulate !== undefined) {
     return `nothing is violated in ${counted(model.simulate.behaviours, "random behaviour")}`;
   }
@@ -64,8 +70,8 @@ function ownResultText({ configuration, model }: OwnModel, verdict: OwnVerdict):
   return resultText(verdict, `one of ${configuration.properties.join(", ")}`);
 }
 
-/** What the first line has not said yet. */
-function problemsOf({ problems, result, expected }: OwnVerdict): readonly string[] {
+/** The problems that the first line does not already show. */
+function problemsOf({ problems, result, expected }: CustomVerdict): readonly string[] {
   return result === "fail" && expected === "pass" ? problems.slice(1) : problems;
 }
 
@@ -74,34 +80,37 @@ function whyLines({ definition, state, repeatsFrom, values }: Reason): readonly 
     definition === null
       ? []
       : [
-          `  ${shortest(definition.file)}, line ${definition.line}:`,
+          `  ${displayPath(definition.file)}, line ${definition.line}:`,
           ...definition.text.split("\n").map((line) => `      ${line}`),
         ];
-  const told = Object.entries(values).map(
+  const valueLines = Object.entries(values).map(
     ([name, value]) => `      ${name} = ${value.join(", then ")}`,
   );
   const when =
     repeatsFrom === null
       ? `In state ${state}:`
       : `States ${repeatsFrom} to ${state} repeat for ever:`;
-  return [...where, `  ${when}`, ...told];
+  return [...where, `  ${when}`, ...valueLines];
 }
 
-function shortest(file: string): string {
+function displayPath(file: string): string {
   const near = relative("", file);
   return near.startsWith("..") ? file : near;
 }
 
-/** The flag with which the implementation lacks the rule that the model replaces: else it differs. */
-function forgetting(without: WithoutOverrides | null): string {
+/**
+ * The flag that makes the implementation forget the rule that the model replaces. Without it, the
+ * replay would diverge.
+ */
+function forgetFlag(without: WithoutOverrides | null): string {
   const names = (without?.overrides ?? []).map((override) => override.split(" <- ")[0] ?? "");
   const [rule, ...others] = names.filter((name) => RULE_NAMES.includes(name));
   return rule === undefined || others.length > 0 ? "" : `--forget ${rule} `;
 }
 
-function nextLines(
-  { files: named, flags, model, configuration }: OwnModel,
-  verdict: OwnVerdict,
+function adviceLines(
+  { files: named, flags, model, configuration }: CustomModel,
+  verdict: CustomVerdict,
 ): readonly string[] {
   if (verdict.violated === "Deadlock") {
     return [
@@ -121,7 +130,7 @@ function nextLines(
       ? []
       : [
           "  To take the same steps in the implementation:",
-          `    npx lockstep replay ${forgetting(verdict.without)}${quoted(verdict.trace)}`,
+          `    npx lockstep replay ${forgetFlag(verdict.without)}${quoted(verdict.trace)}`,
           "  To see them, the spec and the code side by side:",
           `    npx lockstep explore ${files}`,
         ]),

@@ -16,80 +16,80 @@ import util.ToolIO;
 import util.UniqueString;
 
 /**
- * Runs TLC on one model after the other, in one warm JVM. TLC is made to run once in a process: it
- * keeps state in static fields. Those that a run would see of the one before get back the values
- * that they had when TLC was loaded.
+ * Runs TLC on one model after another, in one warm JVM. TLC keeps state in static fields, because
+ * it expects to run once in a process. Before each run, the fields that matter are restored to the
+ * values that they had when TLC was loaded.
  *
  * Each line of standard input is a run: the folder of the model, the folder of further modules, and
  * TLC's arguments, separated by tabs. A line of standard output, "@!@!@ENDRUN code @!@!@", ends what
  * the run prints.
  */
-final class TlcInTurn {
+final class TlcLoop {
   /** The classes whose static fields a run leaves changed. */
-  private static final String[] CHANGED = {
+  private static final String[] STATEFUL = {
     "tlc2.TLCGlobals", "tlc2.tool.liveness.LiveWorker", "tlc2.tool.TLCState", "tlc2.tool.TLCStateMut",
     "tlc2.value.impl.ModelValue", "util.UniqueString",
-    // Its buffers: TLC closes some files twice, and then hands one buffer to two others.
+    // It pools buffers. TLC closes some files twice, and then gives one buffer to two files.
     "tlc2.util.BufferedRandomAccessFile",
   };
 
   /** The classes that keep strings of TLC's table in static fields: these strings stay the same objects. */
-  private static final String[] NAMING = {
+  private static final String[] STRING_HOLDERS = {
     "tlc2.tool.ToolGlobals", "tla2sany.semantic.ASTConstants", "tla2sany.semantic.Generator",
     "tla2sany.semantic.OpDefNode", "tla2sany.semantic.ExternalModuleTable", "tla2sany.st.Location",
     "tlc2.tool.BuiltInOPs", "tlc2.tool.Action", "tlc2.tool.impl.Tool", "tlc2.value.impl.RecordValue",
     "tlc2.module.TLC",
   };
 
-  /** A field of an object, or a static one, and the value to give back to it. */
-  private static final class Kept {
+  /** The saved value of a field. The owner is null for a static field. */
+  private static final class SavedField {
     private final Field field;
     private final Object owner;
     private final Object value;
 
-    Kept(Field field, Object owner) throws ReflectiveOperationException {
+    SavedField(Field field, Object owner) throws ReflectiveOperationException {
       field.setAccessible(true);
       this.field = field;
       this.owner = owner;
       this.value = field.get(owner);
     }
 
-    void giveBack() throws ReflectiveOperationException {
+    void restore() throws ReflectiveOperationException {
       // The table of strings is changed in place.
       field.set(owner, value instanceof UniqueString[] ? ((UniqueString[]) value).clone() : value);
     }
   }
 
   /**
-   * With -coverage, TLC counts how often each action is taken, and how often each expression is
-   * evaluated, for up to twice the time. Each class takes note of the flag when it is loaded: so
-   * the one that counts actions is loaded with it, and those that evaluate are without it.
+   * With -coverage, TLC counts actions and also expressions, which takes up to twice the time. Each
+   * class reads the flag when it is loaded. So the class that counts actions is loaded with the
+   * flag set, and the classes that evaluate expressions without it.
    */
-  private static void countActionsAlone() throws ReflectiveOperationException {
+  private static void countOnlyActions() throws ReflectiveOperationException {
     TLCGlobals.coverageInterval = 1;
     Class.forName("tlc2.tool.Worker");
     TLCGlobals.coverageInterval = -1;
   }
 
-  private static List<Kept> keep() throws ReflectiveOperationException {
-    countActionsAlone();
-    for (String name : NAMING) Class.forName(name);
-    List<Kept> kept = new ArrayList<>();
-    for (String name : CHANGED) {
+  private static List<SavedField> save() throws ReflectiveOperationException {
+    countOnlyActions();
+    for (String name : STRING_HOLDERS) Class.forName(name);
+    List<SavedField> saved = new ArrayList<>();
+    for (String name : STATEFUL) {
       for (Field field : Class.forName(name).getDeclaredFields()) {
         int modifiers = field.getModifiers();
-        if (Modifier.isStatic(modifiers) && !Modifier.isFinal(modifiers)) kept.add(new Kept(field, null));
+        if (Modifier.isStatic(modifiers) && !Modifier.isFinal(modifiers)) saved.add(new SavedField(field, null));
       }
     }
     for (Field field : InternTable.class.getDeclaredFields()) {
-      if (!Modifier.isStatic(field.getModifiers())) kept.add(new Kept(field, UniqueString.internTbl));
+      if (!Modifier.isStatic(field.getModifiers())) saved.add(new SavedField(field, UniqueString.internTbl));
     }
-    return kept;
+    return saved;
   }
 
-  private static void giveBack(List<Kept> kept) throws ReflectiveOperationException {
-    for (Kept each : kept) each.giveBack();
-    for (Kept each : kept) {
+  private static void restore(List<SavedField> saved) throws ReflectiveOperationException {
+    for (SavedField each : saved) each.restore();
+    for (SavedField each : saved) {
       if (!(each.value instanceof UniqueString[])) continue;
       for (UniqueString name : (UniqueString[]) each.value) if (name != null) name.setLoc(-1);
     }
@@ -105,17 +105,17 @@ final class TlcInTurn {
   }
 
   private static void runAll() throws Exception {
-    List<Kept> kept = keep();
+    List<SavedField> saved = save();
     System.out.println("@!@!@READY @!@!@");
     BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String line = input.readLine(); line != null; line = input.readLine()) {
-      giveBack(kept);
+      restore(saved);
       int code = run(line.split("\t"));
       System.out.println("\n@!@!@ENDRUN " + code + " @!@!@");
     }
   }
 
-  public static void main(String[] none) {
+  public static void main(String[] args) {
     int code = 0;
     try {
       runAll();
@@ -123,7 +123,7 @@ final class TlcInTurn {
       failure.printStackTrace();
       code = 1;
     }
-    // TLC leaves threads behind, which would keep the JVM.
+    // TLC leaves threads behind, which would keep the JVM alive.
     Runtime.getRuntime().halt(code);
   }
 }

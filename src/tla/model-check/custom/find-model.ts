@@ -1,12 +1,12 @@
-/** A model that the manifest does not know: a module and its configuration, wherever they are. */
+/** Finds a custom model: a module and a configuration that the manifest does not list. */
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { type Configuration, parseConfiguration } from "../../compiler/configuration.ts";
 import { specFolders } from "../../setup/spec-folders.ts";
 import { ignoredText } from "./ignored-text.ts";
-import type { OwnModel } from "./types.ts";
+import type { CustomModel } from "./types.ts";
 
-/** Files that make no model. The message says what to do. */
+/** The files are not a model. The message says what to do. */
 export class NoModelError extends Error {}
 
 /** Whether a word on the command line is a model's file, and not the name of one of ours. */
@@ -17,22 +17,24 @@ export function isModelFile(word: string): boolean {
 /**
  * Finds the model that is meant by a `.cfg`, a `.tla`, or one of each.
  *
- * @throws NoModelError where a file is missing, or is no configuration
+ * @throws NoModelError if a file is missing, or the configuration is invalid
  */
-export function findOwnModel(named: readonly string[], paths: readonly string[] = []): OwnModel {
-  const files = named.map(located);
+export function findCustomModel(
+  named: readonly string[],
+  paths: readonly string[] = [],
+): CustomModel {
+  const files = named.map(withForgottenFolder);
   const [file = "", other] = files;
   const config = files.find((each) => /\.cfg$/i.test(each)) ?? sibling(file, ".cfg");
   const module = files.find((each) => /\.tla$/i.test(each)) ?? sibling(file, ".tla");
-  if (
-    files.length > 2 ||
-    (other !== undefined && !(files.includes(config) && files.includes(module)))
-  ) {
+  const isOneOfEach = files.includes(config) && files.includes(module);
+  if (files.length > 2 || (other !== undefined && !isOneOfEach)) {
     throw new NoModelError(
       "One model at a time: name its .cfg, or a .tla and the .cfg that it is to be checked with.",
     );
   }
-  for (const each of [...files, config, module]) if (!existsSync(each)) throw missing(each, files);
+  for (const each of [...files, config, module])
+    if (!existsSync(each)) throw missingFileError(each, files);
   // TLC runs in this folder, where `..` does not lead back through a link.
   const folder = realpathSync(dirname(module));
   const configuration = readConfiguration(config);
@@ -41,7 +43,7 @@ export function findOwnModel(named: readonly string[], paths: readonly string[] 
     throw new NoModelError(`--library ${path} is neither a folder nor a jar. Check the path.`);
   }
   const given = paths.map((path) => resolve(path));
-  const own: OwnModel = {
+  const custom: CustomModel = {
     files,
     folder,
     libraries: [...given.filter((path) => !isJar(path)), ...specFolders()],
@@ -56,9 +58,9 @@ export function findOwnModel(named: readonly string[], paths: readonly string[] 
       ...{ shows: "", bounds: config, expected: "pass", size: "smoke" },
     },
   };
-  const ignored = ignoredText(own);
+  const ignored = ignoredText(custom);
   if (ignored !== null) throw new NoModelError(`${config}: ${ignored}`);
-  return own;
+  return custom;
 }
 
 function isJar(path: string): boolean {
@@ -66,17 +68,17 @@ function isJar(path: string): boolean {
 }
 
 /** A model in spec/models/forgotten may also be named as if it were in spec/models. */
-function located(file: string): string {
+function withForgottenFolder(file: string): string {
   const below = join(dirname(file), "forgotten", basename(file));
   const isOurs = resolve(dirname(file)).endsWith(join("spec", "models"));
   return isOurs && !existsSync(file) && existsSync(below) ? below : file;
 }
 
-function sibling(file: string, ending: string): string {
-  return file.slice(0, -ending.length) + ending;
+function sibling(file: string, extension: string): string {
+  return file.slice(0, -extension.length) + extension;
 }
 
-function missing(file: string, named: readonly string[]): NoModelError {
+function missingFileError(file: string, named: readonly string[]): NoModelError {
   if (named.includes(file))
     return new NoModelError(`${file}: there is no such file. Check the path.`);
   const [first = ""] = named;

@@ -1,7 +1,7 @@
 /**
- * Finds by which steps of Raft a counterexample came about, where its states do not say it: those of a
- * model on Raft.tla itself, and not on MCRestricted.tla. The model's own actions are asked, with its
- * own operators in place of Raft's.
+ * Finds which action of Raft led to each state of a counterexample. This is needed for a model
+ * directly on Raft.tla: only MCRestricted.tla records its steps. The model's own actions are
+ * evaluated, with its overrides.
  */
 
 import {
@@ -25,27 +25,29 @@ import type { PrintedState } from "../tlc-report.ts";
 type Printed = ReadonlyMap<string, PrintedValue>;
 
 /** Whether a state has the variables of Raft.tla. */
-export function isOfRaft(variables: Printed): boolean {
+export function hasRaftVariables(variables: Printed): boolean {
   return [...MODULE.Raft.variables, "messages"].every((name) => variables.has(name));
 }
 
-/** Whether a state says by which step it came about, as those of MCRestricted.tla do. */
-export function namesItsStep(variables: Printed): boolean {
+/** Whether a state records the step that led to it, as those of MCRestricted.tla do. */
+export function recordsStep(variables: Printed): boolean {
   return variables.has("step") && variables.has("sent");
 }
 
 /**
- * The same states with the variables `step` and `sent` of MCRestricted.tla; null where a step is none
- * of Raft's actions, or the model has a network of its own.
+ * Adds the variables `step` and `sent` of MCRestricted.tla to the states. Returns null if a step is
+ * not an action of Raft, or the model replaces the network.
  */
 export function nameSteps(
   printed: readonly PrintedState[],
   tree: SpecTree,
   configuration: Configuration,
 ): readonly PrintedState[] | null {
-  const ownNetwork = configuration.overrides.some(({ name }) => /^(Send|CanReceive)$/.test(name));
-  if (ownNetwork) return null;
-  const steps = new Steps(tree, configuration);
+  const replacesNetwork = configuration.overrides.some(({ name }) =>
+    /^(Send|CanReceive)$/.test(name),
+  );
+  if (replacesNetwork) return null;
+  const steps = new StepFinder(tree, configuration);
   let before: State | null = null;
   const named: PrintedState[] = [];
   for (const state of printed) {
@@ -72,27 +74,27 @@ interface StepText {
 
 const INITIAL: StepText = { step: '[action |-> "Init"]', sent: "{}" };
 
-/** What an action is given besides the server that takes it, and the message that it receives. */
+/** An action's arguments other than the server, and the message that it receives. */
 interface Operands {
   readonly fields: Readonly<Partial<Record<ParameterName, Value>>>;
   readonly message: Value | null;
 }
 
-/** A step function: calls the last operand once `after` is what the action makes. */
-type MakesStep = (now: State, after: State, ...operands: (Value | (() => void))[]) => void;
+/** A compiled action. It calls its last operand if the action leads from `now` to `after`. */
+type StepFunction = (now: State, after: State, ...operands: (Value | (() => void))[]) => void;
 
-class Steps {
+class StepFinder {
   readonly #models = new ModelValues();
-  /** How TLC prints a message, by how the engine does: the order of their fields differs. */
+  /** Maps the engine's text of a message to TLC's. They order the fields differently. */
   readonly #texts = new Map<string, string>();
   readonly #spec: CompiledSpec;
 
   constructor(tree: SpecTree, configuration: Configuration) {
-    const searched = { specification: null, init: null, next: null, symmetry: null, view: null };
-    const judged = { invariants: [], properties: [], constraints: [], actionConstraints: [] };
+    const noSearch = { specification: null, init: null, next: null, symmetry: null, view: null };
+    const noProperties = { invariants: [], properties: [], constraints: [], actionConstraints: [] };
     const text = generate({
       spec: tree,
-      configuration: { ...configuration, ...searched, ...judged, postcondition: null },
+      configuration: { ...configuration, ...noSearch, ...noProperties, postcondition: null },
       steps: MODULE.Raft.actions,
     });
     this.#spec = loadSpec(text, constantsOf(configuration.constants, this.#models));
@@ -126,8 +128,9 @@ class Steps {
   }
 
   /**
-   * What the action sends where it leads from `before` to `after`; else null. No action asks for
-   * messages but the one it receives: without the others what is sent can be told from them.
+   * The messages that the action sends if it leads from `before` to `after`, or else null. An
+   * action reads only the message that it receives. So it runs without the others, and every new
+   * message is one that it sent.
    */
   #take(
     action: ActionName,
@@ -139,23 +142,23 @@ class Steps {
     const received = message === null ? R.EMPTY_SET : R.setOf([message]);
     const now = { ...before, messages: received };
     const next = { ...after, messages: R.UNASSIGNED };
-    const takes = this.#spec.operators[action] as MakesStep | undefined;
+    const step = this.#spec.operators[action] as StepFunction | undefined;
     const operands = [...(message === null ? [] : [message]), ...Object.values(fields)];
     let sent: SetValue | null = null;
     const then = (): void => {
-      const made = R.difference(next.messages as unknown as Value, received);
-      const all = R.union(before.messages as Value, made);
-      if (R.equal(all, after.messages as Value)) sent = made;
+      const added = R.difference(next.messages as unknown as Value, received);
+      const all = R.union(before.messages as Value, added);
+      if (R.equal(all, after.messages as Value)) sent = added;
     };
     try {
-      takes?.(now, next, server, ...operands, then);
+      step?.(now, next, server, ...operands, then);
     } catch (error) {
       if (!(error instanceof EvaluationError)) throw error;
     }
     return sent;
   }
 
-  /** What the action may have been given, in the order of its parameters. */
+  /** Every list of arguments that the action may have had, in the order of its parameters. */
   *#operandsOf(
     action: ActionName,
     server: Value,

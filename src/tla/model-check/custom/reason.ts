@@ -1,29 +1,29 @@
-/** Why a property is violated: its definition, and the values of the variables that it looks at. */
+/** Why a property is violated: its definition, and the values of the variables that it reads. */
 import { parseState, showValue } from "../../engine/printed-value.ts";
 import type { TlcReport } from "../tlc-report.ts";
-import { type Definition, namesIn, readDefinitions } from "./definitions.ts";
-import type { OwnModel } from "./types.ts";
+import { type Definition, namesUsedBy, readDefinitions } from "./definitions.ts";
+import type { CustomModel } from "./types.ts";
 
 export interface Reason {
-  /** Of the property; null for a deadlock, and where the module that defines it is not found. */
+  /** The property's definition. Null for a deadlock, or if its module is not found. */
   readonly definition: Definition | null;
   /** The number of the last state of the counterexample. */
   readonly state: number;
-  /** The state from which on the behaviour repeats for ever; null where it does not. */
+  /** The first state of the loop. Null if the behaviour has no loop. */
   readonly repeatsFrom: number | null;
-  /** By variable: its value in the last state, or in each one that is repeated, in their order. */
+  /** For each variable: its value in the last state, or in each state of the loop. */
   readonly values: Readonly<Record<string, readonly string[]>>;
 }
 
-/** Null where nothing is violated. */
+/** Returns null if nothing is violated. */
 export function reasonOf(
-  own: OwnModel,
+  custom: CustomModel,
   violated: string | null,
   { result, counterexample }: TlcReport,
 ): Reason | null {
   const last = counterexample.findLast(({ ending }) => ending === null);
   if (result !== "fail" || last === undefined) return null;
-  const definitions = readDefinitions(own);
+  const definitions = readDefinitions(custom);
   const definition = definitions.get(violated ?? "") ?? null;
   const ending = counterexample.at(-1);
   const repeatsFrom = ending?.ending === "loop" ? ending.number : null;
@@ -31,7 +31,8 @@ export function reasonOf(
     .filter(({ ending: end, number }) => end === null && number >= (repeatsFrom ?? last.number))
     .map(({ text }) => parseState(text));
   const variables = [...parseState(last.text).keys()];
-  const named = definition === null ? variables : namesIn(violated ?? "", definitions, variables);
+  const named =
+    definition === null ? variables : namesUsedBy(violated ?? "", definitions, variables);
   const valuesOf = (name: string): readonly string[] =>
     states.flatMap((state) => {
       const value = state.get(name);

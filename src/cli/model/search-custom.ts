@@ -1,4 +1,4 @@
-/** One engine on a model of one's own. */
+/** Runs one engine on a custom model. */
 
 import { readFile, writeFile } from "node:fs/promises";
 import { basename, delimiter, join, resolve } from "node:path";
@@ -9,79 +9,88 @@ import { parseState } from "../../tla/engine/printed-value.ts";
 import type { ModelChecker } from "../../tla/model-check/check-model.ts";
 import { exploreCompiled } from "../../tla/model-check/compiled/explore-model.ts";
 import { ModelCompiler } from "../../tla/model-check/compiled/spec-of-model.ts";
-import { complaintOfParser } from "../../tla/model-check/complaints.ts";
-import { adviceOn } from "../../tla/model-check/own/advice.ts";
-import { isOfRaft, nameSteps, namesItsStep } from "../../tla/model-check/own/name-steps.ts";
-import type { OwnModel } from "../../tla/model-check/own/types.ts";
+import { adviceOn } from "../../tla/model-check/custom/advice.ts";
+import {
+  hasRaftVariables,
+  nameSteps,
+  recordsStep,
+} from "../../tla/model-check/custom/name-steps.ts";
+import type { CustomModel } from "../../tla/model-check/custom/types.ts";
+import { parserErrorText } from "../../tla/model-check/error-text.ts";
 import { runTlc, type TlcRun } from "../../tla/model-check/run-tlc.ts";
 import type { TlcProgress, TlcReport } from "../../tla/model-check/tlc-report.ts";
 import { badInput, type CommandIo } from "../command.ts";
 import { quotedAll } from "../quoted.ts";
 import { locateChecker } from "./locate.ts";
 
-export type OwnEngine = "tlc" | "compiled";
+export type SearchEngine = "tlc" | "compiled";
 
-/** What an engine found, and what it took. */
-export interface Searched {
-  readonly engine: OwnEngine;
+/** What an engine found, and how long it took. */
+export interface SearchResult {
+  readonly engine: SearchEngine;
   readonly report: TlcReport;
   readonly seconds: number;
   readonly workers: number;
 }
 
-interface SearchOptions extends Pick<TlcRun, "workers" | "behaviours" | "mostSeconds" | "onPrint"> {
-  readonly engine: OwnEngine;
+interface SearchOptions
+  extends Pick<TlcRun, "workers" | "behaviours" | "timeoutSeconds" | "onPrint"> {
+  readonly engine: SearchEngine;
   readonly onProgress: (progress: TlcProgress) => void;
 }
 
-/** @throws CommandError for a spec that is not correct, or that the compiled engine refuses */
-export async function searchOwn(
-  own: OwnModel,
+/** @throws CommandError if the spec is invalid, or the compiled engine refuses it */
+export async function searchCustomModel(
+  custom: CustomModel,
   options: SearchOptions,
   io: CommandIo,
-): Promise<Searched> {
+): Promise<SearchResult> {
   const { engine, workers } = options;
-  const timed = async (search: () => TlcReport | Promise<TlcReport>): Promise<Searched> => {
+  const timed = async (search: () => TlcReport | Promise<TlcReport>): Promise<SearchResult> => {
     const begin = performance.now();
-    const report = withInitialState(await search(), own);
+    const report = withInitialState(await search(), custom);
     return { engine, workers, report, seconds: (performance.now() - begin) / 1000 };
   };
   if (engine === "tlc") {
-    const checker = await checkerOf(own, io);
-    const coverage = own.model.simulate === undefined;
-    return await timed(() => runWithoutMark({ ...checker, ...own, ...options, coverage }));
+    const checker = await checkerOf(custom, io);
+    const coverage = custom.model.simulate === undefined;
+    return await timed(() =>
+      runWithoutByteOrderMark({ ...checker, ...custom, ...options, coverage }),
+    );
   }
   try {
-    const spec = await compilerOf(own, io).compile(own.model);
+    const spec = await compilerOf(custom, io).compile(custom.model);
     const warnings =
-      own.configuration.alias === null
+      custom.configuration.alias === null
         ? []
         : ["The compiled engine prints states without the ALIAS."];
     return await timed(() => ({ ...exploreCompiled(spec, options), warnings }));
   } catch (error) {
-    if (error instanceof ParseError) throw badInput(complaintOfParser(error.message));
-    // What no engine can do anything with.
+    if (error instanceof ParseError) throw badInput(parserErrorText(error.message));
+    // TLC would fail on these too, so it is not suggested.
     if (error instanceof EvaluationError || error instanceof UndefinedNameError) {
-      throw badInput(`${error.message} ${adviceOn(error.message, own) ?? ""}`.trim());
+      throw badInput(`${error.message} ${adviceOn(error.message, custom) ?? ""}`.trim());
     }
     if (!(error instanceof RefusedError)) throw error;
-    const files = quotedAll([...own.files, ...own.flags]);
+    const files = quotedAll([...custom.files, ...custom.flags]);
     throw badInput(
       `the compiled engine does not take ${files}: ${error.message} Use TLC: npx lockstep model ${files}`,
     );
   }
 }
 
-/** Without an initial state every property holds, and that says nothing. */
-function withInitialState(report: TlcReport, { configuration }: OwnModel): TlcReport {
+/** Without an initial state every property holds trivially, so this is reported as an error. */
+function withInitialState(report: TlcReport, { configuration }: CustomModel): TlcReport {
   const name = configuration.specification ?? configuration.init;
   if (report.result !== "pass" || report.distinctStates !== 0 || name === null) return report;
   const problem = `There is no initial state. See ${name}, the constants and any CONSTRAINT.`;
   return { ...report, result: "error", problem };
 }
 
-/** TLC reads nothing of a configuration that begins with a byte order mark: it gets a copy. */
-async function runWithoutMark(run: TlcRun): Promise<TlcReport> {
+/**
+ * TLC ignores a configuration that starts with a byte order mark, so it gets a copy without one.
+ */
+async function runWithoutByteOrderMark(run: TlcRun): Promise<TlcReport> {
   const text = await readFile(resolve(run.folder, run.model.config), "utf8");
   if (!text.startsWith("\uFEFF")) return await runTlc(run);
   return await withScratchFolder("lockstep-cfg-", async (folder) => {
@@ -92,31 +101,35 @@ async function runWithoutMark(run: TlcRun): Promise<TlcReport> {
 }
 
 /** TLC and SANY find the modules of a jar on the class path. */
-async function checkerOf({ jars }: OwnModel, io: CommandIo, why?: string): Promise<ModelChecker> {
+async function checkerOf(
+  { jars }: CustomModel,
+  io: CommandIo,
+  why?: string,
+): Promise<ModelChecker> {
   const checker = await locateChecker(io, why);
   return { ...checker, jar: [checker.jar, ...jars].join(delimiter) };
 }
 
-function compilerOf(own: OwnModel, io: CommandIo): ModelCompiler {
+function compilerOf(custom: CustomModel, io: CommandIo): ModelCompiler {
   const why = "SANY, the parser of TLC, has to read the spec, whatever engine checks it.";
-  return new ModelCompiler(() => checkerOf(own, io, why), [own.folder, ...own.libraries]);
+  return new ModelCompiler(() => checkerOf(custom, io, why), [custom.folder, ...custom.libraries]);
 }
 
 /**
- * The counterexample with the names of its steps, as the models on MCRestricted.tla have them; as it
- * is where the spec is not Raft, or a step is none of Raft's actions.
+ * Adds the name of each step to the counterexample, as models on MCRestricted.tla do. Returns it
+ * unchanged if the spec is not Raft, or a step is not an action of Raft.
  */
 export async function withNamedSteps(
-  own: OwnModel,
+  custom: CustomModel,
   { counterexample }: TlcReport,
   io: CommandIo,
 ): Promise<TlcReport["counterexample"]> {
   const [initial] = counterexample;
   const variables = parseState(initial?.text ?? "");
-  if (!isOfRaft(variables) || namesItsStep(variables)) return counterexample;
+  if (!hasRaftVariables(variables) || recordsStep(variables)) return counterexample;
   try {
-    const tree = await compilerOf(own, io).treeOf(own.model.module);
-    return nameSteps(counterexample, tree, own.configuration) ?? counterexample;
+    const tree = await compilerOf(custom, io).treeOf(custom.model.module);
+    return nameSteps(counterexample, tree, custom.configuration) ?? counterexample;
   } catch (error) {
     if (error instanceof RefusedError) return counterexample;
     throw error;

@@ -1,7 +1,9 @@
-/** Finds the definitions of a model's modules in their text, to say what a property looks at. */
+/**
+ * Finds the definitions in the text of a model's modules, to show which variables a property reads.
+ */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { OwnModel } from "./types.ts";
+import type { CustomModel } from "./types.ts";
 
 export interface Definition {
   readonly file: string;
@@ -10,12 +12,12 @@ export interface Definition {
   readonly text: string;
 }
 
-const NAMES_MODULES = /\b(?:EXTENDS|INSTANCE)\s+(\w+(?:\s*,\s*\w+)*)/g;
-const DEFINES = /^(?:LOCAL\s+)?(\w+)(?:\([^)]*\)|\[[^\]]*\])?\s*==/;
-const ENDS =
+const IMPORTS = /\b(?:EXTENDS|INSTANCE)\s+(\w+(?:\s*,\s*\w+)*)/g;
+const DEFINITION_START = /^(?:LOCAL\s+)?(\w+)(?:\([^)]*\)|\[[^\]]*\])?\s*==/;
+const DEFINITION_END =
   /^(?:\s*$|-{4}|={4}|\(\*|\\\*|(?:VARIABLE|CONSTANT|ASSUME|THEOREM|INSTANCE|RECURSIVE)S?\b)/;
 
-/** A root module and those that it rests on, by name; the standard modules are left out. */
+/** A root module and its dependencies, by name. The standard modules are left out. */
 export function readModules(root: string, folders: readonly string[]) {
   const modules = new Map<string, { readonly file: string; readonly text: string }>();
   const visit = (module: string): void => {
@@ -23,7 +25,7 @@ export function readModules(root: string, folders: readonly string[]) {
     if (file === undefined || modules.has(module)) return;
     const text = readFileSync(file, "utf8").replaceAll("\r\n", "\n");
     modules.set(module, { file, text });
-    for (const [, names = ""] of text.matchAll(NAMES_MODULES)) {
+    for (const [, names = ""] of text.matchAll(IMPORTS)) {
       for (const name of names.split(",")) visit(name.trim());
     }
   };
@@ -31,27 +33,31 @@ export function readModules(root: string, folders: readonly string[]) {
   return modules;
 }
 
-/** The definitions at the margin of a model's modules, by name: of two, the first. */
-export function readDefinitions(own: OwnModel): ReadonlyMap<string, Definition> {
-  const modules = readModules(own.model.module, [own.folder, ...own.libraries]);
+/**
+ * The top-level definitions of a model's modules, by name. If two have one name, the first wins.
+ */
+export function readDefinitions(custom: CustomModel): ReadonlyMap<string, Definition> {
+  const modules = readModules(custom.model.module, [custom.folder, ...custom.libraries]);
   const all = [...modules.values()].flatMap(({ file, text }) => [...definitionsOf(file, text)]);
   return new Map(all.reverse());
 }
 
 function* definitionsOf(file: string, text: string): Generator<[string, Definition]> {
   const lines = text.split("\n");
-  for (const [place, line] of lines.entries()) {
-    const name = DEFINES.exec(line)?.[1];
+  for (const [index, line] of lines.entries()) {
+    const name = DEFINITION_START.exec(line)?.[1];
     if (name === undefined) continue;
-    const after = lines.slice(place + 1);
-    const length = after.findIndex((each) => ENDS.test(each) || DEFINES.test(each));
+    const after = lines.slice(index + 1);
+    const length = after.findIndex(
+      (each) => DEFINITION_END.test(each) || DEFINITION_START.test(each),
+    );
     const body = after.slice(0, length < 0 ? after.length : length);
-    yield [name, { file, line: place + 1, text: [line, ...body].join("\n") }];
+    yield [name, { file, line: index + 1, text: [line, ...body].join("\n") }];
   }
 }
 
-/** Those of the names that the definition's text has in it, or that of one it uses. */
-export function namesIn(
+/** Which of `names` the definition uses, directly or through other definitions. */
+export function namesUsedBy(
   name: string,
   definitions: ReadonlyMap<string, Definition>,
   names: readonly string[],

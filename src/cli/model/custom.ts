@@ -1,0 +1,149 @@
+/**
+ * `lockstep model FILE.cfg`: checks a custom model, which is one that the manifest does not list.
+ */
+import { adviceOn } from "../../tla/model-check/custom/advice.ts";
+import { findCustomModel, NoModelError } from "../../tla/model-check/custom/find-model.ts";
+import { itfOf } from "../../tla/model-check/custom/itf.ts";
+import { reasonOf } from "../../tla/model-check/custom/reason.ts";
+import type { CustomModel } from "../../tla/model-check/custom/types.ts";
+import type { PrintedState } from "../../tla/model-check/tlc-report.ts";
+import { judge } from "../../tla/model-check/verdict.ts";
+import { badInput, type CommandIo, EXIT, type ExitCode } from "../command.ts";
+import { jsonText } from "../io.ts";
+import { outFolder } from "../out-folder.ts";
+import type { ModelArguments } from "./arguments.ts";
+import { COUNTS_MAY_DIFFER, type CustomVerdict, customVerdictText } from "./custom-text.ts";
+import { saveCounterexample, traceOfCounterexample } from "./save-counterexample.ts";
+import { type SearchResult, searchCustomModel, withNamedSteps } from "./search-custom.ts";
+import { modelProgressReporter } from "./text.ts";
+import { searchWithoutOverrides } from "./without-overrides.ts";
+
+/** @throws CommandError if the files are not a model, or the engine refuses it */
+export async function checkCustomModel(options: ModelArguments, io: CommandIo): Promise<ExitCode> {
+  const custom = withSimulation(modelFromFiles(options.names, options.libraries), options);
+  if (options.out !== null) outFolder(options.out);
+  const engines = options.engine === "both" ? (["tlc", "compiled"] as const) : [options.engine];
+  const verdicts: CustomVerdict[] = [];
+  let printed: readonly PrintedState[] = [];
+  for (const engine of engines) {
+    const workers = options.workers ?? 1;
+    const onProgress = modelProgressReporter(custom.model, workers, io);
+    const behaviours = options.simulate === null ? undefined : (options.out ?? undefined);
+    const onPrint = (line: string) => io.stderr(`${line}\n`);
+    const searched = await searchCustomModel(
+      custom,
+      { engine, workers, onProgress, onPrint, behaviours },
+      io,
+    );
+    const isFirst = verdicts.length === 0;
+    if (isFirst) printed = searched.report.counterexample;
+    verdicts.push(await verdictOf(custom, options, searched, isFirst, io));
+  }
+  const disagreement = disagreementOf(verdicts);
+  const texts = verdicts.map((verdict, index) => {
+    const text = customVerdictText(custom, verdict, io);
+    // If the engines agree, the second would only repeat the details of the first.
+    return index > 0 && disagreement === null ? text.slice(0, text.indexOf("\n") + 1) : text;
+  });
+  const agreement = verdicts.every(({ result, countsAsTlc }) => countsAsTlc || result !== "pass")
+    ? "Both engines agree."
+    : `Both engines give the same verdict. ${COUNTS_MAY_DIFFER}`;
+  if (verdicts.length > 1) texts.push(`${disagreement ?? agreement}\n`);
+  if (options.isItf) {
+    io.stderr(texts.join(""));
+    if (printed.length > 0) io.stdout(jsonText(itfOf(custom.files.join(" "), printed)));
+  } else if (options.json) {
+    io.stdout(jsonText({ models: verdicts, ...(verdicts.length > 1 ? { disagreement } : {}) }));
+  } else {
+    io.stdout(texts.join(""));
+  }
+  if (verdicts.some(({ result }) => result === "error")) return EXIT.badInput;
+  return disagreement === null && verdicts.every(({ ok }) => ok) ? EXIT.holds : EXIT.violated;
+}
+
+/**
+ * The model in these files.
+ *
+ * @throws CommandError if they are not a model
+ */
+export function modelFromFiles(
+  files: readonly string[],
+  libraries: readonly string[] = [],
+): CustomModel {
+  try {
+    return findCustomModel(files, libraries);
+  } catch (error) {
+    if (error instanceof NoModelError) throw badInput(error.message);
+    throw error;
+  }
+}
+
+/** Applies `--simulate`: random behaviours in place of an exhaustive search. */
+function withSimulation(
+  custom: CustomModel,
+  { simulate: behaviours }: ModelArguments,
+): CustomModel {
+  if (behaviours === null) return custom;
+  return { ...custom, model: { ...custom.model, simulate: { behaviours, ...SIMULATION } } };
+}
+
+/** The seed is fixed so that runs repeat. The depth is enough for two terms of Raft. */
+const SIMULATION = { depth: 50, seed: 1 };
+
+/**
+ * @param isFirst whether this is the first engine. Only its counterexample is saved and analysed.
+ */
+async function verdictOf(
+  custom: CustomModel,
+  options: ModelArguments,
+  searched: SearchResult,
+  isFirst: boolean,
+  io: CommandIo,
+): Promise<CustomVerdict> {
+  const { report, seconds, workers, engine } = searched;
+  const { expected, expectedStates, out } = options;
+  const { model, folder, configuration } = custom;
+  const neverTaken = [...report.actions].flatMap(([name, taken]) => (taken === 0 ? [name] : []));
+  const modelWithExpectation = { ...model, expected: expected ?? "pass", notTaken: neverTaken };
+  const counterexample = await withNamedSteps(custom, report, io);
+  const judged = judge(modelWithExpectation, {
+    ...{ report: { ...report, counterexample }, seconds, workers, folder },
+    engine: engine === "tlc" ? "TLC" : "the compiled engine",
+  });
+  const advice = report.problem === null ? null : adviceOn(report.problem, custom);
+  const problems = [...judged.problems, ...(advice === null ? [] : [advice])];
+  if (expectedStates !== null && report.distinctStates !== expectedStates) {
+    const found = report.distinctStates ?? "none: the search did not run";
+    problems.push(`expected ${expectedStates} distinct states, found ${found}`);
+  }
+  const isFirstFailure = report.result === "fail" && isFirst;
+  const trace = isFirstFailure
+    ? traceOfCounterexample(custom, judged.violated, counterexample)
+    : null;
+  return {
+    ...judged,
+    ...{ problems, ok: problems.length === 0, engine },
+    countsAsTlc: engine === "tlc" || configuration.symmetry === null || configuration.view === null,
+    neverTaken: report.result === "pass" ? neverTaken : [],
+    overrides: configuration.overrides.map(({ name: from, target }) => `${from} <- ${target}`),
+    why: reasonOf(custom, judged.violated, report),
+    without:
+      isFirstFailure && expected === null
+        ? await searchWithoutOverrides(custom, searched, io)
+        : null,
+    trace: trace === null ? null : saveCounterexample(out, custom, trace, io),
+  };
+}
+
+/**
+ * Counts are compared only after a complete search, because the engines search in different orders.
+ */
+function disagreementOf([one, other]: readonly CustomVerdict[]): string | null {
+  if (one === undefined || other === undefined) return null;
+  const outcomeOf = ({ result, violated }: CustomVerdict): string => violated ?? result;
+  if (outcomeOf(one) !== outcomeOf(other))
+    return `TLC says ${outcomeOf(one)}, the compiled engine ${outcomeOf(other)}.`;
+  const isComparable = one.result === "pass" && other.countsAsTlc;
+  if (!isComparable || one.distinctStates === other.distinctStates) return null;
+  return `TLC found ${one.distinctStates} distinct states, the compiled engine ${other.distinctStates}.`;
+}
