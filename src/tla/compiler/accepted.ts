@@ -1,7 +1,8 @@
 /**
- * What the compiler accepts: each construct of TLA+ and each standard operator, at the levels where
- * generated tests compare it with TLC, on ill-typed operands too. All else is refused by name.
- * test/tla/compiler/constructs.test.ts holds this list to what those tests reach.
+ * What the compiler accepts: each construct of TLA+ and each standard operator, with its levels. A
+ * level is listed only if generated tests compare it with TLC there, also on ill-typed operands.
+ * Everything else is refused by name. test/tla/compiler/constructs.test.ts checks that those tests
+ * reach this whole list.
  */
 import type { Analysis } from "./analysis.ts";
 import { type Argument, refuse } from "./tree.ts";
@@ -36,13 +37,13 @@ const AT_EVERY_LEVEL = [
   ...ofModule("TLC", ":> @@ Assert Permutations SortSeq ToString TLCEval Print PrintT"),
 ];
 
-const OF_STEPS = words("' UNCHANGED $SquareAct $AngleAct");
+const ACTION_OPERATORS = words("' UNCHANGED $SquareAct $AngleAct");
 
 /** The levels at which each construct is accepted, by the names that uses.ts gives. */
 export const ACCEPTED: ReadonlyMap<string, readonly Level[]> = new Map<string, readonly Level[]>([
   ...CONSTANTS.map((name) => [name, ["constant"]] as const),
   ...AT_EVERY_LEVEL.map((name) => [name, LEVELS] as const),
-  ...OF_STEPS.map((name) => [name, ["action"]] as const),
+  ...ACTION_OPERATORS.map((name) => [name, ["action"]] as const),
 ]);
 
 /** Refuses the first construct of these formulas that is not accepted at its level. */

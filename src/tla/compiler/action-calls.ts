@@ -1,9 +1,11 @@
-/** The application of a definition that makes states: a call of its function, or its body in place. */
+/**
+ * Compiles a call of a definition that generates states. It becomes a function call, or is inlined.
+ */
 import type { Assigned } from "./assigned.ts";
 import type { Conjuncts, Then } from "./conjuncts.ts";
 import { expandLocal, expandOnce, mustExpand, primesOperand } from "./expansion.ts";
 import { indent } from "./output.ts";
-import { nameParameters, passed } from "./parameters.ts";
+import { callArguments, nameParameters } from "./parameters.ts";
 import { argumentCode } from "./references.ts";
 import { instanceOf, mayAssign, readsNext } from "./rigidity.ts";
 import { type Context, localOf, TOP } from "./scope.ts";
@@ -12,8 +14,8 @@ import { showType, type Type } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
 /**
- * Writes statements that run `then` for each way in which a formula can be true; `isAction` says
- * that it is an action, or several, and not a part of one.
+ * Writes statements that run `then` for each way in which a formula can be true. `isAction` is true
+ * for whole actions, and false for a part of one.
  */
 export type WriteFormula = (
   formula: Argument,
@@ -31,10 +33,12 @@ export class ActionCalls {
   readonly #writeFormula: WriteFormula;
   /** The names of the definitions that are actions of the next-state relation. */
   readonly actions = new Set<string>();
-  /** Whether a definition that gives no variable a value is one guard, also if it has alternatives. */
+  /**
+   * Whether a definition that assigns no variable counts as one guard, even if it has disjuncts.
+   */
   hasWholeRules = false;
   /** The definition whose body is being written. */
-  #within = "";
+  #currentDefinition = "";
 
   constructor(
     writer: ExpressionWriter,
@@ -48,13 +52,13 @@ export class ActionCalls {
     this.#writeFormula = writeFormula;
   }
 
-  /** The statement that says which action begins: the definition that it stands in names it. */
-  beginning(): string {
-    this.actions.add(this.#within);
-    return `R.currentStep.action = ${JSON.stringify(this.#within)};`;
+  /** The statement that records which action starts. The enclosing definition gives the name. */
+  actionStart(): string {
+    this.actions.add(this.#currentDefinition);
+    return `R.currentStep.action = ${JSON.stringify(this.#currentDefinition)};`;
   }
 
-  /** Statements that run `then` for each way in which a definition, applied, can be true. */
+  /** Statements that run `then` for each way in which a call of a definition can be true. */
   write(id: Id, expression: Application, context: Context, isAction: boolean, then: Then): string {
     const { analysis, output } = this.#writer;
     const definition = analysis.definition(id);
@@ -67,7 +71,7 @@ export class ActionCalls {
       local !== undefined ||
       analysis.isStandard(definition) ||
       analysis.isConstant(id) ||
-      !this.#makesStates(definition, expression, context)
+      !this.#generatesStates(definition, expression, context)
     )
       return this.#conjuncts.guard(expression, context, then);
     if (this.#isExpanded(definition, expression, context)) {
@@ -82,24 +86,24 @@ export class ActionCalls {
       return [...preparations.map((each) => `${each};`), body].join("\n");
     }
     const operands = expression.operands.map((each) => argumentCode(this.#writer, each, context));
-    const { js, types } = passed(this.#writer, definition, operands);
+    const { js, types } = callArguments(this.#writer, definition, operands);
     const name = this.sharedFunction(definition, context, types, isAction);
     this.#assigned.add(this.#assignedBy.get(name) ?? []);
     const following = output.block(then);
-    // A continuation that only calls another one is that one.
+    // A continuation that only calls another one is replaced by that one.
     const next = /^(\w+)\(\);$/.exec(following)?.[1] ?? `() => {\n${indent(following)}\n}`;
     return `${name}(${[...statesOf(context), ...js, next].join(", ")});`;
   }
 
   #inside<T>(definition: Definition, write: () => T): T {
-    const around = this.#within;
-    this.#within = definition.name;
+    const outer = this.#currentDefinition;
+    this.#currentDefinition = definition.name;
     const written = write();
-    this.#within = around;
+    this.#currentDefinition = outer;
     return written;
   }
 
-  /** The function of a definition that makes states: `name(now, after, ..., then)`. */
+  /** The function of a definition that generates states: `name(now, after, ..., then)`. */
   sharedFunction(
     definition: Definition,
     context: Context,
@@ -134,7 +138,7 @@ export class ActionCalls {
     });
   }
 
-  /** Whether a definition's body has to stand in the place of its application. */
+  /** Whether the call must be inlined. */
   #isExpanded(definition: Definition, call: Application, context: Context): boolean {
     const { analysis } = this.#writer;
     if (mustExpand(analysis, definition, call, context)) return true;
@@ -142,13 +146,15 @@ export class ActionCalls {
     return call.operands.some((operand) => {
       if (operand.kind === "operator" || this.#isStateByName(operand, context)) return true;
       if (mayAssign(analysis, operand, context)) return true;
-      // A formula with alternatives: TLC takes it apart where it is a conjunct.
+      // TLC splits a formula with disjuncts if it is used as a conjunct.
       const isParameter = operand.kind === "apply" && operand.operator.kind === "parameter";
       return !isParameter && analysis.hasBranches(operand);
     });
   }
 
-  /** Whether an operand is a parameter that stands for an operator, or for something of the next state. */
+  /**
+   * Whether an operand is a parameter that is bound to an operator, or that reads the next state.
+   */
   #isStateByName(operand: Argument, context: Context): boolean {
     if (operand.kind !== "apply" || operand.operator.kind !== "parameter") return false;
     const binding = context.bindings.get(operand.operator.id);
@@ -157,17 +163,17 @@ export class ActionCalls {
   }
 
   /**
-   * Whether TLC takes a formula apart to make states: it does so for every operator, so that a
-   * guard with two true disjuncts makes a state twice. One that gives no variable a value and
-   * has no such branches can be evaluated as a whole.
+   * Whether the call must be split into branches to generate states. TLC splits every operator, so
+   * a guard with two true disjuncts generates a state twice. A definition that assigns no variable
+   * and has no branches can be evaluated as a whole.
    */
-  #makesStates(definition: Definition, expression: Application, context: Context): boolean {
+  #generatesStates(definition: Definition, expression: Application, context: Context): boolean {
     const { analysis } = this.#writer;
     if (context.isPrimed || analysis.alternativeOf(definition) !== undefined) return false;
     const { operands } = expression;
     const instance = instanceOf(analysis, definition, context);
     const reads = analysis.reads.of(definition.id, instance);
-    // TLC evaluates a constant definition beforehand, but not where an instance uses its own.
+    // TLC evaluates a constant definition in advance, except inside an instance.
     const isConstant = operands.length === 0 && !reads.state && !reads.next;
     if (isConstant && context.instance === null) return false;
     return (
@@ -180,7 +186,7 @@ export class ActionCalls {
   }
 }
 
-/** The states that a formula is written for: the one before a step, and the one that it makes. */
+/** The names of the states that a formula uses: the one before the step, and the generated one. */
 function statesOf(context: Context): readonly string[] {
   return context.isInitial ? ["now"] : ["now", "after"];
 }

@@ -1,10 +1,10 @@
 /**
- * Formulas that make states, to JavaScript: Init and the next-state action, evaluated left to
- * right as TLC does. The first conjunct that says what a variable is (`x' = e`, `x' \in S`)
- * gives it its value; a later one is a test. A state may hold values from the start: then the
- * formula is a test of them, which is how a step of a trace is checked.
+ * Compiles the formulas that generate states: Init and the next-state action. They are evaluated
+ * from left to right, as in TLC. The first conjunct about a variable (`x' = e`, `x' \in S`) assigns
+ * it, and a later one tests it. If the state already has values, the whole formula only tests them.
+ * That is how a step of a trace is checked.
  */
-import { showPlace } from "../engine/errors.ts";
+import { showLocation } from "../engine/errors.ts";
 import { ActionCalls, type WriteFormula } from "./action-calls.ts";
 import { Assigned } from "./assigned.ts";
 import { Assignments, unchangedFormula } from "./assignments.ts";
@@ -16,7 +16,7 @@ import { indent } from "./output.ts";
 import { boundVariables, laterBounds } from "./quantifiers.ts";
 import { carryOperands } from "./references.ts";
 import { isRigid, mayAssign } from "./rigidity.ts";
-import { type Context, type Formula, reached, standsFor } from "./scope.ts";
+import { type Context, type Formula, substitutionOf, usedIn } from "./scope.ts";
 import {
   type Application,
   type Argument,
@@ -27,22 +27,22 @@ import {
 } from "./tree.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
-/** Forms that make several actions of one formula. */
+/** The forms that split a formula into several actions. */
 const BRANCHING: ReadonlySet<Form | null> = new Set(["or", "exists", "square", "angle"]);
 
 export class Actions {
   readonly #writer: ExpressionWriter;
   readonly #assignments: Assignments;
   readonly #assigned = new Assigned();
-  /** Whether states are made from nothing, and counted as TLC counts them. */
+  /** Whether states are generated and counted as TLC counts them. */
   readonly #isExploring: boolean;
   readonly calls: ActionCalls;
   readonly conjuncts: Conjuncts;
 
   /**
-   * @param isExploring whether states are made from nothing and counted as TLC counts them, and
-   *   not held against states that are there: then what TLC takes apart is, wherever it can matter
-   * @param textAt gives the text of conjuncts, to be reported where they are false
+   * @param isExploring true to generate states, false to test given ones. To count states as TLC
+   * does, formulas are then split wherever TLC splits them.
+   * @param textAt gives the text of a conjunct, for the report when it is false
    */
   constructor(writer: ExpressionWriter, isExploring: boolean, textAt?: TextAt) {
     this.#writer = writer;
@@ -56,10 +56,10 @@ export class Actions {
   /**
    * Statements that run `then` for each way in which a formula can be true.
    *
-   * @param isAction whether it is an action, or several, and not a part of one
+   * @param isAction true for whole actions, false for a part of one
    */
   write(expression: Argument, context: Context, isAction: boolean, then: Then): string {
-    const named = standsFor(expression, context);
+    const named = substitutionOf(expression, context);
     if (named !== null) return this.write(named.expression, named.context, isAction, then);
     if (expression.kind === "let") return this.#let(expression, context, isAction, then);
     if (expression.kind === "operator") return refuse("an operator as a formula", expression.place);
@@ -74,7 +74,7 @@ export class Actions {
         ? { ...substitution.argument, context: substitution.context }
         : context.bindings.get(operator.id);
     if (binding?.kind !== "operator") return this.conjuncts.guard(expression, context, then);
-    const inner = reached(binding.context, context);
+    const inner = usedIn(binding.context, context);
     const carried = carryOperands(this.#writer, operands, context, inner);
     const passed = { ...expression, operator: binding.operator, operands: carried.operands };
     return this.write(passed, carried.context, isAction, then);
@@ -90,9 +90,9 @@ export class Actions {
     const { operands } = expression;
     const form = formOf(expression);
     if (isAction && !context.isInitial && !BRANCHING.has(form)) {
-      // To TLC as well it is one action that branches out no more.
-      const beginning = this.calls.beginning();
-      return `${beginning}\n${this.#builtin(expression, context, false, then)}`;
+      // A formula that does not branch any further is one action, as in TLC.
+      const start = this.calls.actionStart();
+      return `${start}\n${this.#builtin(expression, context, false, then)}`;
     }
     switch (form) {
       case "and":
@@ -121,7 +121,7 @@ export class Actions {
           return `${step}\n${none}`;
         });
       case "angle": {
-        // The step of <<A>>_v is none that leaves v alone.
+        // <<A>>_v excludes the steps that leave v unchanged.
         const same = unchangedFormula(operandAt(expression, 1));
         const changed = applied({ kind: "builtin", name: "\\lnot" }, expression.place, [same]);
         return this.write(operandAt(expression, 0), context, isAction, () =>
@@ -139,24 +139,25 @@ export class Actions {
     }
   }
 
-  /** The same of conjuncts, one after the other: each is a part of an action, and none by itself. */
-  conjunction(conjuncts: readonly Formula[], then: Then, at = 0): string {
-    const conjunct = conjuncts[at];
+  /** Like `write`, for a list of conjuncts. Each is only a part of an action. */
+  conjunction(conjuncts: readonly Formula[], then: Then, index = 0): string {
+    const conjunct = conjuncts[index];
     if (conjunct === undefined) return then();
-    const rest = () => this.conjunction(conjuncts, then, at + 1);
+    const rest = () => this.conjunction(conjuncts, then, index + 1);
     const { expression, context } = conjunct;
     const first = (next: Then) =>
-      at > 0
-        ? this.#writeFurther(expression, context, next)
+      index > 0
+        ? this.#writeLaterConjunct(expression, context, next)
         : this.write(expression, context, false, next);
-    return this.#assigned.inTurn(expression.place, first, rest);
+    return this.#assigned.conjunction(expression.place, first, rest);
   }
 
   /**
-   * The same of a conjunct that others have come before. Once every variable has its value, TLC takes
-   * nothing more apart: alternatives then make a state once, and not once for each that is true.
+   * Like `write`, for a conjunct that is not the first. Once every variable has its value, TLC
+   * stops splitting formulas. A disjunction then generates its state once, not once for each true
+   * disjunct.
    */
-  #writeFurther(operand: Argument, context: Context, then: Then): string {
+  #writeLaterConjunct(operand: Argument, context: Context, then: Then): string {
     const { analysis, output } = this.#writer;
     if (!this.#isExploring || !analysis.hasBranches(operand))
       return this.write(operand, context, false, then);
@@ -179,11 +180,14 @@ export class Actions {
     ].join("\n");
   }
 
-  /** Several ways on to the same `then`, which is written once. */
+  /** Writes several branches that share one `then`. A long `then` becomes a function. */
   #branches(count: number, then: Then, write: (next: Then) => string): string {
     const following = this.#writer.output.block(then);
-    if (count < 2 || following.length < 60)
-      return write(() => (following.startsWith("let ") ? `{\n${indent(following)}\n}` : following));
+    if (count < 2 || following.length < 60) {
+      // Its variables need a scope of their own, because the text is repeated.
+      const inline = following.startsWith("let ") ? `{\n${indent(following)}\n}` : following;
+      return write(() => inline);
+    }
     const name = this.#writer.output.fresh("following");
     const body = write(() => `${name}();`);
     return `{\n  const ${name} = () => {\n${indent(indent(following))}\n  };\n${indent(body)}\n}`;
@@ -217,7 +221,7 @@ export class Actions {
           if (condition === null) return body;
           return conditional(this.#writer.truth(condition, context), body, otherwise);
         },
-        `R.noCase(${JSON.stringify(showPlace(expression.place))});`,
+        `R.noCase(${JSON.stringify(showLocation(expression.place))});`,
       ),
     );
   }
@@ -225,15 +229,16 @@ export class Actions {
   #exists(expression: Application, context: Context, isAction: boolean, then: Then): string {
     const { loops, inner } = boundVariables(this.#writer, expression, context);
     const body = operandAt(expression, 0);
-    // To TLC a choice from a set that depends on the state is one action, named after where it stands.
-    const isApart =
+    // For TLC, a choice from a set that depends on the state is one action, named after the
+    // enclosing definition.
+    const splitsActions =
       isAction &&
       expression.bounds.every(
         ({ domain }) => domain !== null && isRigid(this.#writer.analysis, domain, context),
       );
-    const isBeginning = isAction && !isApart && !context.isInitial;
-    const beginning = isBeginning ? `${this.calls.beginning()}\n` : "";
-    let write = () => this.write(body, inner, isApart, then);
+    const startsAction = isAction && !splitsActions && !context.isInitial;
+    const start = startsAction ? `${this.calls.actionStart()}\n` : "";
+    let write = () => this.write(body, inner, splitsActions, then);
     for (const { name, domain } of [...loops].reverse()) {
       const within = write;
       write = () => {
@@ -241,38 +246,40 @@ export class Actions {
         return `for (const ${name} of R.enumerated(${domain.js})) {\n${indent(written)}\n}`;
       };
     }
-    return beginning + this.#laterBounds(expression, context) + write();
+    return start + this.#laterBounds(expression, context) + write();
   }
 
-  /** \A: each of the conjuncts that it stands for, where there is something to make of them. */
+  /**
+   * \A is a conjunction over its set. If the body neither assigns nor branches, it is just a guard.
+   */
   #forAll(expression: Application, context: Context, then: Then): string {
     const { analysis, output } = this.#writer;
     const body = operandAt(expression, 0);
-    const mayMake = mayAssign(analysis, body, context);
-    if (!this.#isExploring || !(mayMake || analysis.hasBranches(body)))
+    const assigns = mayAssign(analysis, body, context);
+    if (!this.#isExploring || !(assigns || analysis.hasBranches(body)))
       return this.conjuncts.guard(expression, context, then);
     const { loops, inner } = boundVariables(this.#writer, expression, context);
-    const each = (at: number, following: Then): string => {
-      const loop = loops[at];
-      if (loop === undefined) return this.#writeFurther(body, inner, following);
-      const [from, place, all] = ["from", "place", "all"].map((name) => output.fresh(name));
-      const further = output.block(() => each(at + 1, () => `${from}(${place} + 1);`));
+    const writeLoop = (depth: number, following: Then): string => {
+      const loop = loops[depth];
+      if (loop === undefined) return this.#writeLaterConjunct(body, inner, following);
+      const [from, index, all] = ["from", "place", "all"].map((name) => output.fresh(name));
+      const further = output.block(() => writeLoop(depth + 1, () => `${from}(${index} + 1);`));
       return [
         "{",
         `  const ${all} = R.enumerated(${loop.domain.js});`,
-        `  const ${from} = (${place}) => {`,
-        `    if (${place} === ${all}.length) {`,
+        `  const ${from} = (${index}) => {`,
+        `    if (${index} === ${all}.length) {`,
         indent(indent(indent(output.block(following)))),
         "      return;",
         "    }",
-        `    const ${loop.name} = ${all}[${place}];`,
+        `    const ${loop.name} = ${all}[${index}];`,
         indent(indent(further)),
         "  };",
         `  ${from}(0);`,
         "}",
       ].join("\n");
     };
-    return this.#laterBounds(expression, context) + each(0, then);
+    return this.#laterBounds(expression, context) + writeLoop(0, then);
   }
 
   #laterBounds(expression: Application, context: Context): string {

@@ -3,12 +3,12 @@ import { Definitions } from "./definitions.ts";
 import { Evaluation } from "./evaluation.ts";
 import { builtinOperator, formOf, type StaticType, standardOperator } from "./operators.ts";
 import { Primes } from "./primes.ts";
-import { Reading } from "./reads.ts";
+import { StateReads } from "./reads.ts";
 import type { Application, Argument, Id } from "./tree.ts";
 
 export class Analysis extends Definitions {
   readonly primes = new Primes(this);
-  readonly reads = new Reading(this, this.primes);
+  readonly reads = new StateReads(this, this.primes);
   readonly evaluation = new Evaluation(this);
 
   constructor(...definitions: ConstructorParameters<typeof Definitions>) {
@@ -16,7 +16,7 @@ export class Analysis extends Definitions {
     this.primes.followOperators();
   }
 
-  /** Whether a formula has alternatives that TLC goes through one by one to make states. */
+  /** Whether a formula has branches that TLC tries one by one to generate states. */
   hasBranches(expression: Argument, seen: ReadonlySet<Id> = new Set()): boolean {
     if (expression.kind === "let" || expression.kind === "instantiated")
       return this.hasBranches(expression.body, seen);
@@ -40,13 +40,13 @@ export class Analysis extends Definitions {
     }
   }
 
-  /** Whether a parameter may stand where TLC takes formulas apart, and not only as a value. */
-  standsAsFormula(id: Id, expression: Argument, seen: ReadonlySet<Id> = new Set()): boolean {
-    if (expression.kind === "let") return this.standsAsFormula(id, expression.body, seen);
+  /** Whether a parameter may be used as a formula that TLC splits, and not only as a value. */
+  isUsedAsFormula(id: Id, expression: Argument, seen: ReadonlySet<Id> = new Set()): boolean {
+    if (expression.kind === "let") return this.isUsedAsFormula(id, expression.body, seen);
     if (expression.kind !== "apply") return this.parametersIn(expression).includes(id);
     const { operator, operands } = expression;
     const isAmong = (all: readonly Argument[]) =>
-      all.some((each) => this.standsAsFormula(id, each, seen));
+      all.some((each) => this.isUsedAsFormula(id, each, seen));
     if (operator.kind === "builtin") {
       const isArm = operator.name === "$Pair";
       return (isArm || builtinOperator(operator.name).branches !== null) && isAmong(operands);
@@ -56,7 +56,7 @@ export class Analysis extends Definitions {
     const definition = this.definition(operator.id);
     if (this.isStandard(definition)) return false;
     const isInBody = (each: Id) =>
-      this.standsAsFormula(each, definition.body, new Set([...seen, operator.id]));
+      this.isUsedAsFormula(each, definition.body, new Set([...seen, operator.id]));
     return (
       // A definition of a LET sees the parameter itself.
       (this.parametersIn(expression).includes(id) && isInBody(id)) ||
@@ -64,8 +64,8 @@ export class Analysis extends Definitions {
     );
   }
 
-  /** The sign of a comparison; null for any other formula. */
-  signOf({ operator, operands }: Application): string | null {
+  /** The operator of a comparison, such as `=`. Null for any other formula. */
+  comparisonOf({ operator, operands }: Application): string | null {
     if (operator.kind === "builtin")
       return builtinOperator(operator.name).isComparison ? operator.name : null;
     if (operator.kind !== "definition" || operands.length !== 2) return null;
@@ -73,7 +73,7 @@ export class Analysis extends Definitions {
     return standardOperator(definition)?.type === "boolean" ? definition.name : null;
   }
 
-  /** Whether an expression is sure to give a boolean or a number. */
+  /** "boolean" or "number" if the expression always has that type, and otherwise "unknown". */
   typeOf(expression: Argument, seen: ReadonlySet<Id> = new Set()): StaticType {
     if (expression.kind === "number") return "number";
     if (expression.kind === "let") return this.typeOf(expression.body, seen);

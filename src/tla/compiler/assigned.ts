@@ -1,8 +1,8 @@
 /**
- * The variables that formulas give a value, or leave unchanged. A step that starts from a copy of
- * the state cannot tell a second equation for a variable from the first, so that is refused.
+ * Tracks the variables that formulas assign or leave unchanged. A step that starts from a copy of
+ * the state cannot distinguish a second equation for a variable from the first, so that is refused.
  */
-import type { Place } from "../engine/errors.ts";
+import type { SourceLocation } from "../engine/errors.ts";
 import type { Then } from "./conjuncts.ts";
 import { refuse } from "./tree.ts";
 
@@ -14,22 +14,23 @@ export class Assigned {
     for (const variable of variables) this.#current.add(variable);
   }
 
-  /** Writes a formula, and notes its variables in `variables` alone. */
+  /** Writes a formula, and records its variables only in `variables`. */
   into(variables: Set<string>, write: () => string): string {
-    const around = this.#current;
+    const outer = this.#current;
     this.#current = variables;
     const written = write();
-    this.#current = around;
+    this.#current = outer;
     return written;
   }
 
-  /** Writes a conjunct and those after it. */
-  inTurn(place: Place, first: (then: Then) => string, rest: Then): string {
-    const [own, later] = [new Set<string>(), new Set<string>()];
-    const written = this.into(own, () => first(() => this.into(later, rest)));
-    const twice = [...own].find((variable) => later.has(variable));
+  /** Writes a conjunct and those after it. Refuses if both assign the same variable. */
+  conjunction(place: SourceLocation, first: (then: Then) => string, rest: Then): string {
+    const ofFirst = new Set<string>();
+    const later = new Set<string>();
+    const written = this.into(ofFirst, () => first(() => this.into(later, rest)));
+    const twice = [...ofFirst].find((variable) => later.has(variable));
     if (twice !== undefined) refuse(`a second equation for ${twice}' in one step`, place);
-    this.add([...own, ...later]);
+    this.add([...ofFirst, ...later]);
     return written;
   }
 }

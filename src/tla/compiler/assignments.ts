@@ -1,15 +1,15 @@
-/** What gives a variable its value: x' = e, x' \in S, UNCHANGED x. */
+/** Compiles the formulas that assign a variable: x' = e, x' \in S, UNCHANGED x. */
 import type { Assigned } from "./assigned.ts";
 import type { Conjuncts, Then } from "./conjuncts.ts";
 import { formOf } from "./operators.ts";
 import { indent } from "./output.ts";
-import { type Context, type Formula, reached, standsFor } from "./scope.ts";
+import { type Context, type Formula, substitutionOf, usedIn } from "./scope.ts";
 import { type Application, type Argument, applied, operandAt, refuse } from "./tree.ts";
 import { fits, partOf, showType, type Type } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
-/** The state that a formula makes, in JavaScript: an initial one, or the one after a step. */
-function made(context: Context): string {
+/** The JavaScript name of the state that a formula generates. */
+function targetState(context: Context): string {
   return context.isInitial ? "now" : "after";
 }
 
@@ -21,15 +21,15 @@ export function unchangedFormula(operand: Argument): Application {
 export class Assignments {
   readonly #writer: ExpressionWriter;
   readonly #conjuncts: Conjuncts;
-  readonly #noted: Assigned;
+  readonly #assigned: Assigned;
 
   constructor(writer: ExpressionWriter, conjuncts: Conjuncts, assigned: Assigned) {
-    this.#noted = assigned;
+    this.#assigned = assigned;
     this.#writer = writer;
     this.#conjuncts = conjuncts;
   }
 
-  /** Names for what a variable was, and for what it becomes. */
+  /** Fresh names for a variable's old and new value. */
   #names(variable: string): readonly [before: string, after: string] {
     const { output } = this.#writer;
     return [output.fresh(`${variable}Before`), output.fresh(`${variable}After`)];
@@ -42,22 +42,25 @@ export class Assignments {
       refuse(`${showType(type)} for ${variable}, whose shape is ${showType(declared)},`, place);
   }
 
-  /** Whether the variables are set without a test, since the step starts from a copy of the state. */
-  #setsPlainly(variables: readonly string[], context: Context): boolean {
+  /**
+   * Whether the variables can be set without a test, because the step starts from a copy of the
+   * state. If so, it records them as assigned.
+   */
+  #setsDirectly(variables: readonly string[], context: Context): boolean {
     if (!this.#writer.startsFromCopy || context.isInitial) return false;
-    this.#noted.add(variables);
+    this.#assigned.add(variables);
     return true;
   }
 
   /** left = right: gives a variable its value, or tests it. */
   equation(expression: Application, context: Context, then: Then): string {
-    const variable = this.#assigned(operandAt(expression, 0), context);
+    const variable = this.#assignedVariable(operandAt(expression, 0), context);
     if (variable === null) return this.#conjuncts.guard(expression, context, then);
     const { js: value, type } = this.#writer.value(operandAt(expression, 1), context);
     this.#checkType(variable, type, expression);
-    const target = `${made(context)}.${variable}`;
-    this.#conjuncts.number(expression, variable, "variable");
-    if (this.#setsPlainly([variable], context))
+    const target = `${targetState(context)}.${variable}`;
+    this.#conjuncts.register(expression, variable, "variable");
+    if (this.#setsDirectly([variable], context))
       return [`${target} = ${value};`, then(), `${target} = now.${variable};`].join("\n");
     const [before, after] = this.#names(variable);
     return [
@@ -73,13 +76,13 @@ export class Assignments {
 
   /** left \in right: gives a variable each value of a set, or tests it. */
   membership(expression: Application, context: Context, then: Then): string {
-    const variable = this.#assigned(operandAt(expression, 0), context);
+    const variable = this.#assignedVariable(operandAt(expression, 0), context);
     if (variable === null) return this.#conjuncts.guard(expression, context, then);
-    const target = `${made(context)}.${variable}`;
+    const target = `${targetState(context)}.${variable}`;
     const [before, after] = this.#names(variable);
     const { js: set, type } = this.#writer.value(operandAt(expression, 1), context);
     this.#checkType(variable, partOf("set", type), expression);
-    const given = this.#setsPlainly([variable], context) ? "undefined" : before;
+    const given = this.#setsDirectly([variable], context) ? "undefined" : before;
     return [
       "{",
       `  const ${before} = ${target};`,
@@ -96,8 +99,8 @@ export class Assignments {
     const variables =
       context.isInitial || context.isPrimed ? null : this.#variables(operand, context);
     if (variables === null) return this.#conjuncts.guard(unchangedFormula(operand), context, then);
-    for (const variable of variables) this.#conjuncts.number(operand, variable, "variable");
-    if (variables.length === 0 || this.#setsPlainly(variables, context)) return then();
+    for (const variable of variables) this.#conjuncts.register(operand, variable, "variable");
+    if (variables.length === 0 || this.#setsDirectly(variables, context)) return then();
     const all = variables.map((variable) => {
       const before = this.#writer.output.fresh(`${variable}Before`);
       return { variable, before, agrees: `R.agree(${before}, now.${variable})` };
@@ -117,16 +120,19 @@ export class Assignments {
     ].join("\n");
   }
 
-  /** The variable that an expression is, and that this formula may give a value; null for any other. */
-  #assigned(argument: Argument, context: Context): string | null {
+  /**
+   * The name of the variable, if the expression is one that this formula may assign. Otherwise
+   * null.
+   */
+  #assignedVariable(argument: Argument, context: Context): string | null {
     if (argument.kind !== "apply") return null;
-    const named = standsFor(argument, context);
-    if (named !== null) return this.#assigned(named.expression, named.context);
+    const named = substitutionOf(argument, context);
+    if (named !== null) return this.#assignedVariable(named.expression, named.context);
     const { operator } = argument;
     switch (operator.kind) {
       case "builtin":
         if (formOf(argument) !== "prime" || context.isInitial || context.isPrimed) return null;
-        return this.#assigned(operandAt(argument, 0), { ...context, isPrimed: true });
+        return this.#assignedVariable(operandAt(argument, 0), { ...context, isPrimed: true });
       case "parameter":
         return null;
       case "declaration": {
@@ -136,12 +142,12 @@ export class Assignments {
       }
       case "definition": {
         const body = this.#bodyOf(argument, context);
-        return body === null ? null : this.#assigned(body.expression, body.context);
+        return body === null ? null : this.#assignedVariable(body.expression, body.context);
       }
     }
   }
 
-  /** What a definition without parameters stands for, also one of a LET; null for anything else. */
+  /** The body of a definition without parameters, also in a LET. Null for anything else. */
   #bodyOf({ operator, operands }: Application, context: Context): Formula | null {
     const { analysis } = this.#writer;
     if (operator.kind !== "definition" || operands.length > 0) return null;
@@ -151,15 +157,15 @@ export class Assignments {
     if (local === undefined)
       return { expression: body, context: { ...context, bindings: new Map() } };
     return local.kind === "local"
-      ? { expression: body, context: reached(local.context, context) }
+      ? { expression: body, context: usedIn(local.context, context) }
       : null;
   }
 
-  /** The variables of a tuple of variables, through definitions; null where it is something else. */
+  /** The variables in a tuple, through definitions. Null if it has anything but variables. */
   #variables(argument: Argument, context: Context): readonly string[] | null {
-    const variable = this.#assigned(argument, { ...context, isPrimed: true });
+    const variable = this.#assignedVariable(argument, { ...context, isPrimed: true });
     if (variable !== null) return [variable];
-    const named = standsFor(argument, context);
+    const named = substitutionOf(argument, context);
     if (named !== null) return this.#variables(named.expression, named.context);
     if (argument.kind !== "apply") return null;
     const { operands } = argument;

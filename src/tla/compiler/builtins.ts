@@ -1,5 +1,7 @@
-/** The operators built into TLA+, to JavaScript: by the template of operators.ts, or as written here. */
-import { showPlace } from "../engine/errors.ts";
+/**
+ * Compiles the built-in operators of TLA+, by their template in operators.ts or by a function here.
+ */
+import { showLocation } from "../engine/errors.ts";
 import { type Code, code, truthOf } from "./code.ts";
 import { hoisted, shouldHoist } from "./hoisting.ts";
 import { builtinOperator, type Form } from "./operators.ts";
@@ -22,8 +24,8 @@ import type { ExpressionWriter } from "./writer.ts";
 
 type Write = (writer: ExpressionWriter, expression: Application, context: Context) => Code;
 
-/** What no template says, by the operator's form. */
-const WRITTEN: Partial<Record<Form, Write>> = {
+/** The operators without a template, by their form. */
+const WRITERS: Partial<Record<Form, Write>> = {
   and: (...application) => joined(" && ", ...application),
   or: (...application) => joined(" || ", ...application),
   if: conditional,
@@ -59,11 +61,12 @@ export function builtinValue(
   name: string,
   context: Context,
 ): Code {
-  if (!shouldHoist(writer, expression, context)) return written(writer, expression, name, context);
-  return hoisted(writer, expression, () => written(writer, expression, name, TOP));
+  if (!shouldHoist(writer, expression, context))
+    return writeBuiltin(writer, expression, name, context);
+  return hoisted(writer, expression, () => writeBuiltin(writer, expression, name, TOP));
 }
 
-function written(
+function writeBuiltin(
   writer: ExpressionWriter,
   expression: Application,
   name: string,
@@ -73,17 +76,17 @@ function written(
   if (js !== null) {
     const operands = expression.operands.map((operand) => writer.value(operand, context));
     if (operands.length === 0) return withTypes(name, operands, code(empty ?? js, type, true));
-    const general = withTypes(name, operands, code(filled(js, operands), type));
+    const general = withTypes(name, operands, code(fillTemplate(js, operands), type));
     return (name === "\\" ? allBut(writer, expression, context) : null) ?? general;
   }
-  const write = form === null ? undefined : WRITTEN[form];
+  const write = form === null ? undefined : WRITERS[form];
   if (write === undefined)
     return refuse(name.startsWith("$") ? name.slice(1) : name, expression.place);
   return write(writer, expression, context);
 }
 
-/** A template with its operands: see `js` of operators.ts. */
-function filled(template: string, operands: readonly Code[]): string {
+/** Fills the operands into a template: see `js` in operators.ts. */
+function fillTemplate(template: string, operands: readonly Code[]): string {
   return template.replace(/([$?])(\*|\d)/g, (_, kind: string, which: string) => {
     if (which === "*") return operands.map(({ js }) => js).join(", ");
     const operand = operands[Number(which) - 1] as Code;
@@ -101,14 +104,14 @@ function joined(
   return code(`(${truths.join(operator)})`, "boolean");
 }
 
-/** x \in set; of low..high without making the set. */
+/** x \in set. For low..high, the set is not built. */
 function member(writer: ExpressionWriter, expression: Application, context: Context): string {
   const set = operandAt(expression, 1);
   const ends = intervalEnds(writer, set);
   const x = writer.value(operandAt(expression, 0), context);
   if (ends === null) return membership(x, writer.value(set, context));
   const [low = x, high = x] = ends.map((end) => writer.value(end, context));
-  // TLC evaluates both ends, also where the first decides.
+  // TLC evaluates both ends, even if the first decides the result.
   if (x.isAtomic && high.isAtomic && areNumbers(x, low, high))
     return `(${x.js} >= ${low.js} && ${x.js} <= ${high.js})`;
   return `R.isInInterval(${x.js}, ${low.js}, ${high.js})`;
@@ -143,7 +146,7 @@ function cases(writer: ExpressionWriter, expression: Application, context: Conte
       if (condition === null) return result.js;
       return `(${writer.truth(condition, context)} ? ${result.js} : ${otherwise})`;
     },
-    `R.noCase(${JSON.stringify(showPlace(expression.place))})`,
+    `R.noCase(${JSON.stringify(showLocation(expression.place))})`,
   );
   return code(js, join(...arms.map(({ result }) => result.type)));
 }

@@ -1,9 +1,9 @@
-/** The application of a definition: a call of its function, which is written the first time. */
-import { after, type Code, code } from "./code.ts";
+/** Compiles a call of a definition. Its function is written at the first call. */
+import { type Code, code, withPreparations } from "./code.ts";
 import { expandLocal, expandOnce, mustExpand } from "./expansion.ts";
-import { returned } from "./lets.ts";
+import { returnStatements } from "./lets.ts";
 import { standardOperator } from "./operators.ts";
-import { isLazy, nameParameters, passed } from "./parameters.ts";
+import { callArguments, isLazy, nameParameters } from "./parameters.ts";
 import { argumentCode, boundValue } from "./references.ts";
 import { instanceOf } from "./rigidity.ts";
 import { type Context, localOf, TOP } from "./scope.ts";
@@ -21,7 +21,7 @@ import { withTypes } from "./typed-operators.ts";
 import { join, showType, type Type } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
-/** The value of a definition applied. */
+/** The value of a call. */
 export function callValue(
   writer: ExpressionWriter,
   id: Id,
@@ -39,7 +39,7 @@ export function callValue(
   if (replaced !== undefined) return code(replaced, "unknown", true);
   if (analysis.isStandard(definition)) return standardCall(writer, definition, expression, context);
   if (foreign.has(definition.name)) {
-    const operands = listed(operandsOf(writer, expression, context));
+    const operands = argumentList(operandsOf(writer, expression, context));
     const supplied = `R.foreign(H, ${JSON.stringify(definition.name)})`;
     const call = `${writer.output.constant(`${definition.name}_supplied`, supplied)}(${operands})`;
     return fromOutside(writer, call, writer.declared.get(definition.name));
@@ -49,14 +49,14 @@ export function callValue(
   if (!mustExpand(analysis, definition, expression, context))
     return sharedCall(writer, definition, expression, context);
   const expanded = expandOnce(writer, definition, expression, context, "value", write);
-  return after(expanded.preparations, expanded.body);
+  return withPreparations(expanded.preparations, expanded.body);
 }
 
 function operandsOf(writer: ExpressionWriter, { operands }: Application, context: Context): Code[] {
   return operands.map((operand) => argumentCode(writer, operand, context));
 }
 
-function listed(operands: readonly Code[]): string {
+function argumentList(operands: readonly Code[]): string {
   return operands.map(({ js }) => js).join(", ");
 }
 
@@ -75,7 +75,7 @@ function standardCall(
   const selected = runtime === "SelectSeq" ? selectedSequence(writer, expression, context) : null;
   if (selected !== null) return selected;
   const operands = operandsOf(writer, expression, context);
-  return withTypes(runtime, operands, code(`R.${runtime}(${listed(operands)})`, type));
+  return withTypes(runtime, operands, code(`R.${runtime}(${argumentList(operands)})`, type));
 }
 
 function sharedCall(
@@ -89,7 +89,7 @@ function sharedCall(
       return argumentCode(writer, operand, context);
     return code(`R.lazy(${writer.output.arrow([], () => writer.value(operand, context).js)})`);
   });
-  const { js, types } = passed(writer, definition, operands);
+  const { js, types } = callArguments(writer, definition, operands);
   const { name, states } = sharedFunction(writer, definition, context, types);
   if (context.isPrimed && states.includes("after"))
     refuse("a prime under a prime", expression.place);
@@ -98,8 +98,8 @@ function sharedCall(
 }
 
 /**
- * The function of a definition for operands of these types, written the first time it is asked for,
- * and the states that it takes.
+ * The name of a definition's function for these operand types, and the states that it takes. The
+ * function is written at the first request.
  */
 export function sharedFunction(
   writer: ExpressionWriter,
@@ -109,7 +109,8 @@ export function sharedFunction(
 ): { readonly name: string; readonly states: readonly string[] } {
   const instance = instanceOf(writer.analysis, definition, context);
   const reads = writer.analysis.reads.of(definition.id, instance);
-  const states = reads.next ? ["now", "after"] : reads.state ? ["now"] : [];
+  const states = reads.state || reads.next ? ["now"] : [];
+  if (reads.next) states.push("after");
   const isInitial = context.isInitial && !context.isPrimed && reads.state;
   const key = [definition.id, instance?.key, isInitial, ...types.map(showType)].join(":");
   const scope = { ...TOP, instance, isInitial };
@@ -133,17 +134,20 @@ function writeFunction(
   const lazy = new Set(definition.parameters.filter((id) => isLazy(analysis, definition, id)));
   const { names, inner } = nameParameters(writer, definition, scope, types, lazy);
   if (names.length === 0 && states.length === 0)
-    return output.remembering(name, () => writer.value(definition.body, inner));
+    return output.memoizedFunction(name, () => writer.value(definition.body, inner));
   const body = output.block(() => {
     const other = alternative(writer, definition, scope, names, types);
-    const { js, type } = returned(writer, definition.body, inner);
+    const { js, type } = returnStatements(writer, definition.body, inner);
     output.results.set(name, join(type, other.type));
     return other.js + js;
   });
   return output.declaration(name, [...states, ...names], body);
 }
 
-/** Where whoever runs the spec chose a definition's alternative, that is what is returned. */
+/**
+ * A statement that returns the value of the definition's alternative, if the caller of the spec
+ * chose that.
+ */
 function alternative(
   writer: ExpressionWriter,
   definition: Definition,
@@ -155,9 +159,9 @@ function alternative(
   const other = analysis.alternativeOf(definition);
   if (other === undefined) return code("", "nothing");
   const { name, states } = sharedFunction(writer, other, scope, types);
-  // A constant of the module, so that asking it costs a step nothing.
-  const asked = `R.isReplaced(C, ${JSON.stringify(definition.name)})`;
-  const isReplaced = output.constant(`isReplaced_${definition.name}`, asked);
+  // It is a constant of the module, so that the test costs nothing in a step.
+  const test = `R.isReplaced(C, ${JSON.stringify(definition.name)})`;
+  const isReplaced = output.constant(`isReplaced_${definition.name}`, test);
   const call = `${name}(${[...states, ...names].join(", ")})`;
   return code(`  if (${isReplaced}) return ${call};\n`, output.results.get(name));
 }

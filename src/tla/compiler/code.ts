@@ -1,4 +1,4 @@
-/** Pieces of JavaScript: what an expression becomes, and what is evaluated once before it. */
+/** Pieces of generated JavaScript, and values that are evaluated only once. */
 import type { Output } from "./output.ts";
 import type { Type } from "./types.ts";
 
@@ -8,7 +8,7 @@ export interface Code {
   readonly type: Type;
   /** Whether evaluating it costs nothing and cannot fail. */
   readonly isAtomic: boolean;
-  /** Of a server: the JavaScript of its position among the servers, if that is at hand. */
+  /** For a server: the JavaScript of its index among the servers, if that is known. */
   readonly position?: string;
 }
 
@@ -21,41 +21,47 @@ export function truthOf({ js, type }: Code): string {
   return type === "boolean" ? js : `R.truth(${js})`;
 }
 
-/** An expression longer than this is not repeated wherever its value may be needed first. */
-const LONGEST_IN_PLACE = 200;
+/** A longer expression becomes a lazy function, and is not repeated at each use. */
+const MAX_INLINE_LENGTH = 200;
 
 /** A value that is evaluated once. */
 export interface Once {
   readonly value: Code;
-  /** What must be evaluated before. */
+  /** Assignments that must run first. */
   readonly preparations: readonly string[];
 }
 
 /**
- * An expression that is used several times, evaluated once. One that may remain unused is
- * evaluated where it is needed first.
+ * Evaluates an expression once, although it is used several times. Unless `isEager`, it is
+ * evaluated at its first use.
  */
 export function once(output: Output, name: string, isEager: boolean, write: () => Code): Once {
   if (isEager) {
     const written = write();
     if (written.isAtomic) return { value: written, preparations: [] };
-    const kept = output.temporary(name);
-    return { value: code(kept, written.type, true), preparations: [`${kept} = ${written.js}`] };
+    const variable = output.temporary(name);
+    return {
+      value: code(variable, written.type, true),
+      preparations: [`${variable} = ${written.js}`],
+    };
   }
   let written = code("");
-  const { inPlace, value } = output.either(() => {
+  const { inPlace, value } = output.inlineOrFunction(() => {
     written = write();
     return written.js;
   });
   if (written.isAtomic) return { value: written, preparations: [] };
-  const kept = output.temporary(name);
-  if (inPlace !== null && inPlace.length <= LONGEST_IN_PLACE)
-    return { value: code(`(${kept} ??= ${inPlace})`, written.type), preparations: [] };
-  return { value: code(`${kept}()`, written.type), preparations: [`${kept} = R.lazy(${value})`] };
+  const variable = output.temporary(name);
+  if (inPlace !== null && inPlace.length <= MAX_INLINE_LENGTH)
+    return { value: code(`(${variable} ??= ${inPlace})`, written.type), preparations: [] };
+  return {
+    value: code(`${variable}()`, written.type),
+    preparations: [`${variable} = R.lazy(${value})`],
+  };
 }
 
-/** A value, once what it needs has been computed. */
-export function after(preparations: readonly string[], body: Code): Code {
+/** The value of `body`, evaluated after its preparations. */
+export function withPreparations(preparations: readonly string[], body: Code): Code {
   if (preparations.length === 0) return body;
   return code(`(${[...preparations, body.js].join(", ")})`, body.type);
 }

@@ -1,35 +1,35 @@
 /**
- * The tokens of a configuration file. TLC takes a character that it cannot read for the end of the
- * file, and drops the rest without a word. Here that is an error.
+ * The tokens of a configuration file. TLC treats a character that it cannot read as the end of the
+ * file, and silently drops the rest. Here that is an error.
  */
 
 export interface Token {
   readonly text: string;
   /** "line L, column C". */
-  readonly place: string;
+  readonly location: string;
 }
 
 const SKIPPED = /[ \t\r\n]+|\\\*[^\r\n]*|^\uFEFF/y;
 const TOKEN =
   /"(?:[^"\\\r\n]|\\[ntrf\\"])*"|<-|-\d+|\\?\w+|[={},[\]()!]|(?:(?!<-)[-+*/^%&|<>:.@#$~])+/y;
 
-/** @throws Error with the place of what is not a token */
+/** @throws Error with the location of text that is not a token */
 export function tokensOf(text: string): readonly Token[] {
   const tokens: Token[] = [];
   let line = 1;
   let lineStart = 0;
   for (let at = 0; at < text.length; ) {
-    const place = `line ${line}, column ${at - lineStart + 1}`;
+    const location = `line ${line}, column ${at - lineStart + 1}`;
     const skipped = text.startsWith("(*", at)
-      ? commentAt(text, at, place)
+      ? commentAt(text, at, location)
       : matchAt(SKIPPED, text, at);
     const read = skipped ?? matchAt(TOKEN, text, at);
     if (read === undefined) {
       throw new Error(
-        `${place}: TLC cannot read ${characterAt(text, at)}, and would ignore the rest of the file. Remove or replace it.`,
+        `${location}: TLC cannot read ${characterAt(text, at)}, and would ignore the rest of the file. Remove or replace it.`,
       );
     }
-    if (skipped === undefined) tokens.push({ text: read, place });
+    if (skipped === undefined) tokens.push({ text: read, location });
     line += read.split("\n").length - 1;
     if (read.includes("\n")) lineStart = at + read.lastIndexOf("\n") + 1;
     at += read.length;
@@ -43,13 +43,13 @@ function matchAt(pattern: RegExp, text: string, at: number): string | undefined 
 }
 
 /** Comments nest. */
-function commentAt(text: string, at: number, place: string): string {
+function commentAt(text: string, at: number, location: string): string {
   let depth = 0;
   for (const { 0: bracket, index } of text.slice(at).matchAll(/\(\*|\*\)/g)) {
     depth += bracket === "(*" ? 1 : -1;
     if (depth === 0) return text.slice(at, at + index + 2);
   }
-  throw new Error(`${place}: this comment does not end. Close it with *).`);
+  throw new Error(`${location}: this comment does not end. Close it with *).`);
 }
 
 function characterAt(text: string, at: number): string {

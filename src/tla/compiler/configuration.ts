@@ -3,10 +3,10 @@ import { RefusedError } from "../engine/errors.ts";
 import type { WrittenValue } from "../engine/load.ts";
 import { type Token, tokensOf } from "./configuration-tokens.ts";
 
-/** A definition that another, of the root module, takes the place of. */
+/** The replacement of a definition by one of the root module. */
 export interface Override {
   readonly name: string;
-  /** The module whose definition is meant; null for the root module's, or what it extends. */
+  /** The module of the replaced definition. Null for the root module and those that it extends. */
   readonly module: string | null;
   readonly target: string;
 }
@@ -25,7 +25,7 @@ export interface Configuration {
   readonly postcondition: string | null;
   /** How TLC is to print states. */
   readonly alias: string | null;
-  /** What only TLC takes, each with its place: `F(1) = 2`, `N = [Module] 3`. */
+  /** The entries that only TLC supports, each with its location: `F(1) = 2`, `N = [Module] 3`. */
   readonly onlyForTlc: readonly string[];
   readonly checkDeadlock: boolean;
   /** `name = value`, in the order of the file. */
@@ -60,8 +60,8 @@ class Parser {
   readonly #constants = new Map<string, WrittenValue>();
   readonly #overrides: Override[] = [];
   readonly #onlyForTlc: string[] = [];
-  /** The text of what each constant was given. */
-  readonly #given = new Map<string, string>();
+  /** The text of each constant's assignment, to find conflicting ones. */
+  readonly #assignments = new Map<string, string>();
   #at = 0;
 
   constructor(tokens: readonly Token[]) {
@@ -105,9 +105,9 @@ class Parser {
     }
     const names = [...(this.#names.get(section) ?? [])];
     const isOfLaterTlc = LATER_SECTIONS.has(section);
-    if (isOfLaterTlc) this.#onlyForTlc.push(`${word} (${this.#place()})`);
+    if (isOfLaterTlc) this.#onlyForTlc.push(`${word} (${this.#location()})`);
     if (LISTS.has(section) || isOfLaterTlc) while (!this.#isAtSection()) names.push(this.#word());
-    else if (names.length > 0) this.#fail(`${word} stands twice. Keep one.`);
+    else if (names.length > 0) this.#fail(`${word} appears twice. Keep one.`);
     else names.push(this.#word());
     if (section === "CHECK_DEADLOCK" && names[0] !== "TRUE" && names[0] !== "FALSE") {
       this.#fail("CHECK_DEADLOCK takes TRUE or FALSE.");
@@ -118,7 +118,7 @@ class Parser {
   #constant(): void {
     const start = this.#at;
     let name = this.#next();
-    const place = this.#place();
+    const location = this.#location();
     while (this.#skip("!")) name += `!${this.#word()}`;
     const operands = this.#skip("(") ? this.#values(")") : null;
     const sign = this.#next();
@@ -132,12 +132,12 @@ class Parser {
       .map((token) => token.text)
       .join(" ");
     const key = JSON.stringify([name, operands, module]);
-    if ((this.#given.get(key) ?? text) !== text)
+    if ((this.#assignments.get(key) ?? text) !== text)
       this.#fail(`${name} has two values, and one would be ignored. Keep one.`);
-    this.#given.set(key, text);
+    this.#assignments.set(key, text);
     if (sign === "<-") this.#overrides.push({ name, module, target: String(value) });
     else if (module === null && operands === null) this.#constants.set(name, value);
-    else this.#onlyForTlc.push(`${text} (${place})`);
+    else this.#onlyForTlc.push(`${text} (${location})`);
   }
 
   #value(): WrittenValue {
@@ -187,13 +187,13 @@ class Parser {
     return token === undefined || isSection(token.text);
   }
 
-  /** Of the token that was read last. */
-  #place(): string {
-    return this.#tokens[this.#at - 1]?.place ?? "";
+  /** The location of the last token that was read. */
+  #location(): string {
+    return this.#tokens[this.#at - 1]?.location ?? "";
   }
 
   #fail(why: string): never {
-    throw new Error(`${this.#place()}: ${why}`);
+    throw new Error(`${this.#location()}: ${why}`);
   }
 }
 

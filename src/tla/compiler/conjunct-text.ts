@@ -1,15 +1,15 @@
-/** The text of conjuncts, as the modules of a folder have it. */
+/** Reads the source text of conjuncts from the modules in a folder. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Place } from "../engine/errors.ts";
+import type { SourceLocation } from "../engine/errors.ts";
 
 const COMMENT = /\\\*.*$|\(\*.*?\*\)/g;
 
 /**
- * Gives the text of a conjunct on one line, from the place at which it begins: to the end of the
- * line, and on where lines below are further in than its beginning.
+ * Returns a function that gives the text of a conjunct as one line. The text runs from its start to
+ * the end of that line, and continues while the lines below are indented at least as far.
  */
-export function conjunctTexts(folder: string): (place: Place) => string {
+export function conjunctTexts(folder: string): (place: SourceLocation) => string {
   const modules = new Map<string, readonly string[]>();
   return ({ module, line, column }) => {
     const file = join(folder, `${module}.tla`);

@@ -1,5 +1,5 @@
-/** The conjuncts of actions: one that is false is reported with its place and its values. */
-import { type Place, showPlace } from "../engine/errors.ts";
+/** Compiles guards. A false guard is reported with its location and its values. */
+import { type SourceLocation, showLocation } from "../engine/errors.ts";
 import type { Conjunct } from "../engine/spec.ts";
 import { indent } from "./output.ts";
 import { isAtomic } from "./rigidity.ts";
@@ -7,13 +7,13 @@ import type { Context } from "./scope.ts";
 import { type Application, type Argument, isExpression } from "./tree.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
-/** Gives the text of a formula that begins at a place. */
-export type TextAt = (place: Place) => string;
+/** Gives the text of the formula that starts at a location. */
+export type TextAt = (place: SourceLocation) => string;
 
 /** Writes what follows once a formula is true. */
 export type Then = () => string;
 
-/** What a guard that is false is reported with. */
+/** What is reported about a false guard. */
 interface Reported extends Pick<Conjunct, "comparison" | "operands"> {
   /** In JavaScript. */
   readonly values: readonly string[];
@@ -31,13 +31,13 @@ export class Conjuncts {
   }
 
   /**
-   * Statements that run what follows where a formula is true, and report it where it is false; then
-   * what follows runs as well where guards are waived.
+   * Statements that run `then` if the formula is true. If it is false they report it, and run
+   * `then` only if the guard is waived.
    */
   guard(expression: Argument, context: Context, then: Then): string {
     const truth = this.#writer.truth(expression, context);
     const { values, ...reported } = this.#reported(expression, context);
-    const number = this.number(expression, this.#nameOf(expression), "guard", reported);
+    const number = this.register(expression, this.#nameOf(expression), "guard", reported);
     const isWaived = `R.failedConjuncts.isOn && R.failedConjuncts.guard(${[number, ...values].join(", ")})`;
     return `if ((${truth}) || (${isWaived})) {\n${indent(then())}\n}`;
   }
@@ -45,7 +45,7 @@ export class Conjuncts {
   /** The values on both sides of a comparison, or of the parameters that an operator is applied to. */
   #reported(expression: Argument, context: Context): Reported {
     if (expression.kind !== "apply") return { values: [] };
-    const comparison = this.#writer.analysis.signOf(expression);
+    const comparison = this.#writer.analysis.comparisonOf(expression);
     if (comparison === null) return this.#reportedParameters(expression, context);
     const values = expression.operands
       .filter(isExpression)
@@ -53,7 +53,7 @@ export class Conjuncts {
     return { values, comparison };
   }
 
-  /** Parameters that have their values already, where all operands are that. */
+  /** The operands' names and values, if all of them are parameters that are already evaluated. */
   #reportedParameters({ operands }: Application, context: Context): Reported {
     const { analysis } = this.#writer;
     const parameters = operands.flatMap((operand) => {
@@ -75,15 +75,15 @@ export class Conjuncts {
     return this.#writer.analysis.isStandard(definition) ? "" : definition.name;
   }
 
-  /** The number of a conjunct, from 0, by which it is reported. */
-  number(
+  /** Adds a conjunct to the list, and returns the number by which it is reported. */
+  register(
     at: Argument,
     name: string,
     kind: Conjunct["kind"],
     reported: Pick<Conjunct, "comparison" | "operands"> = {},
   ): number {
     const text = this.#textAt === undefined ? {} : { text: this.#textAt(at.place) };
-    this.list.push({ place: showPlace(at.place), name, kind, ...text, ...reported });
+    this.list.push({ place: showLocation(at.place), name, kind, ...text, ...reported });
     return this.list.length - 1;
   }
 }

@@ -1,4 +1,6 @@
-/** What a name means once a configuration has replaced definitions, and what a definition names. */
+/**
+ * Looks up definitions with the configuration's overrides applied, and finds what they refer to.
+ */
 import { type BuiltinOperator, builtinOperator, standardOperator } from "./operators.ts";
 import {
   type Argument,
@@ -7,10 +9,10 @@ import {
   type Id,
   parts,
   type SpecTree,
-  within,
+  subexpressions,
 } from "./tree.ts";
 
-interface Named {
+interface References {
   readonly definitions: readonly Id[];
   readonly declarations: readonly Id[];
 }
@@ -24,8 +26,8 @@ export class Definitions {
   readonly #declarations = new Map<Id, ReadonlySet<Id>>();
 
   /**
-   * `constants` are definitions that a configuration replaces by a value; `alternatives` those
-   * that whoever runs the spec may replace by another.
+   * @param constants the definitions that the configuration replaces by a value
+   * @param alternatives the definitions that the caller of the spec may replace by others
    */
   constructor(
     spec: SpecTree,
@@ -47,14 +49,14 @@ export class Definitions {
       .flatMap(({ kind, name }) => (kind === "variable" ? [name] : []));
   }
 
-  /** The definition that a reference means, once overridden. */
+  /** The definition with this id, or its override. */
   definition(id: Id): Definition {
     const definition = this.spec.definitions.get(this.#overrides.get(id) ?? id);
     if (definition === undefined) throw new Error(`There is no definition ${id}.`);
     return definition;
   }
 
-  /** What may take the definition's place when the spec is run. */
+  /** The definition that may replace this one when the spec runs. */
   alternativeOf(definition: Definition): Definition | undefined {
     const id = this.#alternatives.get(definition.id);
     return id === undefined ? undefined : this.definition(id);
@@ -69,27 +71,28 @@ export class Definitions {
     return standardOperator(definition) !== null;
   }
 
-  /** Whether an expression applies such an operator, itself or by the definitions that it names. */
-  says(
+  /** Whether an expression uses a matching built-in operator, directly or through definitions. */
+  usesBuiltin(
     expression: Argument,
-    isSuch: (operator: BuiltinOperator) => boolean,
+    matches: (operator: BuiltinOperator) => boolean,
     seen = new Set<Id>(),
   ): boolean {
-    for (const each of within(expression)) {
+    for (const each of subexpressions(expression)) {
       if (each.kind !== "apply" && each.kind !== "operator") continue;
       const { operator } = each;
-      if (operator.kind === "builtin" && isSuch(builtinOperator(operator.name))) return true;
+      if (operator.kind === "builtin" && matches(builtinOperator(operator.name))) return true;
       if (operator.kind !== "definition" || seen.has(operator.id)) continue;
       seen.add(operator.id);
       const definition = this.definition(operator.id);
-      if (!this.isStandard(definition) && this.says(definition.body, isSuch, seen)) return true;
+      if (!this.isStandard(definition) && this.usesBuiltin(definition.body, matches, seen))
+        return true;
     }
     return false;
   }
 
-  /** The parameters that an expression names, itself or in a definition of a LET or a LAMBDA. */
+  /** The parameters that an expression uses, directly or through a LET or a LAMBDA. */
   parametersIn(expression: Argument, seen = new Set<Id>()): readonly Id[] {
-    return [...within(expression)].flatMap((each) => {
+    return [...subexpressions(expression)].flatMap((each) => {
       if (each.kind !== "apply" && each.kind !== "operator") return [];
       const { operator } = each;
       if (operator.kind === "parameter") return [operator.id];
@@ -100,8 +103,8 @@ export class Definitions {
     });
   }
 
-  /** All definitions and declarations that an expression names, operator arguments included. */
-  named(expression: Expression): Named {
+  /** All definitions and declarations that an expression refers to, also as operator arguments. */
+  referencesIn(expression: Expression): References {
     const definitions: Id[] = [];
     const declarations: Id[] = [];
     const visit = (each: Argument): void => {
@@ -112,7 +115,7 @@ export class Definitions {
       if (each.kind === "let") definitions.push(...each.definitions);
       if (each.kind === "instantiated") {
         for (const { argument } of each.substitutions) visit(argument);
-        const inner = this.named(each.body);
+        const inner = this.referencesIn(each.body);
         const replaced = new Set(each.substitutions.map(({ declaration }) => declaration));
         for (const id of this.declarationsOf(inner)) if (!replaced.has(id)) declarations.push(id);
         return;
@@ -123,14 +126,15 @@ export class Definitions {
     return { definitions, declarations };
   }
 
-  /** The declarations that what is named depends on. */
-  declarationsOf(named: Named): Set<Id> {
-    const all = new Set(named.declarations);
-    for (const id of named.definitions) for (const each of this.declarationsIn(id)) all.add(each);
+  /** The declarations that these references depend on. */
+  declarationsOf(references: References): Set<Id> {
+    const all = new Set(references.declarations);
+    for (const id of references.definitions)
+      for (const each of this.declarationsIn(id)) all.add(each);
     return all;
   }
 
-  /** The declarations that a definition depends on, through whatever it names. */
+  /** The declarations that a definition depends on, directly or indirectly. */
   declarationsIn(id: Id): ReadonlySet<Id> {
     const known = this.#declarations.get(id);
     if (known !== undefined) return known;
@@ -139,7 +143,7 @@ export class Definitions {
     for (const each of reached) {
       const definition = this.definition(each);
       if (this.isStandard(definition) || this.isConstant(each)) continue;
-      const named = this.named(definition.body);
+      const named = this.referencesIn(definition.body);
       for (const declaration of named.declarations) found.add(declaration);
       for (const inner of named.definitions) reached.add(inner);
     }

@@ -1,4 +1,4 @@
-/** What evaluating an expression is sure to evaluate, and how often. */
+/** Strictness analysis: which parameters an expression always evaluates, and how often. */
 import type { Definitions } from "./definitions.ts";
 import { builtinOperator, formOf } from "./operators.ts";
 import { type Application, type Argument, type Expression, type Id, parts } from "./tree.ts";
@@ -20,7 +20,7 @@ export class Evaluation {
     this.#strict.set(definition.id, all);
     if (this.#definitions.isStandard(definition)) return all;
     let strict: ReadonlySet<Id> = all;
-    // A recursive definition rests on itself: what it evaluates is found in rounds, from all on.
+    // A recursive definition depends on its own result. So start with all parameters, and iterate.
     for (let round = 0; round < 4; round++) {
       const evaluated = this.evaluated(definition.body);
       strict = new Set(definition.parameters.filter((parameter) => evaluated.has(parameter)));
@@ -29,7 +29,7 @@ export class Evaluation {
     return strict;
   }
 
-  /** The parameters (and definitions of a LET) that evaluating an expression is sure to evaluate. */
+  /** The parameters and LET definitions that an expression always evaluates. */
   evaluated(expression: Argument): ReadonlySet<Id> {
     if (expression.kind === "let") return this.#evaluatedInLet(expression.body);
     return expression.kind === "apply" ? this.#evaluatedInApplication(expression) : new Set();
@@ -48,13 +48,13 @@ export class Evaluation {
   #evaluatedInApplication(expression: Application): ReadonlySet<Id> {
     const { operator, operands, bounds } = expression;
     if (operator.kind === "declaration") return new Set();
-    // The operator that a parameter stands for may leave its operands alone.
+    // An operator that is passed as a parameter may ignore its operands.
     if (operator.kind === "parameter") return new Set([operator.id]);
     if (operator.kind === "definition") {
       const { id, parameters } = this.#definitions.definition(operator.id);
       const strict = this.strictParameters(operator.id);
       const needed = operands.filter((_, i) => strict.has(parameters[i] as Id));
-      return new Set([id, ...this.#any(needed)]);
+      return new Set([id, ...this.#evaluatedByAny(needed)]);
     }
     const domain = bounds[0]?.domain ?? null;
     if (domain !== null) return this.evaluated(domain);
@@ -62,7 +62,7 @@ export class Evaluation {
     if (first === undefined) return new Set();
     switch (builtinOperator(operator.name).evaluates) {
       case "all":
-        return this.#any(operands);
+        return this.#evaluatedByAny(operands);
       case "first":
         return this.evaluated(first);
       case "none":
@@ -70,7 +70,7 @@ export class Evaluation {
       case "some": {
         if (formOf(expression) === "if") return this.#evaluatedInIf(first, others);
         // The condition of a CASE's first arm.
-        return this.#any(parts(first).slice(0, 1));
+        return this.#evaluatedByAny(parts(first).slice(0, 1));
       }
     }
   }
@@ -82,16 +82,16 @@ export class Evaluation {
     return new Set([...this.evaluated(condition), ...inBoth]);
   }
 
-  #any(operands: readonly Argument[]): ReadonlySet<Id> {
+  #evaluatedByAny(operands: readonly Argument[]): ReadonlySet<Id> {
     return new Set(operands.flatMap((operand) => [...this.evaluated(operand)]));
   }
 
-  /** How often a parameter is used; within a quantifier or the like counts as twice. */
+  /** How often a parameter is used. A use that may repeat, as in a quantifier, counts twice. */
   usesOf(id: Id, expression: Argument): number {
     if (expression.kind === "operator")
       return expression.operator.kind === "parameter" && expression.operator.id === id ? 2 : 0;
     if (expression.kind === "let") {
-      // What has no parameters is evaluated once, if at all.
+      // A definition without parameters is evaluated at most once.
       const inner = expression.definitions.map((each) => {
         const { parameters, body } = this.#definitions.definition(each);
         return (parameters.length === 0 ? 1 : 2) * this.usesOf(id, body);
@@ -101,13 +101,12 @@ export class Evaluation {
     if (expression.kind === "instantiated") return 2;
     if (expression.kind !== "apply") return 0;
     const { operator, bounds } = expression;
-    const own = operator.kind === "parameter" && operator.id === id ? 1 : 0;
-    const factor =
-      bounds.length > 0 ||
-      (operator.kind === "definition" &&
-        !this.#definitions.isStandard(this.#definitions.definition(operator.id)))
-        ? 2
-        : 1;
-    return own + factor * parts(expression).reduce((sum, each) => sum + this.usesOf(id, each), 0);
+    const direct = operator.kind === "parameter" && operator.id === id ? 1 : 0;
+    const isUserDefined =
+      operator.kind === "definition" &&
+      !this.#definitions.isStandard(this.#definitions.definition(operator.id));
+    const factor = bounds.length > 0 || isUserDefined ? 2 : 1;
+    const inParts = parts(expression).reduce((sum, each) => sum + this.usesOf(id, each), 0);
+    return direct + factor * inParts;
   }
 }

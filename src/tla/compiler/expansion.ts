@@ -1,11 +1,11 @@
 /**
- * Operators expanded in place, where an argument must not be evaluated before it is used: a
- * prime reaches it, or the operator may leave it alone.
+ * Inlines an operator if an argument must be passed by name. That is so if the operator primes the
+ * argument, or may not evaluate it.
  */
 import type { Analysis } from "./analysis.ts";
 import { once } from "./code.ts";
 import { instanceOf, isAtomic, isRigid, readsNext } from "./rigidity.ts";
-import { type Binding, bind, type Context, reached } from "./scope.ts";
+import { type Binding, bind, type Context, usedIn } from "./scope.ts";
 import {
   type Application,
   type Argument,
@@ -19,10 +19,10 @@ import {
 } from "./tree.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
-/** Writes a body where the names of its definition have their meaning. */
+/** Writes a body in the context of its definition. */
 type WriteBody<T> = (body: Expression, inner: Context) => T;
 
-/** Whether a call has to be expanded in place: see the head of this file. */
+/** Whether a call must be inlined: see the top of this file. */
 export function mustExpand(
   analysis: Analysis,
   definition: Definition,
@@ -37,7 +37,7 @@ export function mustExpand(
     if (operand.kind === "operator")
       return !definition.isRecursive && analysis.reads.in(operand, context.instance).next;
     if (strict.has(parameter) || definition.isRecursive) return false;
-    // What has an alternative has to be a function; a parameter's value can be had beforehand.
+    // A definition with an alternative must stay a function. A parameter is safe to evaluate early.
     if (analysis.alternativeOf(definition) !== undefined && isParameter(operand)) return false;
     return !isAtomic(analysis, operand, context);
   };
@@ -47,7 +47,7 @@ export function mustExpand(
   return expanding;
 }
 
-/** Whether something of a state is passed that then stands under a prime: `Add(v) == v' = v + 1`. */
+/** Whether the call passes a state expression that the body primes: `Add(v) == v' = v + 1`. */
 export function primesOperand(analysis: Analysis, call: Application, context: Context): boolean {
   const { primes } = analysis;
   return primes
@@ -60,9 +60,8 @@ function isParameter(operand: Argument): boolean {
 }
 
 /**
- * Writes the body of a definition in the place of its application. Operands that the body would
- * evaluate again and again are evaluated once, in `preparations`: each becomes a constant of
- * JavaScript, with a parameter that no spec has to stand for it.
+ * Inlines a call. An operand that the body uses several times is evaluated once, in `preparations`.
+ * A fresh parameter then stands for its value.
  */
 export function expandOnce<T>(
   writer: ExpressionWriter,
@@ -87,10 +86,10 @@ export function expandOnce<T>(
       return operand;
     if (use === "states") {
       if (context.isInitial || readsNext(analysis, operand, context)) return operand;
-      // TLC takes it apart where it meets it first, and has its value from then on.
+      // TLC splits it at its first use, and reuses its value afterwards.
       if (
         mayBranch(analysis, operand, context) &&
-        analysis.standsAsFormula(parameter, definition.body)
+        analysis.isUsedAsFormula(parameter, definition.body)
       )
         return refuse(
           `a formula with alternatives that ${definition.name} uses more than once`,
@@ -113,14 +112,14 @@ export function expandOnce<T>(
   return { preparations, body };
 }
 
-/** Whether an operand, or what it stands for where it is a parameter, may have alternatives. */
+/** Whether an operand, or the argument that a parameter is bound to, may have branches. */
 function mayBranch(analysis: Analysis, operand: Argument, context: Context): boolean {
   if (operand.kind !== "apply" || operand.operator.kind !== "parameter")
     return analysis.hasBranches(operand);
   const binding = context.bindings.get(operand.operator.id);
   if (binding?.kind === "expression")
     return mayBranch(analysis, binding.expression, binding.context);
-  // What is a value by now has been taken apart, or evaluated, further out.
+  // A value was already split or evaluated further out.
   return binding?.kind !== "value" && binding?.kind !== "tuple";
 }
 
@@ -137,7 +136,7 @@ export function expand<T>(
   return expandLocal(writer, definition, scope, application, context, write);
 }
 
-/** The same for a definition of a LET, whose body sees the names around it: those of `scope`. */
+/** Like `expand`, for a definition of a LET. Its body also sees the names of `scope`. */
 export function expandLocal<T>(
   writer: ExpressionWriter,
   definition: Definition,
@@ -146,13 +145,13 @@ export function expandLocal<T>(
   context: Context,
   write: WriteBody<T>,
 ): T {
-  return writer.inPlaceOf(application, definition, () => {
+  return writer.inline(application, definition, () => {
     const bindings = definition.parameters.map((parameter, i): readonly [Id, Binding] => {
       const operand = operandAt(application, i);
       if (operand.kind === "operator") return [parameter, bindingOf(operand.operator, context)];
       return [parameter, { kind: "expression", expression: operand, context }];
     });
-    return write(definition.body, bind(reached(scope, context), bindings));
+    return write(definition.body, bind(usedIn(scope, context), bindings));
   });
 }
 

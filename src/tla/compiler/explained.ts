@@ -1,7 +1,7 @@
 /**
- * A spec that reports what its formulas come to while it is evaluated, for explanations: the same
- * spec, each formula in the operand of an operator that whoever runs it supplies. What they make of
- * it is in src/tla/engine/explained.ts.
+ * Instruments a spec, so that it reports the value of each formula while it is evaluated. Each
+ * formula is wrapped in an operator that the caller of the spec supplies.
+ * src/tla/engine/explained.ts turns those reports into explanations.
  */
 import type { ExplainedDefinition, ExplainedText, Part } from "../engine/explained.ts";
 import { Analysis } from "./analysis.ts";
@@ -22,44 +22,46 @@ import {
   type SpecTree,
 } from "./tree.ts";
 
-/** What of a spec is explained. */
-export interface Explains {
+/** The parts of a spec that are explained. */
+export interface ExplainedParts {
   /** The definition that takes the step of an event: a CASE of `e.action = "Name" -> action`. */
   readonly step: string;
   /** Sequences of `<<"Name", property>>`. */
   readonly properties: readonly string[];
 }
 
-interface ExplainOptions extends Explains {
+interface ExplainOptions extends ExplainedParts {
   readonly configuration: Configuration;
-  /** What begins the names of definitions that may take the place of others. */
+  /** The prefix of the names of definitions that may replace others. */
   readonly alternatives: string;
 }
 
 interface Explained {
   readonly spec: SpecTree;
   readonly text: ExplainedText;
-  /** The definitions that are to be had by name as functions that give values ... */
+  /** The definitions to export as functions that return values. */
   readonly values: readonly string[];
-  /** ... and those that whoever runs the spec supplies. */
+  /** The definitions that the caller of the spec supplies. */
   readonly foreign: readonly string[];
 }
 
-/** The operators around formulas, with the number of their operands: each has the value of its last. */
+/** The wrapping operators, and their numbers of operands. Each returns its last operand. */
 const REPORTING = { $Begin: 1, $End: 2, $Operand: 1, $Element: 2 } as const;
 
-/** What a formula is a part of: an action, in which a conjunct by itself is a guard, or any other. */
-interface Within {
+/**
+ * Where a formula is. A top-level conjunct of an action is a guard, and any other is a condition.
+ */
+interface Role {
   readonly isAction: boolean;
   readonly kind: "guard" | "condition";
 }
 
-/** Makes a spec report its formulas, and says where they stand. */
+/** Instruments a spec, and returns the source range of each formula. */
 export function explained(spec: SpecTree, options: ExplainOptions): Explained {
-  return new Explaining(spec, options).result();
+  return new Instrumenter(spec, options).result();
 }
 
-/** The lines of a generated module that say where formulas stand. */
+/** The lines of a generated module that give those source ranges. */
 export function textModule({ definitions, actions, properties }: ExplainedText): readonly string[] {
   return [
     "/** Where in the modules of the spec its formulas stand. */",
@@ -74,7 +76,7 @@ export function textModule({ definitions, actions, properties }: ExplainedText):
   ];
 }
 
-class Explaining {
+class Instrumenter {
   readonly #spec: SpecTree;
   readonly #options: ExplainOptions;
   readonly #analysis: Analysis;
@@ -82,12 +84,12 @@ class Explaining {
   readonly #parameters: Map<Id, Parameter>;
   readonly #byName: ReadonlyMap<string, Definition>;
   readonly #reporting: ReadonlyMap<string, Id>;
-  /** Definitions that take a part of a step: what they ask of the present state are guards. */
+  /** The definitions that are parts of a step. Their conditions on the current state are guards. */
   readonly #actions = new Set<Id>();
   readonly #text = new Map<string, ExplainedDefinition>();
   #parts: Part[] = [];
   #count = 0;
-  #unused: Id;
+  #nextId: Id;
 
   constructor(spec: SpecTree, options: ExplainOptions) {
     this.#spec = spec;
@@ -95,10 +97,10 @@ class Explaining {
     this.#analysis = new Analysis(spec, new Map(), new Set());
     this.#definitions = new Map(spec.definitions);
     this.#parameters = new Map(spec.parameters);
-    this.#unused = 1 + Math.max(...this.#definitions.keys(), ...this.#parameters.keys());
+    this.#nextId = 1 + Math.max(...this.#definitions.keys(), ...this.#parameters.keys());
     this.#byName = definitionsByName(spec);
     this.#reporting = new Map(
-      Object.entries(REPORTING).map(([name, count]) => [name, this.#lastOperand(name, count)]),
+      Object.entries(REPORTING).map(([name, count]) => [name, this.#defineWrapper(name, count)]),
     );
   }
 
@@ -138,14 +140,14 @@ class Explaining {
   }
 
   #define(name: string, parameters: readonly Id[], body: Expression): Id {
-    const id = this.#unused++;
+    const id = this.#nextId++;
     const { place } = body;
     this.#definitions.set(id, { id, name, place, parameters, body, isRecursive: false });
     return id;
   }
 
-  #lastOperand(name: string, count: number): Id {
-    const parameters = Array.from({ length: count }, () => this.#unused++);
+  #defineWrapper(name: string, count: number): Id {
+    const parameters = Array.from({ length: count }, () => this.#nextId++);
     const place = { module: "", line: 1, column: 1 };
     for (const id of parameters) this.#parameters.set(id, { id, name: "x", place, arity: 0 });
     const last = { kind: "parameter", id: parameters.at(-1) ?? 0 } as const;
@@ -161,13 +163,16 @@ class Explaining {
     const [outer, first = outer] = [...this.#actions].slice(before);
     if (name?.kind !== "string" || first === undefined) {
       throw new RangeError(
-        `${this.#options.step} has an arm that is no e.action = "Name" -> action.`,
+        `${this.#options.step} has an arm that is not e.action = "Name" -> action.`,
       );
     }
     return [name.value, this.#analysis.definition(first).name];
   }
 
-  /** What takes a part of a step makes something of the next state, in no operand of another. */
+  /**
+   * Collects the definitions that read the next state, except those in an operand of another
+   * definition.
+   */
   #findActions(expression: Argument): void {
     if (expression.kind === "let") this.#findActions(expression.body);
     if (expression.kind !== "apply") return;
@@ -186,7 +191,7 @@ class Explaining {
       if (name?.kind === "string" && body !== undefined && isExpression(body)) {
         return { name: name.value, body };
       }
-      throw new RangeError(`${list} is no sequence of <<"Name", property>>.`);
+      throw new RangeError(`${list} is not a sequence of <<"Name", property>>.`);
     });
   }
 
@@ -196,7 +201,7 @@ class Explaining {
 
   /** The definitions of the root module that an expression names, in a LET of it as well. */
   #namesIn(expression: Expression): readonly string[] {
-    const { definitions } = this.#analysis.named(expression);
+    const { definitions } = this.#analysis.referencesIn(expression);
     const names = definitions.flatMap((id) => {
       const { name, body } = this.#analysis.definition(id);
       return this.#byName.get(name)?.id === id ? [name] : this.#namesIn(body);
@@ -205,8 +210,8 @@ class Explaining {
   }
 
   /**
-   * Has all that an expression names report its formulas, but for what a module has for itself, and
-   * gives the names.
+   * Instruments every definition that an expression uses, except those of the module `hidden`.
+   * Returns their names.
    */
   #explain(expression: Expression, hidden: string, seen = new Set<string>()): readonly string[] {
     const { configuration, alternatives } = this.#options;
@@ -232,49 +237,49 @@ class Explaining {
     this.#text.set(name, [place.module, place.line, endOf(place).line, this.#parts]);
     if (this.#analysis.typeOf(body) !== "boolean") return;
     const isAction = this.#actions.has(id);
-    const within: Within = { isAction, kind: isAction ? "guard" : "condition" };
-    this.#definitions.set(id, { ...definition, body: this.#formula(body, within) });
+    const role: Role = { isAction, kind: isAction ? "guard" : "condition" };
+    this.#definitions.set(id, { ...definition, body: this.#formula(body, role) });
   }
 
-  /** The same formula, all its parts reporting. */
-  #formula<Of extends Argument>(expression: Of, within: Within): Of | Expression {
+  /** The same formula, with all its parts instrumented. */
+  #formula<Of extends Argument>(expression: Of, role: Role): Of | Expression {
     if (expression.kind === "operator") return expression;
     if (expression.kind === "let") {
-      for (const id of expression.definitions) this.#explainLocal(id, within);
-      return { ...expression, body: this.#formula(expression.body, within) };
+      for (const id of expression.definitions) this.#explainLocal(id, role);
+      return { ...expression, body: this.#formula(expression.body, role) };
     }
-    if (expression.kind !== "apply") return this.#part(expression, within);
-    const parts = (as: Within) => ({
+    if (expression.kind !== "apply") return this.#part(expression, role);
+    const parts = (partRole: Role) => ({
       ...expression,
-      operands: expression.operands.map((operand) => this.#formula(operand, as)),
+      operands: expression.operands.map((operand) => this.#formula(operand, partRole)),
     });
     switch (formOf(expression)) {
       case "and":
-        return parts(within);
+        return parts(role);
       case "or":
       case "implication":
       case "if":
-        return parts({ ...within, kind: "condition" });
+        return parts({ ...role, kind: "condition" });
       case "exists":
-        if (!within.isAction || !this.#readsNext(expression)) break;
-        return parts({ ...within, kind: "condition" });
+        if (!role.isAction || !this.#readsNext(expression)) break;
+        return parts({ ...role, kind: "condition" });
       case "forAll":
-        return this.#forAll(expression, within);
+        return this.#forAll(expression, role);
       default:
         break;
     }
-    return this.#part(expression, within);
+    return this.#part(expression, role);
   }
 
-  /** A list of conditions that a LET gives a name. */
-  #explainLocal(id: Id, within: Within): void {
+  /** Instruments a conjunction or disjunction that a LET defines. */
+  #explainLocal(id: Id, role: Role): void {
     const definition = this.#analysis.definition(id);
     if (!["and", "or"].includes(formOf(definition.body) ?? "")) return;
-    const body = this.#formula(definition.body, { ...within, kind: "condition" });
+    const body = this.#formula(definition.body, { ...role, kind: "condition" });
     this.#definitions.set(id, { ...definition, body });
   }
 
-  #forAll(expression: Application, within: Within): Expression {
+  #forAll(expression: Application, role: Role): Expression {
     const { place, bounds, operands } = expression;
     const bound = bounds.flatMap(({ parameters }) => parameters);
     const names = bound.map((id) => this.#parameters.get(id)?.name ?? "?");
@@ -282,18 +287,18 @@ class Explaining {
     const elements = bound.map((id) => applied({ kind: "parameter", id }, place));
     const tuple = applied({ kind: "builtin", name: "$Tuple" }, place, elements);
     const bodies = operands.map((body) =>
-      this.#report("$Element", tuple, this.#formula(body, { ...within, kind: "condition" })),
+      this.#report("$Element", tuple, this.#formula(body, { ...role, kind: "condition" })),
     );
     const whole = { ...expression, operands: bodies };
     return this.#report("$End", this.#report("$Begin", number), whole);
   }
 
-  #part(expression: Expression, { isAction, kind }: Within): Expression {
+  #part(expression: Expression, { isAction, kind }: Role): Expression {
     if (isAction && this.#readsNext(expression)) {
       const number = this.#number(expression, "effect", this.#variableOf(expression));
       return this.#report("$End", number, expression);
     }
-    const sign = expression.kind === "apply" ? this.#analysis.signOf(expression) : null;
+    const sign = expression.kind === "apply" ? this.#analysis.comparisonOf(expression) : null;
     const number = this.#number(expression, kind, sign);
     if (sign === null || expression.kind !== "apply") {
       return this.#report("$End", this.#report("$Begin", number), expression);
@@ -302,7 +307,7 @@ class Explaining {
     return this.#report("$End", number, { ...expression, operands });
   }
 
-  /** The variable that `x' = value` gives. */
+  /** The variable that `x' = value` assigns. */
   #variableOf(expression: Expression): string | null {
     const [left] = operandsOf(expression, "=") ?? [];
     const [variable] = operandsOf(left, "'") ?? [];
@@ -310,7 +315,7 @@ class Explaining {
     return id === null ? null : (this.#spec.declarations.get(id)?.name ?? null);
   }
 
-  /** Notes a part of the definition that is being explained, and gives its number. */
+  /** Records a part of the current definition, and returns its number. */
   #number({ place }: Expression, kind: Part[0], detail: string | null): Expression {
     const end = endOf(place);
     const range = [place.line, place.column, end.line, end.column] as const;

@@ -1,7 +1,6 @@
 /**
- * Expressions to JavaScript: each kind goes to the file that writes it. An operator becomes a
- * function of the states it reads and of the values of its parameters (calls.ts), or is expanded
- * in place (expansion.ts).
+ * Compiles expressions, by passing each kind to its own file. An operator becomes a function of the
+ * states that it reads and of its parameters (calls.ts), or is inlined (expansion.ts).
  */
 import type { Analysis } from "./analysis.ts";
 import { builtinValue } from "./builtins.ts";
@@ -17,7 +16,7 @@ import type { Type } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
 /** TLC's integers have 32 bits. */
-const GREATEST = 2 ** 31 - 1;
+const MAX_INTEGER = 2 ** 31 - 1;
 
 const MAX_EXPANSIONS = 200;
 
@@ -29,7 +28,7 @@ export class Expressions implements ExpressionWriter {
   readonly declared = new Map<string, Type>();
   readonly startsFromCopy: boolean;
   #freshId = 0;
-  /** The definitions that are being written in place, the outermost first. */
+  /** The definitions that are being inlined, the outermost first. */
   readonly #expanding: Definition[] = [];
 
   constructor(
@@ -49,7 +48,7 @@ export class Expressions implements ExpressionWriter {
   value(expression: Argument, context: Context): Code {
     switch (expression.kind) {
       case "number":
-        if (expression.value > GREATEST)
+        if (expression.value > MAX_INTEGER)
           return refuse(`the number ${expression.value}`, expression.place);
         return code(String(expression.value), "number", true);
       case "string":
@@ -94,7 +93,7 @@ export class Expressions implements ExpressionWriter {
     return --this.#freshId;
   }
 
-  inPlaceOf<T>({ place }: Argument, definition: Definition, write: () => T): T {
+  inline<T>({ place }: Argument, definition: Definition, write: () => T): T {
     if (this.#expanding.push(definition) > MAX_EXPANSIONS) {
       const endless = this.#expanding.find(({ isRecursive }) => isRecursive);
       refuse(`this use of the recursive ${(endless ?? definition).name}`, endless?.place ?? place);

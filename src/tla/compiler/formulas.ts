@@ -1,13 +1,13 @@
-/** What a specification and a property are made of: Init, [][Next]_v, [](state predicate). */
+/** Splits a specification or a property into Init, [][Next]_v and [](state predicate). */
 import type { Analysis } from "./analysis.ts";
 import { formOf } from "./operators.ts";
 import { instanceOf } from "./rigidity.ts";
 import { type Context, type Formula, instantiate } from "./scope.ts";
 import { type Argument, operandAt, refuse } from "./tree.ts";
 
-/** A temporal formula taken apart. */
+/** The parts of a temporal formula. */
 export interface Behaviour {
-  /** Said of the first state. */
+  /** The predicates of the first state. */
   readonly initial: readonly Formula[];
   /** A of [][A]_v, and v. */
   readonly steps: readonly { readonly action: Formula; readonly subscript: Formula }[];
@@ -15,7 +15,7 @@ export interface Behaviour {
   readonly always: readonly Formula[];
 }
 
-/** Takes a temporal formula apart; fairness is left out where `isSpecification`, refused elsewhere. */
+/** Splits a temporal formula. Fairness is ignored in a specification, and refused in a property. */
 export function behaviourOf(
   { expression, context }: Formula,
   analysis: Analysis,
@@ -40,7 +40,7 @@ export function behaviourOf(
         for (const operand of operands) visit(operand, scope);
         return;
       case "always":
-        box(operandAt(each, 0), scope);
+        visitAlways(operandAt(each, 0), scope);
         return;
       case "fairness":
         if (!isSpecification) refuse("a fairness property", place);
@@ -62,7 +62,7 @@ export function behaviourOf(
     initial.push({ expression: each, context: scope });
   };
 
-  const box = (each: Argument, scope: Context): void => {
+  const visitAlways = (each: Argument, scope: Context): void => {
     if (each.kind === "apply" && formOf(each) === "square") {
       const action = { expression: operandAt(each, 0), context: scope };
       steps.push({ action, subscript: { expression: operandAt(each, 1), context: scope } });
@@ -79,7 +79,7 @@ export function behaviourOf(
   return { initial, steps, always };
 }
 
-/** Whether a formula says nothing but WF and SF, which no safety property depends on. */
+/** Whether a formula has only WF and SF, which no safety property depends on. */
 function isFairness(expression: Argument, analysis: Analysis): boolean {
   if (expression.kind === "let" || expression.kind === "instantiated")
     return isFairness(expression.body, analysis);
@@ -94,7 +94,7 @@ function isFairness(expression: Argument, analysis: Analysis): boolean {
   return operands.every((each) => isFairness(each, analysis));
 }
 
-/** Whether a temporal operator stands anywhere in what an expression says. */
+/** Whether an expression uses a temporal operator anywhere. */
 function isTemporal(expression: Argument, analysis: Analysis): boolean {
-  return analysis.says(expression, (operator) => operator.isTemporal);
+  return analysis.usesBuiltin(expression, (operator) => operator.isTemporal);
 }

@@ -1,34 +1,34 @@
 /**
- * A spec and a configuration to the text of a JavaScript module: the compiler's main file.
+ * The compiler's main file: turns a spec and a configuration into the text of a JavaScript module.
  *
- * 1. sany.ts has SANY parse a spec, read.ts makes its XML a tree (tree.ts), packed.ts keeps trees in
- *    little room, configuration.ts reads a .cfg, and overrides.ts applies its replacements.
- * 2. analysis.ts knows what definitions mean and need: the states they read, what stands under a
- *    prime, what is surely evaluated. operators.ts is the table of all operators, and accepted.ts
- *    refuses what the tests have not compared with TLC.
- * 3. expressions.ts writes a value or a truth. Each kind of expression has its file: builtins.ts,
- *    quantifiers.ts, records.ts, references.ts, lets.ts, calls.ts. They reach each other by
- *    `ExpressionWriter` (writer.ts). A `Context` (scope.ts) says what names stand for.
- * 4. actions.ts writes what makes states: Init and Next. Each formula gets `then`, which writes
- *    what follows where it is true.
+ * 1. Parsing. sany.ts runs SANY, read.ts turns its XML into a tree (tree.ts), and packed.ts stores
+ *    trees compactly. configuration.ts reads a .cfg, and overrides.ts resolves its replacements.
+ * 2. Analysis. analysis.ts finds which states a definition reads, what is primed, and what is always
+ *    evaluated. operators.ts is the table of all operators. accepted.ts refuses what the tests have
+ *    not compared with TLC.
+ * 3. Values. expressions.ts passes each kind of expression to its file: builtins.ts, quantifiers.ts,
+ *    records.ts, references.ts, lets.ts, calls.ts. They call each other through `ExpressionWriter`
+ *    (writer.ts). A `Context` (scope.ts) says what each name is bound to.
+ * 4. States. actions.ts compiles Init and Next. Each formula gets a `then`, which writes the code
+ *    that runs if the formula is true.
+ * 5. The model. model-fields.ts compiles what the configuration names, such as the invariants.
  *
- * What is written calls src/tla/engine/runtime.ts; output.ts hands out its names. targets.ts says what
- * is compiled into this package: `lockstep compile --check` shows whether a change alters that.
+ * The generated code calls src/tla/engine/runtime.ts, and output.ts chooses its names. targets.ts
+ * lists what is compiled into this package: `lockstep compile --check` shows whether that changed.
  */
-import { RefusedError, showPlace, UndefinedNameError } from "../engine/errors.ts";
+import { RefusedError, showLocation, UndefinedNameError } from "../engine/errors.ts";
 import { requireAccepted } from "./accepted.ts";
 import type { ActionCalls } from "./action-calls.ts";
 import { Actions } from "./actions.ts";
 import { Analysis } from "./analysis.ts";
-import { unchanged } from "./builtins.ts";
 import type { Configuration } from "./configuration.ts";
 import type { TextAt } from "./conjuncts.ts";
 import { exported } from "./exports.ts";
 import { Expressions } from "./expressions.ts";
-import { type Behaviour, behaviourOf } from "./formulas.ts";
+import { ModelFields } from "./model-fields.ts";
 import { indent, Output } from "./output.ts";
 import { overriddenBy } from "./overrides.ts";
-import { type Formula, TOP } from "./scope.ts";
+import { TOP } from "./scope.ts";
 import { readShapes } from "./shapes.ts";
 import {
   type Argument,
@@ -45,24 +45,26 @@ import { partOf, type Type } from "./types.ts";
 export interface GenerateOptions {
   readonly spec: SpecTree;
   readonly configuration: Configuration;
-  /** Definitions to be had by name as functions that make states ... */
+  /** The definitions to export as functions that generate states. */
   readonly steps?: readonly string[];
-  /** ... and as functions that give values. */
+  /** The definitions to export as functions that return values. */
   readonly values?: readonly string[];
-  /** Definitions that whoever runs the spec supplies, in place of what the spec has. */
+  /** The definitions that the caller of the spec supplies, in place of the spec's own. */
   readonly foreign?: readonly string[];
-  /** What begins the names of definitions that may take the place of others: ForgottenX for X. */
+  /** The prefix of the names of definitions that may replace others: ForgottenX for X. */
   readonly alternatives?: string;
   /**
    * Whether the spec declares its types (shapes.ts). Its `steps` then start from a copy of the
-   * state, whatever the state that they are given to fill holds.
+   * current state, and overwrite all of the next state that they are given.
    */
   readonly hasShapes?: boolean;
   /** Whether to write TypeScript, with types, and not JavaScript. */
   readonly isTyped?: boolean;
-  /** Gives the text of conjuncts, which the compiled spec then has with them. */
+  /** Gives the text of conjuncts, to be included in the compiled spec. */
   readonly textAt?: TextAt;
-  /** Whether a named guard with alternatives is one conjunct, which is reported and waived as a whole. */
+  /**
+   * Whether a named guard with disjuncts is one conjunct, which is reported and waived as a whole.
+   */
   readonly hasWholeRules?: boolean | undefined;
 }
 
@@ -85,10 +87,11 @@ class Generator {
   readonly #output: Output;
   /** The constants that get their values when the spec is run, and their names in JavaScript. */
   readonly #constants: Named[] = [];
-  /** Those that a definition of the spec stands for. */
+  /** The constants that the configuration replaces by a definition. */
   readonly #overriddenConstants: (Named & { readonly target: Definition })[] = [];
   readonly #expressions: Expressions;
   readonly #actions: Actions;
+  readonly #model: ModelFields;
 
   constructor(options: GenerateOptions) {
     this.#options = options;
@@ -126,9 +129,12 @@ class Generator {
     const isExploring = configuration.specification !== null || configuration.next !== null;
     this.#actions = new Actions(this.#expressions, isExploring, options.textAt);
     this.#actions.calls.hasWholeRules = options.hasWholeRules === true;
+    this.#model = new ModelFields(configuration, this.#expressions, this.#actions, (name) =>
+      this.#definition(name),
+    );
   }
 
-  /** All that the compiled spec begins to evaluate. */
+  /** The formulas from which all evaluation starts. */
   #compiledFormulas(): readonly Argument[] {
     const { configuration, spec, steps = [], values = [] } = this.#options;
     const { specification, init, next, symmetry, view } = configuration;
@@ -145,12 +151,12 @@ class Generator {
     return [...spec.assumptions, ...named];
   }
 
-  /** The type of the elements of a set. What is written for it is thrown away. */
+  /** The type of a set's elements. The code that is written to find it is discarded. */
   #elementsOf(set: Argument): Type {
     const { analysis, constantNames, foreign, declared } = this.#expressions;
-    const apart = new Expressions(analysis, new Output(false), constantNames, foreign, false);
-    for (const [name, type] of declared) apart.declared.set(name, type);
-    return partOf("set", apart.value(set, TOP).type);
+    const scratch = new Expressions(analysis, new Output(false), constantNames, foreign, false);
+    for (const [name, type] of declared) scratch.declared.set(name, type);
+    return partOf("set", scratch.value(set, TOP).type);
   }
 
   /** The JavaScript of each constant that the spec declares. */
@@ -185,7 +191,7 @@ class Generator {
     return js;
   }
 
-  /** What may take the place of definitions: ForgottenX of X. */
+  /** The alternative of each definition that has one: ForgottenX for X. */
   #alternatives(): ReadonlyMap<Id, Id> {
     const prefix = this.#options.alternatives;
     if (prefix === undefined) return new Map();
@@ -213,10 +219,10 @@ class Generator {
     const constants = this.#constants.map(({ name, js }) =>
       this.#output.setting(js, `R.constant(constants, ${JSON.stringify(name)})`),
     );
-    const parts = this.#parts();
+    const parts = { ...this.#model.write(), operators: this.#exports() };
     requireAccepted(analysis, this.#compiledFormulas(), foreign);
     const overridden = this.#overriddenConstants.map(({ js, target }) =>
-      this.#output.remembering(js, () => this.#expressions.value(target.body, TOP)),
+      this.#output.memoizedFunction(js, () => this.#expressions.value(target.body, TOP)),
     );
     const typed = this.#output.isTyped ? ": Value" : "";
     const blank = variables.map((name) => `${name}: R.UNASSIGNED`).join(", ");
@@ -247,143 +253,37 @@ class Generator {
       ...Object.entries(parts).map(([name, js]) => `  ${name}: ${js},`),
       `  conjuncts: ${JSON.stringify(this.#actions.conjuncts.list)},`,
       `  actions: ${JSON.stringify([...this.#actions.calls.actions])},`,
-      `  places: ${JSON.stringify(this.#places())},`,
+      `  places: ${JSON.stringify(this.#locations())},`,
       "};",
     ].join("\n");
   }
 
-  /** Where the actions are defined, and what the configuration names; what VIEW names is `VIEW`. */
-  #places(): Readonly<Record<string, string>> {
-    const { invariants, properties, constraints, actionConstraints, view } =
-      this.#options.configuration;
-    const named = [...invariants, ...properties, ...constraints, ...actionConstraints];
-    const places = [...named, ...this.#actions.calls.actions].map((name) => [name, name]);
-    if (view !== null) places.push(["VIEW", view]);
-    return Object.fromEntries([
-      ...places.flatMap(([key, name]) => {
-        const definition = this.#byName.get(name ?? "");
-        return definition === undefined ? [] : [[key, showPlace(definition.place)]];
-      }),
-      ...this.#options.spec.assumptions.map(({ place }, i) => [
-        `ASSUME ${i + 1}`,
-        showPlace(place),
-      ]),
-    ]);
-  }
-
-  /** The fields of a CompiledSpec that come of the configuration, in the order in which they are written. */
-  #parts(): Readonly<Record<string, string>> {
+  /**
+   * The locations of the actions, and of what the configuration names. The view's key is `VIEW`.
+   */
+  #locations(): Readonly<Record<string, string>> {
     const { configuration, spec } = this.#options;
-    const { analysis } = this.#expressions;
-    const specified = this.#specification();
-    const properties = configuration.properties.map((name) => {
-      const formula = this.#formula(name);
-      return { name, behaviour: behaviourOf(formula, analysis, false) };
-    });
-    const ofProperties = (write: (behaviour: Behaviour) => readonly string[]) =>
-      properties.flatMap(({ name, behaviour }) => write(behaviour).map((js) => named(name, js)));
-    const ofState = (formula: Formula) => this.#ofState(formula);
-    const ofStateByName = (name: string) => named(name, ofState(this.#formula(name)));
-    const invariants = configuration.invariants.map(ofStateByName);
-    const { symmetry, view } = configuration;
-    const ofStepByName = (name: string) =>
-      named(name, this.#predicate(["now", "after"], this.#formula(name)));
-    const assumed = spec.assumptions.map((expression) => ({ expression, context: TOP }));
-    return {
-      init: specified === null ? "null" : this.#init(specified),
-      next: specified === null ? "null" : this.#next(specified),
-      invariants: list([...invariants, ...ofProperties(({ always }) => always.map(ofState))]),
-      initialProperties: list(ofProperties(({ initial }) => initial.map(ofState))),
-      stepProperties: list(ofProperties(({ steps }) => steps.map((step) => this.#ofStep(step)))),
-      constraints: list(configuration.constraints.map(ofStateByName)),
-      actionConstraints: list(configuration.actionConstraints.map(ofStepByName)),
-      symmetry: symmetry === null ? "null" : this.#output.arrow([], () => this.#symmetry(symmetry)),
-      view: view === null ? "null" : this.#output.arrow(["now"], () => this.#value(view)),
-      checkDeadlock: String(configuration.checkDeadlock),
-      assumptions: list(assumed.map((formula) => this.#predicate([], formula))),
-      operators: this.#exports(),
+    const { invariants, properties, constraints, actionConstraints, view } = configuration;
+    const locations: Record<string, string> = {};
+    const add = (key: string, name: string): void => {
+      const definition = this.#byName.get(name);
+      if (definition !== undefined) locations[key] = showLocation(definition.place);
     };
-  }
-
-  #predicate(states: readonly string[], { expression, context }: Formula): string {
-    return this.#output.arrow(states, () => this.#expressions.truth(expression, context));
-  }
-
-  /** A function of a state: whether a formula is true of it. */
-  #ofState({ expression, context }: Formula): string {
-    const js = this.#predicate(["now"], { expression, context });
-    if (this.#expressions.analysis.reads.in(expression, context.instance).next)
-      refuse("a prime in what is said of one state", expression.place);
-    return js;
-  }
-
-  /** A function of a step: whether it is one of [A]_v. */
-  #ofStep({ action, subscript }: Behaviour["steps"][number]): string {
-    return this.#output.arrow(["now", "after"], () => {
-      const same = unchanged(this.#expressions, subscript.expression, subscript.context);
-      return `${this.#expressions.truth(action.expression, action.context)} || ${same}`;
-    });
-  }
-
-  /** A definition of the root module, applied. */
-  #formula(name: string): Formula {
-    const { id, place, parameters } = this.#definition(name);
-    if (parameters.length > 0)
-      throw new UndefinedNameError(
-        `The configuration names ${name}, which takes arguments (${showPlace(place)}).`,
-      );
-    return { expression: applied({ kind: "definition", id }, place), context: TOP };
-  }
-
-  #value(name: string): string {
-    const { expression, context } = this.#formula(name);
-    return this.#expressions.value(expression, context).js;
-  }
-
-  /** TLC goes by a set of permutations only where it has more than its definition has operands. */
-  #symmetry(name: string): string {
-    const { body } = this.#definition(name);
-    const operands = body.kind === "apply" ? body.operands.length : 0;
-    return `R.symmetryOf(${this.#value(name)}, ${operands})`;
-  }
-
-  /** The specification: of SPECIFICATION, or of INIT and NEXT; null where there is none. */
-  #specification(): Behaviour | null {
-    const { specification, init, next } = this.#options.configuration;
-    if (specification !== null)
-      return behaviourOf(this.#formula(specification), this.#expressions.analysis, true);
-    if (init === null || next === null) return null;
-    const action = this.#formula(next);
-    return { initial: [this.#formula(init)], steps: [{ action, subscript: action }], always: [] };
-  }
-
-  #init({ initial }: Behaviour): string {
-    const conjuncts = initial.map((each) => ({
-      ...each,
-      context: { ...each.context, isInitial: true },
-    }));
-    const write = () => this.#actions.conjunction(conjuncts, () => "emit(now);");
-    return `(now, emit) => {\n${indent(indent(this.#output.block(write)))}\n  }`;
-  }
-
-  #next({ steps, always }: Behaviour): string {
-    const [step] = steps;
-    if (step === undefined || steps.length > 1 || always.length > 0) {
-      throw new RefusedError(
-        "A specification that is not Init /\\ [][Next]_vars /\\ fairness is not covered by the compiled engine.",
-      );
+    const names = [...invariants, ...properties, ...constraints, ...actionConstraints];
+    for (const name of [...names, ...this.#actions.calls.actions]) add(name, name);
+    if (view !== null) add("VIEW", view);
+    for (const [i, { place }] of spec.assumptions.entries()) {
+      locations[`ASSUME ${i + 1}`] = showLocation(place);
     }
-    const { expression, context } = step.action;
-    const body = this.#output.block(() =>
-      this.#actions.write(expression, context, true, () => "emit(after);"),
-    );
-    return `(now, after, emit) => {\n${indent(indent(body))}\n  }`;
+    return locations;
   }
 
-  /** Definitions by name: `step` makes states, `value` evaluates. */
+  /** The exported definitions: `steps` generate states, and `values` return a value. */
   #exports(): string {
     const { steps = [], values = [], hasShapes } = this.#options;
-    const operands = hasShapes ? this.#elementsOf(this.#formula("Operands").expression) : "unknown";
+    const operands = hasShapes
+      ? this.#elementsOf(this.#model.formula("Operands").expression)
+      : "unknown";
     const entry = (name: string, calls: ActionCalls | null) =>
       `    ${name}: ${exported(this.#expressions, this.#definition(name), operands, calls)},`;
     const all = [
@@ -392,13 +292,4 @@ class Generator {
     ];
     return all.length === 0 ? "{}" : `{\n${all.join("\n")}\n  }`;
   }
-}
-
-function named(name: string, js: string): string {
-  return `{ name: ${JSON.stringify(name)}, holds: ${js} }`;
-}
-
-function list(items: readonly string[]): string {
-  if (items.length === 0) return "[]";
-  return `[\n${items.map((item) => indent(indent(`${item},`))).join("\n")}\n  ]`;
 }

@@ -1,4 +1,7 @@
-/** Values that depend on constants only: evaluated once, for the whole module. */
+/**
+ * Hoists values that depend only on constants, so that they are evaluated once for the whole
+ * module.
+ */
 import { type Code, code } from "./code.ts";
 import { builtinIn, builtinOperator, standardOperator } from "./operators.ts";
 import type { Context } from "./scope.ts";
@@ -15,7 +18,7 @@ export function shouldHoist(
   return isLarge && isClosed(writer, expression, context);
 }
 
-/** Whether an expression has the same value wherever it stands. */
+/** Whether an expression has the same value everywhere. */
 function isClosed(writer: ExpressionWriter, expression: Argument, context: Context): boolean {
   if (expression.kind === "number" || expression.kind === "string") return true;
   if (expression.kind !== "apply") return false;
@@ -45,7 +48,7 @@ function isClosed(writer: ExpressionWriter, expression: Argument, context: Conte
   }
 }
 
-/** The value of an expression as one of the whole module, evaluated when it is first needed. */
+/** The value of an expression as a constant of the module. It is evaluated at its first use. */
 export function hoisted(
   { output }: ExpressionWriter,
   expression: Application,
@@ -53,7 +56,7 @@ export function hoisted(
 ): Code {
   const key = JSON.stringify(expression, (field, value) => (field === "place" ? undefined : value));
   const name = output.shared(`closed:${key}`, "same", (chosen) =>
-    output.remembering(chosen, write),
+    output.memoizedFunction(chosen, write),
   );
   return code(`${name}()`, output.results.get(name));
 }

@@ -1,5 +1,5 @@
-/** LET: its definitions become variables and functions of JavaScript, or are expanded where used. */
-import { after, type Code, code, once } from "./code.ts";
+/** Compiles LET. Its definitions become JavaScript variables and functions, or are inlined. */
+import { type Code, code, once, withPreparations } from "./code.ts";
 import { unevaluated } from "./lazy-functions.ts";
 import { nameParameters } from "./parameters.ts";
 import { isRigid, readsNext } from "./rigidity.ts";
@@ -8,14 +8,21 @@ import { type Definition, type Expression, type Id, type LetExpression, refuse }
 import type { ExpressionWriter } from "./writer.ts";
 
 /** Statements that return the value of an expression, with its type. */
-export function returned(writer: ExpressionWriter, expression: Expression, context: Context): Code {
+export function returnStatements(
+  writer: ExpressionWriter,
+  expression: Expression,
+  context: Context,
+): Code {
   if (expression.kind !== "let") {
     const { js, type } = writer.value(expression, context);
     return code(`  return ${js};`, type);
   }
   const { preparations, inner } = bindDefinitions(writer, expression, context, "value");
-  const { js, type } = returned(writer, expression.body, inner);
-  return code([...needed(preparations, js).map((each) => `  ${each};`), js].join("\n"), type);
+  const { js, type } = returnStatements(writer, expression.body, inner);
+  return code(
+    [...withoutUnusedFunctions(preparations, js).map((each) => `  ${each};`), js].join("\n"),
+    type,
+  );
 }
 
 /** The value of a LET. */
@@ -26,11 +33,11 @@ export function letValue(
 ): Code {
   const { preparations, inner } = bindDefinitions(writer, expression, context, "value");
   const body = writer.value(expression.body, inner);
-  return after(needed(preparations, body.js), body);
+  return withPreparations(withoutUnusedFunctions(preparations, body.js), body);
 }
 
-/** Preparations without the functions that nothing after them calls. */
-function needed(preparations: readonly string[], body: string): readonly string[] {
+/** Drops the preparations that define a function which nothing calls. */
+function withoutUnusedFunctions(preparations: readonly string[], body: string): readonly string[] {
   return preparations.filter((each, i) => {
     const name = /^(\w+) = \([\w:, ]*\) => /.exec(each)?.[1];
     if (name === undefined) return true;
@@ -39,7 +46,7 @@ function needed(preparations: readonly string[], body: string): readonly string[
   });
 }
 
-/** What the definitions of a LET need beforehand, and the context of its body. */
+/** The preparations for the definitions of a LET, and the context of its body. */
 export function bindDefinitions(
   writer: ExpressionWriter,
   expression: LetExpression,
@@ -54,7 +61,7 @@ export function bindDefinitions(
   for (const id of expression.definitions) {
     const definition = analysis.definition(id);
     const scope = inner;
-    if (mustStayByName(writer, definition, scope, use, primed)) {
+    if (mustInline(writer, definition, scope, use, primed)) {
       inner = bind(scope, [[id, { kind: "local", context: scope }]]);
       continue;
     }
@@ -78,8 +85,11 @@ function localFunction(writer: ExpressionWriter, definition: Definition, context
   return writer.output.arrow(names, () => writer.value(definition.body, inner).js);
 }
 
-/** Whether a LET's definition speaks of states that its use may shift, or takes operators apart. */
-function mustStayByName(
+/**
+ * Whether a LET's definition must be inlined: it may be primed, may generate states, or may not
+ * evaluate a parameter.
+ */
+function mustInline(
   { analysis }: ExpressionWriter,
   definition: Definition,
   context: Context,
@@ -87,15 +97,15 @@ function mustStayByName(
   primed: ReadonlySet<Id>,
 ): boolean {
   const { body, parameters } = definition;
-  const shifts = analysis.primes.parametersOf(definition.id);
-  const isShifted =
-    parameters.some((parameter) => shifts.has(parameter)) ||
+  const primedParameters = analysis.primes.parametersOf(definition.id);
+  const isPrimed =
+    parameters.some((parameter) => primedParameters.has(parameter)) ||
     (primed.has(definition.id) && !isRigid(analysis, body, context));
   if (definition.isRecursive) {
-    if (isShifted) refuse(`${definition.name}, recursive and under a prime,`, definition.place);
+    if (isPrimed) refuse(`${definition.name}, recursive and under a prime,`, definition.place);
     return false;
   }
-  if (isShifted) return true;
+  if (isPrimed) return true;
   if (use === "states" && (context.isInitial || readsNext(analysis, body, context))) return true;
   if (use === "states" && analysis.hasBranches(body)) return true;
   const strict = analysis.evaluation.strictParameters(definition.id);

@@ -1,14 +1,14 @@
 /**
- * Every operator that the compiler knows: those built into TLA+, by the names that SANY gives them,
- * and those of the standard modules. A new one is a line here; where no template says its
- * JavaScript, builtins.ts has a function for its form.
+ * Every operator that the compiler knows: the built-in ones, by SANY's names, and those of the
+ * standard modules. To add one, add a line here. If no template can express its JavaScript, also
+ * add a function for its form to builtins.ts.
  */
 import type { Argument, Definition } from "./tree.ts";
 import { sourceOf } from "./tree.ts";
 
 export type StaticType = "boolean" | "number" | "unknown";
 
-/** What an operator says, whichever way it is written: `/\` and a list of conjuncts are both "and". */
+/** What an operator means, however it is written: `/\` and a list of conjuncts are both "and". */
 export type Form =
   | "always"
   | "and"
@@ -47,26 +47,29 @@ export interface BuiltinOperator {
   readonly type: StaticType;
   /** Its JavaScript: `$1` is the first operand's value, `?1` its truth, `$*` the values of all. */
   readonly js: string | null;
-  /** Its JavaScript without operands, where that is another. */
+  /** Its JavaScript without operands, if that differs. */
   readonly empty: string | null;
-  /** Which operands each evaluation of it evaluates. Of "some" it is the first and, of IF, what both branches do. */
+  /**
+   * The operands that it always evaluates. "some" means the first condition, and for IF also what
+   * both branches evaluate.
+   */
   readonly evaluates: "all" | "first" | "some" | "none";
   /**
-   * Where TLC goes through alternatives to make states: at the operator itself, or where the
-   * operands from the one place up to the other have them.
+   * Where TLC branches to generate states: at the operator itself, or inside the operands in this
+   * range.
    */
   readonly branches: "always" | readonly [from: number, to: number] | null;
-  /** Whether it asks for another state than the present one. */
+  /** Whether it reads a state other than the current one. */
   readonly spansStates: boolean;
-  /** Whether it is said of a behaviour, and not of a state or a step. */
+  /** Whether it is about a behaviour, and not a state or a step. */
   readonly isTemporal: boolean;
-  /** Whether, of constants, its value is large enough to be evaluated once for the whole module. */
+  /** Whether its value is costly enough to hoist, if its operands are constant. */
   readonly isHoisted: boolean;
   /** Whether both its operands are reported where it is false. */
   readonly isComparison: boolean;
 }
 
-const PLAIN: BuiltinOperator = {
+const DEFAULTS: BuiltinOperator = {
   form: null,
   arity: null,
   type: "unknown",
@@ -81,7 +84,7 @@ const PLAIN: BuiltinOperator = {
 };
 
 function builtin(arity: number | null, rest: Partial<BuiltinOperator>): BuiltinOperator {
-  return { ...PLAIN, arity, ...rest };
+  return { ...DEFAULTS, arity, ...rest };
 }
 
 /** A formula: TRUE or FALSE. */
@@ -171,14 +174,17 @@ const BUILTINS: ReadonlyMap<string, BuiltinOperator> = new Map([
   ["$TemporalForall", builtin(1, { isTemporal: true })],
 ]);
 
-/** What is known of a built-in operator; of one that the compiler does not cover, nothing. */
+/** The facts about a built-in operator. An unsupported one gets the defaults. */
 export function builtinOperator(name: string): BuiltinOperator {
-  return BUILTINS.get(name) ?? PLAIN;
+  return BUILTINS.get(name) ?? DEFAULTS;
 }
 
-/** What is known of the built-in operator that an expression applies; of any other expression, nothing. */
+/**
+ * The facts about the built-in operator that an expression applies. Any other expression gets the
+ * defaults.
+ */
 export function builtinIn(expression: Argument): BuiltinOperator {
-  if (expression.kind !== "apply" || expression.operator.kind !== "builtin") return PLAIN;
+  if (expression.kind !== "apply" || expression.operator.kind !== "builtin") return DEFAULTS;
   return builtinOperator(expression.operator.name);
 }
 
@@ -189,7 +195,7 @@ export function formOf(expression: Argument): Form | null {
 
 /** An operator of a standard module. */
 export interface StandardOperator {
-  /** The function of src/tla/engine/runtime.ts that it is; null where the engine lacks it. */
+  /** Its name in src/tla/engine/runtime.ts. Null if the engine lacks it. */
   readonly runtime: string | null;
   readonly type: StaticType;
   /** Whether it is a value there, and not a function: `Nat`. */
@@ -261,7 +267,7 @@ const MODULES: ReadonlyMap<string, ReadonlyMap<string, StandardOperator>> = new 
       Print: standard("Print"),
       PrintT: standard("PrintT", "boolean"),
     },
-    // Their text says what they mean, and not how TLC computes it.
+    // TLC implements these in Java. Their TLA+ text must not be compiled.
     Reals: {},
     RealTime: {},
     Randomization: {},
@@ -277,12 +283,13 @@ const MODULES: ReadonlyMap<string, ReadonlyMap<string, StandardOperator>> = new 
   ]),
 );
 
-const LACKING: StandardOperator = { runtime: null, type: "unknown", isValue: false };
+const UNSUPPORTED: StandardOperator = { runtime: null, type: "unknown", isValue: false };
 
-/** What a definition of a standard module is; null where its module is not a standard one. */
+/** The facts about a standard module's definition. Null if its module is not a standard one. */
 export function standardOperator({ name, body }: Definition): StandardOperator | null {
-  // What an INSTANCE brings has the place of that INSTANCE. Only its body is where it was defined.
+  // A definition from an INSTANCE has the location of that INSTANCE. Only its body has the original
+  // location.
   const operators = MODULES.get(sourceOf(body).place.module);
   if (operators === undefined) return null;
-  return operators.get(name.slice(name.lastIndexOf("!") + 1)) ?? LACKING;
+  return operators.get(name.slice(name.lastIndexOf("!") + 1)) ?? UNSUPPORTED;
 }

@@ -7,14 +7,14 @@ const RESERVED = new Set(
   ),
 );
 
-/** A JavaScript name as near as can be to a name of TLA+. */
+/** The valid JavaScript name that is closest to a TLA+ name. */
 export function identifier(name: string): string {
   const plain = name.replace(/!/g, "_").replace(/[^A-Za-z0-9_]/g, "_");
   const safe = /^[A-Za-z_]/.test(plain) ? plain : `_${plain}`;
   return RESERVED.has(safe) ? `${safe}_` : safe;
 }
 
-function unused(wanted: string, taken: readonly ReadonlySet<string>[]): string {
+function unusedName(wanted: string, taken: readonly ReadonlySet<string>[]): string {
   let chosen = wanted;
   for (let count = 2; taken.some((names) => names.has(chosen)); count++) {
     chosen = `${wanted}_${count}`;
@@ -22,13 +22,13 @@ function unused(wanted: string, taken: readonly ReadonlySet<string>[]): string {
   return chosen;
 }
 
-function returning(body: string, declarations: string): string {
+function arrowBody(body: string, declarations: string): string {
   if (declarations === "") return body.startsWith("{") ? `(${body})` : body;
   return `{ ${declarations} return ${body}; }`;
 }
 
 /** A parameter's name, with an underscore where `body` does not use it. */
-function marked(name: string, body: string): string {
+function markIfUnused(name: string, body: string): string {
   return isIn(name, body) ? name : `_${name}`;
 }
 
@@ -36,7 +36,9 @@ function isIn(name: string, text: string): boolean {
   return namesIn(text).has(name);
 }
 
-/** The variables and functions that JavaScript names: neither its fields nor its strings. */
+/**
+ * The names of variables and functions in JavaScript. Fields and strings never match such a name.
+ */
 function namesIn(js: string): ReadonlySet<string> {
   return new Set(js.match(/"(?:[^"\\]|\\.)*"|\.?[\w$]+/g));
 }
@@ -45,21 +47,23 @@ function namesIn(js: string): ReadonlySet<string> {
 export class Output {
   /** Whether to write TypeScript, with types, and not JavaScript. */
   readonly isTyped: boolean;
-  /** Names of functions and constants of the module ... */
+  /** The names of the module's functions and constants. */
   readonly #global = new Set<string>();
-  /** ... every name that was ever given inside of one ... */
+  /** Every local name of any function. */
   readonly #everLocal = new Set<string>();
-  /** ... and those in the one that is now written. */
+  /** The local names of the current function. */
   #local = new Set<string>();
   /** The functions and constants of the module, in the order in which they were finished. */
   readonly functions: string[] = [];
-  /** Statements that bring the module up to date with new values of the spec's constants. */
+  /** Statements that update the module when the spec's constants get new values. */
   readonly settings: string[] = [];
   /** The names of shared functions, by their keys. */
   readonly #names = new Map<string, string>();
-  /** The variables that the function which is now written keeps values in. */
+  /** The temporary variables of the current function. */
   #temporaries: string[] = [];
-  /** The types of what shared functions return, by their names. One that is being written has none. */
+  /**
+   * The result types of shared functions, by name. A function that is still being written has none.
+   */
   readonly results = new Map<string, Type>();
 
   constructor(isTyped: boolean) {
@@ -68,23 +72,26 @@ export class Output {
 
   /** A function of the module. In TypeScript an underscore says that a parameter is not used. */
   declaration(name: string, parameters: readonly string[], body: string): string {
-    const typed = (each: string) => (this.isTyped ? `${marked(each, body)}: Value` : each);
+    const typed = (each: string) => (this.isTyped ? `${markIfUnused(each, body)}: Value` : each);
     const result = this.isTyped ? ": Value" : "";
     return `function ${name}(${parameters.map(typed).join(", ")})${result} {\n${body}\n}`;
   }
 
   /** A function of the module that evaluates a constant expression at its first call. */
-  remembering(name: string, write: () => { readonly js: string; readonly type: Type }): string {
-    const kept = this.global(`${name}Value`);
+  memoizedFunction(
+    name: string,
+    write: () => { readonly js: string; readonly type: Type },
+  ): string {
+    const cache = this.global(`${name}Value`);
     const body = this.block(() => {
       const { js, type } = write();
       this.results.set(name, type);
-      return `return (${kept} ??= ${js});`;
+      return `return (${cache} ??= ${js});`;
     });
-    return `${this.setting(kept, "undefined")}\n${this.declaration(name, [], indent(body))}`;
+    return `${this.setting(cache, "undefined")}\n${this.declaration(name, [], indent(body))}`;
   }
 
-  /** The declaration of a variable of the module that gets this value with each set of constants. */
+  /** Declares a variable of the module that gets this value whenever the constants are set. */
   setting(name: string, js: string): string {
     this.settings.push(`${name} = ${js};`);
     return `let ${name}${this.isTyped ? ": Value" : ""};`;
@@ -96,30 +103,31 @@ export class Output {
   }
 
   /**
-   * Statements as an expression: the call of a new function of the module, which takes the local
-   * names that they use. A closure would be allocated each time, and slow down what it captures.
+   * Turns statements into an expression: a call of a new function of the module, which takes the
+   * local names that they use. A closure would be allocated each time, and would slow down the
+   * variables that it captures.
    */
   lifted(wanted: string, write: () => string): string {
-    const around = ["now", "after", ...this.#local];
+    const outer = ["now", "after", ...this.#local];
     const body = this.block(write);
     const used = namesIn(body);
-    const parameters = around.filter((name) => used.has(name));
+    const parameters = outer.filter((name) => used.has(name));
     const name = this.global(wanted);
     this.functions.push(this.declaration(name, parameters, indent(body)));
     return `${name}(${parameters.join(", ")})`;
   }
 
-  /** A name like this one for something inside of a function. */
+  /** A fresh local name, similar to `name`. */
   fresh(name: string): string {
-    const chosen = unused(identifier(name), [this.#global, this.#local]);
+    const chosen = unusedName(identifier(name), [this.#global, this.#local]);
     this.#local.add(chosen);
     this.#everLocal.add(chosen);
     return chosen;
   }
 
-  /** A name like this one for the whole module. */
+  /** A fresh name in the module, similar to `name`. */
   global(name: string): string {
-    const chosen = unused(identifier(name), [this.#global, this.#everLocal]);
+    const chosen = unusedName(identifier(name), [this.#global, this.#everLocal]);
     this.#global.add(chosen);
     return chosen;
   }
@@ -130,12 +138,12 @@ export class Output {
     if (known !== undefined) return known;
     const chosen = this.global(name);
     this.#names.set(key, chosen);
-    const around = this.#local;
+    const outer = this.#local;
     const temporaries = this.#temporaries;
     this.#local = new Set();
     this.#temporaries = [];
     this.functions.push(generate(chosen));
-    this.#local = around;
+    this.#local = outer;
     this.#temporaries = temporaries;
     return chosen;
   }
@@ -152,26 +160,28 @@ export class Output {
   /** A function of these parameters; `write` gives the expression that it returns. */
   arrow(parameters: readonly string[], write: () => string): string {
     const { body, declarations } = this.#scoped(write);
-    const typed = (each: string) => (this.isTyped ? `${marked(each, body)}: Value` : each);
-    return `(${parameters.map(typed).join(", ")}) => ${returning(body, declarations)}`;
+    const typed = (each: string) => (this.isTyped ? `${markIfUnused(each, body)}: Value` : each);
+    return `(${parameters.map(typed).join(", ")}) => ${arrowBody(body, declarations)}`;
   }
 
-  /** An expression as it is, null where it needs variables; and as a function that returns it. */
-  either(write: () => string): { readonly inPlace: string | null; readonly value: string } {
+  /** Writes an expression in two forms: inline (null if it needs variables), and as a function. */
+  inlineOrFunction(write: () => string): {
+    readonly inPlace: string | null;
+    readonly value: string;
+  } {
     const { body, declarations } = this.#scoped(write);
     const inPlace = declarations === "" && !body.includes("=>") ? body : null;
-    return { inPlace, value: `() => ${returning(body, declarations)}` };
+    return { inPlace, value: `() => ${arrowBody(body, declarations)}` };
   }
 
-  /** Statements that are run as a whole, with the variables that they need before them. */
+  /** Statements, preceded by the declarations of their temporary variables. */
   block(write: () => string): string {
     const { body, declarations } = this.#scoped(write);
     return declarations === "" ? body : `${declarations}\n${body}`;
   }
 
   /**
-   * A variable of JavaScript that keeps a value of the expression being written. It is declared
-   * at the beginning of the function, or of the body of the loop, that is being written.
+   * A fresh temporary variable. It is declared at the start of the current function or loop body.
    */
   temporary(name: string): string {
     const chosen = this.fresh(name);
@@ -180,18 +190,18 @@ export class Output {
   }
 
   #scoped(write: () => string): { readonly body: string; readonly declarations: string } {
-    const around = this.#temporaries;
+    const outer = this.#temporaries;
     this.#temporaries = [];
     const body = write();
     const named = this.#temporaries.length === 0 ? null : namesIn(body);
     const used = this.#temporaries.filter((name) => named?.has(name));
     const names = used.map((name) => (this.isTyped ? `${name}: Value` : name));
-    this.#temporaries = around;
+    this.#temporaries = outer;
     return { body, declarations: names.length === 0 ? "" : `let ${names.join(", ")};` };
   }
 }
 
-/** Code with every line moved in by one step. */
+/** Indents every line by one level. */
 export function indent(code: string): string {
   return code.replace(/[^\n]+/g, "  $&");
 }

@@ -1,14 +1,15 @@
-/** Which definitions a configuration has others take the place of. */
+/** Resolves the overrides of a configuration. */
 import { RefusedError } from "../engine/errors.ts";
 import type { Override } from "./configuration.ts";
 import type { Definition, Id, SpecTree } from "./tree.ts";
 import { sourceOf } from "./tree.ts";
 
 /**
- * What takes the place of each definition that is overridden. A constant that is overridden is none.
+ * Maps each overridden definition to its replacement. Overridden constants are not included.
  *
- * @param definitionOf a definition of the root module, by its name; throws where there is none
- * @throws RefusedError where the two take other numbers of operands, or a module lacks the definition
+ * @param definitionOf finds a definition of the root module by name, or throws
+ * @throws RefusedError if the two have different numbers of operands, or a module lacks the
+ * definition
  */
 export function overriddenBy(
   spec: SpecTree,
@@ -36,8 +37,8 @@ export function overriddenBy(
 }
 
 /**
- * An override of a module's definition reaches what instances of the module bring of it as well, under
- * whichever name, as with TLC; one without a module means the root module's definition alone.
+ * The definitions that an override replaces. With a module, this includes their copies in instances
+ * of that module, as in TLC. Without one, it is only the root module's definition.
  */
 function overridden(spec: SpecTree, { name, module }: Override): readonly Definition[] {
   if (module === null) {
@@ -46,8 +47,9 @@ function overridden(spec: SpecTree, { name, module }: Override): readonly Defini
       .filter((definition) => definition.name === name);
   }
   const found = [...spec.definitions.values()].filter(
-    ({ name: own, body }) =>
-      sourceOf(body).place.module === module && (own === name || own.endsWith(`!${name}`)),
+    ({ name: fullName, body }) =>
+      sourceOf(body).place.module === module &&
+      (fullName === name || fullName.endsWith(`!${name}`)),
   );
   if (found.length > 0) return found;
   throw new RefusedError(

@@ -1,4 +1,4 @@
-/** The parameters of a definition as those of a JavaScript function. */
+/** Compiles the parameters of a definition to those of a JavaScript function. */
 import type { Analysis } from "./analysis.ts";
 import { type Code, code } from "./code.ts";
 import { type Binding, bind, type Context } from "./scope.ts";
@@ -7,7 +7,10 @@ import type { Definition, Id } from "./tree.ts";
 import { kindOf, type Type } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
-/** Whether a recursive definition may leave a parameter alone, and so has it as a function that evaluates it. */
+/**
+ * Whether a parameter is passed as a function that evaluates it, because a recursive definition may
+ * not need it.
+ */
 export function isLazy({ spec, evaluation }: Analysis, definition: Definition, id: Id): boolean {
   if (!definition.isRecursive || (spec.parameters.get(id)?.arity ?? 0) > 0) return false;
   return !evaluation.strictParameters(definition.id).has(id);
@@ -17,7 +20,7 @@ export function isLazy({ spec, evaluation }: Analysis, definition: Definition, i
  * What a call passes, and the types for which the function is written. A server is passed as its
  * position. A recursive definition is written once, for any types.
  */
-export function passed(
+export function callArguments(
   writer: ExpressionWriter,
   { isRecursive }: Definition,
   operands: readonly Code[],
@@ -33,7 +36,7 @@ export function passed(
 /**
  * Names for the parameters of a definition, and the context in which its body has them.
  *
- * @param types those of `passed`
+ * @param types the result of `callArguments`
  * @param lazy the parameters that are passed as functions which evaluate them
  */
 export function nameParameters(
@@ -45,7 +48,8 @@ export function nameParameters(
 ): { readonly names: readonly string[]; readonly inner: Context } {
   const names = parameters.map((id) => parameterName(writer, id));
   const bindings = parameters.map((id, i): [Id, Binding] => {
-    const [name = "", type = "unknown"] = [names[i], types[i]];
+    const name = names[i] ?? "";
+    const type = types[i] ?? "unknown";
     if ((writer.analysis.spec.parameters.get(id)?.arity ?? 0) > 0)
       return [id, { kind: "function", code: name }];
     if (lazy.has(id)) return [id, { kind: "value", value: code(`${name}()`) }];
@@ -55,7 +59,7 @@ export function nameParameters(
   return { names, inner: bind(scope, bindings) };
 }
 
-/** A JavaScript name for a parameter, like the one that it has. */
+/** A fresh JavaScript name for a parameter, similar to its own. */
 export function parameterName({ analysis, output }: ExpressionWriter, id: Id): string {
   return output.fresh(analysis.spec.parameters.get(id)?.name ?? "x");
 }

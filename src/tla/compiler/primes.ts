@@ -1,4 +1,4 @@
-/** What stands under a prime, itself or through the definitions that it is passed to. */
+/** Finds what is primed, directly or by a definition that it is passed to. */
 import type { Definitions } from "./definitions.ts";
 import { builtinIn, builtinOperator } from "./operators.ts";
 import { type Argument, type Expression, type Id, parts } from "./tree.ts";
@@ -6,7 +6,7 @@ import { type Argument, type Expression, type Id, parts } from "./tree.ts";
 export class Primes {
   readonly #definitions: Definitions;
   readonly #primed = new Map<Id, ReadonlySet<Id>>();
-  /** The parameters that some application gives an operator which primes its operands. */
+  /** The parameters that some call binds to an operator which primes its operands. */
   readonly #priming = new Set<Id>();
 
   constructor(definitions: Definitions) {
@@ -26,11 +26,14 @@ export class Primes {
         if (operand.kind === "operator") passed.push({ operand, parameter: parameters[i] as Id });
     };
     for (const { body } of this.#definitions.spec.definitions.values()) visit(body);
-    for (let before = -1; this.#priming.size !== before; this.#primed.clear()) {
+    let before: number;
+    do {
       before = this.#priming.size;
       for (const { operand, parameter } of passed)
         if (this.isPrimingOperator(operand)) this.#priming.add(parameter);
-    }
+      // The cached results depend on `#priming`.
+      this.#primed.clear();
+    } while (this.#priming.size !== before);
   }
 
   /** Whether an operand is an operator that may prime what it is applied to: `LAMBDA v : v' = v`. */
@@ -43,7 +46,9 @@ export class Primes {
     return parameters.some((each) => this.parametersOf(id).has(each));
   }
 
-  /** The parameters of a definition that stand under a prime, or in what asks for another state. */
+  /**
+   * The parameters of a definition that are primed, or are inside an operator such as UNCHANGED.
+   */
   parametersOf(id: Id): ReadonlySet<Id> {
     const definition = this.#definitions.definition(id);
     const known = this.#primed.get(definition.id);
@@ -53,9 +58,9 @@ export class Primes {
     return this.#definitions.isStandard(definition) ? found : this.within(definition.body, found);
   }
 
-  /** The parameters and definitions that stand under a prime in an expression. */
+  /** The parameters and definitions that are primed in an expression. */
   within(expression: Expression, found = new Set<Id>()): ReadonlySet<Id> {
-    // One that was found to be primed may have others in it, or be passed others.
+    // A primed definition may prime others in turn, so repeat until nothing is added.
     let before = -1;
     while (found.size !== before) {
       before = found.size;
@@ -64,32 +69,35 @@ export class Primes {
     return found;
   }
 
-  #collect(expression: Argument, under: boolean, found: Set<Id>): void {
+  #collect(expression: Argument, isPrimed: boolean, found: Set<Id>): void {
     if (expression.kind === "apply" || expression.kind === "operator") {
       const { operator } = expression;
-      if (operator.kind === "definition" && under) found.add(operator.id);
-      if (operator.kind === "parameter" && (under || this.#priming.has(operator.id)))
+      if (operator.kind === "definition" && isPrimed) found.add(operator.id);
+      if (operator.kind === "parameter" && (isPrimed || this.#priming.has(operator.id)))
         found.add(operator.id);
     }
     if (expression.kind === "operator" && expression.operator.kind === "definition") {
       const { name, body } = this.#definitions.definition(expression.operator.id);
-      if (name === "LAMBDA") this.#collect(body, under, found);
+      if (name === "LAMBDA") this.#collect(body, isPrimed, found);
     }
     if (expression.kind === "let") {
       for (const id of expression.definitions)
-        this.#collect(this.#definitions.definition(id).body, under || found.has(id), found);
+        this.#collect(this.#definitions.definition(id).body, isPrimed || found.has(id), found);
     }
     if (expression.kind === "instantiated") {
       // A substituted expression may be used under a prime anywhere in the module.
       for (const { argument } of expression.substitutions) this.#collect(argument, true, found);
     }
-    const below = under || builtinIn(expression).spansStates;
+    const arePartsPrimed = isPrimed || builtinIn(expression).spansStates;
     const primed = this.operandsOf(expression);
     for (const part of parts(expression))
-      this.#collect(part, below || primed.includes(part), found);
+      this.#collect(part, arePartsPrimed || primed.includes(part), found);
   }
 
-  /** The operands that the applied definition has under a prime: `x` of `Add(x)`, with `Add(v) == v' = v + 1`. */
+  /**
+   * The operands of a call that its definition primes: `x` in `Add(x)`, with
+   * `Add(v) == v' = v + 1`.
+   */
   operandsOf(expression: Argument): readonly Argument[] {
     if (expression.kind !== "apply") return [];
     if (expression.operator.kind === "parameter")

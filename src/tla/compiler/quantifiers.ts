@@ -1,6 +1,9 @@
-/** What binds variables: quantifiers, CHOOSE, sets and functions by what their elements are. */
-import { showPlace } from "../engine/errors.ts";
-import { after, type Code, code } from "./code.ts";
+/**
+ * Compiles the constructs that bind variables: quantifiers, CHOOSE, and set and function
+ * constructors.
+ */
+import { showLocation } from "../engine/errors.ts";
+import { type Code, code, withPreparations } from "./code.ts";
 import { standardOperator } from "./operators.ts";
 import { indent } from "./output.ts";
 import { parameterName } from "./parameters.ts";
@@ -17,7 +20,7 @@ interface Loop {
   readonly domain: Code;
 }
 
-/** The bound variables of an expression, one at a time, and the context of what they are bound in. */
+/** One loop for each bound variable of an expression, and the context of its body. */
 export function boundVariables(
   writer: ExpressionWriter,
   { bounds, place }: Application,
@@ -32,20 +35,20 @@ export function boundVariables(
       const name = writer.output.fresh("tuple");
       loops.push({ name, domain });
       parameters.forEach((id, i) => {
-        bindings.push([id, named(`R.part(${name}, ${i}, ${parameters.length})`)]);
+        bindings.push([id, valueBinding(`R.part(${name}, ${i}, ${parameters.length})`)]);
       });
       continue;
     }
     for (const id of parameters) {
       const name = parameterName(writer, id);
       loops.push({ name, domain });
-      bindings.push([id, named(name, partOf("set", domain.type))]);
+      bindings.push([id, valueBinding(name, partOf("set", domain.type))]);
     }
   }
   return { loops, inner: bind(context, bindings) };
 }
 
-function named(js: string, type: Type = "unknown"): Binding {
+function valueBinding(js: string, type: Type = "unknown"): Binding {
   return { kind: "value", value: code(js, type, true) };
 }
 
@@ -82,31 +85,34 @@ export function quantified(
   expression: Application,
   context: Context,
 ): Code {
-  const isFound = quantifier === "exists";
+  const isExists = quantifier === "exists";
   const variables = expression.bounds.flatMap((bound) =>
     bound.isTuple ? [bound] : bound.parameters.map((id) => ({ ...bound, parameters: [id] })),
   );
-  const loops = (at: number, inner: Context): string => {
-    const bound = variables[at];
+  const loops = (depth: number, inner: Context): string => {
+    const bound = variables[depth];
     if (bound === undefined) {
       const truth = writer.truth(operandAt(expression, 0), inner);
-      return `if (${isFound ? "" : "!"}${truth}) return ${isFound};`;
+      return `if (${isExists ? "" : "!"}${truth}) return ${isExists};`;
     }
     const { head, scope } = loop(writer, { ...expression, bounds: [bound] }, inner);
-    return `${head}\n${indent(writer.output.block(() => loops(at + 1, scope)))}\n}`;
+    return `${head}\n${indent(writer.output.block(() => loops(depth + 1, scope)))}\n}`;
   };
   const body = () =>
     [
       ...laterBounds(writer, expression, context).map((each) => `${each};`),
       loops(0, context),
-      `return ${!isFound};`,
+      `return ${!isExists};`,
     ].join("\n");
   return code(writer.output.lifted(quantifier, body), "boolean");
 }
 
-/** The beginning of the loop over the one bound of an expression, and the context inside it. */
+/** The head of the loop over an expression's only bound, and the context inside it. */
 function loop(writer: ExpressionWriter, expression: Application, context: Context) {
-  const { domain: set = null, isTuple, parameters: [id = 0] = [] } = expression.bounds[0] ?? {};
+  const [bound] = expression.bounds;
+  const set = bound?.domain ?? null;
+  const isTuple = bound?.isTuple;
+  const id = bound?.parameters[0] ?? 0;
   const { output } = writer;
   const ends = set === null || isTuple ? null : intervalEnds(writer, set);
   if (ends !== null) {
@@ -116,7 +122,7 @@ function loop(writer: ExpressionWriter, expression: Application, context: Contex
     });
     const [x, last] = [parameterName(writer, id), output.fresh("last")];
     const head = `for (let ${x} = ${low}, ${last} = ${high}; ${x} <= ${last}; ${x}++) {`;
-    return { head, scope: bind(context, [[id, named(x, "number")]]) };
+    return { head, scope: bind(context, [[id, valueBinding(x, "number")]]) };
   }
   const { loops, inner } = boundVariables(writer, expression, context);
   const { name, domain } = loops[0] as Loop;
@@ -139,7 +145,10 @@ function loop(writer: ExpressionWriter, expression: Application, context: Contex
   };
 }
 
-/** The one set that elements are taken from, and the JavaScript of it and of the test of an element. */
+/**
+ * The JavaScript arguments for filtering one set: the set and the test. Also the type of its
+ * elements.
+ */
 function setAndTest(
   what: string,
   writer: ExpressionWriter,
@@ -167,7 +176,7 @@ export function filtered(
 /** CHOOSE x \in S : P. */
 export function choose(writer: ExpressionWriter, expression: Application, context: Context): Code {
   const { js, of } = setAndTest("a CHOOSE of this form", writer, expression, context);
-  return code(`R.choose(${js}, ${JSON.stringify(showPlace(expression.place))})`, of);
+  return code(`R.choose(${js}, ${JSON.stringify(showLocation(expression.place))})`, of);
 }
 
 /** A function of one parameter whose value `write` gives, with the type of that value. */
@@ -198,7 +207,7 @@ export function comprehension(
     const body = write;
     write = () => `R.flatMap(${domain.js}, ${writer.output.arrow([name], body)})`;
   }
-  return after(laterBounds(writer, expression, context), code(`R.setOf(${write()})`));
+  return withPreparations(laterBounds(writer, expression, context), code(`R.setOf(${write()})`));
 }
 
 /** The domain of a function of several arguments is a product. */
@@ -217,7 +226,7 @@ function domainAndParameter(
   const name = writer.output.fresh("arguments");
   const bindings = bounds
     .flatMap(({ parameters }) => parameters)
-    .map((id, i) => [id, named(`R.apply(${name}, ${i + 1})`)] as const);
+    .map((id, i) => [id, valueBinding(`R.apply(${name}, ${i + 1})`)] as const);
   const domain = code(`R.product([${loops.map((each) => each.domain.js).join(", ")}])`);
   return { domain, name, inner: bind(context, bindings) };
 }
@@ -233,24 +242,29 @@ export function functionOf(
   const js = `R.makeFunction(${domain.js}, ${rule.js})`;
   if (isAllServers(domain)) return code(js, { kind: "byServer", of: rule.type });
   const [bound, ...more] = expression.bounds;
-  const isOne = bound?.domain && bound.parameters.length === 1 && more.length === 0;
-  const [low] = (isOne && intervalEnds(writer, bound.domain)) || [];
+  const set = bound?.parameters.length === 1 && more.length === 0 ? bound.domain : null;
+  const low = set === null ? undefined : intervalEnds(writer, set)?.[0];
   const isSequence = low?.kind === "number" && low.value === 1;
   return code(js, isSequence ? { kind: "sequence", of: rule.type } : "unknown");
 }
 
-/** f[x \in S] == e, or [x \in S |-> e] where it is applied: evaluated only at the arguments that it gets. */
+/**
+ * f[x \in S] == e, or an applied [x \in S |-> e]. It is evaluated only at the arguments that it
+ * gets.
+ */
 export function lazyFunction(
   writer: ExpressionWriter,
   expression: Application,
   context: Context,
 ): Code {
   const [self, ...others] = expression.bounds;
-  // A function that names itself is the first that is bound, without a set.
-  const isNamed = self?.domain === null;
-  const bounds = isNamed ? others : expression.bounds;
+  // SANY gives a recursive function's own name as the first bound, without a set.
+  const isRecursive = self?.domain === null;
+  const bounds = isRecursive ? others : expression.bounds;
   const selfName = writer.output.fresh("self");
-  const bindings = (isNamed ? self.parameters : []).map((id) => [id, named(selfName)] as const);
+  const bindings = (isRecursive ? self.parameters : []).map(
+    (id) => [id, valueBinding(selfName)] as const,
+  );
   const outer = bind(context, bindings);
   const { domain, name, inner } = domainAndParameter(writer, { ...expression, bounds }, outer);
   const body = () => writer.value(operandAt(expression, 0), inner).js;

@@ -1,6 +1,5 @@
 /** From SANY's XML (tla2sany.xml.XMLExporter) to the intermediate form. */
-import type { Place } from "../engine/errors.ts";
-import { child, need, numberOf, parseElements, type XmlElement } from "./elements.ts";
+import type { SourceLocation } from "../engine/errors.ts";
 import type {
   Argument,
   Bound,
@@ -12,10 +11,11 @@ import type {
   Parameter,
   SpecTree,
 } from "./tree.ts";
+import { child, numberOf, parseElements, requireChild, type XmlElement } from "./xml.ts";
 
-const NOWHERE: Place = { module: "?", line: 0, column: 0 };
+const NOWHERE: SourceLocation = { module: "?", line: 0, column: 0 };
 
-/** What nothing here covers, and whose name in SANY would mean nothing to a user. */
+/** Readable names for unsupported constructs. SANY's names would mean nothing to a user. */
 const UNCOVERED: ReadonlyMap<string, string> = new Map([
   ["$Nop", "the selection of a part with !"],
   ["$UnboundedChoose", "CHOOSE without a set"],
@@ -26,19 +26,19 @@ const UNCOVERED: ReadonlyMap<string, string> = new Map([
   ["DecimalNode", "a decimal number"],
 ]);
 
-function unsupported(name: string, place: Place): Expression {
+function unsupported(name: string, place: SourceLocation): Expression {
   return { kind: "unsupported", place, what: UNCOVERED.get(name) ?? name };
 }
 
-/** Where what begins at a place ends: only a tree that was just read here knows it. */
-const ENDS = new WeakMap<Place, Pick<Place, "line" | "column">>();
+/** Where each node ends. This is known only for a tree that `readSpec` has read in this process. */
+const ENDS = new WeakMap<SourceLocation, Pick<SourceLocation, "line" | "column">>();
 
-function placeOf(element: XmlElement): Place {
+function locationOf(element: XmlElement): SourceLocation {
   const location = child(element, "location");
   if (location === undefined) return NOWHERE;
-  const [line, column] = [need(location, "line"), need(location, "column")];
+  const [line, column] = [requireChild(location, "line"), requireChild(location, "column")];
   const place = {
-    module: need(location, "filename").text,
+    module: requireChild(location, "filename").text,
     line: numberOf(line, "begin"),
     column: numberOf(column, "begin"),
   };
@@ -46,12 +46,12 @@ function placeOf(element: XmlElement): Place {
   return place;
 }
 
-/** The last line and column of what begins at a place of a tree that `readSpec` gave. */
-export function endOf(place: Place): Pick<Place, "line" | "column"> {
+/** The last line and column of the node that starts at `place`, in a tree from `readSpec`. */
+export function endOf(place: SourceLocation): Pick<SourceLocation, "line" | "column"> {
   return ENDS.get(place) ?? place;
 }
 
-/** The children that are not about where the element stands. */
+/** The children, without the location and the level. */
 function contents(element: XmlElement): readonly XmlElement[] {
   return element.children.filter((each) => each.name !== "location" && each.name !== "level");
 }
@@ -61,13 +61,13 @@ function idsOf({ children }: XmlElement, name: string): readonly Id[] {
   return children.filter((each) => each.name === name).map((each) => numberOf(each, "UID"));
 }
 
-function only(element: XmlElement): XmlElement {
+function firstContent(element: XmlElement): XmlElement {
   const first = contents(element)[0];
   if (first === undefined) throw new Error(`SANY's XML has an empty <${element.name}>.`);
   return first;
 }
 
-/** Reads the text that SANY's exporter writes. Throws where it is not as SANY writes it. */
+/** Reads the XML of SANY's exporter. Throws if it has an unexpected form. */
 export function readSpec(xml: string): SpecTree {
   return new SpecReader(parseElements(xml)).read();
 }
@@ -78,7 +78,7 @@ export interface Theorem {
   readonly body: Expression;
 }
 
-/** Like `readSpec`, and also gives the theorems that stand in the root module itself. */
+/** Like `readSpec`, and also gives the theorems of the root module itself. */
 export function readSpecWithTheorems(xml: string): SpecTree & { theorems: readonly Theorem[] } {
   const reader = new SpecReader(parseElements(xml));
   const tree = reader.read();
@@ -91,14 +91,14 @@ class SpecReader {
 
   constructor(root: XmlElement) {
     this.#root = root;
-    for (const entry of need(root, "context").children) {
+    for (const entry of requireChild(root, "context").children) {
       const node = entry.children.find((each) => each.name !== "UID");
       if (node !== undefined) this.#entries.set(numberOf(entry, "UID"), node);
     }
   }
 
   read(): SpecTree {
-    const rootModule = need(this.#root, "RootModule").text;
+    const rootModule = requireChild(this.#root, "RootModule").text;
     const definitions = new Map<Id, Definition>();
     const declarations = new Map<Id, Declaration>();
     const parameters = new Map<Id, Parameter>();
@@ -107,7 +107,8 @@ class SpecReader {
       if (node.name === "UserDefinedOpKind") definitions.set(id, this.#definition(id, node));
       if (node.name === "OpDeclNode") declarations.set(id, declaration(id, node));
       if (node.name === "FormalParamNode") parameters.set(id, parameter(id, node));
-      if (node.name === "ModuleNode" && need(node, "uniquename").text === rootModule) module = node;
+      if (node.name === "ModuleNode" && requireChild(node, "uniquename").text === rootModule)
+        module = node;
     }
     if (module === undefined) throw new Error(`SANY's XML lacks the module ${rootModule}.`);
     return {
@@ -123,19 +124,22 @@ class SpecReader {
 
   theoremsOf(module: string): Theorem[] {
     const nodes = [...this.#entries.values()].filter(
-      (node) => node.name === "TheoremNode" && placeOf(node).module === module,
+      (node) => node.name === "TheoremNode" && locationOf(node).module === module,
     );
     return nodes
       .map((node) => {
         const definition = child(node, "definition");
-        const named = definition && this.#entry(numberOf(only(definition), "UID"));
-        return { name: named ? need(named, "uniquename").text : null, body: this.#body(node) };
+        const named = definition && this.#entry(numberOf(firstContent(definition), "UID"));
+        return {
+          name: named ? requireChild(named, "uniquename").text : null,
+          body: this.#body(node),
+        };
       })
       .sort((a, b) => a.body.place.line - b.body.place.line);
   }
 
   #body(node: XmlElement): Expression {
-    return this.#expression(only(need(node, "body")));
+    return this.#expression(firstContent(requireChild(node, "body")));
   }
 
   #entry(id: Id): XmlElement {
@@ -148,16 +152,18 @@ class SpecReader {
     const parameters = child(node, "params")?.children ?? [];
     return {
       id,
-      name: need(node, "uniquename").text,
-      place: placeOf(node),
-      parameters: parameters.map((each) => numberOf(need(each, "FormalParamNodeRef"), "UID")),
+      name: requireChild(node, "uniquename").text,
+      place: locationOf(node),
+      parameters: parameters.map((each) =>
+        numberOf(requireChild(each, "FormalParamNodeRef"), "UID"),
+      ),
       body: this.#body(node),
       isRecursive: child(node, "recursive") !== undefined,
     };
   }
 
   #expression(node: XmlElement): Expression {
-    const place = placeOf(node);
+    const place = locationOf(node);
     switch (node.name) {
       case "NumeralNode":
         return { kind: "number", place, value: numberOf(node, "IntValue") };
@@ -187,50 +193,51 @@ class SpecReader {
     }
   }
 
-  /** A name given to an assumption or a theorem stands for what it says. */
-  #named(node: XmlElement, place: Place): Expression {
+  /** The name of an assumption or a theorem is replaced by its formula. */
+  #named(node: XmlElement, place: SourceLocation): Expression {
     const target = this.#entry(numberOf(node, "UID"));
     const body = contents(target).find((each) => each.name !== "uniquename");
     if (body === undefined) return { kind: "unsupported", place, what: target.name };
-    return this.#expression(body.name === "body" ? only(body) : body);
+    return this.#expression(body.name === "body" ? firstContent(body) : body);
   }
 
-  #let(node: XmlElement, place: Place): Expression {
-    const definitions = need(node, "opDefs").children;
-    const strange = definitions.find((each) => each.name !== "UserDefinedOpKindRef");
-    if (strange !== undefined && strange.name !== "ModuleInstanceKindRef") {
-      return { kind: "unsupported", place, what: `LET ${strange.name}` };
+  #let(node: XmlElement, place: SourceLocation): Expression {
+    const definitions = requireChild(node, "opDefs").children;
+    const other = definitions.find((each) => each.name !== "UserDefinedOpKindRef");
+    if (other !== undefined && other.name !== "ModuleInstanceKindRef") {
+      return { kind: "unsupported", place, what: `LET ${other.name}` };
     }
     return {
       kind: "let",
       place,
-      definitions: idsOf(need(node, "opDefs"), "UserDefinedOpKindRef"),
+      definitions: idsOf(requireChild(node, "opDefs"), "UserDefinedOpKindRef"),
       body: this.#body(node),
     };
   }
 
-  #instantiated(node: XmlElement, place: Place): Expression {
+  #instantiated(node: XmlElement, place: SourceLocation): Expression {
     return {
       kind: "instantiated",
       place,
-      substitutions: need(node, "substs").children.map((each) => ({
-        declaration: numberOf(need(each, "OpDeclNodeRef"), "UID"),
+      substitutions: requireChild(node, "substs").children.map((each) => ({
+        declaration: numberOf(requireChild(each, "OpDeclNodeRef"), "UID"),
         argument: this.#argument(each.children[1] ?? each),
       })),
       body: this.#body(node),
     };
   }
 
-  #application(node: XmlElement, place: Place): Expression {
-    const operator = this.#operator(only(need(node, "operator")));
-    if (operator === null) return unsupported(only(need(node, "operator")).name, place);
+  #application(node: XmlElement, place: SourceLocation): Expression {
+    const operator = this.#operator(firstContent(requireChild(node, "operator")));
+    if (operator === null)
+      return unsupported(firstContent(requireChild(node, "operator")).name, place);
     if (operator.kind === "builtin" && UNCOVERED.has(operator.name))
       return unsupported(operator.name, place);
     return {
       kind: "apply",
       place,
       operator,
-      operands: need(node, "operands").children.map((each) => this.#argument(each)),
+      operands: requireChild(node, "operands").children.map((each) => this.#argument(each)),
       bounds: (child(node, "boundSymbols")?.children ?? []).map((each) => this.#bound(each)),
     };
   }
@@ -249,8 +256,8 @@ class SpecReader {
 
   #argument(node: XmlElement): Argument {
     if (node.name !== "OpArgNode") return this.#expression(node);
-    const place = placeOf(node);
-    const operator = this.#operator(only(need(node, "argument")));
+    const place = locationOf(node);
+    const operator = this.#operator(firstContent(requireChild(node, "argument")));
     if (operator === null) return { kind: "unsupported", place, what: "operator argument" };
     return { kind: "operator", place, operator };
   }
@@ -259,7 +266,7 @@ class SpecReader {
     const id = numberOf(node, "UID");
     switch (node.name) {
       case "BuiltInKindRef":
-        return { kind: "builtin", name: need(this.#entry(id), "uniquename").text };
+        return { kind: "builtin", name: requireChild(this.#entry(id), "uniquename").text };
       case "UserDefinedOpKindRef":
         return { kind: "definition", id };
       case "OpDeclNodeRef":
@@ -278,6 +285,6 @@ function declaration(id: Id, node: XmlElement): Declaration {
 }
 
 function parameter(id: Id, node: XmlElement): Parameter {
-  const name = need(node, "uniquename").text;
-  return { id, name, place: placeOf(node), arity: numberOf(node, "arity") };
+  const name = requireChild(node, "uniquename").text;
+  return { id, name, place: locationOf(node), arity: numberOf(node, "arity") };
 }

@@ -1,4 +1,4 @@
-/** Which states an expression reads: the present one, the next one, or none. */
+/** Which states an expression reads: the current one, the next one, or none. */
 import type { Definitions } from "./definitions.ts";
 import { builtinIn, formOf } from "./operators.ts";
 import type { Primes } from "./primes.ts";
@@ -16,7 +16,7 @@ function both(a: Reads, b: Reads): Reads {
   return { state: a.state || b.state, next: a.next || b.next };
 }
 
-export class Reading {
+export class StateReads {
   readonly #definitions: Definitions;
   readonly #primes: Primes;
   readonly #reads = new Map<string, Reads>();
@@ -26,7 +26,9 @@ export class Reading {
     this.#primes = primes;
   }
 
-  /** Whether a definition reads the present and the next state, under an instance. */
+  /**
+   * Which states a definition reads, under an instance. `open` has the definitions being visited.
+   */
   of(id: Id, instance: InstanceScope | null, open = new Set<string>()): Reads {
     const definition = this.#definitions.definition(id);
     if (this.#definitions.isConstant(id) || this.#definitions.isStandard(definition))
@@ -46,7 +48,7 @@ export class Reading {
     return reads;
   }
 
-  /** Whether an expression reads the present and the next state; parameters not counted. */
+  /** Which states an expression reads. Its parameters are not counted. */
   in(expression: Argument, instance: InstanceScope | null, open = new Set<string>()): Reads {
     let reads = NOTHING;
     if (expression.kind === "apply" || expression.kind === "operator") {
@@ -73,12 +75,12 @@ export class Reading {
     instance: InstanceScope | null,
     open: Set<string>,
   ): Reads {
-    const named = this.#definitions.declarationsOf(this.#definitions.named(expression.body));
+    const named = this.#definitions.declarationsOf(this.#definitions.referencesIn(expression.body));
     let reads = NOTHING;
     for (const { declaration, argument } of expression.substitutions) {
       if (named.has(declaration)) reads = both(reads, this.in(argument, instance, open));
     }
-    const spansStates = this.#definitions.says(expression.body, (each) => each.spansStates);
+    const spansStates = this.#definitions.usesBuiltin(expression.body, (each) => each.spansStates);
     return spansStates ? { state: true, next: true } : reads;
   }
 

@@ -1,16 +1,16 @@
 /** Functions and records: their application, their fields, EXCEPT. */
 import { callValue } from "./calls.ts";
-import { after, type Code, code } from "./code.ts";
+import { type Code, code, withPreparations } from "./code.ts";
 import { unevaluated } from "./lazy-functions.ts";
 import { isAtomic } from "./rigidity.ts";
-import { type Context, reached } from "./scope.ts";
+import { type Context, usedIn } from "./scope.ts";
 import { positionOf, shapeOf } from "./shapes.ts";
 import { type Application, type Argument, operandAt, refuse } from "./tree.ts";
 import { areNumbers } from "./typed-operators.ts";
 import { fieldOf, join, kindOf, partOf, recordType, type Type } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
-/** f[x], and r.name: the place of a field whose name the spec has is known beforehand. */
+/** f[x] and r.name. If the record's type is known, so is the index of the field. */
 export function functionApplied(
   writer: ExpressionWriter,
   expression: Application,
@@ -37,8 +37,8 @@ export function functionApplied(
 }
 
 function field(writer: ExpressionWriter, { js, type: whole, isAtomic }: Code, name: string): Code {
-  const { type, place } = fieldOf(whole, name);
-  if (place !== null) return code(`${js}.values[${place}]`, type, isAtomic);
+  const { type, index } = fieldOf(whole, name);
+  if (index !== null) return code(`${js}.values[${index}]`, type, isAtomic);
   const known = writer.output.constant(`field_${name}`, `R.fieldName(${JSON.stringify(name)})`);
   return code(`R.field(${js}, ${known})`, type);
 }
@@ -49,18 +49,18 @@ function rangeOf(f: Type): Type {
   return partOf(kind === "byServer" || kind === "function" ? kind : "sequence", f);
 }
 
-/** Where a key stands in the values of f, if it is sure to be in the domain; else null. */
+/** The index of a key in the values of f, if the key is certainly in the domain. Otherwise null. */
 function positionIn(writer: ExpressionWriter, f: Code, key: Code): string | null {
   const isSure = kindOf(f.type) === "byServer" && kindOf(key.type) === "server";
   return isSure ? positionOf(writer, key) : null;
 }
 
-/** The part of a tuple that is known, where one is applied to a number; null for any other. */
+/** The element for t[n], if t is bound to a tuple whose elements are known. Otherwise null. */
 function knownPart(f: Argument, x: Argument, context: Context): Code | null {
   if (f.kind !== "apply" || f.operator.kind !== "parameter" || x.kind !== "number") return null;
   const binding = context.bindings.get(f.operator.id);
   if (binding?.kind === "expression")
-    return knownPart(binding.expression, x, reached(binding.context, context));
+    return knownPart(binding.expression, x, usedIn(binding.context, context));
   return binding?.kind === "tuple" ? (binding.parts[x.value - 1] ?? null) : null;
 }
 
@@ -106,16 +106,18 @@ export function except(writer: ExpressionWriter, expression: Application, contex
     const [path, value] = change.operands;
     if (path?.kind !== "apply" || value === undefined)
       return refuse("an EXCEPT of this form", change.place);
-    f = changed(writer, f, path.operands, context, (at) => writer.value(value, { ...context, at }));
+    f = exceptPath(writer, f, path.operands, context, (at) =>
+      writer.value(value, { ...context, at }),
+    );
   }
   return f;
 }
 
 /**
- * [f EXCEPT ![k1]...[kn] = value]: as in TLC, a path that leads out of a domain changes
- * nothing, and then the value is not evaluated.
+ * [f EXCEPT ![k1]...[kn] = value]. As in TLC, a key outside the domain changes nothing, and the
+ * value is then not evaluated.
  */
-function changed(
+function exceptPath(
   writer: ExpressionWriter,
   f: Code,
   path: readonly Argument[],
@@ -126,28 +128,31 @@ function changed(
   if (first === undefined) return value(f);
   const key = writer.value(first, context);
   const name = first.kind === "string" && kindOf(f.type) === "record" ? first.value : null;
-  const replaced = (base: string, place: string): Code => {
+  const replaced = (base: string, index: string): Code => {
     const old = name === null ? rangeOf(f.type) : fieldOf(f.type, name).type;
-    const part = changed(
+    const part = exceptPath(
       writer,
-      code(`${base}.values[${place}]`, old, true),
+      code(`${base}.values[${index}]`, old, true),
       deeper,
       context,
       value,
     );
-    return code(`R.replaced(${base}, ${place}, ${part.js})`, withPart(f.type, name, part.type));
+    return code(`R.replaced(${base}, ${index}, ${part.js})`, withPart(f.type, name, part.type));
   };
   if (f.isAtomic && key.isAtomic && positionIn(writer, f, key) === key.position)
     return replaced(f.js, key.position);
   const base = writer.output.temporary("base");
-  const place = writer.output.temporary("place");
-  const found = `${base} = R.changeable(${f.js}), ${place} = R.placeOf(${base}, ${key.js})`;
-  const { js, type } = replaced(base, place);
+  const index = writer.output.temporary("place");
+  const found = `${base} = R.changeable(${f.js}), ${index} = R.placeOf(${base}, ${key.js})`;
+  const { js, type } = replaced(base, index);
   // TLC evaluates every key of the path, and fails at one that has no value.
   const unusedKeys = deeper
     .filter((each) => !isAtomic(writer.analysis, each, context))
     .map((each) => `void ${writer.value(each, context).js}`);
-  return code(`(${found}, ${place} < 0 ? ${after(unusedKeys, code(base)).js} : ${js})`, type);
+  return code(
+    `(${found}, ${index} < 0 ? ${withPreparations(unusedKeys, code(base)).js} : ${js})`,
+    type,
+  );
 }
 
 /** The type of a function in which one value may have been replaced; `name` is that of a field. */

@@ -1,8 +1,8 @@
-/** What a name stands for: a variable, a constant, a parameter, an operator that was passed. */
+/** Compiles a reference to a variable, a constant, a parameter, or an operator that was passed. */
 import { type Code, code } from "./code.ts";
 import { builtinOperator } from "./operators.ts";
 import { isAtomic } from "./rigidity.ts";
-import { type Binding, bind, type Context, reached } from "./scope.ts";
+import { type Binding, bind, type Context, usedIn } from "./scope.ts";
 import {
   type Application,
   type Argument,
@@ -15,7 +15,7 @@ import {
 } from "./tree.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
-/** The value of a constant or a variable, or of what an INSTANCE put in its place. */
+/** The value of a constant or a variable, or of its substitution in an INSTANCE. */
 export function declarationValue(
   writer: ExpressionWriter,
   id: Id,
@@ -24,7 +24,7 @@ export function declarationValue(
 ): Code {
   const substitution = context.instance?.substitutions.get(id);
   if (substitution !== undefined) {
-    const inner = reached(substitution.context, context);
+    const inner = usedIn(substitution.context, context);
     return applyArgument(writer, substitution.argument, expression, context, inner);
   }
   const declaration = writer.analysis.spec.declarations.get(id);
@@ -46,7 +46,7 @@ function variable({ declared, startsFromCopy }: ExpressionWriter, name: string, 
   return code(`now.${name}`, type, true);
 }
 
-/** The value of a parameter, or of a definition of a LET, applied where it is an operator. */
+/** The value of a parameter or a LET definition. An operator is applied to the operands. */
 export function boundValue(
   writer: ExpressionWriter,
   binding: Binding | undefined,
@@ -61,10 +61,10 @@ export function boundValue(
     case "tuple":
       return code(`R.tuple([${binding.parts.map(({ js }) => js).join(", ")}])`);
     case "expression":
-      return writer.value(binding.expression, reached(binding.context, context));
+      return writer.value(binding.expression, usedIn(binding.context, context));
     case "function": {
       const operands = expression.operands.map((each, i) =>
-        isNeeded(writer, expression, i, context)
+        isSafeToEvaluate(writer, expression, i, context)
           ? argumentCode(writer, each, context).js
           : `R.beforehand(${writer.output.arrow([], () => argumentCode(writer, each, context).js)})`,
       );
@@ -73,7 +73,7 @@ export function boundValue(
     case "operator": {
       const { operator } = binding;
       const argument = { kind: "operator", place: expression.place, operator } as const;
-      const inner = reached(binding.context, context);
+      const inner = usedIn(binding.context, context);
       return applyArgument(writer, argument, expression, context, inner);
     }
     case "local":
@@ -81,8 +81,11 @@ export function boundValue(
   }
 }
 
-/** Whether an operand of a function of JavaScript cannot fail, or TLC is sure to evaluate it too. */
-function isNeeded(
+/**
+ * Whether an operand can be evaluated before the call: it cannot fail, or TLC always evaluates it
+ * too.
+ */
+function isSafeToEvaluate(
   { analysis }: ExpressionWriter,
   call: Application,
   position: number,
@@ -94,7 +97,7 @@ function isNeeded(
   return analysis.evaluation.strictParameters(id).has(parameters[position] as Id);
 }
 
-/** Applies what stands for an operator (in `inner`) to operands (in `outer`). */
+/** Applies an operator from the context `inner` to operands from the context `outer`. */
 function applyArgument(
   writer: ExpressionWriter,
   argument: Argument,
@@ -107,7 +110,7 @@ function applyArgument(
   return writer.value(applied(argument.operator, expression.place, operands), context);
 }
 
-/** Operands of `outer` as operands in `inner`: parameters that no spec has stand for them. */
+/** Makes operands of `outer` usable in `inner`, by binding a fresh parameter to each. */
 export function carryOperands(
   writer: ExpressionWriter,
   operands: readonly Argument[],
@@ -132,7 +135,7 @@ export function carryOperands(
 export function argumentCode(writer: ExpressionWriter, argument: Argument, context: Context): Code {
   if (argument.kind !== "operator") return writer.value(argument, context);
   const { operator, place } = argument;
-  // A function of JavaScript gets values, which no prime reaches.
+  // A JavaScript function gets values, and a value cannot be primed.
   if (writer.analysis.primes.isPrimingOperator(argument))
     return refuse("this use of an operator that primes its parameter", place);
   const length = arityOf(writer, operator, argument);

@@ -1,7 +1,7 @@
 /** Whether it matters when, and in which state, an expression is evaluated. */
 import type { Analysis } from "./analysis.ts";
 import { builtinOperator } from "./operators.ts";
-import { type Context, type InstanceScope, reached } from "./scope.ts";
+import { type Context, type InstanceScope, usedIn } from "./scope.ts";
 import type { Argument, Definition } from "./tree.ts";
 
 /** Whether evaluating an operand costs nothing and cannot fail. */
@@ -20,7 +20,7 @@ export function isAtomic(analysis: Analysis, operand: Argument, context: Context
       const binding = context.bindings.get(operator.id);
       if (binding?.kind !== "expression")
         return binding?.kind === "value" && binding.value.isAtomic;
-      return isAtomic(analysis, binding.expression, reached(binding.context, context));
+      return isAtomic(analysis, binding.expression, usedIn(binding.context, context));
     }
     case "definition": {
       const { body } = analysis.definition(operator.id);
@@ -29,7 +29,7 @@ export function isAtomic(analysis: Analysis, operand: Argument, context: Context
   }
 }
 
-/** The context's instance, where a definition depends on what that substitutes; null elsewhere. */
+/** The context's instance, if the definition depends on its substitutions. Otherwise null. */
 export function instanceOf(
   analysis: Analysis,
   definition: Definition,
@@ -54,12 +54,12 @@ export function isRigid(analysis: Analysis, operand: Argument, context: Context)
   });
 }
 
-/** Whether an operand reads the next state, itself or by what its parameters stand for. */
+/** Whether an operand reads the next state, directly or through its parameters. */
 export function readsNext(analysis: Analysis, operand: Argument, context: Context): boolean {
   if (analysis.reads.in(operand, context.instance).next) return true;
-  // A parameter under a prime reads it if it stands for something of a state.
+  // A primed parameter reads the next state if it is bound to a state expression.
   if (
-    analysis.says(operand, ({ spansStates }) => spansStates) &&
+    analysis.usesBuiltin(operand, ({ spansStates }) => spansStates) &&
     !isRigid(analysis, operand, context)
   )
     return true;
@@ -79,7 +79,7 @@ export function readsNext(analysis: Analysis, operand: Argument, context: Contex
   });
 }
 
-/** Whether an operand names a variable of the state that is being made. */
+/** Whether an operand uses a variable of the state that is being generated. */
 export function mayAssign(analysis: Analysis, operand: Argument, context: Context): boolean {
   return context.isInitial
     ? !isRigid(analysis, operand, context)

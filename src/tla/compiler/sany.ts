@@ -8,7 +8,7 @@ import { JvmPool } from "../setup/jvm-pool.ts";
 
 const execute = promisify(execFile);
 
-/** A spec that SANY does not take; the message is SANY's. */
+/** SANY rejected the spec. The message is SANY's. */
 export class ParseError extends Error {
   override name = "ParseError";
 }
@@ -17,14 +17,14 @@ export interface SanyOptions {
   readonly jar: string;
   /** The root module's file. */
   readonly file: string;
-  /** Folders with modules that it names, its own folder aside. */
+  /** The folders of other modules, besides the root module's own. */
   readonly libraries: readonly string[];
   readonly java?: string;
 }
 
 /**
- * Runs a class of the jar in a temporary folder of its own: SANY copies the standard modules
- * there and removes them when it ends, and one that runs beside it would read what is gone.
+ * Runs a class of the jar with its own temporary folder. SANY copies the standard modules there and
+ * deletes them at its end, which would break another SANY that shared the folder.
  */
 async function run(
   options: SanyOptions,
@@ -42,19 +42,19 @@ async function run(
   }
 }
 
-/** Lines of SANY that say nothing of what is wrong. */
+/** Lines of SANY's output that do not describe an error. */
 const NOISE =
   /^\s*at |^Semantic processing|^Parsing file|XMLExportingException|AbortException|^\*\*\*/;
 
-/** What a program that failed had written. */
+/** The output of a program that failed. */
 function outputOf(error: unknown, stream: string): string {
   if (!(error instanceof Error)) return "";
   const output: unknown = Reflect.get(error, stream);
   return typeof output === "string" ? output : "";
 }
 
-/** What SANY has against a spec: the exporter keeps it to itself, the parser alone says it. */
-async function complaint(
+/** SANY's errors for a spec. The exporter does not print them, so this runs the parser itself. */
+async function parserErrors(
   options: SanyOptions,
   libraries: readonly string[],
   file: string,
@@ -65,64 +65,67 @@ async function complaint(
     ({ stdout }) => stdout,
     (error: unknown) => outputOf(error, "stdout"),
   );
-  const lines = linesOf(output);
-  return (lines.length > 0 ? lines : linesOf(outputOf(failure, "stderr"))).slice(0, 12).join("\n");
+  const lines = errorLines(output);
+  return (lines.length > 0 ? lines : errorLines(outputOf(failure, "stderr")))
+    .slice(0, 12)
+    .join("\n");
 }
 
-/** What SANY has against a spec, of what it wrote. */
-function linesOf(text: string): readonly string[] {
+/** The lines of SANY's output that describe errors. */
+function errorLines(text: string): readonly string[] {
   return text.split("\n").filter((line) => line.trim() !== "" && !NOISE.test(line));
 }
 
-/** The XML of a spec, as `tla2sany.xml.XMLExporter` writes it without asking for its schema. */
+/** The XML of a spec, from `tla2sany.xml.XMLExporter`, without validating it against the schema. */
 export async function exportXml(options: SanyOptions): Promise<string> {
   const file = resolve(options.file);
   const libraries = [dirname(file), ...options.libraries.map((each) => resolve(each))];
   const args = ["-o", ...libraries.flatMap((each) => ["-I", each]), file];
   try {
-    const written = (await exportInTurn(options, args)) ?? (await exportAlone(options, args));
+    const written = (await exportInPool(options, args)) ?? (await exportInNewJvm(options, args));
     const start = written.indexOf("<?xml");
-    const said = start < 0 ? written : written.slice(0, start);
-    // The exporter writes the XML of a module with semantic errors as well, and ends well.
-    if (start < 0 || said.includes("*** Errors:")) throw new ParseError(linesOf(said).join("\n"));
+    const messages = start < 0 ? written : written.slice(0, start);
+    // The exporter also writes XML, and exits with 0, for a module with semantic errors.
+    if (start < 0 || messages.includes("*** Errors:"))
+      throw new ParseError(errorLines(messages).join("\n"));
     return written.slice(start, written.lastIndexOf(">") + 1);
   } catch (error) {
     if (error instanceof ParseError) throw error;
-    throw new ParseError(await complaint(options, libraries, file, error));
+    throw new ParseError(await parserErrors(options, libraries, file, error));
   }
 }
 
-async function exportAlone(options: SanyOptions, args: readonly string[]): Promise<string> {
+async function exportInNewJvm(options: SanyOptions, args: readonly string[]): Promise<string> {
   const { stdout, stderr } = await run(options, [...FLAGS, "tla2sany.xml.XMLExporter", ...args]);
   return stderr + stdout;
 }
 
-/** Java that starts fast. */
+/** Flags for a fast start. */
 const FLAGS = ["-Xmx1g", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"];
 
-const PROGRAM = join(packageFolder(), "src", "tla", "compiler", "SanyInTurn.java");
+const PROGRAM = join(packageFolder(), "src", "tla", "compiler", "SanyLoop.java");
 
-/** Those of this process, by the Java and the jar that they run on. */
-const jvms = new Map<string, JvmPool>();
-let specs = 0;
+/** This process's pools, by Java and jar. */
+const pools = new Map<string, JvmPool>();
+let specCount = 0;
 
 /**
- * Runs the exporter in a Java that stays: a start takes ten times as long as one more spec.
+ * Runs the exporter in a warm JVM. Starting a JVM takes ten times as long as one more spec.
  *
- * @returns what it wrote, and what it said before that; null where it has to run alone: for the first
- * two specs, where this Java cannot do it, and where it fails, to say why
+ * @returns its messages and its XML. Null means that a new JVM must do it: for the first two specs,
+ * if this Java cannot run the pool, or to get the errors after a failure.
  */
-async function exportInTurn(
+async function exportInPool(
   { java = "java", jar }: SanyOptions,
   args: readonly string[],
 ): Promise<string | null> {
-  if (++specs <= 2) return null;
+  if (++specCount <= 2) return null;
   const key = `${java}\n${jar}`;
-  const mine =
-    jvms.get(key) ?? new JvmPool({ java, classPath: [jar], flags: FLAGS, program: PROGRAM });
-  jvms.set(key, mine);
+  const pool =
+    pools.get(key) ?? new JvmPool({ java, classPath: [jar], flags: FLAGS, program: PROGRAM });
+  pools.set(key, pool);
   const written: string[] = [];
-  const done = await mine.run(() => args.join("\t"), {
+  const done = await pool.run(() => args.join("\t"), {
     onText: (text) => written.push(text),
     onError: () => undefined,
   });

@@ -1,8 +1,8 @@
-/** What names stand for at a place in the spec, as code is generated for it. */
+/** What each name is bound to, at the point of the spec for which code is being generated. */
 import type { Code } from "./code.ts";
 import type { Argument, Definition, Expression, Id, Instantiated, Operator } from "./tree.ts";
 
-/** What stands for the declarations of an instantiated module. */
+/** The substitutions for the declarations of an instantiated module. */
 export interface InstanceScope {
   /** The same for two scopes with the same substitutions. */
   readonly key: string;
@@ -17,11 +17,14 @@ export interface InstanceScope {
 export type Binding =
   /** JavaScript that gives the value. Unless it is atomic, it evaluates the value at its first use. */
   | { readonly kind: "value"; readonly value: Code }
-  /** An argument by name: evaluated where it is used, so that a prime reaches it. */
+  /** An argument that is passed by name. It is evaluated at each use, so it can be primed there. */
   | { readonly kind: "expression"; readonly expression: Expression; readonly context: Context }
-  /** A tuple whose parts are there as JavaScript expressions that cost nothing. */
+  /** A tuple whose elements are atomic JavaScript expressions. */
   | { readonly kind: "tuple"; readonly parts: readonly Code[] }
-  /** A JavaScript function of values; of a LET's operator also where its definition stands. */
+  /**
+   * A JavaScript function of values. For a LET's operator, `scope` is the context of its
+   * definition.
+   */
   | { readonly kind: "function"; readonly code: string; readonly scope?: Context }
   /** An operator by name. */
   | { readonly kind: "operator"; readonly operator: Operator; readonly context: Context }
@@ -36,7 +39,7 @@ export interface Context {
   readonly isPrimed: boolean;
   /** What @ stands for. */
   readonly at: Code | null;
-  /** Whether an initial state is being made, so that a variable may lack a value yet. */
+  /** Whether an initial state is being generated, so that a variable may have no value yet. */
   readonly isInitial: boolean;
 }
 
@@ -57,8 +60,8 @@ export function localOf({ name }: Definition, id: Id, context: Context): Binding
   return name === "LAMBDA" ? { kind: "local", context } : context.bindings.get(id);
 }
 
-/** The context of an argument by name that is used where `user` is: a prime there reaches it. */
-export function reached(context: Context, user: Context): Context {
+/** The context of a by-name argument when it is used in `user`. A prime there applies to it. */
+export function usedIn(context: Context, user: Context): Context {
   return {
     ...context,
     isPrimed: context.isPrimed || user.isPrimed,
@@ -66,7 +69,7 @@ export function reached(context: Context, user: Context): Context {
   };
 }
 
-/** The context inside what an INSTANCE brings. */
+/** The context inside an instantiated definition. */
 export function instantiate({ substitutions }: Instantiated, context: Context): Context {
   const isGlobal =
     context.bindings.size === 0 && context.instance?.isGlobal !== false && !context.isPrimed;
@@ -88,10 +91,10 @@ export interface Formula {
 }
 
 /**
- * What stands in the place of an expression: an argument by name for its parameter, a substitution
- * for its declaration, the body of what an INSTANCE brings. Null where it stands for itself.
+ * Resolves one level of indirection: a parameter to its by-name argument, a declaration to its
+ * substitution, an instantiated definition to its body. Null for any other expression.
  */
-export function standsFor(argument: Argument, context: Context): Formula | null {
+export function substitutionOf(argument: Argument, context: Context): Formula | null {
   if (argument.kind === "instantiated")
     return { expression: argument.body, context: instantiate(argument, context) };
   if (argument.kind !== "apply" || argument.operands.length > 0) return null;
@@ -99,9 +102,9 @@ export function standsFor(argument: Argument, context: Context): Formula | null 
   if (operator.kind === "declaration") {
     const substitution = context.instance?.substitutions.get(operator.id);
     if (substitution === undefined) return null;
-    return { expression: substitution.argument, context: reached(substitution.context, context) };
+    return { expression: substitution.argument, context: usedIn(substitution.context, context) };
   }
   const binding = operator.kind === "parameter" ? context.bindings.get(operator.id) : undefined;
   if (binding?.kind !== "expression") return null;
-  return { expression: binding.expression, context: reached(binding.context, context) };
+  return { expression: binding.expression, context: usedIn(binding.context, context) };
 }

@@ -1,7 +1,7 @@
 /**
- * SelectSeq(s, Test) where the text says what s is made of: tuples, joined by \o, under IF and
- * LET. Each element is tested as it is made, and only those that are chosen become values. A
- * list of everything that could be wrong then costs no more than asking whether anything is.
+ * Optimises SelectSeq(s, Test) if the spec spells out s: as tuples joined by \o, inside IF and LET.
+ * Each element is tested as it is computed, and only the selected ones become values. So a list of
+ * everything that could be wrong costs no more than asking whether anything is.
  */
 import { type Code, code } from "./code.ts";
 import { expandLocal, expandOnce } from "./expansion.ts";
@@ -9,7 +9,7 @@ import { bindDefinitions } from "./lets.ts";
 import { formOf, standardOperator } from "./operators.ts";
 import { argumentCode } from "./references.ts";
 import { instanceOf } from "./rigidity.ts";
-import { type Binding, bind, type Context, standsFor } from "./scope.ts";
+import { type Binding, bind, type Context, substitutionOf } from "./scope.ts";
 import {
   type Application,
   type Argument,
@@ -21,7 +21,7 @@ import {
 } from "./tree.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
-/** The value of SelectSeq(sequence, test); null where the sequence says nothing of its parts. */
+/** The value of SelectSeq(sequence, test). Null if the spec does not spell out the sequence. */
 export function selectedSequence(
   writer: ExpressionWriter,
   expression: Application,
@@ -29,7 +29,7 @@ export function selectedSequence(
 ): Code | null {
   const [sequence, test] = expression.operands;
   if (sequence === undefined || test?.kind !== "operator") return null;
-  if (!isKnown(writer, sequence, context)) return null;
+  if (!hasLiteralElements(writer, sequence, context)) return null;
   const chosen = writer.output.temporary("chosen");
   const selection = new Selection(writer, chosen, test.operator, context);
   const steps = selection.steps(sequence, context);
@@ -37,27 +37,34 @@ export function selectedSequence(
   return code(js, { kind: "sequence", of: "unknown" });
 }
 
-/** Whether the elements, or some of them, are there to be read in the text. */
-function isKnown(writer: ExpressionWriter, sequence: Argument, context: Context): boolean {
-  if (sequence.kind === "let") return isKnown(writer, sequence.body, context);
+/** Whether the spec spells out at least some of the elements. */
+function hasLiteralElements(
+  writer: ExpressionWriter,
+  sequence: Argument,
+  context: Context,
+): boolean {
+  if (sequence.kind === "let") return hasLiteralElements(writer, sequence.body, context);
   if (sequence.kind !== "apply") return false;
   const { operator, operands } = sequence;
   switch (operator.kind) {
     case "builtin":
       if (formOf(sequence) === "if")
-        return operands.slice(1).some((part) => isKnown(writer, part, context));
+        return operands.slice(1).some((part) => hasLiteralElements(writer, part, context));
       return formOf(sequence) === "tuple" && operands.length > 0;
     case "parameter": {
       const binding = context.bindings.get(operator.id);
-      return binding?.kind === "expression" && isKnown(writer, binding.expression, binding.context);
+      return (
+        binding?.kind === "expression" &&
+        hasLiteralElements(writer, binding.expression, binding.context)
+      );
     }
     case "declaration":
       return false;
     case "definition": {
       if (isConcatenation(writer, operator.id))
-        return operands.some((operand) => isKnown(writer, operand, context));
+        return operands.some((operand) => hasLiteralElements(writer, operand, context));
       const definition = expandable(writer, operator.id, context);
-      return definition !== null && isKnown(writer, definition.body, context);
+      return definition !== null && hasLiteralElements(writer, definition.body, context);
     }
   }
 }
@@ -66,7 +73,7 @@ function isConcatenation({ analysis }: ExpressionWriter, id: Id): boolean {
   return standardOperator(analysis.definition(id))?.runtime === "concat";
 }
 
-/** The definition that is applied, where its body can stand in the place of its application. */
+/** The definition, if it can be inlined. Otherwise null. */
 function expandable(
   { analysis, foreign }: ExpressionWriter,
   id: Id,
@@ -84,7 +91,7 @@ function expandable(
   return isFunction ? null : definition;
 }
 
-/** Writes the expressions that add what is chosen of a sequence to a list. */
+/** Writes the expressions that append the selected elements to a list. */
 class Selection {
   readonly #writer: ExpressionWriter;
   readonly #chosen: string;
@@ -106,7 +113,7 @@ class Selection {
     if (sequence.kind !== "apply") return [this.#whole(sequence, context)];
     const { operator, operands } = sequence;
     if (operator.kind === "builtin") return this.#builtin(sequence, context);
-    const named = operator.kind === "parameter" ? standsFor(sequence, context) : null;
+    const named = operator.kind === "parameter" ? substitutionOf(sequence, context) : null;
     if (named !== null) return this.steps(named.expression, named.context);
     if (operator.kind !== "definition") return [this.#whole(sequence, context)];
     if (isConcatenation(this.#writer, operator.id))
@@ -131,7 +138,7 @@ class Selection {
     return [`${truth} ? ${whenTrue} : ${whenFalse}`];
   }
 
-  /** Elements that are not known by the text are tested when they are there. */
+  /** A sequence that is not spelled out is computed first, and then filtered. */
   #whole(sequence: Argument, context: Context): string {
     const value = this.#writer.value(sequence, context).js;
     const operator = { kind: "operator", place: sequence.place, operator: this.#test } as const;
@@ -141,7 +148,7 @@ class Selection {
 
   #element(element: Argument, context: Context): string {
     const preparations: string[] = [];
-    const kept = (part: Argument): Code => {
+    const store = (part: Argument): Code => {
       const value = this.#writer.value(part, context);
       if (value.isAtomic) return value;
       const name = this.#writer.output.temporary("part");
@@ -151,18 +158,21 @@ class Selection {
     let value: string;
     let binding: Binding;
     if (element.kind === "apply" && formOf(element) === "tuple") {
-      const parts = element.operands.map(kept);
+      const parts = element.operands.map(store);
       value = `R.tuple([${parts.map(({ js }) => js).join(", ")}])`;
       binding = { kind: "tuple", parts };
     } else {
-      binding = { kind: "value", value: kept(element) };
+      binding = { kind: "value", value: store(element) };
       value = binding.value.js;
     }
     const truth = this.#truth(element, binding);
     return joined([...preparations, `${truth} && ${this.#chosen}.push(${value})`]);
   }
 
-  /** The test of one element, its parts had already: the definition of the test in place. */
+  /**
+   * The test of one element whose parts are already computed. The test's definition is inlined if
+   * possible.
+   */
   #truth({ place }: Argument, binding: Binding): string {
     const id = this.#writer.freshParameterId();
     const element = applied({ kind: "parameter", id }, place);

@@ -56,7 +56,7 @@ export function positionOf(writer: ExpressionWriter, server: Code): string {
   return server.position ?? `${serversIn(writer).domain}.position(${server.js})`;
 }
 
-/** `Server \ {s}` from a table, if the position of s is at hand; null for any other difference. */
+/** `Server \ {s}` from a table, if the position of s is known. Null for any other difference. */
 export function allBut(
   writer: ExpressionWriter,
   difference: Application,
@@ -68,11 +68,15 @@ export function allBut(
   const all = writer.value(left, context);
   const { position } = writer.value(operandAt(right, 0), context);
   if (!isAllServers(all) || position === undefined) return null;
-  const table = `${serversIn(writer).list}.map((s${writer.output.isTyped ? ": Value" : ""}) => R.difference(${SERVER}, R.setOf([s])))`;
+  const parameter = writer.output.isTyped ? "s: Value" : "s";
+  const table = `${serversIn(writer).list}.map((${parameter}) => R.difference(${SERVER}, R.setOf([s])))`;
   return code(`${writer.output.derived("allBut", table)}[${position}]`, all.type, true);
 }
 
-/** A value that whoever runs the spec gives. Positions of fields and servers rest on this check. */
+/**
+ * Checks a value that the caller of the spec gives. The positions of fields and servers depend on
+ * this check.
+ */
 export function fromOutside(writer: ExpressionWriter, js: string, type: Type = "unknown"): Code {
   if (kindOf(type) === "server") {
     const position = `R.positionIn(${serversIn(writer).domain}, ${js})`;

@@ -5,7 +5,7 @@ import { makeScratchFolder } from "../../support/scratch.ts";
 import { specFolders, specModules } from "../setup/spec-folders.ts";
 import { type Configuration, parseConfiguration } from "./configuration.ts";
 import { conjunctTexts } from "./conjunct-text.ts";
-import { type Explains, explained, textModule } from "./explained.ts";
+import { type ExplainedParts, explained, textModule } from "./explained.ts";
 import { generate } from "./generate.ts";
 import { GENERATED, vocabularyText } from "./protocol/text.ts";
 import { traceActions } from "./protocol/trace-actions.ts";
@@ -18,22 +18,24 @@ import type { SpecTree } from "./tree.ts";
 /** The module that extends all others, in spec/. */
 const MODULE = "TraceDiagnosis";
 
-/** A form in which the engine has the spec, and what of it is had by name. */
+/** One compiled form of the spec, and the definitions that it exports. */
 interface EngineModule {
-  /** The generated file's name in src/tla/engine/generated, without its ending. */
+  /** The generated file's name in src/tla/engine/generated, without its extension. */
   readonly name: string;
-  /** Formulas that make states: the first ones where the name ends in Init, else the next. */
+  /**
+   * Formulas that generate states: initial ones if the name ends in Init, and otherwise next ones.
+   */
   readonly steps: readonly string[];
   readonly values: readonly string[];
-  /** Operators that stay what they are, though spec/traces/TraceRaft.cfg has others in their place. */
-  readonly kept: readonly string[];
-  /** What the spec explains: then it reports what its formulas come to. */
-  readonly explains?: Explains;
+  /** Operators that are not replaced, although spec/traces/TraceRaft.cfg overrides them. */
+  readonly notOverridden: readonly string[];
+  /** If given, the spec is instrumented to explain these parts. */
+  readonly explains?: ExplainedParts;
   /** Whether it is compiled with the types that the module's Shapes declare. */
   readonly hasShapes: boolean;
   /** Whether each named rule is one guard, so that `--allow` can waive it. */
   readonly hasWholeRules?: boolean;
-  /** What whoever runs it supplies, if not the events of a trace. */
+  /** The definitions that the caller supplies. By default, those for the events of a trace. */
   readonly foreign?: readonly string[];
 }
 
@@ -42,15 +44,15 @@ const ENGINE_MODULES: readonly EngineModule[] = [
     name: "trace-raft",
     steps: ["ProtocolInit", "Take"],
     values: ["Differences", "Broken", "BrokenBesidesTypes", "Guards", "Decisions", "RuleAnswers"],
-    kept: [],
+    notOverridden: [],
     hasShapes: true,
   },
   {
     name: "explained-raft",
     steps: [],
     values: [],
-    // No message is forgotten.
-    kept: ["Send"],
+    // No message is dropped.
+    notOverridden: ["Send"],
     hasShapes: false,
     explains: { step: "Take", properties: ["WholeTypes", "WholeOthers"] },
   },
@@ -95,7 +97,7 @@ const SAFE_STEPS: EngineModule = {
     "CommandIsStored",
     "WasCommittedBy",
   ],
-  kept: [],
+  notOverridden: [],
   hasShapes: true,
   hasWholeRules: true,
   foreign: ["DialectOf", "StartOf"],
@@ -109,15 +111,15 @@ const SAFE_CLIENTS: EngineModule = {
     ...["AnswerCommand", "Carry", "Refuse"],
   ],
   values: ["ReadHasLeader", "LeaderIsConfirmed"],
-  kept: [],
+  notOverridden: [],
   hasShapes: false,
   hasWholeRules: true,
   foreign: ["DialectOf", "StartOf"],
 };
 
-/** What whoever runs the spec supplies. */
+/** The definitions that the caller of the spec supplies. */
 const FOREIGN = ["EventAt", "LoggedVariables"];
-/** What begins the names of definitions that may take the place of others. */
+/** The prefix of the names of definitions that may replace others. */
 const ALTERNATIVES = "Forgotten";
 
 export interface CompileOptions {
@@ -129,20 +131,23 @@ export interface CompileOptions {
 
 /** A file of this package that is made from the spec. */
 export interface GeneratedFile {
-  /** What it is made from, and where it is, from the package's folder. */
+  /** Its source and its own path, relative to the package's folder. */
   readonly module: string;
   readonly file: string;
   readonly text: string;
 }
 
-/** What is made of the spec: lists for traces, the engine's modules, the protocol's vocabulary ... */
+/**
+ * Generates all files that come from the spec: the lists for traces, the engine's modules, the
+ * protocol's vocabulary and the schema.
+ */
 export async function compileSpecs(options: CompileOptions): Promise<readonly GeneratedFile[]> {
-  // In a copy, since what is made first is a module of the spec itself.
+  // Work in a copy, because the first generated file is itself a module of the spec.
   const { folder, remove } = makeScratchFolder("lockstep-compile-");
   try {
     const folders = specFolders(options.specFolder);
-    for (const ending of [".tla", ".cfg", ".schema.json"]) {
-      for (const file of specModules(ending, folders))
+    for (const extension of [".tla", ".cfg", ".schema.json"]) {
+      for (const file of specModules(extension, folders))
         await copyFile(file, join(folder, basename(file)));
     }
     return await compileIn(folder, options);
@@ -161,7 +166,7 @@ async function compileIn(
   };
   const [, extended = ""] =
     /^EXTENDS (.*)$/m.exec(await readFile(join(folder, `${MODULE}.tla`), "utf8")) ?? [];
-  // The same without what rests on TraceActions.
+  // The same modules, without those that depend on TraceActions.
   const protocol = extended.replace("TraceRaft", "TraceOperators");
   await writeFile(
     join(folder, "Protocol.tla"),
@@ -171,13 +176,15 @@ async function compileIn(
   const actions = traceActions(vocabulary);
   await writeFile(join(folder, "TraceActions.tla"), actions);
   const spec = await read("TraceShapes");
-  // TLC judges traces with the same operators in place of others.
+  // TLC judges traces with the same overrides.
   const configuration = parseConfiguration(await readFile(join(folder, "TraceRaft.cfg"), "utf8"));
   const schema = await readFile(join(folder, "trace.schema.json"), "utf8");
   const texts = [
     ["spec/generated/TraceActions.tla", actions],
     ...ENGINE_MODULES.map((each): readonly [file: string, text: string] => {
-      const overrides = configuration.overrides.filter(({ name }) => !each.kept.includes(name));
+      const overrides = configuration.overrides.filter(
+        ({ name }) => !each.notOverridden.includes(name),
+      );
       const text = engineText(spec, each, { ...configuration, overrides }, folder);
       return [`src/tla/engine/generated/${each.name}.ts`, text];
     }),

@@ -1,5 +1,8 @@
-/** The intermediate form: a spec as SANY resolved it, every name bound to its definition. */
-import { type Place, RefusedError, showPlace } from "../engine/errors.ts";
+/**
+ * The syntax tree: a spec as SANY resolved it, with every name bound to its definition. The names
+ * of these fields, such as `place` for a node's location, are stored in spec/generated/parsed.json.
+ */
+import { RefusedError, type SourceLocation, showLocation } from "../engine/errors.ts";
 
 /** SANY's number of a definition, declaration or parameter. */
 export type Id = number;
@@ -19,7 +22,7 @@ export interface Bound {
 
 export interface Application {
   readonly kind: "apply";
-  readonly place: Place;
+  readonly place: SourceLocation;
   readonly operator: Operator;
   readonly operands: readonly Argument[];
   readonly bounds: readonly Bound[];
@@ -27,24 +30,24 @@ export interface Application {
 
 export interface LetExpression {
   readonly kind: "let";
-  readonly place: Place;
+  readonly place: SourceLocation;
   readonly definitions: readonly Id[];
   readonly body: Expression;
 }
 
-/** The body of a definition that an INSTANCE brings, with what stands for its declarations. */
+/** The body of a definition from an INSTANCE, with the substitutions for its declarations. */
 export interface Instantiated {
   readonly kind: "instantiated";
-  readonly place: Place;
+  readonly place: SourceLocation;
   readonly substitutions: readonly { readonly declaration: Id; readonly argument: Argument }[];
   readonly body: Expression;
 }
 
 export type Expression =
-  | { readonly kind: "number"; readonly place: Place; readonly value: number }
-  | { readonly kind: "string"; readonly place: Place; readonly value: string }
-  | { readonly kind: "at"; readonly place: Place }
-  | { readonly kind: "unsupported"; readonly place: Place; readonly what: string }
+  | { readonly kind: "number"; readonly place: SourceLocation; readonly value: number }
+  | { readonly kind: "string"; readonly place: SourceLocation; readonly value: string }
+  | { readonly kind: "at"; readonly place: SourceLocation }
+  | { readonly kind: "unsupported"; readonly place: SourceLocation; readonly what: string }
   | LetExpression
   | Instantiated
   | Application;
@@ -52,12 +55,12 @@ export type Expression =
 /** An operand: an expression, or an operator passed by name. */
 export type Argument =
   | Expression
-  | { readonly kind: "operator"; readonly place: Place; readonly operator: Operator };
+  | { readonly kind: "operator"; readonly place: SourceLocation; readonly operator: Operator };
 
 export interface Definition {
   readonly id: Id;
   readonly name: string;
-  readonly place: Place;
+  readonly place: SourceLocation;
   readonly parameters: readonly Id[];
   readonly body: Expression;
   readonly isRecursive: boolean;
@@ -70,7 +73,7 @@ export interface Declaration extends Parameter {
 export interface Parameter {
   readonly id: Id;
   readonly name: string;
-  readonly place: Place;
+  readonly place: SourceLocation;
   readonly arity: number;
 }
 
@@ -86,7 +89,7 @@ export interface SpecTree {
   readonly assumptions: readonly Expression[];
 }
 
-/** What stands right below an expression: the sets of its bounds and its operands, or its body. */
+/** The children of an expression: the sets of its bounds and its operands, or its body. */
 export function parts(argument: Argument): readonly Argument[] {
   if (argument.kind === "let" || argument.kind === "instantiated") return [argument.body];
   if (argument.kind !== "apply") return [];
@@ -100,12 +103,12 @@ export function definitionsByName(spec: SpecTree): ReadonlyMap<string, Definitio
   return new Map(definitions.map((each) => [each.name, each]));
 }
 
-/** An expression and all below it, operator arguments included, in the order of the text. */
-export function* within(argument: Argument): Iterable<Argument> {
+/** An expression and all its descendants, including operator arguments, in source order. */
+export function* subexpressions(argument: Argument): Iterable<Argument> {
   yield argument;
   if (argument.kind === "instantiated")
-    for (const substitution of argument.substitutions) yield* within(substitution.argument);
-  for (const part of parts(argument)) yield* within(part);
+    for (const substitution of argument.substitutions) yield* subexpressions(substitution.argument);
+  for (const part of parts(argument)) yield* subexpressions(part);
 }
 
 export function isExpression(argument: Argument): argument is Expression {
@@ -115,7 +118,7 @@ export function isExpression(argument: Argument): argument is Expression {
 /** An operator applied to operands, without bound variables. */
 export function applied(
   operator: Operator,
-  place: Place,
+  place: SourceLocation,
   operands: readonly Argument[] = [],
 ): Application {
   return { kind: "apply", place, operator, operands, bounds: [] };
@@ -126,12 +129,12 @@ export function operandAt({ operands, place }: Application, i: number): Argument
   return operands[i] ?? refuse("an operand that is missing", place);
 }
 
-/** Throws for what the compiler does not cover, by its name and place. */
-export function refuse(what: string, place: Place): never {
-  throw new RefusedError(`${what} is not covered by the compiled engine (${showPlace(place)}).`);
+/** Throws for an unsupported construct, with its name and location. */
+export function refuse(what: string, place: SourceLocation): never {
+  throw new RefusedError(`${what} is not covered by the compiled engine (${showLocation(place)}).`);
 }
 
-/** What the definition of an instance says in the module that it is an instance of. */
+/** The original body of a definition from an INSTANCE. */
 export function sourceOf(body: Expression): Expression {
   return body.kind === "instantiated" ? sourceOf(body.body) : body;
 }

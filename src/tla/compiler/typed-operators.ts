@@ -1,4 +1,6 @@
-/** What operators give for operands of known types: the type of the result, and plainer code. */
+/**
+ * Typing rules for operators: the type of the result, and simpler code for operands of known types.
+ */
 import type { Code } from "./code.ts";
 import { isAllServers } from "./shapes.ts";
 import { join, kindOf, partOf, primitiveOf, type Type } from "./types.ts";
@@ -36,7 +38,7 @@ const RULES: Readonly<Record<string, Rule>> = {
   SUBSET: (a) => set({ kind: "set", of: elements(a) }),
   $SetOfFcns: (a, b) => set({ kind: isAllServers(a) ? "byServer" : "function", of: elements(b) }),
   sequencesOf: (a) => set({ kind: "sequence", of: elements(a) }),
-  // Sequences. A string is one too, so each rule asks first.
+  // Sequences. A string is a sequence too, so each rule checks the type first.
   $Tuple: (_a, _b, all) => sequence(join(...all.map(({ type }) => type))),
   Len: (a) => (isSequence(a) ? { js: `${a.js}.domain.size`, isAtomic: a.isAtomic } : null),
   SubSeq: (a) => (isSequence(a) ? { type: a.type } : null),
@@ -65,9 +67,9 @@ export function equality(a: Code, b: Code): string {
   if (b.js === "R.EMPTY_TUPLE" && isSequence(a)) return `(${a.js}.domain.size === 0)`;
   if (b.js === "R.EMPTY_SET" && kindOf(a.type) === "set") return `(${a.js}.size === 0)`;
   const general = `R.equal(${a.js}, ${b.js})`;
-  // A step keeps the very object of what it does not change.
+  // A step keeps the same object for a value that it does not change.
   const mayBeSame = a.isAtomic && b.isAtomic && kindOf(a.type) === kindOf(b.type);
-  // Of a set, the runtime must first ask whether it can be listed.
+  // For a set, the runtime must first check that it can be enumerated.
   return mayBeSame && !["unknown", "set"].includes(kindOf(a.type))
     ? `(${a.js} === ${b.js} || ${general})`
     : general;

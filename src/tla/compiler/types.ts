@@ -1,14 +1,13 @@
 /**
- * What is sure of a value before the spec runs. A type is never a guess: code that rests on it
- * leaves out the tests that the runtime would make.
+ * Static types. A type is never a guess, because code that relies on it omits the runtime's checks.
  */
 
 export type Type =
   /** "nothing" is the type of the elements of `{}` and `<<>>`. */
   | ("unknown" | "nothing" | "boolean" | "number" | "string")
   /**
-   * A "server" is in the constant Server, whose elements are `of`. "byServer" is [Server -> of]. Of
-   * a "function" only the type of its values is known.
+   * A "server" is an element of the constant Server, and has the type `of`. "byServer" is [Server
+   * -> of]. For a "function", only the type of its values is known.
    */
   | { readonly kind: Kind; readonly of: Type }
   | RecordType;
@@ -40,15 +39,15 @@ export function recordType(fields: RecordType["fields"]): RecordType {
   return { kind: "record", fields: sorted, isExact: true };
 }
 
-/** The type of a field, and its place if all records of the type have it in the same one. */
+/** The type of a field, and its index if that is the same in all records of the type. */
 export function fieldOf(
   type: Type,
   name: string,
-): { readonly type: Type; readonly place: number | null } {
-  if (typeof type === "string" || type.kind !== "record") return { type: "unknown", place: null };
+): { readonly type: Type; readonly index: number | null } {
+  if (typeof type === "string" || type.kind !== "record") return { type: "unknown", index: null };
   const place = type.fields.findIndex(([each]) => each === name);
   const isSure = type.isExact && place >= 0;
-  return { type: type.fields[place]?.[1] ?? "unknown", place: isSure ? place : null };
+  return { type: type.fields[place]?.[1] ?? "unknown", index: isSure ? place : null };
 }
 
 /** "boolean", "number" or "string" if JavaScript compares such values with `===`; else null. */

@@ -1,5 +1,8 @@
-/** The constructs of TLA+ that a formula uses, through all that it names, and the level of each use. */
-import type { Place } from "../engine/errors.ts";
+/**
+ * Finds the constructs of TLA+ that a formula uses, through all its definitions, and the level of
+ * each use.
+ */
+import type { SourceLocation } from "../engine/errors.ts";
 import type { Analysis } from "./analysis.ts";
 import { builtinOperator, standardOperator } from "./operators.ts";
 import {
@@ -20,8 +23,8 @@ export type Level = (typeof LEVELS)[number];
 type Rank = number;
 const [CONSTANT, STATE, ACTION] = [0, 1, 2];
 
-/** Is told of each use. A construct has SANY's name, `Module's Operator`, or a description. */
-export type OnUse = (construct: string, level: Level, place: Place) => void;
+/** Called for each use. A construct has SANY's name, `Module's Operator`, or a description. */
+export type OnUse = (construct: string, level: Level, place: SourceLocation) => void;
 
 /** An operator with the scope in which its names have their meaning. */
 interface Closure {
@@ -35,15 +38,15 @@ class Scope {
   readonly names: Map<Id, Meaning>;
   /** The scope of the definitions of the module: it has what an INSTANCE substitutes. */
   readonly module: Scope;
-  /** The definitions of LETs, with the scopes that they stand in. */
+  /** The definitions of LETs, with their scopes. */
   readonly locals: Map<Id, Scope>;
   /** The levels of the applications of this scope's definitions that were visited. */
   readonly visited = new Map<string, Rank>();
 
-  constructor(around: Scope | null, isModule = around === null) {
-    this.names = new Map(around?.names);
-    this.locals = new Map(around?.locals);
-    this.module = isModule || around === null ? this : around.module;
+  constructor(parent: Scope | null, isModule = parent === null) {
+    this.names = new Map(parent?.names);
+    this.locals = new Map(parent?.locals);
+    this.module = isModule || parent === null ? this : parent.module;
   }
 }
 
@@ -66,7 +69,7 @@ export class Uses {
     this.#rank(formula, this.#top);
   }
 
-  #note(construct: string, rank: Rank, place: Place): Rank {
+  #note(construct: string, rank: Rank, place: SourceLocation): Rank {
     this.#onUse(construct, LEVELS[rank] as Level, place);
     return rank;
   }
@@ -110,7 +113,11 @@ export class Uses {
     return rank;
   }
 
-  #applied({ operator, scope }: Closure, operands: readonly Meaning[], place: Place): Rank {
+  #applied(
+    { operator, scope }: Closure,
+    operands: readonly Meaning[],
+    place: SourceLocation,
+  ): Rank {
     const highest = Math.max(CONSTANT, ...operands.filter((each) => typeof each === "number"));
     if (operator.kind === "builtin") {
       const { spansStates, isTemporal } = builtinOperator(operator.name);
@@ -135,7 +142,7 @@ export class Uses {
   }
 
   /** The level of what was passed: a value, or an operator that is applied here. */
-  #passed(meaning: Meaning, operands: readonly Meaning[], place: Place): Rank {
+  #passed(meaning: Meaning, operands: readonly Meaning[], place: SourceLocation): Rank {
     if (typeof meaning === "number") return meaning;
     const what = meaning.operator.kind === "builtin" ? "a built-in operator" : "an operator";
     return this.#note(`${what} as an argument`, this.#applied(meaning, operands, place), place);
@@ -146,14 +153,14 @@ export class Uses {
     scope: Scope,
     operands: readonly Meaning[],
     highest: Rank,
-    place: Place,
+    place: SourceLocation,
   ): Rank {
     const { id, name, parameters, body, isRecursive } = definition;
     const home = name === "LAMBDA" ? scope : (scope.locals.get(id) ?? scope.module);
     const key = [id, ...operands.map(keyOf)].join(" ");
     const known = home.visited.get(key);
     if (known !== undefined) return known;
-    // What a recursive application finds.
+    // A recursive call finds this provisional level.
     home.visited.set(key, highest);
     const inner = new Scope(home);
     for (const [i, each] of parameters.entries()) inner.names.set(each, operands[i] ?? CONSTANT);
@@ -168,7 +175,7 @@ export class Uses {
 /** SANY's parts of CASE, EXCEPT and records, which mean nothing alone. */
 const SYNTAX: ReadonlySet<string> = new Set(["$Pair", "$Seq"]);
 
-/** Of finitely many, so that a recursion that passes operators on comes to an end. */
+/** There are finitely many keys, so a recursion that passes operators on terminates. */
 function keyOf(meaning: Meaning): string {
   if (typeof meaning === "number") return String(meaning);
   const ranks = [...meaning.scope.names].filter(([, each]) => typeof each === "number");

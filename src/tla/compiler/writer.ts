@@ -1,4 +1,4 @@
-/** What the parts of the compiler ask of each other: to write an expression that stands in another. */
+/** The interface through which the parts of the compiler write each other's subexpressions. */
 import type { Analysis } from "./analysis.ts";
 import type { Code } from "./code.ts";
 import type { Output } from "./output.ts";
@@ -9,20 +9,22 @@ import type { Type } from "./types.ts";
 export interface ExpressionWriter {
   readonly analysis: Analysis;
   readonly output: Output;
-  /** Definitions that whoever runs the spec supplies. */
+  /** The definitions that the caller of the spec supplies. */
   readonly foreign: ReadonlySet<string>;
   /** The JavaScript names of constants and of definitions replaced by values. */
   readonly constantNames: ReadonlyMap<Id, string>;
   /** The types of constants, variables and foreign definitions, by name: see shapes.ts. */
   readonly declared: ReadonlyMap<string, Type>;
-  /** Whether the state after a step begins as a copy of the one before it, and not without values. */
+  /**
+   * Whether the next state starts as a copy of the current one. Otherwise it starts without values.
+   */
   readonly startsFromCopy: boolean;
   /** The value of an expression. */
   value(expression: Argument, context: Context): Code;
   /** The value as a JavaScript boolean. */
   truth(expression: Argument, context: Context): string;
-  /** The number of a parameter that no spec has. */
+  /** An id for a parameter that the spec does not have. */
   freshParameterId(): Id;
-  /** Writes a definition's body in the place of its application; refuses where that does not end. */
-  inPlaceOf<T>(application: Argument, definition: Definition, write: () => T): T;
+  /** Inlines a definition by calling `write`. Refuses if the inlining does not terminate. */
+  inline<T>(application: Argument, definition: Definition, write: () => T): T;
 }

@@ -1,7 +1,7 @@
 /** The errors of evaluating a spec: TLC's, in TLC's words where it has them. */
 
 /** A place in the source of a spec; lines and columns from 1. */
-export interface Place {
+export interface SourceLocation {
   readonly module: string;
   readonly line: number;
   readonly column: number;
@@ -31,7 +31,7 @@ export class RefusedError extends Error {
 }
 
 /** "module M, line L, column C", as everything here names a place. */
-export function showPlace(place: Place): string {
+export function showLocation(place: SourceLocation): string {
   return `module ${place.module}, line ${place.line}, column ${place.column}`;
 }
 

@@ -1,5 +1,5 @@
 /** What a proof module claims, in which order, and what each claim may use. */
-import { within } from "../compiler/tree.ts";
+import { subexpressions } from "../compiler/tree.ts";
 import { bodyOf, isOfProof, operands, type Phrase, refuse, type Syntax } from "./syntax.ts";
 import { commonPremise, type Premise, readTheorem, requireProved } from "./theorems.ts";
 
@@ -111,7 +111,7 @@ function refuseStrayNames(syntax: Syntax): void {
 function refuseProofInSpec({ tree }: Syntax): void {
   for (const definition of tree.definitions.values()) {
     if (isOfProof(definition)) continue;
-    for (const e of within(definition.body)) {
+    for (const e of subexpressions(definition.body)) {
       if (e.kind !== "apply" || e.operator.kind === "builtin") continue;
       const used = tree.definitions.get(e.operator.id) ?? tree.declarations.get(e.operator.id);
       if (used === undefined || !isOfProof(used)) continue;

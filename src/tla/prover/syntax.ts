@@ -9,7 +9,7 @@ import {
   type Id,
   type SpecTree,
 } from "../compiler/tree.ts";
-import { type Place, RefusedError, showPlace } from "../engine/errors.ts";
+import { RefusedError, type SourceLocation, showLocation } from "../engine/errors.ts";
 import { Uncovered, uncovered } from "./terms.ts";
 import type { Value } from "./values.ts";
 
@@ -24,12 +24,12 @@ export interface Phrase {
 }
 
 /** Throws for a fault in a proof or a spec. */
-export function refuse(problem: string, place: Place): never {
-  throw new RefusedError(`${problem} (${showPlace(place)}).`);
+export function refuse(problem: string, place: SourceLocation): never {
+  throw new RefusedError(`${problem} (${showLocation(place)}).`);
 }
 
 /** Runs a translation. What it does not cover is refused with this place. */
-export function placed<T>(place: Place, run: () => T): T {
+export function placed<T>(place: SourceLocation, run: () => T): T {
   try {
     return run();
   } catch (error) {
@@ -39,7 +39,7 @@ export function placed<T>(place: Place, run: () => T): T {
 }
 
 /** Whether it stands in a module of the proof, and not of the spec. */
-export function isOfProof({ place }: { readonly place: Place }): boolean {
+export function isOfProof({ place }: { readonly place: SourceLocation }): boolean {
   return /(Proof|Lemmas)$/.test(place.module);
 }
 

@@ -8,7 +8,7 @@
  * A hypothesis that the proof does not use only makes the theorem weaker.
  */
 import type { Theorem } from "../compiler/read.ts";
-import { within } from "../compiler/tree.ts";
+import { subexpressions } from "../compiler/tree.ts";
 import { bodyOf, isOfProof, type Phrase, refuse, type Syntax } from "./syntax.ts";
 
 /** The list that must have a claim, by the temporal operators in front of the claim. */
@@ -63,7 +63,7 @@ export function readTheorem(syntax: Syntax, { body }: Theorem): ReadTheorem {
 
 /** The ghosts have no value in the spec, and a proof may replace its own definitions. */
 function refuseProofIn({ tree }: Syntax, formula: Phrase): void {
-  for (const e of within(formula.e)) {
+  for (const e of subexpressions(formula.e)) {
     if (!("operator" in e) || e.operator.kind === "builtin") continue;
     const used = tree.definitions.get(e.operator.id) ?? tree.declarations.get(e.operator.id);
     if (used === undefined || !isOfProof(used)) continue;

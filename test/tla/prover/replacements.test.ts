@@ -4,7 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { type Definition, within } from "../../../src/tla/compiler/tree.ts";
+import { type Definition, subexpressions } from "../../../src/tla/compiler/tree.ts";
 import { specFile } from "../../../src/tla/setup/spec-folders.ts";
 import { treeOf } from "./tools.ts";
 
@@ -24,10 +24,12 @@ test("a step reads `messages` and `committed` only where the proof has looked", 
   const reached = new Set<Definition>(steps);
   const readers = { messages: new Set<string>(), committed: new Set<string>() };
   for (const { name, body } of reached) {
-    const all = [...within(body)];
+    const all = [...subexpressions(body)];
     const isBuiltin = (e: (typeof all)[number], operator: string) =>
       e.kind === "apply" && e.operator.kind === "builtin" && e.operator.name === operator;
-    const unchanged = all.filter((e) => isBuiltin(e, "UNCHANGED")).flatMap((e) => [...within(e)]);
+    const unchanged = all
+      .filter((e) => isBuiltin(e, "UNCHANGED"))
+      .flatMap((e) => [...subexpressions(e)]);
     for (const e of all) {
       if (e.kind !== "apply" || e.operator.kind === "builtin" || unchanged.includes(e)) continue;
       const definition = tree.definitions.get(e.operator.id);

@@ -1,13 +1,13 @@
 /** The types that the spec's type invariants give to variables and to the fields of messages. */
 
 import type { Domains } from "../../../trace/protocol/index.ts";
-import { RefusedError, showPlace } from "../../engine/errors.ts";
+import { RefusedError, showLocation } from "../../engine/errors.ts";
 import type { Argument, Definition, Id, SpecTree } from "../tree.ts";
 import { appliedIn, armsOf, operandsOf, textOf, variableIn } from "./syntax.ts";
 
 /**
- * The values that a variable or a field may have. `natural` is a number from 0, `positive` one
- * from 1; `vote` a server or nobody; `records` what no trace logs as a value.
+ * The values that a variable or a field may have. `natural` is a number from 0, and `positive` from
+ * 1. `vote` is a server or nobody. `records` are values that no trace logs.
  */
 export type Domain = keyof Domains | "records";
 
@@ -17,7 +17,7 @@ export interface VariableType {
   readonly isByPeer: boolean;
 }
 
-/** What a type invariant says of one thing. */
+/** The type that an invariant gives to one expression. */
 interface Claim {
   readonly subject: Argument;
   readonly domain: Domain;
@@ -25,12 +25,12 @@ interface Claim {
 
 const IS_LOG = "IsLog";
 
-/** The domain that a set is; null where it is none of them. */
+/** The domain of a set. Null if it is not one of the known domains. */
 function domainOf(set: Argument | undefined, spec: SpecTree): Domain | null {
   if (operandsOf(set, "BOOLEAN") !== null) return "boolean";
-  const [less, removed] = operandsOf(set, "\\") ?? [];
-  if (less !== undefined) {
-    const domain = domainOf(less, spec);
+  const [base, removed] = operandsOf(set, "\\") ?? [];
+  if (base !== undefined) {
+    const domain = domainOf(base, spec);
     const [without] = operandsOf(removed, "$SetEnumerate") ?? [];
     return domain === "natural" && without?.kind === "number" ? "positive" : domain;
   }
@@ -62,7 +62,7 @@ function claimOf(conjunct: Argument, spec: SpecTree): Claim | null {
   return { subject: log, domain: "entries" };
 }
 
-/** The types of the variables, by what the given type invariants say of a server's values. */
+/** The types of the variables, from what the type invariants say about one server's values. */
 export function variableTypes(
   invariants: readonly Definition[],
   spec: SpecTree,
@@ -89,23 +89,22 @@ export function variableTypes(
 }
 
 /**
- * The roles with which variables begin anew, by definitions that say so: `x' = IF role'[s] = Leader
- * THEN x ELSE ...`, or `IF ... role'[s] # Leader THEN x' = ...`.
+ * For each variable that is reset when its server leaves a role, that role. It recognises
+ * `x' = IF role'[s] = Leader THEN x ELSE ...` and `IF ... role'[s] # Leader THEN x' = ...`.
  */
 export function rolesOfVariables(
   definitions: readonly Definition[],
   spec: SpecTree,
 ): ReadonlyMap<Id, string> {
   const roles = new Map<Id, string>();
-  /** The role that is compared with the next one. */
+  /** The role that a condition compares with `role'[s]`. */
   const comparedBy = (condition: Argument | undefined, operator: string): string | null => {
     const [left, right] = operandsOf(condition, operator) ?? [];
     const [next] = operandsOf(left, "$FcnApply") ?? [];
     if (operandsOf(next, "'") !== null) return textOf(right, spec);
     const conjuncts = operandsOf(condition, "$ConjList", "\\land") ?? [];
-    return conjuncts.reduce<string | null>(
-      (role, each) => role ?? comparedBy(each, operator),
-      null,
+    return (
+      conjuncts.map((each) => comparedBy(each, operator)).find((role) => role !== null) ?? null
     );
   };
   const visit = (formula: Argument, ended: string | null): void => {
@@ -126,8 +125,7 @@ export function rolesOfVariables(
 export type Fields = Readonly<Record<string, Domain>>;
 
 /**
- * The forms that messages of a type have: more than one where a field that is true or false
- * decides which others there are.
+ * The forms of a message type. It has several if a boolean field decides which other fields exist.
  */
 export function messageForms(
   type: string,
@@ -142,16 +140,16 @@ export function messageForms(
     }
     const conjuncts = operandsOf(formula, "$ConjList", "\\land");
     if (conjuncts !== null) {
-      return conjuncts.reduce<readonly Fields[]>(
-        (forms, each) =>
-          forms.flatMap((form) => formsOf(each).map((more) => ({ ...form, ...more }))),
-        [{}],
-      );
+      let forms: readonly Fields[] = [{}];
+      for (const conjunct of conjuncts) {
+        forms = forms.flatMap((form) => formsOf(conjunct).map((more) => ({ ...form, ...more })));
+      }
+      return forms;
     }
     const [condition, then, otherwise] = operandsOf(formula, "$IfThenElse") ?? [];
     if (condition !== undefined && then !== undefined && otherwise !== undefined) {
-      const isSo = isOfType(condition, type, spec);
-      if (isSo !== null) return formsOf(isSo ? then : otherwise);
+      const holds = isOfType(condition, type, spec);
+      if (holds !== null) return formsOf(holds ? then : otherwise);
       const field = fieldOf(condition, spec) ?? "";
       return [
         ...formsOf(then).map((form) => ({ [field]: "true" as const, ...form })),
@@ -163,13 +161,13 @@ export function messageForms(
     const definition = appliedIn(formula, spec);
     if (definition !== null) return formsOf(definition.body);
     throw new RefusedError(
-      `${showPlace(formula.place)}: ${invariant.name} gives the fields of ${type} no types.`,
+      `${showLocation(formula.place)}: ${invariant.name} gives the fields of ${type} no types.`,
     );
   };
   return formsOf(invariant.body);
 }
 
-/** The field of a message that the expression is: `m.term`. */
+/** The name of the field, if the expression is one such as `m.term`. */
 function fieldOf(expression: Argument, spec: SpecTree): string | null {
   return textOf(operandsOf(expression, "$RcdSelect")?.[1], spec);
 }

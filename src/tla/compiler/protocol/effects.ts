@@ -1,14 +1,14 @@
-/** What an action reads, writes, asks and sends, through all operators that it uses. */
+/** What an action reads, writes and sends, and which rules it uses, through all its operators. */
 import type { Argument, Id, SpecTree } from "../tree.ts";
 import { type Application, parts } from "../tree.ts";
 import { appliedIn, armsOf, operandsOf, textOf, variableIn } from "./syntax.ts";
 
 export interface Effects {
-  /** The variables on which it depends what the action does. */
+  /** The variables that the action depends on. */
   readonly reads: ReadonlySet<Id>;
   /** The variables that it may change. */
   readonly writes: ReadonlySet<Id>;
-  /** Definitions. */
+  /** The definitions of the rules that it uses. */
   readonly rules: ReadonlySet<Id>;
   /** The types of the messages that it may send. */
   readonly sends: ReadonlySet<string>;
@@ -44,42 +44,42 @@ class EffectsWalk implements Effects {
   }
 
   /**
-   * @param kept the variable whose next value the expression is: where that is its present one,
-   *   the variable is left alone and not read
+   * @param target the variable whose next value this expression is. If the expression is that
+   * variable itself, it stays unchanged, and that is not a read.
    * @param at the variable for whose part `@` stands
    */
-  visit(expression: Argument | undefined, kept: Id | null, at: Id | null): void {
+  visit(expression: Argument | undefined, target: Id | null, at: Id | null): void {
     if (expression === undefined) return;
-    if (expression.kind === "at" && at !== null && at !== kept) this.reads.add(at);
-    if (expression.kind === "let") this.visit(expression.body, kept, at);
+    if (expression.kind === "at" && at !== null && at !== target) this.reads.add(at);
+    if (expression.kind === "let") this.visit(expression.body, target, at);
     if (expression.kind === "operator" && expression.operator.kind === "definition") {
       this.#definition(expression.operator.id, null);
     }
     if (expression.kind !== "apply") return;
     const variable = variableIn(expression, this.#spec);
-    if (variable !== null && variable !== kept) this.reads.add(variable);
+    if (variable !== null && variable !== target) this.reads.add(variable);
     const { operator, operands } = expression;
     if (operator.kind === "builtin") {
-      this.#builtin(expression, operator.name, kept, at);
+      this.#builtin(expression, operator.name, target, at);
       return;
     }
-    if (operator.kind === "definition") this.#definition(operator.id, kept);
+    if (operator.kind === "definition") this.#definition(operator.id, target);
     for (const operand of operands) this.visit(operand, null, at);
   }
 
-  #definition(id: Id, kept: Id | null): void {
+  #definition(id: Id, target: Id | null): void {
     const definition = this.#spec.definitions.get(id);
     const isRule = this.#known.has(id);
     if (isRule) this.rules.add(id);
-    // What a rule gives is decided, also where it is what was there: the rule may be forgotten.
-    const result = isRule ? null : kept;
+    // A rule may be forgotten, so its result counts as a read even if it is the old value.
+    const result = isRule ? null : target;
     const key = `${id}/${result}`;
     if (definition === undefined || this.#visited.has(key)) return;
     this.#visited.add(key);
     this.visit(definition.body, result, null);
   }
 
-  #builtin(expression: Application, name: string, kept: Id | null, at: Id | null): void {
+  #builtin(expression: Application, name: string, target: Id | null, at: Id | null): void {
     const { operands } = expression;
     const [first, second, third] = operands;
     switch (name) {
@@ -95,23 +95,23 @@ class EffectsWalk implements Effects {
         return;
       }
       case "$FcnApply":
-        this.visit(first, kept, at);
+        this.visit(first, target, at);
         this.visit(second, null, at);
         return;
       case "$IfThenElse":
-        // What depends on the next state rests on what the step makes of it, which is read elsewhere.
+        // A primed condition depends on what the step assigns, and those reads are counted there.
         if (first !== undefined && !isPrimed(first)) this.visit(first, null, at);
-        this.visit(second, kept, at);
-        this.visit(third, kept, at);
+        this.visit(second, target, at);
+        this.visit(third, target, at);
         return;
       case "$Case":
         for (const [condition, result] of armsOf(expression)) {
           this.visit(condition, null, at);
-          this.visit(result, kept, at);
+          this.visit(result, target, at);
         }
         return;
       case "$Except":
-        this.#except(operands, kept);
+        this.#except(operands, target);
         return;
       case "$RcdConstructor": {
         const pairs = operands.map((pair) => operandsOf(pair, "$Pair") ?? []);
@@ -124,18 +124,18 @@ class EffectsWalk implements Effects {
     for (const part of parts(expression)) this.visit(part, null, at);
   }
 
-  #except([base, ...changes]: readonly Argument[], kept: Id | null): void {
-    this.visit(base, kept, null);
+  #except([base, ...changes]: readonly Argument[], target: Id | null): void {
+    this.visit(base, target, null);
     const variable = variableIn(base, this.#spec);
     for (const change of changes) {
       const [path, value] = operandsOf(change, "$Pair") ?? [];
       this.visit(path, null, null);
-      this.visit(value, kept, variable);
+      this.visit(value, target, variable);
     }
   }
 }
 
-/** Whether an expression itself speaks of the next state. */
+/** Whether an expression has a prime, not counting the definitions that it uses. */
 function isPrimed(expression: Argument): boolean {
   return operandsOf(expression, "'") !== null || parts(expression).some(isPrimed);
 }
@@ -144,7 +144,7 @@ function isPrimed(expression: Argument): boolean {
 export function receivedBy(action: Argument, spec: SpecTree): string | null {
   const conjuncts = operandsOf(action, "$ConjList", "\\land");
   if (conjuncts !== null) {
-    return conjuncts.reduce<string | null>((type, each) => type ?? receivedBy(each, spec), null);
+    return conjuncts.map((each) => receivedBy(each, spec)).find((type) => type !== null) ?? null;
   }
   const [left, right] = operandsOf(action, "=") ?? [];
   if (textOf(operandsOf(left, "$RcdSelect")?.[1], spec) === "type") return textOf(right, spec);

@@ -6,10 +6,10 @@ import { appliedIn, operandsOf } from "./syntax.ts";
 
 /** The next-state relation of spec/RaftComplete.tla. */
 export const NEXT = "CompleteNext";
-/** What begins the name that an action has there: `DoRestart(s)`. */
+/** The prefix of an action's name there: `DoRestart(s)`. */
 export const DO = "Do";
 
-/** The steps that a formula chooses from, through operators that do nothing else. */
+/** The actions that a formula chooses from, through operators that only choose. */
 export function stepsIn(formula: Argument, spec: SpecTree): readonly Definition[] {
   const definition = appliedIn(formula, spec);
   if (definition?.name.startsWith(DO)) return [definition];

@@ -1,8 +1,8 @@
-/** Expressions of a spec, taken apart by the names of their built-in operators. */
+/** Helpers that match expressions by the names of their built-in operators. */
 import type { Argument, Definition, Expression, Id, SpecTree } from "../tree.ts";
 import { isExpression } from "../tree.ts";
 
-/** The operands of a built-in operator's application; null where the expression is no such. */
+/** The operands, if the expression applies one of these built-in operators. Otherwise null. */
 export function operandsOf(
   expression: Argument | undefined,
   ...names: readonly string[]
@@ -17,14 +17,14 @@ export function appliedIn(expression: Argument | undefined, spec: SpecTree): Def
   return spec.definitions.get(expression.operator.id) ?? null;
 }
 
-/** The variable that the expression is; null where it is anything else. */
+/** The variable, if the expression is one. Otherwise null. */
 export function variableIn(expression: Argument | undefined, spec: SpecTree): Id | null {
   if (expression?.kind !== "apply" || expression.operator.kind !== "declaration") return null;
   const { id } = expression.operator;
   return spec.declarations.get(id)?.kind === "variable" ? id : null;
 }
 
-/** The string that the expression is, itself or by a name: `Leader == "Leader"`. */
+/** The string, if the expression is one or a name for one: `Leader == "Leader"`. */
 export function textOf(expression: Argument | undefined, spec: SpecTree): string | null {
   if (expression?.kind === "string") return expression.value;
   const named = appliedIn(expression, spec);

@@ -13,8 +13,8 @@ const HEAD = `---------------------------- MODULE TraceActions -----------------
 EXTENDS TraceOperators
 `;
 
-/** What tells a parameter of an action, in the record of an event. */
-const TOLD_BY: Readonly<Record<string, string>> = {
+/** The field of an event that gives each parameter of an action. */
+const EVENT_FIELDS: Readonly<Record<string, string>> = {
   m: "e.received[1]",
   command: "e.command",
   index: "e.index",
@@ -49,27 +49,30 @@ export function traceActions(vocabulary: Vocabulary): string {
   ].join("\n");
 }
 
-/** Each message by the module that has its type: those of Raft last, since they are the most. */
+/**
+ * Checks each message by the type invariant of its module. Raft's comes last, because it has the
+ * most types.
+ */
 function messageTypes({ messages }: Vocabulary): readonly string[] {
   const byInvariant = new Map<string, string[]>();
   for (const [type, { invariant }] of messages) {
     byInvariant.set(invariant, [...(byInvariant.get(invariant) ?? []), type]);
   }
-  const [[first = "", ,] = [], ...others] = byInvariant;
+  const [raft, ...others] = byInvariant;
   return [
     "AnyMessageTypeOK(m) ==",
     ...others.map(([invariant, types]) => {
       const isOne = types.map((type) => `m.type = ${type}`).join("\n     \\/ ");
       return `  IF ${types.length > 1 ? "\\/ " : ""}${isOne}\n  THEN ${invariant}(m) ELSE`;
     }),
-    `  ${first}(m)`,
+    `  ${raft?.[0] ?? ""}(m)`,
   ];
 }
 
 function steps({ actions }: Vocabulary): readonly string[] {
-  return [...actions].map(([name, { parameters }], place) => {
-    const begin = `  ${place === 0 ? "CASE" : "  []"} e.action = "${name}" ->\n         `;
-    const operands = ["s", ...parameters.map((each) => toldBy(each, name))];
+  return [...actions].map(([name, { parameters }], index) => {
+    const begin = `  ${index === 0 ? "CASE" : "  []"} e.action = "${name}" ->\n         `;
+    const operands = ["s", ...parameters.map((each) => eventFieldOf(each, name))];
     const step = `${DO}${name}(${operands.join(", ")})`;
     const choice = parameters.includes("read")
       ? "\\E read \\in MostDemanding(ReadsNamed(e, s)) : "
@@ -81,11 +84,11 @@ function steps({ actions }: Vocabulary): readonly string[] {
   });
 }
 
-function toldBy(parameter: string, action: string): string {
-  const told = TOLD_BY[parameter];
-  if (told !== undefined) return told;
+function eventFieldOf(parameter: string, action: string): string {
+  const field = EVENT_FIELDS[parameter];
+  if (field !== undefined) return field;
   throw new RefusedError(
-    `No event tells ${parameter}, a parameter of ${action}: add it to TOLD_BY in src/tla/compiler/protocol/trace-actions.ts.`,
+    `No field of an event gives ${parameter}, a parameter of ${action}: add it to EVENT_FIELDS in src/tla/compiler/protocol/trace-actions.ts.`,
   );
 }
 
@@ -101,8 +104,8 @@ function comparisons(variables: readonly (readonly [string, VariableFacts])[]): 
     ...of(null).map((each) => `      \\o ${each}`),
     "      \\o CompareRead(e, s)",
     "      \\o CompareApplied(e, s)",
-    ...[...roles].map((role, place) => {
-      const begin = place === 0 ? "      \\o IF" : "         ELSE IF";
+    ...[...roles].map((role, index) => {
+      const begin = index === 0 ? "      \\o IF" : "         ELSE IF";
       return `${begin} role'[s] = ${role}\n         THEN ${of(role).join("\n              \\o ")}`;
     }),
     "         ELSE <<>>",

@@ -1,6 +1,6 @@
 /**
- * `spec/trace.schema.json` with what the spec says of actions, messages and variables. All else in
- * it, the descriptions of those too, is by hand and stays.
+ * Updates `spec/trace.schema.json` with the spec's actions, messages and variables. The rest of the
+ * schema, and all descriptions, are written by hand and are kept.
  */
 import { fieldsOfEvent, ROLES } from "../../../trace/protocol/index.ts";
 import type { Domain } from "./declared-types.ts";
@@ -16,14 +16,14 @@ const FORM_NAMES: Readonly<Record<string, readonly string[]>> = {
 const ref = (name: string): Json => ({ $ref: `#/$defs/${name}` });
 const POSITIVE: Json = { type: "integer", minimum: 1, maximum: 2 ** 31 - 1 };
 
-/** The text of the schema, made anew from its present one. */
-export function traceSchema(present: string, vocabulary: Vocabulary): string {
-  const schema = JSON.parse(present);
+/** The new text of the schema, given its current text. */
+export function traceSchema(current: string, vocabulary: Vocabulary): string {
+  const schema = JSON.parse(current);
   const { $defs } = schema;
   const { actions, messages, variables } = vocabulary;
   const logged = [...variables].filter(([, { domain }]) => domain !== "records");
   const forms = [...messages].flatMap(([type, facts]) =>
-    facts.forms.map((form, place) => ({ name: FORM_NAMES[type]?.[place] ?? type, type, form })),
+    facts.forms.map((form, index) => ({ name: FORM_NAMES[type]?.[index] ?? type, type, form })),
   );
   const described = (definition: Json, before: Json | undefined): Json =>
     before?.description === undefined
@@ -60,7 +60,7 @@ function objectOf(properties: Json, required: readonly string[]): Json {
 }
 
 function eventOf(action: string, { parameters, sends }: ActionFacts): Json {
-  const own = Object.entries(fieldsOfEvent(action, parameters)).map(([name, kind]) => {
+  const parameterFields = Object.entries(fieldsOfEvent(action, parameters)).map(([name, kind]) => {
     return [name, ref(`parameter_${kind === "natural" ? "readIndex" : name}`)];
   });
   const [request = ""] = parameters.includes("p") ? sends : [];
@@ -76,7 +76,7 @@ function eventOf(action: string, { parameters, sends }: ActionFacts): Json {
     server: ref("serverName"),
     seq: ref("seq"),
     action: { const: action },
-    ...Object.fromEntries(own),
+    ...Object.fromEntries(parameterFields),
     ...(action === "Apply"
       ? { applied: { type: "array", items: { oneOf: [{ type: "string" }, { type: "null" }] } } }
       : {}),
@@ -84,7 +84,7 @@ function eventOf(action: string, { parameters, sends }: ActionFacts): Json {
     changed: ref(isRestart ? "recovered" : "changes"),
     note: ref("note"),
   };
-  const required = ["server", "seq", "action", ...own.map(([name]) => String(name))];
+  const required = ["server", "seq", "action", ...parameterFields.map(([name]) => String(name))];
   return objectOf(properties, request === "" ? required : [...required, "sent"]);
 }
 

@@ -1,6 +1,7 @@
 /**
- * The protocol as the spec defines it: what `src/trace/protocol/generated.ts` says, and
- * `spec/generated/TraceActions.tla`. The rules are the definitions that have a forgotten form.
+ * The protocol as the spec defines it. `src/trace/protocol/generated.ts` and
+ * `spec/generated/TraceActions.tla` are made from this. A rule is a definition that has a
+ * `Forgotten` form.
  */
 import { RefusedError } from "../../engine/errors.ts";
 import {
@@ -21,13 +22,13 @@ import { effectsOf, receivedBy } from "./effects.ts";
 import { DO, NEXT, stepsIn } from "./steps.ts";
 
 /** Where the spec defines something. */
-export interface Place {
+export interface DefinedAt {
   readonly module: string;
   readonly line: number;
 }
 
-export interface ActionFacts extends Place {
-  /** Besides the server that takes the action. */
+export interface ActionFacts extends DefinedAt {
+  /** Its parameters, except the server that takes the action. */
   readonly parameters: readonly string[];
   /** The type of message that it handles. */
   readonly receives: string | null;
@@ -37,16 +38,19 @@ export interface ActionFacts extends Place {
   readonly rules: readonly string[];
 }
 
-export interface MessageFacts extends Place {
-  /** The definition that says what may be in it. */
+export interface MessageFacts extends DefinedAt {
+  /** The name of its type invariant. */
   readonly invariant: string;
   /** The action that handles it. */
   readonly handler: string;
   readonly forms: readonly Fields[];
 }
 
-export interface VariableFacts extends Place, VariableType {
-  /** The role with which it begins anew, and for which it lasts; null for none. */
+export interface VariableFacts extends DefinedAt, VariableType {
+  /**
+   * The role that it belongs to. It is reset when the server leaves that role. Null if there is
+   * none.
+   */
   readonly role: string | null;
 }
 
@@ -56,14 +60,21 @@ export interface Vocabulary {
   readonly actions: Named<ActionFacts>;
   readonly messages: Named<MessageFacts>;
   readonly variables: Named<VariableFacts>;
-  readonly rules: Named<Place>;
-  /** The definitions of first states, beside those with which a trace may begin. */
+  readonly rules: Named<DefinedAt>;
+  /** The initial predicates, except those that a trace supplies. */
   readonly inits: readonly string[];
 }
 
 const FORGOTTEN = "Forgotten";
-/** First states that `InitialProtocol` in spec/traces/TraceRaft.tla takes from the trace. */
-const GIVEN: readonly string[] = ["NetworkInit", "Init", "SnapshotsInit", "CompleteInit"];
+/**
+ * The initial predicates that `InitialProtocol` in spec/traces/TraceRaft.tla takes from the trace.
+ */
+const INITS_FROM_TRACE: readonly string[] = [
+  "NetworkInit",
+  "Init",
+  "SnapshotsInit",
+  "CompleteInit",
+];
 
 export function vocabularyOf(spec: SpecTree): Vocabulary {
   return new Reader(spec).read();
@@ -77,7 +88,7 @@ class Reader {
   readonly #modules: readonly string[];
   readonly #rules: readonly Definition[];
   readonly #types: ReadonlyMap<Id, VariableType>;
-  /** The variables of a server: those of which a type invariant says what a server has. */
+  /** The variables that a type invariant gives a type for each server. */
   readonly #variables: readonly Declaration[];
 
   constructor(spec: SpecTree) {
@@ -110,7 +121,7 @@ class Reader {
       rules: factsOf(this.#rules, () => ({})),
       inits: this.#inOrder(this.#all)
         .map(({ name }) => name)
-        .filter((name) => name.endsWith("Init") && !GIVEN.includes(name)),
+        .filter((name) => name.endsWith("Init") && !INITS_FROM_TRACE.includes(name)),
     };
   }
 
@@ -120,12 +131,12 @@ class Reader {
     throw new RefusedError(`Module ${this.#spec.rootModule} does not define ${name}.`);
   }
 
-  #inOrder<T extends { readonly place: Place }>(items: readonly T[]): readonly T[] {
+  #inOrder<T extends { readonly place: DefinedAt }>(items: readonly T[]): readonly T[] {
     const rank = ({ place }: T): number => this.#modules.indexOf(place.module);
     return [...items].sort((a, b) => rank(a) - rank(b) || a.place.line - b.place.line);
   }
 
-  /** All that the protocol's modules declare, in order: none of what belongs to traces. */
+  /** The declarations of the protocol's modules, in order, without those of the trace modules. */
   #declared(): readonly Declaration[] {
     const declarations = this.#spec.rootDeclarations.flatMap(
       (id) => this.#spec.declarations.get(id) ?? [],
@@ -133,7 +144,7 @@ class Reader {
     return this.#inOrder(declarations.filter(({ place }) => !place.module.startsWith("Trace")));
   }
 
-  #action({ name, body, parameters }: Definition): Omit<ActionFacts, keyof Place> {
+  #action({ name, body, parameters }: Definition): Omit<ActionFacts, keyof DefinedAt> {
     const ruleIds = new Set(this.#rules.map(({ id }) => id));
     const effects = effectsOf([this.#definition(DO + name).body], this.#spec, ruleIds);
     const named = (of: ReadonlySet<Id>, all: readonly (Definition | Declaration)[]) =>
@@ -161,11 +172,11 @@ class Reader {
   }
 }
 
-/** By name, where each is defined and what else there is to say of it. */
+/** Maps each item's name to its location and its other facts. */
 function factsOf<Item extends Definition | Declaration, Facts>(
   items: readonly Item[],
   facts: (item: Item) => Facts,
-): Named<Place & Facts> {
-  const placeOf = ({ place }: Item): Place => ({ module: place.module, line: place.line });
-  return new Map(items.map((item) => [item.name, { ...placeOf(item), ...facts(item) }]));
+): Named<DefinedAt & Facts> {
+  const definedAt = ({ place }: Item): DefinedAt => ({ module: place.module, line: place.line });
+  return new Map(items.map((item) => [item.name, { ...definedAt(item), ...facts(item) }]));
 }

@@ -5,15 +5,15 @@ import java.nio.charset.StandardCharsets;
 import tla2sany.xml.XMLExporter;
 
 /**
- * Has SANY read one spec after the other, in one warm JVM. Each line of standard input is a spec:
- * the arguments of SANY's XML exporter, separated by tabs. A line of standard output, "@!@!@ENDRUN
- * code @!@!@", ends its XML, and what SANY says before it.
+ * Runs SANY on one spec after another, in one warm JVM. Each line of standard input has the
+ * arguments of SANY's XML exporter, separated by tabs. The output for a spec has SANY's messages
+ * and the XML, and ends with the line "@!@!@ENDRUN code @!@!@".
  */
-final class SanyInTurn {
-  public static void main(String[] none) throws Exception {
+final class SanyLoop {
+  public static void main(String[] args) throws Exception {
     BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     PrintStream output = System.out;
-    // On two streams nobody could tell which spec a complaint is about.
+    // With two streams, the reader could not match an error to its spec.
     System.setErr(output);
     output.println("@!@!@READY @!@!@");
     for (String line = input.readLine(); line != null; line = input.readLine()) {

@@ -38,8 +38,8 @@ export function child(element: XmlElement, name: string): XmlElement | undefined
   return element.children.find((each) => each.name === name);
 }
 
-/** The first child of a name, which must be there. */
-export function need(element: XmlElement, name: string): XmlElement {
+/** The first child with this name. Throws if there is none. */
+export function requireChild(element: XmlElement, name: string): XmlElement {
   const found = child(element, name);
   if (found === undefined) throw new Error(`SANY's XML lacks <${name}> in <${element.name}>.`);
   return found;
@@ -47,5 +47,5 @@ export function need(element: XmlElement, name: string): XmlElement {
 
 /** The number in the child of a name. */
 export function numberOf(element: XmlElement, name: string): number {
-  return Number(need(element, name).text);
+  return Number(requireChild(element, name).text);
 }

@@ -1,0 +1,152 @@
+/** Compiles what a configuration names: the specification, invariants, properties and constraints. */
+import { RefusedError, showLocation, UndefinedNameError } from "../engine/errors.ts";
+import type { Actions } from "./actions.ts";
+import { unchanged } from "./builtins.ts";
+import type { Configuration } from "./configuration.ts";
+import { type Behaviour, behaviourOf } from "./formulas.ts";
+import { indent, type Output } from "./output.ts";
+import { type Formula, TOP } from "./scope.ts";
+import { applied, type Definition, refuse } from "./tree.ts";
+import type { ExpressionWriter } from "./writer.ts";
+
+/** Writes the fields of a `CompiledSpec` that come from the configuration. */
+export class ModelFields {
+  readonly #configuration: Configuration;
+  readonly #expressions: ExpressionWriter;
+  readonly #output: Output;
+  readonly #actions: Actions;
+  readonly #definition: (name: string) => Definition;
+
+  /** @param definition finds a definition of the root module by name, or throws */
+  constructor(
+    configuration: Configuration,
+    expressions: ExpressionWriter,
+    actions: Actions,
+    definition: (name: string) => Definition,
+  ) {
+    this.#configuration = configuration;
+    this.#expressions = expressions;
+    this.#output = expressions.output;
+    this.#actions = actions;
+    this.#definition = definition;
+  }
+
+  /** The fields as JavaScript, in the order in which they are written. */
+  write(): Readonly<Record<string, string>> {
+    const configuration = this.#configuration;
+    const { analysis } = this.#expressions;
+    const specified = this.#specification();
+    const properties = configuration.properties.map((name) => {
+      const formula = this.formula(name);
+      return { name, behaviour: behaviourOf(formula, analysis, false) };
+    });
+    const ofProperties = (write: (behaviour: Behaviour) => readonly string[]) =>
+      properties.flatMap(({ name, behaviour }) => write(behaviour).map((js) => named(name, js)));
+    const ofState = (formula: Formula) => this.#statePredicate(formula);
+    const ofStateByName = (name: string) => named(name, ofState(this.formula(name)));
+    const invariants = configuration.invariants.map(ofStateByName);
+    const { symmetry, view } = configuration;
+    const ofStepByName = (name: string) =>
+      named(name, this.#predicate(["now", "after"], this.formula(name)));
+    const assumed = analysis.spec.assumptions.map((expression) => ({ expression, context: TOP }));
+    return {
+      init: specified === null ? "null" : this.#init(specified),
+      next: specified === null ? "null" : this.#next(specified),
+      invariants: list([...invariants, ...ofProperties(({ always }) => always.map(ofState))]),
+      initialProperties: list(ofProperties(({ initial }) => initial.map(ofState))),
+      stepProperties: list(
+        ofProperties(({ steps }) => steps.map((step) => this.#stepPredicate(step))),
+      ),
+      constraints: list(configuration.constraints.map(ofStateByName)),
+      actionConstraints: list(configuration.actionConstraints.map(ofStepByName)),
+      symmetry: symmetry === null ? "null" : this.#output.arrow([], () => this.#symmetry(symmetry)),
+      view: view === null ? "null" : this.#output.arrow(["now"], () => this.#value(view)),
+      checkDeadlock: String(configuration.checkDeadlock),
+      assumptions: list(assumed.map((formula) => this.#predicate([], formula))),
+    };
+  }
+
+  #predicate(states: readonly string[], { expression, context }: Formula): string {
+    return this.#output.arrow(states, () => this.#expressions.truth(expression, context));
+  }
+
+  /** A function that says whether a formula is true in a state. */
+  #statePredicate({ expression, context }: Formula): string {
+    const js = this.#predicate(["now"], { expression, context });
+    if (this.#expressions.analysis.reads.in(expression, context.instance).next)
+      refuse("a prime in a state predicate", expression.place);
+    return js;
+  }
+
+  /** A function that says whether a step satisfies [A]_v. */
+  #stepPredicate({ action, subscript }: Behaviour["steps"][number]): string {
+    return this.#output.arrow(["now", "after"], () => {
+      const same = unchanged(this.#expressions, subscript.expression, subscript.context);
+      return `${this.#expressions.truth(action.expression, action.context)} || ${same}`;
+    });
+  }
+
+  /** A reference to a definition of the root module. */
+  formula(name: string): Formula {
+    const { id, place, parameters } = this.#definition(name);
+    if (parameters.length > 0)
+      throw new UndefinedNameError(
+        `The configuration names ${name}, which takes arguments (${showLocation(place)}).`,
+      );
+    return { expression: applied({ kind: "definition", id }, place), context: TOP };
+  }
+
+  #value(name: string): string {
+    const { expression, context } = this.formula(name);
+    return this.#expressions.value(expression, context).js;
+  }
+
+  /** TLC uses a symmetry set only if it has more elements than its definition has operands. */
+  #symmetry(name: string): string {
+    const { body } = this.#definition(name);
+    const operands = body.kind === "apply" ? body.operands.length : 0;
+    return `R.symmetryOf(${this.#value(name)}, ${operands})`;
+  }
+
+  /** The specification, from SPECIFICATION or from INIT and NEXT. Null if there is none. */
+  #specification(): Behaviour | null {
+    const { specification, init, next } = this.#configuration;
+    if (specification !== null)
+      return behaviourOf(this.formula(specification), this.#expressions.analysis, true);
+    if (init === null || next === null) return null;
+    const action = this.formula(next);
+    return { initial: [this.formula(init)], steps: [{ action, subscript: action }], always: [] };
+  }
+
+  #init({ initial }: Behaviour): string {
+    const conjuncts = initial.map((each) => ({
+      ...each,
+      context: { ...each.context, isInitial: true },
+    }));
+    const write = () => this.#actions.conjunction(conjuncts, () => "emit(now);");
+    return `(now, emit) => {\n${indent(indent(this.#output.block(write)))}\n  }`;
+  }
+
+  #next({ steps, always }: Behaviour): string {
+    const [step] = steps;
+    if (step === undefined || steps.length > 1 || always.length > 0) {
+      throw new RefusedError(
+        "A specification that is not Init /\\ [][Next]_vars /\\ fairness is not covered by the compiled engine.",
+      );
+    }
+    const { expression, context } = step.action;
+    const body = this.#output.block(() =>
+      this.#actions.write(expression, context, true, () => "emit(after);"),
+    );
+    return `(now, after, emit) => {\n${indent(indent(body))}\n  }`;
+  }
+}
+
+function named(name: string, js: string): string {
+  return `{ name: ${JSON.stringify(name)}, holds: ${js} }`;
+}
+
+function list(items: readonly string[]): string {
+  if (items.length === 0) return "[]";
+  return `[\n${items.map((item) => indent(indent(`${item},`))).join("\n")}\n  ]`;
+}
