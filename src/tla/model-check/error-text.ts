@@ -27,8 +27,14 @@ export function parserErrorText(output: string): string {
     .filter((line) => line.trim() !== "" && !PARSER_NOISE.test(line))
     .map((line) => line.trim());
   const where = module === undefined ? "" : `${module}.tla: `;
-  return `The spec is not correct TLA+. ${where}${plainErrorText(lines.join("\n"))}`;
+  const advice = output.includes("Precedence conflict") ? ` ${ADD_PARENTHESES}` : "";
+  return `The spec is not correct TLA+. ${where}${plainErrorText(lines.join("\n"))}${advice}`;
 }
+
+const ADD_PARENTHESES = "Add parentheses to say which of the two operators applies first.";
+
+/** The markers that TLC prints around each message. */
+const MARKER = /@!@!@(?:START|END)MSG [\d:]+ @!@!@\n?/g;
 
 /** Lines about TLC itself, which it prints when an evaluation fails. */
 const TLC_NOISE =
@@ -56,6 +62,7 @@ const KINDS: Readonly<Record<string, string>> = {
 export function plainErrorText(text: string): string {
   return text
     .replaceAll(TLC_NOISE, "")
+    .replaceAll(MARKER, "")
     .replace(NESTED_POSITIONS, "The expression is at $3.tla, line $1, column $2.")
     .replaceAll(
       /Cannot cast tlc2\.value\.impl\.(\w+)Value to tlc2\.value\.impl\.(\w+)Value/g,

@@ -66,13 +66,13 @@ export class TlcMessageReader {
   #line(line: string): void {
     const start = START.exec(line);
     if (start !== null) {
-      this.#open = {
-        code: Number(start[1]),
-        severity: SEVERITIES[Number(start[2] ?? 0)] ?? "none",
-      };
+      // TLC wraps the message of an exception in an error. Only the wrapper has the severity.
+      const severity = this.#open?.severity ?? SEVERITIES[Number(start[2] ?? 0)] ?? "none";
+      this.#open = { code: Number(start[1]), severity };
       this.#lines = [];
     } else if (this.#open === undefined) {
-      this.#onOther(line);
+      // The end of such a wrapper comes after the end of its message.
+      if (!END.test(line)) this.#onOther(line);
     } else if (END.test(line)) {
       this.#onMessage({ ...this.#open, text: this.#lines.join("\n") });
       this.#open = undefined;

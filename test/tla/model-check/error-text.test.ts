@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { parserErrorText, plainErrorText } from "../../../src/tla/model-check/error-text.ts";
+import { TlcReportBuilder } from "../../../src/tla/model-check/tlc-report.ts";
 
 test("an expression without a value is told in words, with its place", () => {
   const said = `TLC threw an unexpected exception.
@@ -24,4 +25,37 @@ test("a module that is not found is named, and who names it", () => {
   const said = `Unknown location
 Cannot find source file for module Naturls imported in module Counter.`;
   expect(parserErrorText(said)).toMatch(/^Counter\.tla names the module Naturls, and there is no/);
+});
+
+test("a precedence conflict says to add parentheses", () => {
+  const output = String.raw`***Parse Error***
+
+  Precedence conflict between ops \land in block line 4, col 15 to line 4, col 16 of module P and \lor.
+
+Fatal errors while parsing TLA+ spec in file P`;
+  expect(parserErrorText(output)).toMatch(/P\.tla, line 4, column 15 .* Add parentheses/);
+  expect(parserErrorText("Unknown operator: `y'.")).not.toContain("parentheses");
+});
+
+test.each([
+  ["on a line of its own", ""],
+  ["after other text", "The exception was a java.lang.RuntimeException\n: "],
+  ["after text that is kept", "In the initial state: "],
+])("a message inside another, %s, is reported without TLC's markers", (_, before) => {
+  const printed: string[] = [];
+  const builder = new TlcReportBuilder({ onPrint: (line) => printed.push(line) });
+  builder.onText(`@!@!@STARTMSG 2185:0 @!@!@
+Starting...
+@!@!@ENDMSG 2185 @!@!@
+@!@!@STARTMSG 1000:1 @!@!@
+${before}@!@!@STARTMSG 2154:0 @!@!@
+Cannot cast tlc2.value.impl.StringValue to tlc2.value.impl.IntValue
+@!@!@ENDMSG 2154 @!@!@
+@!@!@ENDMSG 1000 @!@!@
+`);
+  const { result, problem } = builder.report(255);
+  expect(result).toBe("error");
+  expect(problem).toContain("It has a string where a number is needed.");
+  expect(problem).not.toContain("@!@!@");
+  expect(printed).toEqual([]);
 });
