@@ -1,10 +1,10 @@
-/** Checks only the format of files, including files that need lenient decoding. */
+/** Checks only the format of a file. It uses the same decoder as the check. */
 import { TraceFormatError } from "../src/trace/error.ts";
 import {
   errorIn,
   type LintFinding,
   type LintReport,
-  lintTrace,
+  MAX_ERRORS,
   warningsIn,
 } from "../src/trace/lint.ts";
 import { Suspicions } from "../src/trace/lint-suspicions.ts";
@@ -14,8 +14,8 @@ import { hasCalls } from "./executions.ts";
 import { Indexing } from "./handlers/indexing.ts";
 import { References } from "./lenient-decoding/references.ts";
 import { StepReader } from "./lenient-decoding/steps.ts";
-import { sectionsOf } from "./reading/sections.ts";
-import { readAllLines } from "./steps.ts";
+import type { StepLine } from "./reading/merge.ts";
+import { type Section, sectionsOf } from "./reading/sections.ts";
 
 const NONSTANDARD_FORM = { rule: "writtenOtherwise", line: 0, count: 1 } as const;
 const REMEDY = "spec/TRACE.md has the form that is checked fastest";
@@ -24,33 +24,76 @@ const REMEDY = "spec/TRACE.md has the form that is checked fastest";
  * Checks the format of a file. A deviation that can be decoded is a warning. Any other is an error.
  */
 export async function lintFile(file: string): Promise<LintReport> {
-  const report = await lintTrace(file);
-  if (report.errors === 0) return report;
-  const findings: LintFinding[] = [];
-  let count = 0;
-  try {
-    for (const section of await sectionsOf({ file })) {
-      const warnings: Suspicion[] = [];
-      if (hasCalls([section], {})) {
-        for await (const { length } of handlerCalls(section, new Indexing())) count += length;
-      } else {
-        const references = new References();
-        const reader = new StepReader(section, references);
-        const suspicions = new Suspicions(reader.header);
-        for (const { events, line } of (await readAllLines([reader], references)).flat()) {
-          for (const event of events) suspicions.take(event, line);
-          count += events.length;
-        }
-        warnings.push(...suspicions.found());
-      }
-      const problems = [...section.notices].map((notice) => notice.slice(notice.indexOf(": ") + 2));
-      const notices = problems.map((problem) => ({ ...NONSTANDARD_FORM, problem, remedy: REMEDY }));
-      findings.push(...warningsIn(file, [...notices, ...warnings]));
-    }
-    return { file, events: count, findings, errors: 0 };
-  } catch (error) {
-    if (!(error instanceof TraceFormatError)) throw error;
-    if (report.findings[0]?.line === error.line) return report;
-    return { ...report, findings: [errorIn(file, error.line, error)], errors: 1 };
+  const linter = new FileLinter(file);
+  await linter.run();
+  return linter.report();
+}
+
+class FileLinter {
+  readonly #file: string;
+  /** The errors with the lowest line numbers. */
+  readonly #errors: LintFinding[] = [];
+  readonly #warnings: Suspicion[] = [];
+  #errorCount = 0;
+  #events = 0;
+
+  constructor(file: string) {
+    this.#file = file;
   }
+
+  async run(): Promise<void> {
+    const addError = (error: unknown) => this.#addError(error);
+    const sections = await sectionsOf({ file: this.#file }).catch(addError);
+    for (const section of sections ?? []) {
+      const linting = hasCalls([section], {}) ? this.#lintCalls(section) : this.#lintSteps(section);
+      const warnings = (await linting.catch(addError)) ?? [];
+      this.#warnings.push(...[...section.notices].map(warningOfNotice), ...warnings);
+    }
+  }
+
+  report(): LintReport {
+    const findings = [...this.#errors, ...warningsIn(this.#file, this.#warnings)];
+    return { file: this.#file, events: this.#events, findings, errors: this.#errorCount };
+  }
+
+  /** Stops at the first error. */
+  async #lintCalls(section: Section): Promise<readonly Suspicion[]> {
+    for await (const calls of handlerCalls(section, new Indexing())) this.#events += calls.length;
+    return [];
+  }
+
+  /** Continues after a malformed line. */
+  async #lintSteps(section: Section): Promise<readonly Suspicion[]> {
+    const references = new References();
+    const reader = new StepReader(section, references);
+    const suspicions = new Suspicions(reader.header);
+    const take = (lines: readonly StepLine[]) => {
+      for (const { events, line } of lines) {
+        for (const event of events) suspicions.take(event, line);
+        this.#events += events.length;
+      }
+    };
+    // Once a logger uses its own message ids, the lines must wait until all ids are known.
+    const waiting: StepLine[] = [];
+    for await (const lines of reader.lines((error) => this.#addError(error))) {
+      if (references.writtenIds.size === 0) take(lines);
+      else waiting.push(...lines);
+    }
+    references.resolveIds(waiting);
+    take(waiting);
+    return suspicions.found();
+  }
+
+  #addError(error: unknown): undefined {
+    if (!(error instanceof TraceFormatError)) throw error;
+    this.#errorCount++;
+    this.#errors.push(errorIn(this.#file, error.line, error));
+    this.#errors.sort((one, other) => one.line - other.line);
+    this.#errors.splice(MAX_ERRORS);
+  }
+}
+
+/** A notice begins with its location, which a finding has in fields of its own. */
+function warningOfNotice(notice: string): Suspicion {
+  return { ...NONSTANDARD_FORM, problem: notice.slice(notice.indexOf(": ") + 2), remedy: REMEDY };
 }

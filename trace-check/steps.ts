@@ -1,5 +1,4 @@
 /** Reads the events of a trace of steps, and judges them while they are read. */
-import { Readable } from "node:stream";
 import { noActions, type TraceEvent, type TraceHeader } from "../src/trace/format.ts";
 import { isSeveralSteps } from "../src/trace/lint-steps.ts";
 import { addEvent, emptyBasis } from "./judging/basis.ts";
@@ -46,7 +45,7 @@ export function openSteps(sections: readonly Section[]) {
 }
 
 /** All lines of each file, with the format's ids in their receipts. @throws TraceFormatError */
-export async function readAllLines(readers: readonly StepReader[], references: References) {
+async function readAllLines(readers: readonly StepReader[], references: References) {
   const files: StepLine[][] = [];
   for (const reader of readers) {
     const own: StepLine[] = [];
@@ -55,6 +54,10 @@ export async function readAllLines(readers: readonly StepReader[], references: R
   }
   references.resolveIds(files.flat());
   return files;
+}
+
+async function* asOneBatch(lines: readonly StepLine[]): AsyncGenerator<readonly StepLine[]> {
+  yield lines;
 }
 
 /** The first error of each file, so that a user can fix them all at once. */
@@ -109,7 +112,7 @@ export async function loadSteps(
   sections: readonly Section[],
 ): Promise<LoadedTrace & { notes: string[] }> {
   const { trace: head, readers, references, read } = openSteps(sections);
-  const streams = (await readAllLines(readers, references)).map((lines) => Readable.from([lines]));
+  const streams = (await readAllLines(readers, references)).map(asOneBatch);
   const events: TraceEvent[] = [];
   const locations: FileLocation[] = [];
   const notes = await read((event, location) => {

@@ -11,8 +11,9 @@ const ROOT = resolve(dirname(fileURLToPath(import.meta.url)), "../..");
 /** The path of the built page. */
 export const PAGE = join(ROOT, "dist", "src", "teach", "explorer", "page.html");
 
-/** Stubs that replace Node's modules in the page. */
+/** These replace Node's modules in the page, and the modules that need them. */
 const WITHOUT_NODE = join(ROOT, "src", "teach", "explorer", "page", "without-node.ts");
+const BYTES_IN_BROWSER = join(ROOT, "src", "teach", "explorer", "page", "bytes.ts");
 
 /** The modules of the spec that the page shows. */
 const MODULES = [
@@ -148,8 +149,11 @@ function modulesOfPage() {
         contents: JSON.stringify(path === "lockstep:book" ? readBook() : readSources()),
         loader: "json",
       }));
-      // The trace readers import Node's files and buffers, which the page never uses.
-      build.onResolve({ filter: /^node:(buffer|fs)$/ }, () => ({ path: WITHOUT_NODE }));
+      // The page shares the checker's decoder. Only the access to bytes differs.
+      build.onResolve({ filter: /^node:(buffer|fs)$|\/heap\.ts$/ }, () => ({ path: WITHOUT_NODE }));
+      build.onResolve({ filter: /^\.\/bytes\.ts$/ }, ({ resolveDir }) =>
+        resolveDir === join(ROOT, "trace-check", "reading") ? { path: BYTES_IN_BROWSER } : null,
+      );
     },
   };
 }

@@ -81,7 +81,7 @@ function decode(line: Buffer): string {
 }
 
 /** The error for bytes that are not UTF-8, with a guess at what they are. */
-export function notUtf8(line: Uint8Array): FormFault {
+function notUtf8(line: Uint8Array): FormFault {
   const isGzip = line[0] === 0x1f && line[1] === 0x8b;
   if (isGzip) return new FormFault("", "the file is compressed", "Decompress it first");
   const isUtf16 = (line[0] === 0xff && line[1] === 0xfe) || (line[0] === 0xfe && line[1] === 0xff);
@@ -96,7 +96,7 @@ export function notUtf8(line: Uint8Array): FormFault {
 }
 
 /** A line is longer than MAX_LINE_BYTES. */
-export function tooLong(): FormFault {
+function tooLong(): FormFault {
   return new FormFault(
     "",
     `the line is longer than ${MAX_LINE_BYTES} bytes`,

@@ -1,13 +1,13 @@
 import { FormFault, TraceFormatError } from "./error.ts";
 import { checkEvent } from "./event.ts";
-import { MAX_INTEGER, type TraceHeader } from "./format.ts";
+import type { TraceHeader } from "./format.ts";
 import { checkHeader } from "./header.ts";
 import { LineSplitter } from "./lines.ts";
 import { Suspicions } from "./lint-suspicions.ts";
 import { checkDuplicates, parseLine } from "./parser.ts";
 import { chunksOf, nameOf, type TraceSource } from "./reader.ts";
 import type { Suspicion } from "./suspicion.ts";
-import { type TraceForm, traceForm } from "./trace-form.ts";
+import { recoverAfter, type TraceForm, traceForm } from "./trace-form.ts";
 
 /** Something that is wrong with a trace (an error), or probably wrong (a warning). */
 export interface LintFinding {
@@ -37,7 +37,7 @@ export interface LintReport {
 }
 
 /** More errors than this usually have one cause, which the first ones show. */
-const MAX_ERRORS = 20;
+export const MAX_ERRORS = 20;
 
 /**
  * Checks only the form of a trace, not whether its steps are allowed. It reports malformed lines,
@@ -150,19 +150,4 @@ class Linter {
     this.#errors++;
     if (this.#errors <= this.#maxErrors) this.#findings.push(errorIn(this.#file, line, fault));
   }
-}
-
-/**
- * Recovers from a malformed event, so that one error is not repeated on every later line of its
- * server. The event's `seq` counts, and the length of the server's log is unknown from now on.
- */
-function recoverAfter(value: unknown, form: TraceForm): void {
-  if (typeof value !== "object" || value === null) return;
-  const server: unknown = Reflect.get(value, "server");
-  const seq: unknown = Reflect.get(value, "seq");
-  const progress = typeof server === "string" ? form.progress.get(server) : undefined;
-  if (progress === undefined) return;
-  progress.seq =
-    typeof seq === "number" && Number.isInteger(seq) && seq > 0 ? seq : progress.seq + 1;
-  progress.lastIndex = MAX_INTEGER;
 }

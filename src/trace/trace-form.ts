@@ -1,4 +1,4 @@
-import type { TraceHeader, TraceVariable } from "./format.ts";
+import { MAX_INTEGER, type TraceHeader, type TraceVariable } from "./format.ts";
 import type { KeyCount } from "./shape.ts";
 
 /**
@@ -43,4 +43,19 @@ export function traceForm(header: TraceHeader): TraceForm {
     seq: 0,
     keys: 0,
   };
+}
+
+/**
+ * Recovers from a malformed event, so that one error is not repeated on every later line of its
+ * server. The event's `seq` counts, and the length of the server's log is unknown from now on.
+ */
+export function recoverAfter(value: unknown, form: TraceForm): void {
+  if (typeof value !== "object" || value === null) return;
+  const server: unknown = Reflect.get(value, "server");
+  const seq: unknown = Reflect.get(value, "seq");
+  const progress = typeof server === "string" ? form.progress.get(server) : undefined;
+  if (progress === undefined) return;
+  progress.seq =
+    typeof seq === "number" && Number.isInteger(seq) && seq > 0 ? seq : progress.seq + 1;
+  progress.lastIndex = MAX_INTEGER;
 }

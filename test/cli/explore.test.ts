@@ -11,14 +11,19 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { readTraceFiles } from "../../src/teach/explorer/model/trace-files.ts";
+import type { EmbeddedSteps } from "../../src/teach/explorer/model/embedded.ts";
 import { lockstepAgain, MAIN, ROOT } from "./program.ts";
 
 const EXAMPLES = join(ROOT, "spec", "examples");
 const ELECTION = join(EXAMPLES, "election.ndjson");
 const ONE_SERVER = join(EXAMPLES, "a-file-a-server", "s1.ndjson");
+
+function traceIn(page: string): EmbeddedSteps {
+  const [, data = ""] =
+    /<script id="trace".*?>(.*?)<\/script>/.exec(readFileSync(page, "utf8")) ?? [];
+  return JSON.parse(data);
+}
 
 describe("lockstep explore", () => {
   let folder = "";
@@ -64,8 +69,8 @@ describe("lockstep explore", () => {
     const file = join(folder, "three.html");
     const traces = ["s1", "s2", "s3"].map((id) => ONE_SERVER.replace("s1.ndjson", `${id}.ndjson`));
     expect((await lockstepAgain(["explore", ...traces, "--out", file])).exitCode).toBe(0);
-    const page = readFileSync(file, "utf8");
-    for (const trace of traces) expect(page).toContain(JSON.stringify(trace));
+    const eventsIn = (trace: string) => readFileSync(trace, "utf8").trimEnd().split("\n").slice(1);
+    expect(traceIn(file).events).toHaveLength(traces.flatMap(eventsIn).length);
   });
 
   test("shows a malformed trace up to where it is one, says so, and exits with 2", async () => {
@@ -80,7 +85,7 @@ describe("lockstep explore", () => {
     expect(JSON.parse(written.stdout).malformed).toEqual([
       { file: trace, line: 34, field: "server", message: expect.stringContaining(fault) },
     ]);
-    expect(readFileSync(file, "utf8")).toContain("malformed.ndjson");
+    expect(traceIn(file)).toMatchObject({ events: { length: 32 }, malformed: [{ line: 34 }] });
     const checked = await lockstepAgain(["check", "--engine", "compiled", trace]);
     expect(checked.stdout).toContain(fault);
     expect(checked.exitCode).toBe(written.exitCode);
@@ -89,31 +94,11 @@ describe("lockstep explore", () => {
     expect(await new Promise((resolve) => child.once("close", resolve))).toBe(2);
   });
 
-  test("opens what check reads: a byte order mark, gzip, a folder", async () => {
-    const [marked, packed, file] = ["bom.ndjson", "a.ndjson.gz", "any.html"].map((name) =>
-      join(folder, name),
-    ) as [string, string, string];
-    writeFileSync(marked, `\ufeff${readFileSync(ELECTION)}`);
-    writeFileSync(packed, gzipSync(readFileSync(ELECTION)));
-    for (const path of [marked, packed, join(ONE_SERVER, "..")]) {
-      expect((await lockstepAgain(["explore", path, "--out", file])).exitCode, path).toBe(0);
-      const [, data = ""] =
-        /<script id="trace".*?>(.*?)<\/script>/.exec(readFileSync(file, "utf8")) ?? [];
-      expect(readTraceFiles(JSON.parse(data))).toMatchObject({
-        trace: { header: { servers: ["s1", "s2", "s3"] } },
-        malformed: [],
-      });
-    }
-  });
-
   test("writes no page where nothing of a trace can be shown", async () => {
     const trace = join(folder, "marked.ndjson");
     const file = join(folder, "marked.html");
     for (const [bytes, words] of [
-      [
-        Buffer.concat([readFileSync(ELECTION), Buffer.of(0xff, 0x0a)]),
-        ":34: the line is not UTF-8",
-      ],
+      [Buffer.of(0xff, 0x0a), ":1: the line is not UTF-8"],
       [Buffer.from(`${readFileSync(ELECTION, "utf8").split("\n")[0]}\n{}\n`), ":2: server: "],
       [readFileSync(ELECTION).subarray(0, 0), ":1: the file is empty"],
     ] as const) {

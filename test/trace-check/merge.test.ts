@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { TraceFormatError } from "../../src/trace/error.ts";
 import type { TraceEvent } from "../../src/trace/format.ts";
 import type { Trace } from "../../src/trace/reader.ts";
-import { merge } from "../../trace-check/index.ts";
+import { merge } from "./merge-in-memory.ts";
 import { record } from "./record.ts";
 import { TLC_MILLISECONDS, tlcForTests } from "./tlc.ts";
 

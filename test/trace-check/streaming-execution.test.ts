@@ -10,7 +10,6 @@ import {
   createCompiledEngine,
   createFileEngine,
   judgeSteps,
-  merge,
   openSteps,
   readWords,
   sectionsOf,
@@ -19,6 +18,7 @@ import {
 import type { Section } from "../../trace-check/reading/sections.ts";
 import { isLong } from "../nightly.ts";
 import { mutate } from "../tla/engine/mutations.ts";
+import { merge } from "./merge-in-memory.ts";
 import { record } from "./record.ts";
 
 let folder = "";

@@ -17,13 +17,13 @@ import {
   VARIABLE,
 } from "../../src/trace/protocol/index.ts";
 import { asObject, told } from "../../src/trace/shape.ts";
-import { type TraceForm, traceForm } from "../../src/trace/trace-form.ts";
+import { recoverAfter, type TraceForm, traceForm } from "../../src/trace/trace-form.ts";
 import type { StepLine } from "../reading/merge.ts";
-import type { ParsedLine, Section } from "../reading/sections.ts";
+import type { OnLineError, ParsedLine, Section } from "../reading/sections.ts";
 import { atLine } from "../reading/traces.ts";
 import { fieldsOfMessage, messageType } from "./messages.ts";
 import type { References } from "./references.ts";
-import { normalizeName, Spelling } from "./spelling.ts";
+import { fieldNamed, normalizeName, Spelling } from "./spelling.ts";
 import { commandText, numberOf, roleNamed } from "./values.ts";
 
 type Fields = Record<string, unknown>;
@@ -81,18 +81,44 @@ export class StepReader {
     this.#form = traceForm(this.header);
   }
 
-  /** @throws TraceFormatError if a line is invalid or ambiguous */
-  async *lines(): AsyncGenerator<readonly StepLine[]> {
+  /** @throws TraceFormatError if a line is invalid or ambiguous, unless `onError` is given */
+  async *lines(onError?: OnLineError): AsyncGenerator<readonly StepLine[]> {
     const { file, header, notices, read } = this.section;
-    for await (const lines of read())
-      yield lines.map((each) => atLine(file, each.line, () => this.#line(each)));
-    if (this.#form.seq === 0 && this.header.server === undefined)
+    const decode = (each: ParsedLine) => atLine(file, each.line, () => this.#line(each));
+    let hasLines = false;
+    for await (const lines of read(onError)) {
+      hasLines ||= lines.length > 0;
+      yield onError === undefined ? lines.map(decode) : this.#decodeValid(lines, decode, onError);
+    }
+    if (!hasLines && this.header.server === undefined)
       throw new TraceFormatError(file, header.line, noEvents());
     const differences = Object.entries({
       "read as intended": this.#converted,
       "ignored, because they are not in the format": this.#ignored,
     }).flatMap(([what, names]) => (names.size === 0 ? [] : `${what}: ${[...names].join(", ")}`));
     if (differences.length > 0) notices.add(`${file}: ${differences.join("; ")}`);
+  }
+
+  /** Decodes the valid lines. After an invalid one it recovers, so that later lines do not fail too. */
+  #decodeValid(
+    lines: readonly ParsedLine[],
+    decode: (line: ParsedLine) => StepLine,
+    onError: OnLineError,
+  ): readonly StepLine[] {
+    const decoded: StepLine[] = [];
+    for (const each of lines) {
+      try {
+        decoded.push(decode(each));
+      } catch (error) {
+        if (!(error instanceof TraceFormatError)) throw error;
+        onError(error);
+        const fields: Fields = Object(each.value);
+        const server = nameOf(fieldNamed(fields, "server"));
+        const seq = Number(fieldNamed(fields, "seq")) + (this.#added.get(server) ?? 0);
+        recoverAfter({ server, seq }, this.#form);
+      }
+    }
+    return decoded;
   }
 
   #line({ value, line }: ParsedLine): StepLine {

@@ -4,12 +4,9 @@ import { join, relative, resolve } from "node:path";
 import { counted } from "../../src/support/counted.ts";
 import { statsOf } from "../../src/support/folders.ts";
 import { codeOf, reasonOf } from "../../src/support/system-error.ts";
-import type { Source } from "./lines.ts";
-import { firstValueOf } from "./sections.ts";
+import { hasTraceExtension, isTrace, isTraceInFolder } from "./recognize.ts";
+import type { Source } from "./source.ts";
 import type { MalformedTrace } from "./traces.ts";
-
-/** Extensions of traces besides `.ndjson`. Files that are not traces have them too. */
-const OTHER_NAMES = /\.(jsonl|log|gz)$/;
 
 /** A note names at most this many files. */
 const MAX_NAMES = 3;
@@ -19,11 +16,8 @@ const MAX_NAMES = 3;
  * original is left out.
  */
 export async function isTraceFile(file: string, isNamed = false): Promise<boolean> {
-  if (file.endsWith(".ndjson")) return true;
-  const isCopy = file.endsWith(".gz") && statsOf(file.slice(0, -".gz".length)) !== null;
-  if (!isNamed && (isCopy || !OTHER_NAMES.test(file))) return false;
-  const { format } = Object(await firstValueOf({ file }));
-  return String(format).startsWith("lockstep-raft-");
+  if (isNamed) return await isTrace({ file });
+  return await isTraceInFolder({ file }, (other) => statsOf(other) !== null);
 }
 
 /**
@@ -51,11 +45,8 @@ export async function listTraces(paths: readonly (string | Source)[]) {
     for (const entry of entries.sort((a, b) => (a.name < b.name ? -1 : 1))) {
       const file = join(folder, entry.name);
       if (entry.isDirectory()) await walk(file, files, others);
-      else if (file.endsWith(".ndjson")) files.push(file);
-      else if (OTHER_NAMES.test(file)) {
-        if (await isTraceFile(file)) files.push(file);
-        else others.push(file);
-      }
+      else if (await isTraceFile(file)) files.push(file);
+      else if (hasTraceExtension(file)) others.push(file);
     }
   }
   async function filesAt(path: string): Promise<readonly string[]> {

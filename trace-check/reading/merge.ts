@@ -1,10 +1,9 @@
 /** Merges the files of one execution, one for each server, into one trace of steps. */
 import type { TraceEvent, TraceHeader } from "../../src/trace/format.ts";
 import { withAllInitial } from "../../src/trace/initial.ts";
-import { lineOfEvent, type Trace } from "../../src/trace/reader.ts";
 import { sameServers } from "../../src/trace/same-servers.ts";
 import { CausalOrder } from "./causal-order.ts";
-import { atLine, type FileLocation, type LoadedTrace, refuse } from "./traces.ts";
+import { atLine, type FileLocation, refuse } from "./traces.ts";
 
 /** A line of steps. */
 export interface StepLine extends FileLocation, Pick<TraceEvent, "server"> {
@@ -84,25 +83,6 @@ export function executionOf(files: readonly WithHeader<TraceHeader>[]) {
       `${name}: there is no file of ${server}, and no other server received a message from it`,
   );
   return { trace: { name, header, loggedBy }, order, notes };
-}
-
-/** Joins traces that are in memory, one of each server. @throws TraceFormatError */
-export function merge(files: readonly Trace[]): LoadedTrace & { notes: readonly string[] } {
-  const { trace, order, notes } = executionOf(files.map((each) => ({ ...each, line: 1 })));
-  for (const { file, events } of files) {
-    for (const [position, event] of events.entries())
-      order.add({ server: event.server, file, line: lineOfEvent(position), events: [event] });
-  }
-  const lines: StepLine[] = [];
-  for (let line = order.take(); line; line = order.take()) lines.push(line);
-  if (lines.length === 0) refuseEmpty(files[0]?.file ?? "", trace.name);
-  const events = lines.flatMap((line) => line.events);
-  const locations = lines.map(({ file, line }) => ({ file, line }));
-  return {
-    trace: { ...trace, events },
-    locationOf: (event) => locations[event] as FileLocation,
-    notes,
-  };
 }
 
 /** @throws TraceFormatError */

@@ -1,12 +1,11 @@
 /** Splits the JSON values of a file into sections. Each header begins a section. */
-import { readFile } from "node:fs/promises";
-import { isDeepStrictEqual } from "node:util";
 import { counted } from "../../src/support/counted.ts";
-import { statsOf } from "../../src/support/folders.ts";
 import { TraceFormatError } from "../../src/trace/error.ts";
 import { emptyFile, parseLine } from "../../src/trace/parser.ts";
-import { parseJson } from "./json.ts";
-import { linesOf, type Source, type TextLine } from "./lines.ts";
+import { rereadable } from "./bytes.ts";
+import { canonicalJson, parseJson } from "./json.ts";
+import { linesOf, type TextLine } from "./lines.ts";
+import type { Source } from "./source.ts";
 import { atLine } from "./traces.ts";
 
 /** A JSON value, and its line from 1. */
@@ -14,6 +13,9 @@ export interface ParsedLine {
   readonly value: unknown;
   readonly line: number;
 }
+
+/** Gets the error of a malformed line. Reading then continues with the next line. */
+export type OnLineError = (error: TraceFormatError) => void;
 
 /** The lines of one execution in one file. */
 export interface Section {
@@ -29,8 +31,8 @@ export interface Section {
   readonly notices: Set<string>;
   /** The lines after the header, in batches. @throws TraceFormatError */
   lines(): AsyncGenerator<readonly TextLine[]>;
-  /** Their values. @throws TraceFormatError */
-  read(): AsyncGenerator<readonly ParsedLine[]>;
+  /** Their values. @throws TraceFormatError unless `onError` is given */
+  read(onError?: OnLineError): AsyncGenerator<readonly ParsedLine[]>;
 }
 
 /** A cheap test, so that most lines need not be parsed to find headers and initial states. */
@@ -64,9 +66,7 @@ export async function firstValueOf(source: Source): Promise<unknown> {
 /** Finds the sections of a file. It parses only lines that may be headers. @throws TraceFormatError */
 export async function sectionsOf(input: Source): Promise<readonly Section[]> {
   const { file } = input;
-  // A pipe can be read only once.
-  const isPipe = !input.content && statsOf(file)?.isFIFO();
-  const source = isPipe ? { file, content: await readFile(file) } : input;
+  const source = await rereadable(input);
   const notices = new Set<string>();
   const begun: Pick<Section, "header" | "initial">[] = [];
   let first: TextLine | undefined;
@@ -85,7 +85,8 @@ export async function sectionsOf(input: Source): Promise<readonly Section[]> {
       const value = atLine(file, line, () => objectIn(text));
       const { initial, Initial, execution } = Object(value);
       // A server that restarts may write its header again: its execution continues.
-      const isRepeated = execution !== undefined && isDeepStrictEqual(value, last?.header.value);
+      const isRepeated =
+        execution !== undefined && isHeader(value) && isSameJson(value, last?.header.value);
       if (last === undefined) {
         if (value !== undefined) begun.push({ header: { value, line }, initial: [] });
         else if (text.startsWith("{")) refuseText(file, each);
@@ -107,7 +108,7 @@ export async function sectionsOf(input: Source): Promise<readonly Section[]> {
     const own = position === 0 ? notices : new Set<string>();
     const name = position === 0 ? file : `${file}:${header.line}`;
     const lines = () => between(header.line, begun[position + 1]?.header.line);
-    const read = () => valuesIn(lines(), kind, own);
+    const read = (onError?: OnLineError) => valuesIn(lines(), kind, own, onError);
     return { file, name, header, initial, mayHaveGroups, notices: own, lines, read };
   });
 }
@@ -151,6 +152,7 @@ async function* valuesIn(
   batches: AsyncIterable<readonly TextLine[]>,
   kind: { readonly file: string; isLog: boolean },
   notices: Set<string>,
+  onError?: OnLineError,
 ): AsyncGenerator<readonly ParsedLine[]> {
   const { file } = kind;
   let skipped = 0;
@@ -158,15 +160,20 @@ async function* valuesIn(
     const values: ParsedLine[] = [];
     for (const each of lines) {
       const { text, line } = each;
-      const value = atLine(file, line, () => objectIn(text));
-      if (value !== undefined) {
-        kind.isLog ||= !text.startsWith("{");
-        if (!isHeader(value)) values.push({ value, line });
-      } else if (!each.hasEnd) {
-        const why = "it is still being written, or its writer was stopped";
-        notices.add(`${file}:${line}: the last line is cut off, so it was left out: ${why}`);
-      } else if (kind.isLog && !text.includes("{")) skipped++;
-      else refuseText(file, each);
+      try {
+        const value = atLine(file, line, () => objectIn(text));
+        if (value !== undefined) {
+          kind.isLog ||= !text.startsWith("{");
+          if (!isHeader(value)) values.push({ value, line });
+        } else if (!each.hasEnd) {
+          const why = "it is still being written, or its writer was stopped";
+          notices.add(`${file}:${line}: the last line is cut off, so it was left out: ${why}`);
+        } else if (kind.isLog && !text.includes("{")) skipped++;
+        else refuseText(file, each);
+      } catch (error) {
+        if (onError === undefined || !(error instanceof TraceFormatError)) throw error;
+        onError(error);
+      }
     }
     yield values;
   }
@@ -178,6 +185,10 @@ function objectIn(text: string): unknown {
   if (text.startsWith("{")) return parseJson(text);
   const start = text.search(/\{\s*"/);
   return (start > 0 ? parseJson(text.slice(start)) : undefined) ?? parseJson(text);
+}
+
+function isSameJson(one: unknown, other: unknown): boolean {
+  return canonicalJson(one) === canonicalJson(other);
 }
 
 function isHeader(value: unknown): boolean {

@@ -5,7 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TraceToCheck } from "../../../trace-check/index.ts";
 import type { Environment } from "../../support/environment.ts";
-import { emptyPage, textOf, withTraces } from "../explore/page-text.ts";
+import { embeddedSteps } from "../../teach/explorer/model/embedded.ts";
+import { emptyPage, withTrace } from "../explore/page-text.ts";
 import type { Report } from "./reports.ts";
 
 /** Where the report that `--open` shows lies, unless `--report html=FILE` says otherwise. */
@@ -63,7 +64,7 @@ export function explorerReport(): ExplorerReport {
     write: () => {
       if (diverging !== 1 || trace === null) return null;
       const file = join(mkdtempSync(join(tmpdir(), "lockstep-explore-")), "explorer.html");
-      writeFileSync(file, withTraces(emptyPage(), [{ name: trace.name, text: textOf(trace) }]));
+      writeFileSync(file, withTrace(emptyPage(), embeddedSteps(trace)));
       return file;
     },
   };

@@ -1,36 +1,37 @@
-/** The built page as text, with what it is to show in it. */
+/** Makes the page or the picture for the traces or the model that the user has named. */
 
-import { readFile } from "node:fs/promises";
 import {
   checkPaths,
   createCompiledEngine,
   type Judged,
+  listTraces,
+  loadReadableSteps,
   type MalformedTrace,
   notesOf,
   readWords,
   recordingOf,
   timelineOf,
 } from "../../../trace-check/index.ts";
-import { type NamedText, readTraceFiles } from "../../teach/explorer/model/trace-files.ts";
-import { textOfTrace } from "../../teach/explorer/model/trace-text.ts";
+import { statsOf } from "../../support/folders.ts";
+import { embeddedSteps } from "../../teach/explorer/model/embedded.ts";
 import { isModelFile } from "../../tla/model-check/custom/find-model.ts";
+import { parseTrace } from "../../trace/reader.ts";
 import { badInput, type CommandIo } from "../command.ts";
 import { findCounterexample, findViolation } from "../model/find-counterexample.ts";
 import { counterexampleSvg } from "./counterexample-svg.ts";
 import { divergenceSvg } from "./divergence-svg.ts";
-import { emptyPage, textOf, withTraces } from "./page-text.ts";
+import { emptyPage, withTrace } from "./page-text.ts";
 
-/** A page, and what is wrong with the traces of which it shows what comes before. */
+/** A page, and the errors at which its traces were cut. */
 export interface PageOfTraces {
   readonly page: string;
   readonly malformed: readonly MalformedTrace[];
 }
 
 /**
- * The page that opens on a trace, on the files of the servers of one execution, or on the counterexample
- * of a model.
+ * The page that shows a trace, or the counterexample of a model.
  *
- * @throws CommandError where nothing of them can be shown
+ * @throws CommandError if nothing can be shown
  */
 export async function readPage(
   traceFiles: readonly string[],
@@ -40,36 +41,42 @@ export async function readPage(
   const page = emptyPage();
   if (traceFiles.length === 0) return { page, malformed: [] };
   if (traceFiles.some(isModelFile)) {
-    return { page: withTraces(page, [await findCounterexample(traceFiles, io)]), malformed: [] };
+    const { text, ...found } = await findCounterexample(traceFiles, io);
+    const { header, events } = parseTrace(text, found.name);
+    return { page: withTrace(page, { ...found, header, events }), malformed: [] };
   }
-  // The page reads plain traces of steps itself, and a malformed one up to its fault.
-  const plain = await readPlain(traceFiles);
   const { judged, result } = await judge(traceFiles, from);
   const { malformed, traces } = result;
-  if (judged === undefined || (plain !== null && malformed.length > 0)) {
-    if (plain === null)
-      throw badInput(malformed[0]?.message ?? "There is no trace in these paths.");
-    return { page: withTraces(page, plain.texts), malformed: plain.malformed };
-  }
+  if (judged === undefined) return await pageUpToErrors(page, traceFiles, malformed);
   const { loaded, calls, explanation } = judged;
   const { name } = loaded.trace;
-  // The checker splits an event that has several steps. Otherwise the files go in as they are.
-  if (plain?.malformed.length === 0 && plain.events === loaded.trace.events.length) {
-    return { page: withTraces(page, plain.texts), malformed };
-  }
   for (const note of notesOf(result)) io.stderr(`note  ${note}\n`);
   if (traces > 1) io.stderr(`lockstep explore: of ${traces} traces, the page shows ${name}\n`);
   const shown =
-    calls === undefined
-      ? [{ name, text: textOf(loaded.trace) }]
-      : recordingOf(loaded, calls, explanation);
-  return { page: withTraces(page, shown), malformed };
+    calls === undefined ? embeddedSteps(loaded.trace) : recordingOf(loaded, calls, explanation);
+  return { page: withTrace(page, shown), malformed };
+}
+
+/** If no trace can be read to its end, the page shows the steps before the first error. */
+async function pageUpToErrors(
+  page: string,
+  paths: readonly string[],
+  errorsOfCheck: readonly MalformedTrace[],
+): Promise<PageOfTraces> {
+  const listed = await listTraces(paths);
+  // A pipe cannot be read a second time.
+  const files = listed.sources.filter(({ file }) => statsOf(file)?.isFile());
+  const { trace, malformed } = await loadReadableSteps(files);
+  if (trace === null)
+    throw badInput(errorsOfCheck[0]?.message ?? "There is no trace in these paths.");
+  const all = [...listed.malformed, ...malformed];
+  return { page: withTrace(page, { ...embeddedSteps(trace), malformed: all }), malformed: all };
 }
 
 /**
- * In place of a page, the picture of the first divergence in the traces, or of a model's counterexample.
+ * The picture of the first divergence in the traces, or of a model's counterexample.
  *
- * @throws CommandError where there is none
+ * @throws CommandError if there is none
  */
 export async function readPicture(
   traceFiles: readonly string[],
@@ -109,16 +116,4 @@ async function judge(paths: readonly string[], from: "etcd-raft" | undefined) {
     },
   });
   return { judged: kept.failed ?? kept.first, result };
-}
-
-/** Null where the page cannot read the files. The checker then reads them, or says why it cannot. */
-async function readPlain(files: readonly string[]) {
-  const texts: NamedText[] = [];
-  try {
-    for (const name of files) texts.push({ name, text: textOfTrace(name, await readFile(name)) });
-  } catch {
-    return null;
-  }
-  const { trace, malformed } = readTraceFiles(texts);
-  return typeof trace === "string" ? null : { texts, malformed, events: trace.events.length };
 }

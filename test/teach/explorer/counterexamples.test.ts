@@ -3,7 +3,7 @@ import { readSources } from "../../../src/support/page.mjs";
 import { replayEvents } from "../../../src/teach/explorer/model/replay.ts";
 import { newSession } from "../../../src/teach/explorer/model/session.ts";
 import type { Sources } from "../../../src/teach/explorer/model/sources.ts";
-import { readTraceText } from "../../../src/teach/explorer/model/trace-text.ts";
+import { parseTrace } from "../../../src/trace/reader.ts";
 
 const sources: Sources = readSources();
 
@@ -12,8 +12,8 @@ describe("TLC’s counterexample without each rule, taken by the spec and the co
 
   test.each(rules.map((rule) => [rule.name, rule] as const))("%s", (name, rule) => {
     const text = sources.counterexamples[`Forget${name}`] ?? "";
-    const { header, events } = readTraceText(name, text);
-    const session = replayEvents(newSession(header?.servers.length ?? 0), events, name);
+    const { header, events } = parseTrace(text, name);
+    const session = replayEvents(newSession(header.servers.length), events, name);
     if (typeof session === "string") throw new Error(session);
     const { path } = session;
     expect(path.divergesAt).toBeNull();

@@ -16,10 +16,10 @@ import {
   newSession,
 } from "../../../src/teach/explorer/model/session.ts";
 import { testText } from "../../../src/teach/explorer/model/test-text.ts";
-import { readTraceText } from "../../../src/teach/explorer/model/trace-text.ts";
 import { viewOf } from "../../../src/teach/explorer/model/view.ts";
 import type { TraceEvent } from "../../../src/trace/format.ts";
 import { TRACE_FORMAT, VARIABLES } from "../../../src/trace/format.ts";
+import { parseTrace } from "../../../src/trace/reader.ts";
 import { traceText } from "../../../src/trace/writer.ts";
 
 /** An execution at random, with a fault now and then. */
@@ -125,9 +125,7 @@ test("a link and a trace carry changes of the members", () => {
   const voters = spec.voters ?? [];
   const fields = { servers: spec.servers, voters, variables: VARIABLES, implementation };
   const taken = moves.flatMap((_, i) => path.stepAt(i + 1)?.event ?? []);
-  const { header, events, fault } = readTraceText("exported", traceText(fields, taken));
-  expect(fault).toBeNull();
-  if (header === null) throw new Error("there is no header");
+  const { header, events } = parseTrace(traceText(fields, taken), "exported");
   const recorded = new RecordedPath({ name: "exported", header, events });
   expect(recorded.divergesAt).toBeNull();
   expect(recorded.length).toBe(taken.length + 1);

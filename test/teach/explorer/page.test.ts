@@ -2,10 +2,12 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
-import { emptyPage, withTraces } from "../../../src/cli/explore/page-text.ts";
+import { emptyPage, withTrace } from "../../../src/cli/explore/page-text.ts";
 import { LESSONS } from "../../../src/teach/explorer/lessons/index.ts";
+import { parseTrace } from "../../../src/trace/reader.ts";
 import { CHROMIUM, sharedChromium, WITHOUT_CHROMIUM } from "../../browser.ts";
 import { isLong } from "../../nightly.ts";
+import { TRACE_FORMS } from "../../trace-forms.ts";
 import { shownPage } from "./shown-page.ts";
 
 const SPEC = resolve(import.meta.dirname, "../../../spec");
@@ -111,8 +113,8 @@ describe.skipIf(CHROMIUM === null)(`the page in Chromium${WITHOUT_CHROMIUM}`, ()
     const name = "ForgetVoteIsFree";
     const text = readFileSync(join(SPEC, "counterexamples", `${name}.ndjson`), "utf8");
     const file = join(chromium.folder, "model.html");
-    const traces = [{ name, text, forgotten: "VoteIsFree" }];
-    writeFileSync(file, withTraces(emptyPage(), traces));
+    const trace = { name, ...parseTrace(text, name), forgotten: "VoteIsFree" };
+    writeFileSync(file, withTrace(emptyPage(), trace));
     page = await chromium.openAt(`file://${file}`);
     await page.locator(`.lamp.fallen[data-property="ElectionSafety"]`).waitFor();
     await page.getByText("The spec and the code came to the same state").waitFor();
@@ -126,7 +128,7 @@ describe.skipIf(CHROMIUM === null)(`the page in Chromium${WITHOUT_CHROMIUM}`, ()
     await page.getByText("Forgotten: An entry of an earlier term is committed").waitFor();
   });
 
-  test("the files of the servers of one execution open as one, and strangers do not", async () => {
+  test("the files of the servers of one execution open as one trace, and a file that is not a trace does not open", async () => {
     page = await chromium.open();
     const parts = join(SPEC, "examples", "a-file-a-server");
     const files = readdirSync(parts).map((name) => join(parts, name));
@@ -135,13 +137,33 @@ describe.skipIf(CHROMIUM === null)(`the page in Chromium${WITHOUT_CHROMIUM}`, ()
     await page.locator(".banner").getByText("every one a step of the spec").waitFor();
     const examples = ["election.ndjson", "replication.ndjson"];
     await input.setInputFiles(examples.map((name) => join(SPEC, "examples", name)));
-    await page.locator(".banner.note").getByText("One trace at a time").waitFor();
+    await page.locator(".banner.note").getByText("Of 2 traces").waitFor();
     const buffer = Buffer.from([0x89, 0x50, 0x4e, 0x47, 0x0d, 0x0a, 0x1a, 0x0a, 0x00, 0xff]);
     await input.setInputFiles({ name: "photo.png", mimeType: "image/png", buffer });
     await page.locator(".banner.note").getByText("photo.png:1: the line is not UTF-8").waitFor();
-    const marked = Buffer.from(`\ufeff${readFileSync(join(SPEC, "examples", "election.ndjson"))}`);
-    await input.setInputFiles({ name: "marked.ndjson", mimeType: "text/plain", buffer: marked });
-    await page.locator(".banner.note").getByText("marked.ndjson:1: the file begins with").waitFor();
+  });
+
+  test("every form that the check reads can be opened", async () => {
+    page = await chromium.open();
+    const text = readFileSync(join(SPEC, "examples", "crash-and-restart.ndjson"), "utf8");
+    const steps = parseTrace(text, "example").events.length;
+    for (const [name, save] of Object.entries(TRACE_FORMS)) {
+      const file = { name, mimeType: "text/plain", buffer: Buffer.from(save(text)) };
+      await page.locator("input[type=file]").setInputFiles(file);
+      const banner = page.locator(".banner:not(.note)").filter({ hasText: name });
+      expect(await banner.innerText()).toContain(`${steps} steps, every one a step of the spec`);
+    }
+  });
+
+  test("a folder can be dropped", async () => {
+    page = await chromium.open();
+    const devTools = await page.context().newCDPSession(page);
+    const files = [join(SPEC, "examples", "a-file-a-server")];
+    const data = { items: [], files, dragOperationsMask: 1 };
+    for (const type of ["dragEnter", "dragOver", "drop"] as const) {
+      await devTools.send("Input.dispatchDragEvent", { type, x: 300, y: 300, data });
+    }
+    await page.locator(".banner").getByText("every one a step of the spec").waitFor();
   });
 
   test("a moment is saved as a picture that a browser draws, and as a trace that opens", async () => {

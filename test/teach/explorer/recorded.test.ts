@@ -5,18 +5,13 @@ import { formatLink, parseLink } from "../../../src/teach/explorer/model/link.ts
 import { RecordedPath } from "../../../src/teach/explorer/model/recorded.ts";
 import { takenAnew } from "../../../src/teach/explorer/model/replay.ts";
 import { makeAll, movesTo, newSession } from "../../../src/teach/explorer/model/session.ts";
-import { readTraceText } from "../../../src/teach/explorer/model/trace-text.ts";
 import { viewOf } from "../../../src/teach/explorer/model/view.ts";
+import { parseTrace } from "../../../src/trace/reader.ts";
 
 const SPEC = resolve(import.meta.dirname, "../../../spec");
 
 function pathOf(file: string, change = (text: string): string => text): RecordedPath {
-  const { header, events, fault } = readTraceText(
-    file,
-    change(readFileSync(join(SPEC, file), "utf8")),
-  );
-  expect(fault).toBeNull();
-  if (header === null) throw new Error("no header");
+  const { header, events } = parseTrace(change(readFileSync(join(SPEC, file), "utf8")), file);
   return new RecordedPath({ name: file, header, events });
 }
 
@@ -37,14 +32,6 @@ test("a diverging trace ends at its divergence", () => {
   expect(path.divergesAt).toBe(path.length - 1);
   expect(path.stepAt(path.length - 1)?.divergence?.kind).toBe("mismatch");
   expect(path.eventsLeftOut).toBeGreaterThan(0);
-});
-
-test("a malformed line is told, with what came before it", () => {
-  const text = readFileSync(join(SPEC, "examples/election.ndjson"), "utf8");
-  const cut = `${text.split("\n").slice(0, 4).join("\n")}\n{"server":"s9"}\n`;
-  const { events, fault } = readTraceText("cut.ndjson", cut);
-  expect(events.length).toBe(3);
-  expect(fault?.line).toBe(5);
 });
 
 test("a link carries a recorded trace to the same moment, and none that diverges", () => {

@@ -25,6 +25,8 @@ export interface RuleWords {
   readonly sentence: string;
   readonly forgotten: string;
   readonly lost: string | null;
+  /** The model that forgets it. Its counterexample has the same name. */
+  readonly model: string;
 }
 
 /** A part of a text, with the comment that stands before it. */

@@ -29,7 +29,9 @@ export function exportTrace(): void {
           ...(forgotten === null ? {} : { note: `without ${forgotten.rule}` }),
           ...(link === null ? {} : { replay: `lockstep explore, #${link}`.slice(0, 2000) }),
         };
-  const { format: _format, version: _version, ...fields } = { format: "", version: 1, ...header };
+  // The export is one file with all servers, even if the trace came as one file for each.
+  const all = { format: "", version: 1, server: "", execution: "", ...header };
+  const { format: _format, version: _version, server: _server, execution: _id, ...fields } = all;
   save("execution.ndjson", "application/x-ndjson", traceText(fields, events));
 }
 

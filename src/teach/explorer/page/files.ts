@@ -1,41 +1,46 @@
-/** Traces from files: dropped on the page, picked, or put into it when it was made. */
+/** Opens traces that the user has dropped or picked, or that the command has embedded. */
 
-import type { MalformedTrace, Recording } from "../../../../trace-check/browser.ts";
+import {
+  loadReadableSteps,
+  type MalformedTrace,
+  type Recording,
+  type Source,
+  type TraceToCheck,
+} from "../../../../trace-check/browser.ts";
 import { counted } from "../../../support/counted.ts";
-import { TraceFormatError } from "../../../trace/error.ts";
 import { CallsPath } from "../model/calls-path.ts";
+import { type Embedded, traceOfEmbedded } from "../model/embedded.ts";
 import { RecordedPath } from "../model/recorded.ts";
-import { type NamedText, readTraceFiles } from "../model/trace-files.ts";
-import { textOfTrace } from "../model/trace-text.ts";
+import { droppedSources, sourceOf } from "./dropped.ts";
 import { playTrace } from "./play.ts";
 import { store } from "./store.ts";
 
-const OTHER_FORMATS =
-  "(The page itself reads plain traces of steps. For others, run: lockstep explore FILE)";
-
-/** Opens one trace; or the files of the servers of one execution, merged. */
+/** Opens files in any form that `lockstep check` reads as a trace of steps. */
 export async function openFiles(files: readonly File[]): Promise<void> {
-  const texts: NamedText[] = [];
-  for (const file of files) {
-    const bytes = new Uint8Array(await file.arrayBuffer());
-    try {
-      texts.push({ name: file.name, text: textOfTrace(file.name, bytes) });
-    } catch (error) {
-      if (!(error instanceof TraceFormatError)) throw error;
-      store.set({ note: `${error.message} ${OTHER_FORMATS}` });
-      return;
-    }
-  }
-  openTexts(texts, false);
+  await Promise.all(files.map((file) => sourceOf(file))).then(openSources, noteUnreadable);
 }
 
-/** Opens the texts of traces, and goes to where they diverge from the spec. */
-function openTexts(texts: readonly NamedText[], isInPage: boolean): void {
-  const { trace, malformed } = readTraceFiles(texts);
-  if (typeof trace === "string") {
-    store.set({ note: `${trace} ${OTHER_FORMATS}` });
+function noteUnreadable(error: unknown): void {
+  const remedy = "Check its permissions, or run: lockstep explore PATH";
+  store.set({ note: `The browser cannot read this file or folder (${error}). ${remedy}` });
+}
+
+async function openSources(sources: readonly Source[]): Promise<void> {
+  const { trace, traces, malformed, notes } = await loadReadableSteps(sources);
+  if (trace === null) {
+    store.set({ note: malformed[0]?.message ?? "There is no trace (*.ndjson) in this folder." });
     return;
   }
+  const choice = traces > 1 ? [`Of ${traces} traces, the page shows ${trace.name}.`] : [];
+  const notices = notes.slice(0, MAX_NOTES).map((note) => `${note}.`);
+  openSteps(trace, [...choice, ...errorNotes(malformed), ...notices], false);
+}
+
+/** A folder may have a notice for each of its files. */
+const MAX_NOTES = 3;
+
+/** Shows a trace of steps at the step where it diverges from the spec. */
+function openSteps(trace: TraceToCheck, notes: readonly string[], isInPage: boolean): void {
   const path = new RecordedPath(trace);
   const [firstFall] = path.fallen.values();
   const position = path.divergesAt ?? firstFall ?? 0;
@@ -43,7 +48,7 @@ function openTexts(texts: readonly NamedText[], isInPage: boolean): void {
     { spec: path.spec, path, position, branches: [] },
     {
       recorded: { name: trace.name, note: outcome(path, firstFall), isInPage },
-      note: noteOn(malformed),
+      note: notes.length === 0 ? null : notes.join(" "),
       said: `${trace.name}: ${outcome(path, firstFall)}`,
     },
   );
@@ -62,10 +67,11 @@ function openCalls(recording: Recording): void {
   );
 }
 
-/** Where files end early. */
-function noteOn(malformed: readonly MalformedTrace[]): string | null {
-  if (malformed.length === 0) return null;
-  return `${malformed.map(({ message }) => `${message}.`).join(" ")} What comes before is shown.`;
+/** Says at which errors files were cut. */
+function errorNotes(malformed: readonly MalformedTrace[]): readonly string[] {
+  if (malformed.length === 0) return [];
+  const errors = malformed.slice(0, MAX_NOTES).map(({ message }) => `${message}.`);
+  return [...errors, "What comes before is shown."];
 }
 
 function outcome(path: RecordedPath, firstFall: number | undefined): string {
@@ -82,7 +88,7 @@ function outcome(path: RecordedPath, firstFall: number | undefined): string {
   return `${steps}, every one a step of the spec, and every property holds.`;
 }
 
-/** Lets files be dropped anywhere on the page. */
+/** Lets the user drop files and folders anywhere on the page. */
 export function acceptDrops(): void {
   const root = document.documentElement;
   root.addEventListener("dragover", (event) => {
@@ -95,23 +101,24 @@ export function acceptDrops(): void {
   root.addEventListener("drop", (event) => {
     event.preventDefault();
     root.classList.remove("dropping");
-    const files = [...(event.dataTransfer?.files ?? [])];
-    if (files.length > 0) void openFiles(files);
+    const { dataTransfer } = event;
+    if (dataTransfer?.files.length)
+      void droppedSources(dataTransfer).then(openSources, noteUnreadable);
   });
 }
 
-/** What `lockstep explore` put into the page: traces, or the counterexample of a model. */
+/** Opens the trace or counterexample that the command has embedded. @returns whether there is one */
 export function openEmbedded(): boolean {
   const text = document.getElementById("trace")?.textContent ?? "";
   if (text === "") return false;
-  const texts = JSON.parse(text) as readonly NamedText[] | Recording;
-  if ("calls" in texts) {
-    openCalls(texts);
+  const embedded: Embedded = JSON.parse(text);
+  if ("calls" in embedded) {
+    openCalls(embedded);
     return true;
   }
-  const [first] = texts;
-  // An operator of one's own may allow steps that no forgotten rule does: then it is looked at.
-  const isPlayed = first?.forgotten !== undefined && playTrace(first, first.forgotten) === null;
-  if (!isPlayed) openTexts(texts, true);
+  const { forgotten, malformed = [] } = embedded;
+  // A custom operator may allow steps that the page cannot replay. Then they are only shown.
+  const isPlayed = forgotten !== undefined && playTrace(embedded, forgotten) === null;
+  if (!isPlayed) openSteps(traceOfEmbedded(embedded), errorNotes(malformed), true);
   return true;
 }

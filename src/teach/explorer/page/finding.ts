@@ -60,7 +60,7 @@ function show({ session, from, broken }: Found, walks: number): void {
 function nothingFound(rule: RuleWords, walks: number): string {
   const end = isStopped ? "The search was stopped" : "The search was given up";
   const deeper =
-    `Forget${rule.name}` in sources.counterexamples
+    rule.model in sources.counterexamples
       ? "TLC has gone deeper: play its counterexample."
       : "Try from another moment.";
   return `${end} after ${executions(walks)} at random from here, in which nothing fell. That is no proof. ${deeper}`;

@@ -59,7 +59,7 @@ export function Header({ page }: { readonly page: PageState }) {
               type="file"
               class="hidden"
               multiple
-              accept=".ndjson,.jsonl,.json,application/x-ndjson"
+              accept=".ndjson,.jsonl,.json,.log,.gz,application/x-ndjson"
               onChange={(event) => {
                 const { files } = event.currentTarget;
                 if (files !== null) void openFiles([...files]);

@@ -63,7 +63,7 @@ export function LessonCard({ page, reading }: Props) {
   const { lesson } = reading;
   const current = lesson.pages[reading.page];
   if (current === undefined) return null;
-  const { question } = current;
+  const { question, counterexample } = current;
   const isLast = reading.page === lesson.pages.length - 1;
   const place = reading.places[reading.page] ?? 0;
   const next = LESSONS[LESSONS.indexOf(lesson) + 1];
@@ -92,12 +92,9 @@ export function LessonCard({ page, reading }: Props) {
       {showsStep && <OnTheWay page={page} />}
       {isText && <p class="prose">{highlighted(current.text, 0, PROPERTY)}</p>}
       {isText && current.hasManual && <Manual />}
-      {isText && current.counterexample !== undefined && (
+      {isText && counterexample !== undefined && (
         <p>
-          <button
-            type="button"
-            onClick={() => playCounterexample(`Forget${current.counterexample}`)}
-          >
+          <button type="button" onClick={() => playCounterexample(counterexample)}>
             See it go wrong
           </button>
         </p>

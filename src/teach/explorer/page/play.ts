@@ -1,11 +1,11 @@
 /** Playing on by itself, running on at random, and playing a counterexample of TLC. */
+
+import { parseTrace, type Trace } from "../../../trace/reader.ts";
 import { nextRandom, randomFrom, stepAtRandom } from "../model/chance.ts";
 import { replayEvents } from "../model/replay.ts";
 import { goTo, newSession } from "../model/session.ts";
-import type { NamedText } from "../model/trace-files.ts";
-import { readTraceText } from "../model/trace-text.ts";
 import { optionsAt, type Reading, store, viewAt } from "./store.ts";
-import { sources } from "./texts.ts";
+import { ruleNamed, sources } from "./texts.ts";
 
 /** So long a message moves to its receiver; as in stage.css. */
 const MOVE_MS = 450;
@@ -76,25 +76,23 @@ export function runAtRandom(steps: number): void {
 }
 
 /**
- * Plays a counterexample: of a rule that is forgotten, with it forgotten from the first step on. A
- * lesson stays open, to go back to.
+ * Plays TLC's counterexample for a forgotten rule. An open lesson stays open, so that the reader
+ * can go back to it.
  */
-export function playCounterexample(name: string): void {
+export function playCounterexample(rule: string): void {
+  const name = ruleNamed(rule)?.model ?? "";
   const text = sources.counterexamples[name];
   if (text === undefined) return;
-  const rule = name.startsWith("Forget") ? name.slice("Forget".length) : null;
-  const why = playTrace({ name, text }, rule, store.state.reading);
+  const why = playTrace(parseTrace(text, name), rule, store.state.reading);
   if (why !== null) store.set({ note: `${name} cannot be played: ${why}` });
 }
 
 /** Has the spec and the code take the steps of a trace, both without the rule; else says why they cannot. */
 export function playTrace(
-  { name, text }: NamedText,
+  { header, events }: Pick<Trace, "header" | "events">,
   rule: string | null,
   reading: Reading | null = null,
 ): string | null {
-  const { header, events, fault } = readTraceText(name, text);
-  if (header === null) return fault?.message ?? "it has no header";
   const session = replayEvents(newSession(header.servers.length), events, rule);
   if (typeof session === "string") return session;
   const note = header.note ?? null;

@@ -72,7 +72,6 @@ interface ChosenProps {
 function Chosen({ rule, forgotten, page: { searching, session } }: ChosenProps) {
   const kept = whyKept(rule.name, session.spec);
   const definition = definitions.get(`Forgotten${rule.name}`);
-  const counterexample = `Forget${rule.name}`;
   const section = useRef<HTMLElement>(null);
   // Whoever forgets a rule far down in the list sees what can be done then.
   useEffect(() => section.current?.scrollIntoView({ block: "nearest" }), [rule.name]);
@@ -124,8 +123,8 @@ function Chosen({ rule, forgotten, page: { searching, session } }: ChosenProps) 
             Find trouble from here
           </button>
         )}
-        {counterexample in sources.counterexamples && (
-          <button type="button" onClick={() => playCounterexample(counterexample)}>
+        {rule.model in sources.counterexamples && (
+          <button type="button" onClick={() => playCounterexample(rule.name)}>
             Play the shortest counterexample
           </button>
         )}

@@ -1,18 +1,51 @@
-/** What src/trace asks of Node to read files: a page has the text of a trace already. */
+/**
+ * What the decoder of traces needs from Node, for a browser. The build puts this module in the
+ * place of `node:buffer`, `node:fs` and `src/support/heap.ts`.
+ */
 
-export const isAscii = isUtf8;
+const STRICT_UTF8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-export function isUtf8(): never {
-  throw new Error("a page reads no bytes");
+/** The part of Node's `Buffer` that splitting lines uses. */
+export class Buffer extends Uint8Array {
+  static override from(source: unknown, offset?: unknown, length?: unknown): Buffer {
+    if (typeof source === "string") return new Buffer(new TextEncoder().encode(source));
+    if (source instanceof ArrayBuffer) return new Buffer(source, Number(offset), Number(length));
+    return new Buffer(source as Uint8Array);
+  }
+
+  static concat(parts: readonly Uint8Array[]): Buffer {
+    const whole = new Buffer(parts.reduce((sum, part) => sum + part.length, 0));
+    let offset = 0;
+    for (const part of parts) {
+      whole.set(part, offset);
+      offset += part.length;
+    }
+    return whole;
+  }
+
+  /** The decoder asks only for UTF-8, and for Latin-1 if the bytes are ASCII. */
+  override toString(): string {
+    return STRICT_UTF8.decode(this);
+  }
+}
+
+export function isAscii(bytes: Uint8Array): boolean {
+  for (const byte of bytes) if (byte > 0x7f) return false;
+  return true;
+}
+
+export function isUtf8(bytes: Uint8Array): boolean {
+  try {
+    STRICT_UTF8.decode(bytes);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 export function createReadStream(): never {
-  throw new Error("a page reads no files");
+  throw new Error("a page cannot open files by their paths");
 }
 
-/** For the constants of what reads bytes, which are made where a module is loaded. */
-export const Buffer = {
-  alloc: (size: number): Uint8Array => new Uint8Array(size),
-  from: (text: string): Uint8Array => new TextEncoder().encode(text),
-  of: (...bytes: readonly number[]): Uint8Array => Uint8Array.of(...bytes),
-};
+/** A page cannot measure its heap. */
+export function requireHeap(): void {}

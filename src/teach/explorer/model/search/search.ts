@@ -8,7 +8,7 @@
  */
 
 import { Random, scatter } from "../../../../fuzz/sim/random.ts";
-import { RULE } from "../../../../trace/protocol/index.ts";
+import { ACTION, RULE } from "../../../../trace/protocol/index.ts";
 import type { Move } from "../move.ts";
 import { replaySteps } from "../replay.ts";
 import { make, newSession, type Session } from "../session.ts";
@@ -107,7 +107,7 @@ export async function search(options: SearchOptions): Promise<SearchResult> {
 
 /** The steps of another walk. Where it finds nothing, later ones may go on from it. */
 function walkOnce(trial: Trial, { name }: RuleWords, seeds: Seeds, random: Random) {
-  const recovers = name.startsWith("Recovered");
+  const recovers = ACTION.Restart.rules.includes(name);
   const dials = seeds.dials(random) ?? drawDials(random, RULE[name].module, recovers);
   const Kind = dials.byLeaders ? LeadershipWalk : RandomWalk;
   const walk = new Kind(trial, dials, random, seeds.beginning(random));

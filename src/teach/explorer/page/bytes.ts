@@ -1,0 +1,38 @@
+/** `trace-check/reading/bytes.ts` for a browser. The build puts this module in its place. */
+import {
+  incompleteGzipNotice,
+  isGzip,
+  refuseGzip,
+  type Source,
+} from "../../../../trace-check/browser.ts";
+
+/** The decompressed bytes of a source. In a page, every source has its content in memory. */
+export async function* bytesOf(
+  { file, content = new Uint8Array() }: Source,
+  notices?: Set<string>,
+): AsyncIterable<Uint8Array> {
+  let bytes = content;
+  while (isGzip(bytes)) bytes = await gunzip(file, bytes, notices);
+  yield bytes;
+}
+
+/** Content in memory can be read any number of times. */
+export async function rereadable(source: Source): Promise<Source> {
+  return source;
+}
+
+/** A browser gives the same error for an incomplete file and a damaged one. Both keep their beginning. */
+async function gunzip(file: string, bytes: Uint8Array, notices?: Set<string>): Promise<Uint8Array> {
+  const compressed = new Blob([bytes as BlobPart]).stream();
+  const reader = compressed.pipeThrough(new DecompressionStream("gzip")).getReader();
+  const chunks: BlobPart[] = [];
+  try {
+    for (let next = await reader.read(); !next.done; next = await reader.read()) {
+      chunks.push(next.value);
+    }
+  } catch (error) {
+    if (chunks.length === 0) refuseGzip(file, error);
+    notices?.add(incompleteGzipNotice(file));
+  }
+  return new Uint8Array(await new Blob(chunks).arrayBuffer());
+}

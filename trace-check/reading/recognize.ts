@@ -1,0 +1,26 @@
+/** Decides which files are traces. */
+import { firstValueOf } from "./sections.ts";
+import type { Source } from "./source.ts";
+
+/** Whether a file may be a trace. Only `.ndjson` is certain: other files have the others too. */
+export function hasTraceExtension(file: string): boolean {
+  return /\.(ndjson|jsonl|log|gz)$/.test(file);
+}
+
+/** Whether a file ends in `.ndjson`, or has the header of a trace. */
+export async function isTrace(source: Source): Promise<boolean> {
+  if (source.file.endsWith(".ndjson")) return true;
+  const { format } = Object(await firstValueOf(source));
+  return String(format).startsWith("lockstep-raft-");
+}
+
+/** Whether a file in a folder is read. A compressed copy beside its original is left out. */
+export async function isTraceInFolder(
+  source: Source,
+  exists: (file: string) => boolean,
+): Promise<boolean> {
+  const { file } = source;
+  if (!hasTraceExtension(file)) return false;
+  const isCopy = file.endsWith(".gz") && exists(file.slice(0, -".gz".length));
+  return !isCopy && (await isTrace(source));
+}

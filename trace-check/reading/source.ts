@@ -1,0 +1,26 @@
+/** Where the bytes of a trace come from. */
+import { refuse } from "./traces.ts";
+
+/** A file, or bytes in memory under a name. It can be read more than once. */
+export interface Source {
+  readonly file: string;
+  readonly content?: Uint8Array;
+  /** Reading stops before this line. By default it goes to the end. */
+  readonly endLine?: number;
+}
+
+/** Whether a file that begins with these bytes is compressed. */
+export function isGzip(first: Uint8Array): boolean {
+  return first[0] === 0x1f && first[1] === 0x8b;
+}
+
+/** Reports the error of a decompressor. @throws TraceFormatError */
+export function refuseGzip(file: string, error: unknown): never {
+  const problem = `the file is compressed, and cannot be decompressed (${Object(error).message})`;
+  refuse({ file, line: 0 }, "", problem, "Decompress it first");
+}
+
+/** The notice for a compressed file that ends too early. */
+export function incompleteGzipNotice(file: string): string {
+  return `${file}: the compressed file is incomplete, so only its beginning was read: let its writer close it, or copy it again`;
+}
