@@ -29,13 +29,21 @@ interface Row {
   readonly hasChanged: boolean;
 }
 
-const [PANEL, BOX, GAP, LINE] = [408, 128, 6, 19];
-const [BOXES_IN_A_ROW, PANELS_IN_A_ROW] = [3, 2];
+const PANEL_WIDTH = 408;
+const BOX_WIDTH = 128;
+const GAP = 6;
+const LINE_HEIGHT = 19;
+const BOXES_IN_A_ROW = 3;
+const PANELS_IN_A_ROW = 2;
 /** The average width of a letter in a wide font. */
-const LETTER = 7;
-const [INK, EDGE, BAD, CHANGED] = ["#1b1e24", "#b4bccb", "#a4161a", "#ffe9a3"];
+const LETTER_WIDTH = 7;
+const INK = "#1b1e24";
+const EDGE = "#b4bccb";
+const BAD = "#a4161a";
+const CHANGED = "#ffe9a3";
 /** A short sequence of small numbers, such as the terms in a log, is drawn as coloured cells. */
-const [CELL, MAX_CELLS] = [20, 4];
+const MAX_CELLS = 4;
+const CELL_WIDTH = 20;
 const CELL_COLOURS = ["#d9dce3", "#a9d3f0", "#f7c79a", "#a8e0c8", "#e9bcd9"];
 
 /** Every state, with the step that led to it. The values that the step changed are marked. */
@@ -51,15 +59,15 @@ export function counterexampleSvg(printed: readonly PrintedState[], verdict: str
     return { svg: title + svg + (isLast ? heading(verdict, bottom + 14, BAD) : ""), bottom };
   });
   const panelHeight = panels.reduce((lowest, { bottom }) => Math.max(lowest, bottom), 0) + 24;
-  const width = Math.min(panels.length, PANELS_IN_A_ROW) * (PANEL + GAP) - GAP;
+  const width = Math.min(panels.length, PANELS_IN_A_ROW) * (PANEL_WIDTH + GAP) - GAP;
   const height = Math.ceil(panels.length / PANELS_IN_A_ROW) * (panelHeight + GAP) - GAP;
   const lines = panels.map(({ svg }, index) => {
-    const x = (index % PANELS_IN_A_ROW) * (PANEL + GAP);
+    const x = (index % PANELS_IN_A_ROW) * (PANEL_WIDTH + GAP);
     const y = Math.floor(index / PANELS_IN_A_ROW) * (panelHeight + GAP);
-    const size = `width="${PANEL}" height="${panelHeight}" viewBox="0 0 ${PANEL} ${panelHeight}"`;
+    const size = `width="${PANEL_WIDTH}" height="${panelHeight}" viewBox="0 0 ${PANEL_WIDTH} ${panelHeight}"`;
     const font = `font-family="Helvetica, Arial, sans-serif" font-size="14" fill="${INK}"`;
-    const ground = `<rect width="${PANEL}" height="${panelHeight}" rx="8" fill="#fff" stroke="${EDGE}"/>`;
-    return `<svg x="${x}" y="${y}" ${size} ${font}>${ground}${svg}</svg>`;
+    const background = `<rect width="${PANEL_WIDTH}" height="${panelHeight}" rx="8" fill="#fff" stroke="${EDGE}"/>`;
+    return `<svg x="${x}" y="${y}" ${size} ${font}>${background}${svg}</svg>`;
   });
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img">`,
@@ -73,7 +81,10 @@ function heading(text: string, y: number, colour: string): string {
   return `<text x="${2 * GAP}" y="${y}" font-weight="bold" fill="${colour}">${escapeXml(text)}</text>`;
 }
 
-/** The arguments of the first function count as the servers. Other variables stand below their boxes. */
+/**
+ * The domain of the first variable that is a function counts as the servers. Other variables are
+ * drawn below their boxes.
+ */
 function drawState(state: State, before: State): Drawn {
   const argumentsOf = (value?: PrintedValue) =>
     value?.kind === "function" ? [...value.parts.keys()] : [];
@@ -81,7 +92,9 @@ function drawState(state: State, before: State): Drawn {
   const servers = argumentsOf(variables.find(([, { kind }]) => kind === "function")?.[1]);
   const isPerServer = (value: PrintedValue) =>
     servers.length > 0 && argumentsOf(value).join() === servers.join();
-  let [svg, top, bottom] = ["", 28, 28];
+  let svg = "";
+  let top = 28;
+  let bottom = top;
   for (const [index, server] of servers.entries()) {
     const column = index % BOXES_IN_A_ROW;
     if (column === 0) top = bottom;
@@ -90,14 +103,18 @@ function drawState(state: State, before: State): Drawn {
     const rows = variables
       .filter(([, value]) => isPerServer(value))
       .map(([name, value]) => rowOf(name, ofServer(value) ?? value, ofServer(before.get(name))));
-    const box = drawBox(server, rows, { x: GAP + column * (BOX + GAP), y: top, width: BOX });
+    const box = drawBox(server, rows, {
+      x: GAP + column * (BOX_WIDTH + GAP),
+      y: top,
+      width: BOX_WIDTH,
+    });
     svg += box.svg;
     bottom = Math.max(bottom, box.bottom + GAP);
   }
   const others = variables
     .filter(([, value]) => !isPerServer(value))
     .map(([name, value]) => rowOf(name, value, before.get(name)));
-  const rest = drawRows(others, { x: GAP, y: bottom, width: PANEL - 2 * GAP });
+  const rest = drawRows(others, { x: GAP, y: bottom, width: PANEL_WIDTH - 2 * GAP });
   return { svg: svg + rest.svg, bottom: rest.bottom };
 }
 
@@ -110,31 +127,32 @@ function rowOf(name: string, value: PrintedValue, before: PrintedValue | undefin
 }
 
 function drawBox(server: string, rows: readonly Row[], { x, y, width }: Area): Drawn {
-  const { svg, bottom } = drawRows(rows, { x, y: y + LINE + 2, width });
+  const { svg, bottom } = drawRows(rows, { x, y: y + LINE_HEIGHT + 2, width });
   const frame = `<rect x="${x}" y="${y}" width="${width}" height="${bottom + 4 - y}" rx="6" fill="#eef1f8"/>`;
   const name = `<text x="${x + GAP}" y="${y + 16}" font-weight="bold">${escapeXml(plain(server))}</text>`;
   return { svg: frame + name + svg, bottom: bottom + 4 };
 }
 
 function drawRows(rows: readonly Row[], { x, y, width }: Area): Drawn {
-  const letters = Math.floor((width - 2 * GAP) / LETTER);
-  let [svg, bottom] = ["", y];
+  const letters = Math.floor((width - 2 * GAP) / LETTER_WIDTH);
+  let svg = "";
+  let bottom = y;
   for (const { name, value, hasChanged } of rows) {
-    const cellsX = x + GAP + (name.length + 2) * LETTER;
+    const cellsX = x + GAP + (name.length + 2) * LETTER_WIDTH;
     const cells = cellsOf(value, x + width - cellsX);
     const text = cells === null ? `${name}: ${plain(showValue(value))}` : `${name}:`;
     const lines = wrapped(text, letters).flatMap(
       (line) => line.match(new RegExp(`.{1,${letters}}`, "gu")) ?? [],
     );
     if (hasChanged) {
-      svg += `<rect x="${x + 2}" y="${bottom}" width="${width - 4}" height="${lines.length * LINE}" fill="${CHANGED}"/>`;
+      svg += `<rect x="${x + 2}" y="${bottom}" width="${width - 4}" height="${lines.length * LINE_HEIGHT}" fill="${CHANGED}"/>`;
     }
     svg += (cells ?? [])
-      .map((cell, index) => drawCell(cell, cellsX + index * CELL, bottom))
+      .map((cell, index) => drawCell(cell, cellsX + index * CELL_WIDTH, bottom))
       .join("");
     for (const line of lines) {
       svg += `<text x="${x + GAP}" y="${bottom + 14}">${escapeXml(line)}</text>`;
-      bottom += LINE;
+      bottom += LINE_HEIGHT;
     }
   }
   return { svg, bottom };
@@ -144,13 +162,13 @@ function drawRows(rows: readonly Row[], { x, y, width }: Area): Drawn {
 function cellsOf(value: PrintedValue, room: number): readonly number[] | null {
   if (value.kind !== "sequence") return null;
   const texts = value.items.map(showValue);
-  const fits = texts.length > 0 && texts.length <= MAX_CELLS && texts.length * CELL <= room;
+  const fits = texts.length > 0 && texts.length <= MAX_CELLS && texts.length * CELL_WIDTH <= room;
   return fits && texts.every((text) => /^\d$/.test(text)) ? texts.map(Number) : null;
 }
 
 function drawCell(digit: number, x: number, y: number): string {
   const fill = CELL_COLOURS[digit % CELL_COLOURS.length];
-  const box = `<rect x="${x}" y="${y + 1}" width="${CELL - 2}" height="${LINE - 2}" fill="${fill}" stroke="${INK}"/>`;
+  const box = `<rect x="${x}" y="${y + 1}" width="${CELL_WIDTH - 2}" height="${LINE_HEIGHT - 2}" fill="${fill}" stroke="${INK}"/>`;
   return `${box}<text x="${x + 5}" y="${y + 14}">${digit}</text>`;
 }
 

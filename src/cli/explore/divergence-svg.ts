@@ -18,20 +18,24 @@ interface Box {
 }
 
 const MARGIN = 20;
-const BOX = 228;
-/** Between two columns, and between two rows. */
-const [GAP, STEP] = [38, 14];
-const [LINE, PADDING] = [18, 9];
+const BOX_WIDTH = 228;
+const COLUMN_GAP = 38;
+const ROW_GAP = 14;
+const LINE_HEIGHT = 18;
+const PADDING = 9;
 /** The width of a letter in a wide font, on average. */
-const LETTER = 7;
-const [INK, SOFT, EDGE, BAD] = ["#1b1e24", "#565d6d", "#b4bccb", "#a4161a"];
+const LETTER_WIDTH = 7;
+const INK = "#1b1e24";
+const SOFT = "#565d6d";
+const EDGE = "#b4bccb";
+const BAD = "#a4161a";
 
 /** The events that led to the divergence, from top to bottom, and why the last one is wrong. */
 export function divergenceSvg(timeline: Timeline, explanation: Explanation): string {
   const { servers, dots, arrows } = timeline;
-  const width = 2 * MARGIN + Math.max(3, servers.length) * (BOX + GAP) - GAP;
+  const width = 2 * MARGIN + Math.max(3, servers.length) * (BOX_WIDTH + COLUMN_GAP) - COLUMN_GAP;
   const boxes = layOut(timeline, 52);
-  const end = Math.max(...[...boxes.values()].map(({ y, height }) => y + height)) + STEP;
+  const end = Math.max(...[...boxes.values()].map(({ y, height }) => y + height)) + ROW_GAP;
   const verdict = verdictOf(explanation, width, end);
   const height = verdict.y + verdict.height + MARGIN;
   const last = dots.at(-1);
@@ -44,7 +48,7 @@ export function divergenceSvg(timeline: Timeline, explanation: Explanation): str
     ),
     `<rect x="0.5" y="0.5" width="${width - 1}" height="${height - 1}" rx="10" fill="#fff" stroke="${EDGE}"/>`,
     ...servers.flatMap((server, column) => {
-      const x = leftOf(column) + BOX / 2;
+      const x = leftOf(column) + BOX_WIDTH / 2;
       return [
         `<text x="${x}" y="32" text-anchor="middle" font-size="17" font-weight="bold" fill="${INK}">${escapeXml(server)}</text>`,
         `<path d="M${x} 40V${end}" stroke="${EDGE}" stroke-width="2"/>`,
@@ -54,49 +58,54 @@ export function divergenceSvg(timeline: Timeline, explanation: Explanation): str
       const [start, stop] = [boxes.get(from), boxes.get(to)];
       return start && stop ? arrowSvg(start, stop, to === last ? BAD : SOFT) : [];
     }),
-    ...[...boxes].map(([dot, box]) => boxSvg(box, BOX, dot === last)),
+    ...[...boxes].map(([dot, box]) => boxSvg(box, BOX_WIDTH, dot === last)),
     boxSvg(verdict, width - 2 * MARGIN, true, true),
     "</svg>\n",
   ].join("\n");
 }
 
 function leftOf(column: number): number {
-  return MARGIN + column * (BOX + GAP);
+  return MARGIN + column * (BOX_WIDTH + COLUMN_GAP);
 }
 
 function boxOf(paragraphs: readonly string[], x: number, y: number, width: number): Box {
-  const letters = Math.floor((width - 2 * PADDING) / LETTER);
+  const letters = Math.floor((width - 2 * PADDING) / LETTER_WIDTH);
   const parts = new RegExp(`.{1,${letters}}`, "gu");
   const lines = paragraphs
     // A number stays in the line of its word.
     .flatMap((text) => wrapped(text.replaceAll(/ (?=\d)/g, "\u00a0"), letters))
     .flatMap((line) => line.match(parts) ?? []);
-  return { x, y, lines, height: LINE * lines.length + 2 * PADDING };
+  return { x, y, lines, height: LINE_HEIGHT * lines.length + 2 * PADDING };
 }
 
-/** An event stands below those of its server, of its sender, and of the servers between them. */
+/**
+ * An event is drawn below the earlier events of its server, of its sender, and of the servers
+ * between them.
+ */
 function layOut({ servers, dots, arrows }: Timeline, top: number): ReadonlyMap<Dot, Box> {
   const boxes = new Map<Dot, Box>();
-  const free = servers.map(() => top);
+  const nextFreeY = servers.map(() => top);
   for (const dot of dots) {
     const from = arrows.find(({ to }) => to === dot)?.from.column ?? dot.column;
     const [left, right] = [Math.min(from, dot.column), Math.max(from, dot.column)];
-    const y = Math.max(...(dot === dots.at(-1) ? free : free.slice(left, right + 1)));
-    const box = boxOf([dot.text], leftOf(dot.column), y, BOX);
+    const y = Math.max(...(dot === dots.at(-1) ? nextFreeY : nextFreeY.slice(left, right + 1)));
+    const box = boxOf([dot.text], leftOf(dot.column), y, BOX_WIDTH);
     boxes.set(dot, box);
     // No later box may cover the arrow.
-    free.fill(y + 2 * STEP, left + 1, right);
-    free[dot.column] = y + box.height + STEP;
+    nextFreeY.fill(y + 2 * ROW_GAP, left + 1, right);
+    nextFreeY[dot.column] = y + box.height + ROW_GAP;
   }
   return boxes;
 }
 
-/** Out of the sender's side, down the gap beside it, and into the receiver's side. */
+/**
+ * An arrow leaves the sender's side, runs down the gap beside it, and enters the receiver's side.
+ */
 function arrowSvg(from: Box, to: Box, colour: string): string {
   const isRightwards = to.x > from.x;
-  const start = isRightwards ? from.x + BOX : from.x;
-  const turn = start + (isRightwards ? GAP / 3 : -GAP / 3);
-  const path = `M${start} ${from.y + from.height - STEP}H${Math.round(turn)}V${to.y + STEP}H${isRightwards ? to.x : to.x + BOX}`;
+  const start = isRightwards ? from.x + BOX_WIDTH : from.x;
+  const turn = start + (isRightwards ? COLUMN_GAP / 3 : -COLUMN_GAP / 3);
+  const path = `M${start} ${from.y + from.height - ROW_GAP}H${Math.round(turn)}V${to.y + ROW_GAP}H${isRightwards ? to.x : to.x + BOX_WIDTH}`;
   return `<path d="${path}" fill="none" stroke="${colour}" stroke-width="1.75" stroke-linejoin="round" marker-end="url(#to-${colour.slice(1)})"/>`;
 }
 
@@ -114,9 +123,9 @@ function verdictOf(explanation: Explanation, width: number, y: number): Box {
 
 function boxSvg({ x, y, height, lines }: Box, width: number, isWrong: boolean, hasHead = false) {
   const [fill, stroke] = isWrong ? ["#fdf0f0", BAD] : ["#eef1f8", EDGE];
-  const texts = lines.map((line, place) => {
-    const style = hasHead && place === 0 ? `fill="${BAD}" font-weight="bold"` : `fill="${INK}"`;
-    return `<text x="${x + PADDING}" y="${y + PADDING + LINE * place + 14}" ${style}>${escapeXml(line)}</text>`;
+  const texts = lines.map((line, index) => {
+    const style = hasHead && index === 0 ? `fill="${BAD}" font-weight="bold"` : `fill="${INK}"`;
+    return `<text x="${x + PADDING}" y="${y + PADDING + LINE_HEIGHT * index + 14}" ${style}>${escapeXml(line)}</text>`;
   });
   const box = `<rect x="${x}" y="${y}" width="${width}" height="${height}" rx="6" fill="${fill}" stroke="${stroke}"/>`;
   return [box, ...texts].join("\n");

@@ -1,4 +1,7 @@
-/** `lockstep explore`: the page on which one sees the spec and the code take the same steps. */
+/**
+ * `lockstep explore`: serves or writes the page that shows the spec and the code taking the same
+ * steps.
+ */
 
 import { once } from "node:events";
 import { createServer, type Server } from "node:http";
@@ -63,19 +66,19 @@ export const exploreCommand: Command = {
     const { values, positionals } = parseWords(withLastOfOpposites(args), OPTIONS);
     refuseEmpty("--out", values.out);
     refuseEmptyPaths(positionals);
-    const place = values.out === undefined ? null : placeOf(values.out);
-    if (place !== null) await refuseOverwriting(place.file, positionals);
+    const output = values.out === undefined ? null : outputOf(values.out);
+    if (output !== null) await refuseOverwriting(output.file, positionals);
     const port = portOf(values.port, values.out);
     const from =
       values.from === undefined ? undefined : oneOf("--from", values.from, ["etcd-raft"]);
     const traces =
-      place !== null && isPicture(place)
+      output !== null && isPicture(output)
         ? await readPicture(positionals, io, from)
         : await readPage(positionals, io, from);
     for (const { message } of traces.malformed) {
       io.stderr(`lockstep explore: ${message}. The page shows what comes before.\n`);
     }
-    if (place !== null) writePage(traces, place, values.json, io);
+    if (output !== null) writePage(traces, output, values.json, io);
     else await serve(traces, port, { ...values, open: !values["no-open"] }, io);
     return traces.malformed.length === 0 ? EXIT.holds : EXIT.badInput;
   },
@@ -98,20 +101,20 @@ function portOf(text: string | undefined, file: string | undefined): number {
   return integerOption("--port", text, 1, 65_535) ?? 0;
 }
 
-/** Where `--out` has the page written. */
-interface Place {
+/** Where `--out` writes the page. */
+interface Output {
   readonly file: string;
-  /** Whether the file is the first page of a folder that a web server is to serve. */
+  /** Whether the file is the `index.html` of a folder for a web server. */
   readonly isSite: boolean;
 }
 
-/** A folder that is there, or a path that ends as one does, gets the page that web servers look for. */
-function placeOf(out: string): Place {
+/** An existing folder, or a path that ends in a slash, gets an `index.html`. */
+function outputOf(out: string): Output {
   const isSite = /[/\\]$/.test(out) || statsOf(out)?.isDirectory() === true;
   return { file: isSite ? join(out, "index.html") : out, isSite };
 }
 
-function isPicture({ file }: Place): boolean {
+function isPicture({ file }: Output): boolean {
   return /\.svg$/i.test(file);
 }
 
@@ -124,21 +127,23 @@ async function refuseOverwriting(file: string, paths: readonly string[]): Promis
 
 function writePage(
   { page, malformed }: PageOfTraces,
-  { file, isSite }: Place,
+  { file, isSite }: Output,
   isJson: boolean,
   io: CommandIo,
 ): void {
   writeOut(file, page, "name another file", `--out ${file}`);
   const bytes = Buffer.byteLength(page);
-  io.stdout(
-    isJson
-      ? `${JSON.stringify({ file: resolve(file), bytes, malformed: malformed.map(toTell) })}\n`
-      : `${file}: ${Math.round(bytes / 1024)} KiB; ${isSite ? "have a web server serve its folder" : "open it in a browser"}\n`,
-  );
+  if (isJson) {
+    const document = { file: resolve(file), bytes, malformed: malformed.map(malformedJson) };
+    io.stdout(`${JSON.stringify(document)}\n`);
+    return;
+  }
+  const advice = isSite ? "have a web server serve its folder" : "open it in a browser";
+  io.stdout(`${file}: ${Math.round(bytes / 1024)} KiB; ${advice}\n`);
 }
 
-/** The fields that the report of `lockstep check` has of what is malformed. */
-function toTell({ file, line, field, message }: MalformedTrace): MalformedTrace {
+/** The fields of a malformed trace that `lockstep check --json` also reports. */
+function malformedJson({ file, line, field, message }: MalformedTrace): MalformedTrace {
   return { file, line, field, message };
 }
 
@@ -151,7 +156,7 @@ async function serve(
   const signalled = stopSignal();
   const server = await servePage(page, port);
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
-  const document = { url, malformed: malformed.map(toTell) };
+  const document = { url, malformed: malformed.map(malformedJson) };
   io.stdout(isJson ? `${JSON.stringify(document)}\n` : `${url}\n`);
   if (!isJson) io.stderr("Ctrl-C ends it.\n");
   if (open && io.color) await openAddress(url, io.env);
@@ -164,7 +169,7 @@ async function serve(
  * Serves a page on the loopback address.
  *
  * @param port 0 for a free one
- * @throws CommandError where the port cannot be had
+ * @throws CommandError if the port cannot be used
  */
 async function servePage(page: string, port: number): Promise<Server> {
   const body = Buffer.from(page);

@@ -18,7 +18,7 @@ export function withTrace(page: string, trace: Embedded): string {
   return page.slice(0, end) + data + page.slice(end);
 }
 
-/** The page as it was built, without a trace. */
+/** The built page, without a trace. */
 export function emptyPage(): string {
   try {
     return readPackageFile(PAGE);

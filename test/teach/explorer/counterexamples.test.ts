@@ -17,6 +17,6 @@ describe("TLC’s counterexample without each rule, taken by the spec and the co
     if (typeof session === "string") throw new Error(session);
     const { path } = session;
     expect(path.divergesAt).toBeNull();
-    expect([...path.fallenAt(path.length - 1).keys()]).toContain(rule.lost);
+    expect([...path.violatedAt(path.length - 1).keys()]).toContain(rule.lost);
   });
 });

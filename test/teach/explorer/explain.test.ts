@@ -1,6 +1,5 @@
 import { describe, expect, test } from "vitest";
 import { readSources } from "../../../src/support/page.mjs";
-import { nextRandom, randomFrom, stepAtRandom } from "../../../src/teach/explorer/model/chance.ts";
 import { type Option, optionsOf } from "../../../src/teach/explorer/model/choices.ts";
 import {
   type Asked,
@@ -9,6 +8,11 @@ import {
   falseGuard,
 } from "../../../src/teach/explorer/model/explain.ts";
 import { firstFrame, nextFrame } from "../../../src/teach/explorer/model/frame.ts";
+import {
+  nextRandom,
+  randomFrom,
+  stepAtRandom,
+} from "../../../src/teach/explorer/model/random-steps.ts";
 import { definitionsOf } from "../../../src/teach/explorer/model/sources.ts";
 import { SpecSide } from "../../../src/teach/explorer/model/spec-side.ts";
 import { viewOf } from "../../../src/teach/explorer/model/view.ts";
@@ -52,7 +56,7 @@ function execution(steps: number, handsOver = false): readonly Moment[] {
     const view = viewOf(frame.state, servers, spec.names);
     random = nextRandom(random);
     const likely = stepAtRandom(options, frame, view, random);
-    // Leaders that give up again and again get little done.
+    // Leaders that step down often make little progress.
     const isKept = ({ choice }: Option): boolean =>
       handsOver || ACTION[choice.action].module !== "RaftLeadership";
     const possible = options.filter((each) => each.isAllowed && isKept(each));
@@ -69,15 +73,15 @@ function execution(steps: number, handsOver = false): readonly Moment[] {
 
 const moments = [execution(100), execution(100), execution(50, true)].flat();
 
-/** A state, reachable or not: each server has each variable as it had it at some moment. */
+/** A state that may be unreachable. Each variable of each server comes from a random moment. */
 function mixedState(): State {
   const mixed = Object.entries(anyOf(moments).now).map(([variable, value]) => {
     const isOfServers = value instanceof FunctionValue && value.domain.kind === "record";
     if (!isOfServers || anyOf([true, false])) return [variable, value];
     const ofServers = servers.reduce((all, server) => {
       const other = anyOf(moments).now[variable] as FunctionValue;
-      const place = placeOf(all, spec.names.server(server));
-      return replaced(all, place, other.values[place] as Value) as FunctionValue;
+      const index = placeOf(all, spec.names.server(server));
+      return replaced(all, index, other.values[index] as Value) as FunctionValue;
     }, value);
     return [variable, ofServers];
   });
@@ -86,11 +90,11 @@ function mixedState(): State {
 
 interface Situation extends Pick<Option, "event" | "message"> {
   readonly now: State;
-  /** What the spec makes of it. */
+  /** The spec's next state. */
   readonly after: State | null;
 }
 
-/** What the compiled spec makes of an event, with all messages that were sent. */
+/** The compiled spec's state after an event, with all messages that were sent. */
 function taken({ now, event, message }: Omit<Situation, "after">, rule: string | null) {
   const after = spec.step(now, event, message, rule);
   if (after === null) return null;
@@ -115,7 +119,7 @@ function withRole(state: State, server: string): State {
   return { ...state, role: replaced(roles, placeOf(roles, spec.names.server(server)), role) };
 }
 
-/** The message to another server, most often of the term that this one is in. */
+/** The message with another receiver, and usually with that receiver's term. */
 function alteredMessage(message: TraceMessage, to: string, state: State): TraceMessage {
   const { currentTerm } = viewOf(state, servers, spec.names).servers.get(to) ?? { currentTerm: 0 };
   const term = anyOf([currentTerm, currentTerm, message.term]);
@@ -131,13 +135,13 @@ function isSame(a: State | null, b: State | null): boolean {
   });
 }
 
-/** The page's clusters keep their members. */
+/** The clusters of these tests never change their members. */
 const isOfMembers = (name: string): boolean =>
   [...MODULE.RaftMembership.actions, ...MODULE.RaftMembership.rules].some((each) => each === name);
 const SHOWN = ACTIONS.filter((name) => !isOfMembers(name));
 
-describe("what the page says of each part of an action is what the compiled spec decides", () => {
-  test("of every action, when it is taken and when it is refused", () => {
+describe("the page's explanation agrees with the compiled spec", () => {
+  test("for every action, when it is taken and when it is refused", () => {
     const actions = new Set(moments.map(({ option }) => option.choice.action));
     expect([...actions].sort()).toEqual([...SHOWN].sort());
     for (const { now, after, options, option } of moments) {
@@ -152,7 +156,7 @@ describe("what the page says of each part of an action is what the compiled spec
 
   // In a trace, nextIndex is what was logged: there the rule for it cannot be forgotten.
   test.each(RULES.filter((name) => name !== "NextIndexChoices" && !isOfMembers(name)))(
-    "of an action that %s decides, with the rule and with it forgotten",
+    "for an action that %s decides, with the rule and with it forgotten",
     (rule) => {
       const actions = ACTIONS.filter((action) => ACTION[action].rules.includes(rule));
       for (let tried = 0; tried < 10_000; tried++) {
@@ -175,7 +179,7 @@ describe("what the page says of each part of an action is what the compiled spec
     },
   );
 
-  test("of a read that nobody has confirmed: that is what is false", () => {
+  test("for an unconfirmed read: the missing majority is the false guard", () => {
     const found = moments.flatMap(({ now, options }) =>
       options
         .filter(({ event, isAllowed }) => event.action === "AnswerRead" && !isAllowed)
@@ -188,7 +192,7 @@ describe("what the page says of each part of an action is what the compiled spec
     expect(found.map((guard) => guard?.text)).not.toContain("read \\in reads[s]");
   });
 
-  test("of every property, where it holds and where it does not", () => {
+  test("for every property, where it holds and where it does not", () => {
     const names = Object.keys(text.properties);
     const falseOn = (now: State, after: State) =>
       names.filter((name) => explainProperty(asked(now, after), name).truth !== true);

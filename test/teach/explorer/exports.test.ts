@@ -2,16 +2,20 @@ import { transformSync } from "esbuild";
 import { expect, test } from "vitest";
 import * as core from "../../../src/core/index.ts";
 import { LESSONS } from "../../../src/teach/explorer/lessons/index.ts";
-import { nextRandom, randomFrom, stepAtRandom } from "../../../src/teach/explorer/model/chance.ts";
 import { optionsOf } from "../../../src/teach/explorer/model/choices.ts";
 import { formatLink, parseLink } from "../../../src/teach/explorer/model/link.ts";
 import type { Move } from "../../../src/teach/explorer/model/move.ts";
+import {
+  nextRandom,
+  randomFrom,
+  stepAtRandom,
+} from "../../../src/teach/explorer/model/random-steps.ts";
 import { RecordedPath } from "../../../src/teach/explorer/model/recorded.ts";
 import { playLesson } from "../../../src/teach/explorer/model/script.ts";
 import {
   frameOf,
-  make,
   makeAll,
+  makeMove,
   movesTo,
   newSession,
 } from "../../../src/teach/explorer/model/session.ts";
@@ -38,7 +42,7 @@ function atRandom(seed: number, steps: number) {
     const move: Move | null = isFault
       ? { kind: "duplicate", message: oldest.message.id }
       : option && { kind: "step", choice: option.choice };
-    const next = move === null ? "nothing is possible" : make(session, move);
+    const next = move === null ? "nothing is possible" : makeMove(session, move);
     if (typeof next === "string") throw new Error(next);
     session = next;
   }
@@ -86,7 +90,7 @@ test("a trace from the page is valid to the checker", () => {
   } as const;
   const recorded = new RecordedPath({ name: "exported", header, events });
   expect(recorded.divergesAt).toBeNull();
-  expect(recorded.fallenAt(recorded.length - 1).size).toBe(0);
+  expect(recorded.violatedAt(recorded.length - 1).size).toBe(0);
 });
 
 /** Runs the text of a test with these functions in place of its imports. */
@@ -100,10 +104,10 @@ function run(text: string, functions: object): void {
 test.each(["snapshots", "reads"])("a test from the lesson on %s passes on each page", (name) => {
   const lesson = LESSONS.find(({ id }) => id === name);
   if (lesson === undefined) throw new Error("there is no such lesson");
-  const { session, places } = playLesson(lesson);
+  const { session, positions } = playLesson(lesson);
   const { path, spec } = session;
-  for (const place of places.filter((each) => path.at(each).forgotten === null)) {
-    run(testText(path, place, spec.servers), { ...core });
+  for (const position of positions.filter((each) => path.at(each).forgotten === null)) {
+    run(testText(path, position, spec.servers), { ...core });
   }
 });
 

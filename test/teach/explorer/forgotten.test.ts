@@ -2,11 +2,11 @@ import { expect, test } from "vitest";
 import { Random } from "../../../src/fuzz/sim/random.ts";
 import { addedServer } from "../../../src/teach/explorer/lessons/members.ts";
 import { choicesAt, optionOf } from "../../../src/teach/explorer/model/choices.ts";
-import { whyKept } from "../../../src/teach/explorer/model/frame.ts";
+import { whySpecKeeps } from "../../../src/teach/explorer/model/frame.ts";
 import { play } from "../../../src/teach/explorer/model/script.ts";
 import {
   frameOf,
-  make,
+  makeMove,
   newSession,
   type Session,
 } from "../../../src/teach/explorer/model/session.ts";
@@ -15,7 +15,9 @@ import { moveWords } from "../../../src/teach/explorer/page/words.ts";
 import { MODULE, RULES, type RuleName } from "../../../src/trace/protocol/index.ts";
 import { isLong } from "../../nightly.ts";
 
-/** So often these are tried: they undo what a leader has begun. */
+/**
+ * In percent: how often these actions are kept. They are rare, because they undo a leader's work.
+ */
 const RARE: Readonly<Record<string, number>> = {
   Timeout: 4,
   Restart: 2,
@@ -38,7 +40,7 @@ function offered({ path, position, spec }: Session, random: Random) {
 }
 
 /** s1 leads term 1 of three voters, and its first entry is committed. */
-const BEGUN = addedServer.pages[0]?.moves ?? [];
+const FIRST_ENTRY_COMMITTED = addedServer.pages[0]?.moves ?? [];
 
 const ofMembers: readonly RuleName[] = [...MODULE.RaftMembership.rules, "IsMajority"];
 
@@ -48,17 +50,18 @@ test.each(isLong ? RULES : ofMembers)(
   (rule) => {
     for (let seed = 1; seed <= (isLong ? 20 : 1); seed++) {
       const random = new Random(seed);
-      let session = play(newSession(5, 3), [...BEGUN, `forget ${rule}`]);
+      let session = play(newSession(5, 3), [...FIRST_ENTRY_COMMITTED, `forget ${rule}`]);
       for (let step = 0; step < 60; step++) {
         const { choice, view } = offered(session, random);
-        const next = make(session, { kind: "step", choice });
+        const next = makeMove(session, { kind: "step", choice });
         const isCompacted = (view.servers.get(choice.server)?.snapshotIndex ?? 0) > 0;
-        const parts = typeof next === "string" || frameOf(next).step?.divergence != null;
-        if (parts) {
-          // The page says so of both: the code has a snapshot where the spec has entries, or forgets alone.
-          const isSaid = isCompacted || whyKept(rule, session.spec) !== null;
-          const said = typeof next === "string" ? next : moveWords(frameOf(next).move, null);
-          expect(isSaid, `seed ${seed}, step ${step}: ${said}`).toBe(true);
+        const diverges = typeof next === "string" || frameOf(next).step?.divergence != null;
+        if (diverges) {
+          // The page explains two causes: the code has a snapshot where the spec has entries, or
+          // only the code forgets the rule.
+          const isExplained = isCompacted || whySpecKeeps(rule, session.spec) !== null;
+          const description = typeof next === "string" ? next : moveWords(frameOf(next).move, null);
+          expect(isExplained, `seed ${seed}, step ${step}: ${description}`).toBe(true);
           break;
         }
         session = next;
@@ -80,7 +83,7 @@ test("without ConfigurationOf a server keeps members whose entry was erased, unt
   const askedBy = (session: Session): readonly string[] =>
     (frameOf(session).step?.event.sent ?? []).map(({ to }) => to);
   const erased = play(newSession(4, 3), [
-    ...BEGUN,
+    ...FIRST_ENTRY_COMMITTED,
     "forget ConfigurationOf",
     "s1 ChangeConfiguration s1,s2,s3,s4",
     "s2 Timeout",

@@ -1,4 +1,7 @@
-/** What the texts of lessons claim, in a few fixed phrases, held against the state at their step. */
+/**
+ * Checks the claims in the texts of lessons against the state at their step. Claims use a few fixed
+ * phrases.
+ */
 
 import { readSources } from "../../../src/support/page.mjs";
 import { type Option, optionOf, optionsOf } from "../../../src/teach/explorer/model/choices.ts";
@@ -24,20 +27,20 @@ export interface Moment {
     readonly server: string;
     readonly action: string;
     readonly guard: string;
-    /** Whether it is the formula that is false, or the step were possible without it. */
+    /** Whether this rule is the false formula, or the step would be possible without the rule. */
     readonly isForbiddenBy: (rule: string) => boolean;
   }[];
   /** The names in the panel of the step. */
-  readonly inSight: string;
+  readonly visibleText: string;
 }
 
 /** @param refused the impossible step that the panel shows in place of the one that was taken */
-export function momentAt(session: Session, place: number, refused?: string): Moment {
+export function momentAt(session: Session, position: number, refused?: string): Moment {
   const { path, spec: side } = session;
-  const frame = path.at(place);
+  const frame = path.at(position);
   const forgotten = frame.forgotten?.rule ?? null;
   const view = viewOf(frame.state, side.servers, side.names);
-  const option = refused === undefined ? null : refusedOption(session, place, refused);
+  const option = refused === undefined ? null : refusedOption(session, position, refused);
   const options = [...optionsOf(frame, side), ...(option === null ? [] : [option])];
   const asked = { spec: side, definitions, forgotten, now: frame.state, after: null };
   const impossible = options
@@ -51,7 +54,7 @@ export function momentAt(session: Session, place: number, refused?: string): Mom
     });
   const taken = frame.move?.kind === "step" ? frame.move.choice.action : "";
   const action = option?.choice.action ?? taken;
-  const inSight = [
+  const visibleText = [
     action,
     definitions.get(action)?.text,
     ...(option === null
@@ -62,24 +65,24 @@ export function momentAt(session: Session, place: number, refused?: string): Mom
   return {
     frame,
     view,
-    violated: [...path.fallenAt(place).keys()],
+    violated: [...path.violatedAt(position).keys()],
     impossible,
-    inSight: inSight.join(" "),
+    visibleText: visibleText.join(" "),
   };
 }
 
-function refusedOption(session: Session, place: number, words: string): Option {
+function refusedOption(session: Session, position: number, words: string): Option {
   const { path, spec } = session;
-  const move = moveOf(goTo(session, place), words);
+  const move = moveOf(goTo(session, position), words);
   if (move.kind !== "step") throw new Error(`${words} is not a step`);
-  const { state } = path.at(place);
-  return optionOf(path.at(place), spec, viewOf(state, spec.servers, spec.names), move.choice);
+  const { state } = path.at(position);
+  return optionOf(path.at(position), spec, viewOf(state, spec.servers, spec.names), move.choice);
 }
 
 const serversIn = (words: string): readonly string[] => words.match(/s\d/g) ?? [];
 
-/** A phrase, and whether what it says is so. */
-type Claim = readonly [phrase: RegExp, isSo: (moment: Moment, ...said: string[]) => boolean];
+/** A phrase, and a function that checks it. */
+type Claim = readonly [phrase: RegExp, isTrue: (moment: Moment, ...groups: string[]) => boolean];
 
 const SERVERS = "(s\\d(?:(?:, | and )s\\d)*)";
 
@@ -168,11 +171,12 @@ export function namesIn(text: string): ReadonlySet<string> {
   return new Set(text.match(/\b[A-Z][a-z]+(?:[A-Z][a-z]*)+\b/g));
 }
 
-/** The claims of a text, each with whether it is so. */
+/** The claims of a text, each with its truth. */
 export function claimsIn(text: string, moment: Moment): ReadonlyMap<string, boolean> {
   const found = new Map<string, boolean>();
-  for (const [phrase, isSo] of CLAIMS) {
-    for (const [claim, ...said] of text.matchAll(phrase)) found.set(claim, isSo(moment, ...said));
+  for (const [phrase, isTrue] of CLAIMS) {
+    for (const [claim, ...groups] of text.matchAll(phrase))
+      found.set(claim, isTrue(moment, ...groups));
   }
   for (const property of Object.keys(spec.properties)) {
     const isViolated = moment.violated.includes(property);
@@ -182,7 +186,7 @@ export function claimsIn(text: string, moment: Moment): ReadonlyMap<string, bool
       found.set(claim, isViolated === (verb === "is violated"));
     }
   }
-  // Who is told of a rule or an action looks for it on the page.
-  for (const name of namesIn(text)) found.set(name, moment.inSight.includes(name));
+  // A rule or an action that the text names must be visible on the page.
+  for (const name of namesIn(text)) found.set(name, moment.visibleText.includes(name));
   return found;
 }

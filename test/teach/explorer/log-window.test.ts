@@ -23,7 +23,7 @@ function mismatch(expected: ReturnType<typeof logOf>, actual: ReturnType<typeof 
   return divergence;
 }
 
-test("the first index that differs is the one that one side lacks, or has otherwise", () => {
+test("the first index that differs is missing on one side, or has another entry", () => {
   expect(differsAt(mismatch(logOf(16), logOf(15)))).toBe(16);
   expect(differsAt(mismatch(logOf(3), [...logOf(1), ...logOf(2, 2)]))).toBe(2);
   expect(differsAt(mismatch(logOf(3), logOf(3)))).toBeNull();
@@ -36,7 +36,7 @@ test("the index that differs is shown, before what the step changed", () => {
   expect(logWindow(stepOf(late), 16, 0).indexes).toContain(16);
 });
 
-test("one comes from where the step changed a log to its end, and back", () => {
+test("the window scrolls from the step's change to the end of the log, and back", () => {
   const step = stepOf(null, { log: [4, []] });
   const home = logWindow(step, 30, 0);
   expect(home).toMatchObject({ hasEarlier: true, hasLater: true });

@@ -1,5 +1,5 @@
 // Measures the explorer's page in Chromium: its start, a trace of 10,000 events, and scrubbing
-// through it. It is run by hand, since a time is no test: node test/teach/explorer/measure.mjs
+// through it. It is run by hand, since a time is not a test: node test/teach/explorer/measure.mjs
 // What `openTrace` and `scrub` do is done in the page.
 /// <reference lib="dom" />
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";

@@ -13,7 +13,7 @@ describe.skipIf(CHROMIUM === null)(
     const chromium = shownPage();
     let page: Page;
 
-    test("where the code makes no step, it says so and why, and claims nothing of its variables", async () => {
+    test("if the code refuses a step, the page says why, and marks none of its variables", async () => {
       page = await chromium.open();
       const input = page.locator("input[type=file]").first();
       await input.setInputFiles(join(SPEC, "counterexamples", "ForgetTakesCommands.ndjson"));
@@ -37,7 +37,7 @@ describe.skipIf(CHROMIUM === null)(
       expect(await page.locator(".why-not .reason").first().innerText()).toBe(
         "sent: The RequestVoteResponse to s1 has voteGranted true by the spec, false in the trace.",
       );
-      expect(await page.locator(".place").innerText()).toMatch(/step (\d+) of \1/);
+      expect(await page.locator(".position").innerText()).toMatch(/step (\d+) of \1/);
       await input.setInputFiles(valid);
       await page.locator(".banner").getByText("every one a step of the spec").waitFor();
       await input.setInputFiles(join(SPEC, "rules.json"));
@@ -47,14 +47,14 @@ describe.skipIf(CHROMIUM === null)(
         .waitFor();
     });
 
-    test("with a rule forgotten by the code alone, the two part before one’s eyes", async () => {
+    test("with a rule forgotten by the code alone, spec and code diverge", async () => {
       page = await chromium.open("#n=3&s=c-VoteIsFree.T1.T2");
       await page.getByRole("button", { name: "s2 HandleRequestVoteRequest from s1" }).click();
       await page.getByText("Here the spec and the code differ").waitFor();
       expect(await page.locator(".divergence").innerText()).toContain("VoteIsFree ✗ false");
     });
 
-    test("a divergence is told as the text report tells it, before its tables, and red is what speaks against it", async () => {
+    test("a divergence has the text report's explanation above its table, and only the rule that forbids it is red", async () => {
       for (const viewport of [
         { width: 1300, height: 900 },
         { width: 390, height: 844 },
@@ -63,22 +63,22 @@ describe.skipIf(CHROMIUM === null)(
         const file = join(SPEC, "counterexamples", "ForgetEntriesAgree.ndjson");
         await page.locator("input[type=file]").first().setInputFiles(file);
         await page.getByText("Here the spec and the code differ").waitFor();
-        const told = page.locator(".why-not");
-        expect(await told.locator("dt").allInnerTexts()).toEqual([
+        const explanation = page.locator(".why-not");
+        expect(await explanation.locator("dt").allInnerTexts()).toEqual([
           "why not",
           "instead",
           "looks like",
         ]);
         const [where, table] = await Promise.all(
-          [told, page.locator(".divergence table")].map((each) => each.boundingBox()),
+          [explanation, page.locator(".divergence table")].map((each) => each.boundingBox()),
         );
         expect((where?.y ?? 0) + (where?.height ?? 0)).toBeLessThanOrEqual(table?.y ?? 0);
-        const fact = await told.locator(".fact").first().boundingBox();
-        const rule = await told.locator(".reason").first().boundingBox();
+        const fact = await explanation.locator(".fact").first().boundingBox();
+        const rule = await explanation.locator(".reason").first().boundingBox();
         expect(fact?.x).toBeGreaterThan(rule?.x ?? 0);
-        const said = page.locator(".divergence .said");
-        expect((await said.allInnerTexts()).join()).toContain("TermIsStale → false");
-        expect(await said.locator(".against").allInnerTexts()).toEqual(["✗ true"]);
+        const answers = page.locator(".divergence .said");
+        expect((await answers.allInnerTexts()).join()).toContain("TermIsStale → false");
+        expect(await answers.locator(".against").allInnerTexts()).toEqual(["✗ true"]);
         expect(await page.locator(".rules-asked .true, .rules-asked .false").count()).toBe(0);
         const differs = await page.locator(".logs .differs").boundingBox();
         const logs = await page.locator(".logs").boundingBox();
@@ -88,7 +88,7 @@ describe.skipIf(CHROMIUM === null)(
       }
     });
 
-    test("a vote for nobody is nobody’s, as in the text report", async () => {
+    test("a null vote is shown as nobody, as in the text report", async () => {
       page = await chromium.open();
       const wrong = join(chromium.folder, "nobody.ndjson");
       const text = readFileSync(join(SPEC, "examples", "election.ndjson"), "utf8");

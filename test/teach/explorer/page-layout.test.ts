@@ -6,17 +6,17 @@ import { isLong } from "../../nightly.ts";
 import { PAGE_URL, shownPage } from "./shown-page.ts";
 
 /** Where the text of an element ends, before the elements in it. */
-function endOfItsWords(element: Element): number {
+function endOfOwnText(element: Element): number {
   const range = document.createRange();
   range.selectNode(element.firstChild as Node);
   return range.getBoundingClientRect().right;
 }
 
 /**
- * How far the numbers of a list stand from its titles. No rectangle tells where a number stands: it is
- * at the top of a word in its place.
+ * The vertical distance of each list number from its title. A list marker has no rectangle, so a
+ * temporary word at its position is measured.
  */
-function fromTheirNumbers(list: Element): readonly number[] {
+function numberOffsets(list: Element): readonly number[] {
   return [...list.querySelectorAll("li")].map((item) => {
     const title = item.querySelector("b")?.getBoundingClientRect().top ?? 0;
     const word = document.createElement("span");
@@ -49,14 +49,15 @@ function faultsOfSources(step: Element): readonly string[] {
   });
   return [
     ...(isBelow ? ["below the screen"] : []),
-    // A phone then makes the whole page as wide, and what sticks to its bottom is out of sight.
+    // A phone would then widen the whole page, and the controls at the bottom would be out of
+    // sight.
     ...(document.documentElement.scrollWidth > window.innerWidth ? ["wider than the screen"] : []),
     ...[...cut, ...covering].map((each) => each.textContent ?? ""),
   ];
 }
 
 /** In the dark only the colours differ. `npm run test:long` looks at the narrow page too. */
-const LOOKS = [
+const APPEARANCES = [
   ["light", 1440, null],
   ["dark", 1440, ["color-contrast"]],
   ...(isLong ? [["light", 390, null] as const] : []),
@@ -83,10 +84,10 @@ describe.skipIf(CHROMIUM === null)(`the layout of the page in Chromium${WITHOUT_
       const close = await list.getByRole("button", { name: "close" }).boundingBox();
       if (logs === null || next === null || close === null) throw new Error("they are not there");
       expect(logs.y + logs.height).toBeLessThanOrEqual(next.y);
-      // The heading's words, and a word where the number of a lesson stands beside its title.
-      const heading = await list.getByRole("heading", { level: 2 }).evaluate(endOfItsWords);
+      // The close button does not touch the heading, and each number is beside its title.
+      const heading = await list.getByRole("heading", { level: 2 }).evaluate(endOfOwnText);
       expect(close.x - heading).toBeGreaterThan(5);
-      const distances = await list.evaluate(fromTheirNumbers);
+      const distances = await list.evaluate(numberOffsets);
       expect(distances.length).toBe(LESSONS.length);
       expect(Math.max(...distances)).toBeLessThan(5);
     },
@@ -107,7 +108,7 @@ describe.skipIf(CHROMIUM === null)(`the layout of the page in Chromium${WITHOUT_
   test.each([
     [1280, 720],
     [1920, 1080],
-  ])("TLA+ stands as it is written at %i x %i, each value in sight", async (width, height) => {
+  ])("TLA+ does not wrap at %i x %i, and each value is visible", async (width, height) => {
     page = await chromium.open("#lesson=election&page=3", { width, height });
     await page.getByRole("button", { name: "Spec and code" }).click();
     const text = page.getByRole("region", { name: "The action in the specification" });
@@ -134,7 +135,7 @@ describe.skipIf(CHROMIUM === null)(`the layout of the page in Chromium${WITHOUT_
       for (let number = 1; number <= pages.length; number++) {
         page = await chromium.open(`#lesson=${id}&page=${number}`, { width, height });
         await page.evaluate(() =>
-          document.querySelector<HTMLElement>(".alone .source-toggle")?.click(),
+          document.querySelector<HTMLElement>(".lesson-only .source-toggle")?.click(),
         );
         expect(await page.locator(".step").evaluate(faultsOfSources), `${id} ${number}`).toEqual(
           [],
@@ -195,9 +196,9 @@ describe.skipIf(CHROMIUM === null)(`the layout of the page in Chromium${WITHOUT_
     ["add-server&page=3", "s4", "Learner"],
     ["joint-consensus&page=6", "s2", "removed"],
     ["add-server&page=1", "s4", "outside"],
-  ])("at %s, %s is drawn as: %s", async (place, server, standing) => {
-    page = await chromium.open(`#lesson=${place}`);
-    expect(await page.locator(`.stage [data-server=${server}]`).textContent()).toContain(standing);
+  ])("at %s, %s is drawn as: %s", async (lessonPage, server, roleLabel) => {
+    page = await chromium.open(`#lesson=${lessonPage}`);
+    expect(await page.locator(`.stage [data-server=${server}]`).textContent()).toContain(roleLabel);
   });
 
   test("the code of Figure 8 shows its rule, and no old message stays", async () => {
@@ -216,7 +217,7 @@ describe.skipIf(CHROMIUM === null)(`the layout of the page in Chromium${WITHOUT_
     ["a lesson", "#lesson=figure-8-forgotten&page=7"],
     ["the rules", "#n=3&s=f-VoteIsFree.T1.T2"],
   ])("axe finds nothing wrong with %s, light or dark, wide or narrow", async (_what, hash) => {
-    for (const [colorScheme, width, rules] of LOOKS) {
+    for (const [colorScheme, width, rules] of APPEARANCES) {
       page = await chromium.open(hash, { width, height: 850 });
       await page.emulateMedia({ colorScheme });
       if (hash.includes("T1")) await page.keyboard.press("3");

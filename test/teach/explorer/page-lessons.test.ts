@@ -16,27 +16,27 @@ const SIZES = [
 ] as const;
 
 /** So many lessons are read in one page, one after the other. */
-const AT_ONCE = 4;
+const LESSONS_PER_TEST = 4;
 const RUNS = (isLong ? SIZES : SIZES.slice(0, 1))
   .flatMap(
     ([width, height, scheme]) =>
       LESSONS.flatMap(({ id }, i) =>
-        i % AT_ONCE === 0 ? [[id, width, height, scheme, i] as const] : [],
+        i % LESSONS_PER_TEST === 0 ? [[id, width, height, scheme, i] as const] : [],
       ),
     // `npm test` reads the first lessons in a browser. It plays all of them without one.
   )
   .slice(0, isLong ? undefined : 1);
 
 /** Longer than the steps between any two pages take. */
-const A_WHILE = 60_000;
+const LONG_WAIT_MS = 60_000;
 
-/** What a reader has before them. */
+/** What is visible to a reader. */
 interface Seen {
   readonly text: string;
-  readonly fallen: readonly string[];
+  readonly violated: readonly string[];
   /** Rows of logs and buttons that are out of sight or covered, and labels under 12 px. */
   readonly faults: readonly string[];
-  /** The steps that were shown since one looked last. */
+  /** The steps that were shown since the last call of `look`. */
   readonly steps: readonly number[];
   readonly panel: string;
 }
@@ -65,12 +65,12 @@ function look(): Seen {
   const parts = all(`${rows}.turn button, .picks button, .options li > button`);
   const isBelow = (part: Element): boolean => part.closest(".left > .options") !== null;
   const labels = all(".stage text, .logs th, .logs td, .logs td > *");
-  const place = document.querySelector<HTMLElement>(".place");
-  const steps = new Set((place?.dataset.seen ?? "").split(" ").filter(Boolean).map(Number));
-  if (place !== null) place.dataset.seen = "";
+  const counter = document.querySelector<HTMLElement>(".position");
+  const steps = new Set((counter?.dataset.seen ?? "").split(" ").filter(Boolean).map(Number));
+  if (counter !== null) counter.dataset.seen = "";
   return {
     text: document.querySelector(".prose")?.textContent ?? "",
-    fallen: all(".lamp.fallen").map((lamp) => lamp.getAttribute("data-property") ?? ""),
+    violated: all(".lamp.violated").map((lamp) => lamp.getAttribute("data-property") ?? ""),
     faults: [
       ...covered.map((server) => `covered: ${server.textContent}`),
       ...parts
@@ -86,20 +86,20 @@ function look(): Seen {
 /** From here on, time passes only where a test says so, and the page notes each step that it shows. */
 async function prepare(page: Page): Promise<void> {
   await page.clock.install({ time: 0 });
-  await page.clock.pauseAt(A_WHILE);
+  await page.clock.pauseAt(LONG_WAIT_MS);
   await page.evaluate(noteSteps);
 }
 
 function noteSteps(): void {
-  const place = document.querySelector<HTMLElement>(".place");
-  if (place === null) throw new Error("the page shows no step");
+  const counter = document.querySelector<HTMLElement>(".position");
+  if (counter === null) throw new Error("the page shows no step");
   let former = "0";
   const note = (): void => {
-    const step = /\d+/.exec(place.textContent ?? "")?.[0] ?? "";
-    if (step !== former) place.dataset.seen = `${place.dataset.seen ?? ""} ${step}`;
+    const step = /\d+/.exec(counter.textContent ?? "")?.[0] ?? "";
+    if (step !== former) counter.dataset.seen = `${counter.dataset.seen ?? ""} ${step}`;
     former = step;
   };
-  new MutationObserver(note).observe(place, {
+  new MutationObserver(note).observe(counter, {
     characterData: true,
     childList: true,
     subtree: true,
@@ -117,7 +117,7 @@ describe.skipIf(CHROMIUM === null)(`the lessons in Chromium${WITHOUT_CHROMIUM}`,
   let page: Page;
 
   test.each(RUNS)(
-    "from %s on are read by keyboard at %i x %i, %s: no step is skipped, and all is in sight",
+    "the lessons from %s are read by keyboard at %i x %i, %s: no step is skipped, and nothing is hidden",
     async (first, width, height, colorScheme, begin) => {
       page = await chromium.open(begin === 0 ? "#n=3" : `#lesson=${first}`, { width, height });
       // Messages that move are seen by a test of their own, and by `npm run test:long` in each lesson.
@@ -125,24 +125,24 @@ describe.skipIf(CHROMIUM === null)(`the lessons in Chromium${WITHOUT_CHROMIUM}`,
       await page.emulateMedia({ colorScheme, reducedMotion });
       await page.evaluate(look);
       const faults: string[] = [];
-      for (const lesson of LESSONS.slice(begin, begin + AT_ONCE)) {
+      for (const lesson of LESSONS.slice(begin, begin + LESSONS_PER_TEST)) {
         const { id, pages } = lesson;
-        const { places } = playLesson(lesson);
+        const { positions } = playLesson(lesson);
         let expected: readonly string[] = [];
         let step = 0;
-        for (const [i, { text, fallen, question }] of pages.entries()) {
+        for (const [i, { text, violated, question }] of pages.entries()) {
           const where = `${id} ${i + 1}`;
           const note = (faultsThere: readonly string[]): void => {
             faults.push(...faultsThere.map((fault) => `${where}: ${fault}`));
           };
           if (begin === 0 || id !== first || i > 0) await page.keyboard.press("n");
-          await page.clock.runFor(A_WHILE);
+          await page.clock.runFor(LONG_WAIT_MS);
           const seen = await page.evaluate(look);
           expect(seen.text, where).toBe(text);
-          expected = fallen ?? expected;
-          expect([...seen.fallen].sort(), where).toEqual([...expected].sort());
+          expected = violated ?? expected;
+          expect([...seen.violated].sort(), where).toEqual([...expected].sort());
           // A lesson opens at its first page, and is played from there.
-          const length = (places[i] ?? 0) - step;
+          const length = (positions[i] ?? 0) - step;
           if (i > 0)
             expect(seen.steps, where).toEqual(Array.from({ length }, (_, j) => step + j + 1));
           step += length;
@@ -153,7 +153,7 @@ describe.skipIf(CHROMIUM === null)(`the lessons in Chromium${WITHOUT_CHROMIUM}`,
               .press("Enter");
             note((await page.evaluate(look)).faults);
           }
-          // What follows holds for one page of a lesson as for the next.
+          // The remaining checks are alike for all pages, so `npm test` makes them on one.
           if (i !== 1 && !isLong) continue;
           const message = page.locator("[data-message]").first();
           if ((await message.count()) > 0) {
@@ -195,12 +195,12 @@ describe.skipIf(CHROMIUM === null)(`the lessons in Chromium${WITHOUT_CHROMIUM}`,
     const last = lesson?.pages.at(-1);
     page = await chromium.open(`#lesson=lost-message&page=${lesson?.pages.length}`);
     await page.getByRole("button", { name: "See it go wrong" }).click();
-    await page.clock.runFor(A_WHILE);
+    await page.clock.runFor(LONG_WAIT_MS);
     await page.getByText(/Violated: .*Committed On Majority/).waitFor();
     expect(await page.locator(".stage").isVisible()).toBe(true);
     await page.getByRole("button", { name: "back to the lesson" }).click();
     expect(await page.locator(".prose").textContent()).toBe(last?.text);
-    expect(await page.locator(".lamp.fallen").count()).toBe(0);
+    expect(await page.locator(".lamp.violated").count()).toBe(0);
   });
 
   test("a message moves to its receiver before it is handled, unless less motion is asked for", async () => {

@@ -13,8 +13,8 @@ import { shownPage } from "./shown-page.ts";
 const SPEC = resolve(import.meta.dirname, "../../../spec");
 
 /** The properties whose lamps are red. */
-async function fallen(page: Page): Promise<readonly string[]> {
-  const lamps = page.locator(".lamp.fallen");
+async function violated(page: Page): Promise<readonly string[]> {
+  const lamps = page.locator(".lamp.violated");
   const names = await lamps.evaluateAll((all) =>
     all.map((each: { getAttribute(name: string): string | null }) =>
       each.getAttribute("data-property"),
@@ -39,14 +39,14 @@ describe.skipIf(CHROMIUM === null)(`the page in Chromium${WITHOUT_CHROMIUM}`, ()
     );
   });
 
-  test("Figure 8 turns red only with its rule forgotten, and says for what", async () => {
+  test("Figure 8 turns red only with its rule forgotten, and names the witness", async () => {
     const last = (id: string) => LESSONS.find((lesson) => lesson.id === id)?.pages.length;
     page = await chromium.open(`#lesson=figure-8&page=${last("figure-8")}`);
-    expect(await fallen(page)).toEqual([]);
+    expect(await violated(page)).toEqual([]);
     const forgotten = `#lesson=figure-8-forgotten&page=${last("figure-8-forgotten")}`;
     await chromium.open(forgotten);
     await page.getByText("Figure 8, without the rule").first().waitFor();
-    expect(await fallen(page)).toContain("StateMachineSafety");
+    expect(await violated(page)).toContain("StateMachineSafety");
     await page.getByRole("button", { name: /Leader Completeness/ }).click();
     await page.getByText("It is false for").waitFor();
     expect(await page.locator(".witness").innerText()).toContain("s = s5");
@@ -62,22 +62,22 @@ describe.skipIf(CHROMIUM === null)(`the page in Chromium${WITHOUT_CHROMIUM}`, ()
     page = await chromium.openAt(page.url());
     await page.getByText("step 40 of 40").waitFor();
     expect(await page.locator(".logs").innerText()).toBe(shown);
-    // And chance goes on as it would have.
+    // The link also has the state of the random generator.
     await page.keyboard.press("r");
     await page.getByText("step 50 of 50").waitFor();
   });
 
-  test("a search finds harm", async () => {
+  test("a search finds a violation", async () => {
     page = await chromium.open();
     await page.getByRole("button", { name: "Rules", exact: true }).click();
     await page.getByRole("checkbox", { name: "LogIsUpToDate" }).check();
     await page.getByRole("button", { name: "Find trouble from here" }).click();
-    await page.getByText(/ha(s|ve) fallen, \d+ steps on/).waitFor();
-    expect(await fallen(page)).not.toEqual([]);
+    await page.getByText(/(is|are) violated after \d+ steps/).waitFor();
+    expect(await violated(page)).not.toEqual([]);
     expect(await page.locator(".forgotten-note").innerText()).toContain("LogIsUpToDate");
   });
 
-  test("a search that is stopped says so; none is offered where nothing is lost", async () => {
+  test("a stopped search says so, and none is offered if the rule protects no property", async () => {
     page = await chromium.open();
     await page.getByRole("button", { name: "Rules", exact: true }).click();
     await page.getByRole("checkbox", { name: "ResponseIsOfThisTerm" }).check();
@@ -102,9 +102,9 @@ describe.skipIf(CHROMIUM === null)(`the page in Chromium${WITHOUT_CHROMIUM}`, ()
       expect(await page.locator(".forgotten-note").innerText()).toContain(rule);
       await page.getByRole("button", { name: "Pause" }).waitFor();
       const lost = rule === "VoteIsGranted" ? "ElectionSafety" : "CommittedOnMajority";
-      await page.locator(`.lamp.fallen[data-property="${lost}"]`).waitFor();
+      await page.locator(`.lamp.violated[data-property="${lost}"]`).waitFor();
       await page.getByRole("button", { name: "Play", exact: true }).waitFor();
-      expect(await page.locator(".place").innerText()).toMatch(/step (\d+) of \1/);
+      expect(await page.locator(".position").innerText()).toMatch(/step (\d+) of \1/);
       expect(await page.locator(".forgotten-note").innerText()).toContain(rule);
     },
   );
@@ -116,7 +116,7 @@ describe.skipIf(CHROMIUM === null)(`the page in Chromium${WITHOUT_CHROMIUM}`, ()
     const trace = { name, ...parseTrace(text, name), forgotten: "VoteIsFree" };
     writeFileSync(file, withTrace(emptyPage(), trace));
     page = await chromium.openAt(`file://${file}`);
-    await page.locator(`.lamp.fallen[data-property="ElectionSafety"]`).waitFor();
+    await page.locator(`.lamp.violated[data-property="ElectionSafety"]`).waitFor();
     await page.getByText("The spec and the code came to the same state").waitFor();
     expect(await page.locator(".forgotten-note").innerText()).toContain("VoteIsFree");
   });
@@ -192,7 +192,7 @@ describe.skipIf(CHROMIUM === null)(`the page in Chromium${WITHOUT_CHROMIUM}`, ()
     expect(shown.length).toBe(5);
   });
 
-  test("the keyboard goes on in a lesson that was chosen by it", async () => {
+  test("the keyboard focus moves into a lesson that was opened by keyboard", async () => {
     page = await chromium.open();
     await page.keyboard.press("l");
     await page.getByRole("button", { name: /^A split vote/ }).focus();
@@ -234,7 +234,7 @@ describe.skipIf(CHROMIUM === null)(`the page in Chromium${WITHOUT_CHROMIUM}`, ()
     await page.getByText("step 2 of 4").waitFor();
   });
 
-  test("is one file under 1.25 MB, book included, that asks for nothing", async () => {
+  test("is one file under 1.25 MB, book included, that makes no request", async () => {
     const text = await emptyPage();
     expect(Buffer.byteLength(text)).toBeLessThan(1_250_000);
     const file = join(chromium.folder, "page.html");

@@ -41,8 +41,8 @@ function wordsOf(svg: string): readonly string[] {
 function lesson(id: string, page: number): Session {
   const found = LESSONS.find((each) => each.id === id);
   if (found === undefined) throw new Error(id);
-  const { session, places } = playLesson(found);
-  return goTo(session, places.at(page) ?? 0);
+  const { session, positions } = playLesson(found);
+  return goTo(session, positions.at(page) ?? 0);
 }
 
 function linkTo({ spec, path, position }: Session): string {
@@ -82,7 +82,7 @@ describe.skipIf(CHROMIUM === null)(`a moment as a picture${WITHOUT_CHROMIUM}`, (
     for (const { message, isHeld } of frame.network.inFlight) {
       if (!isHeld) expect(words.some((each) => each.startsWith(messageLabel(message)))).toBe(true);
     }
-    for (const name of session.path.fallenAt(session.position).keys()) {
+    for (const name of session.path.violatedAt(session.position).keys()) {
       expect(words.join(" ").replaceAll(" ", "")).toContain(name);
     }
   });

@@ -3,7 +3,7 @@ import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
 import { formatLink, parseLink } from "../../../src/teach/explorer/model/link.ts";
 import { RecordedPath } from "../../../src/teach/explorer/model/recorded.ts";
-import { takenAnew } from "../../../src/teach/explorer/model/replay.ts";
+import { replayRecorded } from "../../../src/teach/explorer/model/replay.ts";
 import { makeAll, movesTo, newSession } from "../../../src/teach/explorer/model/session.ts";
 import { viewOf } from "../../../src/teach/explorer/model/view.ts";
 import { parseTrace } from "../../../src/trace/reader.ts";
@@ -20,7 +20,7 @@ test.each(["replication", "members"])(
   (name) => {
     const path = pathOf(`examples/${name}.ndjson`);
     expect(path.divergesAt).toBeNull();
-    expect(path.fallenAt(path.length - 1).size).toBe(0);
+    expect(path.violatedAt(path.length - 1).size).toBe(0);
     expect(path.stepAt(path.length - 1)).not.toBeNull();
   },
 );
@@ -37,7 +37,7 @@ test("a diverging trace ends at its divergence", () => {
 test("a link carries a recorded trace to the same moment, and none that diverges", () => {
   const recorded = pathOf("examples/replication.ndjson");
   const step = recorded.length - 5;
-  const session = takenAnew(recorded, step);
+  const session = replayRecorded(recorded, step);
   if (session === null) throw new Error("the page does not take its steps");
   const { path, position } = session;
   const moves = movesTo(path, path.length - 1);
@@ -52,7 +52,7 @@ test("a link carries a recorded trace to the same moment, and none that diverges
   const wrong = pathOf("examples/election.ndjson", (text) =>
     text.replace('"voteGranted":true', '"voteGranted":false'),
   );
-  expect(takenAnew(wrong, 1)).toBeNull();
+  expect(replayRecorded(wrong, 1)).toBeNull();
 });
 
 test("a message is not called lost where the trace ends right after it was sent", () => {

@@ -3,7 +3,7 @@ import { readSources } from "../../../src/support/page.mjs";
 import { type SearchResult, search } from "../../../src/teach/explorer/model/search/search.ts";
 import {
   frameOf,
-  make,
+  makeMove,
   newSession,
   type Session,
 } from "../../../src/teach/explorer/model/session.ts";
@@ -11,15 +11,16 @@ import type { RuleWords, Sources } from "../../../src/teach/explorer/model/sourc
 import { RULE } from "../../../src/trace/protocol/index.ts";
 
 const sources: Sources = readSources();
-/** Of others the harm takes up to a million steps to find: LOCKSTEP_SEARCH=all looks for it too. */
-const SOON = ["VoteIsFree", "IsMajority", "LogIsUpToDate"];
+/** For other rules the search takes up to a million steps. LOCKSTEP_SEARCH=all tests those too. */
+const QUICKLY_FOUND = ["VoteIsFree", "IsMajority", "LogIsUpToDate"];
 const isAll = process.env.LOCKSTEP_SEARCH === "all";
 const harmful = sources.rules.filter(
   ({ name, lost }) =>
-    lost !== null && (isAll ? RULE[name].module !== "RaftMembership" : SOON.includes(name)),
+    lost !== null &&
+    (isAll ? RULE[name].module !== "RaftMembership" : QUICKLY_FOUND.includes(name)),
 );
 
-/** What only says in other words which rule is forgotten: no search ends there. */
+/** These properties only restate the forgotten rule, so a search does not end at them. */
 const RESTATEMENTS = [
   "OneVoteATerm",
   "TermGrows",
@@ -31,26 +32,26 @@ const RESTATEMENTS = [
 ];
 
 function without(rule: string): Session {
-  const begun = make(newSession(3), { kind: "forget", forgotten: { rule, where: "both" } });
+  const begun = makeMove(newSession(3), { kind: "forget", forgotten: { rule, where: "both" } });
   if (typeof begun === "string") throw new Error(begun);
   return begun;
 }
 
-async function find(rule: RuleWords, mostSteps: number, seed = 1): Promise<SearchResult> {
+async function find(rule: RuleWords, maxSteps: number, seed = 1): Promise<SearchResult> {
   const session = without(rule.name);
-  return await search({ session, rule, seed, breathe: ({ steps }) => steps < mostSteps });
+  return await search({ session, rule, seed, yieldControl: ({ steps }) => steps < maxSteps });
 }
 
 describe("a search from the beginning, with a rule forgotten", () => {
   test.each(harmful.map((rule) => [rule.name, rule] as const))(
-    "finds the harm of %s, and both sides take the same steps",
+    "finds a violation without %s, and spec and code take the same steps",
     async (_name, rule) => {
       const { found } = await find(rule, 3_000_000);
       if (found === null) throw new Error("nothing found");
       const { session, broken } = found;
       expect(frameOf(session).forgotten?.rule).toBe(rule.name);
       expect(session.path.divergesAt).toBeNull();
-      expect([...session.path.fallenAt(session.position).keys()]).toEqual(
+      expect([...session.path.violatedAt(session.position).keys()]).toEqual(
         expect.arrayContaining([...broken]),
       );
       expect(broken.filter((name) => !RESTATEMENTS.includes(name))).not.toEqual([]);
@@ -73,7 +74,7 @@ describe("a search from the beginning, with a rule forgotten", () => {
     expect(movesOf(again)).toEqual(movesOf(once));
   });
 
-  test("ends when it is told to, with nothing found where nothing is lost", async () => {
+  test("stops on request, and finds nothing if the rule protects no property", async () => {
     const cost = sources.rules.find(({ name }) => name === "MatchIndexAfter");
     if (cost === undefined) throw new Error("there is no such rule");
     const { found, walks, steps } = await find(cost, 12_000);

@@ -12,11 +12,11 @@ export interface ShownPage {
   /** A folder for what a test writes; it is removed at the end. */
   readonly folder: string;
   /**
-   * Shows what a link's hash says, in a tab that the tests of a file share: to load the page takes
-   * longer than most of them. Nothing may go wrong in it.
+   * Opens a link's hash in a tab that the tests of a file share, because loading the page takes
+   * longer than most tests. An error in the page fails the test.
    */
   open(hash?: string, viewport?: { width: number; height: number }): Promise<Page>;
-  /** Opens an address in a tab of its own, and tells of what it asks for. */
+  /** Opens an address in a new tab, and reports each of its requests. */
   openAt(url: string, onRequest?: (url: string) => void): Promise<Page>;
 }
 
@@ -26,7 +26,7 @@ export const PAGE_URL: string = pathToFileURL(PAGE).href;
 const WIDE = { width: 1440, height: 900 };
 
 /** Shows another execution as a link does, whatever was done on the page before. */
-function showAnew(hash: string): void {
+function resetAndShow(hash: string): void {
   for (const each of document.querySelectorAll("details[open]")) each.removeAttribute("open");
   if (document.activeElement instanceof HTMLElement) document.activeElement.blur();
   window.history.replaceState(null, "", hash);
@@ -34,9 +34,9 @@ function showAnew(hash: string): void {
 }
 
 /**
- * Has the page for the tests of the surrounding `describe`.
+ * Provides the page to the tests of the surrounding `describe`.
  *
- * @param prepare what is done to the shared tab once it is loaded
+ * @param prepare is called with the shared tab after it has loaded
  */
 export function shownPage(prepare: (page: Page) => Promise<void> = async () => {}): ShownPage {
   let folder = "";
@@ -72,9 +72,9 @@ export function shownPage(prepare: (page: Page) => Promise<void> = async () => {
     },
     open: async (hash = "#n=3", viewport = WIDE) => {
       await shared.setViewportSize(viewport);
-      // What moves takes the processor's time.
+      // Animations cost CPU time.
       await shared.emulateMedia({ colorScheme: "light", reducedMotion: "reduce" });
-      await shared.evaluate(showAnew, hash);
+      await shared.evaluate(resetAndShow, hash);
       return shared;
     },
     openAt: async (url, onRequest) => {

@@ -5,7 +5,7 @@ import { firstFrame, nextFrame } from "../../../src/teach/explorer/model/frame.t
 import { SpecSide } from "../../../src/teach/explorer/model/spec-side.ts";
 import { tracedOf, viewOf } from "../../../src/teach/explorer/model/view.ts";
 
-test("what the spec allows the code takes, and both come to the same state", () => {
+test("the code takes each step that the spec allows, and both reach the same state", () => {
   for (let seed = 1; seed <= 6; seed++) {
     const servers = ["s1", "s2", "s3"];
     const spec = new SpecSide(servers);

@@ -1,12 +1,12 @@
 /** Lessons on what a client gets when the leader dies: section 8. */
 
 import type { Lesson } from "./lesson.ts";
-import { elected, LED, sent } from "./moves.ts";
+import { elected, S1_LEADS, sent } from "./moves.ts";
 
 /**
- * A leader takes a command, which comes to an index of its log, and commits it with one follower.
+ * A leader appends a command at an index, and commits it with one follower.
  *
- * @param entries how many it sends: all, to a follower that may lack earlier ones
+ * @param entries how many it sends. A follower that may lack earlier entries gets all of them.
  */
 function committed(
   leader: string,
@@ -31,7 +31,7 @@ export const leaderDies: Lesson = {
   servers: 3,
   pages: [
     {
-      moves: [...LED, "s1 ClientRequest x=1", "crash s1"],
+      moves: [...S1_LEADS, "s1 ClientRequest x=1", "crash s1"],
       text: "A client sends x=1 to the leader. s1 appends the command, and dies before it sends it to anybody. “x=1” is on s1, and s1 is down. The client gets no answer.",
       clients: [{ server: "s1", command: "x=1", answer: null }],
       question: {
@@ -116,7 +116,7 @@ export const leaderDies: Lesson = {
         { server: "s3", command: "x=2", answer: "done" },
         { server: "s3", command: "x=3", answer: "done" },
       ],
-      fallen: [],
+      violated: [],
     },
   ],
 };
@@ -129,7 +129,7 @@ export const sessions: Lesson = {
   servers: 3,
   pages: [
     {
-      moves: [...LED, ...committed("s1", "s2", "open:A", 1), "s1 Apply 1"],
+      moves: [...S1_LEADS, ...committed("s1", "s2", "open:A", 1), "s1 Apply 1"],
       text: "A client opens a session, which we call A. That is a command too: “open:A” is on s1 and s2, committed and applied. From now on the client numbers its commands.",
       clients: [{ server: "s1", command: "open:A", answer: "session A" }],
     },
@@ -189,7 +189,7 @@ export const sessions: Lesson = {
         { server: "s2", command: "A1:x=1", answer: "done" },
         { server: "s2", command: "x=2", answer: "done" },
       ],
-      fallen: [],
+      violated: [],
     },
   ],
 };

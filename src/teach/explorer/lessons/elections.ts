@@ -221,7 +221,7 @@ export const rememberedVote: Lesson = {
     {
       moves: ["crash s2", "s2 Restart"],
       text: "s2 crashes and restarts. s2 is a follower in term 1. It remembers the term, but not its vote. One Vote A Term is violated, since a vote was taken back. It has done no harm yet.",
-      fallen: ["OneVoteATerm"],
+      violated: ["OneVoteATerm"],
       question: {
         ask: "Next, s3 starts an election in term 1 too, since it has not heard of s1. It asks s2 for its vote. What does s2 do?",
         answers: [
@@ -251,7 +251,7 @@ export const rememberedVote: Lesson = {
     {
       moves: ["s3 HandleRequestVoteResponse s2", "s3 BecomeLeader"],
       text: "s3 leads term 1, and s1 still leads term 1. Election Safety is violated. Press its lamp to see the formula and the two elections. This is why a server writes its vote to disk before it sends it.",
-      fallen: ["OneVoteATerm", "ElectionSafety"],
+      violated: ["OneVoteATerm", "ElectionSafety"],
     },
   ],
 };

@@ -1,7 +1,7 @@
 /** Logs that differ, and who may lead then. */
 
 import type { Lesson } from "./lesson.ts";
-import { elected, LED, sent } from "./moves.ts";
+import { elected, S1_LEADS, sent } from "./moves.ts";
 
 export const figure7: Lesson = {
   id: "figure-7",
@@ -12,7 +12,7 @@ export const figure7: Lesson = {
   pages: [
     {
       moves: [
-        ...LED,
+        ...S1_LEADS,
         "s1 ClientRequest a",
         "s1 SendAppendEntries s2",
         "s1 SendAppendEntries s3",

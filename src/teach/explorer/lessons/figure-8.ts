@@ -30,10 +30,10 @@ const PART_C_ELECTION = [
   ...elected("s1", "s2", "s3", "s4"),
 ];
 
-/** It goes on replicating x, which is then on s1, s2 and s3: a majority. */
+/** It replicates x further. Then x is on s1, s2 and s3: a majority. */
 const PART_C_REPLICATION = sent("s1", ["s2", "s3"], "0+1");
 
-/** s1 crashes; s5 is back, hears of term 3, and stands in term 4. */
+/** s1 crashes; s5 is back, hears of term 3, and is a candidate in term 4. */
 const S5_RETURNS = ["crash s1", "s5 Restart", "s5 HandleRequestVoteRequest s1", "s5 Timeout"];
 
 const S5_ELECTED = [
@@ -122,7 +122,7 @@ export const figure8: Lesson = {
     {
       moves: [],
       text: "Every lamp is green. No server had committed x, and no client was told that it was done. So nothing was lost. The next lesson takes the same steps without the rule.",
-      fallen: [],
+      violated: [],
     },
   ],
 };
@@ -145,7 +145,7 @@ export const figure8Forgotten: Lesson = {
     {
       moves: ["s1 AdvanceCommitIndex 1"],
       text: "This time s1 can take the step AdvanceCommitIndex: it counts 3 of 5 servers, and commits x. The commit index of s1 is 1. Only Own Term Is Counted is violated: it states the rule that we removed. Nothing is lost yet.",
-      fallen: ["OnlyOwnTermIsCounted"],
+      violated: ["OnlyOwnTermIsCounted"],
     },
     {
       moves: ["s1 Apply 1"],
@@ -176,12 +176,12 @@ export const figure8Forgotten: Lesson = {
     {
       moves: [...S5_RETURNS, ...S5_ELECTED],
       text: "(d) s1 crashes, and the others elect s5. s5 leads term 4, and its log lacks an entry that is committed. Leader Completeness is violated. Press its lamp to see for which leader and index.",
-      fallen: ["OnlyOwnTermIsCounted", "LeaderCompleteness"],
+      violated: ["OnlyOwnTermIsCounted", "LeaderCompleteness"],
     },
     {
       moves: S5_OVERWRITES,
       text: "s5 overwrites x on s2 and s3. Now “x” is on s1, and s1 is down. Committed On Majority is violated too.",
-      fallen: ["OnlyOwnTermIsCounted", "LeaderCompleteness", "CommittedOnMajority"],
+      violated: ["OnlyOwnTermIsCounted", "LeaderCompleteness", "CommittedOnMajority"],
     },
     {
       moves: [
@@ -191,7 +191,7 @@ export const figure8Forgotten: Lesson = {
         "s5 Apply 1",
       ],
       text: "s5 commits and applies y at index 1, where s1 has applied x. The two state machines differ for good. State Machine Safety is violated, and clients rely on it. So a leader counts copies only for entries of its own term. Older entries are committed together with those.",
-      fallen: [
+      violated: [
         "OnlyOwnTermIsCounted",
         "LeaderCompleteness",
         "CommittedOnMajority",
@@ -253,7 +253,7 @@ export const figure8Saved: Lesson = {
         "s3 HandleRequestVoteRequest s5",
       ],
       text: "Now (d) cannot happen. s5 restarts and asks for votes in term 4. s2 and s3 refuse. LogIsUpToDate is false: their last entry is of term 3, and that of s5 is of term 2. s4 has voted for s5, but 2 of 5 votes is no majority. Every lamp is green, and this time x is safe.",
-      fallen: [],
+      violated: [],
     },
   ],
 };

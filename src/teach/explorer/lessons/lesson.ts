@@ -1,12 +1,12 @@
-/** What a lesson is: a recorded execution, and what is to be seen at its steps. */
+/** A lesson is a scripted execution, with a page of text at some of its steps. */
 
-/** Something to think about before going on. */
+/** A question with answers to choose from. */
 export interface Question {
   readonly ask: string;
   readonly answers: readonly {
     readonly text: string;
     readonly isRight: boolean;
-    /** Said once the answer was given. */
+    /** Shown after this answer is chosen. */
     readonly because: string;
   }[];
 }
@@ -20,20 +20,23 @@ export interface Client {
 }
 
 export interface LessonPage {
-  /** The moves that lead here from the page before, in the words of model/script.ts. */
+  /** The moves that lead here from the page before, in the notation of model/script.ts. */
   readonly moves: readonly string[];
   readonly text: string;
-  /** A step that is impossible here, in the same words: its guards are shown in place of the last step. */
+  /**
+   * A step that is impossible here, in the same notation. Its guards are shown in place of the last
+   * step.
+   */
   readonly refused?: string;
   /** At most two. */
   readonly clients?: readonly Client[];
   readonly question?: Question;
-  /** A rule: the page offers to play what TLC found without it. */
+  /** The name of a rule. The page offers to play TLC's counterexample without that rule. */
   readonly counterexample?: string;
-  /** Whether the page leads to the manual. */
+  /** Whether the page links to the manual. */
   readonly hasManual?: boolean;
-  /** The properties that have fallen here; none where it does not say. */
-  readonly fallen?: readonly string[];
+  /** The properties that are violated here. By default, those of the page before. */
+  readonly violated?: readonly string[];
 }
 
 export interface Lesson {
@@ -45,7 +48,7 @@ export interface Lesson {
   readonly servers: number;
   /** How many of them vote at first, in a lesson on changes of the members. */
   readonly voters?: number;
-  /** Whether the drawing of the servers gives its room to long logs. */
+  /** Whether the drawing of the servers is hidden, to make room for long logs. */
   readonly showsOnlyLogs?: boolean;
   readonly pages: readonly LessonPage[];
 }

@@ -1,11 +1,11 @@
 /** Lessons on changes of the members: section 6, and the flaw that was found in 2015. */
 
 import type { Lesson } from "./lesson.ts";
-import { elected, LED, sent } from "./moves.ts";
+import { elected, S1_LEADS, sent } from "./moves.ts";
 
 /** s1 leads term 1 of three voters, and its first entry is committed. */
-const BEGUN = [
-  ...LED,
+const FIRST_ENTRY_COMMITTED = [
+  ...S1_LEADS,
   "s1 ClientRequest x",
   ...sent("s1", ["s2", "s3"]),
   "s1 AdvanceCommitIndex 1",
@@ -20,7 +20,7 @@ export const addedServer: Lesson = {
   voters: 3,
   pages: [
     {
-      moves: [...BEGUN],
+      moves: [...FIRST_ENTRY_COMMITTED],
       text: "s1 leads term 1. Its cluster has three members. “x” is on s1, s2 and s3. s4 is new: it is outside of the cluster, and its log is empty.",
       question: {
         ask: "Why not give s4 a vote at once?",
@@ -69,7 +69,7 @@ export const addedServer: Lesson = {
         "s1 AdvanceCommitIndex 3",
       ],
       text: "s1, s2 and s4 have the entry: 3 of 4, a majority. The commit index of s1 is 3, and s4 is a full member. A server is removed in the same way.",
-      fallen: [],
+      violated: [],
     },
   ],
 };
@@ -83,7 +83,7 @@ export const jointConsensus: Lesson = {
   voters: 3,
   pages: [
     {
-      moves: [...BEGUN],
+      moves: [...FIRST_ENTRY_COMMITTED],
       text: "s1 leads term 1. s2 and s3 run on old machines. s4 and s5 are to take their place, both at once.",
     },
     {
@@ -134,7 +134,7 @@ export const jointConsensus: Lesson = {
         "s1 AdvanceCommitIndex 3",
       ],
       text: "The leader ends the joint phase with an entry that has the new voters alone. s1 and s4 have it: 2 of 3, a majority. s2 and s3 can be switched off.",
-      fallen: [],
+      violated: [],
     },
   ],
 };
@@ -148,18 +148,18 @@ export const withoutJoint: Lesson = {
   voters: 3,
   pages: [
     {
-      moves: [...BEGUN, "forget IsOneVoterApart"],
+      moves: [...FIRST_ENTRY_COMMITTED, "forget IsOneVoterApart"],
       text: "The same cluster, with one rule removed from the specification and from the code: IsOneVoterApart. A leader may now replace several voters in one step.",
     },
     {
       moves: ["s1 ChangeConfiguration s1,s4,s5"],
       text: "s1 replaces s2 and s3 by s4 and s5. It uses the new members at once. s2 and s3 have not heard of the change, and use the old ones. Successive Majorities Meet is violated: the old and the new members can now decide without each other.",
-      fallen: ["SuccessiveMajoritiesMeet"],
+      violated: ["SuccessiveMajoritiesMeet"],
     },
     {
       moves: [...sent("s1", ["s4"], "0+2"), "s1 AdvanceCommitIndex 2"],
       text: "s1 and s4 have the entry: 2 of 3, a majority of the new members. The commit index of s1 is 2. Committed Is Durable is violated: s2 and s3 can elect a leader that lacks the entry.",
-      fallen: ["SuccessiveMajoritiesMeet", "CommittedIsDurable"],
+      violated: ["SuccessiveMajoritiesMeet", "CommittedIsDurable"],
       question: {
         ask: "Next, s2 hears from no leader, and starts an election. Whose votes does it need?",
         answers: [
@@ -185,7 +185,7 @@ export const withoutJoint: Lesson = {
     {
       moves: elected("s2", "s3"),
       text: "s3 has voted for s2. s2 leads term 2, and lacks an entry that is committed. Leader Completeness is violated. The majorities s1, s4 and s2, s3 have no server in common.",
-      fallen: ["SuccessiveMajoritiesMeet", "CommittedIsDurable", "LeaderCompleteness"],
+      violated: ["SuccessiveMajoritiesMeet", "CommittedIsDurable", "LeaderCompleteness"],
     },
   ],
 };
@@ -199,7 +199,7 @@ export const flawOf2015: Lesson = {
   voters: 4,
   pages: [
     {
-      moves: [...BEGUN, ...sent("s1", ["s4"], "0+1")],
+      moves: [...FIRST_ENTRY_COMMITTED, ...sent("s1", ["s4"], "0+1")],
       text: "Raft’s author described a simpler way: change one voter at a time, without a joint phase. In 2015 he found a flaw in it. s1 leads term 1 of four servers. “x” is on s1, s2, s3 and s4.",
     },
     {
@@ -252,12 +252,12 @@ export const flawOf2015: Lesson = {
         "s2 AdvanceCommitIndex 2",
       ],
       text: "Now without the rule. s2 removes s1, and sends the entry to s3. Of its members s2, s3 and s4, 2 of 3 have it: a majority. The commit index of s2 is 2. Committed Is Durable is violated: s1 and s4 can elect a leader that lacks the entry.",
-      fallen: ["CommittedIsDurable"],
+      violated: ["CommittedIsDurable"],
     },
     {
       moves: elected("s1", "s4"),
       text: "s1 starts an election. Its members are s1, s3 and s4, and s4 has voted for s1: 2 of 3, a majority. s1 leads term 3, and lacks the entry that s2 committed. Leader Completeness is violated.",
-      fallen: ["CommittedIsDurable", "LeaderCompleteness"],
+      violated: ["CommittedIsDurable", "LeaderCompleteness"],
     },
   ],
 };

@@ -1,6 +1,6 @@
-/** Exchanges of messages that many lessons have, in the words of model/script.ts. */
+/** Exchanges of messages that many lessons use, in the notation of model/script.ts. */
 
-/** A candidate stands, and is elected with these votes besides its own. */
+/** A server times out, and is elected with these votes besides its own. */
 export function elected(candidate: string, ...voters: readonly string[]): readonly string[] {
   return [
     `${candidate} Timeout`,
@@ -10,7 +10,10 @@ export function elected(candidate: string, ...voters: readonly string[]): readon
   ];
 }
 
-/** A leader sends entries to followers, which acknowledge them; without a slice, what each lacks. */
+/**
+ * A leader sends entries to followers, and they acknowledge them. By default it sends what each
+ * lacks.
+ */
 export function sent(leader: string, followers: readonly string[], slice = ""): readonly string[] {
   return [
     ...followers.map((follower) => `${leader} SendAppendEntries ${follower} ${slice}`.trim()),
@@ -20,4 +23,4 @@ export function sent(leader: string, followers: readonly string[], slice = ""): 
 }
 
 /** s1 leads term 1 with the votes of s2 and s3. */
-export const LED = elected("s1", "s2", "s3");
+export const S1_LEADS = elected("s1", "s2", "s3");

@@ -1,7 +1,7 @@
 /** A lesson on what pre-votes prevent: section 9.6 of Ongaro's dissertation. */
 
 import type { Lesson } from "./lesson.ts";
-import { elected, LED } from "./moves.ts";
+import { elected, S1_LEADS } from "./moves.ts";
 
 export const disturbance: Lesson = {
   id: "pre-vote",
@@ -11,7 +11,7 @@ export const disturbance: Lesson = {
   servers: 3,
   pages: [
     {
-      moves: [...LED, "partition s1 s2 | s3"],
+      moves: [...S1_LEADS, "partition s1 s2 | s3"],
       text: "s1 leads term 1, and s3 is cut off. The others work well without it.",
     },
     {
@@ -48,7 +48,7 @@ export const disturbance: Lesson = {
     {
       moves: elected("s1", "s2"),
       text: "s1 leads term 5. Nothing was lost but time. A pre-vote saves that time too: before a server begins a new term, it asks the others whether they would vote for it. Those that hear from a leader say no, so s3 would have stayed in term 1. The servers of “lockstep serve” ask first.",
-      fallen: [],
+      violated: [],
     },
     {
       moves: [],

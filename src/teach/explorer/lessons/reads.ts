@@ -112,7 +112,7 @@ export const reads: Lesson = {
       ],
       text: "The client asks s2. s2 asks the others whether it still leads, and s3 confirms it. So no other leader had committed a newer value when the client asked. MayAnswer is true: s2 has applied index 2. On s2, x is 2, and that is the answer. Nothing was written to the log. One such round is enough for all reads that wait.",
       clients: [{ server: "s2", command: "x?", answer: "x is 2" }],
-      fallen: [],
+      violated: [],
     },
     {
       moves: [
@@ -124,7 +124,7 @@ export const reads: Lesson = {
         "forget ConfirmersOf",
       ],
       text: "The same again, with one rule removed: ConfirmersOf. Without it, a leader answers without being confirmed. s2 is cut off. s3 leads term 3, and has committed x=3.",
-      fallen: [],
+      violated: [],
     },
     {
       moves: ["s2 ReadRequest 2 2", "s2 AnswerRead 2 2"],
@@ -133,7 +133,7 @@ export const reads: Lesson = {
         { server: "s2", command: "x?", answer: "x is 2" },
         { server: "s3", command: "x=3", answer: "done" },
       ],
-      fallen: ["ReadsSeeWhatWasCommitted"],
+      violated: ["ReadsSeeWhatWasCommitted"],
     },
   ],
 };

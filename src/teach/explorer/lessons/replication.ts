@@ -1,7 +1,7 @@
 /** Lessons on log replication, sections 5.3 and 5.4. */
 
 import type { Lesson } from "./lesson.ts";
-import { elected, LED, sent } from "./moves.ts";
+import { elected, S1_LEADS, sent } from "./moves.ts";
 
 export const replication: Lesson = {
   id: "replication",
@@ -11,7 +11,7 @@ export const replication: Lesson = {
   servers: 3,
   pages: [
     {
-      moves: [...LED],
+      moves: [...S1_LEADS],
       text: "s1 leads term 1. A client asks it to execute the command x1.",
       clients: [{ server: "s1", command: "x1", answer: null }],
     },
@@ -83,7 +83,7 @@ export const slowFollower: Lesson = {
   servers: 3,
   pages: [
     {
-      moves: [...LED, "partition s1 s2 | s3"],
+      moves: [...S1_LEADS, "partition s1 s2 | s3"],
       text: "s1 leads term 1, and s3 is cut off. 2 of 3 servers are a majority, so the cluster continues to work.",
     },
     {
@@ -141,7 +141,7 @@ export const lostMessage: Lesson = {
   servers: 3,
   pages: [
     {
-      moves: [...LED, "s1 ClientRequest x1", "s1 SendAppendEntries s2"],
+      moves: [...S1_LEADS, "s1 ClientRequest x1", "s1 SendAppendEntries s2"],
       text: "The leader sends its entry to s2. “x1” is on s1.",
     },
     {
@@ -203,7 +203,7 @@ export const deposedTail: Lesson = {
   servers: 3,
   pages: [
     {
-      moves: [...LED, "partition s1 | s2 s3", "s1 ClientRequest a", "s1 ClientRequest b"],
+      moves: [...S1_LEADS, "partition s1 | s2 s3", "s1 ClientRequest a", "s1 ClientRequest b"],
       text: "s1 leads term 1. It has just been cut off, and does not know that. It accepts two commands. “a” is on s1. “b” is on s1.",
     },
     {

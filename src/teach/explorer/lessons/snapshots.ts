@@ -79,7 +79,7 @@ export const snapshots: Lesson = {
     {
       moves: ["crash s3", "s3 Restart"],
       text: "s3 crashes and restarts. Its snapshot and its log were on its disk. Everything in a snapshot is committed, so the commit index of s3 is 2. Without a snapshot it would be 0. s3 still has the third entry, but no longer knows that it is committed. The leader will tell it.",
-      fallen: [],
+      violated: [],
     },
   ],
 };

@@ -1,7 +1,7 @@
 /** The first lesson: the problem that Raft solves, section 2. */
 
 import type { Lesson } from "./lesson.ts";
-import { elected, LED, sent } from "./moves.ts";
+import { elected, S1_LEADS, sent } from "./moves.ts";
 
 export const whyConsensus: Lesson = {
   id: "why",
@@ -12,7 +12,7 @@ export const whyConsensus: Lesson = {
   pages: [
     {
       moves: [
-        ...LED,
+        ...S1_LEADS,
         "s1 ClientRequest x=1",
         ...sent("s1", ["s2", "s3"]),
         "s1 AdvanceCommitIndex 1",

@@ -1,4 +1,4 @@
-/** The same function, which computes its result only once for the same object. */
+/** Caches a function's result for each object that is its first argument. */
 export function cached<Key extends object, Rest extends unknown[], Result>(
   compute: (key: Key, ...rest: Rest) => Result,
 ): (key: Key, ...rest: Rest) => Result {

@@ -12,7 +12,7 @@ export class CallsPath extends Path {
   readonly spec: SpecSide;
   readonly length: number;
   readonly divergesAt: number | null;
-  readonly fallen = new Map<string, number>();
+  readonly violated = new Map<string, number>();
   readonly #initial;
   readonly #flights;
 
@@ -27,13 +27,13 @@ export class CallsPath extends Path {
     this.#flights = flightsOf(calls.map(({ event }) => event));
   }
 
-  at(place: number): Frame {
-    const step = this.stepAt(place);
+  at(position: number): Frame {
+    const step = this.stepAt(position);
     return {
       state: this.#initial,
-      view: this.#viewAt(place),
+      view: this.#viewAt(position),
       cluster: null,
-      network: networkAt(this.#flights, place, this.length - 1),
+      network: networkAt(this.#flights, position, this.length - 1),
       timers: new Map(),
       seqs: new Map(),
       forgotten: null,
@@ -43,24 +43,24 @@ export class CallsPath extends Path {
     };
   }
 
-  stepAt(place: number): TakenStep | null {
-    const event = this.recording.calls[place - 1]?.event;
+  stepAt(position: number): TakenStep | null {
+    const event = this.recording.calls[position - 1]?.event;
     if (event === undefined) return null;
     const received = this.#flights.get(event.received ?? "")?.message ?? null;
     return { event, received, calls: null, divergence: null, trace: null };
   }
 
-  termAt(place: number, server: string): number {
-    return this.#viewAt(place).servers.get(server)?.currentTerm ?? 0;
+  termAt(position: number, server: string): number {
+    return this.#viewAt(position).servers.get(server)?.currentTerm ?? 0;
   }
 
-  #viewAt(place: number): ClusterView {
+  #viewAt(position: number): ClusterView {
     const { initial, calls } = this.recording;
     const empty = viewOf(this.#initial, this.spec.servers, this.spec.names).servers;
     const servers = new Map(
       [...empty].map(([id, state]) => [id, { ...state, log: [] as ShownEntry[] }]),
     );
-    for (const change of [...initial, ...calls.slice(0, place)]) {
+    for (const change of [...initial, ...calls.slice(0, position)]) {
       const state = servers.get(change.server);
       if (state !== undefined) changeLog(Object.assign(state, change.variables).log, change);
     }

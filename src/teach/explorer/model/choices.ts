@@ -10,19 +10,21 @@ import { envelopeOf } from "./network.ts";
 import type { SpecSide } from "./spec-side.ts";
 import { type ClusterView, type ViewedServer, viewOf } from "./view.ts";
 
-/** A step that one may want to take. */
+/** A step that the user may choose. */
 export interface Option {
   readonly choice: Choice;
-  /** The event of the step, without what would come of it. */
+  /** The event of the step, with its parameters but without its results. */
   readonly event: TraceEvent;
   readonly message: TraceMessage | null;
-  /** Whether the spec allows it, with the rule forgotten that is. */
+  /** Whether the spec allows it. A forgotten rule is not applied. */
   readonly isAllowed: boolean;
-  /** Why the stage does not, whatever the spec says: a partition, a server that is down. */
+  /** What blocks it even if the spec allows it, such as a partition or a server that is down. */
   readonly obstacle: string | null;
 }
 
-/** All steps, server by server; of sends and indexes those one would want first. */
+/**
+ * All steps, server by server. Of the many possible sends, only the most useful ones are listed.
+ */
 export function optionsOf(frame: Frame, spec: SpecSide): readonly Option[] {
   const view = viewOf(frame.state, spec.servers, spec.names);
   return choicesAt(frame, spec, view).map((each) => optionOf(frame, spec, view, each));
@@ -34,13 +36,13 @@ export function choicesAt(frame: Frame, spec: SpecSide, view: ClusterView): read
     choice(MESSAGE[message.type].handler, message.to, { received: message.id }),
   );
   const own = [...view.servers].flatMap(([server, state]) => ownChoices(server, state, view));
-  return [...receipts, ...own, ...changes(spec, view)];
+  return [...receipts, ...own, ...memberChanges(spec, view)];
 }
 
 export function optionOf(frame: Frame, spec: SpecSide, view: ClusterView, chosen: Choice): Option {
   const message = envelopeOf(frame.network, chosen.received)?.message ?? null;
   const rule = forgottenBySpec(frame.forgotten);
-  const event = parametersOf(chosen, view);
+  const event = eventOfChoice(chosen, view);
   const isAllowed =
     frame.step?.divergence == null && spec.step(frame.state, event, message, rule) !== null;
   return { choice: chosen, event, message, isAllowed, obstacle: obstacle(frame, chosen) };
@@ -50,26 +52,27 @@ function ownChoices(server: ServerId, state: ViewedServer, view: ClusterView): r
   const { commitIndex, lastApplied, snapshotIndex, role } = state;
   const peers = [...view.servers.keys()].filter((peer) => peer !== server);
   const length = state.log.length;
-  const beyond = (reached: number): readonly number[] =>
-    length > reached
-      ? Array.from({ length: length - reached }, (_, i) => reached + i + 1)
-      : [Math.max(1, length)];
+  // With no later index, one impossible choice is listed, so that the page can explain it.
+  const indexesAfter = (reached: number): readonly number[] => {
+    if (length <= reached) return [Math.max(1, length)];
+    return Array.from({ length: length - reached }, (_, i) => reached + i + 1);
+  };
   return [
     choice("Timeout", server),
     choice("BecomeLeader", server),
     choice("ClientRequest", server, { command: nextCommand(view) }),
     choice("AppendNoOp", server),
-    ...peers.flatMap((peer) => sends(server, state, peer)),
-    ...beyond(commitIndex).map((index) => choice("AdvanceCommitIndex", server, { index })),
-    ...beyond(lastApplied).map((index) => choice("Apply", server, { index })),
+    ...peers.flatMap((peer) => sendChoices(server, state, peer)),
+    ...indexesAfter(commitIndex).map((index) => choice("AdvanceCommitIndex", server, { index })),
+    ...indexesAfter(lastApplied).map((index) => choice("Apply", server, { index })),
     choice("Restart", server),
     ...(lastApplied > snapshotIndex ? [choice("CompactLog", server, { index: lastApplied })] : []),
     ...(role === "Leader" ? leaderChoices(server, state, peers) : []),
   ];
 }
 
-/** Where the members may change, leaders change them. */
-function changes({ servers, voters }: SpecSide, view: ClusterView): readonly Choice[] {
+/** The changes of members that each leader can choose. */
+function memberChanges({ servers, voters }: SpecSide, view: ClusterView): readonly Choice[] {
   if (voters === null) return [];
   const leaders = [...view.servers].filter(([, { role }]) => role === "Leader");
   return leaders.flatMap(([leader]) =>
@@ -100,8 +103,8 @@ function leaderChoices(
   ];
 }
 
-/** What the peer lacks, by nextIndex, though a snapshot may stand for it; and a heartbeat. */
-function sends(server: ServerId, state: ViewedServer, peer: ServerId): readonly Choice[] {
+/** Sends of what the peer lacks by nextIndex, even if it is compacted; and a heartbeat. */
+function sendChoices(server: ServerId, state: ViewedServer, peer: ServerId): readonly Choice[] {
   const { log, role, snapshotIndex } = state;
   const wanted = Math.min((state.nextIndex[peer] ?? 1) - 1, log.length);
   const kept = Math.max(wanted, snapshotIndex);
@@ -126,8 +129,8 @@ export function nextCommand(view: ClusterView): string {
   return `x${number}`;
 }
 
-/** The event with the parameters of a choice, and nothing of what comes of it. */
-export function parametersOf(chosen: Choice, view: ClusterView): TraceEvent {
+/** The event for a choice, with its parameters but without its results. */
+export function eventOfChoice(chosen: Choice, view: ClusterView): TraceEvent {
   const { action, server, command, index, received, slice, round, peer } = chosen;
   const to = slice?.peer ?? peer;
   const configuration = configurationIn(command);

@@ -1,4 +1,4 @@
-/** The implementation as it runs in the page: servers of src/core, each step on a copy. */
+/** Runs the servers of src/core in the page. Each step works on a copy of its server. */
 
 import {
   createServer,
@@ -19,7 +19,7 @@ import { forgetRule } from "../../../fuzz/sim/forgotten-rules.ts";
 import type { TraceEvent } from "../../../trace/format.ts";
 import { createRecorder } from "../../../trace/recorder.ts";
 
-/** The servers of a cluster, none of which is ever changed: a step makes a copy of its server. */
+/** The servers of a cluster. They never change, because each step makes a copy of its server. */
 export type Cluster = ReadonlyMap<ServerId, Server>;
 
 /** What a rule of src/core/rules.ts answered in a step. */
@@ -29,13 +29,13 @@ export interface RuleCall {
   readonly answer: unknown;
 }
 
-/** What the implementation made of a step. */
+/** The result of a step in the implementation. */
 export interface CoreStep {
   readonly server: Server;
-  /** The step as the implementation tells it; its messages have no ids yet. */
+  /** The step as the implementation reports it. Its messages have no ids yet. */
   readonly step: Step;
   readonly sent: readonly Message[];
-  /** Whether the host starts the server's election timeout anew. */
+  /** Whether the host resets the server's election timer. */
   readonly resetsTimer: boolean;
   readonly calls: readonly RuleCall[];
 }
@@ -50,10 +50,10 @@ export function createCluster(
 }
 
 /**
- * Takes a step through the implementation's function of that action.
+ * Takes a step by calling the implementation's function for its action.
  *
  * @param forgotten the rule that the implementation forgets; null for none
- * @returns what came of it, or in words why the implementation does not take it
+ * @returns the result, or a sentence that says why the implementation refuses the step
  */
 export function takeInCore(
   cluster: Cluster,
@@ -63,7 +63,7 @@ export function takeInCore(
   const before = cluster.get(step.server);
   if (before === undefined) return `there is no server ${step.server}`;
   const calls: RuleCall[] = [];
-  const rules = listened(forgotten, calls);
+  const rules = recordingRules(forgotten, calls);
   const seen: Step[] = [];
   const observer = (_server: Server, each: Step): void => void seen.push(each);
   const { id, servers } = before;
@@ -93,11 +93,14 @@ export function rulesAskedFor(
   forgotten: string | null,
 ): readonly RuleCall[] {
   const calls: RuleCall[] = [];
-  takeOrStop(copyOf(server, listened(forgotten, calls)), step, forgotten);
+  takeOrStop(copyOf(server, recordingRules(forgotten, calls)), step, forgotten);
   return calls;
 }
 
-/** Without a rule, a server may come to need an entry that its log has no more: there it stops. */
+/**
+ * Without a rule, a server may need an entry that its log no longer has. It then stops with an
+ * error.
+ */
 function takeOrStop(server: Server, step: ReplayStep, forgotten: string | null): string | null {
   try {
     return takeStep(server, step);
@@ -108,10 +111,10 @@ function takeOrStop(server: Server, step: ReplayStep, forgotten: string | null):
 }
 
 /**
- * The event of a step, by the recorder that every trace comes from. It is shown the server
- * before the step first, since it tells what changed since it last looked.
+ * The event of a step, made by the same recorder as every trace. The recorder logs changes since
+ * its last observation, so it first observes the server before the step.
  *
- * @param servers all that there are
+ * @param servers all servers of the cluster
  */
 export function eventOf(
   servers: readonly ServerId[],
@@ -126,8 +129,8 @@ export function eventOf(
     write: (event) => void events.push(event),
     lastSeq: { [before.id]: seq - 2 },
   });
-  const look = { received: null, sent: [], logChangedFrom: 0, command: null, index: 0 };
-  recorder.observe(before, { ...look, action: "Timeout" });
+  const emptyStep = { received: null, sent: [], logChangedFrom: 0, command: null, index: 0 };
+  recorder.observe(before, { ...emptyStep, action: "Timeout" });
   recorder.observe(server, { ...step, received, sent });
   const event = events[1];
   if (event === undefined) throw new RangeError("the recorder gave no event");
@@ -155,13 +158,13 @@ function copyOf(server: Server, rules: Rules): Server {
     wentBack: new Set(server.wentBack),
     output: { ...server.output, messages: [] },
   };
-  // A rule that was forgotten since then may say otherwise who decides.
+  // Recompute the voters, because a rule about them may have been forgotten since the last step.
   followConfiguration(copy);
   return copy;
 }
 
-/** The rules without the forgotten one, with every answer written down. */
-function listened(forgotten: string | null, calls: RuleCall[]): Rules {
+/** The rules without the forgotten one. Each answer is added to `calls`. */
+function recordingRules(forgotten: string | null, calls: RuleCall[]): Rules {
   const rules = (forgotten === null ? null : forgetRule(forgotten)) ?? raftRules;
   const wrapped = Object.entries(rules).map(([name, rule]) => [
     name,

@@ -1,4 +1,7 @@
-/** What each formula of an action, or of a property, comes to on a step, in the text of the spec. */
+/**
+ * Evaluates each formula of an action or a property on a step, and locates it in the text of the
+ * spec.
+ */
 import type { Names } from "../../../../trace-check/browser.ts";
 import type { Finding, Part, Report } from "../../../tla/engine/explained.ts";
 import { text } from "../../../tla/engine/generated/explained-raft.ts";
@@ -14,21 +17,21 @@ import { commandWords } from "./members.ts";
 import type { Excerpt } from "./sources.ts";
 import type { SpecSide, StepAsked } from "./spec-side.ts";
 
-/** A formula in the text of a definition, judged. */
+/** An evaluated formula in the text of a definition. */
 export interface Mark {
   /** Offsets in the text. */
   readonly start: number;
   readonly end: number;
-  /** Null where it was not asked. */
+  /** Null if it was not evaluated. */
   readonly truth: boolean | null;
   readonly kind: Part[0];
   /** The values that it compared, or what a variable became. */
   readonly note: string;
-  /** Whether it asks the rule that is forgotten: its truth is that of the spec without the rule. */
+  /** Whether it uses the forgotten rule. Its truth is then that of the spec without the rule. */
   readonly isForgotten: boolean;
 }
 
-/** A definition with what its formulas came to. */
+/** A definition with the results of its formulas. */
 export interface Explained {
   readonly name: string;
   readonly excerpt: Excerpt;
@@ -41,26 +44,29 @@ export interface Asked extends StepAsked {
   readonly definitions: ReadonlyMap<string, Excerpt>;
 }
 
-/** An action has a definition of its own where members change, and where there are snapshots. */
-const FORMS = ["", "ByVoters", "FromSnapshot"] as const;
+/**
+ * The suffixes of an action's variants: the plain one, that for changing members, and that for
+ * snapshots.
+ */
+const VARIANTS = ["", "ByVoters", "FromSnapshot"] as const;
 
-/** The action that an event takes: what each conjunct said, and whether all of it is true. */
+/** Explains the action of an event: the result of each conjunct, and of the whole action. */
 export function explainAction(
   asked: Asked,
   event: TraceEvent,
   received: TraceMessage | null,
 ): (Explained & Pick<Report, "truth">) | null {
   const report = asked.spec.reportStep(asked, event, received);
-  const taken = explain(asked, report, text.actions[event.action] ?? "", event.server);
-  // What traces add to an action of Raft is of interest only where it forbids it.
-  const own = FORMS.map((form) => {
+  const wrapper = explain(asked, report, text.actions[event.action] ?? "", event.server);
+  // The trace spec wraps each action of Raft. Show the wrapper only if one of its guards is false.
+  const own = VARIANTS.map((form) => {
     return explain(asked, report, `${event.action}${form}`, event.server);
-  }).find((each) => each?.marks.some(isAsked));
-  const shown = own == null || taken?.marks.some(isFalseGuard) ? taken : own;
+  }).find((each) => each?.marks.some(wasEvaluated));
+  const shown = own == null || wrapper?.marks.some(isFalseGuard) ? wrapper : own;
   return shown === null ? null : { ...shown, truth: report.truth };
 }
 
-function isAsked({ truth }: Mark): boolean {
+function wasEvaluated({ truth }: Mark): boolean {
   return truth !== null;
 }
 
@@ -69,19 +75,21 @@ function isFalseGuard({ kind, truth }: Mark): boolean {
 }
 
 export interface ExplainedProperty extends Pick<Report, "truth"> {
-  /** The definitions that say it, each after what speaks of it. */
+  /** The definitions of the property. Each comes after the one that uses it. */
   readonly definitions: readonly Explained[];
-  /** For what it is false: `s = s1`. */
+  /** The values for which it is false, such as `s = s1`. */
   readonly witness: readonly string[];
 }
 
-/** A property on the states before and after a step: what of it is false, and for what. */
+/** Evaluates a property on a step, and says which parts are false for which values. */
 export function explainProperty(asked: Asked, name: string): ExplainedProperty {
   const report = asked.spec.reportProperty(asked, name);
   const withRules = { ...asked, forgotten: null };
-  const witness = [...report.findings].flatMap(([[, , , , , names = ""], found]) =>
-    found.witness.map((value, i) => `${names.split(" ")[i]} = ${show(value, asked.spec.names)}`),
-  );
+  const witness = [...report.findings].flatMap(([part, found]) => {
+    // For a quantifier, the detail of a part lists its bound variables.
+    const variables = (part[5] ?? "").split(" ");
+    return found.witness.map((value, i) => `${variables[i]} = ${show(value, asked.spec.names)}`);
+  });
   return {
     truth: report.truth,
     definitions: (text.properties[name] ?? []).flatMap((each) => {
@@ -104,12 +112,12 @@ export function falseGuard(
   const name = Object.keys(text.definitions).find((each) => partsOf(each).includes(part));
   const excerpt = asked.definitions.get(name ?? "");
   if (excerpt === undefined) return null;
-  const { start, end } = placeIn(excerpt, part);
+  const { start, end } = offsetsIn(excerpt, part);
   const formula = excerpt.text.slice(start, end).replaceAll(/\s+/g, " ");
   return { text: formula, note: noteOf(formula, finding, asked.spec.names) };
 }
 
-/** The definition of the operator that forbids a step, with what its formulas came to; null for none. */
+/** Explains the operator that forbids a step; null if there is none. */
 export function explainFalseGuard(
   asked: Asked,
   event: TraceEvent,
@@ -124,8 +132,8 @@ function partsOf(name: string): readonly Part[] {
   return text.definitions[name]?.[3] ?? [];
 }
 
-/** Where a formula stands in the text of its definition. */
-function placeIn(
+/** The offsets of a formula in the text of its definition. */
+function offsetsIn(
   { line: first, text: lines }: Excerpt,
   [, ...range]: Part,
 ): Pick<Mark, "start" | "end"> {
@@ -135,7 +143,7 @@ function placeIn(
   return { start: before(line - first) + column - 1, end: before(endLine - first) + endColumn };
 }
 
-/** @param server the one that acts; null where none does */
+/** @param server the server that takes the step; null for a property */
 function explain(
   asked: Asked,
   { findings }: Report,
@@ -147,22 +155,19 @@ function explain(
   const marks = partsOf(name).map((part): Mark => {
     const [kind, , , , , detail] = part;
     const finding = findings.get(part);
-    const place = placeIn(excerpt, part);
-    const formula = excerpt.text.slice(place.start, place.end);
-    const note =
-      finding === undefined
-        ? ""
-        : kind === "effect"
-          ? becomes(asked, detail, server)
-          : noteOf(formula, finding, asked.spec.names);
+    const offsets = offsetsIn(excerpt, part);
+    const formula = excerpt.text.slice(offsets.start, offsets.end);
+    let note = "";
+    if (finding !== undefined && kind === "effect") note = newValueNote(asked, detail, server);
+    else if (finding !== undefined) note = noteOf(formula, finding, asked.spec.names);
     const isForgotten =
       asked.forgotten !== null && new RegExp(`\\b${asked.forgotten}\\b`).test(formula);
-    return { ...place, truth: finding?.truth ?? null, kind, note, isForgotten };
+    return { ...offsets, truth: finding?.truth ?? null, kind, note, isForgotten };
   });
   return { name, excerpt, marks };
 }
 
-const LONGEST_NOTE = 48;
+const MAX_NOTE_LENGTH = 48;
 
 /** The values that decided a formula, where they are short and say more than its truth. */
 function noteOf(formula: string, { truth, comparison }: Finding, names: Names): string {
@@ -176,19 +181,21 @@ function noteOf(formula: string, { truth, comparison }: Finding, names: Names): 
   if (comparison.sign === "=" && left === right) return "";
   const not = comparison.truth === truth ? "" : "not ";
   const note = `${not}${left} ${SIGNS[comparison.sign] ?? comparison.sign} ${right}`;
-  return note.length <= LONGEST_NOTE ? note : "";
+  return note.length <= MAX_NOTE_LENGTH ? note : "";
 }
 
-/** The new value of a variable, of the server that acts alone where it is one a server. */
-function becomes({ after, spec }: Asked, variable = "", server: string | null): string {
+/**
+ * The new value of a variable. For a variable that each server has, only that of the acting server.
+ */
+function newValueNote({ after, spec }: Asked, variable = "", server: string | null): string {
   const value = after?.[variable];
   if (value === undefined) return "";
-  const isOfServers = value instanceof FunctionValue && value.domain.kind === "record";
-  const place =
-    isOfServers && server !== null ? value.domain.position(spec.names.server(server)) : -1;
-  const own = isOfServers && place >= 0 ? value.values[place] : value;
+  const isPerServer = value instanceof FunctionValue && value.domain.kind === "record";
+  const index =
+    isPerServer && server !== null ? value.domain.position(spec.names.server(server)) : -1;
+  const own = isPerServer && index >= 0 ? value.values[index] : value;
   const note = own === undefined ? "" : `→ ${show(own, spec.names)}`;
-  return note.length <= LONGEST_NOTE ? note : `${note.slice(0, LONGEST_NOTE - 1)}…`;
+  return note.length <= MAX_NOTE_LENGTH ? note : `${note.slice(0, MAX_NOTE_LENGTH - 1)}…`;
 }
 
 const SIGNS: Readonly<Record<string, string>> = {
@@ -200,7 +207,7 @@ const SIGNS: Readonly<Record<string, string>> = {
   "\\subseteq": "⊆",
 };
 
-/** A value in few words, under the names that the page has for servers and commands. */
+/** A short text for a value, with the page's names for servers and commands. */
 function show(value: Value, names: Names): string {
   if (typeof value === "string") return names.serverNamed(value) ?? value;
   if (typeof value === "boolean") return value ? "TRUE" : "FALSE";

@@ -1,4 +1,7 @@
-/** One moment of an execution: both sides' states, the network, and the step that led there. */
+/**
+ * One moment of an execution: the states of spec and code, the network, and the step that led
+ * there.
+ */
 
 import type { Divergence, TraceToCheck } from "../../../../trace-check/browser.ts";
 import type { Message, ServerId } from "../../../core/index.ts";
@@ -12,50 +15,50 @@ import { forgottenBySpec } from "./move.ts";
 import {
   afterFault,
   afterStep,
-  CALM,
+  EMPTY_NETWORK,
   envelopeOf,
   isCut,
   type Network,
   withDown,
 } from "./network.ts";
 import type { SpecSide } from "./spec-side.ts";
-import { withoutValue } from "./spec-side.ts";
+import { evaluationFailure } from "./spec-side.ts";
 import type { ClusterView } from "./view.ts";
 
 /** The shortest and the longest election timeout, in steps. */
-const TIMEOUTS = [14, 28] as const;
+const TIMEOUT_RANGE = [14, 28] as const;
 
-/** A step that was taken, by the implementation and, where they agree, by the spec. */
+/** A step that the implementation took. The spec took it too, unless they diverge. */
 export interface TakenStep {
   readonly event: TraceEvent;
   readonly received: TraceMessage | null;
-  /** What the rules of the implementation answered; null where a trace was recorded elsewhere. */
+  /** What the rules of the implementation answered; null in a recorded trace. */
   readonly calls: readonly RuleCall[] | null;
   readonly divergence: Divergence | null;
-  /** The recorded trace that diverges here; null where it does not, or was taken in the page. */
+  /** The recorded trace, if it diverges at this step; otherwise null. */
   readonly trace: TraceToCheck | null;
 }
 
-/** An election timeout, in steps: how many have passed, and how many were drawn when it began. */
+/** An election timer, in steps: how many have passed, and after how many it elapses. */
 export interface Timer {
   readonly waited: number;
   readonly timeout: number;
 }
 
 export interface Frame {
-  /** What to draw, where that is not `state`: in a trace by handler. */
+  /** What to draw in place of `state`. Only a trace by handler has it. */
   readonly view?: ClusterView;
   readonly state: State;
-  /** The servers of the implementation; null in a trace that was recorded elsewhere. */
+  /** The servers of the implementation; null in a recorded trace. */
   readonly cluster: Cluster | null;
   readonly network: Network;
   readonly timers: ReadonlyMap<ServerId, Timer>;
   readonly seqs: ReadonlyMap<ServerId, number>;
   readonly forgotten: Forgotten | null;
   readonly move: Move | null;
-  /** Null in the first moment, and after what is no action of the spec. */
+  /** Null in the first moment, and after a move that is not an action of the spec. */
   readonly step: TakenStep | null;
-  /** The properties that this very step breaks. */
+  /** The properties that this step violates. */
   readonly broken: readonly string[];
 }
 
@@ -63,8 +66,8 @@ export function firstFrame(servers: readonly ServerId[], spec: SpecSide): Frame 
   return {
     state: spec.initial(),
     cluster: createCluster(servers, spec.voters ?? servers),
-    network: CALM,
-    timers: new Map(servers.map((server, place) => [server, newTimer(place, 0)])),
+    network: EMPTY_NETWORK,
+    timers: new Map(servers.map((server, serverIndex) => [server, newTimer(serverIndex, 0)])),
     seqs: new Map(servers.map((server) => [server, 0])),
     forgotten: null,
     move: null,
@@ -73,11 +76,11 @@ export function firstFrame(servers: readonly ServerId[], spec: SpecSide): Frame 
   };
 }
 
-/** The moment after a move, or in words why it cannot be made. */
+/** The moment after a move, or a sentence that says why the move cannot be made. */
 export function nextFrame(frame: Frame, move: Move, spec: SpecSide): Frame | string {
-  if (frame.step?.divergence) return "the spec and the code have parted: go back to go on";
+  if (frame.step?.divergence) return "the spec and the code have diverged: go back to continue";
   const { network } = frame;
-  const still = { ...frame, move, step: null, broken: [] };
+  const withoutStep = { ...frame, move, step: null, broken: [] };
   switch (move.kind) {
     case "step":
       return takeStep(frame, move.choice, spec);
@@ -88,28 +91,28 @@ export function nextFrame(frame: Frame, move: Move, spec: SpecSide): Frame | str
       if (envelopeOf(network, move.message) === undefined) {
         return `the message ${move.message} is not on its way`;
       }
-      return { ...still, network: afterFault(network, move.kind, move.message) };
+      return { ...withoutStep, network: afterFault(network, move.kind, move.message) };
     case "crash":
       if (network.down.has(move.server)) return `${move.server} is down already`;
-      return { ...still, network: withDown(network, move.server, true) };
+      return { ...withoutStep, network: withDown(network, move.server, true) };
     case "partition":
-      return { ...still, network: { ...network, groups: move.groups } };
+      return { ...withoutStep, network: { ...network, groups: move.groups } };
     case "heal":
-      return { ...still, network: { ...network, groups: null } };
+      return { ...withoutStep, network: { ...network, groups: null } };
     case "forget": {
       const forgotten = forgottenBy(spec, move.forgotten);
-      return { ...still, move: { ...move, forgotten }, forgotten };
+      return { ...withoutStep, move: { ...move, forgotten }, forgotten };
     }
   }
 }
 
 function forgottenBy(spec: SpecSide, forgotten: Forgotten | null): Forgotten | null {
-  if (forgotten === null || whyKept(forgotten.rule, spec) === null) return forgotten;
+  if (forgotten === null || whySpecKeeps(forgotten.rule, spec) === null) return forgotten;
   return { ...forgotten, where: "code" };
 }
 
-/** Why the spec cannot forget a rule, so that only the code does; null where it can. */
-export function whyKept(rule: string, { voters }: SpecSide): string | null {
+/** Why the spec cannot forget a rule, so that only the code does; null if it can. */
+export function whySpecKeeps(rule: string, { voters }: SpecSide): string | null {
   if (rule === "NextIndexChoices") {
     return "The spec takes nextIndex from each step, and only checks it by this rule.";
   }
@@ -119,7 +122,7 @@ export function whyKept(rule: string, { voters }: SpecSide): string | null {
   return null;
 }
 
-/** Why the stage keeps a step from being taken, whatever the spec says; null where it does not. */
+/** What blocks a step even if the spec allows it; null if nothing does. */
 export function obstacle(frame: Frame, choice: Choice): string | null {
   const { action, server, received } = choice;
   const { network, cluster } = frame;
@@ -172,16 +175,16 @@ function judge(spec: SpecSide, frame: Frame, event: TraceEvent, received: TraceM
     return spec.judge(frame.state, event, received, forgottenBySpec(frame.forgotten));
   } catch (error) {
     if (!(error instanceof EvaluationError)) throw error;
-    return { after: null, divergence: withoutValue(event, 0, error.message), broken: [] };
+    return { after: null, divergence: evaluationFailure(event, 0, error.message), broken: [] };
   }
 }
 
-/** The same for the same steps, so that a link shows what was seen. */
-function newTimer(place: number, seq: number): Timer {
-  return { waited: 0, timeout: new Random(8 * seq + place).between(...TIMEOUTS) };
+/** The timeout depends only on the server and its step, so that a link shows the same timers. */
+function newTimer(serverIndex: number, seq: number): Timer {
+  return { waited: 0, timeout: new Random(8 * seq + serverIndex).between(...TIMEOUT_RANGE) };
 }
 
-/** A step takes a moment for everybody. */
+/** Every step advances the timers of all servers. */
 function ticked(timers: Frame["timers"]): Map<ServerId, Timer> {
   return new Map([...timers].map(([id, timer]) => [id, { ...timer, waited: timer.waited + 1 }]));
 }

@@ -1,7 +1,8 @@
 /**
- * The spec without its rule ConfigurationOf, as spec/models/forgotten/MCMembershipForgetConfigurationOf.tla has it:
- * a server keeps a configuration whose entry was erased. The spec has the configurations of the whole
- * cluster in one history; here is which of them a server knows.
+ * The spec without the rule ConfigurationOf, as in
+ * spec/models/forgotten/MCMembershipForgetConfigurationOf.tla. A server then keeps a configuration
+ * whose entry was erased. The spec has one set of configurations for the whole cluster. This module
+ * tracks which of them each server knows.
  */
 import {
   apply,
@@ -17,13 +18,19 @@ import { FunctionValue, type Value } from "../../../tla/engine/values.ts";
 
 const RULE = "ConfigurationOf";
 
-/** A state as a server sees it that goes by what it has kept; with the rule in force, all of it. */
+/**
+ * The state with only the configurations that a server knows. With the rule in force, it is
+ * unchanged.
+ */
 export function asKeptBy(server: string, state: State, forgotten: string | null): State {
   if (forgotten !== RULE) return state;
   return { ...state, configurations: knownTo(server, state) };
 }
 
-/** The state that such a server makes, with all configurations again, and with those that it keeps. */
+/**
+ * The state after such a server's step. It has all configurations again, and records those that the
+ * server keeps.
+ */
 export function withKept(
   server: string,
   { now, after }: Readonly<Record<"now" | "after", State>>,
@@ -32,13 +39,16 @@ export function withKept(
 ): State {
   if (forgotten !== RULE) return { ...after, [keptBy(server)]: undefined };
   const all = union(historyOf(now), historyOf(after));
-  // What is on no disk does not survive a restart.
+  // An erased configuration is not on disk, so it does not survive a restart.
   const kept = isRestart ? EMPTY_SET : knownTo(server, now);
   const whole = { ...after, configurations: all, [keptBy(server)]: kept };
   return { ...whole, [keptBy(server)]: knownTo(server, whole) };
 }
 
-/** The state after a step as the server sees it, beside the one before. */
+/**
+ * The state after a step, with only the configurations that the server knew before or has just
+ * added.
+ */
 export function afterAsKeptBy(
   server: string,
   { now, after }: Readonly<Record<"now" | "after", State>>,
@@ -49,15 +59,15 @@ export function afterAsKeptBy(
   return { ...after, configurations: union(knownTo(server, now), added) };
 }
 
-/** Those in its log; where there are none, those that it had before. */
+/** The configurations in a server's log. If there are none, those that it has kept. */
 function knownTo(server: string, state: State): Value {
   const log = apply(state.log as Value, server);
   const length = log instanceof FunctionValue ? log.domain.size : 0;
-  const standing = enumerated(historyOf(state)).filter((each) => {
+  const inLog = enumerated(historyOf(state)).filter((each) => {
     const index = apply(each, "index");
     return Number(index) <= length && equal(apply(log, index), apply(each, "entry"));
   });
-  return standing.length > 0 ? setOf(standing) : (state[keptBy(server)] ?? EMPTY_SET);
+  return inLog.length > 0 ? setOf(inLog) : (state[keptBy(server)] ?? EMPTY_SET);
 }
 
 function historyOf({ configurations = EMPTY_SET }: State): Value {

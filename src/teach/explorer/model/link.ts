@@ -1,4 +1,4 @@
-/** Moves in few letters, so that an execution fits in the address of the page. */
+/** A compact notation for moves, so that an execution fits in the address of the page. */
 import { commandOf, configurationIn, type ServerId } from "../../../core/index.ts";
 import { ACTION_WORDS, ACTIONS } from "../../../trace/protocol/index.ts";
 import { formatMembers, parseMembers } from "./members.ts";
@@ -7,12 +7,12 @@ import { type Choice, choice, type Move, parametersBy } from "./move.ts";
 /** What a link carries. */
 export interface Link {
   readonly servers: number;
-  /** How many of them vote at first; null where the members may not change. */
+  /** How many of them vote at first; null if the members cannot change. */
   readonly voters: number | null;
   readonly moves: readonly Move[];
-  /** Where in the execution one is. */
+  /** The current position in the execution. */
   readonly position: number;
-  /** What chance goes on from; null where nothing was left to it. */
+  /** The state of the random generator; null if no random step was taken. */
   readonly seed: number | null;
 }
 
@@ -31,7 +31,7 @@ export function formatLink({ servers, voters, moves, position, seed }: Link): st
   return parts.join("&");
 }
 
-/** What the part of an address after its # stands for; null where it is no execution. */
+/** Parses the part of an address after its #; null if it is not an execution. */
 export function parseLink(text: string): Link | null {
   const fields = new Map(
     text.split("&").map((part): [string, string] => {

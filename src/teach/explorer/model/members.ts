@@ -1,4 +1,7 @@
-/** The members of a cluster in few letters: `s1,s2/s3,s4+s5` are voters, new voters and learners. */
+/**
+ * A compact notation for members. `s1,s2/s3,s4+s5` lists the voters, the new voters and the
+ * learners.
+ */
 import {
   type Configuration,
   configurationIn,
@@ -10,10 +13,10 @@ import {
 } from "../../../core/index.ts";
 import type { ClusterView } from "./view.ts";
 
-const FORM = /^([\w,]*)(?:\/([\w,]*))?(?:\+([\w,]*))?$/;
+const NOTATION = /^([\w,]*)(?:\/([\w,]*))?(?:\+([\w,]*))?$/;
 
-export function parseMembers(words: string): Configuration {
-  const [, voters, newVoters, learners] = FORM.exec(words) ?? [];
+export function parseMembers(text: string): Configuration {
+  const [, voters, newVoters, learners] = NOTATION.exec(text) ?? [];
   const list = (names = ""): readonly ServerId[] => names.split(",").filter((name) => name !== "");
   return { voters: list(voters), newVoters: list(newVoters), learners: list(learners) };
 }
@@ -23,13 +26,13 @@ export function formatMembers({ voters, newVoters, learners }: Configuration): s
   return `${voters.join()}${joint}${learners.length > 0 ? `+${learners.join()}` : ""}`;
 }
 
-/** A command as a log shows it: a configuration by its members. */
+/** A command for display. A configuration is shown by its members. */
 export function commandWords(command: string): string {
   const configuration = configurationIn(command);
   return configuration === null ? command : formatMembers(configuration);
 }
 
-/** The configuration that a server goes by: the latest one in its log. */
+/** The configuration that a server uses: the latest one in its log. */
 export function configurationOf(
   { servers }: ClusterView,
   server: ServerId,
@@ -41,7 +44,7 @@ export function configurationOf(
 }
 
 /** A server's role. A follower without a vote is a "Learner", "removed", or still "outside". */
-export function standingOf(
+export function roleLabelOf(
   view: ClusterView,
   server: ServerId,
   voters: readonly ServerId[] | null,
@@ -51,7 +54,7 @@ export function standingOf(
   const changesIn = (log: readonly Entry[]) =>
     log.flatMap(({ command }) => configurationIn(command) ?? []);
   const committed = [{ voters, newVoters: [], learners: [] }, ...changesIn(view.committed)];
-  // A server that lags goes by an old configuration. Only the last committed one and newer ones count.
+  // A server that lags has an old configuration. Only the last committed one and newer ones count.
   const current = [
     ...committed.slice(-1),
     ...[...view.servers.values()].flatMap(({ log }) =>

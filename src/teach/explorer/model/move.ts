@@ -1,6 +1,6 @@
 /**
- * What one can do on the stage. A list of moves is a schedule: with the number of servers it
- * is a whole execution, and it fits in a link.
+ * What the user can do on the stage. A list of moves and the number of servers define an execution.
+ * That fits in a link.
  */
 
 import type { Action, ServerId } from "../../../core/index.ts";
@@ -8,13 +8,13 @@ import type { ReplayStep, Slice } from "../../../fuzz/replay/take-step.ts";
 import type { TraceMessage } from "../../../trace/format.ts";
 import { ACTION, EVENT_FIELDS } from "../../../trace/protocol/index.ts";
 
-/** An action of the spec with its parameters, its message by id. */
+/** An action of the spec with its parameters. It names its message by id. */
 export interface Choice extends Omit<ReplayStep, "received"> {
   /** The id of the message that a Handle... action handles. */
   readonly received: string | null;
 }
 
-/** A step with its message by what it says, whatever its id. */
+/** A step that names its message by content, because ids differ between executions. */
 export interface Planned {
   readonly choice: Choice;
   readonly message: TraceMessage | null;

@@ -1,6 +1,6 @@
 /**
- * What is between the servers on the stage. The spec needs none of it: there a message, once
- * sent, may be received never, once, again, and whenever. This is which of those happens.
+ * The network on the stage. The spec has no such state: it lets a sent message arrive at any time,
+ * any number of times. This records what happens to each message in one execution.
  */
 import type { ServerId } from "../../../core/index.ts";
 import type { TraceMessage } from "../../../trace/format.ts";
@@ -9,7 +9,7 @@ import type { TraceMessage } from "../../../trace/format.ts";
 export interface Envelope {
   readonly message: TraceMessage;
   readonly copies: number;
-  /** Kept back until it is released: a delay. */
+  /** Whether it is delayed until the user releases it. */
   readonly isHeld: boolean;
   /** In a recorded trace: nobody receives it. */
   readonly isLost?: boolean;
@@ -20,11 +20,11 @@ export interface Network {
   readonly inFlight: readonly Envelope[];
   /** Servers that are down: they take no step until they restart. */
   readonly down: ReadonlySet<ServerId>;
-  /** Groups that hear only each other; null where all hear all. */
+  /** The groups of a partition; null if there is none. */
   readonly groups: readonly (readonly ServerId[])[] | null;
 }
 
-export const CALM: Network = { inFlight: [], down: new Set(), groups: null };
+export const EMPTY_NETWORK: Network = { inFlight: [], down: new Set(), groups: null };
 
 /** Whether a partition keeps two servers apart. */
 export function isCut(network: Network, from: ServerId, to: ServerId): boolean {
@@ -36,7 +36,9 @@ export function envelopeOf(network: Network, id: string | null): Envelope | unde
   return network.inFlight.find(({ message }) => message.id === id);
 }
 
-/** After a step that received one message, which is thereby used up, and sent others. */
+/**
+ * The network after a step. One copy of the received message is gone, and the sent ones are added.
+ */
 export function afterStep(
   network: Network,
   received: string | null,
@@ -55,7 +57,7 @@ const FAULTS = {
   release: () => ({ isHeld: false }),
 };
 
-/** After a fault has struck a message. It is gone with its last copy. */
+/** The network after a fault on a message. A message without copies is removed. */
 export function afterFault(network: Network, kind: keyof typeof FAULTS, id: string): Network {
   const inFlight = network.inFlight
     .map((each) => (each.message.id === id ? { ...each, ...FAULTS[kind](each) } : each))

@@ -1,79 +1,79 @@
-/** An execution as one walks through it: its moments, by their place. */
+/** An execution as a sequence of moments. A position is the index of a moment. */
 import type { ServerId } from "../../../core/index.ts";
 import type { Frame, TakenStep } from "./frame.ts";
 
-/** For each property that has fallen, the place of the step that broke it. */
-export type Fallen = ReadonlyMap<string, number>;
+/** For each violated property, the position of the step that first violated it. */
+export type Violations = ReadonlyMap<string, number>;
 
 export abstract class Path {
   /** How many moments there are: one more than steps. Never 0. */
   abstract readonly length: number;
-  /** The place of the step at which spec and code part; null where they do not. */
+  /** The position of the step at which spec and code diverge; null if they do not. */
   abstract readonly divergesAt: number | null;
-  /** The properties that fall anywhere on it. */
-  abstract readonly fallen: Fallen;
-  abstract at(place: number): Frame;
-  /** The step that led to a moment, which costs less than the moment. */
-  abstract stepAt(place: number): TakenStep | null;
+  /** The properties that are violated anywhere on it. */
+  abstract readonly violated: Violations;
+  abstract at(position: number): Frame;
+  /** The step that led to a moment. It is cheaper to get than the moment. */
+  abstract stepAt(position: number): TakenStep | null;
   /** The term of a server at a moment. */
-  abstract termAt(place: number, server: ServerId): number;
+  abstract termAt(position: number, server: ServerId): number;
 
-  /** The properties that have fallen up to a moment. */
-  fallenAt(place: number): Fallen {
-    return new Map([...this.fallen].filter(([, at]) => at <= place));
+  /** The properties that were violated up to a moment. */
+  violatedAt(position: number): Violations {
+    return new Map([...this.violated].filter(([, at]) => at <= position));
   }
 }
 
-export interface PlacedStep extends TakenStep {
-  readonly place: number;
+export interface PositionedStep extends TakenStep {
+  readonly position: number;
 }
 
-/** The actions that were taken from one place to another, both included. */
-export function stepsOf(path: Path, first: number, last: number): readonly PlacedStep[] {
-  return Array.from({ length: last - first + 1 }, (_, i) => first + i).flatMap((place) => {
-    const step = path.stepAt(place);
-    return step === null ? [] : { ...step, place };
+/** The steps from one position to another, both included. */
+export function stepsOf(path: Path, first: number, last: number): readonly PositionedStep[] {
+  return Array.from({ length: last - first + 1 }, (_, i) => first + i).flatMap((position) => {
+    const step = path.stepAt(position);
+    return step === null ? [] : { ...step, position };
   });
 }
 
-/** A path that grows by one moment at a time, and shares what it has with others. */
-export class GrownPath extends Path {
-  readonly fallen: Fallen;
+/** A path that the user builds move by move. Paths share the moments that they have in common. */
+export class LivePath extends Path {
+  readonly violated: Violations;
   readonly #frames: readonly Frame[];
 
-  constructor(frames: readonly Frame[], fallen: Fallen = new Map()) {
+  constructor(frames: readonly Frame[], violated: Violations = new Map()) {
     super();
     this.#frames = frames;
-    this.fallen = fallen;
+    this.violated = violated;
   }
 
-  /** The path up to a place, with one moment more. */
-  with(place: number, next: Frame): GrownPath {
-    const fallen = new Map(this.fallenAt(place));
-    for (const name of next.broken) if (!fallen.has(name)) fallen.set(name, place + 1);
-    return new GrownPath([...this.#frames.slice(0, place + 1), next], fallen);
+  /** The path up to a position, with one more moment. */
+  with(position: number, next: Frame): LivePath {
+    const violated = new Map(this.violatedAt(position));
+    for (const name of next.broken) if (!violated.has(name)) violated.set(name, position + 1);
+    return new LivePath([...this.#frames.slice(0, position + 1), next], violated);
   }
 
   get length(): number {
     return this.#frames.length;
   }
 
-  at(place: number): Frame {
-    const frame = this.#frames[place];
-    if (frame === undefined) throw new RangeError(`there is no moment ${place}`);
+  at(position: number): Frame {
+    const frame = this.#frames[position];
+    if (frame === undefined) throw new RangeError(`there is no moment ${position}`);
     return frame;
   }
 
-  stepAt(place: number): TakenStep | null {
-    return this.#frames[place]?.step ?? null;
+  stepAt(position: number): TakenStep | null {
+    return this.#frames[position]?.step ?? null;
   }
 
-  termAt(place: number, server: ServerId): number {
-    return this.at(place).cluster?.get(server)?.currentTerm ?? 0;
+  termAt(position: number, server: ServerId): number {
+    return this.at(position).cluster?.get(server)?.currentTerm ?? 0;
   }
 
   get divergesAt(): number | null {
-    const place = this.#frames.findIndex(({ step }) => step?.divergence != null);
-    return place < 0 ? null : place;
+    const position = this.#frames.findIndex(({ step }) => step?.divergence != null);
+    return position < 0 ? null : position;
   }
 }

@@ -1,4 +1,4 @@
-/** A recorded trace, ours or a stranger's, held against the spec and walked through. */
+/** A recorded trace of steps, checked against the spec, as a path. */
 
 import {
   type Divergence,
@@ -18,7 +18,7 @@ import type { Frame, TakenStep } from "./frame.ts";
 import { type Choice, choice } from "./move.ts";
 import type { Envelope, Network } from "./network.ts";
 import { Path } from "./path.ts";
-import { SpecSide, withoutValue } from "./spec-side.ts";
+import { evaluationFailure, SpecSide } from "./spec-side.ts";
 
 /** The parameters of an event's action. */
 export function choiceOf(event: TraceEvent): Choice {
@@ -27,28 +27,28 @@ export function choiceOf(event: TraceEvent): Choice {
   return configuration === undefined ? chosen : { ...chosen, command: commandOf(configuration) };
 }
 
-/** When a message was sent, and when it was received last; -1 where it never was. */
+/** The positions at which a message was sent, and last received. -1 means never. */
 interface Flight {
   readonly message: TraceMessage;
   readonly sent: number;
   landed: number;
 }
 
-/** For how many steps a message is shown that nobody receives. */
-const LOST_AFTER = 6;
+/** For how many steps a lost message is shown. */
+const LOST_MESSAGE_STEPS = 6;
 
-/** Without a step of the spec for them, later events cannot be shown: the path ends there. */
+/** The path ends at a divergence, because the spec has no states for later events. */
 export class RecordedPath extends Path {
   readonly trace: TraceToCheck;
   readonly spec: SpecSide;
   readonly length: number;
   readonly divergesAt: number | null;
-  readonly fallen = new Map<string, number>();
+  readonly violated = new Map<string, number>();
   readonly #states: State[] = [];
   readonly #divergence: Divergence | null;
   readonly #flights: ReadonlyMap<string, Flight>;
 
-  /** Holds the whole trace against the spec. */
+  /** Checks the whole trace against the spec. */
   constructor(trace: TraceToCheck) {
     super();
     this.trace = trace;
@@ -64,59 +64,59 @@ export class RecordedPath extends Path {
     return this.trace.events.length - (this.length - 1);
   }
 
-  at(place: number): Frame {
-    const state = this.#states[Math.min(place, this.#states.length - 1)];
-    if (state === undefined || place < 0 || place >= this.length) {
-      throw new RangeError(`there is no moment ${place}`);
+  at(position: number): Frame {
+    const state = this.#states[Math.min(position, this.#states.length - 1)];
+    if (state === undefined || position < 0 || position >= this.length) {
+      throw new RangeError(`there is no moment ${position}`);
     }
-    const step = this.stepAt(place);
+    const step = this.stepAt(position);
     return {
       state,
       cluster: null,
-      network: networkAt(this.#flights, place, this.trace.events.length),
+      network: networkAt(this.#flights, position, this.trace.events.length),
       timers: new Map(),
       seqs: new Map(),
       forgotten: null,
       move: step === null ? null : { kind: "step", choice: choiceOf(step.event) },
       step,
-      broken: [...this.fallen.keys()].filter((name) => this.fallen.get(name) === place),
+      broken: [...this.violated.keys()].filter((name) => this.violated.get(name) === position),
     };
   }
 
-  stepAt(place: number): TakenStep | null {
-    const event = place === 0 ? undefined : this.trace.events[place - 1];
+  stepAt(position: number): TakenStep | null {
+    const event = position === 0 ? undefined : this.trace.events[position - 1];
     if (event === undefined) return null;
     const received =
       event.received === undefined ? null : (this.#flights.get(event.received)?.message ?? null);
-    const divergence = place === this.divergesAt ? this.#divergence : null;
+    const divergence = position === this.divergesAt ? this.#divergence : null;
     const trace = divergence === null ? null : this.trace;
     return { event, received, calls: null, divergence, trace };
   }
 
-  termAt(place: number, server: string): number {
-    const state = this.#states[Math.min(place, this.#states.length - 1)];
+  termAt(position: number, server: string): number {
+    const state = this.#states[Math.min(position, this.#states.length - 1)];
     return Number(apply(state?.currentTerm as Value, this.spec.names.server(server)));
   }
 
   /**
-   * As the checker judges it; but a property that falls ends nothing: the steps go on, and only
-   * the first such step is told, since from a state that is wrong already nothing follows.
+   * Judges like the checker, but continues after a violated property. Only the first violating step
+   * is recorded, since later ones begin in a wrong state.
    */
   #judge(): Divergence | null {
-    const { trace, spec, fallen } = this;
+    const { trace, spec, violated } = this;
     const events = new Events(trace.events, spec.names);
     const walk = new TraceWalk(trace, spec.names);
     this.#states.push(walk.initial());
-    for (const [place, event] of trace.events.entries()) {
-      const now = this.#states[place] as State;
-      const step = stepOf(walk, now, events.at(place));
-      if (typeof step === "string") return withoutValue(event, place, step);
+    for (const [position, event] of trace.events.entries()) {
+      const now = this.#states[position] as State;
+      const step = stepOf(walk, now, events.at(position));
+      if (typeof step === "string") return evaluationFailure(event, position, step);
       if ("kind" in step && step.kind !== "VIOLATED")
-        return divergenceOf(step, event, place, spec.names);
-      const after = "kind" in step ? spec.afterRecorded(now, events.at(place)) : step.after;
+        return divergenceOf(step, event, position, spec.names);
+      const after = "kind" in step ? spec.afterRecorded(now, events.at(position)) : step.after;
       if (after === null) break;
-      if ("kind" in step && fallen.size === 0) {
-        for (const [name] of step.findings) fallen.set(String(name), place + 1);
+      if ("kind" in step && violated.size === 0) {
+        for (const [name] of step.findings) violated.set(String(name), position + 1);
       }
       this.#states.push(after);
     }
@@ -124,19 +124,19 @@ export class RecordedPath extends Path {
   }
 }
 
-/** The messages on their way after `place` of so many steps. */
+/** The messages in flight at a position, in a trace of so many steps. */
 export function networkAt(
   flights: ReadonlyMap<string, Flight>,
-  place: number,
+  position: number,
   steps: number,
 ): Network {
   const inFlight: Envelope[] = [];
   for (const { message, sent, landed } of flights.values()) {
-    if (sent > place) break;
-    const isOnItsWay = landed >= 0 ? landed > place : place - sent < LOST_AFTER;
+    if (sent > position) break;
+    const isInFlight = landed >= 0 ? landed > position : position - sent < LOST_MESSAGE_STEPS;
     // What is sent shortly before a trace ends had no time to arrive.
-    const isLost = landed < 0 && sent + LOST_AFTER <= steps;
-    if (isOnItsWay) inFlight.push({ message, copies: 1, isHeld: false, isLost });
+    const isLost = landed < 0 && sent + LOST_MESSAGE_STEPS <= steps;
+    if (isInFlight) inFlight.push({ message, copies: 1, isHeld: false, isLost });
   }
   return { inFlight, down: new Set(), groups: null };
 }

@@ -1,11 +1,13 @@
-/** Recorded steps taken again, by both sides: a counterexample of TLC, or what a search found. */
+/**
+ * Replays recorded steps in both spec and code: a counterexample of TLC, or the result of a search.
+ */
 
 import { messageKey } from "../../../fuzz/replay/server-state.ts";
 import type { TraceEvent, TraceMessage } from "../../../trace/format.ts";
 import type { Choice, Planned } from "./move.ts";
 import { stepsOf } from "./path.ts";
 import { choiceOf, type RecordedPath } from "./recorded.ts";
-import { frameOf, goTo, make, newSession, type Session } from "./session.ts";
+import { frameOf, goTo, makeMove, newSession, type Session } from "./session.ts";
 
 /** Takes the steps of events from the beginning, with a rule forgotten or with none. */
 export function replayEvents(
@@ -14,7 +16,9 @@ export function replayEvents(
   rule: string | null,
 ): Session | string {
   const begun =
-    rule === null ? session : make(session, { kind: "forget", forgotten: { rule, where: "both" } });
+    rule === null
+      ? session
+      : makeMove(session, { kind: "forget", forgotten: { rule, where: "both" } });
   if (typeof begun === "string") return begun;
   const sent = new Map<string, TraceMessage>();
   const steps = events.map((event): Planned => {
@@ -26,11 +30,11 @@ export function replayEvents(
 }
 
 /**
- * The steps of a recorded trace, taken by the servers of the page, at the same step of it.
+ * Replays a recorded trace with the page's own servers, and goes to the same step.
  *
- * @returns null where they do not take them: of a trace that diverges, or of a cluster that they cannot be
+ * @returns null if the trace diverges, or if its servers are not named s1, s2, ...
  */
-export function takenAnew({ trace, divergesAt }: RecordedPath, step: number): Session | null {
+export function replayRecorded({ trace, divergesAt }: RecordedPath, step: number): Session | null {
   const { header, events } = trace;
   const { servers, voters } = header;
   const fresh = newSession(servers.length, voters?.length);
@@ -39,30 +43,30 @@ export function takenAnew({ trace, divergesAt }: RecordedPath, step: number): Se
   if (divergesAt !== null || !isAlike) return null;
   const session = replayEvents(fresh, events, null);
   if (typeof session === "string" || session.path.divergesAt !== null) return null;
-  return goTo(session, stepsOf(session.path, 1, session.position)[step - 1]?.place ?? 0);
+  return goTo(session, stepsOf(session.path, 1, session.position)[step - 1]?.position ?? 0);
 }
 
 /**
- * Takes steps one after the other, or says in words which cannot be taken. A message that is
- * received again later is duplicated before.
+ * Takes steps in order, or says which one cannot be taken. If a message is received again later, it
+ * is duplicated first.
  */
 export function replaySteps(session: Session, steps: readonly Planned[]): Session | string {
   const keys = steps.map(({ message }) => (message === null ? null : messageKey(message)));
   let now: Session | string = session;
-  for (const [place, { choice, message }] of steps.entries()) {
-    const key = keys[place] ?? null;
+  for (const [position, { choice, message }] of steps.entries()) {
+    const key = keys[position] ?? null;
     if (message === null || key === null) {
-      now = make(now, { kind: "step", choice });
+      now = makeMove(now, { kind: "step", choice });
     } else {
-      const isNeededLater = keys.includes(key, place + 1);
-      now = received(now, choice, key, isNeededLater) ?? `the message ${key} is not there`;
+      const isNeededLater = keys.includes(key, position + 1);
+      now = receive(now, choice, key, isNeededLater) ?? `the message ${key} is not there`;
     }
     if (typeof now === "string") return now;
   }
   return now;
 }
 
-function received(
+function receive(
   session: Session,
   choice: Choice,
   key: string,
@@ -76,7 +80,7 @@ function received(
   const { id } = envelope.message;
   const isLast = alike.length === 1 && envelope.copies === 1;
   const kept =
-    isNeededLater && isLast ? make(session, { kind: "duplicate", message: id }) : session;
+    isNeededLater && isLast ? makeMove(session, { kind: "duplicate", message: id }) : session;
   if (typeof kept === "string") return kept;
-  return make(kept, { kind: "step", choice: { ...choice, received: id } });
+  return makeMove(kept, { kind: "step", choice: { ...choice, received: id } });
 }

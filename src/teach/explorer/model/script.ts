@@ -1,6 +1,6 @@
 /**
- * Moves in words, as the lessons have them: `s2 HandleRequestVoteRequest s1`, `drop s1 s3 ...`; and
- * lessons played by them.
+ * Parses and plays the lessons' notation for moves, such as `s2 HandleRequestVoteRequest s1` or
+ * `drop s1 s3 ...`.
  */
 import { type Action, commandOf } from "../../../core/index.ts";
 import type { TraceMessage } from "../../../trace/format.ts";
@@ -9,7 +9,7 @@ import type { Lesson } from "../lessons/lesson.ts";
 import type { Frame } from "./frame.ts";
 import { parseMembers } from "./members.ts";
 import { choice, type Move, parametersBy } from "./move.ts";
-import { frameOf, goTo, make, newSession, type Session } from "./session.ts";
+import { frameOf, goTo, makeMove, newSession, type Session } from "./session.ts";
 import { viewOf } from "./view.ts";
 
 const FAULTS = ["drop", "duplicate", "hold", "release"] as const;
@@ -19,7 +19,7 @@ export function play(session: Session, lines: readonly string[]): Session {
   let now = session;
   for (const line of lines) {
     for (const move of line === "drop all" ? dropAll(now) : [moveOf(now, line)]) {
-      const next = make(now, move);
+      const next = makeMove(now, move);
       if (typeof next === "string") throw new Error(`"${line}" is not possible: ${next}`);
       now = next;
     }
@@ -35,7 +35,7 @@ function dropAll(session: Session): Move[] {
   }));
 }
 
-/** The move that a line stands for. @throws Error where its message is not on its way */
+/** Parses the move of one line. @throws Error if its message is not in flight */
 export function moveOf(session: Session, line: string): Move {
   const frame = frameOf(session);
   const [first = "", second = "", ...rest] = line.split(/\s+/);
@@ -97,17 +97,19 @@ function messageIn(frame: Frame, from: string, to: string, type: string): TraceM
 export interface PlayedLesson {
   /** At its first page. */
   readonly session: Session;
-  /** For each page, its place in the execution. */
-  readonly places: readonly number[];
+  /** For each page, its position in the execution. */
+  readonly positions: readonly number[];
 }
 
-/** Plays a lesson. @throws Error where one of its moves is not possible: the lesson is wrong */
+/**
+ * Plays a lesson. @throws Error if one of its moves is not possible, which is a bug in the lesson
+ */
 export function playLesson(lesson: Lesson): PlayedLesson {
   let session = newSession(lesson.servers, lesson.voters);
-  const places: number[] = [];
+  const positions: number[] = [];
   for (const page of lesson.pages) {
     session = play(session, page.moves);
-    places.push(session.position);
+    positions.push(session.position);
   }
-  return { session: goTo(session, places[0] ?? 0), places };
+  return { session: goTo(session, positions[0] ?? 0), positions };
 }

@@ -12,7 +12,7 @@ export interface Sources {
   readonly rules: readonly RuleWords[];
   /** Counterexamples of TLC as traces, by name. */
   readonly counterexamples: Readonly<Record<string, string>>;
-  /** Pages of the manual that lessons lead to, each as Markdown that begins with its title. */
+  /** Pages of the manual that lessons link to. Each is Markdown that begins with its title. */
   readonly manual: readonly string[];
   readonly version: string;
 }
@@ -52,7 +52,7 @@ export function definitionsOf(spec: Sources["spec"]): ReadonlyMap<string, Excerp
 }
 
 /**
- * The function that is bound to an action by its tag `@action`, with those of its file that it calls.
+ * The function with the tag `@action` for an action, and the functions of its file that it calls.
  * Guards come first, as in the spec.
  */
 export function functionOf(

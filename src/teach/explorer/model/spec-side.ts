@@ -1,4 +1,4 @@
-/** The specification as it runs in the page: the compiled spec, asked one step at a time. */
+/** Runs the compiled specification in the page, one step at a time. */
 
 import {
   type Divergence,
@@ -6,8 +6,8 @@ import {
   Events,
   Names,
   NIL,
-  type Operators as OfTraces,
   plainRows,
+  type Operators as TraceOperators,
 } from "../../../../trace-check/browser.ts";
 import { EvaluationError } from "../../../tla/engine/errors.ts";
 import { ExplainedSpec, type Report } from "../../../tla/engine/explained.ts";
@@ -35,17 +35,19 @@ import { afterAsKeptBy, asKeptBy, withKept } from "./kept-members.ts";
 
 type Rows = ReturnType<typeof plainRows>;
 
-interface Operators extends OfTraces {
+interface Operators extends TraceOperators {
   BrokenBesidesTypes(now: State, after: State): Value;
 }
 
-/** What the spec makes of a step. */
+/** The spec's result for a step. */
 export interface SpecStep {
-  /** The state that it makes; null where the step is not one of the spec. */
+  /** The next state; null if the spec does not allow the step. */
   readonly after: State | null;
-  /** Null where the event is as the spec has it. Properties that fall are no divergence here. */
+  /**
+   * Null if the event matches the spec. A violated property does not count as a divergence here.
+   */
   readonly divergence: Divergence | null;
-  /** The properties that do not hold after it, or do not survive it. */
+  /** The properties that the step violates. */
   readonly broken: readonly string[];
 }
 
@@ -62,7 +64,7 @@ export interface StepAsked {
 export class SpecSide {
   readonly servers: readonly string[];
   readonly names: Names;
-  /** Who votes at first, where the members may change; null where they may not. */
+  /** The first voters; null if the members cannot change. */
   readonly voters: readonly string[] | null;
   readonly #specs = new Map<string, CompiledSpec>();
   readonly #explained = new Map<string, ExplainedSpec>();
@@ -89,7 +91,7 @@ export class SpecSide {
     return { ...initial, trace: 1, position: 0, sent: setOf([]) };
   }
 
-  /** What the spec makes of an action with these parameters; null where it allows no such step. */
+  /** The state after an action with these parameters; null if the spec does not allow it. */
   step(
     now: State,
     event: TraceEvent,
@@ -105,12 +107,14 @@ export class SpecSide {
     }
   }
 
-  /** The state that a recorded event makes, its messages forgotten as the checker forgets them. */
+  /**
+   * The state after a recorded event. Like the checker, it drops messages after their last receipt.
+   */
   afterRecorded(now: State, value: Value): State | null {
     return this.#take(this.#spec(null), now, value, true);
   }
 
-  /** Holds an event, with all that it logged, against the spec. */
+  /** Checks an event, and all values that it logged, against the spec. */
   judge(
     before: State,
     event: TraceEvent,
@@ -138,13 +142,13 @@ export class SpecSide {
   }
 
   /**
-   * The properties that do not hold in the second state, or do not survive the step to it. A
-   * checker stops at a type that is broken; here the others are looked at as well.
+   * The properties that a step violates. The checker stops at a violated type invariant. This also
+   * evaluates the other properties.
    */
   broken(now: State, after: State, server: string): readonly string[] {
     const { Broken, BrokenBesidesTypes } = operatorsOf(this.#spec(null));
     const names = namesIn(Broken(now, after, this.names.server(server)));
-    if (!names.some((name) => TYPES.has(name))) return names;
+    if (!names.some((name) => TYPE_INVARIANTS.has(name))) return names;
     try {
       return [...names, ...namesIn(BrokenBesidesTypes(now, after))];
     } catch (error) {
@@ -161,8 +165,8 @@ export class SpecSide {
   }
 
   /**
-   * Two states of a recorded trace with all messages that the step between them speaks of: a
-   * checker of traces forgets a message with its last receipt.
+   * Adds the messages of a step to the states before and after it. The checker drops a message at
+   * its last receipt, but the formulas of the action need it.
    */
   withMessages(
     now: State,
@@ -181,7 +185,10 @@ export class SpecSide {
     };
   }
 
-  /** What the formulas of an action come to on a step; where it has made no state, its guards. */
+  /**
+   * Evaluates the formulas of an action on a step. Without a next state, it evaluates only the
+   * guards.
+   */
   reportStep(asked: StepAsked, event: TraceEvent, received: TraceMessage | null): Report {
     const { forgotten } = asked;
     const value = this.#valueOf(event, received);
@@ -190,15 +197,15 @@ export class SpecSide {
     const after =
       asked.after && afterAsKeptBy(server, { now: asked.now, after: asked.after }, forgotten);
     const next = after?.nextIndex;
-    // Where the spec leaves a choice, the state that is there tells what was chosen.
+    // The spec leaves nextIndex open, so take the chosen value from the next state.
     const chosen =
-      next === undefined ? value : changed(value, "nextIndex", tuple([apply(next, server)]));
+      next === undefined ? value : withField(value, "nextIndex", tuple([apply(next, server)]));
     this.#event = chosen;
     this.#isLogged = after !== null;
     return this.#report(forgotten, "Take", { now, after }, chosen, server);
   }
 
-  /** What the formulas of a property come to on a step. Whatever is forgotten, they have every rule. */
+  /** Evaluates the formulas of a property on a step. Properties never forget a rule. */
   reportProperty(asked: StepAsked, name: string): Report {
     return this.#report(null, `Property_${name}`, asked);
   }
@@ -263,14 +270,14 @@ export class SpecSide {
         ? []
         : [{ server: received.from, seq: 0, action: "SendAppendEntries", sent: [received] }];
     const value = new Events([...send, event], this.names).at(send.length);
-    return changed(changed(value, "isLast", false), "kept", apply(value, "sent"));
+    return withField(withField(value, "isLast", false), "kept", apply(value, "sent"));
   }
 }
 
 const ALL_VARIABLES = setOf([...VARIABLES]);
 
-/** Without these the other properties may have no value. */
-const TYPES: ReadonlySet<string> = new Set(["TypeOK", "CommitIndexWithinLog"]);
+/** The type invariants. If one is violated, evaluating other properties may fail. */
+const TYPE_INVARIANTS: ReadonlySet<string> = new Set(["TypeOK", "CommitIndexWithinLog"]);
 
 function namesIn(rows: Value): readonly string[] {
   return plainRows(rows).map(([name]) => String(name));
@@ -280,14 +287,21 @@ function operatorsOf(spec: CompiledSpec): Operators {
   return spec.operators as unknown as Operators;
 }
 
-function changed(event: Value, name: string, to: Value): Value {
+function withField(event: Value, name: string, to: Value): Value {
   const record = changeable(event);
   return replaced(record, placeOf(record, name), to);
 }
 
-/** Without a rule the spec may read what is not there: then it has no such step. */
-export function withoutValue(event: TraceEvent, place: number, message: string): Divergence {
+/**
+ * The divergence for an evaluation error. Without a rule, the spec may read an entry that does not
+ * exist.
+ */
+export function evaluationFailure(
+  event: TraceEvent,
+  position: number,
+  message: string,
+): Divergence {
   const { server, seq, action } = event;
   const findings = [{ name: message, expected: null, actual: null }];
-  return { kind: "notEnabled", event: place, server, seq, action, findings, decisions: [] };
+  return { kind: "notEnabled", event: position, server, seq, action, findings, decisions: [] };
 }

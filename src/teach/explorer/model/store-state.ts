@@ -11,20 +11,20 @@ const PUT = /^(?:([A-Z])(\d+):)?(\w+)=(\w+)$/;
 const OPEN = /^open:([A-Z])$/;
 
 /**
- * The values by key, as the store of this package has them after some entries.
+ * The contents of Lockstep's key-value store after it has applied some entries.
  *
- * @returns null where a command is not one of the store
+ * @returns null if a command is not for the store
  */
 export function storeAfter(entries: readonly Entry[]): ReadonlyMap<string, string> | null {
   const store = new KeyValueStore();
   const sessions = new Map<string, number>();
   const keys = new Set<string>();
-  for (const [place, { command }] of entries.entries()) {
+  for (const [offset, { command }] of entries.entries()) {
     const opened = OPEN.exec(command ?? "")?.[1];
     const [, name, number, key, value] = PUT.exec(command ?? "") ?? [];
     let encoded: StoreCommand | null = null;
     if (opened !== undefined) {
-      sessions.set(opened, place + 1);
+      sessions.set(opened, offset + 1);
       encoded = { type: "register", secret: opened };
     } else if (key !== undefined && value !== undefined) {
       keys.add(key);
@@ -35,7 +35,7 @@ export function storeAfter(entries: readonly Entry[]): ReadonlyMap<string, strin
           ? { operation }
           : { session, secret: name, sequence: Number(number), operation };
     } else if (command !== null && !isOfMembers(command)) return null;
-    store.apply(place + 1, encoded === null ? null : encodeCommand(encoded));
+    store.apply(offset + 1, encoded === null ? null : encodeCommand(encoded));
   }
   return new Map(
     [...keys].flatMap((key) => {

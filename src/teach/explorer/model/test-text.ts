@@ -1,4 +1,4 @@
-/** An execution as a test of the implementation, to be kept with others. */
+/** Exports an execution as a test of the implementation. */
 
 import type { ServerId } from "../../../core/index.ts";
 import { stateOf } from "../../../fuzz/replay/server-state.ts";
@@ -9,9 +9,11 @@ import type { Path } from "./path.ts";
 import { stepsOf } from "./path.ts";
 import { choiceOf } from "./recorded.ts";
 
-/** The text of a vitest file that takes the steps up to a place, and expects what came of them. */
-export function testText(path: Path, place: number, servers: readonly ServerId[]): string {
-  const steps = stepsOf(path, 1, place).map(({ event }) => choiceOf(event));
+/**
+ * The text of a vitest file that takes the steps up to a position, and asserts the resulting state.
+ */
+export function testText(path: Path, position: number, servers: readonly ServerId[]): string {
+  const steps = stepsOf(path, 1, position).map(({ event }) => choiceOf(event));
   const actions = new Set(steps.map(({ action }) => action));
   const imports = [...actions].filter((action) => action !== "Restart").map(functionName);
   const names = [
@@ -62,7 +64,7 @@ function restarted(id: string): void {
 test("an execution from the explorer", () => {
 ${steps.map((step) => `  ${callOf(step)}`).join("\n")}
 
-${expectations(path.at(place), servers)}
+${expectations(path.at(position), servers)}
 });
 `;
 }
@@ -82,14 +84,20 @@ function callOf({ server, action, command, index, round, slice, peer, received }
   } else if (peer !== null) operands.push(`"${peer}"`);
   else if (command !== null) operands.push(JSON.stringify(command));
   else if (action === "AnswerRead") {
-    const isIt = `(read) => read.round === ${round} && read.index === ${index}`;
-    operands.push(`server("${server}").reads.find(${isIt})!`);
+    const predicate = `(read) => read.round === ${round} && read.index === ${index}`;
+    operands.push(`server("${server}").reads.find(${predicate})!`);
   } else if (action === "CompactLog") operands.push(`${index}`, '""');
   else if (ACTION[action].parameters.includes("index")) operands.push(`${index}`);
   return `${functionName(action)}(${operands.join(", ")}); ${end}`;
 }
 
-const TOLD = ["currentTerm", "votedFor", "role", "commitIndex", "lastApplied"] as const;
+const ASSERTED_VARIABLES = [
+  "currentTerm",
+  "votedFor",
+  "role",
+  "commitIndex",
+  "lastApplied",
+] as const;
 
 function expectations(frame: Frame, servers: readonly ServerId[]): string {
   return servers
@@ -97,9 +105,9 @@ function expectations(frame: Frame, servers: readonly ServerId[]): string {
       const running = frame.cluster?.get(server);
       if (running === undefined) return [];
       const state = stateOf(running);
-      const told = Object.fromEntries(TOLD.map((name) => [name, state[name]]));
+      const expected = Object.fromEntries(ASSERTED_VARIABLES.map((name) => [name, state[name]]));
       return [
-        `  expect(server("${server}")).toMatchObject(${JSON.stringify(told)});`,
+        `  expect(server("${server}")).toMatchObject(${JSON.stringify(expected)});`,
         `  expect(server("${server}").log.slice(${state.snapshotIndex + 1}, ${running.log.lastIndex})).toEqual(${JSON.stringify(state.log)});`,
       ];
     })

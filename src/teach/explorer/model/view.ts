@@ -1,4 +1,4 @@
-/** A state of the compiled spec as plain data, under the names that the page has for things. */
+/** A state of the compiled spec as plain data, with the page's names for servers and commands. */
 
 import {
   type Names,
@@ -13,7 +13,7 @@ import type { State } from "../../../tla/engine/spec.ts";
 import type { Value } from "../../../tla/engine/values.ts";
 import { VARIABLE, VARIABLES, type VariableName } from "../../../trace/protocol/index.ts";
 
-/** A server as the spec has it: its log is whole, whatever a snapshot stands for. */
+/** A server in the spec. Its log is whole, including the entries that a snapshot covers. */
 export interface ViewedServer extends TracedState {
   readonly reads: readonly Read[];
 }
@@ -27,7 +27,7 @@ export interface ClusterView {
 type Domain = (typeof VARIABLE)[VariableName]["domain"];
 type Fields = Readonly<Record<string, PlainValue>>;
 
-/** Reads a state for people. */
+/** Converts a state of the spec to plain data. */
 export function viewOf(state: State, servers: readonly ServerId[], names: Names): ClusterView {
   const nameOf = (value: PlainValue): ServerId => names.serverNamed(String(value)) ?? String(value);
   const entryOf = (value: PlainValue): Entry => {
@@ -43,7 +43,7 @@ export function viewOf(state: State, servers: readonly ServerId[], names: Names)
     vote: (value) => (value === NIL ? null : nameOf(value)),
     servers: (value) => [...list(value, nameOf)].sort(),
     entries: (value) => list(value, entryOf),
-    // Of a read that waits: when it was asked is history.
+    // A waiting read. Its other fields are history variables, which are not shown.
     records: (value) =>
       list(value, (read) => {
         const { round, index } = read as Fields;
@@ -71,7 +71,10 @@ export function viewOf(state: State, servers: readonly ServerId[], names: Names)
   };
 }
 
-/** The same as the implementation and a trace tell it: a log begins after its snapshot. */
+/**
+ * The same server in the form of the implementation and of traces: its log begins after its
+ * snapshot.
+ */
 export function tracedOf({ reads: _reads, ...state }: ViewedServer): TracedState {
   return { ...state, log: state.log.slice(state.snapshotIndex) };
 }

@@ -1,9 +1,12 @@
-/** The address of the page: it carries the execution that is shown, the lesson, or the page of the book. */
+/**
+ * The address of the page. It encodes the execution, the lesson, or the page of the book that is
+ * shown.
+ */
 
 import { CallsPath } from "../model/calls-path.ts";
 import { formatLink, parseLink } from "../model/link.ts";
 import { RecordedPath } from "../model/recorded.ts";
-import { takenAnew } from "../model/replay.ts";
+import { replayRecorded } from "../model/replay.ts";
 import { goTo, makeAll, movesTo, newSession, type Session } from "../model/session.ts";
 import { CONTENTS } from "./book/links.ts";
 import { openEmbedded } from "./files.ts";
@@ -11,13 +14,13 @@ import { readLesson } from "./lessons.ts";
 import { stopPlaying } from "./play.ts";
 import { store } from "./store.ts";
 
-/** Beyond this an address is cut by some of what passes it on. */
-const LONGEST = 8000;
+/** Some programs cut longer addresses. */
+const MAX_LINK_LENGTH = 8000;
 
-/** A trace of more steps makes a longer address. */
-const MOST_STEPS = 2000;
+/** A trace with more steps never fits in an address. */
+const MAX_STEPS = 2000;
 
-/** What stands for what is shown, after the #; null for a trace that no link can carry. */
+/** The part after the # for what is shown; null if a trace does not fit in a link. */
 export function linkOfPage(): string | null {
   const { session, reading, recorded, seed } = store.state;
   if (reading !== null && reading.session.path === session.path) {
@@ -26,10 +29,10 @@ export function linkOfPage(): string | null {
   const { path, position } = session;
   if (path instanceof CallsPath) return `at=${position}`;
   if (!(path instanceof RecordedPath)) return linkOf(session, seed);
-  if (recorded?.isInPage) return `at=${position}`;
-  const again = path.length > MOST_STEPS ? null : takenAnew(path, position);
-  const link = again === null ? null : linkOf(again, null);
-  return link === null || link.length > LONGEST ? null : link;
+  if (recorded?.isEmbedded) return `at=${position}`;
+  const replayed = path.length > MAX_STEPS ? null : replayRecorded(path, position);
+  const link = replayed === null ? null : linkOf(replayed, null);
+  return link === null || link.length > MAX_LINK_LENGTH ? null : link;
 }
 
 function linkOf({ path, position, spec }: Session, seed: number | null): string {
@@ -43,7 +46,7 @@ function linkOf({ path, position, spec }: Session, seed: number | null): string 
   });
 }
 
-/** Shows what the address stands for; false where it stands for nothing. */
+/** Shows what an address encodes. @returns false if it encodes nothing */
 export function openAddress(hash: string): boolean {
   const text = decodeURI(hash.replace(/^#/, ""));
   const book = /^book(?:=([\w./-]+))?(?:&at=([\w-]+))?$/.exec(text);
@@ -59,9 +62,9 @@ export function openAddress(hash: string): boolean {
     readLesson(lesson[1] ?? "", Number(lesson[2] ?? 1) - 1);
     return true;
   }
-  const place = /^at=(\d+)$/.exec(text)?.[1];
-  if (place !== undefined && (store.state.recorded?.isInPage || openEmbedded())) {
-    store.goTo(Number(place));
+  const position = /^at=(\d+)$/.exec(text)?.[1];
+  if (position !== undefined && (store.state.recorded?.isEmbedded || openEmbedded())) {
+    store.goTo(Number(position));
     return true;
   }
   const link = parseLink(text);
@@ -75,7 +78,7 @@ export function openAddress(hash: string): boolean {
   return true;
 }
 
-/** Copies the address of this moment, and says whom it serves. */
+/** Copies the address of this moment, and says where the link works. */
 export async function copyLink(): Promise<void> {
   const link = linkOfPage();
   if (link === null) {
@@ -86,7 +89,7 @@ export async function copyLink(): Promise<void> {
   const { href, hostname, protocol } = window.location;
   const isLocal = protocol === "file:" || ["127.0.0.1", "localhost"].includes(hostname);
   const warnings = [
-    href.length > LONGEST && "It is long: some programs will cut it.",
+    href.length > MAX_LINK_LENGTH && "It is long: some programs will cut it.",
     isLocal && `It works only on this machine. ${toShare("")}`,
   ];
   const rest = warnings.map((warning) => (warning ? ` ${warning}` : "")).join("");

@@ -11,7 +11,7 @@ import { JointPhase } from "./joint-phase.tsx";
 import { Lamps } from "./lamps.tsx";
 import { Legend } from "./legend.tsx";
 import { LessonCard, LessonList } from "./lesson-panels.tsx";
-import { isAlone, lessonPageAt } from "./lessons.ts";
+import { isLessonOnly, lessonPageAt } from "./lessons.ts";
 import { Logs, StateMachines } from "./logs.tsx";
 import { Options } from "./options.tsx";
 import { classes } from "./parts.tsx";
@@ -35,7 +35,7 @@ function Explorer({ page }: { readonly page: PageState }) {
     <div
       class={classes("app", {
         reading: page.reading !== null,
-        alone: isAlone(page),
+        "lesson-only": isLessonOnly(page),
         running: page.isRunning,
         "only-logs": page.reading?.lesson.showsOnlyLogs === true,
       })}
@@ -67,8 +67,8 @@ function Explorer({ page }: { readonly page: PageState }) {
               arriving={page.arriving}
               clients={lessonPageAt(page)?.clients ?? []}
             />
-            {/* Beside spec and code the logs have less room, so they scroll to their place anew. */}
-            <Logs key={isAlone(page)} session={session} frame={frame} />
+            {/* Beside spec and code the logs have less room. The key makes them scroll again. */}
+            <Logs key={isLessonOnly(page)} session={session} frame={frame} />
             <JointPhase session={session} frame={frame} />
             {page.reading !== null && <StateMachines session={session} frame={frame} />}
           </div>
@@ -83,7 +83,7 @@ function Explorer({ page }: { readonly page: PageState }) {
             <CallPanel path={calls} position={session.position} />
           </section>
         )}
-        {calls === null && !isAlone(page) && (
+        {calls === null && !isLessonOnly(page) && (
           <section class="right" aria-label="The step, the properties, the rules">
             <Tabs page={page} />
             {page.tab === "step" && (
@@ -100,7 +100,7 @@ function Explorer({ page }: { readonly page: PageState }) {
       </main>
       <Time page={page} />
       <div class="hidden" role="log" aria-live="polite">
-        {page.said}
+        {page.announcement}
       </div>
     </div>
   );

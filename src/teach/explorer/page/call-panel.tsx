@@ -29,7 +29,7 @@ export function CallPanel({
         <p class="verdict agrees">✓ The spec allows this call.</p>
       ) : (
         <div class="divergence" role="group" aria-label="Divergence">
-          <p class="verdict parts">✗ The spec does not allow this call.</p>
+          <p class="verdict fails">✗ The spec does not allow this call.</p>
           <WhyNot explanation={explanation} />
           <p class="quiet">{call.server} is shown as this line has it.</p>
         </div>

@@ -1,4 +1,4 @@
-/** What a step changed in its server, by the spec and by the code, and what it sent. */
+/** What a step changed in its server, according to the spec and to the code, and what it sent. */
 
 import { isSame, type TracedState } from "../../../fuzz/replay/server-state.ts";
 import {
@@ -36,7 +36,7 @@ export function Changes({ facts }: { readonly facts: StepFacts }) {
             {rows.map((name) => (
               <tr
                 key={name}
-                class={typeof core === "string" || agrees(core, after, name) ? "" : "parted"}
+                class={typeof core === "string" || agrees(core, after, name) ? "" : "diverged"}
               >
                 <th scope="row">
                   <code>{name}</code>

@@ -6,17 +6,19 @@ import { classes } from "./parts.tsx";
 interface Props {
   readonly client: Client;
   /** 0 for the first client, 1 for the second. */
-  readonly place: number;
+  readonly index: number;
   readonly top: number;
   readonly server: Point;
 }
 
-const [WIDTH, HEIGHT, GAP] = [104, 58, 8];
+const WIDTH = 104;
+const HEIGHT = 58;
+const GAP = 8;
 
-export function ClientMark({ client, place, top, server }: Props) {
-  const x = place === 0 ? STAGE.width - WIDTH / 2 - GAP : WIDTH / 2 + GAP;
+export function ClientMark({ client, index, top, server }: Props) {
+  const x = index === 0 ? STAGE.width - WIDTH / 2 - GAP : WIDTH / 2 + GAP;
   const y = top + HEIGHT / 2 + GAP;
-  const name = place === 0 ? "first client" : "other client";
+  const name = index === 0 ? "first client" : "other client";
   const answer = client.answer === null ? "no answer" : `✓ ${client.answer}`;
   return (
     <g class={classes("client", { waiting: client.answer === null })}>

@@ -19,19 +19,19 @@ interface Props {
 }
 
 export function CodeText({ text, facts }: Props) {
-  const asked = new Map<string, number>();
+  const occurrences = new Map<string, number>();
   const marks = [...text.matchAll(CALL)].map(({ 0: call, 1: name = "", index: start }) => {
     const rule = `${name.charAt(0).toUpperCase()}${name.slice(1)}`;
-    const end = call.endsWith("(") ? closing(text, start + call.length) : start + call.length;
-    const turn = asked.get(rule) ?? 0;
-    asked.set(rule, turn + 1);
+    const end = call.endsWith("(") ? endOfCall(text, start + call.length) : start + call.length;
+    const occurrence = occurrences.get(rule) ?? 0;
+    occurrences.set(rule, occurrence + 1);
     const answers = facts.calls.filter((each) => each.rule === rule);
-    const answer = answers[Math.min(turn, answers.length - 1)];
+    const answer = answers[Math.min(occurrence, answers.length - 1)];
     if (answer === undefined) return { start, end, kind: "unasked", chip: null };
     const kind = facts.against.has(rule) ? "false" : "asked";
     return { start, end, kind, chip: <Answer {...answer} facts={facts} /> };
   });
-  // Of a rule that is an operand of another, the outer one is shown.
+  // If a rule is an operand of another, only the outer one is marked.
   const outer = marks.filter(
     (mark) => !marks.some((it) => it.start < mark.start && mark.end <= it.end),
   );
@@ -39,7 +39,9 @@ export function CodeText({ text, facts }: Props) {
   return <MarkedText text={text} marks={outer} pattern={KEYWORD} label={label} />;
 }
 
-/** What a rule answered: no verdict, so only one that speaks against the step is red. */
+/**
+ * A rule's answer. False is not an error by itself, so only a rule that forbids the step is red.
+ */
 export function Answer({ rule, answer, facts }: RuleCall & Pick<Props, "facts">) {
   const isAgainst = facts.against.has(rule);
   const isForgotten = rule === facts.forgotten?.rule;
@@ -63,8 +65,8 @@ function isConfiguration(answer: unknown): answer is Configuration {
   return typeof answer === "object" && answer !== null && "voters" in answer;
 }
 
-/** Where the parenthesis ends that was opened before a place. */
-function closing(text: string, from: number): number {
+/** The offset after the parenthesis that closes the one opened just before `from`. */
+function endOfCall(text: string, from: number): number {
   let depth = 1;
   let at = from;
   while (depth > 0 && at < text.length) {

@@ -1,4 +1,7 @@
-/** Where the spec does not allow what was done: what is in the way, expected and found. */
+/**
+ * The panel for a divergence: why the spec forbids the step, with the expected and the actual
+ * values.
+ */
 
 import {
   type Divergence,
@@ -29,7 +32,7 @@ export function DivergencePanel({ divergence, facts }: Props) {
   const explanation = trace === null ? null : whyNotOf(divergence, trace);
   return (
     <div class="divergence" role="group" aria-label="Divergence">
-      <p class="verdict parts">
+      <p class="verdict fails">
         ✗ Here the spec and the code differ. <b>{HEADS[divergence.kind]}</b>
       </p>
       {explanation !== null && <WhyNot explanation={explanation} />}
@@ -106,14 +109,14 @@ function Sentence({ rule }: { readonly rule: string }) {
 }
 
 interface ValueProps {
-  /** Of the variable or field that has it: nobody is in a vote, in the words of the reports. */
+  /** The name of the variable or field. As in the reports, a null vote is shown as "nobody". */
   readonly name: string;
   readonly value: Value;
   /** What it is compared with. */
   readonly other: Value | undefined;
 }
 
-/** A value, in which what differs from the other one stands out. */
+/** A value. The parts that differ from the other value are highlighted. */
 function ValueWords({ name: named, value, other }: ValueProps) {
   if (isList(value) && value.some((each) => typeof each === "object")) {
     const others = isList(other) ? other : [];

@@ -1,4 +1,4 @@
-/** What can be taken away from the page: a trace, a test, a picture. */
+/** Exports from the page: a trace, a test, a picture. */
 
 import { VARIABLES } from "../../../trace/format.ts";
 import { traceText } from "../../../trace/writer.ts";
@@ -11,7 +11,7 @@ import { pictureOf } from "./picture.tsx";
 import { store } from "./store.ts";
 import { sources } from "./texts.ts";
 
-/** The execution up to where one is, as the checker reads it. */
+/** Saves the execution up to the current position as a trace. */
 export function exportTrace(): void {
   const { session } = store.state;
   const { path, position, spec } = session;
@@ -35,7 +35,7 @@ export function exportTrace(): void {
   save("execution.ndjson", "application/x-ndjson", traceText(fields, events));
 }
 
-/** The same as a test of the implementation. */
+/** Saves the execution up to the current position as a test of the implementation. */
 export function exportTest(): void {
   const { session } = store.state;
   const text = testText(session.path, session.position, session.spec.servers);

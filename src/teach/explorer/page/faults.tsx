@@ -1,4 +1,4 @@
-/** What the network, or bad luck, may do to a message, a server, or the whole cluster. */
+/** The controls for faults of a message, a server, or the whole network. */
 import { useState } from "preact/hooks";
 import { messageSentence } from "../../../trace/protocol/index.ts";
 import type { Frame } from "../model/frame.ts";
@@ -10,7 +10,7 @@ interface Props {
   readonly id: string;
 }
 
-export function MessagePicks({ frame, id }: Props) {
+export function MessageFaults({ frame, id }: Props) {
   const envelope = envelopeOf(frame.network, id);
   if (envelope === undefined) return null;
   const { message, isHeld } = envelope;
@@ -33,7 +33,7 @@ export function MessagePicks({ frame, id }: Props) {
   );
 }
 
-export function ServerPicks({ frame, id: server }: Props) {
+export function ServerFaults({ frame, id: server }: Props) {
   const servers = [...frame.timers.keys()];
   const others = servers.filter((each) => each !== server);
   const isDown = frame.network.down.has(server);

@@ -40,16 +40,16 @@ async function openSources(sources: readonly Source[]): Promise<void> {
 const MAX_NOTES = 3;
 
 /** Shows a trace of steps at the step where it diverges from the spec. */
-function openSteps(trace: TraceToCheck, notes: readonly string[], isInPage: boolean): void {
+function openSteps(trace: TraceToCheck, notes: readonly string[], isEmbedded: boolean): void {
   const path = new RecordedPath(trace);
-  const [firstFall] = path.fallen.values();
-  const position = path.divergesAt ?? firstFall ?? 0;
+  const [firstViolation] = path.violated.values();
+  const position = path.divergesAt ?? firstViolation ?? 0;
   store.show(
     { spec: path.spec, path, position, branches: [] },
     {
-      recorded: { name: trace.name, note: outcome(path, firstFall), isInPage },
+      recorded: { name: trace.name, note: outcome(path, firstViolation), isEmbedded },
       note: notes.length === 0 ? null : notes.join(" "),
-      said: `${trace.name}: ${outcome(path, firstFall)}`,
+      announcement: `${trace.name}: ${outcome(path, firstViolation)}`,
     },
   );
 }
@@ -63,7 +63,7 @@ function openCalls(recording: Recording): void {
       : `The spec does not allow call ${divergesAt}.`;
   store.show(
     { spec, path, position: divergesAt ?? 0, branches: [] },
-    { recorded: { name: recording.name, note, isInPage: true }, said: note },
+    { recorded: { name: recording.name, note, isEmbedded: true }, announcement: note },
   );
 }
 
@@ -74,7 +74,7 @@ function errorNotes(malformed: readonly MalformedTrace[]): readonly string[] {
   return [...errors, "What comes before is shown."];
 }
 
-function outcome(path: RecordedPath, firstFall: number | undefined): string {
+function outcome(path: RecordedPath, firstViolation: number | undefined): string {
   const steps = counted(path.trace.events.length, "step");
   if (path.divergesAt !== null) {
     const rest =
@@ -83,8 +83,8 @@ function outcome(path: RecordedPath, firstFall: number | undefined): string {
         : `; ${counted(path.eventsLeftOut, "step")} after it are left out`;
     return `${steps}; the spec does not allow step ${path.divergesAt}${rest}.`;
   }
-  if (firstFall !== undefined)
-    return `${steps}, all of the spec’s actions; a property falls at step ${firstFall}.`;
+  if (firstViolation !== undefined)
+    return `${steps}, all of the spec’s actions; a property is violated at step ${firstViolation}.`;
   return `${steps}, every one a step of the spec, and every property holds.`;
 }
 

@@ -1,4 +1,4 @@
-/** What the page is, and what can be begun, opened and taken away from it. */
+/** The header: the title, and the controls to start, open and export an execution. */
 
 import { CallsPath } from "../model/calls-path.ts";
 import { newSession } from "../model/session.ts";
@@ -102,9 +102,9 @@ const EXPORTS: Readonly<Record<string, () => void>> = {
   svg: exportSvg,
 };
 
-/** The system says which holds, until somebody says otherwise on this page. */
+/** Switches between light and dark. Until then, the page follows the system's setting. */
 function toggleTheme(): void {
   const { dataset } = document.documentElement;
-  const ofSystem = window.matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light";
-  dataset.theme = (dataset.theme ?? ofSystem) === "dark" ? "light" : "dark";
+  const systemTheme = window.matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light";
+  dataset.theme = (dataset.theme ?? systemTheme) === "dark" ? "light" : "dark";
 }

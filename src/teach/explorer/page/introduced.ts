@@ -1,7 +1,7 @@
-/** A beginner sees a control or a property only from the lesson on that first needs it. */
+/** A control or a property is hidden from a beginner until the first lesson that needs it. */
 import { LESSONS } from "../lessons/index.ts";
 import type { Lesson } from "../lessons/lesson.ts";
-import { isAlone } from "./lessons.ts";
+import { isLessonOnly } from "./lessons.ts";
 import type { PageState } from "./store.ts";
 import { spaced } from "./words.ts";
 
@@ -18,7 +18,7 @@ const FIRST_NEEDED = {
 /** The open lesson and those before it. Null if the reader has left its steps or its simple view. */
 function lessonsSoFar(page: PageState): readonly Lesson[] | null {
   const { reading, session } = page;
-  if (reading === null || !isAlone(page) || session.path !== reading.session.path) return null;
+  if (reading === null || !isLessonOnly(page) || session.path !== reading.session.path) return null;
   return LESSONS.slice(0, LESSONS.indexOf(reading.lesson) + 1);
 }
 

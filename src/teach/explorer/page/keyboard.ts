@@ -1,10 +1,12 @@
-/** Everything by key as well. */
-import { goOn, turnTo } from "./lessons.ts";
+/** The keyboard shortcuts. */
+import { advanceLesson, turnTo } from "./lessons.ts";
 import { runAtRandom, stopPlaying, togglePlaying } from "./play.ts";
 import { store } from "./store.ts";
 
-/** What is typed into is left alone, and buttons keep the keys that press them. */
-function isTaken({ target, key }: KeyboardEvent): boolean {
+/**
+ * Whether the focused element needs the key: any key in an input, or Space and Enter on a button.
+ */
+function isForFocusedElement({ target, key }: KeyboardEvent): boolean {
   if (!(target instanceof Element)) return false;
   if (target.matches("input, select, textarea")) return true;
   const presses = key === " " || key === "Enter";
@@ -13,7 +15,7 @@ function isTaken({ target, key }: KeyboardEvent): boolean {
 
 export function listenToKeys(): void {
   document.addEventListener("keydown", (event) => {
-    if (event.ctrlKey || event.metaKey || event.altKey || isTaken(event)) return;
+    if (event.ctrlKey || event.metaKey || event.altKey || isForFocusedElement(event)) return;
     // In the book, the keys scroll the text.
     if (store.state.book !== null) return;
     const act = actionOf(event);
@@ -29,11 +31,11 @@ function actionOf({ key, shiftKey }: KeyboardEvent): (() => void) | null {
   const run = () => runAtRandom(shiftKey ? 100 : 10);
   const actions: Readonly<Record<string, () => void>> = {
     ArrowLeft: () => (shiftKey ? turnTo(page - 1) : stopAndGo(session.position - 1)),
-    ArrowRight: () => (shiftKey ? goOn() : stopAndGo(session.position + 1)),
+    ArrowRight: () => (shiftKey ? advanceLesson() : stopAndGo(session.position + 1)),
     Home: () => stopAndGo(0),
     End: () => stopAndGo(session.path.length - 1),
     " ": togglePlaying,
-    n: goOn,
+    n: advanceLesson,
     r: run,
     R: run,
     l: () => store.set({ showsLessons: !store.state.showsLessons }),

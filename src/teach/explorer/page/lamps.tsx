@@ -1,4 +1,4 @@
-/** The properties as lamps: lit while they hold, red from the step on that breaks them. */
+/** The properties as lamps. A lamp turns red at the step that violates its property. */
 
 import { useState } from "preact/hooks";
 import { text } from "../../../tla/engine/generated/explained-raft.ts";
@@ -8,7 +8,7 @@ import type { PageState } from "./store.ts";
 import { store } from "./store.ts";
 import { spaced } from "./words.ts";
 
-/** Those of the paper's Figure 3 come first, and by themselves. */
+/** The properties of the paper's Figure 3. They come first, and the others are collapsed. */
 export const FIGURE_3 = [
   "ElectionSafety",
   "LeaderAppendOnly",
@@ -19,13 +19,13 @@ export const FIGURE_3 = [
 
 export function Lamps({ page }: { readonly page: PageState }) {
   const { path, position } = page.session;
-  const fallen = path.fallenAt(position);
+  const violated = path.violatedAt(position);
   const others = Object.keys(text.properties).filter((name) => !FIGURE_3.includes(name));
   const [isOpen, setOpen] = useState(false);
-  const isLooked = (name: string): boolean => page.tab === "properties" && page.property === name;
-  const shown = others.filter((name) => isOpen || fallen.has(name) || isLooked(name));
+  const isSelected = (name: string): boolean => page.tab === "properties" && page.property === name;
+  const shown = others.filter((name) => isOpen || violated.has(name) || isSelected(name));
   const hidden = others.length - shown.length;
-  const main = FIGURE_3.filter((name) => fallen.has(name) || showsProperty(page, name));
+  const main = FIGURE_3.filter((name) => violated.has(name) || showsProperty(page, name));
   if (main.length + shown.length === 0) return null;
   return (
     <nav class="lamps" aria-label="Properties">
@@ -34,18 +34,18 @@ export function Lamps({ page }: { readonly page: PageState }) {
           type="button"
           key={name}
           class={classes("lamp", {
-            fallen: fallen.has(name),
+            violated: violated.has(name),
             "main-lamp": FIGURE_3.includes(name),
           })}
           data-property={name}
-          data-fallen={fallen.get(name) ?? ""}
-          aria-pressed={isLooked(name)}
+          data-violated={violated.get(name) ?? ""}
+          aria-pressed={isSelected(name)}
           onClick={() => store.set({ tab: "properties", property: name })}
         >
-          <i aria-hidden="true">{fallen.has(name) ? "✗" : "●"}</i>
+          <i aria-hidden="true">{violated.has(name) ? "✗" : "●"}</i>
           {spaced(name)}
           <span class="hidden">
-            {fallen.has(name) ? ` is violated at step ${fallen.get(name)}` : " holds"}
+            {violated.has(name) ? ` is violated at step ${violated.get(name)}` : " holds"}
           </span>
         </button>
       ))}

@@ -2,14 +2,14 @@
 
 import type { ComponentChildren } from "preact";
 import { TimerClock } from "./marks.tsx";
-import { ofTerm } from "./parts.tsx";
+import { termColour } from "./parts.tsx";
 import { markOf } from "./space-time.tsx";
 
 export function Legend() {
   return (
     <details
       class="legend"
-      style={ofTerm(1)}
+      style={termColour(1)}
       onToggle={(event) => event.currentTarget.scrollIntoView({ block: "nearest" })}
     >
       <summary>What the drawing means</summary>

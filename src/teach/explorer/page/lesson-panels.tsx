@@ -1,4 +1,4 @@
-/** The lessons to choose from, and the page of the one that is read now. */
+/** The list of lessons, and the current page of the open lesson. */
 
 import { useEffect, useMemo, useRef } from "preact/hooks";
 import { text } from "../../../tla/engine/generated/explained-raft.ts";
@@ -6,7 +6,14 @@ import { CHAPTERS, LESSONS } from "../lessons/index.ts";
 import type { Question } from "../lessons/lesson.ts";
 import { frameOf } from "../model/session.ts";
 import { showsControl } from "./introduced.ts";
-import { answer, goOn, isAlone, isOnTheWay, readLesson, turnTo } from "./lessons.ts";
+import {
+  advanceLesson,
+  answer,
+  isLessonOnly,
+  isPlayingToPage,
+  readLesson,
+  turnTo,
+} from "./lessons.ts";
 import { highlighted } from "./marked-text.tsx";
 import { Options } from "./options.tsx";
 import { playCounterexample } from "./play.ts";
@@ -15,7 +22,7 @@ import { type PageState, type Reading, store } from "./store.ts";
 import { manual } from "./texts.ts";
 import { spaced, stepSentence } from "./words.ts";
 
-/** Names such as Election Safety, which would read as words of the sentence. */
+/** Names such as Election Safety. They are highlighted, because they look like ordinary words. */
 const PROPERTY = new RegExp(Object.keys(text.properties).map(spaced).join("|"), "g");
 
 export function LessonList() {
@@ -57,22 +64,23 @@ interface Props {
   readonly reading: Reading;
 }
 
-/** What there is to see, and a question. */
+/** The text of the current page, and its question. */
 export function LessonCard({ page, reading }: Props) {
-  const heading = useFocusThatIsLost(`${reading.lesson.id} ${reading.page}`);
+  const heading = useFocusFallback(`${reading.lesson.id} ${reading.page}`);
   const { lesson } = reading;
   const current = lesson.pages[reading.page];
   if (current === undefined) return null;
   const { question, counterexample } = current;
   const isLast = reading.page === lesson.pages.length - 1;
-  const place = reading.places[reading.page] ?? 0;
+  const position = reading.positions[reading.page] ?? 0;
   const next = LESSONS[LESSONS.indexOf(lesson) + 1];
-  const plays = isOnTheWay(page);
-  const isAway = page.session.path !== reading.session.path;
+  const plays = isPlayingToPage(page);
+  const isOffScript = page.session.path !== reading.session.path;
   // The text of a first page stays while its steps play.
-  const showsStep = isAway || (plays && reading.page > 0);
-  const isText = !showsStep && page.picked === null;
-  const isAsked = question !== undefined && !reading.answers.has(reading.page);
+  const showsStep = isOffScript || (plays && reading.page > 0);
+  const showsText = !showsStep && page.picked === null;
+  const isUnanswered = question !== undefined && !reading.answers.has(reading.page);
+  const nextLabel = isUnanswered ? "skip the question →" : "go on →";
   return (
     <section class="lesson" aria-label="Lesson">
       <div class="lesson-head">
@@ -89,26 +97,26 @@ export function LessonCard({ page, reading }: Props) {
       {page.picked !== null && (
         <Options session={page.session} frame={frameOf(page.session)} picked={page.picked} />
       )}
-      {showsStep && <OnTheWay page={page} />}
-      {isText && <p class="prose">{highlighted(current.text, 0, PROPERTY)}</p>}
-      {isText && current.hasManual && <Manual />}
-      {isText && counterexample !== undefined && (
+      {showsStep && <CurrentStep page={page} />}
+      {showsText && <p class="prose">{highlighted(current.text, 0, PROPERTY)}</p>}
+      {showsText && current.hasManual && <Manual />}
+      {showsText && counterexample !== undefined && (
         <p>
           <button type="button" onClick={() => playCounterexample(counterexample)}>
             See it go wrong
           </button>
         </p>
       )}
-      {isAway && <Away page={page} reading={reading} />}
-      {!plays && !isAway && page.session.position !== place && (
+      {isOffScript && <OffScript page={page} reading={reading} />}
+      {!plays && !isOffScript && page.session.position !== position && (
         <p class="quiet">
-          This page is about step {place}.{" "}
+          This page is about step {position}.{" "}
           <button type="button" class="small" onClick={() => turnTo(reading.page)}>
             go there
           </button>
         </p>
       )}
-      {question !== undefined && isText && <QuestionBox question={question} reading={reading} />}
+      {question !== undefined && showsText && <QuestionBox question={question} reading={reading} />}
       <div class="turn">
         <button
           type="button"
@@ -119,8 +127,8 @@ export function LessonCard({ page, reading }: Props) {
           ← back
         </button>
         {(!isLast || plays) && (
-          <button type="button" class="primary" onClick={goOn} title="Shift + right arrow">
-            {plays ? "skip the steps →" : isAsked ? "skip the question →" : "go on →"}
+          <button type="button" class="primary" onClick={advanceLesson} title="Shift + right arrow">
+            {plays ? "skip the steps →" : nextLabel}
           </button>
         )}
         {isLast && !plays && next !== undefined && (
@@ -132,8 +140,8 @@ export function LessonCard({ page, reading }: Props) {
           <button
             type="button"
             class="source-toggle"
-            aria-pressed={!isAlone(page)}
-            onClick={() => store.set({ showsSource: isAlone(page), tab: "step" })}
+            aria-pressed={!isLessonOnly(page)}
+            onClick={() => store.set({ showsSource: isLessonOnly(page), tab: "step" })}
           >
             Spec and code
           </button>
@@ -157,19 +165,19 @@ function Manual() {
   );
 }
 
-/** In place of a page's text, at steps of which it does not speak: what happens. */
-function OnTheWay({ page }: { readonly page: PageState }) {
+/** Describes the current step while the steps between two pages are played. */
+function CurrentStep({ page }: { readonly page: PageState }) {
   const { session, arriving } = page;
   const { path, position } = session;
-  // A message that moves is of the step that comes.
+  // A moving message belongs to the next step.
   const frame = path.at(arriving === null ? position : position + 1);
   return <p class="prose">{stepSentence(frame)}</p>;
 }
 
-/** Away from the steps of the lesson: what is violated there, and the way back. */
-function Away({ page, reading }: Props) {
+/** Shown after the reader has left the lesson's steps: the violated properties, and a way back. */
+function OffScript({ page, reading }: Props) {
   const { path, position } = page.session;
-  const violated = [...path.fallenAt(position).keys()].map(spaced);
+  const violated = [...path.violatedAt(position).keys()].map(spaced);
   return (
     <>
       {violated.length > 0 && (
@@ -184,11 +192,8 @@ function Away({ page, reading }: Props) {
   );
 }
 
-/**
- * The button that was pressed may be gone from the new page, and the focus with it: then the keyboard
- * goes on at the heading.
- */
-function useFocusThatIsLost(page: string) {
+/** The pressed button may be missing from the new page. The focus then moves to the heading. */
+function useFocusFallback(page: string) {
   const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => {
     const { activeElement, body } = document;

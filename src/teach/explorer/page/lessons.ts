@@ -13,25 +13,25 @@ export function readLesson(id: string, page = 0): void {
     store.set({ note: `There is no lesson ${id}.` });
     return;
   }
-  const { session, places } = playLesson(lesson);
-  const reading = { lesson, page: 0, places, session, answers: new Map() };
+  const { session, positions } = playLesson(lesson);
+  const reading = { lesson, page: 0, positions, session, answers: new Map() };
   store.show(session, { reading, showsSource: false });
   turnTo(page);
 }
 
 /**
- * Goes to a page of the lesson, and back to its execution where one had left it.
+ * Goes to a page of the lesson. If the reader has left the lesson's execution, it returns to it.
  *
- * @param from a place before that of the page: the steps between them are played
+ * @param from an earlier position. The steps from there to the page are played.
  */
 export function turnTo(page: number, from?: number): void {
   const { reading } = store.state;
-  const place = reading?.places[page];
-  if (reading === null || place === undefined) return;
-  const said = reading.lesson.pages[page]?.text ?? "";
-  const isPlayed = from !== undefined && from < place;
+  const position = reading?.positions[page];
+  if (reading === null || position === undefined) return;
+  const announcement = reading.lesson.pages[page]?.text ?? "";
+  const isPlayed = from !== undefined && from < position;
   store.set({
-    session: goTo(reading.session, isPlayed ? from : place),
+    session: goTo(reading.session, isPlayed ? from : position),
     reading: { ...reading, page },
     // The next page has the drawing again.
     showsSource: store.state.showsSource && page === reading.page,
@@ -40,24 +40,24 @@ export function turnTo(page: number, from?: number): void {
     isRunning: false,
     arriving: null,
     note: null,
-    ...(isPlayed ? {} : { said }),
+    ...(isPlayed ? {} : { announcement }),
   });
-  // The text may be out of sight: on a phone the window is scrolled, else a part of it.
+  // Scroll the text into view. On a phone the whole window scrolls, otherwise only a panel.
   for (const part of [document.documentElement, ...document.querySelectorAll(".left, .lesson")]) {
     part.scrollTop = 0;
   }
-  if (isPlayed) startPlaying(place, () => store.set({ said }));
+  if (isPlayed) startPlaying(position, () => store.set({ announcement }));
 }
 
 /**
- * Plays the steps to the next page; while they are played, goes there at once. After the last page
- * comes the next lesson, and without a lesson the first one.
+ * Plays the steps to the next page, or skips them if they are playing. After the last page it opens
+ * the next lesson. Without an open lesson it opens the first.
  */
-export function goOn(): void {
+export function advanceLesson(): void {
   const { reading } = store.state;
-  if (reading !== null && isOnTheWay(store.state)) turnTo(reading.page);
-  else if (reading !== null && reading.page + 1 < reading.places.length) {
-    turnTo(reading.page + 1, reading.places[reading.page]);
+  if (reading !== null && isPlayingToPage(store.state)) turnTo(reading.page);
+  else if (reading !== null && reading.page + 1 < reading.positions.length) {
+    turnTo(reading.page + 1, reading.positions[reading.page]);
   } else {
     const next = LESSONS[reading === null ? 0 : LESSONS.indexOf(reading.lesson) + 1];
     if (next !== undefined) readLesson(next.id);
@@ -65,12 +65,12 @@ export function goOn(): void {
 }
 
 /** Whether the steps to the page of the lesson are being played. */
-export function isOnTheWay({ reading, isRunning, session }: PageState): boolean {
+export function isPlayingToPage({ reading, isRunning, session }: PageState): boolean {
   return (
     reading !== null &&
     isRunning &&
     session.path === reading.session.path &&
-    session.position < (reading.places[reading.page] ?? 0)
+    session.position < (reading.positions[reading.page] ?? 0)
   );
 }
 
@@ -80,20 +80,22 @@ export function answer(reading: Reading, chosen: number): void {
   store.set({ reading: { ...reading, answers } });
 }
 
-/** Whether the lesson has the page to itself; who asks for a property or a rule sees it beside it. */
-export function isAlone({ reading, showsSource, tab }: PageState): boolean {
+/**
+ * Whether only the lesson is shown, without the panel for the step, the properties or the rules.
+ */
+export function isLessonOnly({ reading, showsSource, tab }: PageState): boolean {
   return reading !== null && !showsSource && tab === "step";
 }
 
-/** The page of the lesson, while the step that it speaks of is shown. */
+/** The page of the lesson, if its own step is shown. */
 export function lessonPageAt({ reading, session }: PageState): LessonPage | undefined {
   if (reading === null || session.path !== reading.session.path) return undefined;
-  const isThere = session.position === reading.places[reading.page];
+  const isThere = session.position === reading.positions[reading.page];
   return isThere ? reading.lesson.pages[reading.page] : undefined;
 }
 
 /** What a new visitor sees: the first lesson, with its cluster running. */
 export function welcome(): void {
-  goOn();
+  advanceLesson();
   if (!window.matchMedia("(prefers-reduced-motion: reduce)").matches) turnTo(0, 0);
 }

@@ -1,9 +1,9 @@
-/** Which indexes of the logs are shown, where they are longer than there is room for. */
+/** Chooses which indexes are shown if the logs are too long for the table. */
 import type { Divergence, Value } from "../../../../trace-check/browser.ts";
 import type { TakenStep } from "../model/frame.ts";
 
-const LEAST_COLUMNS = 5;
-const MOST_COLUMNS = 12;
+const MIN_COLUMNS = 5;
+const MAX_COLUMNS = 12;
 
 export interface LogWindow {
   readonly indexes: readonly number[];
@@ -12,9 +12,9 @@ export interface LogWindow {
 }
 
 /** By how much the window is moved at once. */
-export const PAGE = MOST_COLUMNS;
+export const PAGE = MAX_COLUMNS;
 
-/** The first index at which a log is another than the spec has it; null where none is. */
+/** The first index at which a log differs from that of the spec; null if it does not. */
 export function differsAt({ findings }: Divergence): number | null {
   const log = findings.find(({ name }) => name === "log");
   if (log === undefined || !isList(log.expected) || !isList(log.actual)) return null;
@@ -27,16 +27,17 @@ export function differsAt({ findings }: Divergence): number | null {
 }
 
 /**
- * The end of the logs, or where the step changed one, or where it differs from the spec.
+ * The indexes around a difference from the spec, or else around the step's change, or else at the
+ * end.
  *
- * @param moved by how many indexes one has gone back from there; on, where it is negative
+ * @param moved by how many indexes the user has scrolled back from there; negative for forward
  */
 export function logWindow(step: TakenStep | null, longest: number, moved: number): LogWindow {
-  const last = Math.max(1, longest - MOST_COLUMNS + 1);
-  const place = placeOf(step);
-  const home = place === null ? last : Math.min(last, Math.max(1, place - 2));
+  const last = Math.max(1, longest - MAX_COLUMNS + 1);
+  const focus = indexOfInterest(step);
+  const home = focus === null ? last : Math.min(last, Math.max(1, focus - 2));
   const first = Math.max(1, Math.min(last, home - moved));
-  const columns = Math.max(LEAST_COLUMNS, Math.min(MOST_COLUMNS, longest));
+  const columns = Math.max(MIN_COLUMNS, Math.min(MAX_COLUMNS, longest));
   return {
     indexes: Array.from({ length: columns }, (_, i) => first + i),
     hasEarlier: first > 1,
@@ -44,7 +45,7 @@ export function logWindow(step: TakenStep | null, longest: number, moved: number
   };
 }
 
-function placeOf(step: TakenStep | null): number | null {
+function indexOfInterest(step: TakenStep | null): number | null {
   const differs = step?.divergence == null ? null : differsAt(step.divergence);
   if (differs !== null) return differs;
   if (step?.event.action === "Restart") return null;

@@ -1,11 +1,14 @@
-/** Every server's variables and log, one row each, index under index as in the paper's figures. */
+/**
+ * A table with each server's variables and log. Equal indexes are aligned, as in the paper's
+ * figures.
+ */
 
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { commandWords, standingOf } from "../model/members.ts";
+import { commandWords, roleLabelOf } from "../model/members.ts";
 import { storeAfter } from "../model/store-state.ts";
 import type { ViewedServer } from "../model/view.ts";
 import { differsAt, logWindow, PAGE } from "./log-window.ts";
-import { ofTerm } from "./parts.tsx";
+import { termColour } from "./parts.tsx";
 import { type Moment, viewAt } from "./store.ts";
 
 export function Logs({ session, frame }: Moment) {
@@ -16,8 +19,8 @@ export function Logs({ session, frame }: Moment) {
   const differs = frame.step?.divergence == null ? null : differsAt(frame.step.divergence);
   const region = useRef<HTMLDivElement>(null);
   const column = useRef<HTMLTableCellElement>(null);
-  // There may be room for a few columns only: the one that differs is among them, or else the last
-  // entry of a short log.
+  // If only a few columns fit, scroll to the one that differs, or else to the last entry of a short
+  // log.
   const wanted = differs ?? (hasEarlier || hasLater ? null : longest);
   useLayoutEffect(() => {
     if (region.current === null || column.current === null) return;
@@ -57,7 +60,7 @@ export function Logs({ session, frame }: Moment) {
               <td>
                 {frame.network.down.has(server)
                   ? "down"
-                  : standingOf(view, server, session.spec.voters)}
+                  : roleLabelOf(view, server, session.spec.voters)}
               </td>
               <td>{state.currentTerm}</td>
               <td>{state.votedFor ?? "–"}</td>
@@ -113,7 +116,7 @@ function LogCell({ state, index }: { readonly state: ViewedServer; readonly inde
   return (
     <td
       class={isCommitted ? "cell entry committed" : "cell entry"}
-      style={ofTerm(entry.term)}
+      style={termColour(entry.term)}
       title={commandWords(entry.command ?? "a leader’s empty entry")}
     >
       <b>{entry.term}</b>
@@ -123,15 +126,18 @@ function LogCell({ state, index }: { readonly state: ViewedServer; readonly inde
   );
 }
 
-const LONGEST_COMMAND = 8;
+const MAX_COMMAND_LENGTH = 8;
 
 function shortened(command: string): string {
   const words = commandWords(command);
-  const isWhole = words !== command || command.length <= LONGEST_COMMAND;
-  return isWhole ? words : `${command.slice(0, LONGEST_COMMAND - 1)}…`;
+  const isWhole = words !== command || command.length <= MAX_COMMAND_LENGTH;
+  return isWhole ? words : `${command.slice(0, MAX_COMMAND_LENGTH - 1)}…`;
 }
 
-/** What the state machines hold, under the logs, where the commands are those of the store. */
+/**
+ * The contents of the state machines. They are shown only if all commands are for the key-value
+ * store.
+ */
 export function StateMachines({ session, frame }: Moment) {
   const { servers } = viewAt(session, frame);
   const stores = [...servers].map(([server, { log, lastApplied }]) => {

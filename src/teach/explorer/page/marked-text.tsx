@@ -58,7 +58,7 @@ export function highlighted(text: string, key: number, pattern: RegExp): Compone
   let at = 0;
   for (const match of text.matchAll(pattern)) {
     parts.push(text.slice(at, match.index));
-    const kind = match[1] !== undefined ? "comment" : match[2] !== undefined ? "string" : "keyword";
+    const kind = tokenKindOf(match);
     parts.push(
       <span class={kind} key={`${key}-${match.index}`}>
         {match[0]}
@@ -68,4 +68,9 @@ export function highlighted(text: string, key: number, pattern: RegExp): Compone
   }
   parts.push(text.slice(at));
   return parts;
+}
+
+function tokenKindOf([, comment, string]: RegExpExecArray): string {
+  if (comment !== undefined) return "comment";
+  return string === undefined ? "keyword" : "string";
 }

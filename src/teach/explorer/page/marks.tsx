@@ -1,11 +1,11 @@
-/** A server and a message, as they are drawn on the stage: shapes and words, not colour alone. */
+/** Draws a server and a message on the stage. Shapes and words repeat what the colours show. */
 
 import type { ServerState } from "../../../fuzz/replay/server-state.ts";
 import { messageSentence } from "../../../trace/protocol/index.ts";
 import type { Frame, Timer } from "../model/frame.ts";
 import { isCut } from "../model/network.ts";
 import { type Point, STAGE } from "./geometry.ts";
-import { classes, ofTerm } from "./parts.tsx";
+import { classes, termColour } from "./parts.tsx";
 import { PILL_HEIGHT, type Pill } from "./pills.ts";
 import { type Picked, store } from "./store.ts";
 
@@ -23,7 +23,7 @@ function pickable(picked: Picked) {
 
 interface MarkProps {
   readonly frame: Frame;
-  /** Where a server stands. */
+  /** The centre of a server. */
   readonly at: (server: string) => Point;
   readonly picked: Picked | null;
 }
@@ -42,12 +42,12 @@ export function MessageMark({ frame, at, picked, pill, arriving }: MessageProps)
   const cut = isLost || isCut(frame.network, from, to);
   const isPicked = picked?.kind === "message" && picked.id === id;
   const moved = ({ x, y }: Point): string => `translate(${x}px, ${y}px)`;
-  const transform = moved(id === arriving ? at(to) : pill.place);
+  const transform = moved(id === arriving ? at(to) : pill.centre);
   return (
     <g
       {...pickable({ kind: "message", id })}
       class={classes("message", { sent, cut, held: isHeld, picked: isPicked })}
-      style={{ ...ofTerm(term), transform, "--sender": moved(at(from)) }}
+      style={{ ...termColour(term), transform, "--sender": moved(at(from)) }}
       aria-label={`${label}: ${messageSentence(message)}`}
       data-message={id}
     >
@@ -68,14 +68,14 @@ interface ServerProps extends MarkProps {
   readonly server: string;
   readonly state: ServerState;
   /** Its role, or why it has no vote. */
-  readonly standing: string;
+  readonly roleLabel: string;
 }
 
-export function ServerMark({ frame, at, picked, server, state, standing }: ServerProps) {
+export function ServerMark({ frame, at, picked, server, state, roleLabel }: ServerProps) {
   const isDown = frame.network.down.has(server);
   const timer = isDown || state.role === "Leader" ? undefined : frame.timers.get(server);
   const { radius } = STAGE;
-  const role = isDown ? "down" : standing;
+  const role = isDown ? "down" : roleLabel;
   const { votedFor } = state;
   const vote = votedFor === null ? null : `voted for ${votedFor === server ? "itself" : votedFor}`;
   const actor = frame.step?.event.server === server;
@@ -87,7 +87,7 @@ export function ServerMark({ frame, at, picked, server, state, standing }: Serve
       transform={`translate(${at(server).x} ${at(server).y})`}
       aria-label={[server, role, `term ${state.currentTerm}`, vote].filter(Boolean).join(" ")}
       data-server={server}
-      style={ofTerm(state.currentTerm)}
+      style={termColour(state.currentTerm)}
     >
       {!isDown && state.role === "Leader" && <circle class="ring" r={radius + 7} />}
       <circle class="body" r={radius} />

@@ -1,8 +1,8 @@
-/** What can happen next, and what cannot, with the conjunct that is in the way. */
+/** The steps that can happen next, and those that cannot, each with its false conjunct. */
 
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { Option } from "../model/choices.ts";
-import { MessagePicks, ServerPicks } from "./faults.tsx";
+import { MessageFaults, ServerFaults } from "./faults.tsx";
 import { Why } from "./refusal.tsx";
 import { type Moment, optionsAt, type Picked, store } from "./store.ts";
 import { choiceWords } from "./words.ts";
@@ -13,13 +13,13 @@ interface Props extends Moment {
 
 export function Options({ session, frame, picked }: Props) {
   const section = useRef<HTMLElement>(null);
-  // What can be done with what was clicked is in sight, wherever on the page it was.
+  // Scroll the options of the clicked server or message into view.
   useEffect(() => {
     if (picked !== null) section.current?.scrollIntoView({ block: "nearest" });
   }, [picked]);
   if (frame.cluster === null) return null;
   const all = optionsAt(frame, session);
-  const options = all.filter((option) => isOf(option, picked));
+  const options = all.filter((option) => concerns(option, picked));
   const possible = options.filter(({ isAllowed, obstacle }) => isAllowed && obstacle === null);
   const others = options.filter((option) => !possible.includes(option));
   return (
@@ -32,12 +32,14 @@ export function Options({ session, frame, picked }: Props) {
           </button>
         )}
       </h2>
-      {picked?.kind === "server" && <ServerPicks frame={frame} id={picked.id} />}
-      {picked?.kind === "message" && <MessagePicks frame={frame} id={picked.id} />}
+      {picked?.kind === "server" && <ServerFaults frame={frame} id={picked.id} />}
+      {picked?.kind === "message" && <MessageFaults frame={frame} id={picked.id} />}
       {possible.length === 0 && (
         <p class="quiet">
           Nothing
-          {frame.step?.divergence ? ": the spec and the code have parted. Go back to go on." : "."}
+          {frame.step?.divergence
+            ? ": the spec and the code have diverged. Go back to continue."
+            : "."}
         </p>
       )}
       <ul>
@@ -47,17 +49,19 @@ export function Options({ session, frame, picked }: Props) {
           </li>
         ))}
       </ul>
-      {others.length > 0 && <Others session={session} frame={frame} others={others} />}
+      {others.length > 0 && <ImpossibleSteps session={session} frame={frame} others={others} />}
     </section>
   );
 }
 
-interface OthersProps extends Moment {
+interface ImpossibleStepsProps extends Moment {
   readonly others: readonly Option[];
 }
 
-/** The reasons take longer to find than all else on the page: only who opens the list has them looked up. */
-function Others({ session, frame, others }: OthersProps) {
+/**
+ * Finding the reasons is the slowest work on the page, so it is done only when the list is open.
+ */
+function ImpossibleSteps({ session, frame, others }: ImpossibleStepsProps) {
   const [isOpen, setOpen] = useState(false);
   return (
     <details onToggle={(event) => setOpen(event.currentTarget.open)}>
@@ -84,26 +88,28 @@ function OptionButton({ option }: { readonly option: Option }) {
       type="button"
       data-action={choice.action}
       onClick={() => store.move({ kind: "step", choice })}
-      onMouseEnter={() => mark(choice.received, choice.server)}
-      onMouseLeave={() => mark(null, null)}
+      onMouseEnter={() => highlight(choice.received, choice.server)}
+      onMouseLeave={() => highlight(null, null)}
     >
       <b>{choice.server}</b> <code>{choice.action}</code> {choiceWords(choice, message)}
     </button>
   );
 }
 
-/** Shows on the stage what a step is about, without a change of state. */
-function mark(message: string | null, server: string | null): void {
+/**
+ * Highlights the message and the server of a step on the stage, without rendering the page again.
+ */
+function highlight(message: string | null, server: string | null): void {
   for (const each of document.querySelectorAll(".stage .pointed")) each.classList.remove("pointed");
-  if (message !== null) at(`[data-message="${message}"]`)?.classList.add("pointed");
-  if (server !== null) at(`[data-server="${server}"]`)?.classList.add("pointed");
+  if (message !== null) onStage(`[data-message="${message}"]`)?.classList.add("pointed");
+  if (server !== null) onStage(`[data-server="${server}"]`)?.classList.add("pointed");
 }
 
-function at(selector: string): Element | null {
+function onStage(selector: string): Element | null {
   return document.querySelector(`.stage ${selector}`);
 }
 
-function isOf({ choice }: Option, picked: Picked | null): boolean {
+function concerns({ choice }: Option, picked: Picked | null): boolean {
   if (picked === null) return true;
   return picked.kind === "server" ? choice.server === picked.id : choice.received === picked.id;
 }

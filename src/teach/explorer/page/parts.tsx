@@ -8,7 +8,7 @@ export function classes(always: string, sometimes: Readonly<Record<string, boole
 }
 
 /** The style that gives an element the colour of a term. */
-export function ofTerm(term: number) {
+export function termColour(term: number) {
   return { "--term": `var(--t${term % 8})` };
 }
 
@@ -18,7 +18,7 @@ interface SourceProps {
   readonly children: ComponentChildren;
 }
 
-/** A text of the spec or the code, under its title and its place. */
+/** An excerpt of the spec or the code, under its title and its location. */
 export function Source({ title, excerpt, children }: SourceProps) {
   return (
     <section class="source" aria-label={title}>

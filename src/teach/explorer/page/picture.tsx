@@ -12,7 +12,7 @@ import { moveWords, spaced } from "./words.ts";
 const WIDTH = 640;
 
 /** As many letters as the picture has room for in a line. */
-const LONGEST_LINE = 96;
+const MAX_LINE_LENGTH = 96;
 
 /** The step, the servers and their messages, their logs, and what happened until then. */
 export function pictureOf(session: Session): string {
@@ -47,7 +47,7 @@ export function pictureOf(session: Session): string {
 /** The step, and then what is wrong at it. */
 function titleOf({ path, position }: Session): readonly string[] {
   const { move, step, forgotten } = path.at(position);
-  const fallen = [...path.fallenAt(position).keys()].map(spaced);
+  const violated = [...path.violatedAt(position).keys()].map(spaced);
   const words = moveWords(move, step?.received ?? null);
   const lines = [position === 0 ? "The beginning" : `Step ${position}: ${words}`];
   if (forgotten !== null) {
@@ -55,6 +55,7 @@ function titleOf({ path, position }: Session): readonly string[] {
     lines.push(`Forgotten${by}: ${forgotten.rule}`);
   }
   if (step?.divergence) lines.push("Here the spec and the code differ");
-  if (fallen.length > 0) lines.push(...wrapped(`Violated: ${fallen.join(", ")}`, LONGEST_LINE));
+  if (violated.length > 0)
+    lines.push(...wrapped(`Violated: ${violated.join(", ")}`, MAX_LINE_LENGTH));
   return lines;
 }

@@ -1,33 +1,31 @@
-/** Where the messages stand on the stage: each on its lane, or beside it where another is there. */
+/** Lays out the messages on the stage. Each is on its lane, or beside it if that spot is taken. */
 
 import type { ServerId } from "../../../core/index.ts";
 import { messageLabel } from "../../../trace/protocol/index.ts";
 import type { Envelope } from "../model/network.ts";
-import { extentOf, lanesOf, onLane, type Point, STAGE, wayOf } from "./geometry.ts";
+import { extentOf, lanesOf, lineOf, onLane, type Point, STAGE } from "./geometry.ts";
 
-/** A message as it is drawn: its words, and a box around its place. */
+/** A message as it is drawn: a box with a label. */
 export interface Pill {
   readonly envelope: Envelope;
   readonly label: string;
-  /** Its middle. */
-  readonly place: Point;
+  readonly centre: Point;
   readonly width: number;
 }
 
-/** Of every pill. */
 export const PILL_HEIGHT = 22;
 
-/** What is left free between two of them, and around a server. */
+/** The free space between two pills, and around a server. */
 const GAP = 3;
 
-/** The steps in which a place is sought, along the lane and to its sides. */
+/** A free spot is sought on a grid with this spacing, along the lane and to its sides. */
 const STEP = 6;
-const MOST_STEPS = 14;
+const MAX_STEPS = 14;
 
-/** The stage has room for fewer: more of them stay on their lanes, since to seek takes its time. */
-const MOST_SOUGHT = 200;
+/** Further messages stay on their lanes. The search is slow, and the stage is full by then. */
+const MAX_SOUGHT = 200;
 
-/** From where to where something is on the stage. */
+/** A rectangle on the stage. */
 interface Box {
   readonly left: number;
   readonly right: number;
@@ -36,16 +34,16 @@ interface Box {
 }
 
 /**
- * The messages in the order of their lanes. Each takes the free place that is the nearest to its own on its
- * lane; where there is none, the one at which it covers the least. Where they are too many, the last stay.
+ * Places the messages, lane by lane. Each takes the nearest free spot. If there is none, it takes
+ * the spot where it covers the least.
  */
 export function pillsOf(
   inFlight: readonly Envelope[],
-  places: ReadonlyMap<ServerId, Point>,
+  centres: ReadonlyMap<ServerId, Point>,
 ): readonly Pill[] {
-  const at = (server: ServerId): Point => places.get(server) ?? { x: 0, y: 0 };
-  const taken: Box[] = [...places.values()].flatMap(boxesOfServer);
-  const { top, height } = extentOf(places);
+  const at = (server: ServerId): Point => centres.get(server) ?? { x: 0, y: 0 };
+  const taken: Box[] = [...centres.values()].flatMap(boxesOfServer);
+  const { top, height } = extentOf(centres);
   const stage: Box = { left: 0, right: STAGE.width, top, bottom: top + height };
   let sought = 0;
   return lanesOf(inFlight).flatMap((lane) =>
@@ -55,21 +53,23 @@ export function pillsOf(
       const width = 18 + 6.6 * label.length;
       const own = onLane(from, to, i, lane.length);
       sought++;
-      const place =
-        sought > MOST_SOUGHT ? own : freePlace(wayOf(from, to, own), width, taken, stage);
-      taken.push(boxAround(place, width, PILL_HEIGHT));
-      return { envelope, label, place, width };
+      const centre =
+        sought > MAX_SOUGHT ? own : freeSpot(lineOf(from, to, own), width, taken, stage);
+      taken.push(boxAround(centre, width, PILL_HEIGHT));
+      return { envelope, label, centre, width };
     }),
   );
 }
 
 function labelOf({ message, copies, isHeld, isLost = false }: Envelope): string {
-  const fate = isHeld ? "held: " : isLost ? "lost: " : "";
+  let fate = "";
+  if (isHeld) fate = "held: ";
+  else if (isLost) fate = "lost: ";
   return `${fate}${messageLabel(message)}${copies > 1 ? ` ×${copies}` : ""}`;
 }
 
-function freePlace(
-  way: ReturnType<typeof wayOf>,
+function freeSpot(
+  way: ReturnType<typeof lineOf>,
   width: number,
   taken: readonly Box[],
   stage: Box,
@@ -77,26 +77,31 @@ function freePlace(
   let best = way.at(0, 0);
   let least = Number.POSITIVE_INFINITY;
   for (const { along, aside } of SHIFTS) {
-    const place = way.at(along, aside);
-    const box = boxAround(place, width + 2 * GAP, PILL_HEIGHT + 2 * GAP);
+    const centre = way.at(along, aside);
+    const box = boxAround(centre, width + 2 * GAP, PILL_HEIGHT + 2 * GAP);
     if (!isWithin(box, stage)) continue;
     const covered = taken.reduce((sum, other) => sum + commonArea(box, other), 0);
-    if (covered === 0) return place;
-    if (covered < least) [best, least] = [place, covered];
+    if (covered === 0) return centre;
+    if (covered < least) {
+      best = centre;
+      least = covered;
+    }
   }
   return best;
 }
 
-/** The nearest first; and of those that are as near, one on the lane. */
+/** The offsets to try, nearest first. Of equally near ones, that on the lane comes first. */
 const SHIFTS: readonly { readonly along: number; readonly aside: number }[] = (() => {
-  const steps = Array.from({ length: 2 * MOST_STEPS + 1 }, (_, i) => (i - MOST_STEPS) * STEP);
+  const steps = Array.from({ length: 2 * MAX_STEPS + 1 }, (_, i) => (i - MAX_STEPS) * STEP);
   const all = steps.flatMap((along) => steps.map((aside) => ({ along, aside })));
   const distance = ({ along, aside }: (typeof all)[number]): number =>
     Math.hypot(along, aside) + Math.abs(aside) / 100 + (aside < 0 ? 0.001 : 0);
   return all.sort((a, b) => distance(a) - distance(b));
 })();
 
-/** A circle with its ring, as a cross of two boxes, so that its corners are free; and its vote below. */
+/**
+ * The boxes that a server occupies: two crossed ones for its circle, and one for its vote below.
+ */
 function boxesOfServer({ x, y }: Point): readonly Box[] {
   const reach = STAGE.radius + 8;
   const narrow = reach * 0.75;

@@ -1,15 +1,15 @@
-/** Playing on by itself, running on at random, and playing a counterexample of TLC. */
+/** Automatic playing, random steps, and TLC's counterexamples. */
 
 import { parseTrace, type Trace } from "../../../trace/reader.ts";
-import { nextRandom, randomFrom, stepAtRandom } from "../model/chance.ts";
+import { nextRandom, randomFrom, stepAtRandom } from "../model/random-steps.ts";
 import { replayEvents } from "../model/replay.ts";
 import { goTo, newSession } from "../model/session.ts";
 import { optionsAt, type Reading, store, viewAt } from "./store.ts";
 import { ruleNamed, sources } from "./texts.ts";
 
-/** So long a message moves to its receiver; as in stage.css. */
+/** How long a message moves to its receiver. stage.css has the same value. */
 const MOVE_MS = 450;
-/** So long a moment stands before the next step. */
+/** How long a moment is shown before the next step. */
 const STEP_MS = 400;
 let timer: number | undefined;
 
@@ -24,16 +24,16 @@ export function togglePlaying(): void {
 }
 
 /**
- * Plays from where one is to a place, or to the end of what is known; there it stops. A message that
- * is received moves to its receiver first.
+ * Plays from the current position to `to`, or to the end of the path. A received message first
+ * moves to its receiver.
  *
- * @param onArrival called once it is there, unless something else stops it before
+ * @param onArrival called at the end, unless the playing is stopped before
  */
 export function startPlaying(to = Number.POSITIVE_INFINITY, onArrival = () => {}): void {
   window.clearTimeout(timer);
   const { path } = store.state.session;
   const last = Math.min(to, path.length - 1);
-  const isStill = window.matchMedia("(prefers-reduced-motion: reduce)").matches;
+  const reducesMotion = window.matchMedia("(prefers-reduced-motion: reduce)").matches;
   const playOn = (): void => {
     const { session, isRunning, arriving } = store.state;
     // Another execution, or another page of a lesson, ends it too.
@@ -42,7 +42,7 @@ export function startPlaying(to = Number.POSITIVE_INFINITY, onArrival = () => {}
       return;
     }
     const received = path.stepAt(session.position + 1)?.event.received ?? null;
-    const moves = received !== null && received !== arriving && !isStill;
+    const moves = received !== null && received !== arriving && !reducesMotion;
     if (moves) store.set({ arriving: received });
     else store.goTo(session.position + 1);
     if (store.state.session.position < last) {
@@ -61,7 +61,7 @@ export function stopPlaying(): void {
   if (store.state.isRunning) store.set({ isRunning: false, arriving: null });
 }
 
-/** Takes steps at random from where one is; the same from the same seed. */
+/** Takes random steps from the current position. The same seed gives the same steps. */
 export function runAtRandom(steps: number): void {
   let random = store.state.seed ?? randomFrom(1);
   for (let taken = 0; taken < steps; taken++) {
@@ -87,7 +87,7 @@ export function playCounterexample(rule: string): void {
   if (why !== null) store.set({ note: `${name} cannot be played: ${why}` });
 }
 
-/** Has the spec and the code take the steps of a trace, both without the rule; else says why they cannot. */
+/** Replays a trace in spec and code, both without the rule. @returns why that fails, or null */
 export function playTrace(
   { header, events }: Pick<Trace, "header" | "events">,
   rule: string | null,

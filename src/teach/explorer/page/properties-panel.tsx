@@ -14,13 +14,13 @@ import { spaced } from "./words.ts";
 export function PropertiesPanel({ page }: { readonly page: PageState }) {
   const name = page.property ?? "ElectionSafety";
   const { session } = page;
-  const fallenAt = session.path.fallenAt(session.position).get(name) ?? null;
+  const violatingStep = session.path.violatedAt(session.position).get(name) ?? null;
   const excerpts = (text.properties[name] ?? []).flatMap((each) => definitions.get(each) ?? []);
   return (
     <div class="property">
       <h2>{spaced(name)}</h2>
-      <p class="saying">{sayingOf(name, excerpts)}</p>
-      {fallenAt === null ? (
+      <p class="saying">{descriptionOf(name, excerpts)}</p>
+      {violatingStep === null ? (
         <>
           <p class="verdict agrees">✓ It holds, up to here.</p>
           {excerpts.map((excerpt) => (
@@ -31,21 +31,24 @@ export function PropertiesPanel({ page }: { readonly page: PageState }) {
         </>
       ) : (
         <>
-          <p class="verdict parts">
+          <p class="verdict fails">
             ✗ Violated at{" "}
-            <button type="button" class="small" onClick={() => store.goTo(fallenAt)}>
-              step {fallenAt}
+            <button type="button" class="small" onClick={() => store.goTo(violatingStep)}>
+              step {violatingStep}
             </button>
           </p>
-          <Witness session={session} name={name} at={fallenAt} />
+          <Witness session={session} name={name} at={violatingStep} />
         </>
       )}
     </div>
   );
 }
 
-/** The comment of the property: where it begins with its name, else over the first definition. */
-function sayingOf(name: string, excerpts: readonly Excerpt[]): string {
+/**
+ * The description of a property: the comment that begins with its name, or else that of its first
+ * definition.
+ */
+function descriptionOf(name: string, excerpts: readonly Excerpt[]): string {
   const named = excerpts.find(({ comment }) => comment.startsWith(`${spaced(name)}:`));
   return (named ?? excerpts[0])?.comment ?? "";
 }
@@ -56,7 +59,7 @@ interface WitnessProps {
   readonly at: number;
 }
 
-/** The formula on the step that broke it, and the elements for which it is false. */
+/** The formula at the step that violated it, and the values for which it is false. */
 function Witness({ session, name, at }: WitnessProps) {
   const before = session.path.at(at - 1);
   const frame = session.path.at(at);

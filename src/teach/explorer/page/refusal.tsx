@@ -9,7 +9,7 @@ import { askedAt } from "./step-facts.ts";
 import { type Moment, viewAt } from "./store.ts";
 
 interface Props extends Moment {
-  /** The step, in the words of lessons. */
+  /** The step, in the notation of lessons. */
   readonly words: string;
 }
 
@@ -53,7 +53,7 @@ interface WhyProps extends Moment {
   readonly option: Option;
 }
 
-/** Why a step cannot be taken: the conjunct that is in the way. */
+/** Says why a step cannot be taken, usually by its false conjunct. */
 export function Why({ session, frame, option }: WhyProps) {
   if (option.isAllowed && option.obstacle !== null) {
     return <span class="why">the spec allows it; here {option.obstacle}</span>;

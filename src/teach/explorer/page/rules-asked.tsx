@@ -21,7 +21,7 @@ export function RulesAsked({ facts }: { readonly facts: StepFacts }) {
             <span class="sentence">
               {rule.name === facts.forgotten?.rule ? (
                 <>
-                  <s>{rule.sentence}</s> <b class="parts">Forgotten: {rule.forgotten}</b>
+                  <s>{rule.sentence}</s> <b class="fails">Forgotten: {rule.forgotten}</b>
                 </>
               ) : (
                 rule.sentence

@@ -2,11 +2,11 @@
 
 import { useEffect, useRef } from "preact/hooks";
 import { RULE } from "../../../trace/protocol/index.ts";
-import { whyKept } from "../model/frame.ts";
+import { whySpecKeeps } from "../model/frame.ts";
 import type { Forgotten } from "../model/move.ts";
 import type { RuleWords } from "../model/sources.ts";
-import { findTrouble, MOST_STEPS, stopFinding } from "./finding.ts";
 import { playCounterexample } from "./play.ts";
+import { findViolation, MAX_STEPS, stopSearch } from "./search.ts";
 import { type PageState, store } from "./store.ts";
 import { definitions, ruleNamed, sources } from "./texts.ts";
 import { spaced } from "./words.ts";
@@ -16,13 +16,13 @@ export function RulesPanel({ page }: { readonly page: PageState }) {
   const { forgotten } = frame;
   const isLive = frame.cluster !== null;
   const chosen = ruleNamed(forgotten?.rule);
-  const isChanging = page.session.spec.voters !== null;
+  const membersCanChange = page.session.spec.voters !== null;
   return (
     <div class="rules">
       <h2>Rules that could be forgotten</h2>
       <p class="saying">
         Each guard of the protocol is a rule with a name of its own, an operator in the spec and a
-        predicate in the code. Forget one and see what falls.
+        predicate in the code. Forget one and see which property is violated.
       </p>
       {chosen !== undefined && forgotten !== null && (
         <Chosen rule={chosen} forgotten={forgotten} page={page} />
@@ -30,7 +30,7 @@ export function RulesPanel({ page }: { readonly page: PageState }) {
       {!isLive && <p>A recorded trace is only looked at: begin a cluster to forget a rule.</p>}
       <ul class="switches">
         {sources.rules
-          .filter((rule) => isChanging || !isOfMembers(rule))
+          .filter((rule) => membersCanChange || !isOfMembers(rule))
           .map((rule) => (
             <li key={rule.name}>
               <label>
@@ -52,7 +52,7 @@ export function RulesPanel({ page }: { readonly page: PageState }) {
   );
 }
 
-/** A search changes no members. */
+/** Whether a rule is about changes of members. A search never makes such changes. */
 function isOfMembers({ name }: RuleWords): boolean {
   return RULE[name].module === "RaftMembership";
 }
@@ -70,10 +70,10 @@ interface ChosenProps {
 }
 
 function Chosen({ rule, forgotten, page: { searching, session } }: ChosenProps) {
-  const kept = whyKept(rule.name, session.spec);
+  const whySpecKeepsIt = whySpecKeeps(rule.name, session.spec);
   const definition = definitions.get(`Forgotten${rule.name}`);
   const section = useRef<HTMLElement>(null);
-  // Whoever forgets a rule far down in the list sees what can be done then.
+  // The rule may be far down in the list, so scroll this section into view.
   useEffect(() => section.current?.scrollIntoView({ block: "nearest" }), [rule.name]);
   return (
     <section ref={section} class="chosen" aria-label="The rule that is forgotten">
@@ -87,7 +87,7 @@ function Chosen({ rule, forgotten, page: { searching, session } }: ChosenProps) 
       <p>
         {rule.lost === null
           ? "No promise of Raft is lost without it, only progress or speed: there is no trouble to find."
-          : `What falls in the end: ${spaced(rule.lost)}.`}
+          : `The property that is lost: ${spaced(rule.lost)}.`}
       </p>
       <fieldset>
         <legend>Who forgets it?</legend>
@@ -96,7 +96,7 @@ function Chosen({ rule, forgotten, page: { searching, session } }: ChosenProps) 
             type="radio"
             name="where"
             checked={forgotten.where === "both"}
-            disabled={kept !== null}
+            disabled={whySpecKeepsIt !== null}
             onChange={() => forget(rule.name, "both")}
           />
           The spec and the code: watch the properties
@@ -108,9 +108,11 @@ function Chosen({ rule, forgotten, page: { searching, session } }: ChosenProps) 
             checked={forgotten.where === "code"}
             onChange={() => forget(rule.name, "code")}
           />
-          The code alone: watch it part from the spec
+          The code alone: watch it diverge from the spec
         </label>
-        {kept !== null && <p class="quiet">{kept} So only the code can forget it.</p>}
+        {whySpecKeepsIt !== null && (
+          <p class="quiet">{whySpecKeepsIt} So only the code can forget it.</p>
+        )}
       </fieldset>
       <div class="tools">
         {rule.lost !== null && searching === null && !isOfMembers(rule) && (
@@ -118,7 +120,7 @@ function Chosen({ rule, forgotten, page: { searching, session } }: ChosenProps) 
             type="button"
             disabled={forgotten.where === "code"}
             aria-describedby={forgotten.where === "code" ? "why-no-search" : undefined}
-            onClick={() => void findTrouble(rule)}
+            onClick={() => void findViolation(rule)}
           >
             Find trouble from here
           </button>
@@ -134,9 +136,10 @@ function Chosen({ rule, forgotten, page: { searching, session } }: ChosenProps) 
       </div>
       {forgotten.where === "code" && (
         <p class="quiet" id="why-no-search">
-          There is nothing to search for where the code alone forgets it: the two part at the first
-          step at which the rule says no.
-          {kept === null && " Let the spec forget it too to see what falls."}
+          There is nothing to search for where the code alone forgets it: the two diverge at the
+          first step at which the rule says no.
+          {whySpecKeepsIt === null &&
+            " Let the spec forget it too, to see which property is violated."}
         </p>
       )}
       {searching !== null && <Searching searching={searching} />}
@@ -148,12 +151,12 @@ function Searching({ searching }: { readonly searching: NonNullable<PageState["s
   const { walks, steps } = searching;
   return (
     <div class="searching">
-      <progress max={MOST_STEPS} value={steps} aria-label="Search" />
+      <progress max={MAX_STEPS} value={steps} aria-label="Search" />
       <span>
         {walks.toLocaleString("en")} executions tried, {steps.toLocaleString("en")} of at most{" "}
-        {MOST_STEPS.toLocaleString("en")} steps
+        {MAX_STEPS.toLocaleString("en")} steps
       </span>
-      <button type="button" class="small" onClick={stopFinding}>
+      <button type="button" class="small" onClick={stopSearch}>
         Stop the search
       </button>
     </div>

@@ -1,11 +1,11 @@
-/** The same in an order drawn at random, so that the place of an answer tells nothing of it. */
+/** The items in random order, so that the position of an answer gives no hint. */
 export function shuffled<T>(items: readonly T[]): readonly T[] {
   const order = [...items];
   for (const [last] of items.entries()) {
-    const place = Math.floor(Math.random() * (last + 1));
+    const other = Math.floor(Math.random() * (last + 1));
     const moved = order[last] as T;
-    order[last] = order[place] as T;
-    order[place] = moved;
+    order[last] = order[other] as T;
+    order[other] = moved;
   }
   return order;
 }

@@ -1,10 +1,13 @@
-/** Servers as lines, steps as marks, messages as arrows, terms as bands: time goes to the right. */
+/**
+ * The space-time diagram. Servers are lines, steps are marks, messages are arrows, and terms are
+ * bands.
+ */
 
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { Path } from "../model/path.ts";
-import { type PlacedStep, stepsOf } from "../model/path.ts";
+import { type PositionedStep, stepsOf } from "../model/path.ts";
 import type { Session } from "../model/session.ts";
-import { ofTerm } from "./parts.tsx";
+import { termColour } from "./parts.tsx";
 import { store } from "./store.ts";
 
 const LEFT = 34;
@@ -20,25 +23,25 @@ interface Props {
 }
 
 export function SpaceTime({ session, initialWidth = 1200, hasCaption = false }: Props) {
-  const { path, position, spec } = session;
+  const { path, position: current, spec } = session;
   const [width, setWidth] = useState(initialWidth);
   const svg = useRef<SVGSVGElement>(null);
   useEffect(() => {
-    const { current } = svg;
-    if (current === null) return;
-    const observer = new ResizeObserver(() => setWidth(Math.max(200, current.clientWidth)));
-    observer.observe(current);
+    const element = svg.current;
+    if (element === null) return;
+    const observer = new ResizeObserver(() => setWidth(Math.max(200, element.clientWidth)));
+    observer.observe(element);
     return () => observer.disconnect();
   }, []);
-  // As many steps are drawn as there is room for: those around where one is.
+  // Draw as many steps around the current position as fit.
   const room = Math.floor((width - LEFT) / STEP) - 1;
-  const first = Math.max(0, Math.min(position - Math.floor(room * 0.7), path.length - 1 - room));
+  const first = Math.max(0, Math.min(current - Math.floor(room * 0.7), path.length - 1 - room));
   const last = Math.min(path.length - 1, first + room);
   const steps = stepsOf(path, first, last);
-  const wrong = new Set([...path.fallenAt(last).values(), path.divergesAt]);
+  const wrong = new Set([...path.violatedAt(last).values(), path.divergesAt]);
   const height = ROW * spec.servers.length + 6;
   const y = (server: string): number => ROW * (spec.servers.indexOf(server) + 0.5) + 3;
-  const x = (place: number): number => LEFT + STEP * (place - first + 0.5);
+  const x = (position: number): number => LEFT + STEP * (position - first + 0.5);
   const bottom = hasCaption ? height + ROW : height;
   return (
     <svg
@@ -54,7 +57,7 @@ export function SpaceTime({ session, initialWidth = 1200, hasCaption = false }: 
           <g
             class="band"
             key={`${server} ${from}`}
-            style={ofTerm(term)}
+            style={termColour(term)}
             transform={`translate(${x(from) - STEP / 2} ${y(server) - ROW / 2})`}
           >
             <rect y={2} width={STEP * (to - from + 1)} height={ROW - 4} />
@@ -67,7 +70,7 @@ export function SpaceTime({ session, initialWidth = 1200, hasCaption = false }: 
           </g>
         )),
       )}
-      <rect class="now" x={x(position) - STEP / 2} y={0} width={STEP} height={height} />
+      <rect class="now" x={x(current) - STEP / 2} y={0} width={STEP} height={height} />
       {spec.servers.map((server) => (
         <g key={server}>
           <line class="life" x1={LEFT} x2={width} y1={y(server)} y2={y(server)} />
@@ -86,13 +89,13 @@ export function SpaceTime({ session, initialWidth = 1200, hasCaption = false }: 
           y2={landed === null ? y(from) + (y(to) - y(from)) * 0.3 : y(to)}
         />
       ))}
-      {steps.map(({ place, event: { server, action } }) => (
-        // biome-ignore lint/a11y/noStaticElementInteractions: the slider goes to the same places by key
+      {steps.map(({ position, event: { server, action } }) => (
+        // biome-ignore lint/a11y/noStaticElementInteractions: the slider goes to the same positions by key
         <g
-          key={place}
-          class={wrong.has(place) ? "mark wrong" : "mark"}
-          transform={`translate(${x(place)} ${y(server)})`}
-          onClick={() => store.goTo(place)}
+          key={position}
+          class={wrong.has(position) ? "mark wrong" : "mark"}
+          transform={`translate(${x(position)} ${y(server)})`}
+          onClick={() => store.goTo(position)}
         >
           <title>{`${server} ${action}`}</title>
           <circle r={9} class="hit" />
@@ -104,7 +107,7 @@ export function SpaceTime({ session, initialWidth = 1200, hasCaption = false }: 
   );
 }
 
-/** Actions are told apart by shape: an election, what clients and leaders do, a receipt. */
+/** The mark of an action. Elections, restarts and receipts have their own shapes. */
 export function markOf(action: string) {
   if (action === "Timeout") return <path d="M0 -6L6 5L-6 5Z" />;
   if (action === "BecomeLeader") return <path d="M0 -7L6 0L0 7L-6 0Z" />;
@@ -114,13 +117,13 @@ export function markOf(action: string) {
 }
 
 /** Each receipt, and each message that nobody has received yet. Earlier messages begin at `first`. */
-function arrowsOf(steps: readonly PlacedStep[], first: number) {
-  const sends = steps.flatMap(({ event, place }) =>
-    (event.sent ?? []).map((message) => ({ message, sent: place, landed: null })),
+function arrowsOf(steps: readonly PositionedStep[], first: number) {
+  const sends = steps.flatMap(({ event, position }) =>
+    (event.sent ?? []).map((message) => ({ message, sent: position, landed: null })),
   );
   const sentAt = new Map(sends.map(({ message, sent }) => [message.id, sent]));
-  const receipts = steps.flatMap(({ received: message, place }) =>
-    message === null ? [] : { message, sent: sentAt.get(message.id) ?? first, landed: place },
+  const receipts = steps.flatMap(({ received: message, position }) =>
+    message === null ? [] : { message, sent: sentAt.get(message.id) ?? first, landed: position },
   );
   const received = new Set(receipts.map(({ message }) => message.id));
   return [
@@ -129,12 +132,12 @@ function arrowsOf(steps: readonly PlacedStep[], first: number) {
   ];
 }
 
-/** In which term a server was, from one place to another. */
+/** The ranges of positions in which a server was in each term. */
 function bandsOf(path: Path, server: string, first: number, last: number) {
   const starts = [{ term: path.termAt(first, server), from: first }];
-  for (const { event, place } of stepsOf(path, first + 1, last)) {
+  for (const { event, position } of stepsOf(path, first + 1, last)) {
     const term = event.changed?.currentTerm;
-    if (event.server === server && term !== undefined) starts.push({ term, from: place });
+    if (event.server === server && term !== undefined) starts.push({ term, from: position });
   }
   return starts
     .map((start, i) => ({ ...start, to: (starts[i + 1]?.from ?? last + 1) - 1 }))

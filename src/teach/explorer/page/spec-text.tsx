@@ -12,11 +12,15 @@ interface Props {
 
 export function SpecText({ explained, label = "The action in the specification" }: Props) {
   const marks = shownOf(explained.marks).map((mark) => {
-    const { start, end, truth } = mark;
-    const kind = truth === null ? "unasked" : mark.kind === "effect" ? "effect" : String(truth);
-    return { start, end, kind, chip: <Chip mark={mark} /> };
+    const { start, end } = mark;
+    return { start, end, kind: classOf(mark), chip: <Chip mark={mark} /> };
   });
   return <MarkedText text={explained.excerpt.text} marks={marks} pattern={KEYWORD} label={label} />;
+}
+
+function classOf({ truth, kind }: Mark): string {
+  if (truth === null) return "unasked";
+  return kind === "effect" ? "effect" : String(truth);
 }
 
 /** A formula without values. */
@@ -24,7 +28,10 @@ export function Formula({ text }: { readonly text: string }) {
   return <MarkedText text={text} marks={[]} pattern={KEYWORD} label="The formula" />;
 }
 
-/** Of formulas within another, those inside are shown where they say why a `\A` is false. */
+/**
+ * The marks to show, without nesting. An inner formula replaces a false outer one, because it says
+ * why.
+ */
 function shownOf(marks: readonly Mark[]): readonly Mark[] {
   const shown: Mark[] = [];
   for (const mark of marks) {

@@ -2,16 +2,16 @@
 
 import { useRef, useState } from "preact/hooks";
 import type { Client } from "../lessons/lesson.ts";
-import { standingOf } from "../model/members.ts";
+import { roleLabelOf } from "../model/members.ts";
 import { isCut } from "../model/network.ts";
 import { ClientMark } from "./client-mark.tsx";
 import {
+  centresOf,
   extentOf,
   laneOf,
   lanesOf,
   type Point,
-  partingLines,
-  placesOf,
+  partitionLines,
   STAGE,
   sidesOf,
 } from "./geometry.ts";
@@ -33,17 +33,17 @@ interface Drag {
   readonly end: Point;
 }
 
-const SHORTEST_DRAG = 60;
+const MIN_DRAG_LENGTH = 60;
 
 export function Stage({ session, frame, picked, arriving, clients = [] }: Props) {
   const [drag, setDrag] = useState<Drag | null>(null);
   const svg = useRef<SVGSVGElement>(null);
   const view = viewAt(session, frame);
   const { servers, voters } = session.spec;
-  const places = placesOf(servers);
-  const at = (server: string): Point => places.get(server) ?? { x: 0, y: 0 };
+  const centres = centresOf(servers);
+  const at = (server: string): Point => centres.get(server) ?? { x: 0, y: 0 };
   const { network } = frame;
-  const { top, height } = extentOf(places);
+  const { top, height } = extentOf(centres);
   const pairs = servers.flatMap((from, i) => servers.slice(i + 1).map((to) => [from, to] as const));
   const mark = { frame, at, picked };
 
@@ -53,8 +53,8 @@ export function Stage({ session, frame, picked, arriving, clients = [] }: Props)
     return { x: point.x, y: point.y };
   };
   const begin = (event: PointerEvent): void => {
-    const isGround = event.target === svg.current;
-    if (!isGround || frame.cluster === null) return;
+    const isBackground = event.target === svg.current;
+    if (!isBackground || frame.cluster === null) return;
     const start = pointOf(event);
     svg.current?.setPointerCapture(event.pointerId);
     setDrag({ start, end: start });
@@ -63,11 +63,11 @@ export function Stage({ session, frame, picked, arriving, clients = [] }: Props)
     if (drag === null) return;
     setDrag(null);
     const { start, end: last } = drag;
-    if (Math.hypot(last.x - start.x, last.y - start.y) < SHORTEST_DRAG) {
+    if (Math.hypot(last.x - start.x, last.y - start.y) < MIN_DRAG_LENGTH) {
       store.set({ picked: null });
       return;
     }
-    const groups = sidesOf(places, start, last);
+    const groups = sidesOf(centres, start, last);
     if (groups !== null) store.move({ kind: "partition", groups });
   };
 
@@ -93,7 +93,7 @@ export function Stage({ session, frame, picked, arriving, clients = [] }: Props)
           />
         );
       })}
-      {partingLines(servers, network.groups ?? []).map(([a, b]) => (
+      {partitionLines(servers, network.groups ?? []).map(([a, b]) => (
         <line class="partition" key={`${b.x} ${b.y}`} {...between(a, b)} />
       ))}
       {drag !== null && <line class="cutting" {...between(drag.start, drag.end)} />}
@@ -108,21 +108,21 @@ export function Stage({ session, frame, picked, arriving, clients = [] }: Props)
           </g>
         );
       })}
-      {clients.map((client, place) => (
+      {clients.map((client, index) => (
         <ClientMark
           key={client.command}
           client={client}
-          place={place}
+          index={index}
           top={top}
           server={at(client.server)}
         />
       ))}
-      {pillsOf(network.inFlight, places).map((pill) => (
+      {pillsOf(network.inFlight, centres).map((pill) => (
         <MessageMark key={pill.envelope.message.id} {...mark} pill={pill} arriving={arriving} />
       ))}
       {[...view.servers].map(([id, state]) => {
-        const standing = standingOf(view, id, voters);
-        return <ServerMark key={id} {...mark} server={id} state={state} standing={standing} />;
+        const roleLabel = roleLabelOf(view, id, voters);
+        return <ServerMark key={id} {...mark} server={id} state={state} roleLabel={roleLabel} />;
       })}
     </svg>
   );

@@ -1,4 +1,4 @@
-/** A part of the page as SVG that any program draws alike: no style sheet, no script, no HTML. */
+/** Converts a part of the page to portable SVG, without style sheets, scripts or HTML. */
 import { escapeXml } from "../../../support/xml.ts";
 
 type Attributes = Readonly<Record<string, string | number>>;
@@ -71,7 +71,10 @@ function textOf(part: Element): string {
   return element("text", { ...baseline, ...style }, wordsOf(part));
 }
 
-/** Without what only a screen reader gets, and without a mark that has a place of its own. */
+/**
+ * The visible text of an element. It leaves out text for screen readers, and marks that are drawn
+ * separately.
+ */
 function wordsOf({ childNodes }: Element): string {
   const words = [...childNodes].map((node) => {
     if (!(node instanceof Element)) return node.textContent;

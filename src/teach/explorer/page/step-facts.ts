@@ -1,4 +1,4 @@
-/** All that is to be said of a step: both sides' view of it, looked up once. */
+/** Collects what the panels show about a step, from both spec and code. */
 
 import type { Server } from "../../../core/index.ts";
 import { createServer, Log } from "../../../core/index.ts";
@@ -21,31 +21,33 @@ export interface StepFacts {
   readonly explained: Explained | null;
   readonly before: TracedState;
   readonly after: TracedState;
-  /** What the implementation comes to; or in words why it takes no such step. */
+  /** The implementation's next state, or a sentence that says why it refuses the step. */
   readonly core: TracedState | string;
   readonly calls: readonly RuleCall[];
   /** What was forgotten when the step was taken. */
   readonly forgotten: Forgotten | null;
-  /** The rules that speak against the step. */
+  /** The rules that forbid the step. */
   readonly against: ReadonlySet<string>;
 }
 
-/** The facts of the step that led to where one is; null where no action of the spec did. */
+/**
+ * The facts of the step that led to the current position; null if the last move was not an action.
+ */
 export function factsOf(session: Session, frame: Frame): StepFacts | null {
   const { step } = frame;
   if (step === null || session.position === 0) return null;
-  const former = session.path.at(session.position - 1);
+  const previous = session.path.at(session.position - 1);
   const { server } = step.event;
-  const viewed = viewAt(session, former).servers.get(server);
+  const viewed = viewAt(session, previous).servers.get(server);
   const viewedAfter = viewAt(session, frame).servers.get(server);
   if (viewed === undefined || viewedAfter === undefined) return null;
   const before = tracedOf(viewed);
   const after = tracedOf(viewedAfter);
   const explained = withLosses(
-    explainAction(askedOf(session, former, frame), step.event, step.received),
+    explainAction(askedOf(session, previous, frame), step.event, step.received),
     session.spec.voters !== null && step.divergence === null,
   );
-  const { forgotten } = former;
+  const { forgotten } = previous;
   const facts = {
     step,
     explained,
@@ -74,8 +76,8 @@ export function factsOf(session: Session, frame: Frame): StepFacts | null {
 }
 
 /**
- * Where the members change, the spec sends to every server, and what goes to those outside is lost:
- * that the state lacks it is no fault of the step.
+ * If the members can change, the spec sends to every server, and messages to non-members are
+ * dropped. So an effect that is false only for that reason is marked as true.
  */
 function withLosses(explained: Explained | null, areLost: boolean): Explained | null {
   if (explained === null || !areLost) return explained;
@@ -86,8 +88,8 @@ function withLosses(explained: Explained | null, areLost: boolean): Explained | 
 }
 
 /**
- * What there is for each peer, of those that the code's server knows: where the members change, the
- * spec has it for every server.
+ * Limits the variables by peer to the peers that the code's server knows. If the members can
+ * change, the spec has a value for every server.
  */
 function amongPeers(state: TracedState, core: TracedState): TracedState {
   const variables = LOGGED_VARIABLES.map((name) => {
@@ -99,24 +101,24 @@ function amongPeers(state: TracedState, core: TracedState): TracedState {
   return Object.fromEntries(variables) as TracedState;
 }
 
-/** What to ask the spec's text about a step; of a recorded trace with the messages it forgot. */
-export function askedOf(session: Session, former: Frame, frame: Frame): Asked {
-  const asked = { ...askedAt(session, former), ...withMessages(session, former, frame) };
+/** The input for explaining a step. For a recorded trace, it restores the dropped messages. */
+export function askedOf(session: Session, previous: Frame, frame: Frame): Asked {
+  const asked = { ...askedAt(session, previous), ...withMessages(session, previous, frame) };
   return frame.step?.divergence ? { ...asked, after: null } : asked;
 }
 
-/** What the spec is asked of a step that is not taken. */
+/** The input for explaining a step that is not taken. */
 export function askedAt({ spec }: Session, { state, forgotten }: Frame): Asked {
   return { spec, definitions, forgotten: forgottenBySpec(forgotten), now: state, after: null };
 }
 
-function withMessages({ spec }: Session, former: Frame, frame: Frame) {
+function withMessages({ spec }: Session, previous: Frame, frame: Frame) {
   const { step } = frame;
-  if (frame.cluster !== null || step === null) return { now: former.state, after: frame.state };
-  return spec.withMessages(former.state, frame.state, step.received, step.event.sent ?? []);
+  if (frame.cluster !== null || step === null) return { now: previous.state, after: frame.state };
+  return spec.withMessages(previous.state, frame.state, step.received, step.event.sent ?? []);
 }
 
-/** A server of the implementation in the state that a trace tells. */
+/** A server of the implementation, in a state from a trace. */
 function serverOf(id: string, servers: readonly string[], state: ViewedServer): Server {
   const { log, snapshotIndex, reads } = state;
   const variables = LOGGED_VARIABLES.map((name) => {
@@ -128,7 +130,7 @@ function serverOf(id: string, servers: readonly string[], state: ViewedServer): 
     ...createServer({ id, servers }),
     ...Object.fromEntries(variables),
     log: new Log(log.slice(snapshotIndex), snapshotIndex, log[snapshotIndex - 1]?.term ?? 0),
-    // What a snapshot holds is in no trace.
+    // Traces do not have the contents of a snapshot.
     snapshotData: snapshotIndex > 0 ? "" : null,
     reads: [...reads],
   };

@@ -1,4 +1,4 @@
-/** The step that was taken: the action's text beside the function's, and what came of it. */
+/** The panel for the last step: its action beside its function, and its result. */
 
 import { isSame, type TracedState } from "../../../fuzz/replay/server-state.ts";
 import { ACTION_WORDS } from "../../../trace/protocol/index.ts";
@@ -37,7 +37,7 @@ export function StepPanel({ session, frame, refused }: Props) {
         {explanation}{" "}
         <span class="section">Raft paper, §{[section, alsoIn].filter(Boolean).join(", ")}</span>
       </p>
-      <Without facts={facts} />
+      <ForgottenRuleNote facts={facts} />
       {step.divergence === null ? (
         <Agreement facts={facts} />
       ) : (
@@ -61,8 +61,8 @@ export function StepPanel({ session, frame, refused }: Props) {
   );
 }
 
-/** Where the step asked the rule that is forgotten, the sentence of the paper is not what is done. */
-function Without({ facts }: { readonly facts: StepFacts }) {
+/** Warns that the paper's sentence does not apply, if the step used the forgotten rule. */
+function ForgottenRuleNote({ facts }: { readonly facts: StepFacts }) {
   const { forgotten, calls } = facts;
   const rule = ruleNamed(forgotten?.rule);
   if (rule === undefined || !calls.some((call) => call.rule === rule.name)) return null;
@@ -74,16 +74,19 @@ function Without({ facts }: { readonly facts: StepFacts }) {
   );
 }
 
-/** Both sides came to the same; nextIndex is the one thing that the spec leaves a leader free in. */
+/**
+ * Says whether spec and code reached the same state. The spec leaves only nextIndex to the leader's
+ * choice.
+ */
 function Agreement({ facts }: { readonly facts: StepFacts }) {
   const { core, after } = facts;
   if (typeof core === "string") {
-    return <p class="verdict parts">✗ The code takes no such step here: {core}</p>;
+    return <p class="verdict fails">✗ The code takes no such step here: {core}</p>;
   }
   if (isSame(core, after)) {
     return <p class="verdict agrees">✓ The spec and the code came to the same state.</p>;
   }
-  if (isSame(withoutHint(core), withoutHint(after))) {
+  if (isSame(withoutNextIndex(core), withoutNextIndex(after))) {
     return (
       <p class="verdict agrees">
         ✓ A step of the spec. Our code would choose another nextIndex, in which the spec leaves a
@@ -96,7 +99,7 @@ function Agreement({ facts }: { readonly facts: StepFacts }) {
   );
 }
 
-function withoutHint({ nextIndex: _hint, ...rest }: TracedState): unknown {
+function withoutNextIndex({ nextIndex: _hint, ...rest }: TracedState): unknown {
   return rest;
 }
 
@@ -139,8 +142,8 @@ function NoStep({ frame }: { readonly frame: Frame }) {
           .
         </p>
         <p>
-          Drop a trace file on the page to walk through it. Click a server or a message to see what
-          may become of it; drag a line across the stage to part the network.
+          Drop a trace file or a folder on the page to walk through it. Click a server or a message
+          to see what may become of it; drag a line across the stage to partition the network.
         </p>
         <details>
           <summary>Keys</summary>
@@ -162,7 +165,7 @@ function NoStep({ frame }: { readonly frame: Frame }) {
   );
 }
 
-/** What is different from here on: no step of the cluster, but a change of its rules. */
+/** The panel for a move that changes which rule is forgotten. */
 function RuleForgotten({ forgotten }: { readonly forgotten: Forgotten | null }) {
   const rule = ruleNamed(forgotten?.rule);
   const where = forgotten?.where === "code" ? "the code alone" : "the specification and the code";

@@ -1,4 +1,4 @@
-/** What the page shows now, and what can be done to it. Components read it and call it. */
+/** The state of the page, and the operations on it. */
 
 import { useState } from "preact/hooks";
 import { byNumber } from "../../../support/counted.ts";
@@ -7,16 +7,19 @@ import { cached } from "../model/cached.ts";
 import { optionsOf } from "../model/choices.ts";
 import type { Frame } from "../model/frame.ts";
 import type { Move } from "../model/move.ts";
-import type { GrownPath } from "../model/path.ts";
+import type { LivePath } from "../model/path.ts";
 import type { SearchProgress } from "../model/search/search.ts";
-import { frameOf, goTo, make, newSession, type Session, takeBranch } from "../model/session.ts";
+import { frameOf, goTo, makeMove, newSession, type Session, takeBranch } from "../model/session.ts";
 import { type ClusterView, viewOf } from "../model/view.ts";
 import { moveWords } from "./words.ts";
 
 /** What the right side shows. */
 export type Tab = "step" | "properties" | "rules";
 
-/** Where one is, with its frame: a recorded trace takes time to make one. */
+/**
+ * A session with its current frame. The frame is passed along, because a recorded trace is slow to
+ * make one.
+ */
 export interface Moment {
   readonly session: Session;
   readonly frame: Frame;
@@ -26,12 +29,12 @@ export type Picked =
   | { readonly kind: "server"; readonly id: string }
   | { readonly kind: "message"; readonly id: string };
 
-/** A lesson that is being read, and how far one is in it. */
+/** The open lesson, and the reader's progress in it. */
 export interface Reading {
   readonly lesson: Lesson;
   readonly page: number;
-  /** Where in the execution each of its pages is. */
-  readonly places: readonly number[];
+  /** The position of each of its pages in the execution. */
+  readonly positions: readonly number[];
   readonly session: Session;
   /** For each page with a question, the answer that was given. */
   readonly answers: ReadonlyMap<number, number>;
@@ -42,7 +45,7 @@ export interface PageState {
   /** A server or a message that was picked on the stage; null for none. */
   readonly picked: Picked | null;
   readonly tab: Tab;
-  /** The property that is looked at. */
+  /** The selected property. */
   readonly property: string | null;
   readonly reading: Reading | null;
   /** The file of the book that is shown in place of the cluster, and a heading in it. */
@@ -50,27 +53,27 @@ export interface PageState {
   readonly showsLessons: boolean;
   /** Whether a lesson has spec and code beside it. */
   readonly showsSource: boolean;
-  /** Of a trace file: its name, what is to be said of it, and whether the page was made with it. */
+  /** For a recorded trace: its name, its verdict, and whether it is embedded in the page. */
   readonly recorded: {
     readonly name: string;
     readonly note: string;
-    readonly isInPage: boolean;
+    readonly isEmbedded: boolean;
   } | null;
   /** A note that stays until it is closed: an error, the outcome of a search. */
   readonly note: string | null;
-  /** Told to a screen reader. */
-  readonly said: string;
+  /** The text for screen readers. */
+  readonly announcement: string;
   readonly isRunning: boolean;
   /** The message that moves to its receiver while steps are played; null for none. */
   readonly arriving: string | null;
-  /** How far a search has come; null where none is under way. */
+  /** The progress of the running search; null if there is none. */
   readonly searching: SearchProgress | null;
-  /** What chance goes on from; null while nothing was left to it. */
+  /** The state of the random generator; null before the first random step. */
   readonly seed: number | null;
 }
 
 /** What a new execution begins with. */
-const FRESH = {
+const RESET = {
   picked: null,
   tab: "step",
   reading: null,
@@ -85,11 +88,11 @@ const FRESH = {
 
 class Store {
   state: PageState = {
-    ...FRESH,
+    ...RESET,
     session: newSession(3),
     property: null,
     showsSource: false,
-    said: "",
+    announcement: "",
     searching: null,
   };
   onChange: (state: PageState) => void = () => {};
@@ -103,11 +106,13 @@ class Store {
     return frameOf(this.state.session);
   }
 
-  /** Makes a move, and says aloud what it did; or why it cannot be made. */
+  /**
+   * Makes a move, and announces its result or why it is impossible. @returns whether it was made
+   */
   move(move: Move): boolean {
-    const next = make(this.state.session, move);
+    const next = makeMove(this.state.session, move);
     if (typeof next === "string") {
-      this.set({ said: `Not possible: ${next}.`, note: `Not possible: ${next}.` });
+      this.set({ announcement: `Not possible: ${next}.`, note: `Not possible: ${next}.` });
       return false;
     }
     this.set({
@@ -117,7 +122,7 @@ class Store {
       picked: null,
       tab: "step",
       note: null,
-      said: outcomeWords(frameOf(next)),
+      announcement: outcomeWords(frameOf(next)),
     });
     return true;
   }
@@ -125,31 +130,31 @@ class Store {
   goTo(position: number): void {
     const session = goTo(this.state.session, position);
     if (session.position === this.state.session.position) return;
-    const said = `Step ${session.position}: ${outcomeWords(frameOf(session))}`;
-    this.set({ session, picked: null, arriving: null, said });
+    const announcement = `Step ${session.position}: ${outcomeWords(frameOf(session))}`;
+    this.set({ session, picked: null, arriving: null, announcement });
   }
 
-  takeBranch(branch: GrownPath): void {
+  takeBranch(branch: LivePath): void {
     this.set({ session: takeBranch(this.state.session, branch), picked: null, arriving: null });
   }
 
-  /** A new execution, all else forgotten. */
+  /** Shows a new execution, and resets the rest of the state. */
   show(session: Session, change: Partial<PageState> = {}): void {
-    this.set({ ...FRESH, session, ...change });
+    this.set({ ...RESET, session, ...change });
   }
 }
 
-/** What led to a moment, and what fell with it. */
+/** Describes the move that led to a moment, and the properties that it violated. */
 function outcomeWords({ move, step, broken }: Frame): string {
-  const have = byNumber(broken.length, "has", "have");
-  const fell = broken.length > 0 ? ` ${broken.join(", ")} ${have} fallen.` : "";
-  const parted = step?.divergence ? " The spec and the code differ." : "";
-  return `${moveWords(move, step?.received ?? null)}.${fell}${parted}`;
+  const verb = byNumber(broken.length, "is", "are");
+  const violations = broken.length > 0 ? ` ${broken.join(", ")} ${verb} violated.` : "";
+  const divergence = step?.divergence ? " The spec and the code differ." : "";
+  return `${moveWords(move, step?.received ?? null)}.${violations}${divergence}`;
 }
 
 export const store = new Store();
 
-/** The state, read anew whenever it changes. Only the root of the page may use it. */
+/** A hook that renders again whenever the state changes. Only the root of the page may use it. */
 export function usePage(): PageState {
   const [state, setState] = useState(store.state);
   store.onChange = setState;
@@ -163,7 +168,7 @@ export function viewAt({ spec }: Session, frame: Frame): ClusterView {
   return frame.view ?? viewOfState(frame.state, spec.servers, spec.names);
 }
 
-/** What can be done next; nothing in a recorded trace, which is only looked at. */
+/** The steps to choose from. A recorded trace has none. */
 export const optionsAt = cached((frame: Frame, { spec }: Session) =>
   frame.cluster === null ? [] : optionsOf(frame, spec),
 );

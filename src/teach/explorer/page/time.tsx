@@ -1,6 +1,8 @@
-/** Where one is in the execution: scrubbing, playing, and the futures that were left. */
+/**
+ * The controls for the position in the execution: the slider, playing, and the abandoned branches.
+ */
 
-import { GrownPath } from "../model/path.ts";
+import { LivePath } from "../model/path.ts";
 import { forkOf } from "../model/session.ts";
 import { showsControl } from "./introduced.ts";
 import { runAtRandom, togglePlaying } from "./play.ts";
@@ -42,7 +44,7 @@ export function Time({ page }: { readonly page: PageState }) {
             onInput={(event) => store.goTo(Number(event.currentTarget.value))}
           />
         )}
-        <output class="place">
+        <output class="position">
           step {position} of {last}
         </output>
         {frame.cluster !== null && showsControl(page, "ownSteps") && (
@@ -59,7 +61,7 @@ export function Time({ page }: { readonly page: PageState }) {
 function Branches({ page }: { readonly page: PageState }) {
   const { session } = page;
   const { path, branches } = session;
-  if (!(path instanceof GrownPath) || branches.length === 0) return null;
+  if (!(path instanceof LivePath) || branches.length === 0) return null;
   return (
     <div class="branches">
       {branches.slice(0, 4).map((branch) => {

@@ -1,4 +1,4 @@
-/** A short key to TLA+, for who reads it for the first time. */
+/** A short key to TLA+ for beginners. */
 import { Glossary } from "./parts.tsx";
 
 const SIGNS: readonly (readonly [sign: string, means: string])[] = [

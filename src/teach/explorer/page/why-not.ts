@@ -1,4 +1,4 @@
-/** The explanation of where a recorded trace diverges: that of `lockstep check`, made in the page. */
+/** Explains the divergence of a recorded trace with the code of `lockstep check`. */
 
 import {
   type Divergence,
@@ -18,14 +18,14 @@ const words: Words = new Map([
   ...sources.rules.map((rule) => [rule.name, rule] as const),
 ]);
 
-/** It is made once for a divergence, since it tries every rule. */
+/** The result is cached, because explaining tries every rule. */
 export const whyNotOf = cached((divergence: Divergence, trace: TraceToCheck): Explanation => {
   const locationOf = (event: number) => ({ file: trace.name, line: lineOfEvent(event) });
   return explain({ trace, locationOf }, divergence, words);
 });
 
 /**
- * The rules that speak against a step; none where it is one of the spec.
+ * The rules that forbid a step; none if the spec allows it.
  *
  * @param forgotten the rule that the code forgets; null for none
  */

@@ -1,4 +1,4 @@
-/** How the page says things, in a line. */
+/** One-line descriptions of steps and moves. */
 
 import { counted } from "../../../support/counted.ts";
 import type { TraceMessage } from "../../../trace/format.ts";
@@ -58,9 +58,10 @@ export function moveWords(move: Move | null, message: TraceMessage | null): stri
       return `a partition: ${move.groups.map((group) => group.join(" ")).join(" | ")}`;
     case "heal":
       return "the partition heals";
-    case "forget":
-      return move.forgotten === null
-        ? "no rule is forgotten"
-        : `${move.forgotten.rule} is forgotten${move.forgotten.where === "code" ? " by the code alone" : ""}`;
+    case "forget": {
+      if (move.forgotten === null) return "no rule is forgotten";
+      const { rule, where } = move.forgotten;
+      return `${rule} is forgotten${where === "code" ? " by the code alone" : ""}`;
+    }
   }
 }

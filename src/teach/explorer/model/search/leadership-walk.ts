@@ -1,8 +1,7 @@
 /**
- * A walk from leader to leader: a majority elects a server, it leads those that it reaches for a
- * while, and then the next one is elected, or the same again. Late messages of earlier leaders arrive
- * at the end of a leadership. A walk that takes one step at random after the other comes seldom to the third
- * leadership, and there is harm that only comes with it.
+ * A walk from leader to leader. A majority elects a server, and it leads its reachable peers for a
+ * while. Then it gets the late messages of earlier terms, and the next leader is elected. Some
+ * violations need three leaderships, which single random steps rarely reach.
  */
 
 import type { ServerId } from "../../../../core/index.ts";
@@ -10,49 +9,49 @@ import type { TraceMessage } from "../../../../trace/format.ts";
 import { choice } from "../move.ts";
 import { answerOf, applyOf, commitOf, missingFrom, readOf, Walk } from "./walk.ts";
 
-/** In thousandths: how often the next leader is the last one, and else one that led before it. */
-const STAYS = 200;
-const RETURNS = 600;
+/** In thousandths: how often the last leader is elected again, and otherwise an earlier one. */
+const SAME_LEADER = 200;
+const EARLIER_LEADER = 600;
 
-/** So many elections a server begins in a row to come to a term that the others have not. */
-const MOST_TIMEOUTS = 3;
+/** A candidate times out at most this many times in a row to pass the terms of its voters. */
+const MAX_TIMEOUTS = 3;
 
 export class LeadershipWalk extends Walk {
-  readonly #led: ServerId[] = [];
+  readonly #pastLeaders: ServerId[] = [];
 
   /** One leadership after the other, until the walk is over or its terms are used up. */
   run(): void {
-    const { dials, random } = this;
-    this.#goOn();
-    for (let left = dials.terms + 1; left > 0 && !this.isOver; left--) {
+    const { parameters, random } = this;
+    this.#continueLeaderships();
+    for (let left = parameters.terms + 1; left > 0 && !this.isOver; left--) {
       const leader = this.#nextLeader();
       const reached = this.#majorityWith(leader);
       if (!this.#elect(leader, reached)) continue;
-      this.#led.push(leader);
+      this.#pastLeaders.push(leader);
       for (let round = random.between(1, 3); round > 0; round--) this.#lead(leader, reached);
-      this.#hearLate();
+      this.#deliverLateResponses();
     }
   }
 
-  /** Who leads already, as on a beginning that another walk was lucky with, goes on for a while. */
-  #goOn(): void {
+  /** The prefix of this walk may end with leaders. They continue for a while. */
+  #continueLeaderships(): void {
     const { random, trial } = this;
     for (const { id: leader } of trial.leaders) {
-      this.#led.push(leader);
+      this.#pastLeaders.push(leader);
       if (random.happens(600)) this.#lead(leader, this.#majorityWith(leader));
     }
   }
 
   #nextLeader(): ServerId {
     const { random, trial } = this;
-    const last = this.#led.at(-1);
-    if (last !== undefined && random.happens(STAYS)) return last;
-    const earlier = this.#led.filter((id) => id !== last);
-    if (earlier.length > 0 && random.happens(RETURNS)) return random.pick(earlier);
+    const last = this.#pastLeaders.at(-1);
+    if (last !== undefined && random.happens(SAME_LEADER)) return last;
+    const earlier = this.#pastLeaders.filter((id) => id !== last);
+    if (earlier.length > 0 && random.happens(EARLIER_LEADER)) return random.pick(earlier);
     return random.pick(trial.start.servers);
   }
 
-  /** Those that hear of a leader, in the order in which they do; the leader is not among them. */
+  /** Random peers that form a majority with the leader, in the order in which it reaches them. */
   #majorityWith(leader: ServerId): readonly ServerId[] {
     const { random, trial } = this;
     const { servers } = trial.start;
@@ -71,7 +70,7 @@ export class LeadershipWalk extends Walk {
     const { trial, highestTerm } = this;
     if (trial.server(id).role === "Leader") this.take(choice("Restart", id));
     const last = Math.max(...electors.map((each) => trial.server(each).currentTerm));
-    for (let tries = 0; tries < MOST_TIMEOUTS; tries++) {
+    for (let tries = 0; tries < MAX_TIMEOUTS; tries++) {
       const { rules, currentTerm } = trial.server(id);
       if (currentTerm > last && tries > 0) break;
       if (rules.termOfElection(trial.server(id)) > highestTerm) return false;
@@ -83,21 +82,22 @@ export class LeadershipWalk extends Walk {
         this.#deliver("RequestVoteResponse", elector, id);
       }
     }
-    return !trial.hasBroken && trial.server(id).role === "Leader";
+    return !trial.hasThrown && trial.server(id).role === "Leader";
   }
 
   #lead(id: ServerId, reached: readonly ServerId[]): void {
-    const { random, dials } = this;
+    const { random, parameters } = this;
     for (let commands = random.between(0, 2); commands > 0; commands--) {
       this.take(this.requestTo(this.trial.server(id)));
     }
-    for (const peer of reached) if (random.happens(dials.replicates)) this.#replicate(id, peer);
+    for (const peer of reached)
+      if (random.happens(parameters.replicates)) this.#replicate(id, peer);
     this.#commit(id);
-    if (dials.confirm > 0) this.#read(id, reached);
+    if (parameters.confirm > 0) this.#read(id, reached);
   }
 
   #replicate(id: ServerId, peer: ServerId): void {
-    const { trial, dials, random } = this;
+    const { trial, parameters, random } = this;
     const leader = trial.server(id);
     if (leader.role !== "Leader") return;
     const { snapshotIndex, log } = leader;
@@ -107,49 +107,50 @@ export class LeadershipWalk extends Walk {
     if (count <= 0) return;
     this.take(choice("SendAppendEntries", id, { slice: { peer, prevLogIndex: before, count } }));
     if (!this.#deliver("AppendEntriesRequest", id, peer)) return;
-    if (!random.happens(dials.acknowledgesLate)) this.#deliver("AppendEntriesResponse", peer, id);
+    if (!random.happens(parameters.acknowledgesLate))
+      this.#deliver("AppendEntriesResponse", peer, id);
   }
 
   #commit(id: ServerId): void {
     const leader = this.trial.server(id);
-    if (!this.trial.hasBroken && leader.role === "Leader") this.take(commitOf(leader));
+    if (!this.trial.hasThrown && leader.role === "Leader") this.take(commitOf(leader));
   }
 
   #read(id: ServerId, reached: readonly ServerId[]): void {
-    const { trial, dials, random } = this;
-    this.#ask(id);
-    if (trial.hasBroken) return;
+    const { trial, parameters, random } = this;
+    this.#requestRead(id);
+    if (trial.hasThrown) return;
     const leader = trial.server(id);
     if (random.happens(500) && leader.round < 3) {
       this.take(choice("ConfirmLeadership", id));
       for (const peer of reached) {
         if (!this.#deliver("ConfirmLeadershipRequest", id, peer)) continue;
-        if (random.happens(dials.confirmsLate)) continue;
+        if (random.happens(parameters.confirmsLate)) continue;
         this.#deliver("ConfirmLeadershipResponse", peer, id);
       }
     }
     this.#answer(id);
   }
 
-  #ask(id: ServerId): void {
-    const { trial, random, dials } = this;
-    if (dials.read === 0 || trial.hasBroken || random.happens(500)) return;
+  #requestRead(id: ServerId): void {
+    const { trial, random, parameters } = this;
+    if (parameters.read === 0 || trial.hasThrown || random.happens(500)) return;
     const leader = trial.server(id);
     if (leader.reads.length === 0) this.take(readOf(leader));
   }
 
   #answer(id: ServerId): void {
     const server = this.trial.server(id);
-    if (this.trial.hasBroken || server.reads.length === 0) return;
+    if (this.trial.hasThrown || server.reads.length === 0) return;
     this.take(applyOf(server));
     this.take(answerOf(server));
   }
 
-  /** What was kept back arrives at those that lead, or think so. */
-  #hearLate(): void {
+  /** Delivers delayed responses to each server that believes it leads. */
+  #deliverLateResponses(): void {
     const { trial, mail, random } = this;
     for (const { id } of trial.leaders) {
-      this.#ask(id);
+      this.#requestRead(id);
       const late = [...mail.late, ...mail.fresh].filter(
         ({ to, type }) => to === id && type.endsWith("Response"),
       );
@@ -164,8 +165,9 @@ export class LeadershipWalk extends Walk {
   /** The newest message of a type from one to the other. @returns whether there is one */
   #deliver(type: TraceMessage["type"], from: ServerId, to: ServerId): boolean {
     const { mail } = this;
-    const isIt = (each: TraceMessage) => each.type === type && each.from === from && each.to === to;
-    const message = mail.fresh.findLast(isIt) ?? mail.late.findLast(isIt);
+    const matches = (each: TraceMessage) =>
+      each.type === type && each.from === from && each.to === to;
+    const message = mail.fresh.findLast(matches) ?? mail.late.findLast(matches);
     if (message === undefined) return false;
     this.take(message);
     return true;

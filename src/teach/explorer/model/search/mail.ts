@@ -1,34 +1,34 @@
 /**
- * The messages of a walk. A term has its own links: in some terms only a part of the servers hears
- * of what goes on, so that logs part, and what is out of date arrives late.
+ * The messages of a walk. Each term has its own links. In some terms only a part of the servers is
+ * connected, so logs diverge and old messages arrive late.
  */
 import type { Message as Sent, ServerId } from "../../../../core/index.ts";
 import { serverIndexOf } from "../../../../fuzz/sim/cluster.ts";
 import { SentMessages } from "../../../../fuzz/sim/network.ts";
 import type { Random } from "../../../../fuzz/sim/random.ts";
 import type { TraceMessage } from "../../../../trace/format.ts";
-import type { Dials } from "./dials.ts";
+import type { WalkParameters } from "./parameters.ts";
 import type { Start } from "./start.ts";
 
-type MailDials = Pick<Dials, "connectedTerms" | "delayed" | "delayedType">;
+type MailParameters = Pick<WalkParameters, "connectedTerms" | "delayed" | "delayedType">;
 
 export class Mail {
   /** To be received soon. */
   readonly fresh: TraceMessage[] = [];
-  /** Out of date, or of a link that the term has not. */
+  /** Out of date, or sent over a link that is cut in their term. */
   readonly late: TraceMessage[] = [];
   /** Received already: a duplicate may arrive at any time. */
-  readonly opened: TraceMessage[] = [];
+  readonly delivered: TraceMessage[] = [];
   readonly #start: Start;
-  readonly #dials: MailDials;
+  readonly #parameters: MailParameters;
   readonly #random: Random;
   readonly #all: SentMessages<Sent>;
-  /** For each term who hears of it. */
+  /** For each term, the connected servers. */
   readonly #connected = new Map<number, ReadonlySet<ServerId>>();
 
-  constructor(start: Start, dials: MailDials, random: Random) {
+  constructor(start: Start, parameters: MailParameters, random: Random) {
     this.#start = start;
-    this.#dials = dials;
+    this.#parameters = parameters;
     this.#random = random;
     this.#all = new SentMessages(start.servers.length);
     for (const message of start.inFlight) {
@@ -47,22 +47,22 @@ export class Mail {
   }
 
   #isDelayed({ type }: TraceMessage): boolean {
-    const { delayed, delayedType } = this.#dials;
+    const { delayed, delayedType } = this.#parameters;
     return (delayedType ?? type) === type && this.#random.happens(delayed);
   }
 
   received(message: TraceMessage): void {
-    leaveOut(this.fresh, message);
-    leaveOut(this.late, message);
-    if (!this.opened.includes(message)) this.opened.push(message);
+    remove(this.fresh, message);
+    remove(this.late, message);
+    if (!this.delivered.includes(message)) this.delivered.push(message);
   }
 
   delay(message: TraceMessage): void {
-    leaveOut(this.fresh, message);
+    remove(this.fresh, message);
     this.late.push(message);
   }
 
-  /** Whether no partition keeps it. */
+  /** Whether no partition blocks it. */
   canArrive({ from, to }: TraceMessage): boolean {
     return !this.#start.isCut(from, to);
   }
@@ -71,7 +71,7 @@ export class Mail {
     return this.#all.ageOf(message as Sent);
   }
 
-  /** What goes by the same name now; null where nothing does. */
+  /** The message with the same link, type and age in this walk; null if there is none. */
   named({ from, to, type }: TraceMessage, age: number): TraceMessage | null {
     return this.#all.find(serverIndexOf(from), serverIndexOf(to), type, age);
   }
@@ -89,7 +89,7 @@ export class Mail {
   /** All, or a majority that a server belongs to. */
   #drawConnected(first: ServerId): ReadonlySet<ServerId> {
     const { servers } = this.#start;
-    if (this.#random.happens(this.#dials.connectedTerms)) return new Set(servers);
+    if (this.#random.happens(this.#parameters.connectedTerms)) return new Set(servers);
     const connected = new Set([first]);
     const size = this.#random.between(Math.floor(servers.length / 2) + 1, servers.length);
     while (connected.size < size) connected.add(this.#random.pick(servers));
@@ -97,7 +97,7 @@ export class Mail {
   }
 }
 
-function leaveOut(messages: TraceMessage[], message: TraceMessage): void {
-  const place = messages.indexOf(message);
-  if (place >= 0) messages.splice(place, 1);
+function remove(messages: TraceMessage[], message: TraceMessage): void {
+  const index = messages.indexOf(message);
+  if (index >= 0) messages.splice(index, 1);
 }

@@ -4,17 +4,17 @@ import type { TraceMessage } from "../../../../trace/format.ts";
 import { type Choice, choice } from "../move.ts";
 import { answerOf, applyOf, commitOf, missingFrom, readOf, Walk } from "./walk.ts";
 
-/** Something that may be done next, how likely it is, and how a step of it is chosen. */
+/** A kind of step: its weight, and how to choose a step of that kind. */
 interface Kind {
   readonly weight: number;
   readonly pick: () => Choice | TraceMessage | null;
 }
 
 export class RandomWalk extends Walk {
-  /** Goes on until the walk is over, or too few steps are possible. */
+  /** Runs until the walk is over, or too few steps are possible. */
   run(): void {
     const kinds = this.#allKinds();
-    for (let tries = 0; tries < 8 * this.dials.steps && !this.isOver; tries++) {
+    for (let tries = 0; tries < 8 * this.parameters.steps && !this.isOver; tries++) {
       this.take(this.#plan(kinds));
     }
   }
@@ -27,38 +27,38 @@ export class RandomWalk extends Walk {
         if (left < 0) return pick();
       }
     } catch (error) {
-      // Without the rule a predicate of the core, too, may read what is not there.
+      // Without the rule, a predicate of the core may read an entry that does not exist.
       if (!(error instanceof RangeError)) throw error;
     }
     return null;
   }
 
   #allKinds(): readonly Kind[] {
-    const dials = this.dials;
+    const parameters = this.parameters;
     const kinds: readonly Kind[] = [
-      { weight: dials.timeout, pick: () => this.#timeout() },
-      { weight: dials.deliver, pick: () => this.#deliver(this.mail.fresh) },
-      { weight: dials.deliverLate, pick: () => this.#deliver(this.mail.late) },
-      { weight: dials.deliverAgain, pick: () => this.#deliver(this.mail.opened) },
-      { weight: dials.request, pick: () => this.#request() },
-      { weight: dials.send, pick: () => this.#send() },
-      { weight: dials.commit, pick: () => this.#commit() },
-      { weight: dials.apply, pick: () => applyOf(this.#anyone()) },
-      { weight: dials.restart, pick: () => choice("Restart", this.#anyone().id) },
-      { weight: dials.compact, pick: () => this.#compact() },
-      { weight: dials.installSnapshot, pick: () => this.#installSnapshot() },
-      { weight: dials.read, pick: () => this.#read() },
-      { weight: dials.confirm, pick: () => this.#confirm() },
-      { weight: dials.answer, pick: () => this.#answer() },
+      { weight: parameters.timeout, pick: () => this.#timeout() },
+      { weight: parameters.deliver, pick: () => this.#deliver(this.mail.fresh) },
+      { weight: parameters.deliverLate, pick: () => this.#deliver(this.mail.late) },
+      { weight: parameters.deliverAgain, pick: () => this.#deliver(this.mail.delivered) },
+      { weight: parameters.request, pick: () => this.#request() },
+      { weight: parameters.send, pick: () => this.#send() },
+      { weight: parameters.commit, pick: () => this.#commit() },
+      { weight: parameters.apply, pick: () => applyOf(this.#anyServer()) },
+      { weight: parameters.restart, pick: () => choice("Restart", this.#anyServer().id) },
+      { weight: parameters.compact, pick: () => this.#compact() },
+      { weight: parameters.installSnapshot, pick: () => this.#installSnapshot() },
+      { weight: parameters.read, pick: () => this.#read() },
+      { weight: parameters.confirm, pick: () => this.#confirm() },
+      { weight: parameters.answer, pick: () => this.#answer() },
     ];
     return kinds.filter(({ weight }) => weight > 0);
   }
 
-  #anyone(): Server {
+  #anyServer(): Server {
     return this.random.pick(this.trial.running);
   }
 
-  /** A leader, of the newest term mostly. */
+  /** A random leader, usually that of the newest term. */
   #leader(): Server | null {
     const { leaders } = this.trial;
     if (leaders.length === 0) return null;
@@ -68,12 +68,12 @@ export class RandomWalk extends Walk {
   }
 
   #timeout(): Choice | null {
-    const { id, role, currentTerm, rules } = this.#anyone();
+    const { id, role, currentTerm, rules } = this.#anyServer();
     const server = this.trial.server(id);
     if (role === "Leader" || rules.termOfElection(server) > this.highestTerm) return null;
-    // While votes are on their way, or a leader is at work, it is seldom time for another.
+    // Timeouts are rare while an election or a leader has messages in flight.
     const isBusy = this.mail.fresh.some(({ term }) => term >= currentTerm);
-    if (isBusy && this.random.happens(this.dials.patience)) return null;
+    if (isBusy && this.random.happens(this.parameters.skipsTimeout)) return null;
     return choice("Timeout", id);
   }
 
@@ -87,7 +87,7 @@ export class RandomWalk extends Walk {
     return message;
   }
 
-  /** Whether receiving it changes nothing, unless what is out of date is counted all the same. */
+  /** Whether a correct server would ignore the message. */
   #isOutOfDate({ type, term, to }: TraceMessage): boolean {
     const { role, currentTerm } = this.trial.server(to);
     if (term < currentTerm) return true;
@@ -98,7 +98,7 @@ export class RandomWalk extends Walk {
 
   #request(): Choice | null {
     const leader = this.#leader();
-    const server = leader !== null && this.random.happens(800) ? leader : this.#anyone();
+    const server = leader !== null && this.random.happens(800) ? leader : this.#anyServer();
     if (!server.rules.takesCommands(server) || server.currentTerm === 0) return null;
     return this.requestTo(server);
   }
@@ -115,7 +115,7 @@ export class RandomWalk extends Walk {
   }
 
   #slice(leader: Server, peer: ServerId) {
-    const { sendsMissing, sendsWhole } = this.dials;
+    const { sendsMissing, sendsWhole } = this.parameters;
     const { log, snapshotIndex } = leader;
     const { lastIndex } = log;
     if (this.random.happens(sendsMissing)) {
@@ -135,7 +135,7 @@ export class RandomWalk extends Walk {
   }
 
   #compact(): Choice | null {
-    const server = this.#anyone();
+    const server = this.#anyServer();
     const { snapshotIndex, log } = server;
     if (log.lastIndex <= snapshotIndex) return null;
     const index = this.random.between(snapshotIndex + 1, log.lastIndex);

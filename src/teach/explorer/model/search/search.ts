@@ -1,22 +1,22 @@
 /**
- * A search, from a moment on, for a way to what is lost when a rule is forgotten. It walks at
- * random through the implementation, many thousand times, step by step or from one leader to the next ([leaderships](leadership-walk.ts)),
- * each time with dials of its own; where
- * the forgotten rule has made a difference, others go on from there. What is found is shrunk, and
- * counts once the specification, too, sees the property fall. So what it finds stands, and where
- * it finds nothing there may still be something.
+ * Searches for a violation that a forgotten rule causes. It takes thousands of random walks through
+ * the implementation, each with its own parameters. Later walks continue from points where the
+ * forgotten rule made a difference.
+ *
+ * A result is shrunk, and counts only if the specification confirms the violation. So a result is
+ * certain, but finding nothing proves nothing.
  */
 
 import { Random, scatter } from "../../../../fuzz/sim/random.ts";
 import { ACTION, RULE } from "../../../../trace/protocol/index.ts";
 import type { Move } from "../move.ts";
 import { replaySteps } from "../replay.ts";
-import { make, newSession, type Session } from "../session.ts";
+import { makeMove, newSession, type Session } from "../session.ts";
 import type { RuleWords } from "../sources.ts";
-import { drawDials } from "./dials.ts";
+import { Corpus } from "./corpus.ts";
 import { LeadershipWalk } from "./leadership-walk.ts";
+import { drawParameters } from "./parameters.ts";
 import { RandomWalk } from "./random-walk.ts";
-import { Seeds } from "./seeds.ts";
 import { shrink } from "./shrink.ts";
 import { type Start, startAt } from "./start.ts";
 import { type IsWanted, Trial } from "./trial.ts";
@@ -31,13 +31,13 @@ export interface SearchProgress {
 export interface Found {
   /** The execution that breaks the property, from where the search began or from a new cluster. */
   readonly session: Session;
-  /** The place in it at which the search began. */
+  /** The position at which the search began. */
   readonly from: number;
   readonly broken: readonly string[];
 }
 
 export interface SearchResult extends SearchProgress {
-  /** Null where nothing was found until the search was ended. */
+  /** Null if nothing was found before the search was ended. */
   readonly found: Found | null;
 }
 
@@ -45,11 +45,14 @@ export interface SearchOptions {
   readonly session: Session;
   readonly rule: RuleWords;
   readonly seed: number;
-  /** Awaited now and then: false ends the search. */
-  readonly breathe: (progress: SearchProgress) => boolean | Promise<boolean>;
+  /** Is awaited regularly, so that the caller can yield to the browser. False ends the search. */
+  readonly yieldControl: (progress: SearchProgress) => boolean | Promise<boolean>;
 }
 
-/** What a client, or a reader of the paper, would call harm: the rest only says what was forgotten. */
+/**
+ * The violations that a client or a reader of the paper cares about. Other properties only restate
+ * a rule.
+ */
 const HARM: readonly string[] = [
   "ElectionSafety",
   "LeaderAppendOnly",
@@ -61,66 +64,68 @@ const HARM: readonly string[] = [
   "ReadsSeeWhatWasCommitted",
 ];
 
-/** So many servers some harm takes: they are tried where nothing has happened yet. */
-const MORE_SERVERS = 5;
-const WALKS_WITH_FEW = 1500;
-const STEPS_BETWEEN_BREATHS = 200;
-/** Of several ways the shortest is shown: how many are looked for, and for how long. */
-const MOST_FINDS = 5;
+/** Some violations need this many servers. A search from a new cluster tries that size too. */
+const LARGER_CLUSTER = 5;
+const WALKS_BEFORE_LARGER_CLUSTER = 1500;
+const STEPS_BETWEEN_YIELDS = 200;
+/** The shortest of several results is shown. These limit how many are sought, and for how long. */
+const MAX_RESULTS = 5;
 const FURTHER_WALKS = 300;
 
-/** Searches until something is found, or `breathe` ends it. */
+/** Searches until something is found, or `yieldControl` ends it. */
 export async function search(options: SearchOptions): Promise<SearchResult> {
   const { session, rule, seed } = options;
   const random = new Random(scatter(seed));
-  const fallen = session.path.fallenAt(session.position);
+  const violated = session.path.violatedAt(session.position);
   const isWanted: IsWanted = (name) =>
-    (HARM.includes(name) || name === rule.lost) && !fallen.has(name);
-  const here = { start: startAt(session), seeds: new Seeds() };
+    (HARM.includes(name) || name === rule.lost) && !violated.has(name);
+  const here = { start: startAt(session), corpus: new Corpus() };
   const largerStart = largerThan(here.start, rule.name);
-  const larger = largerStart === null ? here : { start: largerStart, seeds: new Seeds() };
+  const larger = largerStart === null ? here : { start: largerStart, corpus: new Corpus() };
   let walks = 0;
   let steps = 0;
-  let breaths = 0;
-  const breathe = async (): Promise<boolean> => {
-    const before = breaths;
-    breaths = Math.floor(steps / STEPS_BETWEEN_BREATHS);
-    return breaths === before || (await options.breathe({ walks, steps }));
+  let yields = 0;
+  const yieldControl = async (): Promise<boolean> => {
+    const before = yields;
+    yields = Math.floor(steps / STEPS_BETWEEN_YIELDS);
+    return yields === before || (await options.yieldControl({ walks, steps }));
   };
-  const finds: Found[] = [];
+  const results: Found[] = [];
   let lastWalk = Number.POSITIVE_INFINITY;
-  while (finds.length < MOST_FINDS && walks < lastWalk && (await breathe())) {
-    const { start, seeds } = walks > WALKS_WITH_FEW && walks % 2 === 1 ? larger : here;
+  while (results.length < MAX_RESULTS && walks < lastWalk && (await yieldControl())) {
+    const { start, corpus } =
+      walks > WALKS_BEFORE_LARGER_CLUSTER && walks % 2 === 1 ? larger : here;
     const trial = new Trial(start, rule.name, isWanted);
-    const taken = walkOnce(trial, rule, seeds, random);
+    const taken = walkOnce(trial, rule, corpus, random);
     walks++;
     steps += taken.length;
-    if (trial.fallen === null) continue;
-    const shrunk = await shrink(start, taken, rule.name, isWanted, breathe);
+    if (trial.violated === null) continue;
+    const shrunk = await shrink(start, taken, rule.name, isWanted, yieldControl);
     const found = confirmed(start, shrunk, isWanted) ?? confirmed(start, taken, isWanted);
     if (found === null) continue;
-    finds.push(found);
+    results.push(found);
     lastWalk = Math.min(lastWalk, Math.round(1.25 * walks) + FURTHER_WALKS);
   }
-  return { walks, steps, found: finds.sort((a, b) => lengthOf(a) - lengthOf(b))[0] ?? null };
+  return { walks, steps, found: results.sort((a, b) => lengthOf(a) - lengthOf(b))[0] ?? null };
 }
 
-/** The steps of another walk. Where it finds nothing, later ones may go on from it. */
-function walkOnce(trial: Trial, { name }: RuleWords, seeds: Seeds, random: Random) {
-  const recovers = ACTION.Restart.rules.includes(name);
-  const dials = seeds.dials(random) ?? drawDials(random, RULE[name].module, recovers);
-  const Kind = dials.byLeaders ? LeadershipWalk : RandomWalk;
-  const walk = new Kind(trial, dials, random, seeds.beginning(random));
+/** Takes one walk, and returns its steps. If it finds nothing, later walks may continue from it. */
+function walkOnce(trial: Trial, { name }: RuleWords, corpus: Corpus, random: Random) {
+  const isAboutRestart = ACTION.Restart.rules.includes(name);
+  const parameters =
+    corpus.parameters(random) ?? drawParameters(random, RULE[name].module, isAboutRestart);
+  const Kind = parameters.isLeadershipWalk ? LeadershipWalk : RandomWalk;
+  const walk = new Kind(trial, parameters, random, corpus.prefix(random));
   walk.run();
-  if (trial.fallen === null) seeds.add(walk, dials, random);
+  if (trial.violated === null) corpus.add(walk, parameters, random);
   return walk.steps;
 }
 
-/** The steps as both sides take them; null where the spec sees no harm in them. */
+/** Replays the steps in spec and code; null if the spec sees no wanted violation. */
 function confirmed(start: Start, steps: readonly TrialStep[], isWanted: IsWanted): Found | null {
   const session = replaySteps(start.session, steps);
   if (typeof session === "string") return null;
-  const broken = [...session.path.fallenAt(session.position).keys()].filter(isWanted);
+  const broken = [...session.path.violatedAt(session.position).keys()].filter(isWanted);
   return broken.length === 0 ? null : { session, from: start.session.position, broken };
 }
 
@@ -129,8 +134,8 @@ function lengthOf({ session, from }: Found): number {
 }
 
 function largerThan(start: Start, rule: string): Start | null {
-  if (start.steps.length > 0 || start.servers.length >= MORE_SERVERS) return null;
+  if (start.steps.length > 0 || start.servers.length >= LARGER_CLUSTER) return null;
   const forget: Move = { kind: "forget", forgotten: { rule, where: "both" } };
-  const session = make(newSession(MORE_SERVERS), forget);
+  const session = makeMove(newSession(LARGER_CLUSTER), forget);
   return typeof session === "string" ? null : startAt(session);
 }

@@ -1,10 +1,10 @@
-/** Leaves out of a walk what it does not take, and gives what is left plain names. */
+/** Removes the steps that a violation does not need, and renames servers and commands in order. */
 import type { ServerId } from "../../../../core/index.ts";
 import { deltaDebug } from "../../../../fuzz/sim/delta-debugging.ts";
 import { Random } from "../../../../fuzz/sim/random.ts";
 import type { TraceMessage } from "../../../../trace/format.ts";
 import type { Choice } from "../move.ts";
-import { drawDials } from "./dials.ts";
+import { drawParameters } from "./parameters.ts";
 import type { Start } from "./start.ts";
 import { type IsWanted, Trial } from "./trial.ts";
 import { type TrialStep, Walk } from "./walk.ts";
@@ -12,31 +12,30 @@ import { type TrialStep, Walk } from "./walk.ts";
 type Steps = readonly TrialStep[];
 
 /**
- * The fewest steps of those given after which what is looked for still falls: none of them can be
- * left out.
+ * A minimal subset of the steps that still causes a wanted violation.
  *
- * @param breathe awaited before each try
+ * @param yieldControl awaited before each attempt
  */
 export async function shrink(
   start: Start,
   steps: Steps,
   rule: string,
   isWanted: IsWanted,
-  breathe: () => Promise<unknown>,
+  yieldControl: () => Promise<unknown>,
 ): Promise<Steps> {
-  /** Those of the steps that can be taken, if it falls then; null where it does not. */
-  const again = (candidate: Steps): Steps | null => {
+  /** The steps that could be taken, if they cause the violation; otherwise null. */
+  const replayed = (candidate: Steps): Steps | null => {
     const trial = new Trial(start, rule, isWanted);
     const random = new Random(0);
-    const walk = new Walk(trial, drawDials(random, "Raft", false), random, candidate);
-    return trial.fallen === null ? null : walk.steps;
+    const walk = new Walk(trial, drawParameters(random, "Raft", false), random, candidate);
+    return trial.violated === null ? null : walk.steps;
   };
   const fails = async (candidates: readonly Steps[]): Promise<readonly boolean[]> => {
-    await breathe();
-    return candidates.map((candidate) => again(candidate) !== null);
+    await yieldControl();
+    return candidates.map((candidate) => replayed(candidate) !== null);
   };
-  const fewest = again(await deltaDebug(steps, fails, 1)) ?? steps;
-  return again(withPlainNames(start, fewest)) ?? fewest;
+  const fewest = replayed(await deltaDebug(steps, fails, 1)) ?? steps;
+  return replayed(withPlainNames(start, fewest)) ?? fewest;
 }
 
 /** Commands are x1, x2, ...; and in a new cluster s1 acts first, then s2. */

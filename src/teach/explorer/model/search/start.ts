@@ -8,24 +8,25 @@ import { stepsOf } from "../path.ts";
 import { frameOf, type Session } from "../session.ts";
 
 export interface Start {
-  /** What is found goes on from here. */
+  /** A result continues from this session. */
   readonly session: Session;
   readonly servers: readonly ServerId[];
   /** Each with the rule that was forgotten when it was taken. */
   readonly steps: readonly (Planned & { readonly forgotten: string | null })[];
-  /** On their way, and kept back by nothing. */
+  /** The messages in flight that are not held back. */
   readonly inFlight: readonly TraceMessage[];
   readonly down: ReadonlySet<ServerId>;
   /** Whether a partition keeps two servers apart. */
   readonly isCut: (from: ServerId, to: ServerId) => boolean;
 }
 
-/** Where one is in an execution. */
+/** The start at the current position of a session. */
 export function startAt(session: Session): Start {
   const { path, position, spec } = session;
   const { network } = frameOf(session);
-  const steps = stepsOf(path, 1, position).flatMap(({ place, received: message }) => {
-    const { move, forgotten } = path.at(place);
+  const steps = stepsOf(path, 1, position).flatMap((step) => {
+    const message = step.received;
+    const { move, forgotten } = path.at(step.position);
     if (move?.kind !== "step") return [];
     return { choice: move.choice, message, forgotten: forgotten?.rule ?? null };
   });

@@ -1,6 +1,6 @@
 /**
- * A cluster of the implementation alone, without its specification: fast to step, and watched by
- * the oracles of the simulator. What is found here is shown by both sides afterwards.
+ * A cluster of the implementation without the specification. It is fast, and the simulator's
+ * oracles check it. A result is replayed in spec and code afterwards.
  */
 import {
   createServer,
@@ -25,7 +25,7 @@ import type { TraceMessage } from "../../../../trace/format.ts";
 import type { Choice } from "../move.ts";
 import type { Start } from "./start.ts";
 
-/** Whether a property that has fallen is what is looked for. */
+/** Whether the search is looking for a violation of this property. */
 export type IsWanted = (property: string) => boolean;
 
 export class Trial {
@@ -35,17 +35,19 @@ export class Trial {
   readonly down = new Set<ServerId>();
   /** How often the forgotten rule made a difference. */
   mistakes = 0;
-  /** How often a leader counted what is not so, and what it may act on. */
+  /** How often a leader counted a wrong acknowledgement or confirmation. */
   falseMatches = 0;
-  /** Without the rule the implementation may read what is not there: then nothing goes on. */
-  hasBroken = false;
+  /**
+   * Whether a server has thrown an error, which can happen without the rule. The walk then ends.
+   */
+  hasThrown = false;
   readonly #rules: Rules = { ...raftRules };
   readonly #disks: readonly Disk[];
   readonly #invariants: Invariants;
   readonly #verdict: Verdict;
   readonly #observer: (server: Server, step: Step) => void;
   #isTaking = false;
-  #fallsBefore = 0;
+  #otherViolationsAtStart = 0;
 
   /** Takes the steps of the start; then the rule is forgotten. */
   constructor(start: Start, rule: string, isWanted: IsWanted) {
@@ -68,21 +70,21 @@ export class Trial {
     this.#forget(rule);
     this.mistakes = 0;
     this.falseMatches = 0;
-    this.#fallsBefore = this.#verdict.lookedPast;
+    this.#otherViolationsAtStart = this.#verdict.lookedPast;
     for (const server of start.down) this.down.add(server);
   }
 
-  /** The wanted property that has fallen; null for none. */
-  get fallen(): string | null {
+  /** The wanted property that is violated; null for none. */
+  get violated(): string | null {
     return this.#verdict.violation?.property ?? null;
   }
 
-  /** How often a property fell that is not looked for. */
-  get lesserFalls(): number {
-    return this.#verdict.lookedPast - this.#fallsBefore;
+  /** How often a property was violated that is not wanted. */
+  get otherViolations(): number {
+    return this.#verdict.lookedPast - this.#otherViolationsAtStart;
   }
 
-  /** Those that lead, or think so. */
+  /** The servers that believe they lead. */
   get leaders(): readonly Server[] {
     return this.running.filter(({ role }) => role === "Leader");
   }
@@ -93,11 +95,12 @@ export class Trial {
     return server;
   }
 
-  /** Takes a step. @returns what it sent; null where it is not possible, and nothing happened */
+  /** Takes a step. @returns the sent messages; null if the step is not possible */
   take(choice: Choice, message: TraceMessage | null): readonly Message[] | null {
     const { server: id, action } = choice;
     const isBlocked = this.down.has(id) && action !== "Restart";
-    if (this.hasBroken || isBlocked || !isThere(choice, this.start.servers)) return null;
+    if (this.hasThrown || isBlocked || !namesOnlyKnownServers(choice, this.start.servers))
+      return null;
     this.#isTaking = true;
     try {
       if (action === "Restart") this.#restart(id);
@@ -105,7 +108,7 @@ export class Trial {
       return takeOutput(this.server(id)).messages;
     } catch (error) {
       if (!(error instanceof RangeError || error instanceof TypeError)) throw error;
-      this.hasBroken = true;
+      this.hasThrown = true;
       return null;
     } finally {
       this.#isTaking = false;
@@ -113,83 +116,88 @@ export class Trial {
   }
 
   #restart(id: ServerId): void {
-    const place = serverIndexOf(id);
+    const serverIndex = serverIndexOf(id);
     const { servers } = this.start;
-    const stored = this.#disks[place]?.read();
+    const stored = this.#disks[serverIndex]?.read();
     if (stored === undefined) return;
     const options = { id, servers, rules: this.#rules, observer: this.#observer };
-    this.running[place] = restart(options, stored);
+    this.running[serverIndex] = restart(options, stored);
     this.down.delete(id);
   }
 
   #observe(server: Server, step: Step): void {
-    const place = serverIndexOf(server.id);
-    const record = recordStep(place, server, step, null);
-    this.#disks[place]?.write(record);
+    const serverIndex = serverIndexOf(server.id);
+    const record = recordStep(serverIndex, server, step, null);
+    this.#disks[serverIndex]?.write(record);
     this.#invariants.check(record);
     if (this.#hasFalseMatch(server, step, record.peer)) this.falseMatches++;
   }
 
   #hasFalseMatch(leader: Server, { action }: Step, peer: number): boolean {
-    if (action === "HandleAppendEntriesResponse") return this.#countsAnother(leader, peer);
-    return action === "HandleConfirmLeadershipResponse" && this.#countsUnasked(leader, peer);
+    if (action === "HandleAppendEntriesResponse") return this.#countsWrongEntry(leader, peer);
+    return action === "HandleConfirmLeadershipResponse" && this.#countsFutureRound(leader, peer);
   }
 
   /** Whether a leader counts a confirmation of a round that it has not begun. */
-  #countsUnasked(leader: Server, peer: number): boolean {
+  #countsFutureRound(leader: Server, peer: number): boolean {
     const id = this.running[peer]?.id ?? leader.id;
     return (leader.confirmedRound.get(id) ?? 0) > leader.round;
   }
 
   /**
-   * Whether a leader of the newest term counts an entry of its own, be it one that is still to
-   * come, on a server that has another. While the server is in a smaller term no property says so;
-   * harm is near all the same.
+   * Whether the leader of the newest term believes that a peer has an entry of this term, but the
+   * peer has a different one. The leader's entry may not exist yet. No property is violated while
+   * the peer is in a smaller term, but a violation is near.
    */
-  #countsAnother(leader: Server, peer: number): boolean {
+  #countsWrongEntry(leader: Server, peer: number): boolean {
     const other = this.running[peer];
     const match = other === undefined ? 0 : (leader.matchIndex.get(other.id) ?? 0);
     if (match === 0 || this.running.some(({ currentTerm }) => currentTerm > leader.currentTerm)) {
       return false;
     }
-    const [own, its] = [serverIndexOf(leader.id), peer].map(
-      (at) => this.#disks[at]?.log[match - 1],
-    );
+    const own = this.#disks[serverIndexOf(leader.id)]?.log[match - 1];
+    const peerEntry = this.#disks[peer]?.log[match - 1];
     if (own !== undefined && own.term !== leader.currentTerm) return false;
-    return own?.term !== its?.term;
+    return own?.term !== peerEntry?.term;
   }
 
   #committed(lastIndex: number): readonly Entry[] {
     return this.#invariants.committed.slice(0, lastIndex).map(({ entry }) => entry);
   }
 
-  /** Raft's rules, but for one, which tells where it answers otherwise than Raft's own. */
+  /**
+   * Forgets one rule. The replacement counts how often its answer differs from that of the real
+   * rule.
+   */
   #forget(rule: string | null): void {
     const forgetful = rule === null ? null : forgetRule(rule);
     Object.assign(this.#rules, raftRules);
     if (rule === null || forgetful === null) return;
     const key = rule.charAt(0).toLowerCase() + rule.slice(1);
     const own: unknown = Reflect.get(forgetful, key);
-    const right: unknown = Reflect.get(raftRules, key);
-    if (typeof own !== "function" || typeof right !== "function") return;
-    const listened = (...operands: readonly unknown[]): unknown => {
+    const correct: unknown = Reflect.get(raftRules, key);
+    if (typeof own !== "function" || typeof correct !== "function") return;
+    const counting = (...operands: readonly unknown[]): unknown => {
       const answer: unknown = Reflect.apply(own, forgetful, operands);
-      if (this.#isTaking && differs(answer, () => Reflect.apply(right, raftRules, operands))) {
+      if (this.#isTaking && differs(answer, () => Reflect.apply(correct, raftRules, operands))) {
         this.mistakes++;
       }
       return answer;
     };
-    Reflect.set(this.#rules, key, listened);
+    Reflect.set(this.#rules, key, counting);
   }
 }
 
-function isThere({ server, slice, peer }: Choice, servers: readonly ServerId[]): boolean {
+function namesOnlyKnownServers(
+  { server, slice, peer }: Choice,
+  servers: readonly ServerId[],
+): boolean {
   return [server, slice?.peer ?? server, peer ?? server].every((id) => servers.includes(id));
 }
 
-function differs(answer: unknown, right: () => unknown): boolean {
+function differs(answer: unknown, correct: () => unknown): boolean {
   try {
-    const expected = right();
+    const expected = correct();
     if (Array.isArray(answer) && Array.isArray(expected)) return answer.length !== expected.length;
     return answer !== expected;
   } catch (error) {

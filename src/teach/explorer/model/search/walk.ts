@@ -1,4 +1,4 @@
-/** One walk from where a search begins, until something falls or it has gone on enough. */
+/** One walk from the start of a search. It ends at a wanted violation, or at its limit of steps. */
 
 import {
   applicableIndex,
@@ -12,11 +12,13 @@ import {
 import type { Random } from "../../../../fuzz/sim/random.ts";
 import type { TraceMessage } from "../../../../trace/format.ts";
 import { type Choice, choice, type Planned } from "../move.ts";
-import type { Dials } from "./dials.ts";
 import { Mail } from "./mail.ts";
+import type { WalkParameters } from "./parameters.ts";
 import type { Trial } from "./trial.ts";
 
-/** A step of a trial; a message is named by how many of its type were sent later on its link. */
+/**
+ * A step of a trial. `age` is how many messages of the same type were sent later on the same link.
+ */
 export interface TrialStep extends Planned {
   readonly age: number;
 }
@@ -24,14 +26,14 @@ export interface TrialStep extends Planned {
 /** Takes the steps that it is given. A subclass chooses further ones. */
 export class Walk {
   readonly steps: TrialStep[] = [];
-  /** After how many steps the forgotten rule first made a difference; 0 where it never did. */
+  /** After how many steps the forgotten rule first made a difference; 0 if it never did. */
   firstMistake = 0;
-  /** After how many steps a property fell that is not looked for; 0 where none did. */
-  firstLesserFall = 0;
-  /** After how many steps a leader first counted what is not so; 0 where none did. */
+  /** After how many steps a property was violated that is not wanted; 0 if none was. */
+  firstOtherViolation = 0;
+  /** After how many steps a leader first counted a wrong acknowledgement; 0 if none did. */
   firstFalseMatch = 0;
   protected readonly trial: Trial;
-  protected readonly dials: Dials;
+  protected readonly parameters: WalkParameters;
   protected readonly random: Random;
   protected readonly mail: Mail;
   protected readonly highestTerm: number;
@@ -39,25 +41,31 @@ export class Walk {
   readonly #lastStep: number;
   #commands = 0;
 
-  constructor(trial: Trial, dials: Dials, random: Random, before: readonly TrialStep[]) {
+  constructor(
+    trial: Trial,
+    parameters: WalkParameters,
+    random: Random,
+    prefix: readonly TrialStep[],
+  ) {
     this.trial = trial;
-    this.dials = dials;
+    this.parameters = parameters;
     this.random = random;
-    this.mail = new Mail(trial.start, dials, random);
+    this.mail = new Mail(trial.start, parameters, random);
     const { running } = trial;
-    this.highestTerm = Math.max(...running.map(({ currentTerm }) => currentTerm)) + dials.terms;
-    this.longestLog = Math.max(...running.map(({ log }) => log.lastIndex)) + dials.entries;
-    for (const { choice, message, age } of before) {
-      if (trial.fallen !== null || trial.hasBroken) break;
+    this.highestTerm =
+      Math.max(...running.map(({ currentTerm }) => currentTerm)) + parameters.terms;
+    this.longestLog = Math.max(...running.map(({ log }) => log.lastIndex)) + parameters.entries;
+    for (const { choice, message, age } of prefix) {
+      if (trial.violated !== null || trial.hasThrown) break;
       const again = message === null ? null : this.mail.named(message, age);
       if (message === null || again !== null) this.#step({ choice, message: again });
     }
-    this.#lastStep = this.steps.length + dials.steps;
+    this.#lastStep = this.steps.length + parameters.steps;
   }
 
   protected get isOver(): boolean {
-    const { fallen, hasBroken } = this.trial;
-    return fallen !== null || hasBroken || this.steps.length >= this.#lastStep;
+    const { violated, hasThrown } = this.trial;
+    return violated !== null || hasThrown || this.steps.length >= this.#lastStep;
   }
 
   /** Takes a step, or delivers a message, where that is possible. */
@@ -85,21 +93,22 @@ export class Walk {
     this.steps.push({ choice: chosen, message, age });
     if (message !== null) this.mail.received(message);
     this.mail.sent(sent);
-    const { mistakes, lesserFalls, falseMatches } = this.trial;
+    const { mistakes, otherViolations, falseMatches } = this.trial;
     if (mistakes > 0 && this.firstMistake === 0) this.firstMistake = this.steps.length;
-    if (lesserFalls > 0 && this.firstLesserFall === 0) this.firstLesserFall = this.steps.length;
+    if (otherViolations > 0 && this.firstOtherViolation === 0)
+      this.firstOtherViolation = this.steps.length;
     if (falseMatches > 0 && this.firstFalseMatch === 0) this.firstFalseMatch = this.steps.length;
   }
 
-  /** Who has the votes leads at once: to wait with it makes hardly another outcome. */
+  /** A candidate with enough votes leads at once. Waiting would rarely change the outcome. */
   #leadIfElected(id: ServerId): void {
     const server = this.trial.server(id);
-    if (this.trial.hasBroken || server.role !== "Candidate" || !canBecomeLeader(server)) return;
+    if (this.trial.hasThrown || server.role !== "Candidate" || !canBecomeLeader(server)) return;
     this.#step({ choice: choice("BecomeLeader", id), message: null });
   }
 }
 
-/** The index before what a peer lacks, for all the leader knows. */
+/** The index before the first entry that a peer lacks, according to nextIndex. */
 export function missingFrom({ log, nextIndex, snapshotIndex }: Server, peer: ServerId): number {
   return Math.max(Math.min((nextIndex.get(peer) ?? 1) - 1, log.lastIndex), snapshotIndex);
 }

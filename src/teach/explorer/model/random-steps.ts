@@ -1,9 +1,11 @@
-/** Steps at random, the same from the same seed: what "run" takes, and what a link can repeat. */
+/**
+ * Random steps for the button "Run". The same seed gives the same steps, so a link can repeat them.
+ */
 import type { Option } from "./choices.ts";
 import type { Frame } from "./frame.ts";
 import type { ClusterView } from "./view.ts";
 
-/** A number at random below a bound, and the state after it. */
+/** The next state of a xorshift generator. The state is also the random number. */
 export function nextRandom(state: number): number {
   let x = state | 0 || 0x9e3779b9;
   x ^= x << 13;
@@ -12,12 +14,12 @@ export function nextRandom(state: number): number {
   return x >>> 0;
 }
 
-/** Well mixed, so that seeds next to each other have little in common. */
+/** The first state for a seed. It is well mixed, so that neighbouring seeds give different runs. */
 export function randomFrom(seed: number): number {
   return nextRandom(nextRandom(Math.imul(seed + 1, 0x85ebca6b)));
 }
 
-/** One of the possible steps: those that a cluster in good health takes are the likelier. */
+/** Picks a possible step. The steps of a healthy cluster are more likely. */
 export function stepAtRandom(
   options: readonly Option[],
   frame: Frame,
@@ -61,28 +63,31 @@ function weightOf({ choice }: Option, frame: Frame, view: ClusterView): number {
     case "Restart":
       return frame.network.down.has(server) ? 2 : 0.02;
     default:
-      return action.startsWith("Handle") ? 12 : 0;
+      return choice.received !== null ? 12 : 0;
   }
 }
 
-/** It is rare while a leader of the newest term is heard, and sooner or later comes without. */
+/**
+ * A timeout is rare while a leader of the newest term is up. It becomes likelier as the server
+ * waits.
+ */
 function timeoutWeight(server: string, frame: Frame, view: ClusterView): number {
   const { down } = frame.network;
   const newest = Math.max(...[...view.servers.values()].map(({ currentTerm }) => currentTerm));
-  const isLed = [...view.servers].some(
+  const hasLeader = [...view.servers].some(
     ([id, { role, currentTerm }]) => role === "Leader" && currentTerm === newest && !down.has(id),
   );
   const waited = frame.timers.get(server)?.waited ?? 0;
-  if (isLed) return waited > 40 ? 1 : 0.01;
+  if (hasLeader) return waited > 40 ? 1 : 0.01;
   return waited > 12 ? 3 : 0.2;
 }
 
-/** A leader sends what a peer lacks once, and beats where there is little to do. */
+/** A leader sends nothing to a peer while a request is in flight. Heartbeats are rare. */
 function sendWeight(server: string, peer: string, count: number, { network }: Frame): number {
-  const isOnItsWay = network.inFlight.some(
+  const isInFlight = network.inFlight.some(
     ({ message }) =>
       message.from === server && message.to === peer && message.type === "AppendEntriesRequest",
   );
-  if (isOnItsWay) return 0;
+  if (isInFlight) return 0;
   return count > 0 ? 8 : 0.4;
 }
