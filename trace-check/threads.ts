@@ -11,6 +11,9 @@ type Answer = Awaited<ReturnType<typeof validCounts>>;
 /** Below this size one thread is as fast, because workers are slow to start. */
 const MIN_BYTES_FOR_THREADS = 16 * 1024 * 1024;
 
+/** Nearly all objects die with their trace, so a larger young generation has less to copy. */
+const LARGE_YOUNG_GENERATION = { maxYoungGenerationSizeMb: 96 };
+
 const ROLE = "checks traces";
 
 // The single-file build has its own entry for threads, so that its main thread need not load
@@ -43,7 +46,7 @@ export function inThreads(
     (task) => new Promise<Answer>((resolve) => waiting.push({ task, resolve })),
   );
   const start = () => {
-    const worker = new Worker(module, { workerData: ROLE });
+    const worker = new Worker(module, { workerData: ROLE, resourceLimits: LARGE_YOUNG_GENERATION });
     let current: (typeof waiting)[number] | undefined;
     const next = (answer: Answer) => {
       current?.resolve(answer);

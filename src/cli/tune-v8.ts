@@ -4,6 +4,9 @@ import { setFlagsFromString } from "node:v8";
 export function tuneV8(): void {
   // Nearly all objects die with their step, so a large young generation has little to copy.
   setFlagsFromString("--semi-space-growth-factor=16");
+  // If a few objects happen to live long, V8 puts all later ones of their kind into the old
+  // generation. There they keep their whole step alive, which costs a third more time.
+  setFlagsFromString("--no-allocation-site-pretenuring");
   // Node 20 has only the slow optimiser, which takes longer than such a run does.
   if (process.versions.node.startsWith("20."))
     setFlagsFromString("--max-inlined-bytecode-size-cumulative=50");

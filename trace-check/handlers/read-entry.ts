@@ -13,8 +13,11 @@ const CONFIGURATION = new Spelling("a configuration", "voters newVoters learners
 
 /** Throws a FormFault. */
 export function readEntries(value: unknown): readonly LoggedEntry[] {
-  return listOf(value, "the entries", (each) => readEntry(each, (term) => integer(term, "term")));
+  return listOf(value, "the entries", readEntryOfLog);
 }
+
+const readTerm = (term: unknown) => integer(term, "term");
+const readEntryOfLog = (entry: unknown) => readEntry(entry, readTerm);
 
 /** Reads the applied values. Each is a command, or an entry of the log. @throws FormFault */
 export function readApplied(all: unknown): readonly AppliedValue[] {
@@ -29,8 +32,18 @@ export function readApplied(all: unknown): readonly AppliedValue[] {
   });
 }
 
-function readEntry(entry: unknown, termOf: (term: unknown) => number | undefined): LoggedEntry {
+type TermReader = (term: unknown) => number | undefined;
+
+function readEntry(entry: unknown, termOf: TermReader): LoggedEntry {
   const object = asObject(entry, "an entry");
+  // Most entries have only a term and a command, and a line may repeat the whole log.
+  for (const key in object)
+    if (key !== "term" && key !== "command") return readWithOtherFields(object, termOf);
+  const command = object.command === undefined ? undefined : canonicalJson(object.command);
+  return { term: termOf(object.term), command, fields: undefined, configuration: undefined };
+}
+
+function readWithOtherFields(object: Record<string, unknown>, termOf: TermReader): LoggedEntry {
   let term: unknown;
   let command: string | undefined;
   let fields = undefined as Map<string, string> | undefined;
@@ -42,7 +55,7 @@ function readEntry(entry: unknown, termOf: (term: unknown) => number | undefined
   for (const key in object) {
     const value = object[key];
     if (value === undefined) continue;
-    const name = key === "term" || key === "command" ? key : normalizeName(key);
+    const name = normalizeName(key);
     if (name === "term" && term === undefined) term = value;
     else if (name === "command" && command === undefined) command = canonicalJson(value);
     else if (

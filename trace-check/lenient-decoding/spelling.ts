@@ -9,12 +9,16 @@ import { asObject } from "../../src/trace/shape.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
+const NO_FIELDS: readonly string[] = [];
+
 /** Finds the fields of one kind of object, however they are spelled. */
 export class Spelling {
   readonly #what: string;
   readonly #closest: (name: string) => string | null;
   readonly #names = new Map<string, string>();
   readonly #aliases: ReadonlyMap<string, string>;
+  /** A program writes its fields in a fixed order, so most keys need no look-up. */
+  readonly #lastExactKeys: string[] = [];
 
   /**
    * @param what names the object in error messages, such as "a message"
@@ -39,7 +43,7 @@ export class Spelling {
    */
   read(value: unknown): { readonly fields: Fields; readonly unknown: readonly string[] } {
     const object = asObject(value, this.#what);
-    if (this.isExact(object)) return { fields: object, unknown: [] };
+    if (this.isExact(object)) return { fields: object, unknown: NO_FIELDS };
     const fields: Record<string, unknown> = {};
     const rest: string[] = [];
     for (const key in object) {
@@ -64,7 +68,14 @@ export class Spelling {
 
   /** Whether all fields of the object are known, and have the format's own spelling. */
   isExact(object: object): boolean {
-    for (const key in object) if (this.#names.get(key) !== key) return false;
+    let position = 0;
+    for (const key in object) {
+      if (key !== this.#lastExactKeys[position]) {
+        if (this.#names.get(key) !== key) return false;
+        this.#lastExactKeys[position] = key;
+      }
+      position++;
+    }
     return true;
   }
 }

@@ -70,7 +70,13 @@ export function readOptional<Value>(
   field: string,
   read: (value: unknown) => Value,
 ) {
-  return value === undefined || value === null ? undefined : inField(field, () => read(value));
+  if (value === undefined || value === null) return undefined;
+  // This runs for every field of a trace, where a closure for `inField` would cost time.
+  try {
+    return read(value);
+  } catch (error) {
+    throw error instanceof FormFault ? error.inside(field) : error;
+  }
 }
 
 /**

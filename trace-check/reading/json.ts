@@ -11,6 +11,9 @@ const MARK = "\0";
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 const LARGE_INTEGER = /^-?\d{16,}$/;
 
+const SHORT_STRING = 20;
+const [SPACE, QUOTE, BACKSLASH, TILDE] = [0x20, 0x22, 0x5c, 0x7e];
+
 /** The value of a JSON text; undefined if it is not JSON. Throws a FormFault. */
 export function parseJson(text: string): unknown {
   let value: unknown;
@@ -42,15 +45,28 @@ export function largeInteger(value: unknown): string | null {
 
 /** JSON with sorted keys, so that equal values have the same text. */
 export function canonicalJson(value: unknown, depth = 0): string {
-  if (typeof value === "bigint") return String(value);
-  if (typeof value !== "object" || value === null) {
-    return largeInteger(value) ?? JSON.stringify(value) ?? "null";
-  }
+  if (typeof value === "string") return largeInteger(value) ?? quoted(value);
+  if (typeof value === "bigint" || Number.isInteger(value)) return String(value);
+  if (typeof value !== "object" || value === null) return JSON.stringify(value) ?? "null";
   if (depth >= MAX_JSON_DEPTH) throw tooDeep();
   if (Array.isArray(value)) return `[${value.map((each) => canonicalJson(each, depth + 1))}]`;
-  const fields = Object.entries(value).filter(([, each]) => each !== undefined);
-  fields.sort(([a], [b]) => (a < b ? -1 : 1));
-  return `{${fields.map(([key, each]) => `${JSON.stringify(key)}:${canonicalJson(each, depth + 1)}`)}}`;
+  const fields: string[] = [];
+  for (const key of Object.keys(value).sort()) {
+    const field = (value as Record<string, unknown>)[key];
+    if (field !== undefined) fields.push(`${quoted(key)}:${canonicalJson(field, depth + 1)}`);
+  }
+  return `{${fields.join()}}`;
+}
+
+/** The same as `JSON.stringify`, which is slow for the short commands that every line repeats. */
+function quoted(text: string): string {
+  if (text.length > SHORT_STRING) return JSON.stringify(text);
+  for (let position = 0; position < text.length; position++) {
+    const code = text.charCodeAt(position);
+    const isPlain = code >= SPACE && code <= TILDE && code !== QUOTE && code !== BACKSLASH;
+    if (!isPlain) return JSON.stringify(text);
+  }
+  return `"${text}"`;
 }
 
 function inspect(
@@ -69,7 +85,8 @@ function inspect(
   }
   for (const key in value) {
     found.keys++;
-    inspect((value as Record<string, unknown>)[key], depth + 1, found);
+    const field = (value as Record<string, unknown>)[key];
+    if (typeof field !== "string") inspect(field, depth + 1, found);
   }
 }
 

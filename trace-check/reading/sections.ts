@@ -35,6 +35,9 @@ export interface Section {
   read(onError?: OnLineError): AsyncGenerator<readonly ParsedLine[]>;
 }
 
+/** Finds the keys `format`, `initial` and `group` in one pass. Most lines have none of them. */
+const RARE_KEYS = /(?:rmat|tial|roup)"/;
+
 /** A cheap test, so that most lines need not be parsed to find headers and initial states. */
 const mayBeHeaderOrInitial = (text: string) =>
   text.includes('format"') || (text.includes('nitial"') && /nitial"\s*:\s*true/.test(text));
@@ -79,6 +82,7 @@ export async function sectionsOf(input: Source): Promise<readonly Section[]> {
     for (const each of lines) {
       const { text, line } = each;
       first ??= each;
+      if (begun.length > 0 && !RARE_KEYS.test(text)) continue;
       mayHaveGroups ||= text.includes('roup"');
       if (begun.length > 0 && !mayBeHeaderOrInitial(text)) continue;
       const last = begun.at(-1);

@@ -3,11 +3,19 @@ import type { TraceAction } from "../../src/trace/format.ts";
 import type { TakenCall } from "./differences.ts";
 import { indexOf, NOBODY } from "./state.ts";
 
+const HANDLERS = {
+  RequestVoteRequest: "HandleRequestVoteRequest",
+  RequestVoteResponse: "HandleRequestVoteResponse",
+  AppendEntriesRequest: "HandleAppendEntriesRequest",
+  AppendEntriesResponse: "HandleAppendEntriesResponse",
+  InstallSnapshotRequest: "HandleInstallSnapshotRequest",
+} as const;
+
 /** The actions of the paper that a call consists of. */
 export function actionsOf({ cluster, call, s, before, kept }: TakenCall): readonly TraceAction[] {
   const { received, state, sent } = call;
   const actions: TraceAction[] = call.isRestart ? ["Restart"] : [];
-  if (received !== null && received.type !== "PreVote") actions.push(`Handle${received.type}`);
+  if (received !== null && received.type !== "PreVote") actions.push(HANDLERS[received.type]);
   if (s.vote === s.id && s.term > before.term) actions.push("Timeout");
   if (s.role === "Leader") {
     if (before.role !== "Leader" || s.term > before.term) actions.push("BecomeLeader");

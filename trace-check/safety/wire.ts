@@ -52,6 +52,24 @@ function keyOf(parts: readonly Part[], mask: number): string {
   return parts.map((part, position) => (mask & (1 << position) ? part : undefined)).join();
 }
 
+/** What tells a logged message from the others of its route. */
+interface Identity {
+  readonly logged: LoggedMessage;
+  readonly parts: readonly Part[];
+  readonly mask: number;
+  readonly key: string;
+}
+
+/** A cache: a sent message is looked up, and then added. */
+let lastIdentity: Identity | undefined;
+
+function identityOf(logged: LoggedMessage): Identity {
+  if (lastIdentity?.logged === logged) return lastIdentity;
+  const parts = partsOf(logged);
+  lastIdentity = { logged, parts, mask: maskOf(parts), key: parts.join() };
+  return lastIdentity;
+}
+
 function lastIndexOf(sent: Sent | undefined): number {
   return sent === undefined ? -2 : (sent.message?.last ?? -1);
 }
@@ -85,11 +103,10 @@ export class Route {
     const sent =
       latest?.message === added.message && latest.commit === added.commit ? latest : added;
     this.latest = sent;
-    const parts = partsOf(logged);
-    const mask = maskOf(parts);
+    const { parts, mask, key } = identityOf(logged);
     if (!this.#tables.has(mask)) this.#tables.set(mask, new Map([[mask, new Map()]]));
     this.#tables.get(mask)?.forEach((table, shared) => {
-      put(table, shared === mask ? parts.join() : keyOf(parts, shared), sent);
+      put(table, shared === mask ? key : keyOf(parts, shared), sent);
     });
   }
 
@@ -99,9 +116,8 @@ export class Route {
 
   /** A message that was logged with exactly these fields. */
   findExact(logged: LoggedMessage): Sent | undefined {
-    const parts = partsOf(logged);
-    const mask = maskOf(parts);
-    return this.#tables.get(mask)?.get(mask)?.get(parts.join());
+    const { mask, key } = identityOf(logged);
+    return this.#tables.get(mask)?.get(mask)?.get(key);
   }
 
   /** The messages that were logged with other fields, and agree in those that both have. */
