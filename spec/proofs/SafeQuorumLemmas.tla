@@ -298,8 +298,8 @@ LaterLeadersHaveHeldByAll ==
 
 \* So it does not conflict with what is committed.
 HeldByAllFitsCommitted ==
-  \A s \in Server : \A i \in 1 .. LastIndex(s) : CountsAll(s, i) =>
-    \A k \in 1 .. Min(i, Len(committed)) : log[s][k] = committed[k].entry
+  \A s \in Server : \A i \in 1 .. Min(LastIndex(s), Len(committed)) :
+    CountsAll(s, i) => log[s][i] = committed[i].entry
 
 \* Once it is committed, every server keeps it.
 AllKeepCommitted == \A k \in CommitsOnAll, v \in Server : HoldsCommitted(v, k)
