@@ -316,10 +316,9 @@ export class Host implements RunningServer {
     this.#guarded(() => {
       const hasBegunBatch = this.#beginBatch();
       // The leader waits for a follower's flush, and nobody waits for a follower's state machine.
-      // So that work waits for one turn, and never for two.
+      // So that work waits for the next turn, which comes at the latest when the batch is durable.
       this.#isDeferred = hasBegunBatch && this.#core.role === "Follower" && !this.#isDeferred;
-      if (this.#isDeferred) this.#schedule();
-      else this.#execute();
+      if (!this.#isDeferred) this.#execute();
     });
   }
 

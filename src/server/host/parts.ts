@@ -83,7 +83,9 @@ export function createParts(options: HostOptions, host: HostCalls) {
   });
   const persistence = new Persistence({
     ...{ core, storage, snapshots, trace, counters, compaction, onFailure },
-    onDurable: () => host.turn(),
+    // The batch's messages are written at the end of this tick. Their receivers wait for them, so
+    // the next turn comes after that.
+    onDurable: () => process.nextTick(host.turn),
     onFlushed(milliseconds) {
       if (milliseconds <= stallMilliseconds(timing)) return;
       const fields = { milliseconds: Math.round(milliseconds) };
