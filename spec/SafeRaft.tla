@@ -479,6 +479,14 @@ MatchCommit(s, m) ==
   /\ Receives(s, m, "Commit") /\ CommitIsNotAhead(s, m) /\ SnapshotMatchesLog(s, m)
   /\ RaiseCommitIndex(s, m.commit)
 
+\* A snapshot has a different entry at i.  That ends the promise too, so a restart may undo the
+\* installation and bring the old entries back.
+ReleaseBySnapshot(s, m, i) ==
+  /\ Receives(s, m, "Commit") /\ CommitIsNotAhead(s, m) /\ i \in 1 .. Min(LastIndex(s), Len(m.entries))
+  /\ m.entries[i].term # log[s][i].term
+  /\ promised' = [promised EXCEPT ![s] = Min(@, i - 1)]
+  /\ Send({}) /\ UNCHANGED <<ballot, role, log, agreed, marks, counts, history>>
+
 \* s lacks that entry, so the snapshot replaces its log.  This may happen in a later term.
 InstallSnapshot(s, m) ==
   /\ Receives(s, m, "Commit") /\ CommitIsNotAhead(s, m) /\ MayBeOverwritten(s)
@@ -532,6 +540,7 @@ Next ==
          \/ GrantVote(s, m) \/ CountVote(s, m) \/ CountAck(s, m)
          \/ Take(s, m) \/ MatchCommit(s, m) \/ InstallSnapshot(s, m) \/ RecoverLog(s, m)
          \/ \E i \in 0 .. LastIndex(s) : Agree(s, m, i) \/ Release(s, m, i) \/ LearnCommit(s, m, i)
+         \/ \E i \in 0 .. LastIndex(s) : ReleaseBySnapshot(s, m, i)
 
 Spec == Init /\ [][Next]_vars
 

@@ -54,6 +54,7 @@ Do(action, s, m, a) ==
     [] action = "SendSnapshot" -> SendSnapshot(s, a[1], a[2], a[3])
     [] action = "LoadSnapshot" -> LoadSnapshot(s, m)
     [] action = "MatchCommit" -> MatchCommit(s, m)
+    [] action = "ReleaseBySnapshot" -> ReleaseBySnapshot(s, m, a[1])
     [] action = "InstallSnapshot" -> InstallSnapshot(s, m)
     [] action = "ChangeConfiguration" -> ChangeConfiguration(s, a[1], a[2], a[3])
     [] action = "CommitOnAll" -> CommitOnAll(s, a[1])

@@ -137,6 +137,10 @@ class LogEditor {
       .sort((a, b) => b.index - a.index);
     if (snapshot === undefined) return;
     this.#becomeFollower();
+    const end = Math.min(s.lastIndex, snapshot.count);
+    let conflict = s.commitIndex + 1;
+    while (conflict <= end && snapshot.termAt(conflict) === s.termAt(conflict)) conflict++;
+    if (conflict <= end) s.cluster.spec.tryStep("ReleaseBySnapshot", s.id, snapshot, conflict);
     s.use("InstallSnapshot", snapshot);
     s.snapshotInstalled = snapshot.index;
   }

@@ -31,6 +31,9 @@ const PER_SERVER_VARIABLES = [
 
 const HISTORY = ["elections", "committed", "exits"];
 
+/** The actions that read or lower a promise. */
+const TRUNCATING_ACTIONS = new Set(["Drop", "Release", "ReleaseBySnapshot", "InstallSnapshot"]);
+
 /** An acknowledgement may be logged up to this many conflicts or truncations after its term. */
 const MAX_TRUNCATIONS = 64;
 
@@ -109,8 +112,8 @@ export class SafeSpec {
   }
 
   /** Takes a step if the spec allows it. */
-  tryStep(action: string, server: number, message: Message): boolean {
-    const step = { action, server, message, args: [] };
+  tryStep(action: string, server: number, message: Message, ...args: Value[]): boolean {
+    const step = { action, server, message, args };
     const after = this.#after(this.state, step);
     if (after !== null) this.#moveTo(after, step);
     return after !== null;
@@ -221,7 +224,7 @@ export class SafeSpec {
 
   #moveTo(after: State, step: Step): Message | null {
     const sent = after.messages === this.state.messages ? null : sentIn(after);
-    if (step.action === "Drop" || step.action === "Release" || step.action === "InstallSnapshot") {
+    if (TRUNCATING_ACTIONS.has(step.action)) {
       const earlier = this.#truncations.get(step.server)?.slice(1 - MAX_TRUNCATIONS) ?? [];
       this.#truncations.set(step.server, [...earlier, { ...this.now, step }]);
     }

@@ -62,9 +62,10 @@ export class Message {
   get leaderCommit(): number {
     return leaderCommitOf(this.value);
   }
-  /** Only for the type Entries. */
+  /** Only for the types Entries and Commit. A snapshot has all entries from the first. */
   entryAt(index: number): Value {
-    return entriesOf(this.value).values[index - this.index - 1] as Value;
+    const before = this.type === "Entries" ? this.index : 0;
+    return entriesOf(this.value).values[index - before - 1] as Value;
   }
   termAt(index: number): number {
     return index === this.index ? this.indexTerm : termOf(this.entryAt(index));

@@ -79,6 +79,7 @@ const SAFE_STEPS: EngineModule = {
     ...[
       "SendSnapshot",
       "MatchCommit",
+      "ReleaseBySnapshot",
       "InstallSnapshot",
       "LoadSnapshot",
       "ClaimCommit",

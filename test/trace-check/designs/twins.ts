@@ -5,6 +5,7 @@ type Twins = readonly [design: string, rule: string, write: (isSafe: boolean) =>
 
 const THREE = ["n1", "n2", "n3"];
 const FOUR = [...THREE, "n4"];
+const FIVE = [...FOUR, "n5"];
 const FORGOTTEN = { currentTerm: 0, votedFor: null };
 const A = { term: 1, command: "a" };
 
@@ -15,6 +16,16 @@ const committed = (run = new Script()) =>
 /** n1 has an entry of term 1 that nobody else has. n2 leads term 2, and has another entry there. */
 const inConflict = (run = new Script()) =>
   run.elect("n1", 1, "n2").propose("n1", "a").elect("n2", 2, "n3").propose("n2", "b");
+
+/** The leader of term 2 sends a snapshot of entry 1, which replaces the receiver's log. */
+function installSnapshot(run: Script, from: string, to: string, isAcknowledged: boolean): void {
+  const last = { lastIncludedIndex: 1, lastIncludedTerm: 2 };
+  const received = { type: "InstallSnapshotRequest", from, to, term: 2, ...last };
+  const ack = { type: "AppendEntriesResponse", to: from, term: 2, success: true, matchIndex: 1 };
+  const installed = { ...run.state(from), role: "Follower", votedFor: null };
+  run.call(from, {}, { sent: [received] });
+  run.call(to, installed, { received, sent: isAcknowledged ? [ack] : [] });
+}
 
 function hiding(...hidden: string[]): Script {
   return Object.assign(new Script(), { hidden });
@@ -175,19 +186,19 @@ const RESTARTS: readonly Twins[] = [
     "RecoveredLog",
     (isSafe) => {
       const run = inConflict().commit("n2", "n3");
-      const last = { lastIncludedIndex: 1, lastIncludedTerm: 2 };
-      const received = { type: "InstallSnapshotRequest", from: "n2", to: "n1", term: 2, ...last };
-      const ack = {
-        type: "AppendEntriesResponse",
-        to: "n2",
-        term: 2,
-        success: true,
-        matchIndex: 1,
-      };
-      const installed = { ...run.state("n3"), votedFor: null };
-      run.call("n2", {}, { sent: [received] });
-      run.call("n1", installed, { received, sent: isSafe ? [] : [ack] });
+      installSnapshot(run, "n2", "n1", !isSafe);
       return run.restart("n1", { log: [A] });
+    },
+  ],
+  [
+    "a snapshot is lost that had replaced an acknowledged entry",
+    "RecoveredLog",
+    (isSafe) => {
+      const run = new Script({ servers: FIVE }).elect("n1", 1, "n2", "n3").propose("n1", "a");
+      run.replicate("n1", "n2").elect("n3", 2, "n4", "n5").propose("n3", "b");
+      run.commit("n3", "n4", "n5");
+      installSnapshot(run, "n3", "n2", !isSafe);
+      return run.restart("n2", { log: [A] });
     },
   ],
   [
