@@ -9,7 +9,7 @@ import { Identity } from "../../src/tla/engine/identity.ts";
 import { constantsOf, loadSpec, ModelValues } from "../../src/tla/engine/load.ts";
 import type { CompiledSpec, State } from "../../src/tla/engine/spec.ts";
 import type { Value } from "../../src/tla/engine/values.ts";
-import { whole } from "../../src/tla/engine/values.ts";
+import { forced } from "../../src/tla/engine/values.ts";
 import type { ModelChecker } from "../../src/tla/model-check/check-model.ts";
 import { parseModule } from "../../src/tla/model-check/compiled/parsed-models.ts";
 import { type Model, modelsFolder } from "../../src/tla/model-check/manifest.ts";
@@ -102,9 +102,9 @@ function search(spec: CompiledSpec, situations: readonly string[]): readonly str
   const open: State[] = [];
   const add = (made: State): void => {
     const state = spec.copy(made);
-    for (const name of spec.variables) state[name] = whole(made[name] as Value);
+    for (const name of spec.variables) state[name] = forced(made[name] as Value);
     if (!spec.constraints.every((each) => each.holds(state))) return;
-    identity.take(state);
+    identity.compute(state);
     if (seen.add(identity.lane1, identity.lane2) < 0) return;
     open.push(state);
   };

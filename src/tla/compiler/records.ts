@@ -143,7 +143,7 @@ function exceptPath(
     return replaced(f.js, key.position);
   const base = writer.output.temporary("base");
   const index = writer.output.temporary("place");
-  const found = `${base} = R.changeable(${f.js}), ${index} = R.placeOf(${base}, ${key.js})`;
+  const found = `${base} = R.changeable(${f.js}), ${index} = R.indexOf(${base}, ${key.js})`;
   const { js, type } = replaced(base, index);
   // TLC evaluates every key of the path, and fails at one that has no value.
   const unusedKeys = deeper

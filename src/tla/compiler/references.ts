@@ -66,7 +66,7 @@ export function boundValue(
       const operands = expression.operands.map((each, i) =>
         isSafeToEvaluate(writer, expression, i, context)
           ? argumentCode(writer, each, context).js
-          : `R.beforehand(${writer.output.arrow([], () => argumentCode(writer, each, context).js)})`,
+          : `R.speculate(${writer.output.arrow([], () => argumentCode(writer, each, context).js)})`,
       );
       return code(`${binding.code}(${operands.join(", ")})`);
     }

@@ -14,7 +14,7 @@ function counts(bag: Value): Counts {
   const f = asFunction(bag);
   return f.list().map((count, i) => {
     if (typeof count === "number" && count > 0) return [f.domain.key(i), count] as const;
-    throw uncertain(`A bag was expected, and ${show(bag)} is none.`);
+    throw uncertain(`A bag was expected, but found ${show(bag)}.`);
   });
 }
 
@@ -87,11 +87,11 @@ export function BagOfAll(f: (x: Value) => Value, bag: Value): Value {
 }
 
 export function SubBag(bag: Value): Value {
-  let some: Counts[] = [[]];
+  let subBags: Counts[] = [[]];
   for (const [key, count] of counts(bag)) {
-    some = some.flatMap((chosen) =>
+    subBags = subBags.flatMap((chosen) =>
       Array.from({ length: count + 1 }, (_, n): Counts => [...chosen, [key, n]]),
     );
   }
-  return setOf(some.map(bagOf));
+  return setOf(subBags.map(bagOf));
 }

@@ -1,11 +1,11 @@
-/** Where TLC's order of two values is certain, so that it is known which one CHOOSE takes. */
+/** Whether TLC's order of two values is certain. Only then is it known which one CHOOSE takes. */
 import { equal } from "./compare.ts";
 import { FunctionValue, ModelValue, SetValue, type Value } from "./values.ts";
 
 /**
- * Whether TLC orders two different values as `compare` does. It orders strings, and so the fields of
- * records, by when it first met them. That is known only of model values with a number, such as `s1`:
- * it meets them in the configuration, and has no such name of its own.
+ * Whether TLC certainly orders two different values as `compare` does. TLC orders strings and field
+ * names by when it first saw them. That is known only for model values that end in a digit, such as
+ * `s1`: TLC first sees them in the configuration, because it has no such name of its own.
  */
 export function isOrderCertain(a: Value, b: Value): boolean {
   if (typeof a !== "object") return typeof a === typeof b && typeof a !== "string";

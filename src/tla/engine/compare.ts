@@ -1,7 +1,7 @@
-/** Equality and TLC's order of values; both refuse values of different kinds as TLC does. */
+/** Equality, and TLC's order of values. Like TLC, both throw for values of different kinds. */
 import { type EvaluationError, RefusedError, rethrowAsUncertain, uncertain } from "./errors.ts";
 import { show } from "./show.ts";
-import { FunctionValue, LazyFunction, ModelValue, SetValue, type Value, whole } from "./values.ts";
+import { FunctionValue, forced, LazyFunction, ModelValue, SetValue, type Value } from "./values.ts";
 
 /** The kind of a value in TLC's messages. */
 export function kindOf(value: Value): string {
@@ -12,7 +12,10 @@ export function kindOf(value: Value): string {
   return value.domain.kind;
 }
 
-/** Whether a value is a model value, which is in no set of numbers or functions. TLC asks that of no typed one. */
+/**
+ * Whether this is a model value without a type. It is in no set of numbers or functions. For a
+ * typed one, TLC fails on that question.
+ */
 export function isUntypedModelValue(value: Value): boolean {
   return value instanceof ModelValue && value.type === null;
 }
@@ -22,7 +25,7 @@ export function equal(a: Value, b: Value): boolean {
   if (typeof a === "object" && typeof b === "object") return equalObjects(a, b);
   if (a === b) return true;
   if (typeof a === typeof b) return false;
-  if (a instanceof ModelValue || b instanceof ModelValue) return differ(a, b);
+  if (a instanceof ModelValue || b instanceof ModelValue) return differFromModelValue(a, b);
   throw incomparable(a, b);
 }
 
@@ -31,21 +34,27 @@ function equalObjects(a: Value & object, b: Value & object): boolean {
     return a === b || equalFunctions(a, b);
   if (a instanceof SetValue && b instanceof SetValue) return equalSets(a, b);
   if (a === b && a instanceof ModelValue) return true;
-  if (a instanceof ModelValue || b instanceof ModelValue) return differ(a, b);
-  const [x, y] = [whole(a), whole(b)];
+  if (a instanceof ModelValue || b instanceof ModelValue) return differFromModelValue(a, b);
+  const [x, y] = [forced(a), forced(b)];
   if (x !== a || y !== b) return equal(x, y);
   throw incomparable(a, b);
 }
 
-/** A model value is no other value; one with a type, as `s_1`, is not even compared with most. */
-function differ(a: Value, b: Value): false {
-  const [x, y] = a instanceof ModelValue ? [a, b] : [b as ModelValue, a];
-  if (y instanceof ModelValue ? x.type && y.type && x.type !== y.type : x.type) {
-    throw incomparable(a, b);
+/**
+ * A model value differs from every other value. A typed one, such as `s_1`, cannot be compared with
+ * most.
+ */
+function differFromModelValue(a: Value, b: Value): false {
+  const [model, other] = a instanceof ModelValue ? [a, b] : [b as ModelValue, a];
+  if (model.type !== null) {
+    const isComparable =
+      other instanceof ModelValue && (other.type === null || other.type === model.type);
+    if (!isComparable) throw incomparable(a, b);
   }
-  // TLC lists a set, and evaluates a function, before it looks at the model value.
-  if (y instanceof SetValue ? !y.isFinite : whole(y) instanceof LazyFunction)
-    throw incomparable(a, b);
+  // TLC enumerates a set, and evaluates a function, before it looks at the model value.
+  const isInfinite =
+    other instanceof SetValue ? !other.isFinite : forced(other) instanceof LazyFunction;
+  if (isInfinite) throw incomparable(a, b);
   return false;
 }
 
@@ -63,7 +72,10 @@ function equalFunctions(a: FunctionValue, b: FunctionValue): boolean {
   return true;
 }
 
-/** TLC has its own order of fields and strings, so it may find a difference before it comes to these parts. */
+/**
+ * An error here is uncertain. TLC compares fields in its own order, so it may find a difference
+ * first.
+ */
 function equalParts(a: Value, b: Value): boolean {
   try {
     return equal(a, b);
@@ -72,9 +84,9 @@ function equalParts(a: Value, b: Value): boolean {
   }
 }
 
-/** Functions of different domains are different, once the domains themselves can be compared. */
+/** Functions with different domains differ. The loop only throws the errors that TLC may meet. */
 function differByDomain(a: FunctionValue, b: FunctionValue): boolean {
-  sameKind(a, b);
+  requireSameKind(a, b);
   if (a.domain.size !== b.domain.size || a.domain.kind === "record") return false;
   for (let i = 0; i < a.domain.size; i++) {
     if (!equalParts(a.domain.key(i), b.domain.key(i))) return false;
@@ -102,8 +114,8 @@ function equalSets(a: SetValue, b: SetValue): boolean {
   return true;
 }
 
-/** Throws where the keys of two functions are of different kinds, such as names and numbers. */
-function sameKind(a: FunctionValue, b: FunctionValue): void {
+/** Throws if the keys of two functions are of different kinds, such as names and numbers. */
+function requireSameKind(a: FunctionValue, b: FunctionValue): void {
   if (a.domain.kind === b.domain.kind) return;
   const { size } = a.domain;
   if (size === 0 || b.domain.size === 0) return;
@@ -112,7 +124,7 @@ function sameKind(a: FunctionValue, b: FunctionValue): void {
   if (size === b.domain.size && !areNumbers) throw incomparable(a, b);
 }
 
-/** Less than, equal to or more than 0, as a comes before, with or after b in TLC's order. */
+/** TLC's order: negative if a comes before b, 0 if they are equal, positive otherwise. */
 export function compare(a: Value, b: Value): number {
   if (a === b) return 0;
   if (typeof a === "number" && typeof b === "number") return a - b;
@@ -121,14 +133,14 @@ export function compare(a: Value, b: Value): number {
   if (a instanceof ModelValue || b instanceof ModelValue) return compareModelValues(a, b);
   if (a instanceof FunctionValue && b instanceof FunctionValue) return compareFunctions(a, b);
   if (a instanceof SetValue && b instanceof SetValue) return compareLists(a.list(), b.list());
-  const [x, y] = [whole(a), whole(b)];
+  const [x, y] = [forced(a), forced(b)];
   if (x !== a || y !== b) return compare(x, y);
   throw unordered(a, b);
 }
 
 function compareModelValues(a: Value, b: Value): number {
   try {
-    differ(a, b);
+    differFromModelValue(a, b);
   } catch {
     throw unordered(a, b);
   }
@@ -138,7 +150,7 @@ function compareModelValues(a: Value, b: Value): number {
 
 function compareFunctions(a: FunctionValue, b: FunctionValue): number {
   if (a.domain === b.domain) return compareFirst(a.values, b.values, a.domain.size);
-  sameKind(a, b);
+  requireSameKind(a, b);
   if (a.domain.size !== b.domain.size) return a.domain.size - b.domain.size;
   if (a.domain.kind !== b.domain.kind) return a.domain.kind < b.domain.kind ? -1 : 1;
   for (let i = 0; i < a.domain.size; i++) {
@@ -153,7 +165,7 @@ function compareLists(a: readonly Value[], b: readonly Value[]): number {
   return compareFirst(a, b, a.length);
 }
 
-/** Compares the first so many of two lists, one by one. */
+/** Compares the first `count` elements of two lists. */
 function compareFirst(a: readonly Value[], b: readonly Value[], count: number): number {
   if (a === b) return 0;
   for (let i = 0; i < count; i++) {
@@ -163,7 +175,9 @@ function compareFirst(a: readonly Value[], b: readonly Value[], count: number): 
   return 0;
 }
 
-/** The position of x in a sorted list; where it is not there, -1 - (where it would be). */
+/**
+ * Binary search. Returns the index of x, or else -1 minus the index at which it would be inserted.
+ */
 export function find(sorted: readonly Value[], x: Value): number {
   let low = 0;
   let high = sorted.length - 1;
@@ -177,7 +191,10 @@ export function find(sorted: readonly Value[], x: Value): number {
   return -1 - low;
 }
 
-/** TLC is sure to stop only at simple values: it holds the others in several ways, with several rules. */
+/**
+ * TLC certainly fails only for simple values. It has several representations of the others, each
+ * with its own rules.
+ */
 function incomparable(a: Value, b: Value): EvaluationError {
   const isSimple = (value: Value) => typeof value !== "object" || value instanceof ModelValue;
   const error = unordered(a, b);

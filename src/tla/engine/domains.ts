@@ -41,14 +41,17 @@ abstract class ListedDomain extends Domain {
   }
 }
 
-/** So many keys are looked through faster than a map is asked. */
+/** Up to this many keys, a linear search is faster than a map. */
 const FEW_KEYS = 8;
 
 /** A domain of values that are found by identity: strings, numbers, booleans, model values. */
 class SimpleDomain extends ListedDomain {
   readonly kind: Domain["kind"];
   readonly #positions = new Map<Value, number>();
-  /** The key that was asked for last, and its position: one server's step asks for it often. */
+  /**
+   * The last key that was looked up, and its position. One server's step looks up the same key
+   * often.
+   */
   #lastKey: Value | undefined = undefined;
   #lastPosition = -1;
 
@@ -101,14 +104,17 @@ function newTupleDomain(size: number): TupleDomain {
   if (size >>> 0 !== size) throw new RangeError(`no domain 1..${size}`);
   while (tupleDomains.length <= size >> PAGE_BITS) tupleDomains.push([]);
   const page = tupleDomains[size >> PAGE_BITS] as TupleDomain[];
-  const place = size & (PAGE_SIZE - 1);
-  while (page.length <= place) page.push(new TupleDomain(size - place + page.length));
-  return page[place] as TupleDomain;
+  const offset = size & (PAGE_SIZE - 1);
+  while (page.length <= offset) page.push(new TupleDomain(size - offset + page.length));
+  return page[offset] as TupleDomain;
 }
 
 const recordDomains = new Map<string, Domain>();
 
-/** The domain of a record; names in any order, which must not repeat. One object for each set of names. */
+/**
+ * The domain of a record. The names must be distinct, in any order. Equal domains are the same
+ * object.
+ */
 export function recordDomain(names: readonly string[]): Domain {
   const written = names.join("\0");
   const known = recordDomains.get(written);
@@ -123,7 +129,7 @@ export function recordDomain(names: readonly string[]): Domain {
 
 const functionDomains = new Map<number, Domain[]>();
 
-/** The domain with these keys, sorted and without repeats; one object for each set of keys. */
+/** The domain with these sorted, distinct keys. Equal domains are the same object. */
 export function domainOf(keys: readonly Value[]): Domain {
   if (keys.every((key, position) => key === position + 1)) return tupleDomain(keys.length);
   if (keys.every((key) => typeof key === "string")) return recordDomain(keys);

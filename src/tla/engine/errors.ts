@@ -1,16 +1,16 @@
-/** The errors of evaluating a spec: TLC's, in TLC's words where it has them. */
+/** The errors of evaluating a spec. They use TLC's wording where TLC has one. */
 
-/** A place in the source of a spec; lines and columns from 1. */
+/** A location in the source of a spec. Lines and columns start at 1. */
 export interface SourceLocation {
   readonly module: string;
   readonly line: number;
   readonly column: number;
 }
 
-/** An expression has no value: TLC stops at the same place. */
+/** An expression has no value. TLC fails at the same point. */
 export class EvaluationError extends Error {
   override name = "EvaluationError";
-  /** Whether TLC is sure to stop here too. A search refuses the model where it is not. */
+  /** Whether TLC certainly fails here too. If not, a search refuses the model. */
   isCertain = true;
 }
 
@@ -19,21 +19,21 @@ export function uncertain(message: string): EvaluationError {
   return Object.assign(new EvaluationError(message), { isCertain: false });
 }
 
-/** Throws again what was caught; an error of evaluation is then one that TLC may not meet. */
+/** Rethrows an error, and marks an evaluation error as one that TLC may not meet. */
 export function rethrowAsUncertain(error: unknown): never {
   if (error instanceof EvaluationError) error.isCertain = false;
   throw error;
 }
 
-/** Something that TLC may evaluate and this engine refuses, rather than answer wrongly. */
+/** TLC may evaluate this, but this engine refuses it rather than risk a wrong answer. */
 export class RefusedError extends Error {
   override name = "RefusedError";
 }
 
-/** "module M, line L, column C", as everything here names a place. */
-export function showLocation(place: SourceLocation): string {
-  return `module ${place.module}, line ${place.line}, column ${place.column}`;
+/** "module M, line L, column C". */
+export function showLocation(location: SourceLocation): string {
+  return `module ${location.module}, line ${location.line}, column ${location.column}`;
 }
 
-/** The configuration names what the spec does not define. */
+/** The configuration names something that the spec does not define. */
 export class UndefinedNameError extends RefusedError {}

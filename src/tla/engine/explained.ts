@@ -5,18 +5,18 @@ import { FunctionValue, type Value } from "./values.ts";
 
 /** A formula in the text of a definition. */
 export type Part = readonly [
-  /** A guard of an action, what an action makes, a `\A`, or any other condition. */
+  /** A guard of an action, an assignment, a `\A`, or any other condition. */
   kind: "guard" | "effect" | "all" | "condition",
-  /** Where it begins and ends in its module, from 1; the last column belongs to it. */
+  /** Its range in its module, from 1. The last column is included. */
   line: number,
   column: number,
   endLine: number,
   endColumn: number,
-  /** The sign of a comparison; the variable that an effect gives; the names that `\A` binds. */
+  /** The operator of a comparison, the variable of an effect, or the names that `\A` binds. */
   detail?: string,
 ];
 
-/** Where a definition stands in its module, and its formulas. */
+/** The location of a definition, and its formulas. */
 export type ExplainedDefinition = readonly [
   module: string,
   line: number,
@@ -24,12 +24,12 @@ export type ExplainedDefinition = readonly [
   parts: readonly Part[],
 ];
 
-/** Where in the modules of a spec its formulas stand. */
+/** The source ranges of a spec's formulas. */
 export interface ExplainedText {
   readonly definitions: Readonly<Record<string, ExplainedDefinition>>;
-  /** For each action the definition that an event of its name takes. */
+  /** For each action, the definition that an event with its name applies. */
   readonly actions: Readonly<Record<string, string>>;
-  /** For each property the definitions that say it, without those that the actions speak of. */
+  /** For each property, its definitions, except those that the actions use too. */
   readonly properties: Readonly<Record<string, readonly string[]>>;
 }
 
@@ -41,19 +41,19 @@ export interface Comparison {
   readonly truth: boolean;
 }
 
-/** What a formula came to when it was evaluated last. */
+/** The result of a formula's last evaluation. */
 export interface Finding {
   readonly truth: boolean;
-  /** Null where no comparison decided it. */
+  /** Null if no comparison decided it. */
   readonly comparison: Comparison | null;
-  /** Of a `\A` that is false: the elements for which it is. */
+  /** For a false `\A`: the elements for which it is false. */
   readonly witness: readonly Value[];
 }
 
 export interface Report {
-  /** Null where the whole has no value. */
+  /** Null if the whole formula has no value. */
   readonly truth: boolean | null;
-  /** In the order of being evaluated; without the formulas that were not. */
+  /** In the order of evaluation. Formulas that were not evaluated are absent. */
   readonly findings: ReadonlyMap<Part, Finding>;
 }
 
@@ -67,12 +67,12 @@ interface Open {
 export class ExplainedSpec {
   readonly operators: CompiledSpec["operators"];
   readonly blank: CompiledSpec["blank"];
-  /** The formulas of all definitions: they report by their number. */
+  /** The formulas of all definitions. Each reports itself by its index here. */
   readonly #parts: readonly Part[];
   #findings: [Part, Finding][] = [];
   #open: Open[] = [];
   #operands: Value[] = [];
-  /** The comparison that was made last, if any was since a formula began. */
+  /** The last comparison since the current formula began, if any. */
   #compared: Comparison | null = null;
 
   constructor(
@@ -104,8 +104,8 @@ export class ExplainedSpec {
   }
 
   /**
-   * Tells what the formulas of this spec came to that are evaluated meanwhile. An action goes on
-   * behind a guard that is false, so that every guard is looked at.
+   * Runs `evaluate`, and reports the formulas that it evaluated. An action continues past a false
+   * guard, so that every guard is evaluated.
    */
   report(evaluate: () => unknown): Report {
     this.#findings = [];
@@ -113,10 +113,9 @@ export class ExplainedSpec {
     this.#operands = [];
     const whole = attempt(evaluate);
     const isRefused = this.#findings.some(([[kind], { truth }]) => kind === "guard" && !truth);
-    return {
-      truth: isRefused ? false : typeof whole === "boolean" ? whole : null,
-      findings: new Map(this.#findings),
-    };
+    const findings = new Map(this.#findings);
+    if (isRefused) return { truth: false, findings };
+    return { truth: typeof whole === "boolean" ? whole : null, findings };
   }
 
   #end(number: number, truth: boolean): boolean {
@@ -136,7 +135,7 @@ export class ExplainedSpec {
     return truth || kind === "guard";
   }
 
-  /** What was found for an element for which a `\A` is true says nothing of the whole. */
+  /** Drops the findings for an element that satisfies a `\A`, because they explain nothing. */
   #element(elements: Value | undefined, truth: boolean): void {
     const open = this.#open.at(-1);
     if (open === undefined) return;

@@ -1,10 +1,10 @@
-/** What a compiled spec notes while it makes a step: the action, and which guards were false. */
+/** What a compiled spec records during a step: the action, and which guards were false. */
 import { equal } from "./compare.ts";
 import { enumerated } from "./set-operators.ts";
 import { isIn } from "./sets.ts";
 import type { Value } from "./values.ts";
 
-/** The step that is being made, or was made last. */
+/** The current step, or the last one. */
 export const currentStep = { action: "" };
 
 /** A conjunct that was false: its number, and the values it compared. */
@@ -16,16 +16,16 @@ export interface FailedConjunct {
 /** For all guards, or for each by its number. */
 type Waives = boolean | ((conjunct: number) => boolean);
 
-/** Keeps the conjuncts that are false, while somebody asks for them. */
+/** Records the false conjuncts, while `during` runs. */
 class FailedConjuncts {
   isOn = false;
-  /** Whether a step goes on behind a guard that is false, to see what it would have done. */
+  /** Whether a step continues past a false guard, to see what it would have done. */
   #waivesGuards: Waives = false;
   #failed: FailedConjunct[] = [];
 
   /**
-   * Notes what is false while something is evaluated, and ends with that, also where it throws: what
-   * is judged afterwards must have no guard waived.
+   * Records the false conjuncts while `evaluate` runs. Recording ends even if it throws, because no
+   * guard may stay waived for later steps.
    */
   during<Result>(
     evaluate: () => Result,
@@ -44,7 +44,7 @@ class FailedConjuncts {
     }
   }
 
-  /** Notes a guard that is false. Whether the step goes on behind it. */
+  /** Records a false guard. Returns whether the step continues past it. */
   guard(conjunct: number, ...values: readonly Value[]): boolean {
     this.#failed.push({ conjunct, values });
     const waives = this.#waivesGuards;
@@ -54,12 +54,12 @@ class FailedConjuncts {
 
 export const failedConjuncts = new FailedConjuncts();
 
-/** Whether a variable that has a value already, or none yet, may have this one. */
+/** Whether a variable may take this value: it has none yet, or an equal one. */
 export function agree(before: Value | undefined, value: Value): boolean {
   return before === undefined || before === value || equal(before, value);
 }
 
-/** The values that a variable may have: all of the set, or the one it has. */
+/** The values that a variable may take: the whole set, or the value that it already has. */
 export function candidates(before: Value | undefined, set: Value): readonly Value[] {
   if (before === undefined) return enumerated(set);
   return isIn(before, set) ? [before] : [];

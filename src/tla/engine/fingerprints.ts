@@ -13,7 +13,7 @@ export class Fingerprints {
     return this.#count;
   }
 
-  /** The number of a fingerprint that is new, or -1 where it was seen. */
+  /** Adds a fingerprint and returns its number, or -1 if it was seen before. */
   add(lane1: number, lane2: number): number {
     if (this.#count * 2 >= this.#capacity) this.#grow();
     const slot = this.#find(lane1, lane2);
@@ -21,8 +21,8 @@ export class Fingerprints {
     const number = this.#count++;
     this.#slots[slot] = number;
     if (number >= this.#lane1.length) {
-      this.#lane1 = longer(this.#lane1);
-      this.#lane2 = longer(this.#lane2);
+      this.#lane1 = doubled(this.#lane1);
+      this.#lane2 = doubled(this.#lane2);
     }
     this.#lane1[number] = lane1;
     this.#lane2[number] = lane2;
@@ -55,7 +55,7 @@ export class Fingerprints {
   }
 }
 
-function longer(lane: Int32Array): Int32Array<ArrayBuffer> {
+function doubled(lane: Int32Array): Int32Array<ArrayBuffer> {
   const grown = new Int32Array(lane.length * 2);
   grown.set(lane);
   return grown;

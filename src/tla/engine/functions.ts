@@ -6,7 +6,14 @@ import { interval } from "./intervals.ts";
 import { ListedSet, setOf } from "./listed-set.ts";
 import { domainOfSet, isIn } from "./sets.ts";
 import { show } from "./show.ts";
-import { type Domain, FunctionValue, LazyFunction, SetValue, type Value, whole } from "./values.ts";
+import {
+  type Domain,
+  FunctionValue,
+  forced,
+  LazyFunction,
+  SetValue,
+  type Value,
+} from "./values.ts";
 
 /** <<a, b, ...>>. */
 export function tuple(values: readonly Value[]): FunctionValue {
@@ -18,7 +25,7 @@ export const EMPTY_TUPLE = tuple([]);
 /** The shape of records that are written with these names, in this order. */
 export interface RecordShape {
   readonly domain: Domain;
-  /** For each position of the domain, which of the written values stands there. */
+  /** For each position of the domain, the index of its value in the written order. */
   readonly order: readonly number[];
   /** Whether values are written in the domain's order already. */
   readonly inOrder: boolean;
@@ -57,7 +64,7 @@ function listedFunction(set: Value, rule: (x: Value) => Value): FunctionValue {
   return new FunctionValue(domain, values);
 }
 
-/** f[x \in set] == rule(f, x): applied where it is needed, each argument once. */
+/** f[x \in set] == rule(f, x). It is evaluated on demand, once for each argument. */
 export function lazyFunction(set: Value, rule: (self: Value, x: Value) => Value): LazyFunction {
   const known = new Map<Value, Value>();
   const once = (x: Value): Value => {
@@ -86,11 +93,11 @@ export function apply(f: Value, x: Value): Value {
     );
   }
   throw new EvaluationError(
-    `Attempted to apply ${show(f)}, a ${kindOf(f)} and no function, to ${show(x)}.`,
+    `Attempted to apply ${show(f)}, a ${kindOf(f)} and not a function, to ${show(x)}.`,
   );
 }
 
-/** s[index], of what is known to be a sequence and an integer. */
+/** s[index], if s is known to be a sequence and the index an integer. */
 export function item(s: FunctionValue, index: number): Value {
   if (index >= 1 && index <= s.domain.size) return s.values[index - 1] as Value;
   throw outOfDomain(s, index);
@@ -109,14 +116,14 @@ export function shaped({ domain }: RecordShape, value: Value): Value {
   throw new TypeError(`${show(value)} does not have the fields of its shape: ${domain.keys()}`);
 }
 
-/** The part at a place, from 0, of a tuple of so many that a pattern <<a, b>> is bound to. */
-export function part(value: Value, place: number, size: number): Value {
+/** One element, from 0, of a tuple that a pattern such as <<a, b>> of this size is bound to. */
+export function part(value: Value, index: number, size: number): Value {
   if (value instanceof FunctionValue && value.domain === tupleDomain(size))
-    return value.values[place] as Value;
-  throw new EvaluationError(`A tuple of ${size} was expected, and ${show(value)} is none.`);
+    return value.values[index] as Value;
+  throw new EvaluationError(`A tuple of ${size} was expected, but found ${show(value)}.`);
 }
 
-/** The name of a field, as the text of a spec has it, and its number among all such names. */
+/** The name of a field, and its number among all field names of the specs. */
 export interface FieldName {
   readonly name: string;
   readonly number: number;
@@ -133,10 +140,10 @@ export function fieldName(name: string): FieldName {
   return known;
 }
 
-/** r.name: `apply` with a name that is known beforehand, and so need not be searched for. */
+/** r.name. Like `apply`, but the position of the name is cached. */
 export function field(r: Value, name: FieldName): Value {
   if (r instanceof FunctionValue) {
-    const at = r.domain.places[name.number];
+    const at = r.domain.fieldPositions[name.number];
     if (at !== undefined && at >= 0) return r.values[at] as Value;
   }
   return fieldFirstTime(r, name);
@@ -145,9 +152,9 @@ export function field(r: Value, name: FieldName): Value {
 function fieldFirstTime(r: Value, { name, number }: FieldName): Value {
   const value = apply(r, name);
   if (r instanceof FunctionValue && r.domain.kind === "record") {
-    const { places } = r.domain;
-    for (let next = places.length; next <= number; next++) places.push(-1);
-    places[number] = r.domain.position(name);
+    const { fieldPositions } = r.domain;
+    for (let next = fieldPositions.length; next <= number; next++) fieldPositions.push(-1);
+    fieldPositions[number] = r.domain.position(name);
   }
   return value;
 }
@@ -181,16 +188,17 @@ export function domain(f: Value): Value {
 
 /** The function whose value at a key is to be changed: see `replaced`. */
 export function changeable(f: Value): FunctionValue {
-  const base = f instanceof FunctionValue ? f : whole(f);
+  const base = f instanceof FunctionValue ? f : forced(f);
   if (base instanceof FunctionValue) return base;
-  throw uncertain(`Attempted to apply EXCEPT to ${show(f)}, which is no function.`);
+  throw uncertain(`Attempted to apply EXCEPT to ${show(f)}, which is not a function.`);
 }
 
-/** Where the key of an EXCEPT stands in the domain of a function, from 0; -1 where it is not there. */
-export function placeOf(f: FunctionValue, key: Value): number {
+/** The index of an EXCEPT's key in the domain of a function, or -1 if it is not there. */
+export function indexOf(f: FunctionValue, key: Value): number {
   const { domain } = f;
-  const place = domain.position(key);
-  if (place >= 0) return place;
+  const index = domain.position(key);
+  if (index >= 0) return index;
+  // `has` is called only to throw for a key that cannot be compared.
   if (domain.kind === "function") new ListedSet(domain.keys()).has(key);
   else if (typeof key !== (domain.kind === "tuple" ? "number" : "string"))
     throw uncertain(`Attempted to apply EXCEPT to the ${domain.kind} ${show(f)} at ${show(key)}.`);
@@ -198,18 +206,18 @@ export function placeOf(f: FunctionValue, key: Value): number {
 }
 
 /**
- * [f EXCEPT ![key] = value], for the place of the key. Where that changes nothing it is f itself, so
- * that whoever compares the two need not look into them.
+ * [f EXCEPT ![key] = value], given the key's index. If nothing changes it returns f itself, so that
+ * comparing the two is cheap.
  */
-export function replaced(f: FunctionValue, place: number, value: Value): FunctionValue {
-  if (isAlike(f.values[place] as Value, value)) return f;
+export function replaced(f: FunctionValue, index: number, value: Value): FunctionValue {
+  if (isShallowEqual(f.values[index] as Value, value)) return f;
   const values = f.values.slice(0, f.domain.size);
-  values[place] = value;
+  values[index] = value;
   return new FunctionValue(f.domain, values);
 }
 
-/** Whether two values are equal for sure, without an error where they cannot be compared. */
-export function isAlike(a: Value, b: Value): boolean {
+/** A cheap test that two values are certainly equal. It never throws, and may miss equal values. */
+export function isShallowEqual(a: Value, b: Value): boolean {
   if (a === b) return true;
   if (!(a instanceof FunctionValue && b instanceof FunctionValue)) return false;
   if (a.domain !== b.domain) return false;
@@ -237,9 +245,9 @@ export function combine(f: Value, g: Value): Value {
   );
 }
 
-/** The value as a function that is listed. */
+/** The value as a fully evaluated function. */
 export function asFunction(value: Value): FunctionValue {
-  const f = whole(value);
+  const f = forced(value);
   if (f instanceof FunctionValue) return f;
-  throw uncertain(`A function was expected, and ${show(value)} is none.`);
+  throw uncertain(`A function was expected, but found ${show(value)}.`);
 }

@@ -1,7 +1,7 @@
 /**
- * A fingerprint of 64 bits, in two lanes of 32. Functions and sets add up what their parts
- * give, so that no order is needed: a state can be hashed as if its model values were
- * permuted, without building the permuted state.
+ * A 64-bit fingerprint, in two lanes of 32 bits. The hash of a function or set is the sum over its
+ * parts, so their order does not matter. A state can therefore be hashed as if its model values
+ * were permuted, without building the permuted state.
  */
 import { uncertain } from "./errors.ts";
 import { FunctionValue, LazyFunction, ModelValue, type SetValue, type Value } from "./values.ts";
@@ -9,7 +9,7 @@ import { FunctionValue, LazyFunction, ModelValue, type SetValue, type Value } fr
 /** For each permutation, the model value (by index) that each model value becomes. */
 export type Permutation = readonly number[];
 
-/** The second lane of the value hashed last; the first is returned. */
+/** The second lane of the last hash. The first lane is the return value. */
 let second = 0;
 
 /** The second lane of what was hashed last. */
@@ -53,8 +53,8 @@ export function hashLane(value: Value): number {
 }
 
 /**
- * The first lane of the hash of `value` with its model values permuted; `secondLane` is the
- * other. `number` tells permutations apart: 0 is the identity, for which null is given.
+ * The first lane of the hash of `value` with its model values permuted. `secondLane` gives the
+ * other. `number` identifies the permutation: 0 is the identity, whose `permutation` is null.
  */
 export function hash(value: Value, number: number, permutation: Permutation | null): number {
   switch (typeof value) {
@@ -72,7 +72,7 @@ export function hash(value: Value, number: number, permutation: Permutation | nu
     return hashNumber(index, 0x3243f6a9);
   }
   if (value instanceof LazyFunction) {
-    if (value.whole !== null) return hash(value.whole, number, permutation);
+    if (value.forced !== null) return hash(value.forced, number, permutation);
     throw uncertain("Attempted to compare a function whose domain cannot be listed.");
   }
   if (number === 0) return hashPlain(value);
@@ -89,22 +89,22 @@ function hashPlain(value: FunctionValue | SetValue): number {
   return value.lane1;
 }
 
-/** The most permutations whose hashes are kept with a value: those of five model values. */
-const KEPT_PERMUTATIONS = 120;
+/** The most permutations whose hashes are cached in a value: those of five model values. */
+const MAX_CACHED_PERMUTATIONS = 120;
 
-/** For so many a value has room at once: see `expectPermutations`. */
+/** A value's cache is allocated for this many at once: see `expectPermutations`. */
 let expected = 1;
 
 /** Says how many permutations there are besides the identity, so that values have room for them. */
 export function expectPermutations(count: number): void {
-  expected = Math.min(count, KEPT_PERMUTATIONS);
+  expected = Math.min(count, MAX_CACHED_PERMUTATIONS);
 }
 
-/** Both lanes of every permutation, those not asked for yet as NaN. */
-function roomFor(count: number, before: readonly number[] | null): number[] {
-  const room: number[] = [];
-  for (let i = 0; i < 2 * count; i++) room.push(before?.[i] ?? Number.NaN);
-  return room;
+/** A cache for both lanes of every permutation. NaN means not computed yet. */
+function newCache(count: number, before: readonly number[] | null): number[] {
+  const cache: number[] = [];
+  for (let i = 0; i < 2 * count; i++) cache.push(before?.[i] ?? Number.NaN);
+  return cache;
 }
 
 function hashPermuted(
@@ -112,21 +112,21 @@ function hashPermuted(
   number: number,
   permutation: Permutation | null,
 ): number {
-  if (number > KEPT_PERMUTATIONS) return hashParts(value, number, permutation);
-  let kept = value.permuted;
-  if (kept === null || kept.length < 2 * number) {
-    kept = roomFor(Math.max(number, expected), kept);
-    value.permuted = kept;
+  if (number > MAX_CACHED_PERMUTATIONS) return hashParts(value, number, permutation);
+  let cache = value.permuted;
+  if (cache === null || cache.length < 2 * number) {
+    cache = newCache(Math.max(number, expected), cache);
+    value.permuted = cache;
   }
   const at = 2 * (number - 1);
-  const known = kept[at] as number;
+  const known = cache[at] as number;
   if (!Number.isNaN(known)) {
-    second = kept[at + 1] as number;
+    second = cache[at + 1] as number;
     return known;
   }
   const first = hashParts(value, number, permutation);
-  kept[at] = first;
-  kept[at + 1] = second;
+  cache[at] = first;
+  cache[at + 1] = second;
   return first;
 }
 

@@ -1,4 +1,4 @@
-/** Which states count as one: by fingerprint, under SYMMETRY and VIEW. */
+/** Which states count as equal: those with the same fingerprint, under SYMMETRY and VIEW. */
 import { EvaluationError } from "./errors.ts";
 import { asFunction } from "./functions.ts";
 import { expectPermutations, hash, type Permutation, secondLane } from "./hash.ts";
@@ -19,7 +19,7 @@ export class Identity {
   }
 
   /** Sets lane1 and lane2 to the fingerprint of a state: the least of those under symmetry. */
-  take(state: State): void {
+  compute(state: State): void {
     const { view, variables } = this.#spec;
     const values = view === null ? variables.map((name) => state[name] as Value) : [view(state)];
     this.#hash(values, 0, null);
@@ -69,7 +69,7 @@ function closure(given: readonly Permutation[]): readonly Permutation[] {
   const size = Math.max(0, ...given.map((each) => each.length));
   const identity = Array.from({ length: size }, (_, i) => i);
   const known = new Map([[identity.join(), identity]]);
-  // The loop also comes to those that it adds.
+  // The loop also visits the permutations that it adds.
   for (const each of known.values()) {
     for (const other of given) {
       const composed = each.map((to) => other[to] ?? to);

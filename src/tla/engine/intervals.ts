@@ -1,4 +1,4 @@
-/** Sets of consecutive integers, held by their ends. */
+/** Sets of consecutive integers, stored as their bounds. */
 import { isUntypedModelValue } from "./compare.ts";
 import { EvaluationError } from "./errors.ts";
 import { show } from "./show.ts";
@@ -30,13 +30,13 @@ export class Interval extends SetValue {
     return this.listed;
   }
 
-  /** With `at`, a loop goes through it as through a list. */
+  /** With `at`, this lets a loop iterate it like a list. */
   get length(): number {
     return this.size;
   }
 
-  at(place: number): number {
-    return this.low + place;
+  at(index: number): number {
+    return this.low + index;
   }
 
   override get symbol(): string | null {

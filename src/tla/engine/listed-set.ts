@@ -1,15 +1,15 @@
-/** Sets held as their sorted elements: the normal form of every set that is listed. */
+/** Sets stored as their sorted elements. This is the normal form of every enumerated set. */
 import { compare, find } from "./compare.ts";
 import { type Domain, ModelValue, SetValue, type Value } from "./values.ts";
 
-/** A set held as its sorted elements. */
+/** A set stored as its sorted elements. */
 export class ListedSet extends SetValue {
   declare readonly elements: readonly Value[];
-  /** The domain with these keys, once a function was made on this set. */
+  /** The domain with these keys, cached when a function is first built on this set. */
   declare domain: Domain | null;
-  /** The set without each of its strings, where that was asked for: `Server \\ {s}` often is. */
+  /** A cache of this set without one of its strings, because `Server \\ {s}` is common. */
   declare withoutString: Map<string, ListedSet> | null;
-  /** The set that this one was made of by one more element, and that element. */
+  /** If this set was made by adding one element to another: that set, and the element. */
   declare grownFrom: ListedSet | null;
   declare grownBy: Value | null;
 
@@ -23,13 +23,13 @@ export class ListedSet extends SetValue {
   }
 
   /**
-   * The set with one more element at a place of its list, where none equal to it is. What it is
-   * more than this one is known to both, and no longer what this one is more than another: of
-   * sets that grow from each other no more than two are held.
+   * This set with a new element at an index of its list. The result remembers this set, so that
+   * their difference is cheap. This set forgets its own origin, so that a growing set keeps at most
+   * two versions in memory.
    */
-  and(x: Value, place: number): ListedSet {
+  withInserted(x: Value, index: number): ListedSet {
     const longer = this.elements.slice();
-    longer.splice(place, 0, x);
+    longer.splice(index, 0, x);
     const grown = new ListedSet(longer);
     grown.grownFrom = this;
     grown.grownBy = x;
@@ -38,7 +38,7 @@ export class ListedSet extends SetValue {
     return grown;
   }
 
-  /** The elements that a test is true of: this very set if that is all of them. */
+  /** The elements that pass a test. If all do, it returns this set itself. */
   where(holds: (x: Value) => boolean): ListedSet {
     const { elements } = this;
     const kept: Value[] = [];
@@ -54,7 +54,8 @@ export class ListedSet extends SetValue {
     const { elements } = this;
     if (typeof x !== "object" || x instanceof ModelValue) {
       for (let i = 0; i < elements.length; i++) if (elements[i] === x) return true;
-      // Model values come first. All other elements can be compared with the last one.
+      // Throw if x cannot be compared. Model values come first, so the last element stands for the
+      // others.
       const last = elements[elements.length - 1];
       if (last !== undefined && typeof last !== typeof x) compare(last, x);
       if (x instanceof ModelValue && x.type !== null) for (const each of elements) compare(each, x);
@@ -79,7 +80,7 @@ export function setOf(values: readonly Value[]): ListedSet {
   if (values.length === 0) return EMPTY_SET;
   if (values.length === 1) return new ListedSet(values);
   if (values.length === 2) {
-    // The commonest case by far, for which a call of `sort` costs several times the comparison.
+    // This is by far the commonest case, and `sort` would cost several times the comparison.
     const a = values[0] as Value;
     const b = values[1] as Value;
     const order = compare(a, b);

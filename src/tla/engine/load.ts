@@ -1,4 +1,4 @@
-/** Compiled text, and the constants of a configuration, to a spec that runs: without a file between. */
+/** Loads compiled text and the constants of a configuration as a running spec, without a file. */
 import { EvaluationError, RefusedError } from "./errors.ts";
 import { setOf } from "./listed-set.ts";
 import * as R from "./runtime.ts";
@@ -39,7 +39,7 @@ export class ModelValues {
 /**
  * The constants' values, with the model values that they are made of.
  *
- * @throws RefusedError for a set of what cannot be compared, which TLC does not take either
+ * @throws RefusedError for a set whose elements cannot be compared, which TLC rejects too
  */
 export function constantsOf(
   written: ReadonlyMap<string, WrittenValue>,
@@ -52,14 +52,16 @@ export function constantsOf(
     if ("modelValue" in each) return models.get(each.modelValue);
     return setOf(each.set.map(value));
   };
-  return new Map([...written].map(([name, each]) => [name, named(name, () => value(each))]));
+  return new Map(
+    [...written].map(([name, each]) => [name, valueOfConstant(name, () => value(each))]),
+  );
 }
 
-function named(name: string, value: () => Value): Value {
+function valueOfConstant(name: string, value: () => Value): Value {
   try {
     return value();
   } catch (error) {
     if (!(error instanceof EvaluationError)) throw error;
-    throw new RefusedError(`The configuration's value of ${name} is none. ${error.message}`);
+    throw new RefusedError(`The configuration's value of ${name} is invalid. ${error.message}`);
   }
 }

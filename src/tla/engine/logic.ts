@@ -14,7 +14,9 @@ export function truth(value: Value): boolean {
   throw new EvaluationError(`Attempted to evaluate ${show(value)}, not a boolean, as one.`);
 }
 
-/** The elements of a set, for what is the same in whatever order they come. An interval is not listed. */
+/**
+ * The elements of a set, for uses where their order does not matter. An interval is not enumerated.
+ */
 export function members(set: Value): { readonly length: number; at(i: number): Value | undefined } {
   if (set instanceof ListedSet) return set.elements;
   if (set instanceof Interval) return set;
@@ -26,7 +28,7 @@ export function filter(set: Value, holds: (x: Value) => boolean): SetValue {
   if (set instanceof ListedSet) return set.where(holds);
   if (set instanceof SetValue && !set.isFinite)
     return RuleSet.unlisted(`{x \\in ${show(set)} : ...}`, (x) => set.has(x) && holds(x));
-  if (set instanceof SetValue && set.isLazy) return RuleSet.some(set, holds, false);
+  if (set instanceof SetValue && set.isLazy) return RuleSet.filtered(set, holds, false);
   return new ListedSet(elements(set)).where(holds);
 }
 
@@ -38,7 +40,7 @@ export function map(set: Value, make: (x: Value) => Value): ListedSet {
   return setOf(made);
 }
 
-/** {...} from lists that nested comprehensions gave. */
+/** The elements of a comprehension with several bound variables, one variable at a time. */
 export function flatMap(set: Value, make: (x: Value) => readonly Value[]): readonly Value[] {
   return elements(set).flatMap((x) => make(x));
 }
@@ -51,8 +53,9 @@ export function choose(set: Value, holds: (x: Value) => boolean, where: string):
   let chosen: Value | undefined;
   for (const x of elements(set)) {
     if (chosen !== undefined && isOrderCertain(chosen, x)) continue;
-    // TLC may have taken the first witness, and never ask about this element.
-    if (!(chosen === undefined ? holds(x) : beforehand(() => holds(x)))) continue;
+    // TLC may have taken the first witness, and never test this element.
+    const isWitness = chosen === undefined ? holds(x) : speculate(() => holds(x));
+    if (!isWitness) continue;
     if (chosen !== undefined) {
       throw new RefusedError(
         `The CHOOSE at ${where} has more than one witness, ${show(chosen)} and ${show(x)}, and it is not known which one TLC takes.`,
@@ -75,8 +78,10 @@ export function lazy<T>(compute: () => T): () => T {
   };
 }
 
-/** Evaluates what TLC may leave alone, such as an operand that the operator does not use. */
-export function beforehand(compute: () => Value): Value {
+/**
+ * Evaluates something that TLC may skip, such as an unused operand. An error in it is uncertain.
+ */
+export function speculate(compute: () => Value): Value {
   try {
     return compute();
   } catch (error) {
@@ -89,7 +94,7 @@ export function noCase(where: string): never {
   throw new EvaluationError(`Attempted to evaluate a CASE with no conditions true.\n${where}`);
 }
 
-/** A variable was read in the next state before anything was said of it. */
+/** The value of a primed variable. Throws if the step has not assigned it yet. */
 export function primed(value: Value | undefined, variable: string): Value {
   if (value !== undefined) return value;
   throw new EvaluationError(

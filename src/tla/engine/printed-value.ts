@@ -1,4 +1,4 @@
-/** Values of TLA+ as TLC prints them: read, and shown on one line. */
+/** Parses values as TLC prints them, and shows them on one line. */
 
 /** A value of a state. Sets and functions keep the order in which TLC prints them. */
 export type PrintedValue =
@@ -23,7 +23,7 @@ export function parseState(text: string): ReadonlyMap<string, PrintedValue> {
   return variables;
 }
 
-/** The value that a text is. */
+/** Parses one value. */
 export function parseValue(text: string): PrintedValue {
   const parser = new Parser(text);
   const value = parser.value();

@@ -1,4 +1,4 @@
-/** A value that TLC printed, as the engine has it. */
+/** Converts a value that TLC printed into a value of the engine. */
 import { combine, record, recordShape, singleton, tuple } from "./functions.ts";
 import { setOf } from "./listed-set.ts";
 import type { ModelValues } from "./load.ts";

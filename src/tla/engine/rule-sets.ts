@@ -1,6 +1,6 @@
 /**
- * Sets held by a rule for what is in them: Nat, STRING, Seq(S), SUBSET S, [S -> T], [name : S],
- * S \X T, and what is made of such sets. They are listed where they must be, if they can.
+ * Sets that are stored as a membership rule: Nat, STRING, Seq(S), SUBSET S, [S -> T], [name : S], S
+ * \X T, and sets built from those. They are enumerated only when that is needed.
  */
 import { equal, isUntypedModelValue } from "./compare.ts";
 import { recordDomain, tupleDomain } from "./domains.ts";
@@ -8,17 +8,17 @@ import { EvaluationError, RefusedError, uncertain } from "./errors.ts";
 import { EMPTY_SET, ListedSet, setOf } from "./listed-set.ts";
 import { asSet, domainOfSet } from "./sets.ts";
 import { show } from "./show.ts";
-import { type Domain, FunctionValue, SetValue, type Value, whole } from "./values.ts";
+import { type Domain, FunctionValue, forced, SetValue, type Value } from "./values.ts";
 
 interface Rule {
   readonly contains: (x: Value) => boolean;
-  /** Its elements as TLC goes through them to make states; null where only membership is known. */
+  /** Its elements as TLC enumerates them to generate states. Null if only membership is known. */
   readonly elements: (() => readonly Value[]) | null;
-  /** How TLC names it where it cannot be listed. */
+  /** How TLC prints it if it cannot be enumerated. */
   readonly name: () => string;
-  /** Whether it can be listed, where that depends on other sets. */
+  /** Whether it can be enumerated, if that depends on other sets. */
   readonly isFinite?: boolean;
-  /** Whether TLC may meet an element again as it goes through them: that makes a state twice. */
+  /** Whether TLC's enumeration may repeat an element, which generates a state twice. */
   readonly hasRepeats?: () => boolean;
 }
 
@@ -32,11 +32,11 @@ export class RuleSet extends SetValue {
   }
 
   /**
-   * The elements of a set that pass a test, with the repeats that it has. TLC does not list them.
+   * The elements of a set that pass a test, with its repeats. TLC does not normalise such a set.
    *
    * @param isPure whether the test reads no state, so that it can be repeated later
    */
-  static some(all: SetValue, holds: (x: Value) => boolean, isPure = true): RuleSet {
+  static filtered(all: SetValue, holds: (x: Value) => boolean, isPure = true): RuleSet {
     const elements = all.enumerated().filter((x) => holds(x));
     const set: RuleSet = new RuleSet({
       contains: (x) => all.has(x) && (isPure ? holds(x) : set.#list().has(x)),
@@ -72,7 +72,7 @@ export class RuleSet extends SetValue {
     return this.#rule.hasRepeats?.() ? this.#elements() : this.list();
   }
 
-  /** The set as a variable holds it: TLC has listed it by then, and meets no element again. */
+  /** The set as a variable stores it. TLC has normalised it by then, so it has no repeats. */
   stored(): RuleSet {
     return this.#rule.hasRepeats?.()
       ? new RuleSet({ ...this.#rule, hasRepeats: () => false })
@@ -90,7 +90,10 @@ export class RuleSet extends SetValue {
     );
   }
 
-  /** Where elements cannot be compared it is refused: TLC, which does not list it, may never compare them. */
+  /**
+   * Refuses elements that cannot be compared. TLC does not sort this set, so it may never compare
+   * them.
+   */
   #list(): ListedSet {
     if (this.#listed !== null) return this.#listed;
     const elements = this.#elements();
@@ -106,9 +109,9 @@ export class RuleSet extends SetValue {
   }
 }
 
-/** A value as a variable holds it. */
+/** A value as a variable stores it. */
 export function stored(value: Value): Value {
-  return value instanceof RuleSet && value.isFinite ? value.stored() : whole(value);
+  return value instanceof RuleSet && value.isFinite ? value.stored() : forced(value);
 }
 
 export const BOOLEAN = new ListedSet([false, true]);
@@ -133,7 +136,7 @@ export const STRING: SetValue = RuleSet.unlisted("STRING", (x) => {
 export function sequencesOf(elements: Value): SetValue {
   const set = asSet(elements);
   return RuleSet.unlisted(`Seq(${show(set)})`, (given) => {
-    const x = whole(given);
+    const x = forced(given);
     if (isUntypedModelValue(x)) return false;
     if (!(x instanceof FunctionValue) || x.domain.kind !== "tuple") {
       throw uncertain(`Attempted to check if non-sequence ${show(x)} is in Seq.`);
@@ -169,13 +172,14 @@ function listSubsets(elements: readonly Value[]): Value[] {
 
 /** Every choice of one element of each set, as lists. */
 function choices(sets: readonly (readonly Value[])[]): Value[][] {
-  return sets.reduce<Value[][]>(
-    (chosen, set) => chosen.flatMap((some) => set.map((element) => [...some, element])),
-    [[]],
-  );
+  let chosen: Value[][] = [[]];
+  for (const set of sets) {
+    chosen = chosen.flatMap((prefix) => set.map((element) => [...prefix, element]));
+  }
+  return chosen;
 }
 
-/** Whether TLC goes through repeats of one of these sets. */
+/** Whether TLC's enumeration of one of these sets has repeats. */
 function haveRepeats(parts: readonly SetValue[]): boolean {
   return parts.some((part) => part.enumerated().length > part.size);
 }
@@ -187,7 +191,7 @@ export function functionsOf(from: Value, to: Value): SetValue {
   return new RuleSet({
     isFinite: keys.isFinite && values.isFinite,
     contains: (given) => {
-      const x = whole(given);
+      const x = forced(given);
       if (isUntypedModelValue(x)) return false;
       if (!(x instanceof FunctionValue)) {
         throw uncertain(
@@ -235,8 +239,8 @@ export function product(sets: readonly Value[]): SetValue {
 }
 
 /**
- * The functions over the domain whose value at each key, in their order, is of that part.
- * `mayBeIn` says of which domains the functions are of the kind at all; others are refused.
+ * The functions on `domain` whose i-th value is in the i-th part. `mayBeIn` says which other
+ * domains give functions of the same kind. Testing a function of any other kind throws.
  */
 function valuesOver(
   domain: Domain,
@@ -248,7 +252,7 @@ function valuesOver(
   return new RuleSet({
     isFinite: parts.every((part) => part.isFinite),
     contains: (given) => {
-      const x = whole(given);
+      const x = forced(given);
       if (isUntypedModelValue(x)) return false;
       if (!(x instanceof FunctionValue) || (x.domain !== domain && !mayBeIn(x.domain)))
         throw uncertain(refusal(show(x)));

@@ -18,4 +18,4 @@ export * from "./sets.ts";
 export { show } from "./show.ts";
 export { constant, foreign, isReplaced } from "./spec.ts";
 export * from "./tlc-module.ts";
-export { type FunctionValue, UNASSIGNED, type Value, whole as listed } from "./values.ts";
+export { type FunctionValue, forced as listed, UNASSIGNED, type Value } from "./values.ts";

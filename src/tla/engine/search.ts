@@ -1,6 +1,6 @@
 /**
- * Breadth-first search through the states of a spec, counted as TLC counts with one worker: a
- * state beyond a constraint is generated and checked, and neither counted nor gone on from.
+ * Breadth-first search through the states of a spec. It counts as TLC does with one worker: a state
+ * outside a constraint is generated and checked, but not counted as distinct and not explored.
  */
 
 import { EvaluationError, RefusedError } from "./errors.ts";
@@ -18,7 +18,7 @@ export interface Progress {
   readonly generatedStates: number;
   readonly distinctStates: number;
   readonly depth: number;
-  /** How many states were found and not gone on from yet. */
+  /** How many states were found and are not explored yet. */
   readonly queue: number;
 }
 
@@ -30,7 +30,7 @@ export interface Step {
 
 export interface Violation {
   readonly kind: "assumption" | "invariant" | "property" | "deadlock" | "error";
-  /** The invariant's or property's name; for an error what TLC would say. */
+  /** The name of the invariant or property. For an error, TLC's message. */
   readonly name: string;
   readonly trace: readonly Step[];
 }
@@ -38,12 +38,12 @@ export interface Violation {
 export interface Exploration extends Progress {
   readonly violation: Violation | null;
   /**
-   * Whether the counts must be TLC's. Under a symmetry and a view they need not be: TLC 2.18 takes the
-   * view of the least of the permuted states, in an order of names that is that in which its parser met
-   * them, and so tells apart states with the same view where another variable decides which is least.
+   * Whether the counts must equal TLC's. With both a symmetry and a view they need not. TLC 2.18
+   * takes the view of the least permuted state, and orders names by when its parser met them. So it
+   * distinguishes states with the same view if another variable decides which is least.
    */
   readonly countsAsTlc: boolean;
-  /** How often each action of the next-state relation made a state, those that never did too. */
+  /** How often each action of the next-state relation generated a state, including zeros. */
   readonly actions: ReadonlyMap<string, number>;
 }
 
@@ -55,10 +55,10 @@ interface Found {
   readonly state: State | null;
 }
 
-/** Progress is reported after so many states whose successors were made. */
+/** Progress is reported after exploring this many states. */
 const PROGRESS_EVERY = 256;
 
-/** Visits every state of the spec, or those up to the first that breaks a property. */
+/** Visits every state of the spec, or stops at the first that violates a property. */
 export function explore(spec: CompiledSpec, options: ExploreOptions = {}): Exploration {
   return new Search(spec, options).run();
 }
@@ -73,10 +73,10 @@ class Search {
   #generated = 0;
   #queue = 0;
   #depth = 0;
-  /** How many states it takes to come to the newest of those that were found. */
+  /** The length of the path to the newest state. */
   #deepest = 0;
   #found: Found | null = null;
-  /** What is being evaluated, as `places` names it; null for an action, or the initial states. */
+  /** What is being evaluated, as a key of `places`. Null for an action or the initial states. */
   #evaluating: string | null = null;
 
   constructor(spec: CompiledSpec, options: ExploreOptions) {
@@ -97,25 +97,25 @@ class Search {
 
   #where(): string {
     const name = this.#evaluating ?? currentStep.action;
-    const place = this.#spec.places[name];
-    return place === undefined ? `module ${this.#spec.name}` : `${name}, ${place}`;
+    const location = this.#spec.places[name];
+    return location === undefined ? `module ${this.#spec.name}` : `${name}, ${location}`;
   }
 
   #explore(): Exploration {
     currentStep.action = "";
-    this.#guarded(-1, () => this.#assume());
+    this.#guarded(-1, () => this.#checkAssumptions());
     let frontier = this.#found === null ? this.#initialStates() : [];
     let first = 0;
     while (frontier.length > 0 && this.#found === null) {
       this.#depth++;
       const next: State[] = [];
-      const after = this.#seen.count;
+      const nextFirst = this.#seen.count;
       for (let i = 0; i < frontier.length && this.#found === null; i++) {
         this.#queue = frontier.length - i - 1 + next.length;
         if (i % PROGRESS_EVERY === 0) this.#options.onProgress?.(this.#progress());
         this.#visit(frontier[i] as State, first + i, next);
       }
-      first = after;
+      first = nextFirst;
       frontier = next;
     }
     if (this.#found === null) return this.#result(null);
@@ -124,11 +124,11 @@ class Search {
     return this.#result({ kind, name, trace: this.#trace(this.#found) });
   }
 
-  #assume(): void {
+  #checkAssumptions(): void {
     const broken = this.#spec.assumptions.findIndex((holds) => !holds());
     if (broken < 0) return;
-    const place = this.#spec.places[`ASSUME ${broken + 1}`] ?? `number ${broken + 1}`;
-    const name = `An ASSUME or AXIOM is false (${place}): change it, or the constants in the configuration.`;
+    const location = this.#spec.places[`ASSUME ${broken + 1}`] ?? `number ${broken + 1}`;
+    const name = `An ASSUME or AXIOM is false (${location}): change it, or the constants in the configuration.`;
     this.#found = { kind: "assumption", name, from: -1, state: null };
   }
 
@@ -154,10 +154,10 @@ class Search {
         "A configuration without SPECIFICATION, or INIT and NEXT, is not covered by the compiled engine.",
       );
     this.#guarded(-1, () => {
-      spec.init?.(spec.blank(), (made) => {
+      spec.init?.(spec.blank(), (generated) => {
         if (this.#found !== null) return;
         this.#generated++;
-        const state = this.#complete(made);
+        const state = this.#complete(generated);
         const inModel = spec.constraints.every((each) => this.#holds(each, state));
         const isNew = !inModel || this.#isNew(state, -1);
         this.#evaluating = null;
@@ -171,17 +171,17 @@ class Search {
     return states;
   }
 
-  /** A copy of a state that was made; every variable must have a value. */
-  #complete(made: State): State {
+  /** A copy of a generated state. Every variable must have a value. */
+  #complete(generated: State): State {
     const state = this.#spec.blank();
     for (const name of this.#spec.variables) {
-      const value = made[name];
+      const value = generated[name];
       if (value === undefined) {
         throw new EvaluationError(
           `Successor state is not completely specified by action ${currentStep.action} of the next-state relation. The following variable is not assigned: ${name}.`,
         );
       }
-      // What it was made of may be gone when it is looked at again.
+      // A lazy value may depend on variables that change later.
       state[name] = stored(value);
     }
     return state;
@@ -189,7 +189,7 @@ class Search {
 
   #isNew(state: State, parent: number): boolean {
     if (this.#spec.view !== null) this.#evaluating = "VIEW";
-    this.#identity.take(state);
+    this.#identity.compute(state);
     const number = this.#seen.add(this.#identity.lane1, this.#identity.lane2);
     if (number < 0) return false;
     this.#parents.push(parent);
@@ -202,7 +202,10 @@ class Search {
     return holds(state, next);
   }
 
-  /** Notes the first that is false of a state, or of a step to it, unless something was found before. */
+  /**
+   * Records the first predicate that is false of a state or its step, unless a violation is already
+   * known.
+   */
   #judge(
     kind: "invariant" | "property",
     predicates: readonly StepPredicate[],
@@ -222,12 +225,12 @@ class Search {
     const spec = this.#spec;
     let hasNext = false;
     this.#guarded(number, () => {
-      spec.next?.(state, spec.blank(), (made) => {
+      spec.next?.(state, spec.blank(), (generated) => {
         if (this.#found !== null) return;
         hasNext = true;
         this.#generated++;
         this.#actions.set(currentStep.action, (this.#actions.get(currentStep.action) ?? 0) + 1);
-        this.#take(state, this.#complete(made), number, frontier);
+        this.#addSuccessor(state, this.#complete(generated), number, frontier);
         this.#evaluating = null;
       });
     });
@@ -236,7 +239,7 @@ class Search {
     }
   }
 
-  #take(before: State, state: State, number: number, frontier: State[]): void {
+  #addSuccessor(before: State, state: State, number: number, frontier: State[]): void {
     const spec = this.#spec;
     const inModel =
       spec.constraints.every((each) => this.#holds(each, state)) &&
@@ -247,7 +250,7 @@ class Search {
     if (inModel && isNew && this.#found === null) frontier.push(state);
   }
 
-  /** An error of evaluation is a result, as it is for TLC. */
+  /** Records an evaluation error as a result, as TLC does. */
   #guarded(from: number, work: () => void): void {
     try {
       work();
@@ -270,14 +273,17 @@ class Search {
     }
   }
 
-  /** The states from an initial one to what was found, made again along the parents. */
+  /**
+   * The states from an initial one to the violation. They are generated again along the parent
+   * links.
+   */
   #trace(found: Found): readonly Step[] {
     const path: number[] = [];
     for (let at = found.from; at >= 0; at = this.#parents[at] ?? -1) path.unshift(at);
     const steps: Step[] = [];
     for (const number of path) {
       const before = steps[steps.length - 1]?.state ?? null;
-      steps.push(this.#again(before, (state) => this.#numberOf(state) === number));
+      steps.push(this.#regenerateStep(before, (state) => this.#numberOf(state) === number));
     }
     if (found.state === null) return steps;
     const before = steps[steps.length - 1]?.state ?? null;
@@ -285,26 +291,26 @@ class Search {
     const same = (state: State): boolean =>
       this.#spec.variables.every((name) => state[name] === last[name]) ||
       this.#sameFingerprint(state, last);
-    return [...steps, this.#again(before, same)];
+    return [...steps, this.#regenerateStep(before, same)];
   }
 
   #sameFingerprint(a: State, b: State): boolean {
-    this.#identity.take(a);
+    this.#identity.compute(a);
     const { lane1, lane2 } = this.#identity;
-    this.#identity.take(b);
+    this.#identity.compute(b);
     return lane1 === this.#identity.lane1 && lane2 === this.#identity.lane2;
   }
 
   #numberOf(state: State): number {
-    this.#identity.take(state);
+    this.#identity.compute(state);
     return this.#seen.numberOf(this.#identity.lane1, this.#identity.lane2);
   }
 
-  #again(before: State | null, isWanted: (state: State) => boolean): Step {
+  #regenerateStep(before: State | null, isWanted: (state: State) => boolean): Step {
     let step: Step | null = null;
-    const offer = (made: State): void => {
+    const offer = (generated: State): void => {
       if (step !== null) return;
-      const state = this.#complete(made);
+      const state = this.#complete(generated);
       if (isWanted(state)) step = { action: before === null ? null : currentStep.action, state };
     };
     const spec = this.#spec;

@@ -1,18 +1,17 @@
 /**
- * The module Sequences. A sequence that is made longer shares the array of the one it was made
- * of, which goes on where that one ends: a log that grows is copied never, whatever its length,
- * and two that begin alike are known to by their array. Only the longest of a family may append
- * to the array; another that says the same next shares it too, and one that does not gets an
- * array of its own.
+ * The module Sequences. An extended sequence shares the array of the original, so a growing log is
+ * never copied, and two logs with the same array are known to share a prefix. Only the longest of
+ * them may append to the array. A shorter one keeps sharing it if it appends the same value, and
+ * otherwise gets its own copy.
  */
 import { tupleDomain } from "./domains.ts";
 import { EvaluationError, uncertain } from "./errors.ts";
-import { EMPTY_TUPLE, isAlike, tuple } from "./functions.ts";
+import { EMPTY_TUPLE, isShallowEqual, tuple } from "./functions.ts";
 import { show } from "./show.ts";
-import { FunctionValue, type Value, whole } from "./values.ts";
+import { FunctionValue, forced, type Value } from "./values.ts";
 
 export function sequence(value: Value, operator: string): FunctionValue {
-  const f = value instanceof FunctionValue ? value : whole(value);
+  const f = value instanceof FunctionValue ? value : forced(value);
   if (f instanceof FunctionValue && f.domain.kind === "tuple") return f;
   const message = `The argument of ${operator} should be a sequence, but instead it is:\n${show(value)}`;
   // Some operators of TLC take a string for a sequence.
@@ -26,17 +25,17 @@ export function Len(s: Value): number {
 
 export function Append(s: Value, x: Value): Value {
   if (typeof s === "string" && typeof x === "string") return s + x;
-  return longer(sequence(s, "Append"), [x], 1);
+  return extended(sequence(s, "Append"), [x], 1);
 }
 
-/** The sequence followed by the first so many values of a list. */
-function longer(before: FunctionValue, after: readonly Value[], count: number): FunctionValue {
+/** The sequence followed by the first `count` values of a list. */
+function extended(before: FunctionValue, after: readonly Value[], count: number): FunctionValue {
   const { size } = before.domain;
   let values = before.isShared ? (before.values as Value[]) : before.values.slice(0, size);
   for (let i = 0; i < count; i++) {
     const x = after[i] as Value;
     if (values.length === size + i) values.push(x);
-    else if (!isAlike(values[size + i] as Value, x)) {
+    else if (!isShallowEqual(values[size + i] as Value, x)) {
       values = values.slice(0, size + i);
       values.push(x);
     }
@@ -67,7 +66,7 @@ export function concat(s: Value, t: Value): Value {
   const after = sequence(letters(t), "\\o");
   if (after.domain.size === 0) return before;
   if (before.domain.size === 0) return after;
-  return longer(before, after.values, after.domain.size);
+  return extended(before, after.values, after.domain.size);
 }
 
 /** The elements from `from` to `to`, both included. */
@@ -91,7 +90,7 @@ export function SubSeq(s: Value, from: Value, to: Value): Value {
   return tuple(values.slice(from - 1, to));
 }
 
-/** A string as the sequence of its letters, as which some operators of TLC take it. */
+/** A string as a sequence of letters, which is how some operators of TLC treat it. */
 function letters(value: Value): Value {
   return typeof value === "string" ? tuple([...value]) : value;
 }
@@ -108,7 +107,7 @@ export function SelectSeq(s: Value, test: (x: Value) => Value): Value {
   return tuple(chosen);
 }
 
-/** Adds to `chosen` the elements of s that the test of a SelectSeq is true of. */
+/** Appends the elements of s that pass the test of a SelectSeq to `chosen`. */
 export function selectInto(chosen: Value[], s: Value, test: (x: Value) => Value): void {
   const { values, domain } = sequence(letters(s), "SelectSeq");
   for (let i = 0; i < domain.size; i++) {
@@ -116,7 +115,7 @@ export function selectInto(chosen: Value[], s: Value, test: (x: Value) => Value)
     const isChosen = test(x);
     if (typeof isChosen !== "boolean") {
       throw new EvaluationError(
-        `The test of SelectSeq gave ${show(isChosen)}, which is no boolean.`,
+        `The test of SelectSeq gave ${show(isChosen)}, which is not a boolean.`,
       );
     }
     if (isChosen) chosen.push(x);

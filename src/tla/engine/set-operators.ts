@@ -28,17 +28,17 @@ export function union(a: Value, b: Value): SetValue {
   return merged(these, those);
 }
 
-/** TLC goes through the one and then the other, unless the one that it has listed is empty. */
+/** TLC enumerates one set and then the other, unless a normalised one is empty. */
 function lazyUnion(left: SetValue, right: SetValue): SetValue {
   if (!left.isLazy && left.size === 0) return right;
   if (!right.isLazy && right.size === 0) return left;
-  return inTurn([left, right]);
+  return concatenated([left, right]);
 }
 
 function inserted(set: SetValue, sorted: readonly Value[], x: Value): SetValue {
   const at = find(sorted, x);
   if (at >= 0) return set;
-  if (set instanceof ListedSet) return set.and(x, -1 - at);
+  if (set instanceof ListedSet) return set.withInserted(x, -1 - at);
   return new ListedSet(sorted.toSpliced(-1 - at, 0, x));
 }
 
@@ -66,12 +66,12 @@ export function intersection(a: Value, b: Value): SetValue {
   }
   const left = asSet(a);
   const right = asSet(b);
-  // TLC goes through the left one, unless it has listed only the right one.
+  // TLC enumerates the left set, unless only the right one is normalised.
   if (isUnlisted(left) && isUnlisted(right) && (left.isFinite || right.isFinite))
-    return RuleSet.some(left, (x) => right.has(x));
+    return RuleSet.filtered(left, (x) => right.has(x));
   if (!isUnlisted(left) && !isUnlisted(right)) {
     if (left.size === 0 || right.size === 0) return EMPTY_SET;
-    // As many of the smaller one are looked for in the other.
+    // Look up the elements of the smaller set in the larger one.
     if (right.size <= left.size) return new ListedSet(right.list().filter((x) => left.has(x)));
   }
   if (!isUnlisted(left)) return new ListedSet(left.list().filter((x) => right.has(x)));
@@ -90,7 +90,7 @@ function isUnlisted(set: SetValue): boolean {
 export function difference(a: Value, b: Value): SetValue {
   const left = asSet(a);
   const right = asSet(b);
-  if (left.isLazy) return RuleSet.some(left, (x) => !right.has(x));
+  if (left.isLazy) return RuleSet.filtered(left, (x) => !right.has(x));
   if (right instanceof ListedSet && left.isFinite) {
     if (right.size === 0) return left;
     if (left instanceof ListedSet && left.grownFrom === right) {
@@ -105,7 +105,7 @@ export function difference(a: Value, b: Value): SetValue {
   return RuleSet.unlisted(`(${show(left)} \\ ${show(right)})`, (x) => left.has(x) && !right.has(x));
 }
 
-/** What one sorted list has and another has not: both are gone through once, side by side. */
+/** The difference of two sorted lists, in one pass over both. */
 function remaining(these: readonly Value[], those: readonly Value[]): SetValue {
   const rest: Value[] = [];
   let j = 0;
@@ -116,7 +116,7 @@ function remaining(these: readonly Value[], those: readonly Value[]): SetValue {
   return new ListedSet(rest);
 }
 
-/** The set without a few elements, found by halves. */
+/** The set without a few elements, which are found by binary search. */
 function without(set: SetValue, few: ListedSet): SetValue {
   const only = few.elements[0];
   if (few.size === 1 && typeof only === "string" && set instanceof ListedSet) {
@@ -138,10 +138,10 @@ function without(set: SetValue, few: ListedSet): SetValue {
 }
 
 /**
- * The union of sets that are not all listed: TLC goes through one set after the other, and so may
- * meet an element again, which makes a state twice.
+ * The union of sets that are not all normalised. TLC enumerates one after another, so an element
+ * may repeat, which generates a state twice.
  */
-function inTurn(sets: readonly SetValue[]): SetValue {
+function concatenated(sets: readonly SetValue[]): SetValue {
   return new RuleSet({
     isFinite: sets.every((set) => set.isFinite),
     contains: (x) => sets.some((set) => set.has(x)),
@@ -155,12 +155,12 @@ function inTurn(sets: readonly SetValue[]): SetValue {
 export function unionOf(sets: Value): SetValue {
   const parts = elements(sets).map(asSet);
   if (!(sets instanceof ListedSet) || !parts.every((part) => part instanceof ListedSet)) {
-    return inTurn(parts);
+    return concatenated(parts);
   }
   return setOf(parts.flatMap((part) => part.list()));
 }
 
-/** The elements of a set as TLC goes through them to make states: of some sets with repeats. */
+/** The elements of a set as TLC enumerates them to generate states. Some sets have repeats. */
 export function enumerated(set: Value): readonly Value[] {
   return set instanceof ListedSet ? set.elements : asSet(set).enumerated();
 }

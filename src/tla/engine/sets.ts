@@ -1,4 +1,4 @@
-/** Sets, however they are held: membership, elements, size. */
+/** Membership, elements and size, for every representation of a set. */
 import { domainOf, tupleDomain } from "./domains.ts";
 import { EvaluationError, uncertain } from "./errors.ts";
 import { Interval } from "./intervals.ts";
@@ -10,7 +10,7 @@ import { type Domain, SetValue, type Value } from "./values.ts";
 export function asSet(value: Value): SetValue {
   if (value instanceof SetValue) return value;
   // TLC does not look at the other operand of an empty set, as in `{} \cup 1`.
-  throw uncertain(`A set was expected, and ${show(value)} is none.`);
+  throw uncertain(`A set was expected, but found ${show(value)}.`);
 }
 
 /** x \in set. */
@@ -21,7 +21,7 @@ export function isIn(x: Value, set: Value): boolean {
   );
 }
 
-/** The elements of a set, in order; throws where it is no set or cannot be listed. */
+/** The elements of a set, in order. Throws if it is not a set, or cannot be enumerated. */
 export function elements(set: Value): readonly Value[] {
   if (set instanceof ListedSet) return set.elements;
   return asSet(set).list();

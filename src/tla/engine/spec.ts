@@ -1,13 +1,13 @@
-/** What a compiled spec gives, whatever module it came from. */
+/** The interface of a compiled spec. */
 import { EvaluationError } from "./errors.ts";
 import type { Value } from "./values.ts";
 
-/** A state: a value for each variable. One that is being made may lack some. */
+/** A state: a value for each variable. One that is being generated may lack some. */
 export type State = Record<string, Value | undefined>;
 
 /**
- * Functions of states are methods here, so that a spec may know its states by a closer type
- * than `State`; only states that it made are given to it.
+ * Functions of states are declared as methods, so that a spec may use a narrower type than `State`.
+ * It is only given states that it generated itself.
  */
 export interface StatePredicate {
   readonly name: string;
@@ -26,18 +26,18 @@ interface Functions {
   view(state: State): Value;
 }
 
-/** A conjunct of an action, as it is reported where it is false. */
+/** A conjunct of an action, as it is reported when it is false. */
 export interface Conjunct {
   /** "module M, line L, column C". */
   readonly place: string;
-  /** The operator, where the conjunct is one; the variable, where it gives one. */
+  /** The name of the operator that it calls, or of the variable that it assigns. */
   readonly name: string;
   readonly kind: "guard" | "variable";
-  /** Its text in the spec, where the compiler was given that. */
+  /** Its text in the spec, if the compiler was given that. */
   readonly text?: string;
-  /** What compares the two values that it is reported with: `=`, `\in`, `<`. */
+  /** The operator that compares its two reported values: `=`, `\in`, `<`. */
   readonly comparison?: string;
-  /** The names of the parameters that are the values that it is reported with. */
+  /** If its reported values are parameters, their names. */
   readonly operands?: readonly string[];
 }
 
@@ -48,13 +48,13 @@ export interface CompiledSpec {
   readonly name: string;
   readonly variables: readonly string[];
   /**
-   * Gives the constants other values. V8 optimises a spec that is built only once much better than
-   * one that is built again. Which definitions are replaced stays as it was built.
+   * Gives the constants new values. V8 optimises a spec much better if it is built only once. This
+   * does not change which definitions are replaced.
    */
   readonly configure: (constants: Constants) => void;
   /** A state without values. */
   readonly blank: () => State;
-  /** A state with the values of another. JavaScript runs fastest where all states are made alike. */
+  /** Copies a state. JavaScript runs fastest if all states have the same shape. */
   readonly copy: Functions["copy"];
   /** Runs emit for each initial state, which is the same object each time. */
   readonly init: Functions["init"] | null;
@@ -73,11 +73,14 @@ export interface CompiledSpec {
   readonly conjuncts: readonly Conjunct[];
   /** The definitions that are the actions of the next-state relation. */
   readonly actions: readonly string[];
-  /** Where those are, and what the configuration names: "module M, line L, column C". */
+  /**
+   * The locations of the actions, and of what the configuration names: "module M, line L, column
+   * C".
+   */
   readonly places: Readonly<Record<string, string>>;
 }
 
-/** Definitions that whoever runs the spec supplies. */
+/** Definitions that the caller of the spec supplies. */
 export type Foreign = Readonly<Record<string, (...operands: Value[]) => Value>>;
 
 /** Values for the constants of a spec, by name. */
@@ -92,7 +95,7 @@ export function constant(constants: Constants, name: string): Value {
   return value;
 }
 
-/** A definition that whoever runs the spec supplies; throws where they did not. */
+/** A definition that the caller of the spec supplies. Throws if it is missing. */
 export function foreign(given: Foreign, name: string): (...operands: Value[]) => Value {
   const definition = given[name];
   if (definition === undefined) throw new EvaluationError(`${name} is not supplied.`);
@@ -100,8 +103,8 @@ export function foreign(given: Foreign, name: string): (...operands: Value[]) =>
 }
 
 /**
- * The constant of `constants` that names the definitions to be replaced by their alternatives, with
- * blanks between them.
+ * The key in `constants` whose value lists, with spaces, the definitions that are replaced by their
+ * alternatives.
  */
 export const ALTERNATIVE = "(alternative)";
 

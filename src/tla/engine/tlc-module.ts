@@ -1,4 +1,4 @@
-/** The module TLC: what of it has a meaning without TLC. */
+/** The operators of the module TLC that have a meaning outside TLC. */
 import { equal, kindOf } from "./compare.ts";
 import { domainOf } from "./domains.ts";
 import { EvaluationError, RefusedError } from "./errors.ts";
@@ -9,7 +9,7 @@ import { truth } from "./logic.ts";
 import { sequence } from "./sequences.ts";
 import { elements } from "./sets.ts";
 import { show } from "./show.ts";
-import { FunctionValue, ModelValue, type Value, whole } from "./values.ts";
+import { FunctionValue, forced, ModelValue, type Value } from "./values.ts";
 
 export function Assert(condition: Value, message: Value): boolean {
   if (condition === true) return true;
@@ -31,12 +31,12 @@ export function Permutations(set: Value): Value {
   return setOf(orders.map((values) => new FunctionValue(domain, values)));
 }
 
-/** A set of permutations that states are alike under, if it has more than so many; else none is. */
-export function symmetryOf(permutations: Value, most: number): Value {
-  return elements(permutations).length > most ? permutations : EMPTY_SET;
+/** The symmetry set if it has more than `threshold` permutations, and otherwise the empty set. */
+export function symmetryOf(permutations: Value, threshold: number): Value {
+  return elements(permutations).length > threshold ? permutations : EMPTY_SET;
 }
 
-/** By insertion as TLC does, where it moves an element before others that the test puts after it. */
+/** Insertion sort, as in TLC. The order of calls matters if the test is not a total order. */
 export function SortSeq(s: Value, isBefore: (a: Value, b: Value) => Value): Value {
   const sorted: Value[] = [];
   for (const x of sequence(s, "SortSeq").list()) {
@@ -50,7 +50,7 @@ export function SortSeq(s: Value, isBefore: (a: Value, b: Value) => Value): Valu
 export function TLCEval(value: Value): Value {
   // TLC lists a set or a function, and stops where it cannot.
   hashLane(value);
-  return whole(value);
+  return forced(value);
 }
 
 /** Nothing is printed: only the value counts here. */

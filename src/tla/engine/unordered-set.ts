@@ -1,20 +1,20 @@
-/** A set that changes often and is seldom listed, such as the messages on their way. */
+/** A set that changes often and is rarely enumerated, such as the messages in flight. */
 import { equal } from "./compare.ts";
 import { hashLane } from "./hash.ts";
 import { setOf } from "./listed-set.ts";
 import { FunctionValue, SetValue, type Value } from "./values.ts";
 
-/** So many elements are looked through faster than their hashes are asked. */
+/** Up to this many elements, a linear search is faster than hashing. */
 const FEW = 24;
 
 /**
- * Elements, none of them equal to another, in the order in which they came. Sets that grow from
- * each other share them: each has the first so many, and only the longest may add to them.
+ * Distinct elements in insertion order. Sets that grow from each other share this list. Each uses a
+ * prefix of it, and only the longest may append.
  */
 class Elements {
   readonly list: Value[];
-  /** Where elements of a hash are; null until there are many. */
-  #places: Map<number, number[]> | null = null;
+  /** The indices of the elements with each hash. Null until there are many. */
+  #indexByHash: Map<number, number[]> | null = null;
 
   constructor(list: Value[]) {
     this.list = list;
@@ -22,46 +22,46 @@ class Elements {
 
   add(x: Value): void {
     this.list.push(x);
-    if (this.#places !== null) note(this.#places, x, this.list.length - 1);
+    if (this.#indexByHash !== null) addToIndex(this.#indexByHash, x, this.list.length - 1);
   }
 
-  /** Where x is, among the first so many; -1 for nowhere. The same object is found first. */
-  placeOf(x: Value, count: number): number {
+  /** The index of x among the first `count` elements, or -1. It looks for the same object first. */
+  indexOf(x: Value, count: number): number {
     const { list } = this;
-    if (count > FEW) return this.#placeByHash(x, count);
+    if (count > FEW) return this.#findByHash(x, count);
     for (let i = 0; i < count; i++) if (list[i] === x) return i;
     for (let i = 0; i < count; i++) {
       const element = list[i] as Value;
-      if (!differPlainly(element, x) && equal(element, x)) return i;
+      if (!obviouslyDiffer(element, x) && equal(element, x)) return i;
     }
     return -1;
   }
 
-  #placeByHash(x: Value, count: number): number {
-    this.#places ??= this.#noted();
-    for (const place of this.#places.get(hashLane(x)) ?? []) {
-      if (place < count && equal(this.list[place] as Value, x)) return place;
+  #findByHash(x: Value, count: number): number {
+    this.#indexByHash ??= this.#buildIndex();
+    for (const index of this.#indexByHash.get(hashLane(x)) ?? []) {
+      if (index < count && equal(this.list[index] as Value, x)) return index;
     }
     return -1;
   }
 
-  #noted(): Map<number, number[]> {
-    const places = new Map<number, number[]>();
-    for (let place = 0; place < this.list.length; place++) {
-      note(places, this.list[place] as Value, place);
+  #buildIndex(): Map<number, number[]> {
+    const byHash = new Map<number, number[]>();
+    for (let index = 0; index < this.list.length; index++) {
+      addToIndex(byHash, this.list[index] as Value, index);
     }
-    return places;
+    return byHash;
   }
 }
 
-function note(places: Map<number, number[]>, x: Value, place: number): void {
+function addToIndex(byHash: Map<number, number[]>, x: Value, index: number): void {
   const hash = hashLane(x);
-  const alike = places.get(hash);
-  if (alike === undefined) places.set(hash, [place]);
-  else alike.push(place);
+  const indices = byHash.get(hash);
+  if (indices === undefined) byHash.set(hash, [index]);
+  else indices.push(index);
 }
 
-/** Its elements in the order in which they came; none of them equal to another. */
+/** Distinct elements in insertion order. */
 export class UnorderedSet extends SetValue {
   declare readonly elements: Elements;
   declare readonly count: number;
@@ -84,7 +84,7 @@ export class UnorderedSet extends SetValue {
   }
 
   has(x: Value): boolean {
-    return this.elements.placeOf(x, this.count) >= 0;
+    return this.elements.indexOf(x, this.count) >= 0;
   }
 
   list(): readonly Value[] {
@@ -92,34 +92,34 @@ export class UnorderedSet extends SetValue {
     return this.listed;
   }
 
-  /** A copy: what sets share may grow. */
+  /** Returns a copy, because the shared list may grow. */
   override inAnyOrder(): Value[] {
     return this.elements.list.slice(0, this.count);
   }
 
   override with(others: readonly Value[]): SetValue {
     let longer: UnorderedSet = this;
-    for (const x of others) if (!longer.has(x)) longer = longer.#and(x);
+    for (const x of others) if (!longer.has(x)) longer = longer.#withNew(x);
     return longer;
   }
 
   override without(others: readonly Value[]): SetValue {
     let rest: UnorderedSet = this;
     for (const x of others) {
-      const place = rest.elements.placeOf(x, rest.count);
-      if (place >= 0) rest = rest.#but(place);
+      const index = rest.elements.indexOf(x, rest.count);
+      if (index >= 0) rest = rest.#withoutIndex(index);
     }
     return rest;
   }
 
-  #but(place: number): UnorderedSet {
+  #withoutIndex(index: number): UnorderedSet {
     const left = this.inAnyOrder();
-    left.splice(place, 1);
+    left.splice(index, 1);
     return new UnorderedSet(new Elements(left), left.length);
   }
 
-  /** This and one more, which is not in it. */
-  #and(x: Value): UnorderedSet {
+  /** This set with an element that it does not have yet. */
+  #withNew(x: Value): UnorderedSet {
     const isLongest = this.elements.list.length === this.count;
     const elements = isLongest ? this.elements : new Elements(this.inAnyOrder());
     elements.add(x);
@@ -128,10 +128,10 @@ export class UnorderedSet extends SetValue {
 }
 
 /**
- * Whether two values are records of the same fields that have different numbers or strings in
- * one of them. It looks from the last field on: what tells messages apart comes late.
+ * A cheap test that two values differ: they are records with different fields, or with a different
+ * number or string in one field. It starts at the last field, where messages usually differ.
  */
-function differPlainly(a: Value, b: Value): boolean {
+function obviouslyDiffer(a: Value, b: Value): boolean {
   if (!(a instanceof FunctionValue && b instanceof FunctionValue)) return false;
   if (a.domain !== b.domain) return a.domain.kind === "record" && b.domain.kind === "record";
   for (let i = a.domain.size - 1; i >= 0; i--) {

@@ -1,8 +1,7 @@
 /**
- * TLA+ values in one normal form, so that equal values are of the same shape: booleans,
- * numbers and strings are JavaScript's; a function is a `FunctionValue` whatever it is
- * written as, with sequences (domain 1..n) and records (a domain of strings) told apart by
- * their domain; a set that can be listed is a sorted list without repeats.
+ * TLA+ values in one normal form, so that equal values have the same shape. Booleans, numbers and
+ * strings are JavaScript's. Every function is a `FunctionValue`, and its domain says whether it is
+ * a sequence (1..n) or a record (strings). An enumerated set is a sorted list without repeats.
  */
 
 /** A model value: equal to itself alone. */
@@ -10,7 +9,7 @@ export class ModelValue {
   readonly name: string;
   /** Its position among the model values of a model, in the order of their creation. */
   readonly index: number;
-  /** The letter that says its type, of a name such as `s_1`; null of any other. */
+  /** Its type: the first letter of a name such as `s_1`. Null for any other name. */
   readonly type: string | null;
 
   constructor(name: string, index: number) {
@@ -21,8 +20,8 @@ export class ModelValue {
 }
 
 /**
- * What is hashed once: two lanes of 32 bits, and two more for each permutation. Constructors set
- * these fields themselves: a base class, or fields with initial values, cost a call for each value.
+ * A cached hash: two lanes of 32 bits, and two more for each permutation. Constructors set these
+ * fields themselves, because a base class or field initialisers would cost a call for each value.
  */
 interface Hashed {
   lane1: number;
@@ -31,17 +30,20 @@ interface Hashed {
   permuted: number[] | null;
 }
 
-/** A finite domain: its keys in TLC's order, and where each key stands. */
+/** A finite domain: its keys in TLC's order, and the position of each. */
 export abstract class Domain {
   abstract readonly kind: "tuple" | "record" | "function";
   abstract readonly size: number;
   /** The position of a key, from 0; -1 where it is not in the domain. */
   abstract position(key: Value): number;
   abstract key(position: number): Value;
-  /** Its keys as a set, once that was asked for; see `domain` in functions.ts. */
+  /** Its keys as a set, cached by `domain` in functions.ts. */
   set: SetValue | null = null;
-  /** Of a record: for the number of a field's name (see `fieldName`) its position; -1 for none. */
-  readonly places: number[] = [];
+  /**
+   * For a record: the position of each field, by the field's number (see `fieldName`). -1 if
+   * unknown.
+   */
+  readonly fieldPositions: number[] = [];
 
   keys(): Value[] {
     return Array.from({ length: this.size }, (_, position) => this.key(position));
@@ -49,9 +51,9 @@ export abstract class Domain {
 }
 
 /**
- * A function with a domain that can be listed: values[i] belongs to the i-th of the domain. The
- * array may be longer than the domain: sequences that begin alike share it (see sequences.ts),
- * so that `list` is to be asked where its end matters.
+ * A function with a finite domain: values[i] belongs to the i-th key. The array may be longer than
+ * the domain, because sequences with a common prefix share it (see sequences.ts). Use `list` where
+ * its length matters.
  */
 export class FunctionValue implements Hashed {
   declare lane1: number;
@@ -73,7 +75,7 @@ export class FunctionValue implements Hashed {
     this.permuted = null;
   }
 
-  /** The values, and no more. */
+  /** Exactly one value for each key. */
   list(): readonly Value[] {
     const { values } = this;
     const { size } = this.domain;
@@ -81,12 +83,12 @@ export class FunctionValue implements Hashed {
   }
 }
 
-/** A function that is evaluated where it is applied: of a recursive definition, or on `Nat`. */
+/** A function that is evaluated when it is applied: a recursive one, or one on `Nat`. */
 export class LazyFunction {
   readonly domain: Value;
   readonly rule: (argument: Value) => Value;
   readonly #list: (() => FunctionValue) | null;
-  #whole: FunctionValue | null = null;
+  #forced: FunctionValue | null = null;
 
   /** `list` evaluates all of it; null where the domain cannot be listed. */
   constructor(
@@ -99,19 +101,19 @@ export class LazyFunction {
     this.#list = list;
   }
 
-  /** All of it, evaluated the first time; null where the domain cannot be listed. */
-  get whole(): FunctionValue | null {
-    this.#whole ??= this.#list?.() ?? null;
-    return this.#whole;
+  /** The fully evaluated function, cached. Null if the domain cannot be enumerated. */
+  get forced(): FunctionValue | null {
+    this.#forced ??= this.#list?.() ?? null;
+    return this.#forced;
   }
 }
 
-/** A function evaluated as a whole, if it was not and can be; any other value as it is. */
-export function whole(value: Value): Value {
-  return value instanceof LazyFunction ? (value.whole ?? value) : value;
+/** Evaluates a lazy function fully, if that is possible. Returns any other value as it is. */
+export function forced(value: Value): Value {
+  return value instanceof LazyFunction ? (value.forced ?? value) : value;
 }
 
-/** A set, however it is held. */
+/** A set, in any representation. */
 export abstract class SetValue implements Hashed {
   declare lane1: number;
   declare lane2: number;
@@ -144,17 +146,17 @@ export abstract class SetValue implements Hashed {
     return this.list();
   }
 
-  /** Its elements as TLC goes through them to make states: of some sets with repeats. */
+  /** Its elements as TLC enumerates them to generate states. Some sets have repeats. */
   enumerated(): readonly Value[] {
     return this.list();
   }
 
-  /** Whether TLC keeps it as what it was made of, and does not list it: SUBSET S, [S -> T]. */
+  /** Whether TLC stores it symbolically, and does not normalise it: SUBSET S, [S -> T]. */
   get isLazy(): boolean {
     return false;
   }
 
-  /** This and others, or this without them, where the set has a way of its own; null elsewhere. */
+  /** `with` and `without` are fast paths for union and difference. Null if the set has none. */
   with(_others: readonly Value[]): SetValue | null {
     return null;
   }
@@ -163,7 +165,7 @@ export abstract class SetValue implements Hashed {
     return null;
   }
 
-  /** How TLC names it, where it is not printed by its elements. */
+  /** How TLC prints it, if not by its elements. */
   get symbol(): string | null {
     return null;
   }
@@ -179,7 +181,7 @@ export type Value =
   | SetValue;
 
 /**
- * What a variable holds before a state that is being made gives it a value. Typed as a value,
- * so that a state is of one type; `primed` and `agree` know it from values.
+ * The value of a variable that is not assigned yet. It is typed as a value, so that all states have
+ * one type. `primed` and `agree` recognise it.
  */
 export const UNASSIGNED = undefined as unknown as Value;

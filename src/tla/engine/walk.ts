@@ -14,15 +14,15 @@ export interface WalkOptions {
 export interface Walk {
   readonly trace: readonly Step[];
   /**
-   * The invariant or property that the last step breaks, or "Deadlock" where it is the last for
-   * that and the spec takes it for an error; null where nothing is wrong.
+   * The invariant or property that the last step violates. "Deadlock" if no step is possible and
+   * the spec checks for that. Null if nothing is wrong.
    */
   readonly violated: string | null;
 }
 
 /**
- * Takes steps of the spec at random until one breaks a property, leaves the constraints, or
- * none is possible. Throws an EvaluationError where TLC would stop with one.
+ * Takes random steps until one violates a property, leaves the constraints, or none is possible.
+ * Throws an EvaluationError where TLC would.
  */
 export function walk(spec: CompiledSpec, options: WalkOptions): Walk {
   const random = xorshift(options.seed);
@@ -35,16 +35,16 @@ export function walk(spec: CompiledSpec, options: WalkOptions): Walk {
   );
   if (first === null) return { trace: [], violated: null };
   const trace: Step[] = [first];
-  let violated = brokenBy(spec, null, first.state);
+  let violated = violatedBy(spec, null, first.state);
   while (violated === null && trace.length <= options.steps) {
     const before = trace[trace.length - 1]?.state ?? first.state;
     const step = chooseOne(random, (emit) =>
       next(before, spec.blank(), (state) => emit(currentStep.action, { ...state })),
     );
     if (step === null) return { trace, violated: spec.checkDeadlock ? "Deadlock" : null };
-    if (!isInside(spec, before, step.state)) break;
+    if (!meetsConstraints(spec, before, step.state)) break;
     trace.push(step);
-    violated = brokenBy(spec, before, step.state);
+    violated = violatedBy(spec, before, step.state);
   }
   return { trace, violated };
 }
@@ -62,14 +62,14 @@ function chooseOne(
   return chosen;
 }
 
-function isInside(spec: CompiledSpec, before: State, state: State): boolean {
+function meetsConstraints(spec: CompiledSpec, before: State, state: State): boolean {
   return (
     spec.constraints.every((constraint) => constraint.holds(state)) &&
     spec.actionConstraints.every((constraint) => constraint.holds(before, state))
   );
 }
 
-function brokenBy(spec: CompiledSpec, before: State | null, state: State): string | null {
+function violatedBy(spec: CompiledSpec, before: State | null, state: State): string | null {
   const invariant = spec.invariants.find((each) => !each.holds(state));
   if (invariant !== undefined) return invariant.name;
   if (before === null) {

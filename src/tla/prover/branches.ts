@@ -6,12 +6,12 @@ import {
   bind,
   binders,
   bodyOf,
-  isOfProof,
+  isInProof,
   operand,
   operands,
-  type Phrase,
-  placed,
   refuse,
+  type ScopedExpr,
+  withLocation,
 } from "./syntax.ts";
 import { and, FALSE, forall, not, or, type Term, TRUE, uncovered } from "./terms.ts";
 import { as, type Part, type SetValue, type Value } from "./values.ts";
@@ -44,7 +44,10 @@ const START: Branch = {
 export function branchesOf(translator: Expressions, root: "ProofInit" | "ProofNext"): Branch[] {
   const isInit = root === "ProofInit";
   const definition = translator.syntax.definition(root);
-  const walk = new Walk(translator, { now: isInit ? undefined : translator.state, hasNotes: true });
+  const walk = new BranchFinder(translator, {
+    now: isInit ? undefined : translator.state,
+    hasNotes: true,
+  });
   const first = isInit ? { ...START, action: "Init" } : START;
   return walk.branches(bodyOf(definition), first, !isInit).map((branch) => {
     const next = new Map(branch.next);
@@ -60,18 +63,26 @@ export function branchesOf(translator: Expressions, root: "ProofInit" | "ProofNe
 }
 
 /** The branches of any action from a state. `next` has only the variables that a branch assigns. */
-export function branchesOfAction(translator: Expressions, action: Phrase, now: State): Branch[] {
-  return new Walk(translator, { now }).branches(action, START, true);
+export function branchesOfAction(
+  translator: Expressions,
+  action: ScopedExpr,
+  now: State,
+): Branch[] {
+  return new BranchFinder(translator, { now }).branches(action, START, true);
 }
 
 /** `ENABLED action`: some branch can be taken. */
-export function enabled(translator: Expressions, action: Phrase, now: State): Term {
-  const branches = new Walk(translator, { now, triesEnds: true }).branches(action, START, false);
+export function enabled(translator: Expressions, action: ScopedExpr, now: State): Term {
+  const branches = new BranchFinder(translator, { now, triesEnds: true }).branches(
+    action,
+    START,
+    false,
+  );
   for (const { parameters, needs } of branches) need(forall(parameters, and(...needs)));
   return or(...branches.map(({ parameters, guard }) => not(forall(parameters, not(guard)))));
 }
 
-interface WalkOptions {
+interface BranchOptions {
   /** The state before the step. An initial predicate has none. */
   readonly now: State | undefined;
   /** Whether the notes of the proof assign the ghosts. */
@@ -80,63 +91,65 @@ interface WalkOptions {
   readonly triesEnds?: boolean;
 }
 
-class Walk {
+class BranchFinder {
   readonly #translator: Expressions;
-  readonly #options: WalkOptions;
+  readonly #options: BranchOptions;
   readonly #isInit: boolean;
 
-  constructor(translator: Expressions, options: WalkOptions) {
+  constructor(translator: Expressions, options: BranchOptions) {
     this.#translator = translator;
     this.#options = options;
     this.#isInit = options.now === undefined;
   }
 
   /** With `isNaming`, the next definition gives the branch its name. */
-  branches(phrase: Phrase, from: Branch, isNaming: boolean): Branch[] {
-    return placed(phrase.e.place, () => this.#branches(phrase, from, isNaming));
+  branches(expr: ScopedExpr, from: Branch, isNaming: boolean): Branch[] {
+    return withLocation(expr.e.place, () => this.#branches(expr, from, isNaming));
   }
 
-  #branches(phrase: Phrase, from: Branch, isNaming: boolean): Branch[] {
+  #branches(expr: ScopedExpr, from: Branch, isNaming: boolean): Branch[] {
     const translator = this.#translator;
     const { syntax } = translator;
     const needs = [...from.needs];
     const branch = { ...from, needs };
     const states: States = this.#isInit ? {} : { now: this.#options.now, next: from.next };
     const checked = <T>(run: () => T) => collecting(needs, () => under(from.guard, run));
-    const truth = (each: Phrase) => checked(() => translator.truth(each, states));
-    if (!this.#isAction(phrase)) return [guarded(branch, truth(phrase))];
-    const inner = translator.unfold(phrase);
+    const truth = (each: ScopedExpr) => checked(() => translator.truth(each, states));
+    if (!this.#isAction(expr)) return [guarded(branch, truth(expr))];
+    const inner = translator.unfold(expr);
     if (inner !== undefined) {
       const action = (isNaming ? inner.of?.name : undefined) ?? from.action;
       const taken = this.branches(inner, { ...from, action }, isNaming);
-      return this.#options.hasNotes ? taken.map((each) => this.#noted(phrase, each)) : taken;
+      return this.#options.hasNotes ? taken.map((each) => this.#withNotes(expr, each)) : taken;
     }
-    switch (syntax.operator(phrase)) {
+    switch (syntax.operator(expr)) {
       case "\\land": {
         // In `Action /\ more`, the name is that of the action.
-        const first = operands(phrase).findIndex((each) => this.#isAction(each));
-        const isUnnamed = isNaming && (phrase.of === undefined || first === 0);
-        return operands(phrase).reduce(
-          (all, each, k) =>
-            all.flatMap((one) => this.branches(each, one, isUnnamed && k === first)),
-          [from],
-        );
+        const first = operands(expr).findIndex((each) => this.#isAction(each));
+        const isUnnamed = isNaming && (expr.of === undefined || first === 0);
+        let all = [from];
+        for (const [k, conjunct] of operands(expr).entries()) {
+          all = all.flatMap((one) => this.branches(conjunct, one, isUnnamed && k === first));
+        }
+        return all;
       }
       case "\\lor":
-        return operands(phrase).flatMap((each) => this.branches(each, from, isNaming));
+        return operands(expr).flatMap((each) => this.branches(each, from, isNaming));
       case "$IfThenElse": {
-        const condition = truth(operand(phrase, 0));
+        const condition = truth(operand(expr, 0));
         return [condition, not(condition)].flatMap((guard, k) => {
           const arm = {
             ...guarded(branch, guard),
             arms: [...from.arms, k === 0 ? "then" : "else"],
           };
-          return guard === FALSE ? [] : this.branches(operand(phrase, k + 1), arm, false);
+          return guard === FALSE ? [] : this.branches(operand(expr, k + 1), arm, false);
         });
       }
       case "$BoundedExists": {
-        let all: { body: Phrase; taken: Branch }[] = [{ body: operand(phrase, 0), taken: branch }];
-        for (const { id, domain } of binders(phrase)) {
+        let all: { body: ScopedExpr; taken: Branch }[] = [
+          { body: operand(expr, 0), taken: branch },
+        ];
+        for (const { id, domain } of binders(expr)) {
           const parts = checked(() => this.#choices(as("set", translator.value(domain, states))));
           all = all.flatMap(({ body, taken }) =>
             parts.map(({ vars, guard, value }) => ({
@@ -151,24 +164,25 @@ class Walk {
         }
         return all.flatMap(({ body, taken }) => this.branches(body, taken, isNaming));
       }
-      case "UNCHANGED":
-        return [
-          syntax.flattened("$Tuple", operand(phrase, 0)).reduce((before, each) => {
-            const name = this.#variable(each) ?? uncovered("UNCHANGED of anything but variables");
-            return assigned(before, name, translator.value(each, states));
-          }, from),
-        ];
+      case "UNCHANGED": {
+        let result = from;
+        for (const each of syntax.flattened("$Tuple", operand(expr, 0))) {
+          const name = this.#variable(each) ?? uncovered("UNCHANGED of anything but variables");
+          result = assigned(result, name, translator.value(each, states));
+        }
+        return [result];
+      }
       case "=": {
-        const name = this.#target(operand(phrase, 0));
+        const name = this.#target(operand(expr, 0));
         const shape = translator.shapes.get(name ?? "");
         if (name === undefined || shape === undefined) break;
         const value = checked(() =>
-          fitted(translator.value(operand(phrase, 1), states), shape, name),
+          fitted(translator.value(operand(expr, 1), states), shape, name),
         );
         return [assigned(branch, name, value)];
       }
     }
-    return [guarded(branch, truth(phrase))];
+    return [guarded(branch, truth(expr))];
   }
 
   #choices({ parts, ends, has }: SetValue): readonly Part[] {
@@ -177,13 +191,15 @@ class Walk {
   }
 
   /** Wherever the spec takes the action X, NoteX assigns ghosts. A note must not forbid a step. */
-  #noted(call: Phrase, taken: Branch): Branch {
+  #withNotes(call: ScopedExpr, taken: Branch): Branch {
     const { syntax, ghosts } = this.#translator;
     const action = syntax.named(call)?.name;
     if (action === undefined) return taken;
-    return [`Note${action}`, `AlsoNote${action}`].reduce((before, name) => {
+    let branch = taken;
+    for (const name of [`Note${action}`, `AlsoNote${action}`]) {
       const note = syntax.byName.has(name) ? syntax.definition(name) : undefined;
-      if (note === undefined || !isOfProof(note)) return before;
+      if (note === undefined || !isInProof(note)) continue;
+      const before = branch;
       const [after, other] = this.branches(bodyOf(note, operands(call)), before, false);
       if (
         after?.guard !== before.guard ||
@@ -192,25 +208,26 @@ class Walk {
       ) {
         refuse(`${name} must only assign variables of the proof`, note.place);
       }
-      return after;
-    }, taken);
+      branch = after;
+    }
+    return branch;
   }
 
-  #isAction(phrase: Phrase): boolean {
+  #isAction(expr: ScopedExpr): boolean {
     const { syntax } = this.#translator;
-    const top = syntax.resolved(phrase);
+    const top = syntax.resolved(expr);
     const operator = syntax.operator(top);
     if (this.#isInit || operator === "'" || operator === "UNCHANGED") return true;
     return operator !== "ENABLED" && operands(top).some((each) => this.#isAction(each));
   }
 
-  #variable(phrase: Phrase): string | undefined {
-    const declared = this.#translator.syntax.declared(phrase);
+  #variable(expr: ScopedExpr): string | undefined {
+    const declared = this.#translator.syntax.declared(expr);
     return declared?.kind === "variable" ? declared.name : undefined;
   }
 
   /** The variable that an equation with this left side assigns. */
-  #target(left: Phrase): string | undefined {
+  #target(left: ScopedExpr): string | undefined {
     if (this.#isInit) return this.#variable(left);
     const isPrimed = this.#translator.syntax.operator(left) === "'";
     return isPrimed ? this.#variable(operand(left, 0)) : undefined;

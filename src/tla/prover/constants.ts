@@ -4,25 +4,25 @@ import { need } from "./definedness.ts";
 import { anyValue, type Shape, shapeOf, shapeOfSubsets } from "./shapes.ts";
 import {
   bodyOf,
-  isOfProof,
+  isInProof,
   operand,
   operands,
-  type Phrase,
   refuse,
+  type ScopedExpr,
   type Syntax,
 } from "./syntax.ts";
 import { and, call } from "./terms.ts";
 import { COMMAND, NIL, NO_OP, SERVER, setOfSort, type Value } from "./values.ts";
 
-const OF_SERVERS = ["IsFiniteSet(Server)", "Nil \\notin Server"];
-const OF_COMMANDS = ["NoOp \\notin Command"];
+const SERVER_ASSUMPTIONS = ["IsFiniteSet(Server)", "Nil \\notin Server"];
+const COMMAND_ASSUMPTIONS = ["NoOp \\notin Command"];
 
-/** The constants that have a sort of their own, and what that takes for granted. */
+/** The constants that have their own sort, and the assumptions that each needs. */
 const SORTED = new Map<string, { value: Value; requires: readonly string[] }>([
-  ["Server", { value: SERVER, requires: OF_SERVERS }],
-  ["Nil", { value: NIL, requires: OF_SERVERS }],
+  ["Server", { value: SERVER, requires: SERVER_ASSUMPTIONS }],
+  ["Nil", { value: NIL, requires: SERVER_ASSUMPTIONS }],
   ["Command", { value: COMMAND, requires: [] }],
-  ["NoOp", { value: NO_OP, requires: OF_COMMANDS }],
+  ["NoOp", { value: NO_OP, requires: COMMAND_ASSUMPTIONS }],
 ]);
 
 /** The set X of `ASSUME X \subseteq Command`. z3 knows only the shape of its elements. */
@@ -33,24 +33,23 @@ export class Constants {
   /** By the id of the constant, of a switch, or of the set of the commands that are records. */
   readonly values = new Map<Id, Value>();
   /** The assumptions that the sorts do not already express. */
-  readonly assumptions: Phrase[] = [];
+  readonly assumptions: ScopedExpr[] = [];
   #commandShape: Shape | undefined;
 
   constructor(syntax: Syntax) {
     const { tree } = syntax;
     const assumed = new Set<string>();
     for (const e of tree.assumptions) {
-      if (isOfProof(e)) refuse("A proof must not ASSUME anything: move it to the spec", e.place);
+      if (isInProof(e)) refuse("A proof must not ASSUME anything: move it to the spec", e.place);
       for (const conjunct of syntax.flattened("\\land", { e, names: new Map() })) {
         const top = syntax.resolved(conjunct);
         const text = textOf(syntax, top);
-        if ([...OF_SERVERS, ...OF_COMMANDS].includes(text)) assumed.add(text);
+        if ([...SERVER_ASSUMPTIONS, ...COMMAND_ASSUMPTIONS].includes(text)) assumed.add(text);
         else this.#read(syntax, top);
       }
     }
-    for (const { id, name, kind, place } of tree.rootDeclarations.flatMap(
-      (id) => tree.declarations.get(id) ?? [],
-    )) {
+    const declarations = tree.rootDeclarations.flatMap((id) => tree.declarations.get(id) ?? []);
+    for (const { id, name, kind, place } of declarations) {
       const sorted = SORTED.get(name);
       if (sorted === undefined || kind !== "constant") continue;
       const missing = sorted.requires.find((text) => !assumed.has(text));
@@ -75,7 +74,7 @@ export class Constants {
     }
   }
 
-  #read(syntax: Syntax, assumption: Phrase): void {
+  #read(syntax: Syntax, assumption: ScopedExpr): void {
     this.assumptions.push(assumption);
     const operator = syntax.operator(assumption);
     if (operator !== "\\in" && operator !== "\\subseteq") return;
@@ -105,8 +104,8 @@ export class Constants {
 }
 
 /** An operator with its operands, where `?` is an operand that is not a constant. */
-function textOf(syntax: Syntax, phrase: Phrase): string {
-  const names = operands(phrase).map((each) => syntax.declared(each)?.name ?? "?");
-  const operator = syntax.operator(phrase);
+function textOf(syntax: Syntax, expr: ScopedExpr): string {
+  const names = operands(expr).map((each) => syntax.declared(each)?.name ?? "?");
+  const operator = syntax.operator(expr);
   return names.length === 2 ? names.join(` ${operator} `) : `${operator}(${names.join(", ")})`;
 }

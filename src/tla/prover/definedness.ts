@@ -29,7 +29,7 @@ export function collecting<T>(list: Term[], run: () => T): T {
 }
 
 /** Runs a translation whose conditions were already collected, for all arguments at once. */
-export function quietly<T>(run: () => T): T {
+export function withoutNeeds<T>(run: () => T): T {
   return within([], run);
 }
 

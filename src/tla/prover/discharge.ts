@@ -1,4 +1,4 @@
-/** Has z3 prove obligations, several at a time. */
+/** Proves obligations with z3, several at a time. */
 import type { Obligation } from "./obligations.ts";
 import { scriptOf } from "./script.ts";
 import { confirms } from "./second-solver.ts";
@@ -43,19 +43,18 @@ export async function discharge(
   let end = Number.POSITIVE_INFINITY;
   const work = async (solver: Solver) => {
     for (const obligation of obligations) {
-      const place = taken++;
-      if (place >= end) return;
+      const index = taken++;
+      if (index >= end) return;
       const { lemma, action, arms, given, goals } = obligation;
       const script = goals.length > 0 ? scriptOf(given, goals) : "";
       const verdict = await attempt(obligation, script, solver, options);
-      const second = script === "" || verdict.provedBy === null ? undefined : options.cvc5;
-      const outcome = {
-        ...{ lemma, action, arms, ...verdict },
-        ...(second !== undefined && { isConfirmed: await confirms(second, obligation) }),
-      };
-      outcomes[place] = outcome;
+      let outcome: Outcome = { lemma, action, arms, ...verdict };
+      if (options.cvc5 !== undefined && script !== "" && verdict.provedBy !== null) {
+        outcome = { ...outcome, isConfirmed: await confirms(options.cvc5, obligation) };
+      }
+      outcomes[index] = outcome;
       options.onOutcome?.(outcome, script);
-      if (outcome.provedBy === null && options.stopsEarly) end = Math.min(end, place + 1);
+      if (outcome.provedBy === null && options.stopsEarly) end = Math.min(end, index + 1);
     }
   };
   try {

@@ -4,10 +4,10 @@ import {
   binders,
   operand,
   operands,
-  type Phrase,
-  placed,
   refuse,
+  type ScopedExpr,
   type Syntax,
+  withLocation,
 } from "./syntax.ts";
 import { and, type Term } from "./terms.ts";
 import { isWholeState } from "./theorems.ts";
@@ -16,7 +16,7 @@ import { as } from "./values.ts";
 
 /** One instance of a hypothesis `\A x \in S, ... : WF_v(action)`. */
 export interface FairAction {
-  readonly action: Phrase;
+  readonly action: ScopedExpr;
   /** That the values of the instance are in the sets S. It must be proved. */
   readonly isInstance: Term;
   /** The variables that every subscript of the hypothesis lists. */
@@ -24,20 +24,20 @@ export interface FairAction {
 }
 
 /**
- * The hypothesis that makes `help` fair, where `help` applies an action to some values. It only
- * selects: the action that is returned is the one that stands in the hypothesis.
+ * Finds the hypothesis that makes `help` fair, where `help` applies an action to some values.
+ * `help` only selects it: the action that is returned is the one in the hypothesis.
  *
  * Two forms are read: `WF_v(A)`, and the weaker `WF_v(~ENABLED (A /\ v' = v) /\ A)`. They are the same
  * in the states where a stage needs them, because there every step A changes the state.
  */
 export function fairActionFor(
   translator: Translator,
-  hypotheses: readonly Phrase[],
-  help: Phrase,
+  hypotheses: readonly ScopedExpr[],
+  help: ScopedExpr,
 ): FairAction {
   const { syntax } = translator;
   const values = operands(help).map((each) => translator.value(each, {}));
-  const search = (formula: Phrase, isInstance: Term[]): FairAction[] => {
+  const search = (formula: ScopedExpr, isInstance: Term[]): FairAction[] => {
     const top = syntax.resolved(formula);
     if (syntax.isInstantiated(top)) return [];
     switch (syntax.operator(top)) {
@@ -70,19 +70,19 @@ export function fairActionFor(
         return [];
     }
   };
-  const [found] = hypotheses.flatMap((each) => placed(each.e.place, () => search(each, [])));
+  const [found] = hypotheses.flatMap((each) => withLocation(each.e.place, () => search(each, [])));
   const name = syntax.named(help)?.name ?? "this action";
   return found ?? refuse(`The hypotheses of the theorem do not make ${name} fair`, help.e.place);
 }
 
 /** The argument that a parameter stands for. */
-function withoutParameter(syntax: Syntax, phrase: Phrase): Phrase {
-  const meant = syntax.named(phrase) === undefined ? syntax.unfold(phrase) : undefined;
-  return meant === undefined ? phrase : withoutParameter(syntax, meant);
+function withoutParameter(syntax: Syntax, expr: ScopedExpr): ScopedExpr {
+  const meant = syntax.named(expr) === undefined ? syntax.unfold(expr) : undefined;
+  return meant === undefined ? expr : withoutParameter(syntax, meant);
 }
 
 /** The action A of `~ENABLED (A /\ v' = v) /\ A`. Any other action stays as it is. */
-function withoutRepeats(syntax: Syntax, whole: Phrase, subscript: Phrase) {
+function withoutRepeats(syntax: Syntax, whole: ScopedExpr, subscript: ScopedExpr) {
   const asItIs = { action: whole, subscripts: [subscript] };
   const [isDue, action, third] = syntax.match("\\land", whole);
   const [repeat] = syntax.match("ENABLED", syntax.match("\\lnot", isDue)[0]);
@@ -105,15 +105,20 @@ function withoutRepeats(syntax: Syntax, whole: Phrase, subscript: Phrase) {
 /** The two actions of a hypothesis `[]<><<often>>_v => []<><<lucky>>_v`, which `luck` must name. */
 export function luckFor(
   syntax: Syntax,
-  hypotheses: readonly Phrase[],
-  luck: Phrase,
-): { often: Phrase; lucky: Phrase } {
+  hypotheses: readonly ScopedExpr[],
+  luck: ScopedExpr,
+): { often: ScopedExpr; lucky: ScopedExpr } {
   if (!hypotheses.some((each) => syntax.isSame(each, luck))) {
     refuse("This is not a hypothesis of the theorem", luck.e.place);
   }
-  const [[often, subscript] = [], [lucky] = []] = syntax
-    .match("=>", luck)
-    .map((side) => syntax.match("$AngleAct", syntax.match("<>", syntax.match("[]", side)[0])[0]));
+  const [left, right] = syntax.match("=>", luck);
+  const infinitelyOften = (side: ScopedExpr | undefined) => {
+    const [eventually] = syntax.match("[]", side);
+    const [step] = syntax.match("<>", eventually);
+    return syntax.match("$AngleAct", step);
+  };
+  const [often, subscript] = infinitelyOften(left);
+  const [lucky] = infinitelyOften(right);
   if (often && lucky && subscript && isWholeState(syntax, subscript)) return { often, lucky };
   return refuse(
     "This must be []<><<A>>_v => []<><<B>>_v, where v lists every variable",

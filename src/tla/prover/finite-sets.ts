@@ -1,5 +1,13 @@
 /** The axioms of Counting.tla in cvc5's theory of finite sets, where Cardinality has its meaning. */
-import { binders, bodyOf, operand, operands, type Phrase, placed, type Syntax } from "./syntax.ts";
+import {
+  binders,
+  bodyOf,
+  operand,
+  operands,
+  type ScopedExpr,
+  type Syntax,
+  withLocation,
+} from "./syntax.ts";
 import { uncovered } from "./terms.ts";
 
 const OPERATORS: Readonly<Record<string, string>> = {
@@ -23,15 +31,15 @@ const OPERATORS: Readonly<Record<string, string>> = {
 /** SMT-LIB that is unsatisfiable only if `\A A, ... \in SUBSET Server : P` holds for each finite Server. */
 export function scriptOfAxiom(syntax: Syntax, name: string): string {
   const axiom = syntax.resolved(bodyOf(syntax.definition(name)));
-  const isServer = (phrase: Phrase | undefined) =>
-    phrase !== undefined && syntax.declared(phrase)?.name === "Server";
-  const parameterOf = (phrase: Phrase | undefined) => {
-    const e = phrase && syntax.resolved(phrase).e;
+  const isServer = (expr: ScopedExpr | undefined) =>
+    expr !== undefined && syntax.declared(expr)?.name === "Server";
+  const parameterOf = (expr: ScopedExpr | undefined) => {
+    const e = expr && syntax.resolved(expr).e;
     return e?.kind === "apply" && e.operator.kind === "parameter" ? e.operator.id : undefined;
   };
 
   /** `\E s \in A : P` says that a set is not empty, for the three P that the axioms have. */
-  const witnesses = (exists: Phrase): string => {
+  const witnesses = (exists: ScopedExpr): string => {
     const [binder, second] = binders(exists);
     if (binder === undefined || second !== undefined) return uncovered("two bound variables here");
     const body = syntax.resolved(operand(exists, 0));
@@ -44,8 +52,8 @@ export function scriptOfAxiom(syntax: Syntax, name: string): string {
     return `(${operation} ${text(binder.domain)} ${text(operand(body, 1))})`;
   };
 
-  const text = (phrase: Phrase): string => {
-    const top = syntax.resolved(phrase);
+  const text = (expr: ScopedExpr): string => {
+    const top = syntax.resolved(expr);
     if (top.e.kind === "number") return `${top.e.value}`;
     if (isServer(top)) return "Server";
     if (parameterOf(top) !== undefined) return `set${parameterOf(top)}`;
@@ -56,7 +64,7 @@ export function scriptOfAxiom(syntax: Syntax, name: string): string {
     return `(${translated} ${operands(top).map(text).join(" ")})`;
   };
 
-  return placed(axiom.e.place, () => {
+  return withLocation(axiom.e.place, () => {
     const sets = syntax.operator(axiom) === "$BoundedForall" ? binders(axiom) : [];
     if (
       sets.length === 0 ||

@@ -1,4 +1,4 @@
-/** The name of an obligation is LEMMA:ACTION. These words stand in it where it has no action. */
+/** The name of an obligation is LEMMA:ACTION. These words replace the action if it has none. */
 
 /** In place of a lemma or an action: every expression of the other one has a value. */
 export const DEFINED = "defined";

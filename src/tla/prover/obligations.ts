@@ -44,7 +44,7 @@ export function* obligationsOf(
   const invariant = [...types, ...lemmas];
   const known = new Map<string, readonly Term[]>();
   const assumed: Term[] = [];
-  // Only what is known by now can be used, so no consequence rests on itself.
+  // Only what is already proved can be used, so no consequence depends on itself.
   const using = (names: readonly string[] = []) => [
     ...assumed,
     ...[...new Set([...types, ...names])].flatMap((name) => known.get(name) ?? []),
@@ -57,7 +57,7 @@ export function* obligationsOf(
     arms: readonly string[] = [],
   ) {
     if (only.test(`${lemma}:${action}`))
-      yield { lemma, action, arms, given, goals: open(given, goal) };
+      yield { lemma, action, arms, given, goals: remainingGoals(given, goal) };
   }
 
   for (const assumption of translator.constants.assumptions) {
@@ -131,7 +131,7 @@ function keyOf(f: Term): string {
   return key;
 }
 
-function open(given: readonly Term[], goal: Term): Term[] {
+function remainingGoals(given: readonly Term[], goal: Term): Term[] {
   const goals = new Map(clauses(goal).map((each) => [keyOf(each), each]));
   for (const each of given) goals.delete(keyOf(each));
   return [...goals.values()];
@@ -153,10 +153,10 @@ function induction(translator: Translator, name: string) {
   return { smaller, claim: one.body };
 }
 
-type Some<T> = [T, ...T[]];
+type NonEmpty<T> = [T, ...T[]];
 
-function grouped<T>(all: readonly T[], key: (each: T) => string): Map<string, Some<T>> {
-  const groups = new Map<string, Some<T>>();
+function grouped<T>(all: readonly T[], key: (each: T) => string): Map<string, NonEmpty<T>> {
+  const groups = new Map<string, NonEmpty<T>>();
   for (const each of all) {
     const group = groups.get(key(each));
     if (group === undefined) groups.set(key(each), [each]);
@@ -166,7 +166,7 @@ function grouped<T>(all: readonly T[], key: (each: T) => string): Map<string, So
 }
 
 /** The disjunction of the guards, with what they share in front. */
-function anyGuard(branches: Some<Branch>): Term {
+function anyGuard(branches: NonEmpty<Branch>): Term {
   const guards = branches.map(({ guard }) => conjuncts(guard));
   const shared = conjuncts(branches[0].guard).filter((f) =>
     guards.every((each) => each.includes(f)),
@@ -177,7 +177,7 @@ function anyGuard(branches: Some<Branch>): Term {
   );
 }
 
-function commonArms([{ arms }, ...others]: Some<Branch>): readonly string[] {
+function commonArms([{ arms }, ...others]: NonEmpty<Branch>): readonly string[] {
   const end = arms.findIndex((arm, k) => others.some((other) => other.arms[k] !== arm));
   return end < 0 ? arms : arms.slice(0, end);
 }

@@ -1,6 +1,6 @@
 /** What a proof module claims, in which order, and what each claim may use. */
 import { subexpressions } from "../compiler/tree.ts";
-import { bodyOf, isOfProof, operands, type Phrase, refuse, type Syntax } from "./syntax.ts";
+import { bodyOf, isInProof, operands, refuse, type ScopedExpr, type Syntax } from "./syntax.ts";
 import { commonPremise, type Premise, readTheorem, requireProved } from "./theorems.ts";
 
 /** The hint for `\A k \in Nat : P(k)` that gives P of all smaller numbers. */
@@ -89,20 +89,20 @@ export function isAboutStep(syntax: Syntax, stage: string): boolean {
   return syntax.byName.has(`${stage}Rank`);
 }
 
-function nameOf(syntax: Syntax, item: Phrase): string {
+function nameOf(syntax: Syntax, item: ScopedExpr): string {
   if (item.e.kind === "string") return item.e.value;
   const definition = syntax.named(item);
   if (definition?.parameters.length === 0) return definition.name;
   return refuse("A list of a proof must hold only names without arguments", item.e.place);
 }
 
-/** A misspelled XBy or NoteX would be ignored in silence. */
+/** A misspelled XBy or NoteX would be silently ignored. */
 function refuseStrayNames(syntax: Syntax): void {
   for (const definition of syntax.byName.values()) {
     const { name, parameters, place } = definition;
     const hinted = parameters.length === 0 ? /^(.+?)(?:Also)?By$/.exec(name) : null;
     const subject = (hinted ?? /^(?:Also)?Note([A-Z].*?)(?:Instead)?$/.exec(name))?.[1];
-    if (subject === undefined || !isOfProof(definition) || syntax.byName.has(subject)) continue;
+    if (subject === undefined || !isInProof(definition) || syntax.byName.has(subject)) continue;
     refuse(`${name} is about ${subject}, which is not defined`, place);
   }
 }
@@ -110,22 +110,22 @@ function refuseStrayNames(syntax: Syntax): void {
 /** A proof may replace its definitions, and its variables keep their values: the spec must use neither. */
 function refuseProofInSpec({ tree }: Syntax): void {
   for (const definition of tree.definitions.values()) {
-    if (isOfProof(definition)) continue;
+    if (isInProof(definition)) continue;
     for (const e of subexpressions(definition.body)) {
       if (e.kind !== "apply" || e.operator.kind === "builtin") continue;
       const used = tree.definitions.get(e.operator.id) ?? tree.declarations.get(e.operator.id);
-      if (used === undefined || !isOfProof(used)) continue;
+      if (used === undefined || !isInProof(used)) continue;
       refuse(`The spec uses ${used.name} of a proof module: rename ${used.place.module}`, e.place);
     }
   }
 }
 
 /** A proof must not add a guard of its own to the spec. */
-function requireSpec(syntax: Syntax, phrase: Phrase): void {
-  const definition = syntax.named(phrase);
-  if (syntax.operator(phrase) === "\\land") {
-    for (const each of operands(phrase)) requireSpec(syntax, each);
-  } else if (definition?.parameters.length !== 0 || isOfProof(definition)) {
-    refuse("ProofInit and ProofNext must only name definitions of the spec", phrase.e.place);
+function requireSpec(syntax: Syntax, expr: ScopedExpr): void {
+  const definition = syntax.named(expr);
+  if (syntax.operator(expr) === "\\land") {
+    for (const each of operands(expr)) requireSpec(syntax, each);
+  } else if (definition?.parameters.length !== 0 || isInProof(definition)) {
+    refuse("ProofInit and ProofNext must only name definitions of the spec", expr.e.place);
   }
 }

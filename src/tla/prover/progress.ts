@@ -16,12 +16,12 @@
  * from which on the stage holds for all of them.
  */
 import { type Branch, branchesOfAction, enabled } from "./branches.ts";
-import { quietly, withNeeds } from "./definedness.ts";
+import { withNeeds, withoutNeeds } from "./definedness.ts";
 import { fairActionFor, luckFor } from "./fairness.ts";
 import { DEFINED, ENABLED, FAIR, FOLLOWS, REACHED, START, STUTTERS } from "./kinds.ts";
 import { isAboutStep, type Outline } from "./outline.ts";
 import type { State, States } from "./states.ts";
-import { bind, bodyOf, type Phrase, refuse } from "./syntax.ts";
+import { bind, bodyOf, refuse, type ScopedExpr } from "./syntax.ts";
 import { and, clauses, forall, implies, int, le, not, type Term, variable } from "./terms.ts";
 import type { Premise } from "./theorems.ts";
 import type { Translator } from "./translator.ts";
@@ -35,7 +35,7 @@ interface Claim {
   readonly arms?: readonly string[];
 }
 
-/** The types, and what the proof of safety gives by these names, in the present state. */
+/** The types and the named safety lemmas, in the current state. */
 type Safety = (names?: readonly string[]) => readonly Term[];
 
 /** A stage, for any values of its parameters. */
@@ -44,11 +44,11 @@ interface Stage {
   readonly servers: readonly Term[];
   /** The types, and that the parameters are in StageServers. */
   readonly types: readonly Term[];
-  /** With that, what its hints say of the present state. */
+  /** The same, plus what its hints say about the current state. */
   readonly given: readonly Term[];
 }
 
-/** What must be proved of `Kept` and `Stages`. `only` saves the work for steps that it leaves out. */
+/** The obligations for `Kept` and `Stages`. Steps that `only` leaves out are not translated. */
 export function* progressClaims(
   translator: Translator,
   outline: Outline,
@@ -180,7 +180,7 @@ class Progress {
     const waiting = [...given, not(holds)];
     const isDefined = and(...helping.flatMap(({ needs }) => needs));
     yield { lemma, action: DEFINED, given: waiting, goal: isDefined };
-    const isEnabled = quietly(() => enabled(translator, action, this.#now));
+    const isEnabled = withoutNeeds(() => enabled(translator, action, this.#now));
     yield { lemma, action: ENABLED, given: waiting, goal: isEnabled };
     for (const branch of helping) yield ofStep(REACHED, [not(holds)], branch);
   }
@@ -199,7 +199,7 @@ class Progress {
     return this.#outline.stages.includes(name) && isAboutStep(this.#translator.syntax, name);
   }
 
-  /** What the hints say of the present state. */
+  /** What the hints say about the current state. */
   #before(lemma: string): Term[] {
     const ofStates = this.#laterHints(lemma).filter((name) => !this.#isAboutStep(name));
     return [
@@ -217,7 +217,7 @@ class Progress {
 
   #forAll(name: string, states: States): readonly Term[] {
     const { servers, range } = this.#parameters(name);
-    const f = quietly(() => this.#truth(name, servers, states));
+    const f = withoutNeeds(() => this.#truth(name, servers, states));
     return clauses(forall(servers, implies(and(...range), f)));
   }
 
@@ -232,7 +232,7 @@ class Progress {
     return this.#translator.truth(this.#body(name, servers), states);
   }
 
-  #body(name: string, servers: readonly Term[]): Phrase {
+  #body(name: string, servers: readonly Term[]): ScopedExpr {
     const definition = this.#translator.syntax.definition(name);
     const { parameters, place } = definition;
     if (parameters.length !== servers.length) {

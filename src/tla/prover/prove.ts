@@ -1,8 +1,8 @@
 /**
- * The prover's front door. A proof is a TLA+ module with theorems (theorems.ts) and an inductive
- * invariant (outline.ts), and for liveness also with stages (progress.ts). Its expressions
+ * The prover's main file. A proof is a TLA+ module with theorems (theorems.ts), an inductive
+ * invariant (outline.ts), and for liveness also stages (progress.ts). Its expressions
  * (translator.ts) and the spec's actions (branches.ts) become first-order obligations
- * (obligations.ts), which z3 proves (discharge.ts) and cvc5 can confirm (second-solver.ts).
+ * (obligations.ts). z3 proves them (discharge.ts), and cvc5 can confirm them (second-solver.ts).
  */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -18,7 +18,7 @@ import { type Obligation, obligationsOf, vacuityOf } from "./obligations.ts";
 import { type Outline, outlineOf, usedAxioms } from "./outline.ts";
 import { scriptOf } from "./script.ts";
 import { confirmsAxiom } from "./second-solver.ts";
-import { isOfProof, type ProofTree, refuse, Syntax } from "./syntax.ts";
+import { isInProof, type ProofTree, refuse, Syntax } from "./syntax.ts";
 import { digest } from "./terms.ts";
 import { Translator } from "./translator.ts";
 
@@ -30,12 +30,16 @@ export function proofNames(): string[] {
   return files.flatMap((file) => /^(\w+)Proof\.tla$/.exec(file)?.[1] ?? []).sort();
 }
 
-/** The file of one of them. */
+/** The file of a proof in spec/proofs. */
 export function proofFile(name: string): string {
   return join(SPEC, "proofs", `${name}Proof.tla`);
 }
 
-/** Has SANY read a proof module. @throws ParseError */
+/**
+ * Parses a proof module with SANY.
+ *
+ * @throws ParseError
+ */
 export async function readProof(
   file: string,
   sany: { jar: string; java: string },
@@ -79,10 +83,13 @@ export async function prove(tree: ProofTree, options: ProveOptions): Promise<Pro
   const { forgotten, only, cvc5 } = options;
   const syntax = new Syntax(tree, forgotten);
   const outline = outlineOf(syntax);
-  const of = (each: Syntax) => obligationsOf(new Translator(each), outline, only);
+  const obligationsFor = (each: Syntax) => obligationsOf(new Translator(each), outline, only);
   const outcomes = await (forgotten === undefined
-    ? discharge(of(syntax), options)
-    : discharge(changedFirst(of(syntax), of(new Syntax(tree))), { ...options, stopsEarly: true }));
+    ? discharge(obligationsFor(syntax), options)
+    : discharge(changedFirst(obligationsFor(syntax), obligationsFor(new Syntax(tree))), {
+        ...options,
+        stopsEarly: true,
+      }));
   const { types, lemmas, consequences, steps } = outline;
   const claims = [...types, ...lemmas, ...consequences, ...steps];
   const axioms = usedAxioms(outline);
@@ -91,7 +98,7 @@ export async function prove(tree: ProofTree, options: ProveOptions): Promise<Pro
   if (only === undefined && provedBy(null).length === 0)
     await refuseVacuous(syntax, outline, options);
   return {
-    theorems: claims.filter((name) => !isOfProof(syntax.definition(name))),
+    theorems: claims.filter((name) => !isInProof(syntax.definition(name))),
     axioms,
     obligations: outcomes.length,
     provedByZ3: provedBy("z3").length,

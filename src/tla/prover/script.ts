@@ -66,7 +66,7 @@ function subterms(term: Term, found = new Set<Term>()): Set<Term> {
   return found.add(term);
 }
 
-/** Without arithmetic, which z3 cannot match. */
+/** Whether a term has no arithmetic, which z3 cannot match. */
 function isPlain(term: Term): boolean {
   return term.op.startsWith("?") || (term.facts !== undefined && term.args.every(isPlain));
 }

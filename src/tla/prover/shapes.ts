@@ -2,8 +2,15 @@
  * How a variable is made of uninterpreted symbols. A proof gives each variable a set, and the shape
  * is read from it. That set is not trusted: every assignment is checked against the shape.
  */
-import { need, quietly } from "./definedness.ts";
-import { binders, operand, operands, type Phrase, placed, type Syntax } from "./syntax.ts";
+import { need, withoutNeeds } from "./definedness.ts";
+import {
+  binders,
+  operand,
+  operands,
+  type ScopedExpr,
+  type Syntax,
+  withLocation,
+} from "./syntax.ts";
 import {
   call,
   digest,
@@ -44,10 +51,10 @@ const SORTS = new Map([
 ]);
 
 /** A shape that every element of the set has. */
-export function shapeOf(syntax: Syntax, set: Phrase): Shape {
+export function shapeOf(syntax: Syntax, set: ScopedExpr): Shape {
   const top = syntax.resolved(set);
   const inner = (position: number) => shapeOf(syntax, operand(top, position));
-  return placed(top.e.place, (): Shape => {
+  return withLocation(top.e.place, (): Shape => {
     const sort = SORTS.get(nameOf(syntax, top));
     if (sort !== undefined) return { kind: "term", sort };
     switch (syntax.operator(top)) {
@@ -88,16 +95,16 @@ export function shapeOf(syntax: Syntax, set: Phrase): Shape {
 }
 
 /** A shape that every subset of the set has. */
-export function shapeOfSubsets(syntax: Syntax, set: Phrase): Shape {
+export function shapeOfSubsets(syntax: Syntax, set: ScopedExpr): Shape {
   if (nameOf(syntax, set) === "Server") return { kind: "servers" };
   return { kind: "set", of: shapeOf(syntax, set) };
 }
 
-function nameOf(syntax: Syntax, phrase: Phrase): string {
-  return syntax.declared(phrase)?.name ?? syntax.operator(syntax.resolved(phrase)) ?? "";
+function nameOf(syntax: Syntax, expr: ScopedExpr): string {
+  return syntax.declared(expr)?.name ?? syntax.operator(syntax.resolved(expr)) ?? "";
 }
 
-function shapeOfElement(syntax: Syntax, element: Phrase): Shape {
+function shapeOfElement(syntax: Syntax, element: ScopedExpr): Shape {
   const { kind } = syntax.resolved(element).e;
   const name = nameOf(syntax, element);
   if (kind === "string") return { kind: "term", sort: "Str" };
@@ -177,13 +184,13 @@ export function fitted(value: Value, shape: Shape, name: string): Value {
     const s = as("set", value);
     const element = (x: Value) => fitted(x, shape.of, name);
     V.needForEach(s, element);
-    return V.set(s.has, V.image(s, (x) => quietly(() => element(x))).parts);
+    return V.set(s.has, V.image(s, (x) => withoutNeeds(() => element(x))).parts);
   }
   const f = as(shape.kind, value);
   const at = (x: Value) => fitted(f.at(as("term", x)), shape.of, name);
   if (shape.kind === "function") V.sameDomain(as("function", f), { domain: DOMAINS[shape.domain] });
   V.needForEach(f.kind === "function" ? f.domain : V.interval(int(1), f.length), at);
-  return { ...f, at: (x) => quietly(() => at(x)) };
+  return { ...f, at: (x) => withoutNeeds(() => at(x)) };
 }
 
 function fittedRecord(value: V.RecordValue, shapes: readonly FieldShape[], path: string): Value {

@@ -52,12 +52,12 @@ export class Solver {
     const child = spawn(program, args);
     this.#child = child;
     this.#ended = new Promise((resolve) => child.on("close", () => resolve()));
-    const complain = (text: unknown) => {
+    const recordError = (text: unknown) => {
       this.#errors = `${this.#errors}${text}\n`.slice(-500);
     };
-    child.on("error", complain);
-    child.stdin.on("error", complain);
-    child.stderr.on("data", complain);
+    child.on("error", recordError);
+    child.stdin.on("error", recordError);
+    child.stderr.on("data", recordError);
     child.stdout.on("data", (data) => {
       this.#output += data;
       if (/END"?\)?\r?\n/.test(this.#output)) this.#onAnswer();
@@ -90,9 +90,9 @@ export class Solver {
     if (verdict !== undefined) {
       return { isRefuted: verdict === "unsat", steps: Number(after) - Number(before) };
     }
-    const said = `${this.#output.slice(0, 500)}${this.#errors}`.trim() || "no output";
+    const output = `${this.#output.slice(0, 500)}${this.#errors}`.trim() || "no output";
     throw new EnvironmentError(
-      `z3 gave no verdict (${said}). Check that ${this.#child.spawnargs.join(" ")} starts z3.`,
+      `z3 gave no verdict (${output}). Check that ${this.#child.spawnargs.join(" ")} starts z3.`,
     );
   }
 

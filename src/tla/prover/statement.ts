@@ -6,7 +6,7 @@ import { specFile } from "../setup/spec-folders.ts";
 import { outlineOf, usedAxioms } from "./outline.ts";
 import { bodyOf, type ProofTree, Syntax } from "./syntax.ts";
 
-/** A formula, as it stands in a module. */
+/** A formula, quoted from its module. */
 export interface Quotation {
   readonly name: string | null;
   readonly module: string;

@@ -1,6 +1,6 @@
 /** The states in which an expression has a value. */
 import type { Shape } from "./shapes.ts";
-import type { Phrase, Syntax } from "./syntax.ts";
+import type { ScopedExpr, Syntax } from "./syntax.ts";
 import type { Term } from "./terms.ts";
 import type { Value } from "./values.ts";
 
@@ -13,13 +13,16 @@ export interface States {
   readonly isPrimed?: boolean;
 }
 
-/** What actions need of the translator. It in turn needs actions, for ENABLED. */
+/**
+ * The part of the translator that actions use. It is an interface because the translator also uses
+ * actions, for ENABLED.
+ */
 export interface Expressions {
   readonly syntax: Syntax;
   readonly shapes: ReadonlyMap<string, Shape>;
   readonly state: State;
   readonly ghosts: ReadonlySet<string>;
-  truth(phrase: Phrase, states: States): Term;
-  value(phrase: Phrase, states: States): Value;
-  unfold(phrase: Phrase): Phrase | undefined;
+  truth(expr: ScopedExpr, states: States): Term;
+  value(expr: ScopedExpr, states: States): Value;
+  unfold(expr: ScopedExpr): ScopedExpr | undefined;
 }

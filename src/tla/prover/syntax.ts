@@ -15,10 +15,12 @@ import type { Value } from "./values.ts";
 
 export type Name = Id | "@" | "@'";
 
-/** An expression, with what its names stand for. An argument is a phrase too, as in TLA+. */
-export interface Phrase {
+/**
+ * An expression together with the bindings of its names. An argument is bound by name, as in TLA+.
+ */
+export interface ScopedExpr {
   readonly e: Argument;
-  readonly names: ReadonlyMap<Name, Phrase | Value>;
+  readonly names: ReadonlyMap<Name, ScopedExpr | Value>;
   /** The definition whose body it is. */
   readonly of?: Definition;
 }
@@ -28,8 +30,8 @@ export function refuse(problem: string, place: SourceLocation): never {
   throw new RefusedError(`${problem} (${showLocation(place)}).`);
 }
 
-/** Runs a translation. What it does not cover is refused with this place. */
-export function placed<T>(place: SourceLocation, run: () => T): T {
+/** Runs a translation, and refuses an unsupported construct with this location. */
+export function withLocation<T>(place: SourceLocation, run: () => T): T {
   try {
     return run();
   } catch (error) {
@@ -38,36 +40,40 @@ export function placed<T>(place: SourceLocation, run: () => T): T {
   }
 }
 
-/** Whether it stands in a module of the proof, and not of the spec. */
-export function isOfProof({ place }: { readonly place: SourceLocation }): boolean {
+/** Whether it is in a module of the proof, and not of the spec. */
+export function isInProof({ place }: { readonly place: SourceLocation }): boolean {
   return /(Proof|Lemmas)$/.test(place.module);
 }
 
 /** The operands of an application. */
-export function operands({ e, names }: Phrase): Phrase[] {
+export function operands({ e, names }: ScopedExpr): ScopedExpr[] {
   return e.kind === "apply" ? e.operands.map((each) => ({ e: each, names })) : [];
 }
 
-/** One of them, from 0. */
-export function operand(phrase: Phrase, position: number): Phrase {
-  return operands(phrase)[position] ?? uncovered("an operator without its operand");
+/** One operand, from 0. */
+export function operand(expr: ScopedExpr, position: number): ScopedExpr {
+  return operands(expr)[position] ?? uncovered("an operator without its operand");
 }
 
 /** The variables that a quantifier binds, each with its set. */
-export function binders({ e, names }: Phrase): { id: Id; domain: Phrase }[] {
+export function binders({ e, names }: ScopedExpr): { id: Id; domain: ScopedExpr }[] {
   return (e.kind === "apply" ? e.bounds : []).flatMap(({ parameters, domain, isTuple }) => {
     if (isTuple || domain === null) return uncovered("a bound tuple, or a variable without a set");
     return parameters.map((id) => ({ id, domain: { e: domain, names } }));
   });
 }
 
-/** The phrase where a bound variable has a value. */
-export function bind({ e, names }: Phrase, id: Name, value: Value): Phrase {
+/** The expression with a value for a bound variable. */
+export function bind({ e, names }: ScopedExpr, id: Name, value: Value): ScopedExpr {
   return { e, names: new Map(names).set(id, value) };
 }
 
 /** The body of a definition, applied to arguments. A LET sees the names around it, except `@`. */
-export function bodyOf(of: Definition, args: readonly Phrase[] = [], around?: Phrase): Phrase {
+export function bodyOf(
+  of: Definition,
+  args: readonly ScopedExpr[] = [],
+  around?: ScopedExpr,
+): ScopedExpr {
   if (of.isRecursive) refuse(`The prover does not cover the recursion of ${of.name}`, of.place);
   if (of.parameters.length !== args.length) {
     refuse(`${of.name} must have ${args.length} parameters`, of.place);
@@ -75,7 +81,7 @@ export function bodyOf(of: Definition, args: readonly Phrase[] = [], around?: Ph
   const names = new Map(around?.names);
   names.delete("@");
   names.delete("@'");
-  for (const [k, id] of of.parameters.entries()) names.set(id, args[k] as Phrase);
+  for (const [k, id] of of.parameters.entries()) names.set(id, args[k] as ScopedExpr);
   return { e: of.body, names, of };
 }
 
@@ -95,9 +101,9 @@ export class Syntax {
     this.tree = tree;
     this.byName = definitionsByName(tree);
     for (const [name, instead] of this.byName) {
-      if (!isOfProof(instead) || !name.endsWith("Instead")) continue;
+      if (!isInProof(instead) || !name.endsWith("Instead")) continue;
       const replaced = this.byName.get(name.slice(0, -"Instead".length));
-      if (replaced === undefined || !isOfProof(replaced)) {
+      if (replaced === undefined || !isInProof(replaced)) {
         refuse(`${name} must replace a definition of a proof module`, instead.place);
       }
       this.#replacements.set(replaced.id, instead);
@@ -113,59 +119,59 @@ export class Syntax {
     throw new RefusedError(`${this.tree.rootModule}.tla must define ${name}: see docs/proof.md.`);
   }
 
-  /** The definition that the phrase names. */
-  named({ e }: Phrase): Definition | undefined {
+  /** The definition that the expression names. */
+  named({ e }: ScopedExpr): Definition | undefined {
     if (e.kind !== "apply" || e.operator.kind !== "definition") return undefined;
     return this.tree.definitions.get(e.operator.id);
   }
 
-  /** The constant or variable that the phrase stands for. */
-  declared(phrase: Phrase): Declaration | undefined {
-    const { e } = this.resolved(phrase);
+  /** The constant or variable that the expression stands for. */
+  declared(expr: ScopedExpr): Declaration | undefined {
+    const { e } = this.resolved(expr);
     if (e.kind !== "apply" || e.operator.kind !== "declaration") return undefined;
     return this.tree.declarations.get(e.operator.id);
   }
 
-  /** The name of the built-in or standard operator that the phrase applies. */
-  operator(phrase: Phrase): string | undefined {
-    const { e } = phrase;
+  /** The name of the built-in or standard operator that the expression applies. */
+  operator(expr: ScopedExpr): string | undefined {
+    const { e } = expr;
     if (e.kind === "apply" && e.operator.kind === "builtin") {
       return JUNCTIONS[e.operator.name] ?? e.operator.name;
     }
-    const definition = this.named(phrase);
+    const definition = this.named(expr);
     if (definition === undefined) return undefined;
-    // An INSTANCE gives a definition a new place, but its body stays where it is.
+    // An INSTANCE gives a definition a new location, but its body keeps the original one.
     const isStandard = standardOperator({ ...definition, place: definition.body.place }) !== null;
     return isStandard ? definition.name.replace(/^.*!/, "") : undefined;
   }
 
-  /** What a LET, an INSTANCE, a parameter or a defined name stands for. */
-  unfold(phrase: Phrase): Phrase | undefined {
-    const { e, names } = phrase;
+  /**
+   * Replaces a LET, an INSTANCE, a parameter or a defined name by what it stands for, one level deep.
+   *
+   * @returns undefined if there is nothing to replace: for a literal, a built-in or standard
+   * operator, a variable or constant, and a name that is bound to a value
+   */
+  unfold(expr: ScopedExpr): ScopedExpr | undefined {
+    const { e, names } = expr;
     if (e.kind === "let") return { e: e.body, names };
     if (e.kind === "instantiated") {
       const inner = new Map(names);
       for (const each of e.substitutions) inner.set(each.declaration, { e: each.argument, names });
-      return { ...phrase, e: e.body, names: inner };
+      return { ...expr, e: e.body, names: inner };
     }
     if (e.kind !== "apply" || e.operator.kind === "builtin") return undefined;
-    const definition = this.named(phrase);
-    if (definition === undefined) {
-      const meant = names.get(e.operator.id);
-      if (meant === undefined || !("e" in meant)) return undefined;
-      if (meant.e.kind === "operator") {
-        refuse("The prover does not cover an operator as an argument", meant.e.place);
-      }
-      return meant;
-    }
-    if (this.operator(phrase) !== undefined) return undefined;
-    return bodyOf(this.#replacements.get(definition.id) ?? definition, operands(phrase), phrase);
+    const definition = this.named(expr);
+    if (definition === undefined) return boundArgument(names.get(e.operator.id));
+    const isStandard = this.operator(expr) !== undefined;
+    if (isStandard) return undefined;
+    const replacement = this.#replacements.get(definition.id);
+    return bodyOf(replacement ?? definition, operands(expr), expr);
   }
 
-  /** The phrase, unfolded until an operator, a declared name or a literal stands at its top. */
-  resolved(phrase: Phrase): Phrase {
-    const inner = this.unfold(phrase);
-    return inner === undefined ? phrase : this.resolved(inner);
+  /** Unfolds an expression until its top is an operator, a declared name or a literal. */
+  resolved(expr: ScopedExpr): ScopedExpr {
+    const inner = this.unfold(expr);
+    return inner === undefined ? expr : this.resolved(inner);
   }
 
   /** The name of a bound variable. */
@@ -173,13 +179,13 @@ export class Syntax {
     return this.tree.parameters.get(id)?.name ?? "";
   }
 
-  /** Whether the phrase stands in a module that an INSTANCE has brought. */
-  isInstantiated({ names }: Phrase): boolean {
+  /** Whether the expression is inside an instantiated module. */
+  isInstantiated({ names }: ScopedExpr): boolean {
     return [...names.keys()].some((id) => typeof id === "number" && this.tree.declarations.has(id));
   }
 
-  /** Whether both stand for the same piece of text, with the same meaning of all its names. */
-  isSame(one: Phrase, other: Phrase): boolean {
+  /** Whether both resolve to the same node of the tree, with the same bindings. */
+  isSame(one: ScopedExpr, other: ScopedExpr): boolean {
     const [a, b] = [this.resolved(one), this.resolved(other)];
     if (a.e !== b.e || a.names.size !== b.names.size) return false;
     return [...a.names].every(([name, x]) => {
@@ -188,29 +194,38 @@ export class Syntax {
     });
   }
 
-  /** The operands of the phrase, if it stands for an application of this operator. */
-  match(operator: string, phrase: Phrase | undefined): Phrase[] {
-    const top = phrase && this.resolved(phrase);
+  /** The operands of the expression, if it stands for an application of this operator. */
+  match(operator: string, expr: ScopedExpr | undefined): ScopedExpr[] {
+    const top = expr && this.resolved(expr);
     return top !== undefined && this.operator(top) === operator ? operands(top) : [];
   }
 
   /** The variables of a subscript such as `<<x, y>>`, or of the whole spec. */
-  variablesOf(subscript?: Phrase): string[] {
+  variablesOf(subscript?: ScopedExpr): string[] {
     const declared =
       subscript === undefined
         ? this.tree.rootDeclarations.map((id) => this.tree.declarations.get(id))
         : this.flattened("$Tuple", subscript).map((each) => this.declared(each));
     return declared.flatMap((each) =>
-      each?.kind === "variable" && !isOfProof(each) ? [each.name] : [],
+      each?.kind === "variable" && !isInProof(each) ? [each.name] : [],
     );
   }
 
   /** The operands of nested applications of one operator, such as the conjuncts of a formula. */
-  flattened(operator: string, phrase: Phrase): Phrase[] {
-    const top = this.resolved(phrase);
-    if (this.operator(top) !== operator) return [phrase];
+  flattened(operator: string, expr: ScopedExpr): ScopedExpr[] {
+    const top = this.resolved(expr);
+    if (this.operator(top) !== operator) return [expr];
     return operands(top).flatMap((each) => this.flattened(operator, each));
   }
+}
+
+/** The argument that a parameter or a substituted declaration is bound to. Undefined for a value. */
+function boundArgument(binding: ScopedExpr | Value | undefined): ScopedExpr | undefined {
+  if (binding === undefined || !("e" in binding)) return undefined;
+  if (binding.e.kind === "operator") {
+    refuse("The prover does not cover an operator as an argument", binding.e.place);
+  }
+  return binding;
 }
 
 const JUNCTIONS: Readonly<Record<string, string>> = { $ConjList: "\\land", $DisjList: "\\lor" };

@@ -23,7 +23,7 @@ export interface Term {
   readonly meaning?: { readonly bound: readonly Term[]; readonly body: Term };
 }
 
-/** The translation does not cover something. The caller that knows the place adds it. */
+/** The translation does not support a construct. `withLocation` adds the location. */
 export class Uncovered extends Error {}
 
 /** Throws `Uncovered`. */
@@ -84,7 +84,9 @@ export function string(literal: string): Term {
 
 function junction(op: string, unit: Term, zero: Term) {
   return (...all: readonly Term[]): Term => {
-    const flat = all.flatMap((each) => (each.op === op ? each.args : each === unit ? [] : [each]));
+    const flat = all
+      .filter((each) => each !== unit)
+      .flatMap((each) => (each.op === op ? each.args : [each]));
     if (flat.includes(zero)) return zero;
     const args = flat.filter((each, k) => flat.findIndex(({ text }) => text === each.text) === k);
     return args.length > 1 ? apply(op, "Bool", ...args) : (args[0] ?? unit);

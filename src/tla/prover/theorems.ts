@@ -9,7 +9,7 @@
  */
 import type { Theorem } from "../compiler/read.ts";
 import { subexpressions } from "../compiler/tree.ts";
-import { bodyOf, isOfProof, type Phrase, refuse, type Syntax } from "./syntax.ts";
+import { bodyOf, isInProof, refuse, type ScopedExpr, type Syntax } from "./syntax.ts";
 
 /** The list that must have a claim, by the temporal operators in front of the claim. */
 const LISTS = {
@@ -22,17 +22,17 @@ const LISTS = {
 type Form = keyof typeof LISTS;
 
 export interface ReadTheorem {
-  readonly hypotheses: Phrase;
-  readonly conclusions: readonly { readonly form: Form; readonly claim: Phrase }[];
+  readonly hypotheses: ScopedExpr;
+  readonly conclusions: readonly { readonly form: Form; readonly claim: ScopedExpr }[];
 }
 
 /** What a theorem about liveness assumes. */
 export interface Premise {
   /** From `<>(start /\ [][next]_v)`. */
-  readonly start: readonly Phrase[];
-  readonly next: Phrase;
+  readonly start: readonly ScopedExpr[];
+  readonly next: ScopedExpr;
   /** All conjuncts of the hypotheses. */
-  readonly conjuncts: readonly Phrase[];
+  readonly conjuncts: readonly ScopedExpr[];
 }
 
 /** Splits a theorem. @throws RefusedError unless its hypotheses include the spec that is proved */
@@ -43,11 +43,11 @@ export function readTheorem(syntax: Syntax, { body }: Theorem): ReadTheorem {
     refuse("A theorem must have the form Spec => ...", body.place);
   }
   const conjuncts = syntax.flattened("\\land", hypotheses);
-  const includes = (all: readonly Phrase[], root: string) =>
+  const includes = (all: readonly ScopedExpr[], root: string) =>
     syntax
       .flattened("\\land", bodyOf(syntax.definition(root)))
       .every((part) => all.some((each) => syntax.isSame(each, part)));
-  const isNext = (each: Phrase) => {
+  const isNext = (each: ScopedExpr) => {
     const action = everyStepOf(syntax, each);
     return action !== undefined && includes(syntax.flattened("\\land", action), "ProofNext");
   };
@@ -62,28 +62,31 @@ export function readTheorem(syntax: Syntax, { body }: Theorem): ReadTheorem {
 }
 
 /** The ghosts have no value in the spec, and a proof may replace its own definitions. */
-function refuseProofIn({ tree }: Syntax, formula: Phrase): void {
+function refuseProofIn({ tree }: Syntax, formula: ScopedExpr): void {
   for (const e of subexpressions(formula.e)) {
     if (!("operator" in e) || e.operator.kind === "builtin") continue;
     const used = tree.definitions.get(e.operator.id) ?? tree.declarations.get(e.operator.id);
-    if (used === undefined || !isOfProof(used)) continue;
-    refuse(`A theorem must use only names of the spec, and ${used.name} is of the proof`, e.place);
+    if (used === undefined || !isInProof(used)) continue;
+    refuse(
+      `A theorem must use only names of the spec, and ${used.name} belongs to the proof`,
+      e.place,
+    );
   }
 }
 
 /** Whether a subscript lists every variable of the spec. */
-export function isWholeState(syntax: Syntax, subscript: Phrase): boolean {
+export function isWholeState(syntax: Syntax, subscript: ScopedExpr): boolean {
   const listed = syntax.variablesOf(subscript);
   return syntax.variablesOf().every((name) => listed.includes(name));
 }
 
 /** The action A of `[][A]_v`, if no variable can change in any other step. */
-function everyStepOf(syntax: Syntax, formula: Phrase): Phrase | undefined {
+function everyStepOf(syntax: Syntax, formula: ScopedExpr): ScopedExpr | undefined {
   const [action, subscript] = syntax.match("$SquareAct", syntax.match("[]", formula)[0]);
   return subscript !== undefined && isWholeState(syntax, subscript) ? action : undefined;
 }
 
-function conclusionOf(syntax: Syntax, formula: Phrase): ReadTheorem["conclusions"][number] {
+function conclusionOf(syntax: Syntax, formula: ScopedExpr): ReadTheorem["conclusions"][number] {
   const [later] = syntax.match("<>", formula);
   const [claim] = syntax.match("[]", later ?? formula);
   if (claim === undefined) {
@@ -122,15 +125,15 @@ export function requireProved(
 ): void {
   for (const { form, claim } of conclusions) {
     const listed = lists[form].map((name) => syntax.definition(name));
-    const check = (phrase: Phrase): void => {
-      const named = syntax.named(phrase);
-      const isPlain = named?.parameters.length === 0 && phrase.names.size === 0;
+    const check = (expr: ScopedExpr): void => {
+      const named = syntax.named(expr);
+      const isPlain = named?.parameters.length === 0 && expr.names.size === 0;
       if (isPlain && listed.includes(named)) return;
-      const inner = syntax.unfold(phrase);
-      const isConjunction = syntax.operator(phrase) === "\\land";
-      const parts = isConjunction ? syntax.match("\\land", phrase) : inner && [inner];
+      const inner = syntax.unfold(expr);
+      const isConjunction = syntax.operator(expr) === "\\land";
+      const parts = isConjunction ? syntax.match("\\land", expr) : inner && [inner];
       if (parts === undefined) {
-        const what = phrase.of?.name ?? "a part of this conclusion";
+        const what = expr.of?.name ?? "a part of this conclusion";
         refuse(`The theorem needs ${what} by its name in ${LISTS[form]}`, claim.e.place);
       }
       parts.forEach(check);

@@ -1,7 +1,7 @@
 /** From expressions of TLA+ to values made of terms. What is not listed here is refused. */
 import { enabled } from "./branches.ts";
 import { Constants } from "./constants.ts";
-import { need, quietly, under } from "./definedness.ts";
+import { need, under, withoutNeeds } from "./definedness.ts";
 import { atLeastZero, except, fieldName, STRICT, setOfRecords } from "./operators.ts";
 import { anyValue, type Shape, shapeOf } from "./shapes.ts";
 import type { Expressions, States } from "./states.ts";
@@ -9,14 +9,14 @@ import {
   bind,
   binders,
   bodyOf,
-  isOfProof,
+  isInProof,
   type Name,
   operand,
   operands,
-  type Phrase,
-  placed,
   refuse,
+  type ScopedExpr,
   type Syntax,
+  withLocation,
 } from "./syntax.ts";
 import {
   and,
@@ -64,7 +64,7 @@ export class Translator implements Expressions {
       const { name, place } = declared;
       const shape = this.shapes.get(name) ?? refuse(`Shapes must give a set to ${name}`, place);
       this.state.set(name, anyValue(shape, `v-${name}`));
-      if (isOfProof(declared)) this.ghosts.add(name);
+      if (isInProof(declared)) this.ghosts.add(name);
     }
   }
 
@@ -74,34 +74,39 @@ export class Translator implements Expressions {
   }
 
   /** The value of an expression that must be TRUE or FALSE. */
-  truth(phrase: Phrase, states: States): Term {
-    return placed(phrase.e.place, () => V.ofSort("Bool", this.#value(phrase, states)));
+  truth(expr: ScopedExpr, states: States): Term {
+    return withLocation(expr.e.place, () => V.ofSort("Bool", this.#value(expr, states)));
   }
 
   /** The value of an expression. */
-  value(phrase: Phrase, states: States): Value {
-    return placed(phrase.e.place, () => this.#value(phrase, states));
+  value(expr: ScopedExpr, states: States): Value {
+    return withLocation(expr.e.place, () => this.#value(expr, states));
   }
 
-  /** What a name stands for. A switch stays as it is, since its definition is only one of its values. */
-  unfold(phrase: Phrase): Phrase | undefined {
-    const { e, names } = phrase;
-    const named = this.syntax.named(phrase);
-    if (named !== undefined && this.constants.values.has(named.id)) return undefined;
-    // What the ASSUMEs say of a constant need not hold of what replaces it.
-    const replacesConstant =
-      e.kind === "instantiated" &&
-      e.substitutions.some(
-        ({ declaration, argument }) =>
-          this.constants.values.has(declaration) &&
-          this.syntax.declared({ e: argument, names })?.id !== declaration,
-      );
-    if (replacesConstant) uncovered("an INSTANCE that replaces a constant of the spec");
-    return this.syntax.unfold(phrase);
+  /**
+   * `Syntax.unfold`, except for a name to which `Constants` has given a value. A switch is such a
+   * name: its definition is only one of its two values.
+   */
+  unfold(expr: ScopedExpr): ScopedExpr | undefined {
+    const definition = this.syntax.named(expr);
+    if (definition !== undefined && this.constants.values.has(definition.id)) return undefined;
+    // What the ASSUMEs say about a constant need not hold for its replacement.
+    if (this.#replacesConstant(expr)) uncovered("an INSTANCE that replaces a constant of the spec");
+    return this.syntax.unfold(expr);
   }
 
-  #value(phrase: Phrase, states: States): Value {
-    const { e, names } = phrase;
+  /** Whether this is an INSTANCE that substitutes anything but the constant itself for a constant. */
+  #replacesConstant({ e, names }: ScopedExpr): boolean {
+    if (e.kind !== "instantiated") return false;
+    return e.substitutions.some(({ declaration, argument }) => {
+      if (!this.constants.values.has(declaration)) return false;
+      const substitute = this.syntax.declared({ e: argument, names });
+      return substitute?.id !== declaration;
+    });
+  }
+
+  #value(expr: ScopedExpr, states: States): Value {
+    const { e, names } = expr;
     if (e.kind === "number") return int(e.value);
     if (e.kind === "string") return string(e.value);
     if (e.kind === "unsupported") return uncovered(e.what);
@@ -113,52 +118,48 @@ export class Translator implements Expressions {
       const known = names.get(e.operator.id) ?? this.constants.values.get(e.operator.id);
       if (known !== undefined && "kind" in known) return known;
     }
-    const inner = this.unfold(phrase);
+    const inner = this.unfold(expr);
     if (inner !== undefined) return this.value(inner, states);
-    const declared = this.syntax.declared(phrase);
-    if (declared === undefined) return this.#applied(phrase, states);
+    const declared = this.syntax.declared(expr);
+    if (declared === undefined) return this.#applied(expr, states);
     const { kind, name } = declared;
     if (kind === "constant") return uncovered(`${name} without ASSUME ${name} \\in ...`);
     return states.now?.get(name) ?? uncovered(`${name} where it has no value yet`);
   }
 
-  #applied(phrase: Phrase, states: States): Value {
-    const operator = this.syntax.operator(phrase) ?? uncovered("an operator as a value");
-    const value = (each: Phrase) => this.value(each, states);
-    const primed = (each: Phrase) => this.value(each, { now: states.next, isPrimed: true });
-    const given = (guard: Term, each: Phrase) =>
+  #applied(expr: ScopedExpr, states: States): Value {
+    const operator = this.syntax.operator(expr) ?? uncovered("an operator as a value");
+    const value = (each: ScopedExpr) => this.value(each, states);
+    const primed = (each: ScopedExpr) => this.value(each, { now: states.next, isPrimed: true });
+    const given = (guard: Term, each: ScopedExpr) =>
       guard === FALSE ? TRUE : under(guard, () => this.truth(each, states));
-    const all = operands(phrase);
+    const all = operands(expr);
     const pairs = () =>
       all.map((pair) => [fieldName(value(operand(pair, 0))), value(operand(pair, 1))] as const);
     const strict = STRICT[operator];
     if (strict !== undefined) return strict(...this.#withRecords(operator, all.map(value)));
     switch (operator) {
       case "'":
-        return primed(operand(phrase, 0));
+        return primed(operand(expr, 0));
       case "UNCHANGED": {
-        const parts = this.syntax.flattened("$Tuple", operand(phrase, 0));
+        const parts = this.syntax.flattened("$Tuple", operand(expr, 0));
         return and(...parts.map((each) => V.equal(primed(each), value(each))));
       }
       case "ENABLED":
         // An INSTANCE does not substitute for the primed variables under ENABLED.
-        if (this.syntax.isInstantiated(phrase)) uncovered("ENABLED in an INSTANCE");
+        if (this.syntax.isInstantiated(expr)) uncovered("ENABLED in an INSTANCE");
         if (states.isPrimed) uncovered("ENABLED under a prime");
-        return enabled(
-          this,
-          operand(phrase, 0),
-          states.now ?? uncovered("ENABLED without a state"),
-        );
+        return enabled(this, operand(expr, 0), states.now ?? uncovered("ENABLED without a state"));
       case "\\land":
         return all.reduce((f, each) => and(f, given(f, each)), TRUE);
       case "\\lor":
         return all.reduce((f, each) => or(f, given(not(f), each)), FALSE);
       case "=>": {
-        const premise = this.truth(operand(phrase, 0), states);
-        return implies(premise, given(premise, operand(phrase, 1)));
+        const premise = this.truth(operand(expr, 0), states);
+        return implies(premise, given(premise, operand(expr, 1)));
       }
       case "$IfThenElse":
-        return this.#conditional(phrase, states);
+        return this.#conditional(expr, states);
       case "$Case": {
         // CASE may take any arm whose guard holds, so exactly one must hold.
         let taken = FALSE;
@@ -177,32 +178,32 @@ export class Translator implements Expressions {
         return V.record(pairs());
       case "$SetOfRcds":
         return setOfRecords(pairs());
-      case "$Except":
-        return all
-          .slice(1)
-          .reduce(
-            (f, pair) =>
-              except(f, operands(operand(pair, 0)).map(value), (old) =>
-                this.value(bind(operand(pair, 1), atIn(states), old), states),
-              ),
-            this.constants.asRecord(value(operand(phrase, 0))),
-          );
+      case "$Except": {
+        let f = this.constants.asRecord(value(operand(expr, 0)));
+        for (const change of all.slice(1)) {
+          const path = operands(operand(change, 0)).map(value);
+          const newValue = (old: Value) =>
+            this.value(bind(operand(change, 1), atIn(states), old), states);
+          f = except(f, path, newValue);
+        }
+        return f;
+      }
       case "$BoundedForall":
       case "$BoundedExists": {
         const quantifier = operator === "$BoundedForall" ? V.every : V.some;
-        const nest = ([first, ...rest]: ReturnType<typeof binders>, body: Phrase): Term =>
+        const nest = ([first, ...rest]: ReturnType<typeof binders>, body: ScopedExpr): Term =>
           first === undefined
             ? this.truth(body, states)
             : quantifier(as("set", value(first.domain)), (x) =>
                 nest(rest, bind(body, first.id, x)),
               );
-        return nest(binders(phrase), operand(phrase, 0));
+        return nest(binders(expr), operand(expr, 0));
       }
       case "$BoundedChoose":
       case "$SubsetOf":
       case "$SetOfAll":
       case "$FcnConstructor":
-        return this.#comprehension(operator, phrase, states);
+        return this.#comprehension(operator, expr, states);
       default:
         return uncovered(operator.replace("$", ""));
     }
@@ -216,13 +217,13 @@ export class Translator implements Expressions {
     return values.map((each) => this.constants.asRecord(each));
   }
 
-  #conditional(phrase: Phrase, states: States): Value {
-    const condition = withoutQuantifier(this.truth(operand(phrase, 0), states));
+  #conditional(expr: ScopedExpr, states: States): Value {
+    const condition = withoutQuantifier(this.truth(operand(expr, 0), states));
     if (condition === TRUE || condition === FALSE) {
-      return this.value(operand(phrase, condition === TRUE ? 1 : 2), states);
+      return this.value(operand(expr, condition === TRUE ? 1 : 2), states);
     }
-    const a = under(condition, () => this.value(operand(phrase, 1), states));
-    const b = under(not(condition), () => this.value(operand(phrase, 2), states));
+    const a = under(condition, () => this.value(operand(expr, 1), states));
+    const b = under(not(condition), () => this.value(operand(expr, 2), states));
     if (a.kind !== "record" && b.kind !== "record") return V.choice(condition, a, b);
     return V.choice(
       condition,
@@ -231,11 +232,11 @@ export class Translator implements Expressions {
     );
   }
 
-  #comprehension(operator: string, phrase: Phrase, states: States): Value {
-    const [binder, second] = binders(phrase);
+  #comprehension(operator: string, expr: ScopedExpr, states: States): Value {
+    const [binder, second] = binders(expr);
     if (binder === undefined || second !== undefined) return uncovered("two bound variables here");
     const s = as("set", this.value(binder.domain, states));
-    const body = (x: Value) => this.value(bind(operand(phrase, 0), binder.id, x), states);
+    const body = (x: Value) => this.value(bind(operand(expr, 0), binder.id, x), states);
     if (operator === "$BoundedChoose") {
       // CHOOSE is covered where the greatest element, and no other, has the property.
       const chosen = V.greatest(s);
@@ -255,7 +256,7 @@ export class Translator implements Expressions {
       return chosen;
     }
     V.needForEach(s, body);
-    const at = (x: Value) => quietly(() => body(x));
+    const at = (x: Value) => withoutNeeds(() => body(x));
     if (operator === "$SubsetOf") return V.filter(s, (x) => V.ofSort("Bool", at(x)));
     if (operator === "$SetOfAll") return V.image(s, at);
     if (s.ends?.low.literal === 1) return V.sequence(atLeastZero(s.ends.high), at);
@@ -269,7 +270,7 @@ function withoutQuantifier(condition: Term): Term {
   return define("Bool", [], condition, (name, vars) => forall(vars, eq(name, condition), [[name]]));
 }
 
-/** The value of `@` belongs to the state in which its EXCEPT stands. */
+/** The value of `@` belongs to the state of its EXCEPT. */
 function atIn({ isPrimed }: States): Name {
   return isPrimed ? "@'" : "@";
 }

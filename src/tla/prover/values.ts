@@ -251,12 +251,12 @@ export function greatest(s: SetValue): Term {
   });
 }
 
-/** Whether the set has an element by its text, as `{0} \cup S` has. */
+/** Whether the set visibly has an element, as `{0} \cup S` does. */
 export function isNeverEmpty(s: SetValue): boolean {
   return s.parts().some(({ guard }) => guard === TRUE);
 }
 
-/** The domain of two functions, which must be the same by its name. */
+/** The domain of two functions. Both must name the same set. */
 export function sameDomain(a: { domain: SetValue }, b: { domain: SetValue }): SetValue {
   return a.domain === b.domain ? a.domain : uncovered("a pair of functions with different domains");
 }

@@ -1,23 +1,26 @@
-/** z3 does not find the witnesses of a claim such as "this is a step of that Next". A branch has them. */
+/**
+ * z3 does not find the witnesses of a claim such as "this is a step of that Next", so a branch
+ * supplies them.
+ */
 import type { Branch } from "./branches.ts";
 import { withNeeds } from "./definedness.ts";
-import { bind, binders, operand, operands, type Phrase, placed } from "./syntax.ts";
+import { bind, binders, operand, operands, type ScopedExpr, withLocation } from "./syntax.ts";
 import { and, FALSE, or, type Term, TRUE } from "./terms.ts";
 import type { Translator } from "./translator.ts";
 import { as } from "./values.ts";
 
 /**
- * A formula that implies the claim, and that it has a value. Below the disjunctions at its top, each
- * `\E x` is replaced by its instance for the branch's value of the same name, or by FALSE. An action
- * with another name than the branch's is replaced by FALSE too.
+ * A formula that implies that the claim holds and has a value. Below its top-level disjunctions,
+ * each `\E x` is instantiated with the branch's value for x, or is FALSE if there is none. An
+ * action other than the branch's is replaced by FALSE too.
  */
-export function withWitnesses(translator: Translator, claim: Phrase, branch: Branch): Term {
+export function withWitnesses(translator: Translator, claim: ScopedExpr, branch: Branch): Term {
   const { syntax } = translator;
   const states = { now: translator.state, next: branch.next };
   const inner = translator.unfold(claim);
   if (inner !== undefined) return withWitnesses(translator, inner, branch);
   const holds = (translate: () => Term) => {
-    const { f, defined } = placed(claim.e.place, () => withNeeds(translate));
+    const { f, defined } = withLocation(claim.e.place, () => withNeeds(translate));
     return and(defined, f);
   };
   const operator = syntax.operator(claim);

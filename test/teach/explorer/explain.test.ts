@@ -16,7 +16,7 @@ import {
 import { definitionsOf } from "../../../src/teach/explorer/model/sources.ts";
 import { SpecSide } from "../../../src/teach/explorer/model/spec-side.ts";
 import { viewOf } from "../../../src/teach/explorer/model/view.ts";
-import { placeOf, replaced } from "../../../src/tla/engine/functions.ts";
+import { indexOf, replaced } from "../../../src/tla/engine/functions.ts";
 import { text } from "../../../src/tla/engine/generated/explained-raft.ts";
 import { EMPTY_SET, equal, union } from "../../../src/tla/engine/runtime.ts";
 import type { State } from "../../../src/tla/engine/spec.ts";
@@ -80,7 +80,7 @@ function mixedState(): State {
     if (!isOfServers || anyOf([true, false])) return [variable, value];
     const ofServers = servers.reduce((all, server) => {
       const other = anyOf(moments).now[variable] as FunctionValue;
-      const index = placeOf(all, spec.names.server(server));
+      const index = indexOf(all, spec.names.server(server));
       return replaced(all, index, other.values[index] as Value) as FunctionValue;
     }, value);
     return [variable, ofServers];
@@ -116,7 +116,7 @@ function anySituation(action: string): Situation {
 function withRole(state: State, server: string): State {
   const roles = state.role as FunctionValue;
   const role = anyOf(["Follower", "Candidate", "Leader"]);
-  return { ...state, role: replaced(roles, placeOf(roles, spec.names.server(server)), role) };
+  return { ...state, role: replaced(roles, indexOf(roles, spec.names.server(server)), role) };
 }
 
 /** The message with another receiver, and usually with that receiver's term. */

@@ -22,7 +22,7 @@ import { hashLane } from "../../../src/tla/engine/hash.ts";
 import { constantsOf, loadSpec, ModelValues } from "../../../src/tla/engine/load.ts";
 import { stored } from "../../../src/tla/engine/rule-sets.ts";
 import { show } from "../../../src/tla/engine/show.ts";
-import { FunctionValue, SetValue, type Value, whole } from "../../../src/tla/engine/values.ts";
+import { FunctionValue, forced, SetValue, type Value } from "../../../src/tla/engine/values.ts";
 import type { ModelChecker } from "../../../src/tla/model-check/check-model.ts";
 import { parseModule } from "../../../src/tla/model-check/compiled/parsed-models.ts";
 import { SHORT_SEARCH_FLAGS } from "../../../src/tla/setup/tlc-pool.ts";
@@ -94,7 +94,7 @@ function moduleText(): string {
 
 /** As `text` of TlcEvaluates.java. */
 function valueText(given: Value): string {
-  const value = whole(given);
+  const value = forced(given);
   if (value instanceof SetValue) return `{${value.list().map(valueText).sort()}}`;
   if (!(value instanceof FunctionValue)) return show(value);
   const pair = (each: Value, i: number) => `${valueText(value.domain.key(i))}:${valueText(each)}`;

@@ -140,7 +140,7 @@ test("a set that TLC does not list, of what cannot be compared, is refused", asy
 test("a set of a configuration, of what cannot be compared, is refused by the constant's name", async () => {
   const text = `CONSTANT Mixed\n${STEP}Inv == Mixed # {}`;
   const configuration = 'INIT Init\nNEXT Next\nINVARIANT Inv\nCONSTANT Mixed = {1, "s"}';
-  await expect(outcomeOf(text, configuration)).rejects.toThrow(/value of Mixed is none/);
+  await expect(outcomeOf(text, configuration)).rejects.toThrow(/value of Mixed is invalid/);
 });
 
 test.each([

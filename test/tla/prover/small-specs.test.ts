@@ -143,7 +143,7 @@ test.each<[string, Definitions, string?]>([
   ["must assume ProofInit", { [THEOREM]: "[][Next]_queue => []IsBounded" }],
   ["must assume ProofInit", { [THEOREM]: "Init /\\ [][Next \\/ Grows]_queue => []IsBounded" }],
   ["where v lists every variable", { [THEOREM]: "Init /\\ [][Next]_Limit => []IsBounded" }],
-  ["and A is of the proof", { A: "TRUE", [THEOREM]: "Spec => []A", Types: "<<A>>" }],
+  ["and A belongs to the proof", { A: "TRUE", [THEOREM]: "Spec => []A", Types: "<<A>>" }],
   ["does not assign queue", {}, SPEC.replace("Next == Push", "Next == Push \\/ HasRoom")],
 ])("refuses: %s", async (message, more, spec) => {
   const tree = await treeOf(writeProof(more, spec));

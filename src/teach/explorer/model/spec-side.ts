@@ -17,7 +17,7 @@ import {
   apply,
   changeable,
   EMPTY_SET,
-  placeOf,
+  indexOf,
   replaced,
   setOf,
   tuple,
@@ -289,7 +289,7 @@ function operatorsOf(spec: CompiledSpec): Operators {
 
 function withField(event: Value, name: string, to: Value): Value {
   const record = changeable(event);
-  return replaced(record, placeOf(record, name), to);
+  return replaced(record, indexOf(record, name), to);
 }
 
 /**

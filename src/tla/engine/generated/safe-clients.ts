@@ -207,7 +207,7 @@ function NextTime(now: Value, s: Value): Value {
 /** NextClock, module SafeClients, line 94. */
 function NextClock(now: Value, s: Value): Value {
 let base: Value, place: Value;
-  return (base = R.changeable(R.apply(now.clock, s)), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, NextTime(now, s)));
+  return (base = R.changeable(R.apply(now.clock, s)), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, NextTime(now, s)));
 }
 
 const shape_clock: Value = R.recordShape(["clock"]);
@@ -263,7 +263,7 @@ function AddStatus_step(now: Value, after: Value, s: Value, n: Value, then: Valu
   let c: Value, base: Value, place: Value;
   {
     const clockBefore = after.clock;
-    const clockAfter = (base = R.changeable(now.clock), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, (c ??= NextClock(now, s))));
+    const clockAfter = (base = R.changeable(now.clock), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, (c ??= NextClock(now, s))));
     if (R.agree(clockBefore, clockAfter)) {
       after.clock = clockAfter;
       {
@@ -381,7 +381,7 @@ function Hear_step(now: Value, after: Value, s: Value, stamp: Value, then: Value
     c = R.lazy(() => R.makeFunction(Server, (p: Value) => Max(R.apply(R.apply(now.clock, s), p), R.apply(R.field(stamp, field_clock), p))));
     {
       const clockBefore = after.clock;
-      const clockAfter = (base = R.changeable(now.clock), place = R.placeOf(base, s), place < 0 ? base : R.replaced(base, place, c()));
+      const clockAfter = (base = R.changeable(now.clock), place = R.indexOf(base, s), place < 0 ? base : R.replaced(base, place, c()));
       if (R.agree(clockBefore, clockAfter)) {
         after.clock = clockAfter;
         {

@@ -998,7 +998,7 @@ function ChangeConfiguration_step(now: Value, after: Value, s: Value, command: V
           after.agreed = R.replaced(now.agreed, s, R.add(LastIndex(now, s), 1));
           SendToEngine_step(now, after, R.EMPTY_SET, () => {
             let next_3: Value, now__2: Value, next_4: Value, base: Value, place: Value, base_2: Value, place_2: Value;
-            after.exits = ((now__2 = Latest(now, s), ((IsJoint(now__2) && R.equal((next_4 ??= (next_3 ??= Successor(now, s, voters, newVoters))).values[2], now__2.values[2])) && !R.equal((next_4 ??= (next_3 ??= Successor(now, s, voters, newVoters))).values[2], now__2.values[1]))) ? (base = R.changeable(now.exits), place = R.placeOf(base, "back"), place < 0 ? base : R.replaced(base, place, R.union(base.values[place], R.setOf([Latest(now, s).values[0]])))) : ((IsJoint(Latest(now, s)) && !OwnTermIsCommitted(now, s)) ? (base_2 = R.changeable(now.exits), place_2 = R.placeOf(base_2, "early"), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.union(base_2.values[place_2], R.setOf([Latest(now, s).values[0]])))) : now.exits));
+            after.exits = ((now__2 = Latest(now, s), ((IsJoint(now__2) && R.equal((next_4 ??= (next_3 ??= Successor(now, s, voters, newVoters))).values[2], now__2.values[2])) && !R.equal((next_4 ??= (next_3 ??= Successor(now, s, voters, newVoters))).values[2], now__2.values[1]))) ? (base = R.changeable(now.exits), place = R.indexOf(base, "back"), place < 0 ? base : R.replaced(base, place, R.union(base.values[place], R.setOf([Latest(now, s).values[0]])))) : ((IsJoint(Latest(now, s)) && !OwnTermIsCommitted(now, s)) ? (base_2 = R.changeable(now.exits), place_2 = R.indexOf(base_2, "early"), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.union(base_2.values[place_2], R.setOf([Latest(now, s).values[0]])))) : now.exits));
             then();
             after.exits = now.exits;
           });
@@ -1198,7 +1198,7 @@ function CountAck_step(now: Value, after: Value, s: Value, m: Value, then: Value
   R.currentStep.action = "CountAck";
   if ((Receives(s, m, "Ack")) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(436))) {
     if ((ResponseIsOfThisTerm(now, s, m)) || (R.failedConjuncts.isOn && R.failedConjuncts.guard(437, servers[s], m))) {
-      after.matchIndex = R.replaced(now.matchIndex, s, (base = R.changeable(now.matchIndex.values[s]), place = R.placeOf(base, R.field(m, field_from)), place < 0 ? base : R.replaced(base, place, Max(base.values[place], R.field(m, field_matchIndex)))));
+      after.matchIndex = R.replaced(now.matchIndex, s, (base = R.changeable(now.matchIndex.values[s]), place = R.indexOf(base, R.field(m, field_from)), place < 0 ? base : R.replaced(base, place, Max(base.values[place], R.field(m, field_matchIndex)))));
       SendToEngine_step(now, after, R.EMPTY_SET, then);
       after.matchIndex = now.matchIndex;
     }

@@ -429,7 +429,7 @@ function IsJoint(configuration: Value): Value {
 /** NewVotersAlone, module RaftMembership, line 96. */
 function NewVotersAlone(configuration: Value): Value {
 let base: Value, place: Value, base_2: Value, place_2: Value;
-  return (base_2 = R.changeable((base = R.changeable(configuration), place = R.placeOf(base, "voters"), place < 0 ? base : R.replaced(base, place, configuration.values[1]))), place_2 = R.placeOf(base_2, "newVoters"), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.EMPTY_SET));
+  return (base_2 = R.changeable((base = R.changeable(configuration), place = R.indexOf(base, "voters"), place < 0 ? base : R.replaced(base, place, configuration.values[1]))), place_2 = R.indexOf(base_2, "newVoters"), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, R.EMPTY_SET));
 }
 
 /** ForgottenIsOneVoterApart, module ForgottenMembershipRules, line 26. */
@@ -958,7 +958,7 @@ function HandleConfirmLeadershipResponse_step(now: Value, after: Value, s: Value
           });
         } else {
           if (((now.role.values[s] === "Leader") && ConfirmationIsOfThisTerm(now, s, m))) {
-            after.confirmedRound = R.replaced(now.confirmedRound, s, (base = R.changeable(now.confirmedRound.values[s]), place = R.placeOf(base, R.field(m, field_from)), place < 0 ? base : R.replaced(base, place, Max(base.values[place], R.field(m, field_round)))));
+            after.confirmedRound = R.replaced(now.confirmedRound, s, (base = R.changeable(now.confirmedRound.values[s]), place = R.indexOf(base, R.field(m, field_from)), place < 0 ? base : R.replaced(base, place, Max(base.values[place], R.field(m, field_round)))));
             SendAndForget_step(now, after, R.EMPTY_SET, then);
             after.confirmedRound = now.confirmedRound;
           } else {
@@ -1297,7 +1297,7 @@ function SendInstallSnapshot_step(now: Value, after: Value, s: Value, p: Value, 
         SendAndForget_step_8(now, after, R.setOf([R.record(shape_from_included_lastIncludedIndex_lastIncludedTerm_term_to_type, [servers[s], NoEntries(s), now.snapshotIndex.values[s], ((now.snapshotIndex.values[s] === 0) ? 0 : R.item(now.log.values[s], now.snapshotIndex.values[s]).values[1]), now.currentTerm.values[s], p, "InstallSnapshotRequest"])]), () => {
           for (const next of R.enumerated(LoggedNextIndex(now, s, R.apply(now.matchIndex.values[s], p)))) {
             let base: Value, place: Value;
-            after.nextIndex = R.replaced(now.nextIndex, s, (base = R.changeable(now.nextIndex.values[s]), place = R.placeOf(base, p), place < 0 ? base : R.replaced(base, place, next)));
+            after.nextIndex = R.replaced(now.nextIndex, s, (base = R.changeable(now.nextIndex.values[s]), place = R.indexOf(base, p), place < 0 ? base : R.replaced(base, place, next)));
             then();
             after.nextIndex = now.nextIndex;
           }
@@ -1497,7 +1497,7 @@ const shape_entry_term: Value = R.recordShape(["entry","term"]);
 function CommittedInPlace(now: Value, s: Value, index: Value): Value {
 let isInPlace: Value, lowered: Value;
   isInPlace = ((now.committed.domain.size === 0) || (R.item(now.committed, Min(now.committed.domain.size, index)).values[1] <= now.currentTerm.values[s]));
-  lowered = ((isInPlace && !WholeProperties) ? now.committed : R.makeFunction(R.interval(1, now.committed.domain.size), (i: Value) => { let base: Value, place: Value; return ((i <= index) ? (base = R.changeable(R.item(now.committed, i)), place = R.placeOf(base, "term"), place < 0 ? base : R.replaced(base, place, Min(base.values[place], now.currentTerm.values[s]))) : R.item(now.committed, i)); }));
+  lowered = ((isInPlace && !WholeProperties) ? now.committed : R.makeFunction(R.interval(1, now.committed.domain.size), (i: Value) => { let base: Value, place: Value; return ((i <= index) ? (base = R.changeable(R.item(now.committed, i)), place = R.indexOf(base, "term"), place < 0 ? base : R.replaced(base, place, Min(base.values[place], now.currentTerm.values[s]))) : R.item(now.committed, i)); }));
   return R.concat(lowered, R.makeFunction(R.interval(1, R.subtract(index, now.committed.domain.size)), (i_2: Value) => R.record(shape_entry_term, [R.item(now.log.values[s], R.add(now.committed.domain.size, i_2)), now.currentTerm.values[s]])));
 }
 
@@ -1597,10 +1597,10 @@ function HandleAppendEntriesResponse_step(now: Value, after: Value, s: Value, m:
           AdoptTerm_step(now, after, s, m, then);
         } else {
           if (((now.role.values[s] === "Leader") && ResponseIsOfThisTerm(now, s, m))) {
-            after.matchIndex = R.replaced(now.matchIndex, s, (base = R.changeable(now.matchIndex.values[s]), place = R.placeOf(base, R.field(m, field_from)), place < 0 ? base : R.replaced(base, place, (IsAcknowledgement(m) ? MatchIndexAfter(now, s, m) : R.apply(now.matchIndex.values[s], R.field(m, field_from))))));
+            after.matchIndex = R.replaced(now.matchIndex, s, (base = R.changeable(now.matchIndex.values[s]), place = R.indexOf(base, R.field(m, field_from)), place < 0 ? base : R.replaced(base, place, (IsAcknowledgement(m) ? MatchIndexAfter(now, s, m) : R.apply(now.matchIndex.values[s], R.field(m, field_from))))));
             for (const next of R.enumerated(LoggedNextIndex(now, s, (IsAcknowledgement(m) ? MatchIndexAfter(now, s, m) : R.apply(now.matchIndex.values[s], R.field(m, field_from)))))) {
               let base_2: Value, place_2: Value;
-              after.nextIndex = R.replaced(now.nextIndex, s, (base_2 = R.changeable(now.nextIndex.values[s]), place_2 = R.placeOf(base_2, R.field(m, field_from)), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, next)));
+              after.nextIndex = R.replaced(now.nextIndex, s, (base_2 = R.changeable(now.nextIndex.values[s]), place_2 = R.indexOf(base_2, R.field(m, field_from)), place_2 < 0 ? base_2 : R.replaced(base_2, place_2, next)));
               SendAndForget_step(now, after, R.EMPTY_SET, then);
               after.nextIndex = now.nextIndex;
             }
@@ -1796,7 +1796,7 @@ function SendAppendEntries_step(now: Value, after: Value, s: Value, p: Value, pr
         SendAndForget_step_9(now, after, R.setOf([R.record(shape_entries_from_leaderCommit_prevLogIndex_prevLogTerm_term_to_type, [R.SubSeq(now.log.values[s], R.add(prevLogIndex, 1), R.add(prevLogIndex, count)), servers[s], now.commitIndex.values[s], prevLogIndex, ((prevLogIndex === 0) ? 0 : R.item(now.log.values[s], prevLogIndex).values[1]), now.currentTerm.values[s], p, "AppendEntriesRequest"])]), () => {
           for (const next of R.enumerated(LoggedNextIndex(now, s, R.apply(now.matchIndex.values[s], p)))) {
             let base: Value, place: Value;
-            after.nextIndex = R.replaced(now.nextIndex, s, (base = R.changeable(now.nextIndex.values[s]), place = R.placeOf(base, p), place < 0 ? base : R.replaced(base, place, next)));
+            after.nextIndex = R.replaced(now.nextIndex, s, (base = R.changeable(now.nextIndex.values[s]), place = R.indexOf(base, p), place < 0 ? base : R.replaced(base, place, next)));
             then();
             after.nextIndex = now.nextIndex;
           }
