@@ -37,11 +37,11 @@ export interface Command {
   /** The text of `--help`: usage, options, at least two examples, exit codes. */
   readonly help: string;
   readonly options: OptionTable;
-  /** Throws a CommandError for bad usage or input, or a lacking environment. */
+  /** Throws a CommandError for bad usage or input, or if the machine lacks something. */
   run(args: readonly string[], io: CommandIo): Promise<ExitCode>;
 }
 
-/** A command before it is asked for: what `lockstep --help` says of it, and how to have it. */
+/** A command that is not loaded yet: its line in `lockstep --help`, and how to load it. */
 export interface ListedCommand {
   readonly name: string;
   /** One line for `lockstep --help`. */
@@ -60,7 +60,7 @@ export class CommandError extends Error {
   }
 }
 
-/** What to tell a user of an error. An error that nobody foresaw is a bug of ours, and says so. */
+/** The message for a user. An unexpected error is reported as a bug in Lockstep. */
 export function messageOf(error: unknown): string {
   if (error instanceof CommandError || error instanceof EnvironmentError) return error.message;
   if (!(error instanceof Error)) return String(error);
@@ -76,16 +76,16 @@ export function exitCodeOf(error: unknown): ExitCode {
   return error instanceof CommandError ? error.exitCode : EXIT.environment;
 }
 
-/** A history too much for the check shows neither that it holds nor that it does not. */
+/** "undecided": nothing is violated, but a history is too large to check. */
 export type RunVerdict = "holds" | "violated" | "undecided";
 
-/** The verdict on a run, given the histories that were too much. */
+/** The verdict on a run, given the histories that were too large to check. */
 export function runVerdict(isFaultless: boolean, undecided: readonly unknown[]): RunVerdict {
   if (!isFaultless) return "violated";
   return undecided.length === 0 ? "holds" : "undecided";
 }
 
-/** What cannot be decided is no violation, and must not pass either. */
+/** An undecided run is not a violation, but must not pass either. */
 export function exitCodeOfVerdict(verdict: RunVerdict): ExitCode {
   return verdict === "undecided" ? EXIT.environment : EXIT[verdict];
 }

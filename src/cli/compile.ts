@@ -1,4 +1,4 @@
-/** `lockstep compile`: the specs to the modules that the engine without Java runs. */
+/** `lockstep compile`: compiles the specs to the modules that the engine runs without Java. */
 
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
@@ -64,7 +64,7 @@ export const compileCommand: Command = {
   options: OPTIONS,
   run: async (args, io) => {
     const values = parseFlags(args, OPTIONS);
-    const compiled = await compileAll(values.check, io).catch(told);
+    const compiled = await compileAll(values.check, io).catch(throwAsBadInput);
     io.stdout(values.json ? jsonText({ compiled }) : report(compiled, values.check));
     const isStale = values.check && compiled.some(({ isCurrent }) => !isCurrent);
     return isStale ? EXIT.violated : EXIT.holds;
@@ -93,7 +93,7 @@ async function compileAll(isCheck: boolean, io: CommandIo): Promise<readonly Com
   ];
 }
 
-/** What SANY reads in the models; modules whose text is the one that was read are not read again. */
+/** The text of the parsed models. SANY parses only the modules that have changed. */
 async function parseModels(parser: ModelChecker, io: CommandIo): Promise<string> {
   const parsed = await readParsed().catch(() => null);
   const roots = new Set(readManifest().map(({ module }) => module));
@@ -105,8 +105,8 @@ async function parseModels(parser: ModelChecker, io: CommandIo): Promise<string>
   });
 }
 
-/** What a user can do something about, as an error for them. */
-function told(error: unknown): never {
+/** Rethrows an error in a spec as bad input. */
+function throwAsBadInput(error: unknown): never {
   if (error instanceof RefusedError || error instanceof ParseError) {
     throw badInput(error.message);
   }

@@ -58,7 +58,8 @@ function fish(commands: readonly Entry[]): string {
   const lines = commands.flatMap(({ name, summary, options }) => [
     `-n __fish_use_subcommand -f -a ${name} -d ${quoted(summary)}`,
     ...options.map(({ name: option, value, choices, help }) => {
-      const takes = choices ? ` -x -a '${choices}'` : value && " -r";
+      let takes = value === "" ? "" : " -r";
+      if (choices !== "") takes = ` -x -a '${choices}'`;
       return `-n '__fish_seen_subcommand_from ${name}' -l ${option}${takes} -d ${quoted(help)}`;
     }),
   ]);

@@ -1,4 +1,4 @@
-/** Finds the command that was asked for, runs it, and words what goes wrong. */
+/** Finds the requested command, runs it, and reports its errors. */
 import { readPackageFile } from "../support/environment.ts";
 import { withoutRunnerCommands } from "../support/runner-commands.ts";
 import { needsPackage, SINGLE_FILE } from "../support/single-file.ts";
@@ -18,7 +18,7 @@ import { optionsIn } from "./option-table.ts";
 
 /**
  * Runs `lockstep ARGS`.
- * @returns the exit code; it never throws for what a user or a machine can do wrong.
+ * @returns the exit code. It never throws for an error of the user or the machine.
  */
 export async function dispatch(
   args: readonly string[],
@@ -118,7 +118,9 @@ async function runCommand(
     return await command.run(joined, io);
   } catch (error) {
     const isUsage = codeOf(error).startsWith("ERR_PARSE_ARGS");
-    const fault = isUsage ? badInput(usageFault(command, joined, (error as Error).message)) : error;
+    const fault = isUsage
+      ? badInput(usageMessage(command, joined, (error as Error).message))
+      : error;
     return reportError(command.name, args, fault, io);
   }
 }
@@ -136,23 +138,25 @@ function reportError(
 }
 
 /**
- * `--seed -1` as `--seed=-1`: no option is a number, so that a command can say what it expects in
- * the place of this one, where util.parseArgs would only find it ambiguous.
+ * Rewrites `--seed -1` as `--seed=-1`. No option is a number, so this is safe. The command can then
+ * say which values it expects, where util.parseArgs would only call the argument ambiguous.
  */
 function withNegativeNumbers(args: readonly string[]): readonly string[] {
   const joined: string[] = [];
-  let isOver = false;
+  let isAfterDashes = false;
   for (const arg of args) {
     const before = joined.at(-1) ?? "";
-    isOver ||= arg === "--";
-    const isItsValue = !isOver && /^-\d/.test(arg) && /^--[a-z][a-z-]*$/.test(before);
+    isAfterDashes ||= arg === "--";
+    const isItsValue = !isAfterDashes && /^-\d/.test(arg) && /^--[a-z][a-z-]*$/.test(before);
     if (isItsValue) joined[joined.length - 1] = `${before}=${arg}`;
     else joined.push(arg);
   }
   return joined;
 }
 
-/** Where a value that begins with a dash was taken for an option, or for the value of one. */
+/**
+ * Advice for a value that begins with a dash, and was mistaken for an option or an option's value.
+ */
 function valueHint(
   command: Command,
   args: readonly string[],
@@ -163,14 +167,14 @@ function valueHint(
   const isJoined = message.includes("does not take an argument");
   const value = isJoined ? found.slice(name.length + 1) : found;
   const isValue = isJoined || message.includes("To specify a positional");
-  // What looks like the name of an option is one that is not there, but where any text is a value.
+  // `--name` is probably a misspelled option, unless the command takes any text as a value.
   const isName = value.startsWith("--") && !command.help.includes("after --");
   if (!isValue || isName || !value.startsWith("-")) return "";
   return ` A value that begins with a dash goes to the end, after --, as in: -- ${value}.`;
 }
 
-/** util.parseArgs' own words in one line, with the option or the value that was probably meant. */
-function usageFault(command: Command, args: readonly string[], message: string): string {
+/** The message of util.parseArgs in one line, with the option or value that was probably meant. */
+function usageMessage(command: Command, args: readonly string[], message: string): string {
   const [, ambiguous] = /^Option '(?:-\w, )?(--[^' ]+).*argument is ambiguous/.exec(message) ?? [];
   if (ambiguous !== undefined) {
     return (

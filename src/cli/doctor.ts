@@ -43,7 +43,7 @@ Exit codes: 0 everything needed is here; 3 something is missing.
 interface Finding {
   readonly name: string;
   readonly state: "here" | "missing" | "absent";
-  /** Its version and place, or what its lack means. */
+  /** Its version and path, or the consequence of not having it. */
   readonly text: string;
   /** How to get it; null where it is here. */
   readonly remedy: string | null;
@@ -64,7 +64,7 @@ export const doctorCommand: Command = {
   },
 };
 
-/** `missing`: lockstep cannot do its work. `absent`: it does without. */
+/** `missing`: Lockstep needs it. `absent`: it is optional. */
 async function examine(env: Environment): Promise<readonly Finding[]> {
   return [
     here("Node", `${process.versions.node}, ${process.execPath}`),

@@ -4,9 +4,9 @@ import type { Environment } from "../support/environment.ts";
 import { type CommandIo, EXIT, type RunVerdict } from "./command.ts";
 
 /**
- * The process's own streams. A reader that goes away (`lockstep … | head`) is no error: the command
- * goes on to its end, since its exit code tells the verdict, and a server serves without a reader
- * of its log. A full disk ends the command, since its result cannot be told.
+ * The process's own streams. A closed pipe (`lockstep … | head`) is not an error. The command runs
+ * to its end, because its exit code gives the verdict, and a server needs no reader of its log. A
+ * full disk ends the command, because its result cannot be written.
  */
 export function processIo(): CommandIo {
   return {
@@ -18,17 +18,17 @@ export function processIo(): CommandIo {
 }
 
 function writerTo(stream: NodeJS.WriteStream): (text: string) => void {
-  let isRead = true;
+  let hasReader = true;
   stream.on("error", (error: NodeJS.ErrnoException) => {
     if (error.code !== "EPIPE") fail(error);
-    isRead = false;
+    hasReader = false;
   });
   return (text) => {
-    if (!isRead) return;
+    if (!hasReader) return;
     try {
       stream.write(text);
     } catch (error) {
-      // To a file or a device a write fails at once, and not by an event.
+      // A write to a file or a device throws, and emits no event.
       fail(error);
     }
   };
@@ -43,7 +43,10 @@ function fail(error: unknown): never {
   }
 }
 
-/** NO_COLOR (any value but the empty one) forbids, FORCE_COLOR asks for it; else a terminal gets it. */
+/**
+ * A non-empty NO_COLOR turns colours off, and FORCE_COLOR turns them on. Otherwise a terminal gets
+ * them.
+ */
 export function mayColor(env: Environment, isTerminal: boolean): boolean {
   if (env.NO_COLOR !== undefined && env.NO_COLOR !== "") return false;
   if (env.FORCE_COLOR !== undefined && env.FORCE_COLOR !== "0") return true;
@@ -52,12 +55,12 @@ export function mayColor(env: Environment, isTerminal: boolean): boolean {
 
 export type Style = "bold" | "dim" | "green" | "red" | "yellow";
 
-/** The text in a style, where the command may colour. */
+/** The text in a style, if the command may use colours. */
 export function styled(io: CommandIo, style: Style, text: string): string {
   return io.color ? styleText(style, text, { validateStream: false }) : text;
 }
 
-/** Whether something is as it should be, in one character. */
+/** A tick or a cross. */
 export function mark(io: CommandIo, isGood: boolean): string {
   return isGood ? styled(io, "green", "✓") : styled(io, "red", "✗");
 }

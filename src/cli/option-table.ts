@@ -12,7 +12,7 @@ import { parseArgs } from "node:util";
  */
 export type OptionTable = Readonly<Record<string, string>>;
 
-/** What `lockstep --help` promises of every command. */
+/** The option `--json`, which every command has. */
 export const JSON_OPTION = { json: "one JSON document on standard output" };
 
 type NameOf<Key> = Key extends `${infer Name} ${string}` ? Name : Key;
@@ -25,7 +25,7 @@ type ValueOf<Key> = Key extends `${string}...`
 /** What a command line gave for the options of a table. */
 export type OptionValues<Table> = { [Key in keyof Table as NameOf<Key>]: ValueOf<Key> };
 
-/** The options of a table, taken apart. An option without a value has an empty `value`. */
+/** The parsed options of a table. An option without a value has an empty `value`. */
 export function optionsIn(table: OptionTable) {
   return Object.entries(table).map(([key, help]) => {
     const [name = "", value = ""] = key.split(" ");
@@ -35,7 +35,7 @@ export function optionsIn(table: OptionTable) {
   });
 }
 
-/** Parses the options of a command, and the words between them. */
+/** Parses the options of a command, and its positional arguments. */
 export function parseWords<Table extends OptionTable>(
   args: readonly string[],
   table: Table,
@@ -50,7 +50,7 @@ export function parseWords<Table extends OptionTable>(
   return { values: values as OptionValues<Table>, positionals };
 }
 
-/** The same for a command that takes only options. */
+/** Like `parseWords`, for a command that takes only options. */
 export function parseFlags<Table extends OptionTable>(args: readonly string[], table: Table) {
   return parseWords(args, table, false).values;
 }

@@ -1,20 +1,24 @@
-/** The values of options, held to what a command takes. */
+/** Validates the values of options. */
 import { badInput } from "./command.ts";
 
-/** The whole number that an option names, if it is given. @throws CommandError for anything else */
+/**
+ * The whole number that an option gives, if any.
+ *
+ * @throws CommandError for anything else
+ */
 export function integerOption(
   option: string,
   text: string | undefined,
-  least: number,
-  most: number,
+  min: number,
+  max: number,
 ): number | undefined {
   if (text === undefined) return undefined;
   const value = /^\d{1,10}$/.test(text) ? Number(text) : Number.NaN;
-  if (value >= least && value <= most) return value;
-  throw badInput(`${option} ${text}: expected a whole number from ${least} to ${most}.`);
+  if (value >= min && value <= max) return value;
+  throw badInput(`${option} ${text}: expected a whole number from ${min} to ${max}.`);
 }
 
-/** Those of some options that the command line has. */
+/** Which of these options the command line has. */
 export function given(
   values: Readonly<Record<string, unknown>>,
   names: readonly string[],
@@ -26,20 +30,24 @@ export function given(
 export const ENGINES = ["tlc", "compiled", "both"] as const;
 export type EngineName = (typeof ENGINES)[number];
 
-/** The one of some names that an option gives. @throws CommandError for any other */
+/**
+ * The option's value, which must be one of `known`.
+ *
+ * @throws CommandError for any other
+ */
 export function oneOf<T extends string>(option: string, value: string, known: readonly T[]): T {
   const found = known.find((name) => name === value);
   if (found !== undefined) return found;
   throw badInput(`${option} ${value} is not known: use ${known.join(" or ")}.`);
 }
 
-/** A path that is empty is one that was forgotten, as by a variable of a shell that is not set. */
+/** An empty path is probably a mistake, such as a shell variable that is not set. */
 export function refuseEmpty(option: string, path: string | undefined): void {
   if (path !== "") return;
   throw badInput(`${option} is empty: name a path, or leave the option out.`);
 }
 
-/** The same of the paths that a command is to read. */
+/** Like `refuseEmpty`, for the paths that a command reads. */
 export function refuseEmptyPaths(paths: readonly string[]): void {
   if (!paths.includes("")) return;
   throw badInput("a path is empty: name a file or a folder, or leave it out.");

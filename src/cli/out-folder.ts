@@ -6,23 +6,22 @@ import { CommandError, EXIT } from "./command.ts";
 import { refuseEmpty } from "./options.ts";
 
 /**
- * Makes the folder of a command's `--out`, or of another option, and sees that something can be
- * written there.
+ * Creates the folder of `--out` or another option, and checks that it is writable.
  *
- * @throws CommandError before anything has run for it
+ * @throws CommandError so that the command fails before it does any work
  */
 export function outFolder(folder: string, option = "--out"): void {
   refuseEmpty(option, folder);
-  const place = `${option} ${folder}`;
+  const subject = `${option} ${folder}`;
   try {
     makeFolder(folder);
   } catch (error) {
-    throw cannotBe("made", place, error, "name another folder");
+    throw cannotBe("made", subject, error, "name another folder");
   }
   try {
     rmdirSync(mkdtempSync(join(folder, ".lockstep-")));
   } catch (error) {
-    throw cannotBe("written", place, error, "name another folder");
+    throw cannotBe("written", subject, error, "name another folder");
   }
 }
 
@@ -36,16 +35,16 @@ export function writeOut(file: string, text: string, remedy: string, name = file
   }
 }
 
-/** That a file cannot be written, in one line: which, why, and what to do. */
+/** The error for a file that cannot be written: which, why, and what to do. */
 export function cannotWrite(file: string, error: unknown, remedy: string): CommandError {
   return cannotBe("written", file, error, remedy);
 }
 
-/** A place that is wrong is bad input; a machine that has no room left is not. */
-function cannotBe(what: string, place: string, error: unknown, remedy: string): CommandError {
+/** A wrong path is bad input. A full disk is a problem of the environment. */
+function cannotBe(what: string, subject: string, error: unknown, remedy: string): CommandError {
   const isFull = isExhaustion(error);
   return new CommandError(
     isFull ? EXIT.environment : EXIT.badInput,
-    `${place} cannot be ${what} (${reasonOf(error)}): ${isFull ? `make room, or ${remedy}` : remedy}.`,
+    `${subject} cannot be ${what} (${reasonOf(error)}): ${isFull ? `make room, or ${remedy}` : remedy}.`,
   );
 }

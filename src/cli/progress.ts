@@ -1,4 +1,4 @@
-/** Numbers, times and progress as people read them. */
+/** Formats times, tables and progress. */
 import type { CommandIo } from "./command.ts";
 
 export { byNumber, counted, withCommas } from "../support/counted.ts";
@@ -11,8 +11,8 @@ export function duration(seconds: number): string {
   return `${Math.floor(whole / 3600)} h ${Math.floor((whole % 3600) / 60)} min`;
 }
 
-/** Tells of progress on standard error, at most every `seconds`. */
-export function progressTeller(io: CommandIo, seconds: number): (text: () => string) => void {
+/** Returns a function that reports progress on standard error, at most every `seconds`. */
+export function progressReporter(io: CommandIo, seconds: number): (text: () => string) => void {
   let last = Date.now();
   return (text) => {
     const now = Date.now();
@@ -22,7 +22,7 @@ export function progressTeller(io: CommandIo, seconds: number): (text: () => str
   };
 }
 
-/** Columns as wide as their widest cell; numbers, and what `right` names, to the right. */
+/** Each column is as wide as its widest cell. The columns in `right` are aligned to the right. */
 export function table(rows: readonly (readonly string[])[], right: readonly number[] = []): string {
   const widths = (rows[0] ?? []).map((_, column) =>
     Math.max(...rows.map((row) => (row[column] ?? "").length)),
@@ -47,5 +47,5 @@ export function markedTable(
 ): string {
   const cells = rows.map((row) => row.slice(1));
   const lines = table(cells, right).split("\n");
-  return rows.map(([mark], place) => `${mark} ${lines[place]}`).join("\n");
+  return rows.map(([mark], index) => `${mark} ${lines[index]}`).join("\n");
 }

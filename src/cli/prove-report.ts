@@ -13,9 +13,9 @@ export interface NamedProof extends ProofResult {
   readonly seconds: number;
 }
 
-const REPEATED = ["forget", "seed", "attempts", "z3"] as const;
+const REPEATED_FLAGS = ["forget", "seed", "attempts", "z3"] as const;
 
-type Flags = { readonly [name in (typeof REPEATED)[number]]?: string | undefined };
+type Flags = { readonly [name in (typeof REPEATED_FLAGS)[number]]?: string | undefined };
 
 /** The report. It shows theorems only if all their obligations were proved in this run. */
 export function proofReport(
@@ -69,7 +69,7 @@ function rowOf(proof: NamedProof, flags: Flags, io: CommandIo): string[] {
 }
 
 function failuresOf({ name, notProved, recheck }: NamedProof, flags: Flags, io: CommandIo) {
-  const repeated = REPEATED.map((flag) =>
+  const repeated = REPEATED_FLAGS.map((flag) =>
     flags[flag] === undefined ? "" : ` --${flag} ${quoted(flags[flag])}`,
   ).join("");
   const lines = (verdict: string, more: string) => (outcome: Parameters<typeof claimOf>[0]) => [
@@ -90,12 +90,11 @@ function statementLines({ name, statement, theorems, recheck }: NamedProof, flag
   ];
   const assumption = ({ module, line, text }: Quotation) =>
     `  ASSUME ${text.replaceAll("\n", "\n         ")}   \\* ${module}.tla, line ${line}`;
+  const provedBy = recheck === undefined ? "--recheck proves" : "cvc5 has proved";
   const axioms =
     statement.axioms.length === 0
       ? []
-      : recheck === undefined
-        ? ["and uses these facts of Counting.tla, which --recheck proves:"]
-        : ["and uses these facts of Counting.tla, which cvc5 has proved:"];
+      : [`and uses these facts of Counting.tla, which ${provedBy}:`];
   return [
     `${titleOf(name, flags)} proves:`,
     ...(statement.theorems.length > 0

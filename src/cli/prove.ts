@@ -1,4 +1,4 @@
-/** `lockstep prove`: the proofs of spec/proofs, or one's own. */
+/** `lockstep prove`: runs the proofs of spec/proofs, or a user's proof. */
 import { appendFileSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { dirname, join } from "node:path";
@@ -19,11 +19,13 @@ import { jsonText } from "./io.ts";
 import { JSON_OPTION, type OptionValues, optionsHelp, parseWords } from "./option-table.ts";
 import { integerOption, refuseEmpty } from "./options.ts";
 import { writeOut } from "./out-folder.ts";
-import { counted, progressTeller } from "./progress.ts";
+import { counted, progressReporter } from "./progress.ts";
 import { type NamedProof, proofReport } from "./prove-report.ts";
 import { quoted } from "./quoted.ts";
 
-/** Without a rule some goal is false, and z3 would spend every attempt on it: minutes with all. */
+/**
+ * Without a rule some goal is false, and z3 would spend every attempt on it, which takes minutes.
+ */
 const ATTEMPTS_WITHOUT_RULE = 6;
 
 const RUN_OPTIONS = {
@@ -176,13 +178,13 @@ function optionsOf(flags: Flags, io: CommandIo) {
 
 /** Reports progress, and writes the files that the flags ask for. */
 function observer(name: string, module: string, flags: Flags, io: CommandIo) {
-  const tell = progressTeller(io, 5);
+  const report = progressReporter(io, 5);
   let count = 0;
   return (outcome: Outcome, script: string) => {
     const { lemma, action, provedBy, steps, goal } = outcome;
     count += 1;
     if (!flags.verbose)
-      tell(() => `${name}: ${counted(count, "obligation")}, the last: ${claimOf(outcome)}`);
+      report(() => `${name}: ${counted(count, "obligation")}, the last: ${claimOf(outcome)}`);
     else if (steps > 0)
       io.stderr(`${steps} ${lemma}:${action}${goal ? ` NOT PROVED ${goal}` : ""}\n`);
     if (flags.cache && provedBy === "z3") appendFileSync(flags.cache, `${digest(script)}\n`);

@@ -1,4 +1,4 @@
-/** `lockstep replay`: behaviours of TLC, or traces, taken through the core action by action. */
+/** `lockstep replay`: runs behaviours of TLC, or traces, on the core, action by action. */
 
 import {
   executionKey,
@@ -27,7 +27,7 @@ import { badInput, type Command, type CommandIo, EXIT } from "./command.ts";
 import { jsonText, styled } from "./io.ts";
 import { optionsHelp, parseWords } from "./option-table.ts";
 import { refuseEmptyPaths } from "./options.ts";
-import { counted, progressTeller, table, withCommas } from "./progress.ts";
+import { counted, progressReporter, table, withCommas } from "./progress.ts";
 
 const OPTIONS = {
   "forget RULE": "run the core without this rule (lockstep fuzz --list-rules)",
@@ -62,8 +62,8 @@ Exit codes: 0 the core takes every step with the same result; 1 a step differs; 
 malformed, a path is missing or a folder has nothing to replay; 3 the machine lacks something.
 `;
 
-/** The most divergences that are told as text. */
-const MOST_TOLD = 10;
+/** The most divergences that the text shows. */
+const MAX_SHOWN = 10;
 
 export const replayCommand: Command = {
   name: "replay",
@@ -100,7 +100,7 @@ async function replayAll(paths: readonly string[], rules: Rules, io: CommandIo) 
   const reader = new BehaviourReader();
   // The files of executions that several servers wrote are merged at the end.
   const executions = new Map<string, Section[]>();
-  const tell = progressTeller(io, 2);
+  const report = progressReporter(io, 2);
   const replaySteps = (sections: readonly Section[]) =>
     orMalformed(tally, async () => tally.add(await replayTrace(sections, rules)));
   const replayInput = async (input: ReplayInput | ReplayInputError): Promise<void> => {
@@ -118,13 +118,13 @@ async function replayAll(paths: readonly string[], rules: Rules, io: CommandIo) 
   };
   for await (const input of listInputs(paths, isTraceFile)) {
     await orMalformed(tally, () => replayInput(input));
-    tell(() => `replayed ${withCommas(tally.executions)}, ${counted(tally.steps, "step")}`);
+    report(() => `replayed ${withCommas(tally.executions)}, ${counted(tally.steps, "step")}`);
   }
   for (const sections of executions.values()) await replaySteps(sections);
   return tally;
 }
 
-/** A file that is no behaviour is told, and the others go on. */
+/** Records a malformed file, so that the other files are still replayed. */
 async function orMalformed(tally: ReplayTally, replay: () => Promise<void>): Promise<void> {
   try {
     await replay();
@@ -165,16 +165,16 @@ async function replayTrace(sections: readonly Section[], rules: Rules): Promise<
 }
 
 function textOf(result: ReplayResult, io: CommandIo): string {
-  const told = result.divergences.slice(0, MOST_TOLD);
-  const untold = result.divergences.length - told.length;
+  const shown = result.divergences.slice(0, MAX_SHOWN);
+  const omitted = result.divergences.length - shown.length;
   return [
     ...result.malformed.map(({ message }) => `${styled(io, "red", "malformed")}  ${message}\n`),
-    ...told.map((divergence) =>
+    ...shown.map((divergence) =>
       divergenceText(divergence).replace("FAILED", styled(io, "red", "FAILED")),
     ),
-    ...(untold === 0
+    ...(omitted === 0
       ? []
-      : [`and ${counted(untold, "more divergence")} (--json has all of them)\n`]),
+      : [`and ${counted(omitted, "more divergence")} (--json has all of them)\n`]),
     ...(result.steps === 0 ? [] : [`${coverageText(result)}\n`]),
     `${summaryText(result, io)}\n`,
   ].join("\n");

@@ -1,4 +1,4 @@
-/** What the commands share that take `--format` and `--report FORMAT=FILE`. */
+/** Shared by the commands that take `--format` and `--report FORMAT=FILE`. */
 import { closeSync, openSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { makeFolder } from "../support/folders.ts";

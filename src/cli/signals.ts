@@ -6,28 +6,28 @@ const SIGNALS = ["SIGINT", "SIGTERM"] as const;
 export function stopSignal(): Promise<null> {
   return new Promise((resolve) => {
     for (const signal of SIGNALS) {
-      // Other commands have no more to do at a signal than to end.
+      // Remove the default handler, which exits.
       process.removeAllListeners(signal);
       process.once(signal, () => resolve(null));
     }
   });
 }
 
-/** A run that a signal ends early, and that is judged all the same. */
+/** Lets a signal end a run early, so that the run can still be checked. */
 export interface Interruption {
   /** Aborted by the first signal. */
   readonly signal: AbortSignal;
-  /** From now on a signal does again what it did before. */
+  /** Restores the earlier handlers of the signals. */
   end(): void;
 }
 
 /**
- * Takes the first signal for the wish to end the run. The next one does what it did before, which is
- * to end the process.
+ * The first signal only asks the run to end. The earlier handlers are then restored, so a second
+ * one ends the process.
  *
- * @param tell is told that the first has come
+ * @param onInterrupt is called at the first signal
  */
-export function interruption(tell: () => void): Interruption {
+export function interruption(onInterrupt: () => void): Interruption {
   const controller = new AbortController();
   const before = SIGNALS.map((signal) => [signal, process.listeners(signal)] as const);
   const end = () => {
@@ -40,7 +40,7 @@ export function interruption(tell: () => void): Interruption {
   };
   const interrupt = () => {
     end();
-    tell();
+    onInterrupt();
     controller.abort();
   };
   for (const signal of SIGNALS) {

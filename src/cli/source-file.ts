@@ -1,4 +1,4 @@
-/** What the commands share that print a source file in the user's language. */
+/** Shared by the commands that print a source file in the user's language. */
 import { readPackageFile } from "../support/environment.ts";
 import { suggestion } from "../support/suggest.ts";
 import { badInput, type Command, EXIT } from "./command.ts";

@@ -1,4 +1,7 @@
-/** `lockstep trace-logger`: prints the file that logs the calls of a Raft's handlers, to be copied. */
+/**
+ * `lockstep trace-logger`: prints a logger for the calls of a Raft's handlers, for the user to
+ * copy.
+ */
 import type { Command } from "./command.ts";
 import { JSON_OPTION } from "./option-table.ts";
 import { printSourceFile } from "./source-file.ts";

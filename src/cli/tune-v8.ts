@@ -1,6 +1,9 @@
 import { setFlagsFromString } from "node:v8";
 
-/** For a check or a simulation of some seconds, which ends before V8 has adapted to it by itself. */
+/**
+ * Tunes V8 for a check or a simulation of a few seconds, which ends before V8 would adapt by
+ * itself.
+ */
 export function tuneV8(): void {
   // Nearly all objects die with their step, so a large young generation has little to copy.
   setFlagsFromString("--semi-space-growth-factor=16");

@@ -21,7 +21,7 @@ import { type Command, type CommandIo, EXIT, type ExitCode, messageOf } from "..
 import { version } from "../dispatch.ts";
 import { jsonText } from "../io.ts";
 import { optionsHelp } from "../option-table.ts";
-import { counted, progressTeller, withCommas } from "../progress.ts";
+import { counted, progressReporter, withCommas } from "../progress.ts";
 import { type FileReport, printerOf, ReportFiles } from "../report-files.ts";
 import { tuneV8 } from "../tune-v8.ts";
 import { allowText } from "./allow.ts";
@@ -170,7 +170,7 @@ async function judge(
   const { files } = await filesOf(options.paths);
   if (!areSmall(files)) tuneV8();
   if (options.journal === null) {
-    const tell = progressTeller(io, SECONDS_BETWEEN_PROGRESS);
+    const tell = progressReporter(io, SECONDS_BETWEEN_PROGRESS);
     const result = await checkPaths(options.paths, {
       ...check,
       needsEvents: reports.some(({ needsEvents }) => needsEvents),

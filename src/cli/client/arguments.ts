@@ -1,4 +1,4 @@
-/** What `lockstep client` is told: what to ask, and whom. */
+/** The command line of `lockstep client`: the action, and the servers. */
 
 import { existsSync } from "node:fs";
 import type { MemberChange } from "../../server/members/types.ts";
@@ -66,7 +66,7 @@ export function parseClientArguments(args: readonly string[], env: Environment) 
   return {
     action,
     copyOf,
-    /** Without --timeout, a change and a backup go on as long as they make progress. */
+    /** Without --timeout, a change and a backup continue as long as they make progress. */
     hasDeadline: values.timeout !== undefined || !isLong,
     servers: checkServers(servers),
     clusterId: typeof clusterId === "string" ? clusterId : null,
@@ -137,7 +137,7 @@ function actionOf(
       if (existsSync(key)) throw badInput(`${key} already exists: name another file.`);
       return { type, file: key };
     case "":
-      throw badInput(`say what to ask: ${ACTIONS.join(", ")}.`);
+      throw badInput(`name an action: ${ACTIONS.join(", ")}.`);
     default:
       throw badInput(
         `there is no action ${type}${suggestion(type, ACTIONS)}; there are: ${ACTIONS.join(", ")}.`,
@@ -154,7 +154,7 @@ function memberIn(text: string): { readonly id: string; readonly address: string
   return { id, address };
 }
 
-/** What no server would take is not asked of any. */
+/** Rejects an invalid key before any server is asked. */
 function requireKey(key: string): void {
   const { length } = key;
   if (isKey(key)) return;

@@ -1,4 +1,4 @@
-/** The file of `lockstep client backup`: a line of JSON that says what it is, then the store's state. */
+/** The file of `lockstep client backup`: a header line of JSON, then the store's state. */
 
 import { createHash, type Hash } from "node:crypto";
 import { createReadStream } from "node:fs";
@@ -16,22 +16,22 @@ import { badInput } from "../command.ts";
 const FORMAT = "lockstep-backup";
 const VERSION = 1;
 
-/** The first line is not longer. */
+/** The maximum length of the header line. */
 const MAX_HEAD_BYTES = 64 * 1024;
 
 export interface BackupFile {
   readonly snapshot: SnapshotInfo;
   readonly pieces: Pieces;
   /**
-   * Names the state and its place in the log. Servers that began with equal states at different
-   * indexes would acknowledge entries that they do not store.
+   * Identifies the state and its position in the log. Servers that began with equal states at
+   * different indexes would acknowledge entries that they do not store.
    */
   readonly digest: string;
   /** The server whose copy it is; null for a backup from a leader. */
   readonly copyOf: string | null;
 }
 
-/** Writes it so that a file of that name is whole. */
+/** Writes the file atomically: if it exists, it is complete. */
 export async function writeBackup(path: string, backup: ClusterBackup): Promise<void> {
   const draft = `${path}.draft`;
   const file = await open(draft, "w", 0o600);
@@ -43,7 +43,7 @@ export async function writeBackup(path: string, backup: ClusterBackup): Promise<
       hash.update(bytes);
       position = await writeAll(file, bytes, position);
     }
-    // Every digest has the same length, so this takes the place of the first one.
+    // Every digest has the same length, so this header overwrites the first one exactly.
     await writeAll(file, headOf(backup, hash), 0);
     await file.sync();
   } catch (error) {
@@ -62,7 +62,7 @@ function headOf({ clusterId, index, term, copyOf }: ClusterBackup, hash: Hash): 
   return Buffer.from(`${JSON.stringify(head)}\n`);
 }
 
-/** @returns where the bytes end */
+/** @returns the position after the bytes */
 async function writeAll(file: FileHandle, bytes: Buffer, position: number): Promise<number> {
   for (let at = 0; at < bytes.length; ) {
     at += (await file.write(bytes, at, bytes.length - at, position + at)).bytesWritten;
@@ -70,10 +70,10 @@ async function writeAll(file: FileHandle, bytes: Buffer, position: number): Prom
   return position + bytes.length;
 }
 
-/** Throws a CommandError where the file is no backup, or is damaged. */
+/** Throws a CommandError if the file is not a backup, or is damaged. */
 export async function readBackup(path: string): Promise<BackupFile> {
   try {
-    return await lookThrough(path);
+    return await verifyBackup(path);
   } catch (error) {
     if (error instanceof Error && "code" in error) {
       throw badInput(cannotBeRead(`the backup ${path}`, error));
@@ -82,9 +82,9 @@ export async function readBackup(path: string): Promise<BackupFile> {
   }
 }
 
-async function lookThrough(path: string): Promise<BackupFile> {
+async function verifyBackup(path: string): Promise<BackupFile> {
   const line = await firstLine(path);
-  const { format, version, index, term, copyOf, sha256 } = parsed(line);
+  const { format, version, index, term, copyOf, sha256 } = parseHead(line);
   if (format !== FORMAT) throw badInput(`${path} is not a backup of lockstep.`);
   if (version !== VERSION) {
     throw badInput(`${path} is a backup of version ${version}: this reads version ${VERSION}.`);
@@ -106,7 +106,7 @@ async function lookThrough(path: string): Promise<BackupFile> {
   };
 }
 
-/** Reads the state a second time. It throws before its end where the file has changed since. */
+/** Reads the state a second time. It throws before its end if the file has changed since. */
 async function* verifiedState(path: string, start: number, digest: string): AsyncGenerator<string> {
   const hash = createHash("sha256");
   const decoder = new StringDecoder("utf8");
@@ -133,7 +133,7 @@ async function firstLine(path: string): Promise<Buffer> {
   }
 }
 
-function parsed(line: Buffer): Readonly<Record<string, unknown>> {
+function parseHead(line: Buffer): Readonly<Record<string, unknown>> {
   try {
     const head: unknown = JSON.parse(line.toString());
     return isObject(head) ? head : {};

@@ -89,7 +89,7 @@ export const clientCommand: Command = {
       );
       throw new CommandError(
         error.code === "refused" ? EXIT.badInput : EXIT.environment,
-        `${message}.${error.mayHaveBeenExecuted ? "" : endOf(parsed.action)}`,
+        `${message}.${error.mayHaveBeenExecuted ? "" : adviceAfterFailure(parsed.action)}`,
       );
     } finally {
       clearTimeout(deadline);
@@ -98,7 +98,7 @@ export const clientCommand: Command = {
   },
 };
 
-function endOf({ type }: ClientArguments["action"]): string {
+function adviceAfterFailure({ type }: ClientArguments["action"]): string {
   if (type === "change") return " Run the same command again to continue.";
   if (type === "backup")
     return " No backup was written. Without a leader, --copy-of ID copies what one server has applied.";
@@ -135,21 +135,21 @@ async function act(
   }: ClientArguments,
   io: CommandIo,
 ): Promise<ExitCode> {
-  const tell = (document: object, text: string): void =>
+  const print = (document: object, text: string): void =>
     json ? io.stdout(`${JSON.stringify(document)}\n`) : (io.verbatim ?? io.stdout)(`${text}\n`);
   switch (action.type) {
     case "get": {
       const { key } = action;
       const value = await client.get(key);
       if (value === null && !json) io.stderr(`${key} has no value\n`);
-      else tell({ key, value }, value ?? "");
+      else print({ key, value }, value ?? "");
       return value === null ? EXIT.violated : EXIT.holds;
     }
     case "put":
     case "delete": {
       const { key, type } = action;
       const previous = await (type === "put" ? client.put(key, action.value) : client.delete(key));
-      tell(
+      print(
         { key, previous },
         previous === null
           ? "done; no previous value"
@@ -160,20 +160,21 @@ async function act(
     case "cas": {
       const { key, expected, value } = action;
       const result = await client.compareAndSet(key, expected, value);
-      tell(
+      const current =
+        result.value === null
+          ? "the key has no value"
+          : `the value is ${JSON.stringify(result.value)}`;
+      print(
         { key, isSet: result.isSet, value: result.value },
-        result.isSet
-          ? "done"
-          : result.value === null
-            ? "not set: the key has no value"
-            : `not set: the value is ${JSON.stringify(result.value)}`,
+        result.isSet ? "done" : `not set: ${current}`,
       );
       return result.isSet ? EXIT.holds : EXIT.violated;
     }
     case "backup": {
       outFolder(dirname(action.file), "the folder");
       const backup = await client.backup(copyOf);
-      const [{ file }, { index }] = [action, backup];
+      const { file } = action;
+      const { index } = backup;
       if (index === 0) {
         throw new CommandError(
           EXIT.environment,
@@ -185,7 +186,7 @@ async function act(
         copyOf === undefined
           ? ""
           : `. It is a copy of what ${copyOf} has applied, and may lack acknowledged writes`;
-      tell({ file, index, copyOf }, `done: ${file} has the state after entry ${index}${warning}`);
+      print({ file, index, copyOf }, `done: ${file} has the state after entry ${index}${warning}`);
       return EXIT.holds;
     }
     case "members":
@@ -203,7 +204,7 @@ async function act(
     }
     case "transfer": {
       const leader = await client.transferLeadership(action.to ?? undefined);
-      tell({ leader }, `done: ${leader} leads`);
+      print({ leader }, `done: ${leader} leads`);
       return EXIT.holds;
     }
     case "status":
@@ -211,7 +212,7 @@ async function act(
   }
 }
 
-type Told = ServerStatus | { readonly id: string; readonly error: string };
+type StatusOrError = ServerStatus | { readonly id: string; readonly error: string };
 
 async function printStatus(
   client: StoreClient,
@@ -219,16 +220,18 @@ async function printStatus(
   json: boolean,
   io: CommandIo,
 ): Promise<ExitCode> {
-  const told = await Promise.all(
+  const statuses = await Promise.all(
     ids.map((id) =>
-      client.status(id).catch((error: unknown): Told => {
+      client.status(id).catch((error: unknown): StatusOrError => {
         if (!(error instanceof ClientError)) throw error;
         return { id, error: error.message };
       }),
     ),
   );
-  io.stdout(json ? `${JSON.stringify({ servers: told })}\n` : `${table(told.map(rowOf))}\n`);
-  return told.every((one) => "error" in one) ? EXIT.environment : EXIT.holds;
+  io.stdout(
+    json ? `${JSON.stringify({ servers: statuses })}\n` : `${table(statuses.map(rowOf))}\n`,
+  );
+  return statuses.every((one) => "error" in one) ? EXIT.environment : EXIT.holds;
 }
 
 const STANDINGS: Readonly<Record<NonNullable<ServerStatus["standing"]>, string>> = {
@@ -237,26 +240,23 @@ const STANDINGS: Readonly<Record<NonNullable<ServerStatus["standing"]>, string>>
   removed: "was removed from the cluster",
 };
 
-function rowOf(told: Told): readonly string[] {
-  if ("error" in told) return [told.id, "does not answer", "", "", "", told.error];
-  const { id, role, currentTerm, commitIndex, lastIndex, untracedPeers = [] } = told;
-  const { standing, lostData = [], otherHistory = [], notReady } = told;
-  const untraced =
-    untracedPeers.length === 0
-      ? ""
-      : `its trace cannot be checked: ${untracedPeers.join(", ")} not traced`;
+function rowOf(status: StatusOrError): readonly string[] {
+  if ("error" in status) return [status.id, "does not answer", "", "", "", status.error];
+  const { id, role, currentTerm, commitIndex, lastIndex, untracedPeers = [] } = status;
+  const { standing, lostData = [], otherHistory = [], notReady } = status;
+  const notes = standing === undefined ? [] : [STANDINGS[standing]];
+  for (const lost of lostData) notes.push(`${lost} has lost data and must be replaced`);
+  for (const other of otherHistory) notes.push(`${other} has another history`);
+  if (notReady !== undefined && standing !== "removed") notes.push(`not ready: ${notReady}`);
+  if (untracedPeers.length > 0) {
+    notes.push(`its trace cannot be checked: ${untracedPeers.join(", ")} not traced`);
+  }
   return [
     id,
     role,
     `term ${currentTerm}`,
     `log up to ${lastIndex}`,
     `committed up to ${commitIndex}`,
-    [
-      ...(standing === undefined ? [] : [STANDINGS[standing]]),
-      ...lostData.map((lost) => `${lost} has lost data and must be replaced`),
-      ...otherHistory.map((other) => `${other} has another history`),
-      ...(notReady === undefined || standing === "removed" ? [] : [`not ready: ${notReady}`]),
-      ...(untraced === "" ? [] : [untraced]),
-    ].join("; "),
+    notes.join("; "),
   ];
 }

@@ -12,13 +12,10 @@ export function membersText(members: ClusterMembers, json: boolean): string {
 
 function rowOf(member: Member, { leader }: ClusterMembers): readonly string[] {
   const { id, address, role, lastIndex, isUp, change, hasLostData, hasOtherHistory } = member;
-  const notes = [
-    ...(id === leader ? ["leads"] : []),
-    ...(change === undefined ? [] : [change]),
-    ...(isUp === false
-      ? [hasOtherHistory === true ? "has another history" : "does not answer"]
-      : []),
-    ...(hasLostData === true ? [`has lost data: ${replaceAdvice(id)}`] : []),
-  ];
+  const notes: string[] = [];
+  if (id === leader) notes.push("leads");
+  if (change !== undefined) notes.push(change);
+  if (isUp === false) notes.push(hasOtherHistory ? "has another history" : "does not answer");
+  if (hasLostData) notes.push(`has lost data: ${replaceAdvice(id)}`);
   return [id, address ?? "", role, `log up to ${lastIndex ?? "?"}`, notes.join(", ")];
 }

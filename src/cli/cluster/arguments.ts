@@ -1,4 +1,4 @@
-/** What `lockstep cluster` is told to do. */
+/** The command line of `lockstep cluster`. */
 
 import { readdirSync, statSync } from "node:fs";
 import { badInput, CommandError, EXIT } from "../command.ts";
@@ -21,7 +21,7 @@ export const RUN_OPTIONS = {
 
 export type ClusterArguments = Readonly<ReturnType<typeof parseClusterArguments>>;
 
-/** Throws a CommandError for what makes no sense, or what this system cannot do. */
+/** Throws a CommandError for invalid options, or for one that this system does not support. */
 export function parseClusterArguments(args: readonly string[], platform = process.platform) {
   const values = parseFlags(args, RUN_OPTIONS);
   if (values.chaos && platform === "win32") {

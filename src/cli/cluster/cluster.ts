@@ -1,4 +1,4 @@
-/** `lockstep cluster`: real processes on this machine, struck with faults and judged. */
+/** `lockstep cluster`: runs real processes on this machine under faults, and checks the run. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { checkPaths, readWords } from "../../../trace-check/index.ts";
@@ -47,25 +47,25 @@ export const clusterCommand: Command = {
     const options = parseClusterArguments(args);
     const { folder, engine, json } = options;
     outFolder(folder);
-    const say = (line: string) => io.stderr(`${line}\n`);
+    const report = (line: string) => io.stderr(`${line}\n`);
     const { servers, seconds, seed } = options;
-    say(
+    report(
       `running ${counted(servers, "server")} for ${seconds} s, seed ${seed}; everything is written to ${folder}`,
     );
-    const judge = `lockstep check --engine compiled ${folder}`;
+    const checkCommand = `lockstep check --engine compiled ${folder}`;
     const announceFolder = (): void =>
-      say(
-        `the run was not finished; ${folder} has what was recorded, and ${judge} checks its steps`,
+      report(
+        `the run was not finished; ${folder} has what was recorded, and ${checkCommand} checks its steps`,
       );
     process.once("exit", announceFolder);
-    const interrupted = interruption(() => say(INTERRUPTED));
+    const interrupted = interruption(() => report(INTERRUPTED));
     const result = await runCluster({
       ...options,
-      onProgress: (progress) => say(progressLine(progress, options.seconds)),
+      onProgress: (progress) => report(progressLine(progress, options.seconds)),
       signal: interrupted.signal,
     });
     interrupted.end();
-    say("checking every step");
+    report("checking every step");
     const check = await checkPaths([join(folder, "traces")], {
       engine: engineNamed(engine, 1, io),
       words: readWords(),

@@ -1,4 +1,4 @@
-/** What `lockstep cluster` tells at its end. */
+/** The summary with which `lockstep cluster` ends. */
 import { type CheckResult, textReport } from "../../../trace-check/index.ts";
 import type { MemberChangeCounts } from "../../fuzz/cluster/chaos/member-changes.ts";
 import type { ClusterResult } from "../../fuzz/cluster/run-cluster.ts";
@@ -14,7 +14,7 @@ import { jsonText, mark, styled, verdictSentence } from "../io.ts";
 import { byNumber, counted, duration, markedTable, table, withCommas } from "../progress.ts";
 import type { ClusterArguments } from "./arguments.ts";
 
-/** What was run, and what came of it. */
+/** The options of a run, and its results. */
 export interface JudgedRun {
   readonly options: ClusterArguments;
   readonly result: ClusterResult;
@@ -36,8 +36,8 @@ export function exitCodeOf(run: JudgedRun): ExitCode {
   return exitCodeOfVerdict(verdictOf(run));
 }
 
-/** The command that does the same again, as far as processes and clocks can. */
-export function againCommand(options: ClusterArguments): string {
+/** The command that repeats the run, as far as real processes and clocks allow. */
+export function repeatCommand(options: ClusterArguments): string {
   const { servers, seconds, chaos, seed, clients, burst, pauseMilliseconds } = options;
   return (
     `lockstep cluster --servers ${servers} --seconds ${seconds}${chaos ? " --chaos" : ""} ` +
@@ -45,7 +45,7 @@ export function againCommand(options: ClusterArguments): string {
   );
 }
 
-/** The run in words, for a reader who is new to all of it. */
+/** The summary as text, for a reader who is new to Lockstep. */
 export function summaryText(run: JudgedRun, io: CommandIo): string {
   const { options, result, check, seconds } = run;
   const verdict = verdictOf(run);
@@ -62,7 +62,7 @@ export function summaryText(run: JudgedRun, io: CommandIo): string {
     "view (history.jsonl), the faults (chaos.jsonl), and the disks and logs of the servers.",
     ...(verdict === "holds"
       ? []
-      : [`Again: ${againCommand(options)} (the same faults; processes and clocks differ)`]),
+      : [`Again: ${repeatCommand(options)} (the same faults; processes and clocks differ)`]),
     "",
     `${verdictSentence(io, verdict)} ${duration(seconds)} in all, ${counted(check.eventsPerSecond, "event")} a second checked.`,
     "",
@@ -177,7 +177,7 @@ export function documentOf(run: JudgedRun): string {
     folder,
     seconds,
     interruptedAfter: result.interruptedAfter,
-    again: againCommand(options),
+    again: repeatCommand(options),
     chaos: chaos ? result.chaos : null,
     memberChanges: result.memberChanges,
     history: result.history,

@@ -7,7 +7,7 @@ import type { TlcProgress } from "../../tla/model-check/tlc-report.ts";
 import type { ModelVerdict } from "../../tla/model-check/verdict.ts";
 import type { CommandIo } from "../command.ts";
 import { mark, styled } from "../io.ts";
-import { counted, duration, progressTeller, table, withCommas } from "../progress.ts";
+import { counted, duration, progressReporter, table, withCommas } from "../progress.ts";
 
 /** The table of `--list`. */
 export function listing(models: readonly Model[]): string {
@@ -30,7 +30,7 @@ export function modelProgressReporter(
 ): (progress: TlcProgress) => void {
   io.stderr(`${model.name}: ${model.bounds} (${counted(workers, "worker")})\n`);
   const begin = performance.now();
-  const report = progressTeller(io, 2);
+  const report = progressReporter(io, 2);
   return (progress) =>
     report(() => `  ${model.name}: ${progressText(model, progress, performance.now() - begin)}`);
 }

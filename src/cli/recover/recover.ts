@@ -1,4 +1,4 @@
-/** `lockstep recover`: a cluster goes on without those that are gone for good. */
+/** `lockstep recover`: lets a cluster continue without the servers that are lost for good. */
 import { SettingError } from "../../server/settings/settings.ts";
 import { FolderInUse } from "../../server/storage/folder-lock.ts";
 import { nodeFiles } from "../../server/storage/node-files.ts";
@@ -66,11 +66,9 @@ export const recoverCommand: Command = {
         io.stderr(`${textOf(recovery)}\n`);
         throw badInput("nothing was changed: give --yes to do it.");
       }
-      io.stdout(
-        json
-          ? jsonText(document)
-          : `${textOf(recovery)}\ndone: ${members.length > 1 ? "when all folders are recovered, " : ""}start ${members.join(", ")}\n`,
-      );
+      const when = members.length > 1 ? "when all folders are recovered, " : "";
+      const text = `${textOf(recovery)}\ndone: ${when}start ${members.join(", ")}\n`;
+      io.stdout(json ? jsonText(document) : text);
       return EXIT.holds;
     } catch (error) {
       if (error instanceof Unfinished) throw new CommandError(EXIT.environment, error.message);

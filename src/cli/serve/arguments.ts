@@ -1,4 +1,4 @@
-/** What `lockstep serve` is told: flags, and a configuration file that they go before. */
+/** The settings of `lockstep serve`: a configuration file, and flags that override it. */
 
 import { readFileSync } from "node:fs";
 import type { TlsOptions } from "../../server/settings/options.ts";
@@ -73,7 +73,7 @@ const SETTINGS: SettingsOf<ServeSettings> = {
   ),
 };
 
-/** The variable that names the servers where no flag and no file does. */
+/** The environment variable that names the servers if no flag and no file does. */
 export const SERVERS_VARIABLE = "LOCKSTEP_SERVERS";
 
 export const SERVE_OPTIONS = {
@@ -88,8 +88,8 @@ export const SERVE_OPTIONS = {
     Needs --listen, but no --server. Has no effect after the first start [join]`,
   "no-founding": `refuse to found a cluster with an empty folder. Use it in production: a server
     that has lost its folder then does not start [founding: false]`,
-  founding: "allow it all the same, for the first start of a new cluster",
-  "listen HOST:PORT": "where to listen, if not at the own address [listen]",
+  founding: "allow it anyway, for the first start of a new cluster",
+  "listen HOST:PORT": "where to listen, if not at this server's address [listen]",
   "http NAME=HOST:PORT...": `where a server's HTTP API is: /kv/KEY, /status, /metrics; once for each
     server, so that this one can redirect to the leader [http: an object]`,
   "health HOST:PORT": `where /live, /ready and /leading answer without a certificate, for load
@@ -107,17 +107,17 @@ export const SERVE_OPTIONS = {
     "how long a follower waits for its leader, at random from N to 2 N (500) [electionTimeoutMs]",
   "segment-bytes N":
     "the size of a file of the write-ahead log (16777216), 4096 to 1073741824 [segmentBytes]",
-  "log-level info|warn|error": "the least level that is logged (info) [logLevel]",
+  "log-level info|warn|error": "the lowest level that is logged (info) [logLevel]",
   json: "one JSON document on standard output once the server takes part",
 };
 
-/** The options by which a server and a client alike name their cluster. */
+/** The options that name the cluster, for both a server and a client. */
 type ClusterValues = Pick<
   OptionValues<typeof SERVE_OPTIONS>,
   "config" | "cluster" | "server" | "tls-authority" | "tls-certificate" | "tls-key"
 >;
 
-/** The settings of the file with these options over them. Their values are not checked yet. */
+/** The settings of the file, overridden by these options. Their values are not checked yet. */
 export function clusterSettings(
   values: ClusterValues,
   env: Environment,
@@ -162,7 +162,7 @@ export function parseServeArguments(args: readonly string[], env: Environment) {
   return { settings: checkSettings(settings, values.config ?? "the flags"), json: values.json };
 }
 
-/** The settings of a file, whose values are not looked at yet. Throws a CommandError. */
+/** Reads the settings of a file. Their values are not checked yet. Throws a CommandError. */
 function readConfiguration(path: string): Readonly<Record<string, unknown>> {
   let text: string;
   try {
@@ -174,7 +174,7 @@ function readConfiguration(path: string): Readonly<Record<string, unknown>> {
   try {
     settings = JSON.parse(text);
   } catch (error) {
-    // The parser cites the text, of which a newline would end the line.
+    // The parser quotes the text, which may have line breaks.
     const reason = (error instanceof Error ? error.message : String(error)).replaceAll(/\s+/g, " ");
     throw badInput(`the configuration ${path} is not JSON (${reason}).`);
   }
@@ -207,7 +207,7 @@ function addressesOf(
 
 function integerOf(flag: string, text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
-  // How large it may be, the settings tell.
+  // `checkSettings` checks the upper limit.
   if (!/^[1-9]\d*$/.test(text)) throw badInput(`${flag} ${text} is not a positive integer.`);
   return Number(text);
 }

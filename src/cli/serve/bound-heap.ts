@@ -1,27 +1,32 @@
 import { setFlagsFromString } from "node:v8";
 import { HeapWatch } from "../../server/monitoring/heap-watch.ts";
 
-/** Of a heap that has less alive than this, nobody misses the memory that it may grow by. */
+/** Below this live size, the heap may grow more freely, because that costs little memory. */
 const SMALL_HEAP_BYTES = 32 * 1024 * 1024;
 
-const SMALL_GROWS_PERCENT = 300;
-const LARGE_GROWS_PERCENT = 100;
+const SMALL_GROWTH_PERCENT = 300;
+const LARGE_GROWTH_PERCENT = 100;
 
 /**
- * Has V8 collect garbage when the heap is twice what was alive after the last full collection, and a
- * small one when it is four times that. By itself V8 takes up to four times of any, by how fast memory
- * is allocated and collected at the moment, so that on a busy machine the same load takes twice the
- * memory at one hour than at another. A full collection of a small heap is soon there again, and its
- * helper threads keep the servers of a small machine waiting. It is a setting of the whole process, and
- * so no part of a server in somebody's program.
+ * Makes V8 collect garbage when the heap is twice its live size after the last full collection.
+ *
+ * By default V8 allows up to four times, depending on the current speed of allocation and
+ * collection. On a busy machine, the same load then takes twice as much memory in one hour as in
+ * another.
+ *
+ * A small heap may still grow to four times. Otherwise full collections would be frequent, and
+ * their helper threads would delay the servers on a small machine.
+ *
+ * This setting affects the whole process, so a server that is embedded in another program does not
+ * make it.
  */
 export function boundHeap(): void {
-  grow(LARGE_GROWS_PERCENT);
+  setGrowth(LARGE_GROWTH_PERCENT);
   new HeapWatch(({ heapBytes }) =>
-    grow(heapBytes < SMALL_HEAP_BYTES ? SMALL_GROWS_PERCENT : LARGE_GROWS_PERCENT),
+    setGrowth(heapBytes < SMALL_HEAP_BYTES ? SMALL_GROWTH_PERCENT : LARGE_GROWTH_PERCENT),
   );
 }
 
-function grow(percent: number): void {
+function setGrowth(percent: number): void {
   setFlagsFromString(`--heap-growing-percent=${percent}`);
 }

@@ -4,14 +4,18 @@ import type { NodeServer } from "../../server/node-server.ts";
 import type { TlsOptions } from "../../server/settings/options.ts";
 import { readTls } from "./arguments.ts";
 
-/** How often the files are looked at. */
-const LOOK_MILLISECONDS = 30_000;
+/** How often the files are polled. */
+const POLL_MILLISECONDS = 30_000;
 
 /**
- * Has a server take new certificates from the files that it was started with: when they change, and at
- * SIGHUP. While only some of them are new they do not fit together, and the server keeps what it has.
+ * Reloads a server's certificates when their files change, and at SIGHUP. While only some of the
+ * files are new they do not match, and the server keeps the old ones.
  */
-export function followFiles(server: NodeServer, files: TlsOptions, log: Log): { end(): void } {
+export function watchCertificates(
+  server: NodeServer,
+  files: TlsOptions,
+  log: Log,
+): { end(): void } {
   const renew = (): void => {
     try {
       server.renewCertificate(readTls(files));
@@ -22,9 +26,9 @@ export function followFiles(server: NodeServer, files: TlsOptions, log: Log): { 
   };
   const paths = [files.authority, files.certificate, files.key];
   for (const path of paths) {
-    watchFile(path, { interval: LOOK_MILLISECONDS, persistent: false }, renew);
+    watchFile(path, { interval: POLL_MILLISECONDS, persistent: false }, renew);
   }
-  // Else the signal would end the process.
+  // Otherwise the signal would end the process.
   process.removeAllListeners("SIGHUP");
   process.on("SIGHUP", renew);
   return {

@@ -8,11 +8,13 @@ const STANDARD_ERROR = 2;
 
 const RANK: Readonly<Record<LogLevelName, number>> = { info: 0, warn: 1, error: 2 };
 
-/** Takes lines from `least` on. A disk without room for them costs lines, and never the server. */
-export function logTo(io: CommandIo, id: string, least: LogLevelName = "info"): Log {
-  const write = isToFile() ? new LinesOfFile(id).write : io.stderr;
+/**
+ * Logs the lines of level `minimum` and above. A full disk loses lines, but never stops the server.
+ */
+export function logTo(io: CommandIo, id: string, minimum: LogLevelName = "info"): Log {
+  const write = isToFile() ? new FileLineWriter(id).write : io.stderr;
   return (level, message, fields = {}) => {
-    if (RANK[level] >= RANK[least]) write(lineOf(id, level, message, fields));
+    if (RANK[level] >= RANK[minimum]) write(lineOf(id, level, message, fields));
   };
 }
 
@@ -21,16 +23,16 @@ function lineOf(id: string, ...[level, message, fields]: Parameters<Log>): strin
   return `${JSON.stringify({ time, level, server: id, message, ...fields })}\n`;
 }
 
-/** Whether a write can fail for want of room: not where a program or a person reads the lines. */
+/** Whether a write can fail on a full disk. That is not so for a pipe, a socket or a terminal. */
 function isToFile(): boolean {
   const stats = fstatSync(STANDARD_ERROR);
   return !stats.isFIFO() && !stats.isSocket() && process.stderr.isTTY !== true;
 }
 
-class LinesOfFile {
+class FileLineWriter {
   readonly #id: string;
   #lost = 0;
-  /** Whether the file ends within a line. */
+  /** Whether the file ends with a partial line. */
   #isTorn = false;
 
   constructor(id: string) {
@@ -39,9 +41,9 @@ class LinesOfFile {
 
   readonly write = (line: string): void => {
     const lost = this.#lost;
-    const told =
+    const warning =
       lost === 0 ? "" : lineOf(this.#id, "warn", "log lines were lost: no room", { lines: lost });
-    if (this.#append(`${this.#isTorn ? "\n" : ""}${told}${line}`)) this.#lost = 0;
+    if (this.#append(`${this.#isTorn ? "\n" : ""}${warning}${line}`)) this.#lost = 0;
     else this.#lost++;
   };
 

@@ -1,4 +1,4 @@
-/** `lockstep restore`: the folder of a server whose cluster begins with a backup. */
+/** `lockstep restore`: prepares a server's folder for a cluster that starts from a backup. */
 import { DEFAULT_SEGMENT_BYTES } from "../../server/settings/options.ts";
 import { SettingError } from "../../server/settings/settings.ts";
 import { FolderInUse } from "../../server/storage/folder-lock.ts";
@@ -35,7 +35,7 @@ export const restoreCommand: Command = {
   options: SERVE_OPTIONS,
   run: async ([file = "", ...args], io) => {
     if (file === "" || file.startsWith("-")) {
-      // An option that it does not have is named before the file that is missing.
+      // Report an unknown option first, and the missing file only after that.
       if (file !== "") parseServeArguments([file, ...args], io.env);
       throw badInput("the backup goes first: restore FILE.");
     }

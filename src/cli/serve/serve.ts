@@ -16,7 +16,7 @@ import { optionsHelp } from "../option-table.ts";
 import { stopSignal } from "../signals.ts";
 import { parseServeArguments, readTls, SERVE_OPTIONS, type ServeSettings } from "./arguments.ts";
 import { boundHeap } from "./bound-heap.ts";
-import { followFiles } from "./certificate-files.ts";
+import { watchCertificates } from "./certificate-files.ts";
 import { logTo } from "./log-lines.ts";
 
 const HELP = `Runs one server of a cluster: a replicated key-value store, in a folder of its own. It runs until
@@ -52,7 +52,8 @@ export const serveCommand: Command = {
     const signalled = stopSignal();
     const log = logTo(io, settings.id, settings.logLevel);
     const server = await start(settings, log);
-    const renewals = settings.tls === undefined ? null : followFiles(server, settings.tls, log);
+    const renewals =
+      settings.tls === undefined ? null : watchCertificates(server, settings.tls, log);
     if (json) {
       const { address, httpAddress } = server;
       io.stdout(jsonText({ ...server.status(), address, httpAddress }));
@@ -70,7 +71,7 @@ async function start(settings: ServeSettings, log: Log): Promise<NodeServer> {
     return await startServer({ ...optionsOf(settings, log), files: blockingFiles });
   } catch (error) {
     if (!(error instanceof Error)) throw error;
-    // What the system refuses is worded in one place, for all commands.
+    // `messageOf` explains system errors, for all commands.
     if ("syscall" in error) throw error;
     throw new CommandError(exitCodeOf(error), error.message);
   }
@@ -80,7 +81,7 @@ function failureText({ message }: Error): string {
   const isFull = message.includes("ENOSPC");
   const advice = isFull
     ? "Make room on the disk and start it again"
-    : "Look after the disk, then start it again";
+    : "Check the disk, then start it again";
   const isDisk = isFull || /\bE(IO|ROFS|DQUOT|FBIG)\b/.test(message);
   const known = "all that it has acknowledged is on the disk";
   return isDisk ? `${message}: ${known}. ${advice}.` : message;

@@ -1,5 +1,5 @@
 /**
- * The whole loop once: an engine exhausts the smoke model of the spec, z3 proves the spec, the
+ * The whole loop once: an engine explores the smoke model of the spec, z3 proves the spec, the
  * implementation runs under simulated faults, and each engine checks its steps against the spec.
  */
 import type { Divergence, Engine } from "../../../trace-check/index.ts";
@@ -21,7 +21,7 @@ export interface LoopOptions {
   readonly modelEngine: ModelEngine | null;
   /** Proves Raft.tla. Absent: Java or z3 is missing, and the proof is left out. */
   readonly prover?: (() => Promise<TimedProof>) | undefined;
-  /** What judges the traces; none: only the simulator's invariants and oracles look on. */
+  /** The engines that check the traces. Without any, only the simulator's own checks run. */
   readonly judges: readonly Judge[];
   readonly onStage: (line: string) => void;
 }
@@ -30,22 +30,22 @@ export interface TimedProof extends ProofResult {
   readonly seconds: number;
 }
 
-/** An engine, and how many executions there are to each that it checks: 1 for all of them. */
+/** An engine that checks one in `oneIn` executions. */
 export interface Judge {
   readonly engine: Engine;
   readonly oneIn: number;
 }
 
-/** What goes through all states of a model. */
+/** An engine that explores all states of a model. */
 export interface ModelEngine {
   readonly name: string;
   check(model: Model, onProgress: (progress: TlcProgress) => void): Promise<ModelVerdict>;
 }
 
-/** What one engine said of the traces that it was given. */
+/** One engine's results for the traces that it was given. */
 export interface EngineResult {
   readonly engine: string;
-  /** False where it passed over one of them, or a part of it. */
+  /** False if it skipped a trace, or a part of one. */
   isComplete: boolean;
   traces: number;
   events: number;
@@ -60,17 +60,17 @@ export interface LoopResult {
   readonly campaign: CampaignResult<Divergence>;
   readonly fuzzSeconds: number;
   readonly engines: readonly EngineResult[];
-  /** Kinds of faults that no execution met, and actions that none took: they must be none. */
+  /** The kinds of faults and the actions that no execution had. Both lists must be empty. */
   readonly faultsNotSeen: readonly FaultKind[];
   readonly actionsNotTaken: readonly TraceAction[];
-  /** Of everything that was looked at. */
+  /** The verdict on everything that was checked. */
   readonly verdict: RunVerdict;
 }
 
-/** The model that `npm start` exhausts. */
+/** The model that `npm start` explores. */
 export const SMOKE_MODEL = "Smoke";
 
-/** Runs the stages one after the other; what fails in one does not keep the others from running. */
+/** Runs the stages one after another. A failure in one does not stop the others. */
 export async function runLoop(options: LoopOptions): Promise<LoopResult> {
   const modelAndRuns = async () => [await checkSmokeModel(options), await fuzz(options)] as const;
   // Each stage leaves a core idle for much of its time, so the proof runs beside the others.
@@ -125,11 +125,11 @@ async function fuzz(options: LoopOptions) {
   });
   const begin = performance.now();
   let seen = 0;
-  // A trace stands where it stands before every engine; else the first engine's divergence tells.
+  // A trace passes if every engine passes it. Otherwise the first divergence is reported.
   const judge = async (traces: readonly ExecutionTrace[]) => {
     const first = new Map<ExecutionTrace, Divergence | null>();
     for (const { engine, oneIn, result } of tallies) {
-      const chosen = traces.filter((_, place) => (seen + place) % oneIn === 0);
+      const chosen = traces.filter((_, index) => (seen + index) % oneIn === 0);
       onStage(
         `check: ${engine.name} compares ${counted(eventsOf(chosen), "event")} of ${counted(chosen.length, "execution")} with the spec`,
       );
@@ -158,8 +158,8 @@ async function checkAndCount(engine: Engine, traces: readonly ExecutionTrace[], 
   const begin = performance.now();
   const verdicts = await engine.check(traces);
   sum.seconds += (performance.now() - begin) / 1000;
-  return traces.map((trace, place) => {
-    const verdict = verdicts[place];
+  return traces.map((trace, index) => {
+    const verdict = verdicts[index];
     if (verdict === undefined) throw new Error(`${engine.name} gave no verdict on ${trace.name}`);
     sum.traces += 1;
     sum.events += verdict.eventsChecked;

@@ -18,7 +18,7 @@ import { version } from "../dispatch.ts";
 import { jsonText } from "../io.ts";
 import { JSON_OPTION, optionsHelp, parseFlags } from "../option-table.ts";
 import { integerOption } from "../options.ts";
-import { counted, progressTeller } from "../progress.ts";
+import { counted, progressReporter } from "../progress.ts";
 import { PROOF_WORKERS, throwAsBadInput } from "../prove.ts";
 import {
   type Judge,
@@ -73,16 +73,16 @@ export const startCommand: Command = {
     const runs = integerOption("--runs", values.runs, 1, 999_999_999) ?? DEFAULT_RUNS;
     const seed = integerOption("--seed", values.seed, 0, 999_999_999) ?? 1;
     const begin = performance.now();
-    const tell = (line: string) => io.stderr(`${line}\n`);
-    const { leftOut, ...tools } = await findTools(io, tell);
-    const result = await runLoop({ ...tools, runs, seed, sizes: SIZES, onStage: tell });
+    const report = (line: string) => io.stderr(`${line}\n`);
+    const { leftOut, ...tools } = await findTools(io, report);
+    const result = await runLoop({ ...tools, runs, seed, sizes: SIZES, onStage: report });
     const seconds = (performance.now() - begin) / 1000;
     io.stdout(
       values.json
         ? documentOf(result, leftOut, seed, seconds)
         : summaryText({ result, sizes: SIZES, leftOut, seconds }, io),
     );
-    // The compiled spec needs no Java, so that every step is held against the spec in any case.
+    // The compiled spec needs no Java, so every step is checked even without it.
     return exitCodeOfVerdict(result.verdict);
   },
 };
@@ -93,11 +93,11 @@ interface Tools extends Pick<LoopOptions, "prover"> {
   readonly leftOut: readonly string[];
 }
 
-/** What there is to check with; without Java, what has to be left out and how to have it. */
-async function findTools(io: CommandIo, tell: (line: string) => void): Promise<Tools> {
+/** The available tools. Without Java, also what must be left out, and how to get it. */
+async function findTools(io: CommandIo, report: (line: string) => void): Promise<Tools> {
   const compiled: Judge = { engine: createCompiledEngine(), oneIn: 1 };
   try {
-    const installation = await locateTlcInstallation(io.env, tell);
+    const installation = await locateTlcInstallation(io.env, report);
     const tlc: Judge = { engine: createTlcEngine(installation), oneIn: TLC_ONE_IN };
     return {
       modelEngine: tlcOn(installation),
@@ -127,11 +127,12 @@ function findProver(sany: ModelChecker, io: CommandIo): Pick<Tools, "prover" | "
     const z3 = locateZ3(io.env.LOCKSTEP_Z3);
     const prover = async () => {
       io.stderr("prove: z3 proves Raft.tla for any number of servers, terms and entries\n");
-      const [begin, tell] = [performance.now(), progressTeller(io, 5)];
+      const begin = performance.now();
+      const report = progressReporter(io, 5);
       let count = 0;
       const onOutcome = () => {
         count += 1;
-        tell(() => `prove: ${counted(count, "obligation")}`);
+        report(() => `prove: ${counted(count, "obligation")}`);
       };
       const tree = await readProof(proofFile("Raft"), sany);
       const result = await prove(tree, { z3, workers: PROOF_WORKERS, stopsEarly: true, onOutcome });
@@ -152,7 +153,7 @@ function tlcOn(checker: ModelChecker): ModelEngine {
   };
 }
 
-/** The compiled spec; null where it is of another text than the spec has now, which Java reads. */
+/** The compiled spec. Null if the spec has changed, because parsing it again needs Java. */
 async function compiledEngine(why: EnvironmentError): Promise<ModelEngine | null> {
   const compiler = new ModelCompiler(() => Promise.reject(why));
   const model = readManifest().find(({ name }) => name === SMOKE_MODEL);

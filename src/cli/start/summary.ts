@@ -17,7 +17,7 @@ export interface Summary {
   readonly seconds: number;
 }
 
-/** What was done, what was seen, and whether it holds, for a reader who is new to all of it. */
+/** What was done, what was seen, and whether it holds, for a reader who is new to Lockstep. */
 export function summaryText(summary: Summary, io: CommandIo): string {
   const { result, leftOut, seconds } = summary;
   return [
