@@ -34,7 +34,7 @@ async function compileGenerated(folder: string): Promise<void> {
 
 /** Files that read SANY's output or a configuration, and those that only our own specs use. */
 const NOT_MEASURED =
-  /\/(protocol\/.*|sany|elements|read|packed|configuration.*|shapes|exports|targets|explained|conjunct-text)\.[jt]s$/;
+  /\/(protocol\/.*|sany|xml|read|packed|configuration.*|shapes|exports|targets|explained|conjunct-text)\.[jt]s$/;
 
 /** A block that only refuses, or only fills in what SANY never leaves out. */
 const NEEDS_NO_TEST = /^(case \S+ )?\W*(return )?(throw |refuse\(|null\W*$|\[\]\W*$|$)|^\?[?.]/;
