@@ -7,8 +7,8 @@ import {
   MAX_ERRORS,
   warningsIn,
 } from "../src/trace/lint.ts";
-import { Suspicions } from "../src/trace/lint-suspicions.ts";
-import type { Suspicion } from "../src/trace/suspicion.ts";
+import { WarningCollector } from "../src/trace/lint-collector.ts";
+import type { LintWarning } from "../src/trace/lint-warning.ts";
 import { handlerCalls } from "./calls.ts";
 import { hasCalls } from "./executions.ts";
 import { Indexing } from "./handlers/indexing.ts";
@@ -33,7 +33,7 @@ class FileLinter {
   readonly #file: string;
   /** The errors with the lowest line numbers. */
   readonly #errors: LintFinding[] = [];
-  readonly #warnings: Suspicion[] = [];
+  readonly #warnings: LintWarning[] = [];
   #errorCount = 0;
   #events = 0;
 
@@ -57,19 +57,19 @@ class FileLinter {
   }
 
   /** Stops at the first error. */
-  async #lintCalls(section: Section): Promise<readonly Suspicion[]> {
+  async #lintCalls(section: Section): Promise<readonly LintWarning[]> {
     for await (const calls of handlerCalls(section, new Indexing())) this.#events += calls.length;
     return [];
   }
 
   /** Continues after a malformed line. */
-  async #lintSteps(section: Section): Promise<readonly Suspicion[]> {
+  async #lintSteps(section: Section): Promise<readonly LintWarning[]> {
     const references = new References();
     const reader = new StepReader(section, references);
-    const suspicions = new Suspicions(reader.header);
+    const collector = new WarningCollector(reader.header);
     const take = (lines: readonly StepLine[]) => {
       for (const { events, line } of lines) {
-        for (const event of events) suspicions.take(event, line);
+        for (const event of events) collector.take(event, line);
         this.#events += events.length;
       }
     };
@@ -81,7 +81,7 @@ class FileLinter {
     }
     references.resolveIds(waiting);
     take(waiting);
-    return suspicions.found();
+    return collector.found();
   }
 
   #addError(error: unknown): undefined {
@@ -94,6 +94,6 @@ class FileLinter {
 }
 
 /** A notice begins with its location, which a finding has in fields of its own. */
-function warningOfNotice(notice: string): Suspicion {
+function warningOfNotice(notice: string): LintWarning {
   return { ...NONSTANDARD_FORM, problem: notice.slice(notice.indexOf(": ") + 2), remedy: REMEDY };
 }

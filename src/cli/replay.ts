@@ -22,7 +22,7 @@ import {
 } from "../fuzz/replay/report.ts";
 import { forgetRule, RULE_NAMES } from "../fuzz/sim/forgotten-rules.ts";
 import { closestName } from "../support/suggest.ts";
-import { FormFault, TraceFormatError } from "../trace/error.ts";
+import { FormatError, TraceFormatError } from "../trace/error.ts";
 import { badInput, type Command, type CommandIo, EXIT } from "./command.ts";
 import { jsonText, styled } from "./io.ts";
 import { optionsHelp, parseWords } from "./option-table.ts";
@@ -139,7 +139,7 @@ async function orMalformed(tally: ReplayTally, replay: () => Promise<void>): Pro
 async function replayTrace(sections: readonly Section[], rules: Rules): Promise<Replayed> {
   const { file, header } = sections[0] as Section;
   const refusal = (field: string, problem: string, remedy: string) =>
-    new TraceFormatError(file, header.line, new FormFault(field, problem, remedy));
+    new TraceFormatError(file, header.line, new FormatError(field, problem, remedy));
   if (hasCalls(sections, {})) {
     const problem = "a trace by handler does not name the core's steps";
     throw refusal("format", problem, "Use lockstep check");

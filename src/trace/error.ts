@@ -1,5 +1,5 @@
 /** A value has the wrong format. The error says which field, what is wrong, and what to do. */
-export class FormFault extends Error {
+export class FormatError extends Error {
   /** The path of the field within the line, such as `sent[0].entries[2].term`; empty for the line. */
   readonly field: string;
   readonly problem: string;
@@ -7,17 +7,17 @@ export class FormFault extends Error {
 
   constructor(field: string, problem: string, remedy: string) {
     super(field === "" ? problem : `${field}: ${problem}`);
-    this.name = "FormFault";
+    this.name = "FormatError";
     this.field = field;
     this.problem = problem;
     this.remedy = remedy;
   }
 
   /** The same fault, seen from the object that holds the field. */
-  inside(parent: string): FormFault {
+  inside(parent: string): FormatError {
     const isSuffix = this.field === "" || this.field.startsWith("[");
     const field = isSuffix ? parent + this.field : `${parent}.${this.field}`;
-    return new FormFault(field, this.problem, this.remedy);
+    return new FormatError(field, this.problem, this.remedy);
   }
 }
 
@@ -31,7 +31,7 @@ export class TraceFormatError extends Error {
   readonly problem: string;
   readonly remedy: string;
 
-  constructor(file: string, line: number, fault: FormFault) {
+  constructor(file: string, line: number, fault: FormatError) {
     const location = line === 0 ? file : `${file}:${line}`;
     super(`${location}: ${fault.message}. ${fault.remedy}`);
     this.name = "TraceFormatError";

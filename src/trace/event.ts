@@ -1,6 +1,6 @@
 import { withArticle } from "../support/counted.ts";
 import { suggestion } from "../support/suggest.ts";
-import { FormFault } from "./error.ts";
+import { FormatError } from "./error.ts";
 import {
   ACTIONS,
   MAX_INTEGER,
@@ -17,10 +17,10 @@ import {
   type Check,
   checkElements,
   checkShape,
+  describeValue,
   type Shape,
   shape,
   text,
-  told,
 } from "./shape.ts";
 import type { ServerProgress, TraceForm } from "./trace-form.ts";
 import { checkCommand, checkConfiguration, checkOf, checkVariable } from "./values.ts";
@@ -67,7 +67,7 @@ const eventShapes: ReadonlyMap<unknown, Shape<TraceForm>> = new Map(
 
 /**
  * Checks one parsed event against the header and the earlier events, and records it in `form`.
- * Throws a FormFault.
+ * Throws a FormatError.
  *
  * @returns the same value, known to be an event
  */
@@ -83,7 +83,7 @@ export function checkEvent(value: unknown, form: TraceForm): TraceEvent {
 
 function checkNoMembershipAction({ action }: TraceEvent): void {
   if (!MEMBERSHIP_ACTION_SET.has(action)) return;
-  throw new FormFault(
+  throw new FormatError(
     "action",
     `${action} changes the members, which the header says stay`,
     `Write a header with "version":${TRACE_VERSION_OF_CHANGES} and voters: see spec/TRACE.md`,
@@ -135,14 +135,16 @@ function eventShape(action: TraceAction): Shape<TraceForm> {
   );
 }
 
-/** The fields of an event of this action. Throws a FormFault for an unknown action. */
+/** The fields of an event of this action. Throws a FormatError for an unknown action. */
 export function shapeOfEvent(action: unknown): Shape<TraceForm> {
   const expected = eventShapes.get(action);
   if (expected !== undefined) return expected;
   const guess = typeof action === "string" ? suggestion(action, ACTIONS) : "";
-  throw new FormFault(
+  throw new FormatError(
     "action",
-    action === undefined ? "the field is missing" : `${told(action)} is not an action${guess}`,
+    action === undefined
+      ? "the field is missing"
+      : `${describeValue(action)} is not an action${guess}`,
     `Write one of ${ACTIONS.join(", ")}`,
   );
 }
@@ -156,22 +158,22 @@ function checkServerAndSeq(
   const progress = typeof server === "string" ? form.progress.get(server) : undefined;
   if (typeof server !== "string" || progress === undefined) {
     const guess = typeof server === "string" ? suggestion(server, form.servers) : "";
-    throw new FormFault(
+    throw new FormatError(
       "server",
       fields.format !== undefined
         ? "a header comes in the middle of the file"
         : server === undefined
           ? "the field is missing"
-          : `${told(server)} is not in the cluster${guess}`,
+          : `${describeValue(server)} is not in the cluster${guess}`,
       fields.format !== undefined
         ? "One file is one trace: after a restart, append a Restart to the same file, without a new header"
         : `Name one of the header's servers: ${[...form.servers].join(", ")}`,
     );
   }
   if (form.onlyServer !== null && server !== form.onlyServer) {
-    throw new FormFault(
+    throw new FormatError(
       "server",
-      `${told(server)} is not the server of this file, ${told(form.onlyServer)}`,
+      `${describeValue(server)} is not the server of this file, ${describeValue(form.onlyServer)}`,
       "Leave server and execution out of the header where one file has the events of all servers",
     );
   }
@@ -181,24 +183,26 @@ function checkServerAndSeq(
   return progress;
 }
 
-function wrongSeq(seq: unknown, server: string, last: number): FormFault {
+function wrongSeq(seq: unknown, server: string, last: number): FormatError {
   if (!Number.isInteger(seq) || Number(seq) < 1 || Number(seq) > MAX_INTEGER) {
-    return new FormFault(
+    return new FormatError(
       "seq",
-      seq === undefined ? "the field is missing" : `${told(seq)} is not the number of an event`,
+      seq === undefined
+        ? "the field is missing"
+        : `${describeValue(seq)} is not the number of an event`,
       "Number the events of each server from 1, without a gap",
     );
   }
   const expected = `expected seq ${last + 1} for server ${server}`;
   return Number(seq) > last
-    ? new FormFault(
+    ? new FormatError(
         "seq",
         `${expected}, found ${seq}`,
         last === 0
           ? "Trace a server from its first start on: its first step is number 1"
           : "Log every step of every server, and continue counting after a Restart",
       )
-    : new FormFault(
+    : new FormatError(
         "seq",
         `${expected}, found ${seq} again`,
         "Log every step once, in the order of the steps, and continue counting after a Restart",
@@ -208,7 +212,7 @@ function wrongSeq(seq: unknown, server: string, last: number): FormFault {
 /** A change must begin inside the log, at its end, or right after a snapshot. */
 function checkHole({ server, changed }: TraceEvent, from: number, lastIndex: number): void {
   if (from <= lastIndex + 1 || from === (changed?.snapshotIndex ?? 0) + 1) return;
-  throw new FormFault(
+  throw new FormatError(
     "changed.log[0]",
     `${from} leaves a hole: the log of ${server} ends at ${lastIndex}`,
     "Write the first index that is new or different, counted from 1",
@@ -221,26 +225,26 @@ function checkReceived(value: unknown, form: TraceForm): void {
   if (parts === null) {
     const [, untraced] = typeof value === "string" ? (UNTRACED_ID.exec(value) ?? []) : [];
     if (untraced !== undefined) throw notTraced(untraced);
-    throw new FormFault(
+    throw new FormatError(
       "",
-      `${told(value)} is not the id of a message`,
+      `${describeValue(value)} is not the id of a message`,
       "Write the id under which the message was sent: server:seq:k",
     );
   }
   const sender = parts[1] ?? "";
   if (sender === form.server || !form.servers.has(sender)) {
-    throw new FormFault(
+    throw new FormatError(
       "",
       sender === form.server
-        ? `${told(value)} is a message from this server itself`
-        : `${told(value)} has a sender that is not in the cluster`,
+        ? `${describeValue(value)} is a message from this server itself`
+        : `${describeValue(value)} has a sender that is not in the cluster`,
       "Write the id under which another server sent the message: server:seq:k",
     );
   }
 }
 
-function notTraced(sender: string): FormFault {
-  return new FormFault(
+function notTraced(sender: string): FormatError {
+  return new FormatError(
     "",
     `the message came from ${sender}, which did not trace its steps, so that nothing can be said of what came of it`,
     "Trace every server of the cluster, each from its first start on: begin with empty folders",
@@ -251,7 +255,7 @@ function notTraced(sender: string): FormFault {
 function checkRestart(event: TraceEvent, form: TraceForm): void {
   for (const variable of ["currentTerm", "votedFor", "log"] as const) {
     if (form.variables.has(variable) && event.changed?.[variable] === undefined) {
-      throw new FormFault(
+      throw new FormatError(
         `changed.${variable}`,
         "the field is missing from a Restart",
         "Write currentTerm, votedFor and the whole log [1,[...]] as they were read from stable storage",
@@ -260,7 +264,7 @@ function checkRestart(event: TraceEvent, form: TraceForm): void {
   }
   const { log, snapshotIndex = 0 } = event.changed ?? {};
   if (log === undefined || log[0] === snapshotIndex + 1) return;
-  throw new FormFault(
+  throw new FormatError(
     "changed.log[0]",
     `${log[0]} is not ${snapshotIndex + 1}: a Restart has the whole log${snapshotIndex === 0 ? "" : " behind its snapshot"}`,
     snapshotIndex === 0
@@ -273,7 +277,7 @@ function checkRestart(event: TraceEvent, form: TraceForm): void {
 function checkSentOne({ action, sent = [] }: TraceEvent): void {
   const type = TO_PEER.get(action) ?? null;
   if (type === null || (sent.length === 1 && sent[0]?.type === type)) return;
-  throw new FormFault(
+  throw new FormatError(
     "sent",
     `${action} sends one ${type}, not ${sent.length === 1 ? withArticle(String(sent[0]?.type)) : `${sent.length} messages`}`,
     `Log one event ${action} for each message`,

@@ -1,5 +1,5 @@
 import { suggestion } from "../support/suggest.ts";
-import { FormFault } from "./error.ts";
+import { FormatError } from "./error.ts";
 import {
   SERVER_NAME,
   TRACE_FORMAT,
@@ -14,12 +14,12 @@ import {
   type Check,
   checkElements,
   checkShape,
+  describeValue,
   type KeyCount,
   oneOf,
   type Shape,
   shape,
   text,
-  told,
 } from "./shape.ts";
 
 const implementationShape: Shape<KeyCount> = shape<KeyCount>(
@@ -28,12 +28,12 @@ const implementationShape: Shape<KeyCount> = shape<KeyCount>(
   ["name", "version"],
 );
 
-/** The value as the name of a server. Throws a FormFault. */
+/** The value as the name of a server. Throws a FormatError. */
 export const serverName = (value: unknown): string => {
   if (typeof value === "string" && SERVER_NAME.test(value)) return value;
-  throw new FormFault(
+  throw new FormatError(
     "",
-    `${told(value)} is not the name of a server`,
+    `${describeValue(value)} is not the name of a server`,
     "Write 1 to 64 letters, digits and . _ : @ / -, beginning with a letter or digit",
   );
 };
@@ -53,13 +53,21 @@ const headerShape: Shape<KeyCount> = shape<KeyCount>(
     initial: () => {},
     goesByApplied: (value) => {
       if (value === true) return;
-      throw new FormFault("", `${told(value)} is not true`, "Write true, or leave the field out");
+      throw new FormatError(
+        "",
+        `${describeValue(value)} is not true`,
+        "Write true, or leave the field out",
+      );
     },
     server: serverName,
     execution: nonEmptyText,
     seed: (value) => {
       if (Number.isSafeInteger(value)) return;
-      throw new FormFault("", `${told(value)} is not an integer`, "Write the seed as an integer");
+      throw new FormatError(
+        "",
+        `${describeValue(value)} is not an integer`,
+        "Write the seed as an integer",
+      );
     },
     replay: text("a command"),
     note: text("a note"),
@@ -68,7 +76,7 @@ const headerShape: Shape<KeyCount> = shape<KeyCount>(
 );
 
 /**
- * Checks the first line of a trace, parsed. Throws a FormFault.
+ * Checks the first line of a trace, parsed. Throws a FormatError.
  *
  * @returns the same value, known to be a header of this version
  */
@@ -77,16 +85,16 @@ export function checkHeader(value: unknown, form: KeyCount): TraceHeader {
   checkShape(value, headerShape, form);
   const header = value as TraceHeader;
   if ((header.server === undefined) !== (header.execution === undefined)) {
-    throw new FormFault(
+    throw new FormatError(
       header.server === undefined ? "server" : "execution",
       "server and execution come together or not at all",
       "Where each server writes a file of its own, name both; where one file has all servers, neither",
     );
   }
   if (header.server !== undefined && !header.servers.includes(header.server)) {
-    throw new FormFault(
+    throw new FormatError(
       "server",
-      `${told(header.server)} is not in the cluster${suggestion(header.server, header.servers)}`,
+      `${describeValue(header.server)} is not in the cluster${suggestion(header.server, header.servers)}`,
       `Name one of the header's servers: ${header.servers.join(", ")}`,
     );
   }
@@ -95,7 +103,7 @@ export function checkHeader(value: unknown, form: KeyCount): TraceHeader {
     try {
       form.keys += checkInitial(header.initial, header);
     } catch (error) {
-      throw error instanceof FormFault ? error.inside("initial") : error;
+      throw error instanceof FormatError ? error.inside("initial") : error;
     }
   }
   return header;
@@ -107,7 +115,7 @@ export function checkHeader(value: unknown, form: KeyCount): TraceHeader {
  */
 function checkVoters({ version, servers, voters }: TraceHeader): void {
   if ((voters !== undefined) !== (version === TRACE_VERSION_OF_CHANGES)) {
-    throw new FormFault(
+    throw new FormatError(
       "voters",
       voters === undefined
         ? "the field is missing from the header"
@@ -117,7 +125,7 @@ function checkVoters({ version, servers, voters }: TraceHeader): void {
   }
   const first = servers.slice(0, voters?.length);
   if (voters === undefined || first.every((server) => voters.includes(server))) return;
-  throw new FormFault(
+  throw new FormatError(
     "voters",
     "these are not the first of servers",
     "List those that vote at first in both, and behind them in servers all that join later",
@@ -125,8 +133,8 @@ function checkVoters({ version, servers, voters }: TraceHeader): void {
 }
 
 /** The error for a trace by handler whose first line is a call. */
-export function callsWithoutHeader(): FormFault {
-  return new FormFault(
+export function callsWithoutHeader(): FormatError {
+  return new FormatError(
     "format",
     "the trace begins without a header",
     'Begin the file with {"format":"lockstep-raft-handlers","version":1,"servers":[...]}, and list all servers',
@@ -136,30 +144,30 @@ export function callsWithoutHeader(): FormFault {
 function checkFormat(header: Readonly<Record<string, unknown>>): void {
   if (header.format === undefined) {
     if (header.state !== undefined && header.action === undefined) throw callsWithoutHeader();
-    throw new FormFault(
+    throw new FormatError(
       "format",
       header.action === undefined ? "the field is missing" : "the trace begins without a header",
       `Begin the file with a line that has "format":"${TRACE_FORMAT}","version":${TRACE_VERSION}; see spec/TRACE.md`,
     );
   }
   if (header.format === "lockstep-raft-handlers") {
-    throw new FormFault(
+    throw new FormatError(
       "format",
       "this is a trace by handler, which only lockstep check reads",
       "Run lockstep check on it; with --open it shows the divergence in the explorer, with --minimise it writes the steps that lead there",
     );
   }
   if (header.format !== TRACE_FORMAT) {
-    throw new FormFault(
+    throw new FormatError(
       "format",
-      `${told(header.format)} is not a trace of Raft`,
+      `${describeValue(header.format)} is not a trace of Raft`,
       `Give a file whose header has "format":"${TRACE_FORMAT}"`,
     );
   }
   if (header.version !== TRACE_VERSION && header.version !== TRACE_VERSION_OF_CHANGES) {
-    throw new FormFault(
+    throw new FormatError(
       "version",
-      `version ${told(header.version)} is not known, this reads versions ${TRACE_VERSION} and ${TRACE_VERSION_OF_CHANGES}`,
+      `version ${describeValue(header.version)} is not known, this reads versions ${TRACE_VERSION} and ${TRACE_VERSION_OF_CHANGES}`,
       `Write version ${TRACE_VERSION}, or use the release of Lockstep that introduced the other`,
     );
   }
@@ -167,7 +175,11 @@ function checkFormat(header: Readonly<Record<string, unknown>>): void {
 
 function nonEmptyText(value: unknown): void {
   if (typeof value === "string" && value !== "") return;
-  throw new FormFault("", `${told(value)} is not a name`, "Write a string that is not empty");
+  throw new FormatError(
+    "",
+    `${describeValue(value)} is not a name`,
+    "Write a string that is not empty",
+  );
 }
 
 /** A list of names, each once. */
@@ -180,12 +192,16 @@ function checkNames(
 ): void {
   const names = checkElements(value, what, check, form);
   if (names.length < minimum) {
-    throw new FormFault("", "the list is empty", `List all ${what} of the cluster`);
+    throw new FormatError("", "the list is empty", `List all ${what} of the cluster`);
   }
   const seen = new Set<unknown>();
   for (let index = 0; index < names.length; index++) {
     if (seen.has(names[index])) {
-      throw new FormFault(`[${index}]`, `${told(names[index])} is listed twice`, "List each once");
+      throw new FormatError(
+        `[${index}]`,
+        `${describeValue(names[index])} is listed twice`,
+        "List each once",
+      );
     }
     seen.add(names[index]);
   }

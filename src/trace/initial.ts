@@ -1,7 +1,7 @@
 /**
  * The initial states in a header, for servers that have a term or a log before their first step.
  */
-import { FormFault } from "./error.ts";
+import { FormatError } from "./error.ts";
 import type { InitialState, TraceEntry, TraceHeader } from "./format.ts";
 import { asObject, checkShape, integer, type Shape, shape } from "./shape.ts";
 import { type TraceForm, traceForm } from "./trace-form.ts";
@@ -23,7 +23,7 @@ const stateShape: Shape<TraceForm> = shape<TraceForm>(
 );
 
 /**
- * Checks the initial states of a header whose servers are known. Throws a FormFault.
+ * Checks the initial states of a header whose servers are known. Throws a FormatError.
  *
  * @returns how many keys they have
  */
@@ -36,19 +36,23 @@ export function checkInitial(value: unknown, header: TraceHeader): number {
     try {
       if (!form.servers.has(server)) {
         const all = header.servers.join(", ");
-        throw new FormFault("", "this is not in the cluster", `Name the header's servers: ${all}`);
+        throw new FormatError(
+          "",
+          "this is not in the cluster",
+          `Name the header's servers: ${all}`,
+        );
       }
       checkShape(states[server], stateShape, form);
       checkConsistency(states[server] as InitialState);
     } catch (error) {
-      throw error instanceof FormFault ? error.inside(server) : error;
+      throw error instanceof FormatError ? error.inside(server) : error;
     }
   }
   checkCommitted(states as Readonly<Record<string, InitialState>>);
   return form.keys;
 }
 
-/** Checks that well-formed states are consistent. Throws a FormFault. */
+/** Checks that well-formed states are consistent. Throws a FormatError. */
 export function checkInitialStates(states: Readonly<Record<string, InitialState>>): void {
   for (const state of Object.values(states)) checkConsistency(state);
   checkCommitted(states);
@@ -68,14 +72,14 @@ function checkConsistency(state: InitialState): void {
   const { currentTerm, lastApplied = 0, snapshotIndex = 0, snapshotTerm } = state;
   const [from, entries] = state.log;
   if (from !== snapshotIndex + 1) {
-    throw new FormFault(
+    throw new FormatError(
       "log[0]",
       `${from} is not ${snapshotIndex + 1}`,
       "Write the whole log [1,[...]], or all entries behind the snapshot and its snapshotIndex",
     );
   }
   if (snapshotIndex > 0 && snapshotTerm === undefined) {
-    throw new FormFault(
+    throw new FormatError(
       "snapshotTerm",
       "the field is missing beside snapshotIndex",
       "Write the term of the last entry that the snapshot includes",
@@ -83,14 +87,14 @@ function checkConsistency(state: InitialState): void {
   }
   const committed = initiallyCommitted(state);
   if (committed > initialLastIndex(state)) {
-    throw new FormFault(
+    throw new FormatError(
       "commitIndex",
       `${committed} is past the end of the log, ${initialLastIndex(state)}`,
       "Write the log as it is when the trace begins",
     );
   }
   if (lastApplied > committed) {
-    throw new FormFault(
+    throw new FormatError(
       "lastApplied",
       `${lastApplied} is above the commit index, ${committed}`,
       "Write the commit index of the same moment",
@@ -100,7 +104,7 @@ function checkConsistency(state: InitialState): void {
   for (const [offset, entry] of entries.entries()) {
     if (entry.term >= term && entry.term <= currentTerm) term = entry.term;
     else {
-      throw new FormFault(
+      throw new FormatError(
         `log[1][${offset}].term`,
         `${entry.term} is ${entry.term < term ? `less than that of the entry before, ${term}` : `above currentTerm, ${currentTerm}`}`,
         "Write the log and the term of the same moment",
@@ -119,7 +123,7 @@ function checkCommitted(states: Readonly<Record<string, InitialState>>): void {
       const other = known.get(index);
       if (other === undefined) known.set(index, { server, entry });
       else if (other.entry.term !== entry.term || other.entry.command !== entry.command) {
-        throw new FormFault(
+        throw new FormatError(
           `${server}.log[1][${index - from}]`,
           `${server} and ${other.server} have committed different entries at index ${index}`,
           "No execution of Raft leads to that: trace it from its first start to see where it went wrong",
@@ -131,7 +135,7 @@ function checkCommitted(states: Readonly<Record<string, InitialState>>): void {
 
 /**
  * Merges the headers of an execution's files, each of which may have its server's initial state.
- * Throws a FormFault if the states are inconsistent.
+ * Throws a FormatError if the states are inconsistent.
  */
 export function withAllInitial(first: TraceHeader, headers: readonly TraceHeader[]): TraceHeader {
   if (headers.every((header) => header.initial === undefined)) return first;

@@ -1,5 +1,5 @@
 import { isAscii, isUtf8 } from "node:buffer";
-import { FormFault } from "./error.ts";
+import { FormatError } from "./error.ts";
 import { MAX_LINE_BYTES } from "./format.ts";
 
 const NEWLINE = 0x0a;
@@ -22,7 +22,7 @@ export class LineSplitter {
     this.#take = take;
   }
 
-  /** Takes the next bytes, which may end anywhere. Throws a FormFault for an invalid line. */
+  /** Takes the next bytes, which may end anywhere. Throws a FormatError for an invalid line. */
   push(chunk: Uint8Array): void {
     const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength);
     const firstEnd = bytes.indexOf(NEWLINE);
@@ -81,14 +81,14 @@ function decode(line: Buffer): string {
 }
 
 /** The error for bytes that are not UTF-8, with a guess at what they are. */
-function notUtf8(line: Uint8Array): FormFault {
+function notUtf8(line: Uint8Array): FormatError {
   const isGzip = line[0] === 0x1f && line[1] === 0x8b;
-  if (isGzip) return new FormFault("", "the file is compressed", "Decompress it first");
+  if (isGzip) return new FormatError("", "the file is compressed", "Decompress it first");
   const isUtf16 = (line[0] === 0xff && line[1] === 0xfe) || (line[0] === 0xfe && line[1] === 0xff);
   if (isUtf16) {
-    return new FormFault("", "the file is in UTF-16", "Write UTF-8 without a byte order mark");
+    return new FormatError("", "the file is in UTF-16", "Write UTF-8 without a byte order mark");
   }
-  return new FormFault(
+  return new FormatError(
     "",
     "the line is not UTF-8",
     "Write the trace in UTF-8; write binary commands as hex or base64",
@@ -96,8 +96,8 @@ function notUtf8(line: Uint8Array): FormFault {
 }
 
 /** A line is longer than MAX_LINE_BYTES. */
-function tooLong(): FormFault {
-  return new FormFault(
+function tooLong(): FormatError {
+  return new FormatError(
     "",
     `the line is longer than ${MAX_LINE_BYTES} bytes`,
     "Write one event a line, end every line with a newline, and log a command's hash where commands are large",

@@ -1,6 +1,6 @@
 import { withArticle } from "../support/counted.ts";
 import type { TraceEvent, TraceHeader, TraceMessage } from "./format.ts";
-import type { Suspicion } from "./suspicion.ts";
+import type { LintWarning } from "./lint-warning.ts";
 
 interface Sent {
   readonly line: number;
@@ -32,7 +32,7 @@ export class SentMessages {
     for (const { id, type, to } of event.sent ?? []) this.#sent.set(id, { line, type, to });
   }
 
-  found(): readonly Suspicion[] {
+  found(): readonly LintWarning[] {
     const early = this.#early.filter(({ id }) => this.#sent.has(id));
     const never = this.#early.filter(({ id }) => !this.#sent.has(id));
     return [
@@ -75,8 +75,8 @@ export class SentMessages {
 
 function counted<Found extends { readonly line: number }>(
   found: readonly Found[],
-  describe: (first: Found) => Omit<Suspicion, "line" | "count">,
-): readonly Suspicion[] {
+  describe: (first: Found) => Omit<LintWarning, "line" | "count">,
+): readonly LintWarning[] {
   const [first] = found;
   return first === undefined ? [] : [{ ...describe(first), line: first.line, count: found.length }];
 }

@@ -6,11 +6,11 @@ import type {
   TraceMessage,
   TraceVariable,
 } from "./format.ts";
+import type { LintProblem } from "./lint-warning.ts";
 import { ACTION } from "./protocol/index.ts";
-import type { FirstSuspicion } from "./suspicion.ts";
 
 /** The warnings about a single event: several steps in one, or an incomplete step. */
-export function stepWarnings(event: TraceEvent, header: TraceHeader): readonly FirstSuspicion[] {
+export function stepWarnings(event: TraceEvent, header: TraceHeader): readonly LintProblem[] {
   return [...stepsInOne(event), ...incompleteStep(event, header)];
 }
 
@@ -19,9 +19,9 @@ export function isSeveralSteps(event: TraceEvent): boolean {
   return stepsInOne(event).next().done !== true;
 }
 
-function* stepsInOne(event: TraceEvent): Generator<FirstSuspicion> {
+function* stepsInOne(event: TraceEvent): Generator<LintProblem> {
   const { action, changed, sent = [] } = event;
-  const merged = (what: string, own: string): FirstSuspicion => ({
+  const merged = (what: string, own: string): LintProblem => ({
     rule: "stepsInOne",
     problem: `${action} ${what}`,
     remedy: `That is a step of its own: log an event ${own} right after this one`,
@@ -72,7 +72,7 @@ function isAnswer(action: TraceAction): boolean {
   return ACTION[action].sends.some((type) => type.endsWith("Response"));
 }
 
-function* incompleteStep(event: TraceEvent, header: TraceHeader): Generator<FirstSuspicion> {
+function* incompleteStep(event: TraceEvent, header: TraceHeader): Generator<LintProblem> {
   const { action, sent = [] } = event;
   // If the members change, a server need not know all others.
   const others = header.voters === undefined ? header.servers.length - 1 : sent.length;

@@ -1,19 +1,19 @@
-import { FormFault, TraceFormatError } from "./error.ts";
+import { FormatError, TraceFormatError } from "./error.ts";
 import { checkEvent } from "./event.ts";
 import type { TraceHeader } from "./format.ts";
 import { checkHeader } from "./header.ts";
 import { LineSplitter } from "./lines.ts";
-import { Suspicions } from "./lint-suspicions.ts";
+import { WarningCollector } from "./lint-collector.ts";
+import type { LintWarning } from "./lint-warning.ts";
 import { checkDuplicates, parseLine } from "./parser.ts";
 import { chunksOf, nameOf, type TraceSource } from "./reader.ts";
-import type { Suspicion } from "./suspicion.ts";
 import { recoverAfter, type TraceForm, traceForm } from "./trace-form.ts";
 
 /** Something that is wrong with a trace (an error), or probably wrong (a warning). */
 export interface LintFinding {
   readonly severity: "error" | "warning";
   /** The kind of finding: `malformed`, or the name of a warning. */
-  readonly rule: "malformed" | Suspicion["rule"];
+  readonly rule: "malformed" | LintWarning["rule"];
   readonly file: string;
   /** The first line of the finding, from 1; 0 if it is about the whole file. */
   readonly line: number;
@@ -64,14 +64,14 @@ export async function lintTrace(
 export function errorIn(
   file: string,
   line: number,
-  fault: FormFault | TraceFormatError,
+  fault: FormatError | TraceFormatError,
 ): LintFinding {
   const { field, problem, remedy } = fault;
   return { severity: "error", rule: "malformed", file, line, field, problem, remedy, count: 1 };
 }
 
 /** Converts warnings to findings. */
-export function warningsIn(file: string, found: readonly Suspicion[]): readonly LintFinding[] {
+export function warningsIn(file: string, found: readonly LintWarning[]): readonly LintFinding[] {
   return found.map((warning) => ({ severity: "warning", file, field: "", ...warning }));
 }
 
@@ -83,7 +83,7 @@ class Linter {
   #line = 0;
   #events = 0;
   #form: TraceForm | null = null;
-  #warnings: Suspicions | null = null;
+  #warnings: WarningCollector | null = null;
   #header: TraceHeader | null = null;
 
   constructor(file: string, mostErrors: number) {
@@ -93,16 +93,16 @@ class Linter {
 
   end(): void {
     if (this.#line === 0) {
-      this.#fault(1, new FormFault("", "the file is empty", "Write a header and events"));
+      this.#fault(1, new FormatError("", "the file is empty", "Write a header and events"));
     }
     if (this.#line === 1 && this.#header !== null && this.#header.server === undefined) {
-      this.#fault(1, new FormFault("", "the trace has no events", "Log a line for every step"));
+      this.#fault(1, new FormatError("", "the trace has no events", "Log a line for every step"));
     }
   }
 
   /** Ends the linting at input that cannot be read or split into lines. */
   stopAt(error: unknown): void {
-    if (error instanceof FormFault) this.#fault(this.#line + 1, error);
+    if (error instanceof FormatError) this.#fault(this.#line + 1, error);
     else if (error instanceof TraceFormatError) this.#fault(error.line, error);
     else throw error;
   }
@@ -119,7 +119,7 @@ class Linter {
       if (this.#line === 1) this.#takeHeader(value, line);
       else if (this.#form !== null) this.#takeEvent(value, line, this.#form);
     } catch (error) {
-      if (!(error instanceof FormFault)) throw error;
+      if (!(error instanceof FormatError)) throw error;
       this.#fault(this.#line, error);
     }
   }
@@ -130,7 +130,7 @@ class Linter {
     checkDuplicates(line, keys.keys);
     this.#header = header;
     this.#form = traceForm(header);
-    this.#warnings = new Suspicions(header);
+    this.#warnings = new WarningCollector(header);
   }
 
   #takeEvent(value: unknown, line: string, form: TraceForm): void {
@@ -146,7 +146,7 @@ class Linter {
     }
   }
 
-  #fault(line: number, fault: FormFault | TraceFormatError): void {
+  #fault(line: number, fault: FormatError | TraceFormatError): void {
     this.#errors++;
     if (this.#errors <= this.#maxErrors) this.#findings.push(errorIn(this.#file, line, fault));
   }

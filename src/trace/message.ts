@@ -1,16 +1,16 @@
 import { withArticle } from "../support/counted.ts";
 import { suggestion } from "../support/suggest.ts";
-import { FormFault } from "./error.ts";
+import { FormatError } from "./error.ts";
 import { type Form, formOf, formsOf, MESSAGES, type MessageName } from "./protocol/index.ts";
 import {
   asObject,
   type Check,
   checkElements,
   checkShape,
+  describeValue,
   oneOf,
   type Shape,
   shape,
-  told,
 } from "./shape.ts";
 import type { TraceForm } from "./trace-form.ts";
 import { checkOf } from "./values.ts";
@@ -72,9 +72,9 @@ function checkMessage(value: unknown, k: number, form: TraceForm): void {
   checkFromAndTo(message, form);
   const id = `${form.server}:${form.seq}:${k}`;
   if (message.id !== id) {
-    throw new FormFault(
+    throw new FormatError(
       "id",
-      `${told(message.id)} is not this message's id, ${told(id)}`,
+      `${describeValue(message.id)} is not this message's id, ${describeValue(id)}`,
       "An id is server:seq:k, for the k-th message, from 1, that the event seq of the server sent",
     );
   }
@@ -82,7 +82,7 @@ function checkMessage(value: unknown, k: number, form: TraceForm): void {
 
 function checkType(type: unknown): MessageName {
   if (type === undefined) {
-    throw new FormFault(
+    throw new FormatError(
       "type",
       "the field is missing from a message",
       `Write one of ${MESSAGES.join(", ")}`,
@@ -92,29 +92,29 @@ function checkType(type: unknown): MessageName {
     oneOf(type, MESSAGES, "a type of message");
     return type as MessageName;
   } catch (error) {
-    throw error instanceof FormFault ? error.inside("type") : error;
+    throw error instanceof FormatError ? error.inside("type") : error;
   }
 }
 
 function checkFromAndTo(message: Readonly<Record<string, unknown>>, form: TraceForm): void {
   const { from, to } = message;
   if (from !== form.server) {
-    throw new FormFault(
+    throw new FormatError(
       "from",
-      `${told(from)} is not the server of this event, ${told(form.server)}`,
+      `${describeValue(from)} is not the server of this event, ${describeValue(form.server)}`,
       "A server sends in its own name; log a message in the event of the server that sends it",
     );
   }
   if (typeof to !== "string" || !form.servers.has(to)) {
     const guess = typeof to === "string" ? suggestion(to, form.servers) : "";
-    throw new FormFault(
+    throw new FormatError(
       "to",
-      `${told(to)} is not in the cluster${guess}`,
+      `${describeValue(to)} is not in the cluster${guess}`,
       `Name one of the header's servers: ${[...form.servers].join(", ")}`,
     );
   }
   if (to === from) {
-    throw new FormFault(
+    throw new FormatError(
       "to",
       "the message is to its own sender",
       "Log no messages of a server to itself: a candidate's vote for itself is part of Timeout, a leader counts itself",

@@ -1,5 +1,5 @@
 import { countKeys, duplicateKey } from "./duplicate-keys.ts";
-import { FormFault, TraceFormatError } from "./error.ts";
+import { FormatError, TraceFormatError } from "./error.ts";
 import { checkEvent } from "./event.ts";
 import type { TraceEvent, TraceHeader } from "./format.ts";
 import { checkHeader } from "./header.ts";
@@ -74,7 +74,7 @@ export class TraceParser {
       if (this.#form === null) this.#takeHeader(value, line);
       else this.#takeEvent(value, line, this.#form);
     } catch (error) {
-      throw error instanceof FormFault ? this.#error(this.#line, error) : error;
+      throw error instanceof FormatError ? this.#error(this.#line, error) : error;
     }
   }
 
@@ -94,15 +94,15 @@ export class TraceParser {
 
   /** A fault outside of `takeLine` is on the line after the last that was taken. */
   #located(error: unknown): unknown {
-    return error instanceof FormFault ? this.#error(this.#line + 1, error) : error;
+    return error instanceof FormatError ? this.#error(this.#line + 1, error) : error;
   }
 
-  #error(line: number, fault: FormFault): TraceFormatError {
+  #error(line: number, fault: FormatError): TraceFormatError {
     return new TraceFormatError(this.#file, line, fault);
   }
 }
 
-/** Parses one line. Throws a FormFault that says why it is not JSON. */
+/** Parses one line. Throws a FormatError that says why it is not JSON. */
 export function parseLine(line: string, isWhole: boolean): unknown {
   try {
     return JSON.parse(line);
@@ -112,47 +112,47 @@ export function parseLine(line: string, isWhole: boolean): unknown {
 }
 
 /** The error for a line that is not JSON. `error` is the parser's own. */
-function notJson(line: string, isWhole: boolean, error: unknown): FormFault {
+function notJson(line: string, isWhole: boolean, error: unknown): FormatError {
   if (line.startsWith("\ufeff")) {
-    return new FormFault(
+    return new FormatError(
       "",
       "the file begins with a byte order mark",
       "Write UTF-8 without a byte order mark",
     );
   }
   if (line.trim() === "") {
-    return new FormFault(
+    return new FormatError(
       "",
       "the line is empty",
       "Write one JSON object a line, and no empty lines",
     );
   }
   if (!isWhole) {
-    return new FormFault(
+    return new FormatError(
       "",
       "the last line is cut off",
       "Its writer was stopped in the middle: remove the line, or write whole lines and a newline at once",
     );
   }
   const what = error instanceof Error ? `: ${error.message.slice(0, 120)}` : "";
-  return new FormFault("", `the line is not JSON${what}`, "Write one JSON object a line");
+  return new FormatError("", `the line is not JSON${what}`, "Write one JSON object a line");
 }
 
-/** Throws a FormFault if an object in the line has the same key twice. */
+/** Throws a FormatError if an object in the line has the same key twice. */
 export function checkDuplicates(line: string, keys: number): void {
   if (countKeys(line) === keys) return;
   const key = duplicateKey(line);
-  if (key !== null) throw new FormFault(key, "the field is there twice", "Write each field once");
+  if (key !== null) throw new FormatError(key, "the field is there twice", "Write each field once");
 }
 
 /** The error for a file without a header. */
-export function emptyFile(): FormFault {
-  return new FormFault("", "the file is empty", "A trace is a header line and a line an event");
+export function emptyFile(): FormatError {
+  return new FormatError("", "the file is empty", "A trace is a header line and a line an event");
 }
 
 /** The error for a file with only a header. */
-export function noEvents(): FormFault {
-  return new FormFault(
+export function noEvents(): FormatError {
+  return new FormatError(
     "",
     "the trace has a header and no events",
     "Log a line for every step of every server: a trace without events shows nothing",

@@ -1,5 +1,5 @@
 import { createReadStream } from "node:fs";
-import { FormFault, TraceFormatError } from "./error.ts";
+import { FormatError, TraceFormatError } from "./error.ts";
 import type { TraceEvent, TraceHeader } from "./format.ts";
 import { type EventBatch, TraceParser } from "./parser.ts";
 
@@ -126,19 +126,23 @@ async function* readFile(path: string): AsyncGenerator<Uint8Array> {
 }
 
 /** The error for a file that the system cannot read. */
-export function cannotRead(error: unknown): FormFault {
+export function cannotRead(error: unknown): FormatError {
   const code = error instanceof Error && "code" in error ? String(error.code) : "";
   switch (code) {
     case "ENOENT":
-      return new FormFault("", "there is no such file", "Check the path");
+      return new FormatError("", "there is no such file", "Check the path");
     case "EISDIR":
-      return new FormFault("", "this is a folder, not a trace", "Name a file in it");
+      return new FormatError("", "this is a folder, not a trace", "Name a file in it");
     case "EACCES":
     case "EPERM":
-      return new FormFault("", "the file may not be read", "Check its permissions");
+      return new FormatError("", "the file may not be read", "Check its permissions");
     default: {
       const what = error instanceof Error ? error.message : String(error);
-      return new FormFault("", `the file cannot be read (${what})`, "Check the file and its disk");
+      return new FormatError(
+        "",
+        `the file cannot be read (${what})`,
+        "Check the file and its disk",
+      );
     }
   }
 }

@@ -1,8 +1,8 @@
 import { suggestion } from "../support/suggest.ts";
-import { FormFault } from "./error.ts";
+import { FormatError } from "./error.ts";
 import { MAX_INTEGER } from "./format.ts";
 
-/** Checks the form of one value; throws a FormFault, whose field is relative to the value. */
+/** Checks the form of one value; throws a FormatError, whose field is relative to the value. */
 export type Check<Form> = (value: unknown, form: Form) => void;
 
 /** An object's fields: each with its check, and which must be there. */
@@ -34,7 +34,7 @@ export function shape<Form>(
   };
 }
 
-/** Checks every field of an object and that none is missing. Throws a FormFault. */
+/** Checks every field of an object and that none is missing. Throws a FormatError. */
 export function checkShape<Form extends KeyCount>(
   value: unknown,
   expected: Shape<Form>,
@@ -51,7 +51,7 @@ export function checkShape<Form extends KeyCount>(
     try {
       check(field, form);
     } catch (error) {
-      throw error instanceof FormFault ? error.inside(key) : error;
+      throw error instanceof FormatError ? error.inside(key) : error;
     }
   }
   if (given === expected.fields.size) return;
@@ -63,7 +63,11 @@ export function checkShape<Form extends KeyCount>(
 /** The value as an object whose fields may be read. */
 export function asObject(value: unknown, name: string): Readonly<Record<string, unknown>> {
   if (typeof value !== "object" || value === null || Array.isArray(value)) {
-    throw new FormFault("", `${told(value)} is not an object`, `Write ${name} as a JSON object`);
+    throw new FormatError(
+      "",
+      `${describeValue(value)} is not an object`,
+      `Write ${name} as a JSON object`,
+    );
   }
   return value as Readonly<Record<string, unknown>>;
 }
@@ -80,7 +84,7 @@ export function checkElements<Form>(
     try {
       check(elements[index], form);
     } catch (error) {
-      throw error instanceof FormFault ? error.inside(`[${index}]`) : error;
+      throw error instanceof FormatError ? error.inside(`[${index}]`) : error;
     }
   }
   return elements;
@@ -88,7 +92,11 @@ export function checkElements<Form>(
 
 export function asArray(value: unknown, name: string): readonly unknown[] {
   if (!Array.isArray(value)) {
-    throw new FormFault("", `${told(value)} is not an array`, `Write ${name} as a JSON array`);
+    throw new FormatError(
+      "",
+      `${describeValue(value)} is not an array`,
+      `Write ${name} as a JSON array`,
+    );
   }
   return value;
 }
@@ -97,9 +105,9 @@ export function asArray(value: unknown, name: string): readonly unknown[] {
 export function integer(minimum: number, what: string): Check<unknown> {
   return (value) => {
     if (isInteger(value, minimum)) return;
-    throw new FormFault(
+    throw new FormatError(
       "",
-      `${told(value)} is not ${what}`,
+      `${describeValue(value)} is not ${what}`,
       `Write an integer from ${minimum} to ${MAX_INTEGER}${typeof value === "string" ? ", not a string" : ""}`,
     );
   };
@@ -112,28 +120,32 @@ function isInteger(value: unknown, minimum: number): boolean {
 export function text(what: string): Check<unknown> {
   return (value) => {
     if (typeof value === "string") return;
-    throw new FormFault("", `${told(value)} is not ${what}`, "Write a string");
+    throw new FormatError("", `${describeValue(value)} is not ${what}`, "Write a string");
   };
 }
 
 export function boolean(value: unknown): boolean {
   if (typeof value === "boolean") return value;
-  throw new FormFault("", `${told(value)} is neither true nor false`, "Write true or false");
+  throw new FormatError(
+    "",
+    `${describeValue(value)} is neither true nor false`,
+    "Write true or false",
+  );
 }
 
 /** One of a list of names. */
 export function oneOf(value: unknown, known: readonly string[], what: string): void {
   if (typeof value === "string" && known.includes(value)) return;
   const guess = typeof value === "string" ? suggestion(value, known) : "";
-  throw new FormFault(
+  throw new FormatError(
     "",
-    `${told(value)} is not ${what}${guess}`,
+    `${describeValue(value)} is not ${what}${guess}`,
     `Write one of ${known.join(", ")}`,
   );
 }
 
 /** A short description of any value, for a message. */
-export function told(value: unknown): string {
+export function describeValue(value: unknown): string {
   if (value === undefined) return "nothing";
   if (Array.isArray(value)) return "an array";
   if (typeof value === "object" && value !== null) return "an object";
@@ -143,26 +155,26 @@ export function told(value: unknown): string {
   return JSON.stringify(value) ?? String(value);
 }
 
-function unknownField<Form>(key: string, expected: Shape<Form>): FormFault {
+function unknownField<Form>(key: string, expected: Shape<Form>): FormatError {
   const misplaced = expected.misplaced.get(key);
   const known = [...expected.fields.keys()];
   const fields = known.length === 0 ? "It has no fields" : `Its fields are ${known.join(", ")}`;
   return misplaced === undefined
-    ? new FormFault(
+    ? new FormatError(
         shown(key),
         `${expected.name} has no such field${suggestion(key, known)}`,
         fields,
       )
-    : new FormFault(shown(key), `${expected.name} has no such field`, misplaced);
+    : new FormatError(shown(key), `${expected.name} has no such field`, misplaced);
 }
 
 /** A key as part of a path. It is quoted unless it is a plain name. */
 function shown(key: string): string {
-  return /^[A-Za-z0-9_]{1,64}$/.test(key) ? key : told(key);
+  return /^[A-Za-z0-9_]{1,64}$/.test(key) ? key : describeValue(key);
 }
 
-function missingField<Form>(key: string, expected: Shape<Form>): FormFault {
-  return new FormFault(
+function missingField<Form>(key: string, expected: Shape<Form>): FormatError {
+  return new FormatError(
     key,
     `the field is missing from ${expected.name}`,
     `Write ${expected.required.join(", ")} in every such object`,

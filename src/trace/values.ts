@@ -2,7 +2,7 @@
 
 import { withArticle } from "../support/counted.ts";
 import { suggestion } from "../support/suggest.ts";
-import { FormFault } from "./error.ts";
+import { FormatError } from "./error.ts";
 import type { TraceConfiguration, TraceVariable } from "./format.ts";
 import { type Domain, ROLES, VARIABLE } from "./protocol/index.ts";
 import {
@@ -12,10 +12,10 @@ import {
   type Check,
   checkElements,
   checkShape,
+  describeValue,
   integer,
   oneOf,
   shape,
-  told,
 } from "./shape.ts";
 import type { TraceForm } from "./trace-form.ts";
 
@@ -60,7 +60,7 @@ export function checkVariable(variable: TraceVariable): Check<TraceForm> {
       : checkOf(variable, domain);
   return (value, form) => {
     if (!form.variables.has(variable)) {
-      throw new FormFault(
+      throw new FormatError(
         "",
         `the header does not list ${variable} among its variables`,
         "List it in the header and log it wherever it changes, or leave it out of every event",
@@ -79,9 +79,9 @@ const entryShape = shape<TraceForm>(
 /** A command; null in a leader's empty entry. */
 export function checkCommand(value: unknown): void {
   if (typeof value === "string" || value === null) return;
-  throw new FormFault(
+  throw new FormatError(
     "",
-    `${told(value)} is not a command`,
+    `${describeValue(value)} is not a command`,
     "Write the command as a string (its JSON, its hash), or null for a leader's empty entry",
   );
 }
@@ -104,13 +104,17 @@ export function checkConfiguration(value: unknown, form: TraceForm): void {
   checkShape(value, configurationShape, form);
   const { voters, newVoters, learners } = value as TraceConfiguration;
   if (voters.length === 0) {
-    throw new FormFault("voters", "the list is empty", "Name who votes");
+    throw new FormatError("voters", "the list is empty", "Name who votes");
   }
   // In a joint phase, an old voter may also be listed as a learner, which it will become.
   const lasting = newVoters.length === 0 ? voters : newVoters;
   const both = learners.find((learner) => lasting.includes(learner));
   if (both === undefined) return;
-  throw new FormFault("learners", `${told(both)} is a voter as well`, "Name each server once");
+  throw new FormatError(
+    "learners",
+    `${describeValue(both)} is a voter as well`,
+    "Name each server once",
+  );
 }
 
 function checkMembers(value: unknown, form: TraceForm): void {
@@ -120,9 +124,9 @@ function checkMembers(value: unknown, form: TraceForm): void {
 function checkVotedFor(value: unknown, form: TraceForm): void {
   if (value === null || (typeof value === "string" && form.servers.has(value))) return;
   const guess = typeof value === "string" ? suggestion(value, form.servers) : "";
-  throw new FormFault(
+  throw new FormatError(
     "",
-    `${told(value)} is not in the cluster${guess}`,
+    `${describeValue(value)} is not in the cluster${guess}`,
     `Write null for nobody, or one of the header's servers: ${[...form.servers].join(", ")}`,
   );
 }
@@ -132,7 +136,7 @@ const checkFromIndex = integer(1, "the index of an entry");
 function checkLogChange(value: unknown, form: TraceForm): void {
   const change = asArray(value, "a change of the log");
   if (change.length !== 2) {
-    throw new FormFault(
+    throw new FormatError(
       "",
       `a change of the log has 2 elements, not ${change.length}`,
       "Write [fromIndex, newEntries]: the log is cut before fromIndex, and newEntries follow",
@@ -142,7 +146,7 @@ function checkLogChange(value: unknown, form: TraceForm): void {
   try {
     checkEntries(change[1], form);
   } catch (error) {
-    throw error instanceof FormFault ? error.inside("[1]") : error;
+    throw error instanceof FormatError ? error.inside("[1]") : error;
   }
 }
 
@@ -155,14 +159,14 @@ function checkServers(value: unknown, name: string, who: string, form: TraceForm
   const seen = new Set<unknown>();
   const checkVoter: Check<TraceForm> = (voter) => {
     if (typeof voter !== "string" || !form.servers.has(voter)) {
-      throw new FormFault(
+      throw new FormatError(
         "",
-        `${told(voter)} is not in the cluster`,
+        `${describeValue(voter)} is not in the cluster`,
         `Name the header's servers ${who}: ${[...form.servers].join(", ")}`,
       );
     }
     if (seen.has(voter))
-      throw new FormFault("", `${told(voter)} is listed twice`, "List each once");
+      throw new FormatError("", `${describeValue(voter)} is listed twice`, "List each once");
     seen.add(voter);
   };
   checkElements(value, name, checkVoter, form);
@@ -175,8 +179,8 @@ function byPeer(check: Check<TraceForm>): Check<TraceForm> {
     for (const peer in indexes) {
       form.keys++;
       if (!form.servers.has(peer) || peer === form.server) {
-        throw new FormFault(
-          told(peer),
+        throw new FormatError(
+          describeValue(peer),
           peer === form.server ? "this is the server itself" : "this is not in the cluster",
           "Write an index for the peers whose index changed, without the server itself",
         );
@@ -184,7 +188,7 @@ function byPeer(check: Check<TraceForm>): Check<TraceForm> {
       try {
         check(indexes[peer], form);
       } catch (error) {
-        throw error instanceof FormFault ? error.inside(peer) : error;
+        throw error instanceof FormatError ? error.inside(peer) : error;
       }
     }
   };

@@ -1,5 +1,5 @@
 /** Lines with every field of their format, and the checker's reader for them. */
-import { FormFault } from "../../src/trace/error.ts";
+import { FormatError } from "../../src/trace/error.ts";
 import { isHandlerHeader, readHandlerHeader } from "../../trace-check/handlers/call.ts";
 import { Indexing } from "../../trace-check/handlers/indexing.ts";
 import { CallReader } from "../../trace-check/handlers/read-call.ts";
@@ -52,7 +52,7 @@ export function checkerReading(header: unknown, call?: unknown): Reading {
     if (call !== undefined) reader.read(call, 2);
     return reader.notices.length > 0 ? "is lenient" : "reads";
   } catch (error) {
-    if (error instanceof FormFault) return "refuses";
+    if (error instanceof FormatError) return "refuses";
     throw error;
   }
 }

@@ -93,7 +93,7 @@ export class Clients {
   /**
    * The steps before those of SafeRaft: a message arrives, and clients send requests.
    *
-   * @throws FormFault
+   * @throws FormatError
    */
   beginCall(s: Server, call: Call): void {
     this.#calls++;

@@ -1,7 +1,7 @@
 /** The requests of clients that are open, and the last ones that were answered. */
 import type { Value } from "../../src/tla/engine/values.ts";
-import { FormFault } from "../../src/trace/error.ts";
-import { told } from "../../src/trace/shape.ts";
+import { FormatError } from "../../src/trace/error.ts";
+import { describeValue } from "../../src/trace/shape.ts";
 import type { Asked, Call } from "../handlers/call.ts";
 import type { Read } from "./evidence.ts";
 
@@ -56,13 +56,13 @@ export class Requests {
     return this.#byCommand.get(command) ?? new Set();
   }
 
-  /** Records a request, and returns it. A retry returns the earlier request. @throws FormFault */
+  /** Records a request, and returns it. A retry returns the earlier request. @throws FormatError */
   ask(asked: Asked, { server, file, line }: Call): Request {
     const { id, command } = asked;
     let request = this.get(id);
     if (request !== undefined && request.command !== command && this.#open.has(id)) {
-      const problem = `the id ${told(id)} names another request on ${request.asked.file}:${request.asked.line}, which is not answered`;
-      throw new FormFault("asked", problem, "Give each request of a run an id of its own");
+      const problem = `the id ${describeValue(id)} names another request on ${request.asked.file}:${request.asked.line}, which is not answered`;
+      throw new FormatError("asked", problem, "Give each request of a run an id of its own");
     }
     // A command that was refused may be sent again, and may then run.
     if (request !== undefined && (request.command !== command || request.refusal !== null)) {

@@ -3,7 +3,7 @@
  * message has the state before it, so the message goes to the server's next line. The tracer says how
  * many entries a message or a log has, and not which.
  */
-import { FormFault } from "../../src/trace/error.ts";
+import { FormatError } from "../../src/trace/error.ts";
 import type { Call, LoggedEntry, LoggedMessage, LoggedState } from "../handlers/call.ts";
 import { configurationAfter } from "./configuration.ts";
 import type { Incarnation } from "./crashes.ts";
@@ -37,7 +37,7 @@ export class EtcdCalls {
    * Converts a line to a call. Returns null for a line that is part of a start, or that a crash
    * rolled back.
    *
-   * @throws FormFault
+   * @throws FormatError
    */
   take(event: EtcdEvent): Call | null {
     const { name, server, line, lastIndex } = event;
@@ -93,7 +93,7 @@ export class EtcdCalls {
   #initial({ name, server, line, term, vote, commit, lastIndex }: EtcdEvent): Call {
     if (!/^(InitState|ApplyConfChange|BecomeFollower)$/.test(name)) {
       const problem = `server ${server} has no InitState before this line`;
-      throw new FormFault(
+      throw new FormatError(
         "event.nid",
         problem,
         "Begin the file with the first start of each server",
@@ -101,7 +101,7 @@ export class EtcdCalls {
     }
     if (lastIndex !== commit) {
       const problem = `server ${server} begins with entries that are not committed, and their terms are not known`;
-      throw new FormFault("event.log", problem, "Trace every server from its first start on");
+      throw new FormatError("event.log", problem, "Trace every server from its first start on");
     }
     this.#pending.set(server, { received: null, announced: [], lastIndex, restarts: 0 });
     const state = {
@@ -158,5 +158,5 @@ function messageOf(message: EtcdMessage): LoggedMessage {
   const own = Object.hasOwn(MESSAGES, type) ? MESSAGES[type]?.(message) : undefined;
   if (own !== undefined) return Object.assign({ type: own.type, from, to, term }, own);
   const problem = `the tracer of etcd's raft writes no ${type}`;
-  throw new FormFault("event.msg.type", problem, "Log its events unchanged");
+  throw new FormatError("event.msg.type", problem, "Log its events unchanged");
 }

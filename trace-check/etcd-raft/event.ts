@@ -1,6 +1,6 @@
 /** The lines that etcd-io/raft writes when it is built with the tag `with_tla` (its state_trace.go). */
 import { withCommas } from "../../src/support/counted.ts";
-import { FormFault } from "../../src/trace/error.ts";
+import { FormatError } from "../../src/trace/error.ts";
 import { asObject } from "../../src/trace/shape.ts";
 import { MAX_UNSHOWN_ENTRIES } from "../handlers/call.ts";
 import {
@@ -16,7 +16,7 @@ import {
 export type EtcdEvent = NonNullable<ReturnType<typeof readEtcdEvent>>;
 export type EtcdMessage = ReturnType<typeof readMessage>;
 
-/** Returns null for a line that raft did not write. @throws FormFault */
+/** Returns null for a line that raft did not write. @throws FormatError */
 export function readEtcdEvent(value: unknown, line: number) {
   const object = asObject(value, "a line");
   const event = "event" in object ? object.event : object;
@@ -56,7 +56,7 @@ function readMessage(value: unknown) {
   const number = (name: string) => integer(message[name], name);
   if (type === "MsgApp" && number("entries") > MAX_UNSHOWN_ENTRIES) {
     const problem = `a message may have at most ${withCommas(MAX_UNSHOWN_ENTRIES)} entries`;
-    throw new FormFault("entries", problem, "Lower MaxSizePerMsg");
+    throw new FormatError("entries", problem, "Lower MaxSizePerMsg");
   }
   return {
     ...{ type: String(type), from: serverName(from), to: serverName(to), reject: reject === true },

@@ -3,11 +3,11 @@
  * came in, what was sent, and the server's state afterwards. `docs/your-own-raft.md` documents it.
  */
 
-import { FormFault } from "../../src/trace/error.ts";
+import { FormatError } from "../../src/trace/error.ts";
 import type { TraceConfiguration } from "../../src/trace/format.ts";
 import { callsWithoutHeader } from "../../src/trace/header.ts";
 import type { Role } from "../../src/trace/protocol/index.ts";
-import { asObject, boolean, told } from "../../src/trace/shape.ts";
+import { asObject, boolean, describeValue } from "../../src/trace/shape.ts";
 import type { MessageType } from "../lenient-decoding/messages.ts";
 import { Spelling } from "../lenient-decoding/spelling.ts";
 import {
@@ -182,14 +182,14 @@ const OPTIONS = new Spelling("the header", "", {
 const OTHER_FIELDS =
   /^(format|version|servers?|execution|groups?|replay|seed|implementation|note)$/;
 
-/** Reads the first line. Throws a FormFault. */
+/** Reads the first line. Throws a FormatError. */
 export function readHandlerHeader(value: unknown): HandlerHeader {
   const { fields, unknown } = OPTIONS.read(value);
   const header = { ...asObject(value, "the header"), ...fields };
   if (header.format === undefined) throw callsWithoutHeader();
   if (header.version !== HANDLER_VERSION && header.version !== String(HANDLER_VERSION)) {
-    const problem = `version ${told(header.version)} is not known, this reads version ${HANDLER_VERSION}`;
-    throw new FormFault("version", problem, `Write "version":${HANDLER_VERSION}`);
+    const problem = `version ${describeValue(header.version)} is not known, this reads version ${HANDLER_VERSION}`;
+    throw new FormatError("version", problem, `Write "version":${HANDLER_VERSION}`);
   }
   const field = <Value>(name: string, read: (value: unknown) => Value) =>
     readOptional(header[name], name, read) ?? null;
@@ -200,7 +200,7 @@ export function readHandlerHeader(value: unknown): HandlerHeader {
   const commitQuorum = field("commitQuorum", (size) => integer(size, "", 1));
   const voterCount = voters.length;
   if ((commitQuorum ?? 0) > voterCount)
-    throw new FormFault(
+    throw new FormatError(
       "commitQuorum",
       `there are only ${voterCount} voters`,
       `Write at most ${voterCount}`,
@@ -223,12 +223,12 @@ export function readHandlerHeader(value: unknown): HandlerHeader {
 function kindOfReads(value: unknown): "quorum" | "lease" {
   if (value === "quorum" || value === "lease") return value;
   const remedy = 'Write "lease" if reads rest on clocks, and otherwise "quorum"';
-  throw new FormFault("", `${told(value)} is not a kind of reads`, remedy);
+  throw new FormatError("", `${describeValue(value)} is not a kind of reads`, remedy);
 }
 
 function serverList(value: unknown, read: (name: unknown) => string): readonly string[] {
   const servers = listOf(value, "the servers", read);
-  if (servers.length === 0) throw new FormFault("", "the list is empty", "List all servers");
+  if (servers.length === 0) throw new FormatError("", "the list is empty", "List all servers");
   if (new Set(servers).size === servers.length) return servers;
-  throw new FormFault("", "a server is listed twice", "List each once");
+  throw new FormatError("", "a server is listed twice", "List each once");
 }

@@ -1,8 +1,8 @@
 /** Reads the lines of a trace by handler, in any spelling of their fields. */
 import { withArticle } from "../../src/support/counted.ts";
-import { FormFault } from "../../src/trace/error.ts";
+import { FormatError } from "../../src/trace/error.ts";
 import { MAX_INTEGER } from "../../src/trace/format.ts";
-import { asArray, asObject, boolean, told } from "../../src/trace/shape.ts";
+import { asArray, asObject, boolean, describeValue } from "../../src/trace/shape.ts";
 import {
   fieldsOfMessage,
   isPreVote,
@@ -120,7 +120,7 @@ export class CallReader {
     return this.#hasUnknownTypes ? [...notices, HOW_TO_NAME_MESSAGES] : notices;
   }
 
-  /** Throws a FormFault. */
+  /** Throws a FormatError. */
   read(value: unknown, line: number): Call {
     const fields = this.#fieldsOf(value, CALL, "");
     const server = this.#server(fields.server ?? this.#header.server, "server");
@@ -148,7 +148,7 @@ export class CallReader {
     };
     if (call.isInitial && (call.asked?.length || call.answered?.length)) {
       const problem = "an initial state has no requests or answers of clients";
-      throw new FormFault("initial", problem, "Log them in a call");
+      throw new FormatError("initial", problem, "Log them in a call");
     }
     if (call.isInitial && call.applied?.length) this.#ignore("applied in an initial state");
     this.#indexing.saw(call);
@@ -178,7 +178,9 @@ export class CallReader {
 
   #noteGuess(name: unknown, type: string): void {
     if (typeNamed(name) !== undefined || this.#guessed.size >= MAX_IGNORED) return;
-    this.#guessed.add(`${name === undefined ? "messages without a type" : told(name)} as ${type}`);
+    this.#guessed.add(
+      `${name === undefined ? "messages without a type" : describeValue(name)} as ${type}`,
+    );
   }
 
   /** A server that the header does not list may have joined later. */
@@ -199,7 +201,7 @@ export class CallReader {
     const isExact = MESSAGES.get(object.type)?.isExact(object) === true;
     const type = isExact ? (object.type as LoggedMessage["type"]) : typeOf(object);
     if (type === null) {
-      this.#ignore(`messages of the type ${told(nameOfType(object))}`);
+      this.#ignore(`messages of the type ${describeValue(nameOfType(object))}`);
       this.#hasUnknownTypes = true;
       return null;
     }

@@ -1,6 +1,6 @@
 /** Reads the requests of clients in a call, and the call's answers. */
-import { FormFault } from "../../src/trace/error.ts";
-import { boolean, told } from "../../src/trace/shape.ts";
+import { FormatError } from "../../src/trace/error.ts";
+import { boolean, describeValue } from "../../src/trace/shape.ts";
 import { Spelling } from "../lenient-decoding/spelling.ts";
 import { readOptional } from "../lenient-decoding/values.ts";
 import { canonicalJson, largeInteger } from "../reading/json.ts";
@@ -11,19 +11,19 @@ type Fields = Readonly<Record<string, unknown>>;
 export const ASKED = new Spelling("a client's request", "id command read");
 export const ANSWERED = new Spelling("an answer to a client", "id index refused");
 
-/** Throws a FormFault. */
+/** Throws a FormatError. */
 export function readAsked(fields: Fields): Asked {
   const id = readId(fields.id);
   if (readOptional(fields.read, "read", boolean) === true) return { id, command: null };
   if (fields.command !== undefined) return { id, command: canonicalJson(fields.command) };
-  throw new FormFault(
+  throw new FormatError(
     "",
     "the request is neither a command nor a read",
     'Write its "command", or "read":true',
   );
 }
 
-/** Throws a FormFault. @param readIndex reads an index as the program counts it */
+/** Throws a FormatError. @param readIndex reads an index as the program counts it */
 export function readAnswered(
   fields: Fields,
   readIndex: (value: unknown) => number | undefined,
@@ -33,7 +33,7 @@ export function readAnswered(
   if (readOptional(fields.refused, "refused", boolean) === true) return { id, index: null };
   const index = readIndex(fields.index);
   if (index !== undefined) return { id, index };
-  throw new FormFault(
+  throw new FormatError(
     "index",
     "the field is missing",
     'Write the index of the command, or how much the state machine had applied for the read, or "refused":true',
@@ -44,6 +44,7 @@ export function readAnswered(
 function readId(value: unknown): string {
   if (typeof value === "string") return largeInteger(value) ?? value;
   if (typeof value === "number" || typeof value === "bigint") return String(value);
-  const problem = value === undefined ? "the field is missing" : `${told(value)} is not an id`;
-  throw new FormFault("id", problem, "Name each request with a string or a number of its own");
+  const problem =
+    value === undefined ? "the field is missing" : `${describeValue(value)} is not an id`;
+  throw new FormatError("id", problem, "Name each request with a string or a number of its own");
 }

@@ -11,7 +11,7 @@ const COMMAND_NAMES = ["command", "data", "value", "op", "cmd"];
 
 const CONFIGURATION = new Spelling("a configuration", "voters newVoters learners");
 
-/** Throws a FormFault. */
+/** Throws a FormatError. */
 export function readEntries(value: unknown): readonly LoggedEntry[] {
   return listOf(value, "the entries", readEntryOfLog);
 }
@@ -19,7 +19,7 @@ export function readEntries(value: unknown): readonly LoggedEntry[] {
 const readTerm = (term: unknown) => integer(term, "term");
 const readEntryOfLog = (entry: unknown) => readEntry(entry, readTerm);
 
-/** Reads the applied values. Each is a command, or an entry of the log. @throws FormFault */
+/** Reads the applied values. Each is a command, or an entry of the log. @throws FormatError */
 export function readApplied(all: unknown): readonly AppliedValue[] {
   // A command may have a field "term" of any type. As an entry, it then equals no entry of the log.
   const termOf = (term: unknown) => {

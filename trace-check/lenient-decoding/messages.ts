@@ -1,8 +1,8 @@
 /** The types of messages, as programs name them. */
 
-import { FormFault } from "../../src/trace/error.ts";
+import { FormatError } from "../../src/trace/error.ts";
 import { formsOf, type MessageName, MODULE } from "../../src/trace/protocol/index.ts";
-import { told } from "../../src/trace/shape.ts";
+import { describeValue } from "../../src/trace/shape.ts";
 import { fieldNamed, normalizeName } from "./spelling.ts";
 
 /** The messages that a trace by handler can have. */
@@ -73,8 +73,10 @@ export function messageType(message: Readonly<Record<string, unknown>>): Message
   const found = typeNamed(name) ?? typeByFields(message, name);
   if (found !== null || typeof name === "string") return found;
   const problem =
-    name === undefined ? "the field is missing from a message" : `${told(name)} is not a type`;
-  throw new FormFault("type", problem, `Write one of ${MESSAGE_TYPES.join(", ")}`);
+    name === undefined
+      ? "the field is missing from a message"
+      : `${describeValue(name)} is not a type`;
+  throw new FormatError("type", problem, `Write one of ${MESSAGE_TYPES.join(", ")}`);
 }
 
 function typeByFields(message: Readonly<Record<string, unknown>>, name: unknown) {

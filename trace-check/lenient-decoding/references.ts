@@ -1,6 +1,6 @@
 /** Compares message ids and entry fields across the lines of all servers. */
 import type { TraceEntry, TraceEvent } from "../../src/trace/format.ts";
-import { told } from "../../src/trace/shape.ts";
+import { describeValue } from "../../src/trace/shape.ts";
 import { canonicalJson } from "../reading/json.ts";
 import type { StepLine } from "../reading/merge.ts";
 import { refuse } from "../reading/traces.ts";
@@ -43,7 +43,7 @@ export class References {
         const written = this.writtenIds.get(id) ?? id;
         const remedy = "Give each message of a broadcast an id of its own, server:seq:k";
         if (ids.has(written))
-          refuse(line, "sent", `two messages have the id ${told(written)}`, remedy);
+          refuse(line, "sent", `two messages have the id ${describeValue(written)}`, remedy);
         ids.set(written, id);
       }
     }
@@ -53,7 +53,7 @@ export class References {
         const remedy = "Write the id under which the message was sent";
         if (ids.has(received)) Object.assign(event, { received: ids.get(received) });
         else if (this.writtenIds.has(received))
-          refuse(line, "received", `no message has the id ${told(received)}`, remedy);
+          refuse(line, "received", `no message has the id ${describeValue(received)}`, remedy);
       }
     }
   }

@@ -4,7 +4,7 @@
  */
 
 import { closestName } from "../../src/support/suggest.ts";
-import { FormFault } from "../../src/trace/error.ts";
+import { FormatError } from "../../src/trace/error.ts";
 import { asObject } from "../../src/trace/shape.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -39,7 +39,7 @@ export class Spelling {
   /**
    * Returns the known fields under the format's names, and the names of the unknown fields.
    *
-   * @throws FormFault if a field appears twice, or looks like a misspelling of a known field
+   * @throws FormatError if a field appears twice, or looks like a misspelling of a known field
    */
   read(value: unknown): { readonly fields: Fields; readonly unknown: readonly string[] } {
     const object = asObject(value, this.#what);
@@ -50,7 +50,7 @@ export class Spelling {
       const name = this.#names.get(key) ?? this.#names.get(normalizeName(key));
       if (name === undefined) rest.push(key);
       else if (fields[name] === undefined) fields[name] = object[key];
-      else throw new FormFault(key, `${name} is there twice`, "Write it once");
+      else throw new FormatError(key, `${name} is there twice`, "Write it once");
     }
     const unknown = rest.filter((key) => {
       const name = this.#aliases.get(normalizeName(key));
@@ -61,7 +61,7 @@ export class Spelling {
     for (const key of unknown) {
       const suggested = this.#closest(key);
       if (suggested === null || fields[suggested] !== undefined) continue;
-      throw new FormFault(key, `${this.#what} has no such field`, `Did you mean ${suggested}?`);
+      throw new FormatError(key, `${this.#what} has no such field`, `Did you mean ${suggested}?`);
     }
     return { fields, unknown };
   }

@@ -16,7 +16,7 @@ import {
   messageToPeer,
   VARIABLE,
 } from "../../src/trace/protocol/index.ts";
-import { asObject, told } from "../../src/trace/shape.ts";
+import { asObject, describeValue } from "../../src/trace/shape.ts";
 import { recoverAfter, type TraceForm, traceForm } from "../../src/trace/trace-form.ts";
 import type { StepLine } from "../reading/merge.ts";
 import type { OnLineError, ParsedLine, Section } from "../reading/sections.ts";
@@ -205,7 +205,7 @@ export class StepReader {
     const object = asObject(value, "a message");
     const type = MESSAGES.find((name) => name === object.type) ?? messageType(object);
     if (type === null) return { ...object };
-    if (type !== object.type) this.#converted.add(`${told(object.type)} for ${type}`);
+    if (type !== object.type) this.#converted.add(`${describeValue(object.type)} for ${type}`);
     const { fields, unknown } = new Spelling(`a message ${type}`, fieldsOfMessage(type)).read(
       value,
     );

@@ -1,10 +1,10 @@
 /** Accepts the values that many languages write: a number as a name, or a string as a number. */
 
-import { FormFault } from "../../src/trace/error.ts";
+import { FormatError } from "../../src/trace/error.ts";
 import { MAX_INTEGER } from "../../src/trace/format.ts";
 import { serverName as exactName } from "../../src/trace/header.ts";
 import { ROLES, type Role } from "../../src/trace/protocol/index.ts";
-import { asArray, told } from "../../src/trace/shape.ts";
+import { asArray, describeValue } from "../../src/trace/shape.ts";
 import { canonicalJson, largeInteger } from "../reading/json.ts";
 import { normalizeName } from "./spelling.ts";
 
@@ -42,7 +42,7 @@ export function numberOf(value: unknown): unknown {
   return typeof value === "string" && /^[0-9]{1,10}$/.test(value) ? Number(value) : value;
 }
 
-/** The integer in a field. Throws a FormFault. */
+/** The integer in a field. Throws a FormatError. */
 export function integer(value: unknown, field: string, min = 0): number {
   const number = numberOf(value) as number;
   if (Number.isInteger(number) && number >= min && number <= MAX_INTEGER) return number;
@@ -51,16 +51,17 @@ export function integer(value: unknown, field: string, min = 0): number {
 }
 
 function throwExpected(value: unknown, what: string, remedy: string): never {
-  const problem = value === undefined ? "the field is missing" : `${told(value)} is not ${what}`;
-  throw new FormFault("", problem, remedy);
+  const problem =
+    value === undefined ? "the field is missing" : `${describeValue(value)} is not ${what}`;
+  throw new FormatError("", problem, remedy);
 }
 
-/** Runs `read`. If it throws a FormFault, `field` is added to the error's path. */
+/** Runs `read`. If it throws a FormatError, `field` is added to the error's path. */
 export function inField<Result>(field: string, read: () => Result): Result {
   try {
     return read();
   } catch (error) {
-    throw error instanceof FormFault ? error.inside(field) : error;
+    throw error instanceof FormatError ? error.inside(field) : error;
   }
 }
 
@@ -75,7 +76,7 @@ export function readOptional<Value>(
   try {
     return read(value);
   } catch (error) {
-    throw error instanceof FormFault ? error.inside(field) : error;
+    throw error instanceof FormatError ? error.inside(field) : error;
   }
 }
 
@@ -90,7 +91,7 @@ export function listOf<Item>(value: unknown, what: string, read: (item: unknown)
   try {
     for (const item of list) items.push(read(item));
   } catch (error) {
-    throw error instanceof FormFault ? error.inside(`[${items.length}]`) : error;
+    throw error instanceof FormatError ? error.inside(`[${items.length}]`) : error;
   }
   return items;
 }

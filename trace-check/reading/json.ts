@@ -1,6 +1,6 @@
 /** Parses JSON without loss: large integers stay exact, and a duplicate key is rejected. */
 import { countKeys, duplicateKey } from "../../src/trace/duplicate-keys.ts";
-import { FormFault } from "../../src/trace/error.ts";
+import { FormatError } from "../../src/trace/error.ts";
 
 /** The deepest nesting of arrays and objects in a line. */
 export const MAX_JSON_DEPTH = 100;
@@ -14,7 +14,7 @@ const LARGE_INTEGER = /^-?\d{16,}$/;
 const SHORT_STRING = 20;
 const [SPACE, QUOTE, BACKSLASH, TILDE] = [0x20, 0x22, 0x5c, 0x7e];
 
-/** The value of a JSON text; undefined if it is not JSON. Throws a FormFault. */
+/** The value of a JSON text; undefined if it is not JSON. Throws a FormatError. */
 export function parseJson(text: string): unknown {
   let value: unknown;
   try {
@@ -26,7 +26,7 @@ export function parseJson(text: string): unknown {
   inspect(value, 0, found);
   const duplicate = found.keys === countKeys(text) ? null : duplicateKey(text);
   if (duplicate !== null)
-    throw new FormFault(duplicate, "the field is there twice", "Write it once");
+    throw new FormatError(duplicate, "the field is there twice", "Write it once");
   if (!found.hasLargeNumber) return value;
   return JSON.parse(
     text.replace(STRING_OR_NUMBER, (token) =>
@@ -90,7 +90,7 @@ function inspect(
   }
 }
 
-function tooDeep(): FormFault {
+function tooDeep(): FormatError {
   const problem = `arrays and objects are nested more than ${MAX_JSON_DEPTH} deep`;
-  return new FormFault("", problem, "Log a hash of such a command");
+  return new FormatError("", problem, "Log a hash of such a command");
 }

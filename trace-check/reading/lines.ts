@@ -2,7 +2,7 @@
  * Reads the lines of a file. It may be compressed, in UTF-16, unfinished, or have any line ends.
  */
 import { requireHeap } from "../../src/support/heap.ts";
-import { FormFault, TraceFormatError } from "../../src/trace/error.ts";
+import { FormatError, TraceFormatError } from "../../src/trace/error.ts";
 import { LineSplitter } from "../../src/trace/lines.ts";
 import { bytesOf } from "./bytes.ts";
 import type { Source } from "./source.ts";
@@ -52,7 +52,7 @@ export async function* linesOf(source: Source, notices?: Set<string>): AsyncGene
       }
     }
   } catch (error) {
-    if (!(error instanceof FormFault)) throw error;
+    if (!(error instanceof FormatError)) throw error;
     if (line + 1 < endLine) throw new TraceFormatError(source.file, line + 1, error);
     yield lines;
     return;

@@ -1,5 +1,5 @@
 /** The types for a trace to check, and for locations in its files. */
-import { FormFault, TraceFormatError } from "../../src/trace/error.ts";
+import { FormatError, TraceFormatError } from "../../src/trace/error.ts";
 import type { TraceEvent, TraceHeader, TraceVariable } from "../../src/trace/format.ts";
 
 /** A trace to check. It comes from one file, from several merged files, or from memory. */
@@ -61,16 +61,16 @@ export function malformedBy(error: unknown, name: string): MalformedTrace {
 /** Throws a TraceFormatError. @param location its line is 0 for the whole file */
 export function refuse(
   location: FileLocation,
-  ...fault: ConstructorParameters<typeof FormFault>
+  ...fault: ConstructorParameters<typeof FormatError>
 ): never {
-  throw new TraceFormatError(location.file, location.line, new FormFault(...fault));
+  throw new TraceFormatError(location.file, location.line, new FormatError(...fault));
 }
 
-/** Runs `read`. A FormFault from it is thrown as a TraceFormatError with this file and line. */
+/** Runs `read`. A FormatError from it is thrown as a TraceFormatError with this file and line. */
 export function atLine<Result>(file: string, line: number, read: () => Result): Result {
   try {
     return read();
   } catch (error) {
-    throw error instanceof FormFault ? new TraceFormatError(file, line, error) : error;
+    throw error instanceof FormatError ? new TraceFormatError(file, line, error) : error;
   }
 }

@@ -2,7 +2,7 @@
 
 import { record, recordShape, setOf } from "../../src/tla/engine/runtime.ts";
 import type { Value } from "../../src/tla/engine/values.ts";
-import { FormFault } from "../../src/trace/error.ts";
+import { FormatError } from "../../src/trace/error.ts";
 import type { Call, HandlerHeader, LoggedEntry, LoggedState } from "../handlers/call.ts";
 import { Indexing } from "../handlers/indexing.ts";
 import { Allowed } from "./allowed.ts";
@@ -154,7 +154,11 @@ export class Server extends ServerView {
 /** A change of members must be judged at the line that appended it. That line is already past. */
 function refuseLateChange(): never {
   const problem = "an entry changes the members, and the call that appended it did not show it";
-  throw new FormFault("configuration", problem, "Log new entries in state.log, as [from, entries]");
+  throw new FormatError(
+    "configuration",
+    problem,
+    "Log new entries in state.log, as [from, entries]",
+  );
 }
 
 const DIALECT = recordShape([
@@ -206,7 +210,7 @@ export class Cluster {
     this.#begin();
   }
 
-  /** A server that the header does not list is added. It is not a voter. Throws a FormFault. */
+  /** A server that the header does not list is added. It is not a voter. Throws a FormatError. */
   server(name: string): Server {
     const known = this.#byName.get(name);
     if (known !== undefined) return known;
@@ -223,7 +227,7 @@ export class Cluster {
     return this.servers[id - 1]?.name ?? null;
   }
 
-  /** Gives servers their initial states. @throws TraceFormatError, FormFault */
+  /** Gives servers their initial states. @throws TraceFormatError, FormatError */
   beginWith(calls: readonly Call[]): void {
     const servers = calls.map(({ server }) => this.server(server));
     const begun = this.servers.filter((s) => s.calls > 0).map(({ name }) => name);
@@ -238,10 +242,10 @@ export class Cluster {
   #add(name: string): Server {
     const problem = `there are more than ${MAX_TRACED_SERVERS} servers`;
     if (this.servers.length >= MAX_TRACED_SERVERS)
-      throw new FormFault("", problem, "Trace a smaller cluster");
+      throw new FormatError("", problem, "Trace a smaller cluster");
     if (this.hasCountedAll) {
       const unlisted = `the header does not list ${name}, and an earlier commit needed all servers`;
-      throw new FormFault("", unlisted, 'List every server that ever takes part in "servers"');
+      throw new FormatError("", unlisted, 'List every server that ever takes part in "servers"');
     }
     const server = new Server(this, this.servers.length + 1, name);
     this.servers.push(server);
@@ -253,7 +257,7 @@ export class Cluster {
     const start = this.start.value(this.servers.map(({ name }) => name));
     const hasBegun = this.servers.map(({ calls, hasJoinedStart }) => calls > 0 || hasJoinedStart);
     if (this.spec.begin(start, hasBegun, this.leaders > 0)) return;
-    throw new FormFault(
+    throw new FormatError(
       "initial",
       "no execution of Raft leads to these initial states (IsStart in spec/SafeRaft.tla)",
       "Log the states of all servers before the first election, or trace them from their first start",

@@ -2,7 +2,7 @@
  * If lines leave a field out, the mapping has to guess. A step that fails because of a guess is not
  * the program's fault. So the trace is rejected as incomplete, and the error names the field.
  */
-import { FormFault } from "../../src/trace/error.ts";
+import { FormatError } from "../../src/trace/error.ts";
 import type { Call, LoggedMessage } from "../handlers/call.ts";
 import type { Server } from "./cluster.ts";
 import type { Fault } from "./faults.ts";
@@ -41,10 +41,10 @@ const LOG_CHANGE_SUBJECTS = ["TakesCommands", "IsCandidate"];
 
 function refuseLog(s: Server, which: string): never {
   const problem = `this call cannot be judged: no line shows which entries ${s.name} ${which}`;
-  throw new FormFault("state", problem, "Log its log, or lastLogIndex and lastLogTerm");
+  throw new FormatError("state", problem, "Log its log, or lastLogIndex and lastLogTerm");
 }
 
-/** @throws FormFault if the fault may come from a guess */
+/** @throws FormatError if the fault may come from a guess */
 export function refuseIfGuessed({ s, call, fault }: { s: Server; call: Call; fault: Fault }): void {
   const { state, received, sent } = call;
   const subject = subjectOf(fault);
@@ -62,6 +62,6 @@ export function refuseIfGuessed({ s, call, fault }: { s: Server; call: Call; fau
     s.cluster.server(received.from).guesses.hasHiddenSnapshot;
   if (isOfSnapshot && (isFromHidden || sent.some(hidesSnapshotIndex))) {
     const problem = "this call cannot be judged: its snapshot was sent without this field";
-    throw new FormFault("lastIncludedIndex", problem, "Log it for each snapshot");
+    throw new FormatError("lastIncludedIndex", problem, "Log it for each snapshot");
   }
 }

@@ -1,7 +1,7 @@
 /** Judges the calls of one execution, one after the other: by SafeRaft, and by their outcome. */
 
 import type { State } from "../../src/tla/engine/spec.ts";
-import { FormFault } from "../../src/trace/error.ts";
+import { FormatError } from "../../src/trace/error.ts";
 import { noActions, type TraceAction } from "../../src/trace/format.ts";
 import { Clients } from "../clients/clients.ts";
 import type { Call, HandlerHeader, LoggedMessage, LoggedState } from "../handlers/call.ts";
@@ -111,7 +111,7 @@ export class CallJudge {
     this.#isInOrder = options.isMerged !== true;
     const allow = [...(header.allow ?? []), ...(options.allow ?? [])];
     const fault = faultInAllowed(allow);
-    if (fault !== null) throw new FormFault("allow", ...fault);
+    if (fault !== null) throw new FormatError("allow", ...fault);
     this.cluster = new Cluster({ ...header, allow }, options.recordsSteps === true);
     this.cluster.allowed.reportedName = (refused) => {
       const failure = { ...(this.#current as Failure), fault: refused };

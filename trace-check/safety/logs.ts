@@ -3,7 +3,7 @@
 import { counted, withCommas } from "../../src/support/counted.ts";
 import { setOf } from "../../src/tla/engine/runtime.ts";
 import type { Value } from "../../src/tla/engine/values.ts";
-import { FormFault } from "../../src/trace/error.ts";
+import { FormatError } from "../../src/trace/error.ts";
 import {
   type Call,
   type LoggedEntry,
@@ -102,14 +102,22 @@ function unshownEntries(s: Server, { state, sent }: Call, end: number | undefine
   if (last <= s.lastIndex) return NONE;
   if (last - s.lastIndex > MAX_UNSHOWN_ENTRIES) {
     const problem = `the log grows by more than ${withCommas(MAX_UNSHOWN_ENTRIES)} entries in one call`;
-    throw new FormFault("state.lastLogIndex", problem, "Check the index, or log an initial state");
+    throw new FormatError(
+      "state.lastLogIndex",
+      problem,
+      "Check the index, or log an initial state",
+    );
   }
   const { cluster } = s;
   cluster.unshownEntries += last - s.lastIndex;
   const calls = cluster.servers.reduce((sum, each) => sum + each.calls, 0);
   if (cluster.unshownEntries > MAX_UNSHOWN_IN_TRACE + MORE_UNSHOWN_PER_CALL * calls) {
     const problem = `${counted(calls, "call")} have appended ${withCommas(cluster.unshownEntries)} entries that they do not log, which is too many`;
-    throw new FormFault("state.lastLogIndex", problem, "Check the index, or append fewer at once");
+    throw new FormatError(
+      "state.lastLogIndex",
+      problem,
+      "Check the index, or append fewer at once",
+    );
   }
   return Array.from({ length: last - s.lastIndex }, (_, position) => {
     const shown = requests.map(

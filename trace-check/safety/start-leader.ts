@@ -4,13 +4,13 @@
  * and each follower acknowledges those that it has.
  */
 import type { Value } from "../../src/tla/engine/values.ts";
-import { FormFault } from "../../src/trace/error.ts";
+import { FormatError } from "../../src/trace/error.ts";
 import type { Cluster, Server } from "./cluster.ts";
 import { LineFails } from "./faults.ts";
 import { hear } from "./receiving.ts";
 import { commandOf, termOf } from "./state.ts";
 
-/** Takes those steps for the initial states that are new. @throws FormFault */
+/** Takes those steps for the initial states that are new. @throws FormatError */
 export function continueLeadership(cluster: Cluster): void {
   const { start } = cluster;
   if (start.leader === null) return;
@@ -26,9 +26,9 @@ export function continueLeadership(cluster: Cluster): void {
   }
 }
 
-function doesNotFit({ name }: Server): FormFault {
+function doesNotFit({ name }: Server): FormatError {
   const problem = `these initial states do not fit that of their leader, ${name}`;
-  return new FormFault(
+  return new FormatError(
     "initial",
     problem,
     "Take all initial states while the servers are idle, and log them first",

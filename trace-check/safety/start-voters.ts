@@ -1,5 +1,5 @@
 /** SafeRaft begins with the voters of the header. So no change of them may be under way at the start. */
-import { FormFault } from "../../src/trace/error.ts";
+import { FormatError } from "../../src/trace/error.ts";
 import type { TraceConfiguration } from "../../src/trace/format.ts";
 import { sameServers } from "../../src/trace/same-servers.ts";
 import type { Call } from "../handlers/call.ts";
@@ -32,7 +32,7 @@ export function requireSettledVoters(
       const last = changes.at(-1)?.configuration;
       if (last && (last.newVoters.length > 0 || !sameServers(last.voters, voters))) {
         const problem = `its last configuration differs from the first voters, ${voters.join(", ")}`;
-        throw new FormFault(
+        throw new FormatError(
           "state.log",
           problem,
           'List the same servers as "voters" in the header',
@@ -46,7 +46,7 @@ export function requireSettledVoters(
       const problem = `entry ${open.index} changes the voters, and no initial state shows it as committed`;
       const remedy =
         "Take the initial states after the change is committed, with commitIndex or lastApplied";
-      throw new FormFault("state.log", problem, remedy);
+      throw new FormatError("state.log", problem, remedy);
     });
   }
 }

@@ -3,7 +3,7 @@
 import { withCommas } from "../../src/support/counted.ts";
 import { EMPTY_SET, record, recordShape, tuple } from "../../src/tla/engine/runtime.ts";
 import type { Value } from "../../src/tla/engine/values.ts";
-import { FormFault } from "../../src/trace/error.ts";
+import { FormatError } from "../../src/trace/error.ts";
 import type { InitialState } from "../../src/trace/format.ts";
 import { checkInitialStates, initiallyCommitted } from "../../src/trace/initial.ts";
 import type { Call, HandlerHeader, LoggedEntry } from "../handlers/call.ts";
@@ -133,7 +133,7 @@ export class Start {
     this.#leaders.set(currentTerm, server);
     if (other === undefined) return;
     const problem = `${other} leads term ${currentTerm} too`;
-    throw new FormFault("state.role", problem, "Trace the election that led to this");
+    throw new FormatError("state.role", problem, "Trace the election that led to this");
   }
 
   value(servers: readonly string[]): Value {
@@ -186,17 +186,17 @@ function prefix(log: readonly Value[], length: number): readonly Value[] {
 function initialState({ received, sent, state }: Call): InitialState {
   if (received !== null || sent.length > 0) {
     const remedy = "Write a line of its own for the state, and then one for the first call";
-    throw new FormFault("initial", "the line has messages as well", remedy);
+    throw new FormatError("initial", "the line has messages as well", remedy);
   }
   const { currentTerm, log, votedFor = null, snapshotTerm } = state;
   const { commitIndex = 0, lastApplied = 0, snapshotIndex = 0 } = state;
   if (currentTerm === undefined || log === undefined) {
     const missing = currentTerm === undefined ? "currentTerm" : "log";
-    throw new FormFault(`state.${missing}`, "the field is missing", "Write the term and the log");
+    throw new FormatError(`state.${missing}`, "the field is missing", "Write the term and the log");
   }
   if (snapshotIndex > MAX_INITIAL_INDEX) {
     const problem = `an initial snapshot may have at most ${withCommas(MAX_INITIAL_INDEX)} entries`;
-    throw new FormFault("state.snapshotIndex", problem, "Trace a younger cluster");
+    throw new FormatError("state.snapshotIndex", problem, "Trace a younger cluster");
   }
   const entries = log.entries.map((it) => ({ term: it.term ?? 0, command: entryJson(it) }));
   const indexes = {

@@ -1,7 +1,7 @@
 /** Reads the parts of an adapter's answer that the simulator needs. The judge reads the rest. */
 import { parseJson } from "../../../trace-check/index.ts";
 import { suggestion } from "../../support/suggest.ts";
-import { FormFault } from "../../trace/error.ts";
+import { FormatError } from "../../trace/error.ts";
 import { AdapterError, type ClientAnswer, excerpt } from "./protocol.ts";
 
 export type Fields = Readonly<Record<string, unknown>>;
@@ -76,7 +76,7 @@ export function readAnswer(line: string): Fields {
   try {
     value = parseJson(line);
   } catch (error) {
-    if (!(error instanceof FormFault)) throw error;
+    if (!(error instanceof FormatError)) throw error;
     throw new AdapterError(
       `The answer cannot be read: ${excerpt(error.message)}. ${error.remedy}.`,
     );

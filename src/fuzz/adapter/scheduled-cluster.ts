@@ -14,7 +14,7 @@ export function scheduledCluster(world: AdapterWorld): ScheduledCluster<Packet> 
     hasLateWrites: offers.writesLater === true,
     hasLateApplies: offers.appliesLater === true,
     view: (server) => viewOf(hosts[server] as AdapterHost, members),
-    make: (move) => world.apply(move),
+    makeMove: (move) => world.apply(move),
     deliver: (packet) => world.deliver(packet),
     fieldsOf: ({ logged }) => logged,
   };
@@ -33,13 +33,13 @@ function viewOf(host: AdapterHost, members: Members): ServerView {
     pendingWrites: host.pendingWrites,
     pendingApplies: host.pendingApplies,
     voters: host.voters,
-    standing: standingOf(host, members),
+    membership: membershipOf(host, members),
     change: changeOf(host, members),
     unappliedChanges: members.countUnapplied(host),
   };
 }
 
-function standingOf(host: AdapterHost, members: Members): ServerView["standing"] {
+function membershipOf(host: AdapterHost, members: Members): ServerView["membership"] {
   const { id } = host;
   const inUse = members.inUse(host);
   if (inUse.voterSets.some((voters) => voters.includes(id)))

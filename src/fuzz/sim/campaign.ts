@@ -27,12 +27,12 @@ export interface ExecutionTrace {
   readonly events: readonly TraceEvent[];
 }
 
-/** Holds traces against the spec: one verdict each, in their order. */
+/** Checks traces against the spec, and returns their verdicts in the same order. */
 export type Judge<Divergence extends JudgedDivergence = JudgedDivergence> = (
   traces: readonly ExecutionTrace[],
 ) => Promise<readonly { readonly divergence: Divergence | null }[]>;
 
-/** The least and the most steps of a safety phase. */
+/** The range for the number of steps in a safety phase. */
 export interface Steps {
   readonly min: number;
   readonly max: number;
@@ -41,8 +41,8 @@ export interface Steps {
 /** Long enough for several terms and a few dozen entries, short enough to be checked by TLC. */
 export const STEPS: Steps = { min: 100, max: 300 };
 
-/** Where a rule is forgotten, longer: what it takes to go wrong may be rare. */
-const STEPS_FORGETFUL: Steps = { min: 200, max: 600 };
+/** Longer runs with a forgotten rule, because the failure may be rare. */
+const STEPS_WITH_FORGET: Steps = { min: 200, max: 600 };
 
 export interface CampaignOptions<Divergence extends JudgedDivergence = JudgedDivergence> {
   /** The seed of the first run; each further run has the next one. */
@@ -50,29 +50,35 @@ export interface CampaignOptions<Divergence extends JudgedDivergence = JudgedDiv
   readonly runs: number;
   /** Sizes of clusters to draw from. */
   readonly sizes: readonly number[];
-  /** How long a safety phase is, in steps; by default STEPS, or STEPS_FORGETFUL. */
+  /** How long a safety phase is, in steps. By default `STEPS`, or `STEPS_WITH_FORGET`. */
   readonly steps?: Steps;
   /** The rule that the servers forget; null for none. */
   readonly forgotten: string | null;
-  /** Judges the traces; null: only the simulator's own invariants and oracles look on. */
+  /** Judges the traces. With null, only the simulator's own invariants and oracles check a run. */
   readonly judge: Judge<Divergence> | null;
-  /** Looks on at each step of the runs that are judged, in place of a judge or besides. */
+  /** Checks each step of the judged runs while they run. It works with or without `judge`. */
   readonly watch?: (name: string, header: TraceHeader) => Watch<Divergence>;
-  /** Of how many runs one trace is judged. */
+  /** The trace of every Nth run is judged. */
   readonly judgeEvery: number;
-  /** The dials, for a test that wants its own; by default they follow from the seed. */
+  /** The parameters of each run, for tests. By default they are drawn from the seed. */
   readonly parametersOf?: (seed: number) => SimulationParameters;
-  /** Runners that aim, and their corpus. Without it, each run is made in virtual time from its seed. */
+  /**
+   * The runners and the corpus of a guided search. Without it, each run is made in virtual time
+   * from its seed.
+   */
   readonly search?: Omit<SearchOptions<CoreRun<Divergence>>, "clusterOf">;
-  /** Awaited after each run, so that the host can see to what else has come: a signal, say. */
+  /** Is awaited after each run, so that the host can handle signals. */
   readonly betweenRuns?: () => Promise<void>;
-  /** Calls a run, again from its beginning if need be. @returns whether it ended; absent: it waits */
+  /**
+   * Calls a run with a time limit, and may restart it. By default there is no limit. @returns
+   * whether it ended
+   */
   readonly runUnlessEndless?: (run: () => void) => Promise<boolean>;
-  /** Given each trace that stood before the judge, where there is one. */
+  /** Is called with each sampled trace, unless the judge has rejected it. */
   readonly onTrace?: (trace: ExecutionTrace) => void | Promise<void>;
 }
 
-/** What repeats a run that went wrong. */
+/** What is needed to repeat a failed run. */
 export interface FailedRun {
   readonly seed: number;
   readonly parameters: SimulationParameters;
@@ -80,14 +86,14 @@ export interface FailedRun {
   readonly schedules?: readonly Schedule[];
 }
 
-/** A run that went wrong: by what an oracle saw, or by its trace. */
+/** A failed run. Either an oracle found a violation, or its trace diverges. */
 export type CampaignFailure<Divergence extends JudgedDivergence> = FailedRun &
   (
     | { readonly violation: Violation; readonly divergence: null }
     | { readonly violation: null; readonly divergence: Divergence }
   );
 
-/** What clients saw of a key in the run of a seed: too much to say whether one store could have shown it. */
+/** A key whose history in one run was too large for the linearizability check. */
 export interface UndecidedHistory {
   readonly seed: number;
   readonly key: string;
@@ -100,23 +106,23 @@ export interface CampaignResult<Divergence extends JudgedDivergence = JudgedDive
   readonly commands: number;
   readonly faults: FaultCounts;
   readonly actions: Readonly<Record<TraceAction, number>>;
-  /** Traces that a judge held against the spec, and their events. */
+  /** The traces that were checked against the spec, and their events. */
   readonly judgedTraces: number;
   readonly judgedEvents: number;
-  /** Histories that were too much for the linearizability check. */
+  /** Histories that were too large for the linearizability check. */
   readonly undecided: readonly UndecidedHistory[];
-  /** The first run that went wrong; null where none did. */
+  /** The first failed run; null if there is none. */
   readonly failure: CampaignFailure<Divergence> | null;
 }
 
-/** Where a rule is forgotten, a failure is near. */
-const FIRST_BATCH_FORGETFUL = 25;
-const LARGEST_BATCH = 400;
+/** With a forgotten rule, an early failure is likely, so the first batch is small. */
+const FIRST_BATCH_WITH_FORGET = 25;
+const MAX_BATCH = 400;
 
 /**
- * Runs executions, each with dials and faults of its own, until one goes wrong. Oracles look on at
- * every step; the traces go to the judge in batches that grow, so that an early failure is found
- * early and a late one at little cost a run.
+ * Makes runs, each with its own parameters and faults, until one fails. Oracles check every step.
+ * The judge gets the traces in growing batches, so that an early failure is found early, and a long
+ * campaign stays cheap.
  */
 export async function runCampaign<Divergence extends JudgedDivergence = JudgedDivergence>(
   options: CampaignOptions<Divergence>,
@@ -126,7 +132,7 @@ export async function runCampaign<Divergence extends JudgedDivergence = JudgedDi
   const parametersOf = options.parametersOf ?? defaultParameters(options);
   const toJudge: JudgedRun[] = [];
   let failure: CampaignFailure<Divergence> | null = null;
-  let batchSize = forgotten === null ? LARGEST_BATCH : FIRST_BATCH_FORGETFUL;
+  let batchSize = forgotten === null ? MAX_BATCH : FIRST_BATCH_WITH_FORGET;
   let runsInBatch = 0;
   const onRun = async (run: CoreRun<Divergence>, plan: Plan) => {
     const { result, divergence, events, schedules } = run;
@@ -146,12 +152,14 @@ export async function runCampaign<Divergence extends JudgedDivergence = JudgedDi
     }
     if (++runsInBatch < batchSize) return;
     runsInBatch = 0;
-    batchSize = Math.min(2 * batchSize, LARGEST_BATCH);
+    batchSize = Math.min(2 * batchSize, MAX_BATCH);
     failure = await judgeBatch(options, total, toJudge.splice(0));
   };
   await search<CoreRun<Divergence>>({
-    ...{ seed: firstSeed, runs: options.runs, corpus: new Corpus() },
-    runners: [coreRunner({ ...options, ...settingsOf(options), aims: false })],
+    seed: firstSeed,
+    runs: options.runs,
+    corpus: new Corpus(),
+    runners: [coreRunner({ ...options, ...settingsOf(options), isGuiding: false })],
     ...outer,
     clusterOf: (seed) => ({ parameters: parametersOf(seed), forgotten, moves: [] }),
     isOver: () => failure !== null || outer?.isOver?.() === true,
@@ -168,14 +176,19 @@ export function settingsOf<Divergence extends JudgedDivergence>({
   judge,
   onTrace,
 }: CampaignOptions<Divergence>): CoreRunSettings {
-  return { seed, judgeEvery, keepsEvents: judge !== null || onTrace !== undefined, aims: true };
+  return {
+    seed,
+    judgeEvery,
+    keepsEvents: judge !== null || onTrace !== undefined,
+    isGuiding: true,
+  };
 }
 
-/** Dials that follow from a run's seed, for clusters of the wanted sizes. */
+/** Draws the parameters of a run from its seed, for clusters of the wanted sizes. */
 export function defaultParameters(
   options: Pick<CampaignOptions, "sizes" | "steps" | "forgotten">,
 ): (seed: number) => SimulationParameters {
-  const usual = options.forgotten === null ? STEPS : STEPS_FORGETFUL;
+  const usual = options.forgotten === null ? STEPS : STEPS_WITH_FORGET;
   const arbitrary = parametersArbitrary(options.sizes, options.steps ?? usual);
   return (seed) => parametersOfRun(arbitrary, scatter(seed));
 }
@@ -218,8 +231,8 @@ async function judgeBatch<Divergence extends JudgedDivergence>(
   }
   if (runs.length === 0) return null;
   const verdicts = await options.judge(runs.map(({ trace }) => trace));
-  for (const [place, { trace, ...origin }] of runs.entries()) {
-    const verdict = verdicts[place];
+  for (const [index, { trace, ...origin }] of runs.entries()) {
+    const verdict = verdicts[index];
     if (verdict === undefined) throw new Error(`the judge gave no verdict on ${trace.name}`);
     total.judgedTraces++;
     total.judgedEvents += trace.events.length;

@@ -1,30 +1,30 @@
 import type { EventQueue } from "./event-queue.ts";
 import type { FaultCounts } from "./faults.ts";
-import type { Happening } from "./happening.ts";
 import type { SimulationParameters } from "./parameters.ts";
 import type { Random } from "./random.ts";
+import type { ScheduledEvent } from "./scheduled-event.ts";
 
 /**
- * When clients ask, whom, and when they lose patience: each believes some server to lead, asks
- * it, goes where it is redirected, and after a while asks again, maybe somebody else.
+ * Decides when each client sends a request, and to which server. A client asks the server that it
+ * believes to lead, follows redirects, and retries after a timeout.
  */
 export class ClientBehaviour {
   readonly #parameters: SimulationParameters;
   readonly #random: Random;
   readonly #faults: FaultCounts;
-  readonly #queue: EventQueue<Happening>;
+  readonly #queue: EventQueue<ScheduledEvent>;
   readonly #drawDelay: () => number;
   /** By client: how often it has begun to wait. */
   readonly #attempts: number[];
   /** By client: whom it believes to be the leader. */
-  readonly #favourites: number[];
-  /** By server: clients whose request it has gathered and not proposed yet. */
+  readonly #presumedLeaders: number[];
+  /** By server: the clients whose requests it has gathered for its next proposal. */
   readonly #gathered: number[][];
-  #patience: number;
-  /** How long a client rests once it has had its answers. */
+  #timeout: number;
+  /** How long a client pauses once it has had its answers. */
   #pause = 0;
-  /** Whether clients ask for nothing once they have their answers. */
-  #restsAtLast = false;
+  /** Whether clients stop for good once they have their answers. */
+  #stopsWhenServed = false;
   /** By client: how many answers it still wants. */
   readonly #answersLeft: number[];
 
@@ -32,7 +32,7 @@ export class ClientBehaviour {
     parameters: SimulationParameters,
     random: Random,
     faults: FaultCounts,
-    queue: EventQueue<Happening>,
+    queue: EventQueue<ScheduledEvent>,
     drawDelay: () => number,
   ) {
     this.#parameters = parameters;
@@ -40,32 +40,32 @@ export class ClientBehaviour {
     this.#faults = faults;
     this.#queue = queue;
     this.#drawDelay = drawDelay;
-    this.#patience = parameters.patience;
+    this.#timeout = parameters.patience;
     this.#attempts = new Array<number>(parameters.clients).fill(0);
     this.#answersLeft = this.#attempts.map(() => Number.POSITIVE_INFINITY);
-    this.#favourites = this.#attempts.map(() => random.below(parameters.servers));
+    this.#presumedLeaders = this.#attempts.map(() => random.below(parameters.servers));
     this.#gathered = Array.from({ length: parameters.servers }, () => []);
     for (let client = 0; client < parameters.clients; client++) this.#planNextRequest(client, 0);
   }
 
   /**
-   * From now on clients wait at least as long as an answer takes. Once they have been answered
-   * so many times they ask for more only now and then: where leaders append no empty entry,
-   * what an earlier leader left behind waits for a command of the new term (§5.4.2).
+   * From now on a client's timeout is longer than an answer takes. After `answers` answers, a
+   * client sends only occasional requests. It must not stop: without empty entries, a leader needs
+   * a command of its own term to commit older entries (§5.4.2).
    */
   heal(roundTrip: number, answers: number): void {
-    this.#patience = Math.max(this.#parameters.patience, 3 * roundTrip);
+    this.#timeout = Math.max(this.#parameters.patience, 3 * roundTrip);
     this.#answersLeft.fill(answers);
     this.#pause = 10 * roundTrip;
   }
 
-  /** Every client asks now, each another server, and for nothing more once it is answered. */
-  askOnceMore(servers: readonly { readonly place: number }[]): void {
-    this.#restsAtLast = true;
+  /** Each client sends one last request. The requests are spread over the servers. */
+  askOnceMore(servers: readonly { readonly serverIndex: number }[]): void {
+    this.#stopsWhenServed = true;
     this.#answersLeft.fill(1);
     for (const client of this.#answersLeft.keys()) {
-      const { place = 0 } = servers[client % servers.length] ?? {};
-      this.#planAsk(client, place, 1 + client);
+      const { serverIndex = 0 } = servers[client % servers.length] ?? {};
+      this.#planAsk(client, serverIndex, 1 + client);
     }
   }
 
@@ -74,8 +74,8 @@ export class ClientBehaviour {
     return this.#answersLeft.every((left) => left <= 0);
   }
 
-  /** The client has been answered. */
-  goOn(client: number): void {
+  /** Call it when a client has its answer. It plans the next request. */
+  onAnswered(client: number): void {
     const left = (this.#answersLeft[client] ?? 0) - 1;
     this.#answersLeft[client] = left;
     this.#planNextRequest(client, left > 0 ? 0 : this.#pause);
@@ -83,58 +83,61 @@ export class ClientBehaviour {
 
   #planNextRequest(client: number, pause: number): void {
     const delay = pause + 1 + this.#random.below(this.#parameters.thinkTime + 1);
-    this.#planAsk(client, this.#favourites[client] ?? 0, delay);
-    this.#planImpatience(client, delay);
+    this.#planAsk(client, this.#presumedLeaders[client] ?? 0, delay);
+    this.#planTimeout(client, delay);
   }
 
-  /** The client has waited for long enough: it asks again, maybe somebody else, unless it has been answered. */
-  askAgain(client: number, attempt: number): void {
+  /**
+   * A client's timeout has elapsed. Unless it has been answered, it retries, possibly at another
+   * server.
+   */
+  retry(client: number, attempt: number): void {
     if (this.#attempts[client] !== attempt) return;
     this.#faults.clientRetry++;
-    // Many stay with whom they asked before, so that a leader who is cut off goes on taking
-    // commands that it will have to give up.
+    // Half of the retries go to the same server. So a leader that is cut off keeps appending
+    // commands that will be overwritten.
     const stays = this.#random.happens(500);
-    const place = stays
-      ? (this.#favourites[client] ?? 0)
+    const serverIndex = stays
+      ? (this.#presumedLeaders[client] ?? 0)
       : this.#random.below(this.#parameters.servers);
-    this.#favourites[client] = place;
-    this.#planAsk(client, place, this.#drawDelay());
-    this.#planImpatience(client, 0);
+    this.#presumedLeaders[client] = serverIndex;
+    this.#planAsk(client, serverIndex, this.#drawDelay());
+    this.#planTimeout(client, 0);
   }
 
   redirect(client: number, leader: number): void {
     this.#faults.clientRedirect++;
-    this.#favourites[client] = leader;
+    this.#presumedLeaders[client] = leader;
     this.#planAsk(client, leader, 2 * this.#drawDelay());
   }
 
-  /** A request comes to a server, which may gather several before it proposes them. */
-  gather(client: number, place: number): void {
-    const gathered = this.#gathered[place];
+  /** A request arrives at a server, which may gather several for one proposal. */
+  gather(client: number, serverIndex: number): void {
+    const gathered = this.#gathered[serverIndex];
     if (gathered === undefined || gathered.includes(client)) return;
-    if (this.#restsAtLast && (this.#answersLeft[client] ?? 0) <= 0) return;
+    if (this.#stopsWhenServed && (this.#answersLeft[client] ?? 0) <= 0) return;
     gathered.push(client);
     if (gathered.length > 1) return;
     const { proposalDelay } = this.#parameters;
     const delay = proposalDelay === 0 ? 0 : this.#random.between(1, proposalDelay);
-    this.#queue.schedule(delay, { type: "propose", place });
+    this.#queue.schedule(delay, { type: "propose", serverIndex });
   }
 
   /** Takes what a server has gathered. */
-  takeGathered(place: number): readonly number[] {
-    const gathered = this.#gathered[place] ?? [];
-    if (gathered.length > 0) this.#gathered[place] = [];
+  takeGathered(serverIndex: number): readonly number[] {
+    const gathered = this.#gathered[serverIndex] ?? [];
+    if (gathered.length > 0) this.#gathered[serverIndex] = [];
     return gathered;
   }
 
-  #planAsk(client: number, place: number, delay: number): void {
-    this.#queue.schedule(delay, { type: "ask", client, place });
+  #planAsk(client: number, serverIndex: number, delay: number): void {
+    this.#queue.schedule(delay, { type: "ask", client, serverIndex });
   }
 
-  #planImpatience(client: number, after: number): void {
+  #planTimeout(client: number, after: number): void {
     const attempt = (this.#attempts[client] ?? 0) + 1;
     this.#attempts[client] = attempt;
-    const delay = after + this.#patience + this.#random.below(20);
-    this.#queue.schedule(delay, { type: "impatience", client, attempt });
+    const delay = after + this.#timeout + this.#random.below(20);
+    this.#queue.schedule(delay, { type: "clientTimeout", client, attempt });
   }
 }

@@ -7,36 +7,42 @@ import type { HistoryOperation } from "../history/linearizability.ts";
 import type { SimulationParameters } from "./parameters.ts";
 import { scatter } from "./random.ts";
 
-/** Tells the choice of reads without a log entry from the other choices of a workload. */
-const READS = 7;
+/**
+ * A salt. It makes the choice of reads without a log entry independent of the workload's other
+ * choices.
+ */
+const READ_SALT = 7;
 
-/** What a client wants now: to be registered, or an operation. */
+/** A client's current request: a registration, or an operation. */
 interface Request {
   /** Counts up over all requests of the client. */
   readonly number: number;
   /** What goes into the log; null as long as the client only reads. */
   command: string | null;
-  /** What a leader may answer without a log entry (§8); null where it may not, or not any more. */
+  /**
+   * The query that a leader may answer without a log entry (§8). Null for a write, and once a read
+   * has gone into the log.
+   */
   query: string | null;
-  /** Its place in the history; null for a registration. */
+  /** Its record in the history; null for a registration. */
   readonly operation: HistoryOperation | null;
 }
 
 interface Client {
   session: number | null;
-  /** Of the session, or of the one that is asked for. Nobody in a simulation guesses. */
+  /** The secret of its session. It need not be random, because nobody guesses in a simulation. */
   secret: string;
   sequence: number;
   requests: number;
   operations: number;
   current: Request | null;
   /** The last answer that a server gave to the current request; it may get lost on its way. */
-  mail: { readonly request: number; readonly answer: StoreAnswer } | null;
+  pendingAnswer: { readonly request: number; readonly answer: StoreAnswer } | null;
 }
 
 /**
- * Clients of the replicated store. Each has one request under way at a time and repeats it
- * until it is answered; whom to ask and when is decided by who drives them.
+ * The clients of the replicated store. Each has one request at a time, and repeats it until it is
+ * answered. The caller decides when a client asks, and which server.
  */
 export class Clients {
   /** All operations, in the order in which they were first asked for. */
@@ -45,7 +51,7 @@ export class Clients {
   readonly #workload: number;
   readonly #keys: number;
   readonly #readRate: number;
-  #moments = 0;
+  #logicalTime = 0;
 
   constructor(count: number, { workload, keys, readRate }: SimulationParameters) {
     this.#workload = workload;
@@ -58,7 +64,7 @@ export class Clients {
       requests: 0,
       operations: 0,
       current: null,
-      mail: null,
+      pendingAnswer: null,
     }));
   }
 
@@ -67,19 +73,22 @@ export class Clients {
   }
 
   /** What the client asks for now: its current request again, or its next one. */
-  ask(place: number): Request | null {
-    const client = this.#clients[place];
+  ask(clientIndex: number): Request | null {
+    const client = this.#clients[clientIndex];
     if (client === undefined) return null;
-    client.current ??= this.#nextRequest(place, client);
+    client.current ??= this.#nextRequest(clientIndex, client);
     return client.current;
   }
 
-  /** What the client's request puts into the log: from now on it is no read without an entry. */
-  commandOf(place: number): string {
-    const client = this.#clients[place];
+  /**
+   * The command that the client's request puts into the log. From now on, a read is served through
+   * the log.
+   */
+  commandOf(clientIndex: number): string {
+    const client = this.#clients[clientIndex];
     const request = client?.current ?? null;
     if (client === undefined || request === null)
-      throw new RangeError(`c${place + 1} asks nothing`);
+      throw new RangeError(`c${clientIndex + 1} asks nothing`);
     request.query = null;
     request.command ??= encodeCommand({
       session: client.session ?? 0,
@@ -90,35 +99,36 @@ export class Clients {
     return request.command;
   }
 
-  isWaiting(place: number): boolean {
-    return (this.#clients[place]?.current ?? null) !== null;
+  isWaiting(clientIndex: number): boolean {
+    return (this.#clients[clientIndex]?.current ?? null) !== null;
   }
 
-  /** A server answers; the client may or may not get to see it. */
-  post(place: number, request: number, answer: StoreAnswer): boolean {
-    const client = this.#clients[place];
+  /** A server sends an answer. It may be lost before the client receives it. */
+  post(clientIndex: number, request: number, answer: StoreAnswer): boolean {
+    const client = this.#clients[clientIndex];
     if (client?.current?.number !== request) return false;
-    client.mail = { request, answer };
+    client.pendingAnswer = { request, answer };
     return true;
   }
 
-  /** The answer reaches the client. @returns false where there is none for its request */
-  receive(place: number): boolean {
-    const client = this.#clients[place];
-    if (client === undefined || client.mail === null || client.current === null) return false;
-    if (client.mail.request !== client.current.number) return false;
-    const { answer } = client.mail;
+  /** The answer reaches the client. @returns false if there is none for its current request */
+  receive(clientIndex: number): boolean {
+    const client = this.#clients[clientIndex];
+    if (client === undefined || client.pendingAnswer === null || client.current === null)
+      return false;
+    if (client.pendingAnswer.request !== client.current.number) return false;
+    const { answer } = client.pendingAnswer;
     const { operation } = client.current;
-    client.mail = null;
+    client.pendingAnswer = null;
     client.current = null;
     if (answer.status === "registered") {
       client.session = answer.session;
       client.sequence = 0;
     } else if (answer.status === "noSession") {
-      // The operation may have run before the session was dropped: its fate stays open.
+      // The operation may have run before the session was dropped, so its outcome stays unknown.
       client.session = null;
     } else if (operation !== null) {
-      operation.answered = ++this.#moments;
+      operation.answered = ++this.#logicalTime;
       operation.answer = answer;
     }
     return true;
@@ -131,21 +141,21 @@ export class Clients {
     return count;
   }
 
-  #nextRequest(place: number, client: Client): Request {
+  #nextRequest(clientIndex: number, client: Client): Request {
     const number = ++client.requests;
     if (client.session === null) {
-      client.secret = `c${place + 1}.${number}`;
+      client.secret = `c${clientIndex + 1}.${number}`;
       const command = encodeCommand({ type: "register", secret: client.secret });
       return { number, command, query: null, operation: null };
     }
-    const operation = operationOf(this.#workload, this.#keys, place, ++client.operations);
+    const operation = operationOf(this.#workload, this.#keys, clientIndex, ++client.operations);
     const isRead =
       operation.type === "get" &&
-      scatter(this.#workload, place, client.operations, READS) % 1000 < this.#readRate;
+      scatter(this.#workload, clientIndex, client.operations, READ_SALT) % 1000 < this.#readRate;
     const entry: HistoryOperation = {
-      client: place,
+      client: clientIndex,
       operation,
-      invoked: ++this.#moments,
+      invoked: ++this.#logicalTime,
       answered: null,
       answer: null,
     };
@@ -160,8 +170,8 @@ export class Clients {
 }
 
 /**
- * The operation that a client wants as its n-th: it depends on nothing that happened before,
- * so that a schedule with moves left out still asks for the same things.
+ * A client's n-th operation. It does not depend on earlier events, so a shrunk schedule has the
+ * same operations.
  */
 function operationOf(workload: number, keys: number, client: number, n: number): Operation {
   const choice = scatter(workload, client, n);
@@ -175,7 +185,7 @@ function operationOf(workload: number, keys: number, client: number, n: number):
   return { type: "compareAndSet", key, expected, value };
 }
 
-/** A value that the key may well have: null, or one of an early operation. */
+/** A likely value of the key: null, or the value of a recent operation. */
 function guess(workload: number, choice: number, n: number): string | null {
   if (choice % 3 === 0) return null;
   return `${(scatter(workload, choice) % 4) + 1}.${Math.max(1, n - (choice % 4))}`;

@@ -1,14 +1,14 @@
 /**
- * The clock and the timer of one server. The clock may run fast or slow, and jump; the timer
- * elapses by that clock. Integer arithmetic throughout.
+ * The clock and the timer of one server. The clock may run fast or slow, and may jump. All
+ * arithmetic is on integers.
  */
 export class Clock {
-  /** Ticks of this clock in a thousand of true time. */
+  /** The ticks of this clock in a thousand ticks of true time. */
   #rate: number;
   /** The true tick at which the timer elapses. */
   deadline = Number.POSITIVE_INFINITY;
-  /** The true tick at which the timer is next looked at; infinity where it is not. */
-  lookAt = Number.POSITIVE_INFINITY;
+  /** The true tick at which the timer is next checked; infinity for never. */
+  checkAt = Number.POSITIVE_INFINITY;
 
   constructor(rate: number) {
     this.#rate = rate;
@@ -23,7 +23,7 @@ export class Clock {
     this.#rate = 1000;
   }
 
-  /** The timer shall elapse once this clock has moved on by so many ticks. */
+  /** Sets the timer to elapse after so many ticks of this clock. */
   setTimer(now: number, ticks: number): void {
     this.deadline = now + Math.max(1, Math.floor((ticks * 1000) / this.#rate));
   }

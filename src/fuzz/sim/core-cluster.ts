@@ -14,7 +14,7 @@ import type { World } from "./world.ts";
 /**
  * Makes the moves of a plan, up to the end of the faults.
  *
- * @param record gets each move before it is made, so also one that never ends
+ * @param record gets each move before it is made, so it also gets a move that never ends
  */
 export function makePlannedMoves(
   world: World,
@@ -24,11 +24,11 @@ export function makePlannedMoves(
 ): { readonly faults: FaultCounts; readonly reached: Reached } {
   const cluster = new CoreCluster(world, plan, record);
   const { scheduler } = cluster;
-  const goesOn = () => world.violation === null && !isStopped();
-  for (const move of plan.start.moves) if (goesOn()) cluster.repeat(move);
+  const isRunning = () => world.violation === null && !isStopped();
+  for (const move of plan.start.moves) if (isRunning()) cluster.repeat(move);
   world.takeAnswered();
   scheduler.addMoves(plan.newMoves);
-  while (goesOn() && scheduler.round()) cluster.answerClients();
+  while (isRunning() && scheduler.round()) cluster.answerClients();
   return scheduler;
 }
 
@@ -58,7 +58,7 @@ class CoreCluster implements ScheduledCluster<Message> {
     return viewOf(this.#world.hosts[server] as Host);
   }
 
-  make(move: Move): boolean {
+  makeMove(move: Move): boolean {
     const random = this.#random;
     if (move.type === "flush") return this.repeat({ type: "persist", server: move.server });
     if (move.type === "apply")
@@ -89,18 +89,21 @@ class CoreCluster implements ScheduledCluster<Message> {
     }
   }
 
-  /** Makes a move as a schedule has it. */
+  /** Makes a move unchanged, and reports it to the scheduler. */
   repeat(move: Move): boolean {
     const world = this.#world;
-    const isDelivery = move.type === "deliver";
-    const received = isDelivery && world.messages?.find(move.from, move.to, move.message, move.age);
-    const server = isDelivery ? move.to : "server" in move ? move.server : 0;
+    let received: Message | undefined;
+    let server = "server" in move ? move.server : 0;
+    if (move.type === "deliver") {
+      received = world.messages?.find(move.from, move.to, move.message, move.age) ?? undefined;
+      server = move.to;
+    }
     this.#record(move);
     const isMade = world.apply(move);
     this.scheduler.observe({
       server,
       move,
-      received: received || undefined,
+      received,
       sent: world.takeSent(),
     });
     return isMade;
@@ -120,14 +123,14 @@ function viewOf({ server, disk, pending, executed, isBehind }: Host): ServerView
     pendingWrites: Math.min(1, pending.length),
     pendingApplies: isBehind ? 1 : 0,
     voters: server?.configuration.voters ?? [],
-    standing: server === null ? "voter" : standingOf(server),
+    membership: server === null ? "voter" : membershipOf(server),
     change: server === null ? "none" : changeOf(server),
     unappliedChanges:
       server?.log.configurations.filter(({ index }) => index > executed).length ?? 0,
   };
 }
 
-function standingOf({ id, configuration }: Server): ServerView["standing"] {
+function membershipOf({ id, configuration }: Server): ServerView["membership"] {
   const { voters, newVoters, learners } = configuration;
   if ((newVoters.length > 0 ? newVoters : voters).includes(id)) return "voter";
   if (voters.includes(id)) return "leaving";

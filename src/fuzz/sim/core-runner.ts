@@ -13,15 +13,15 @@ import type { RunOptions } from "./seeded-run.ts";
 import type { JudgedDivergence, Watch } from "./watch.ts";
 import { World } from "./world.ts";
 
-/** It can be sent to another process. */
+/** The settings of a runner, as plain data that can be sent to another process. */
 export interface CoreRunSettings {
   /** The seed of the first run. */
   readonly seed: number;
-  /** Of how many runs one is traced. */
+  /** Every Nth run is traced. */
   readonly judgeEvery: number;
   readonly keepsEvents: boolean;
   /** Whether the scheduler of the search makes runs too. Otherwise all are made in virtual time. */
-  readonly aims: boolean;
+  readonly isGuiding: boolean;
 }
 
 export interface CoreRunOptions<Divergence extends JudgedDivergence> extends CoreRunSettings {
@@ -54,15 +54,16 @@ export function coreRunner<Divergence extends JudgedDivergence>(
   return async (plan) => {
     const { seed, start } = plan;
     const { parameters, forgotten } = start;
-    const isAimed = options.aims && (start.moves.length > 0 || (seed - options.seed) % 2 === 1);
+    const isGuided =
+      options.isGuiding && (start.moves.length > 0 || (seed - options.seed) % 2 === 1);
     const isTraced = (seed - options.seed) % options.judgeEvery === 0;
     const rules = (forgotten === null ? null : forgetRule(forgotten)) ?? undefined;
-    let attempt = new Attempt<Divergence>(null);
+    let progress = new RunProgress<Divergence>(null);
     const run = (): void => {
       const header = executionHeader(parameters, { seed, forgotten });
-      const watch = (isTraced && options.watch?.(`run of seed ${seed}`, header)) || null;
-      attempt = new Attempt(watch);
-      const { events } = attempt;
+      const watch = isTraced && options.watch ? options.watch(`run of seed ${seed}`, header) : null;
+      progress = new RunProgress(watch);
+      const { events } = progress;
       const take = (event: TraceEvent) => {
         if (options.keepsEvents) events.push(event);
         watch?.take(event);
@@ -70,11 +71,11 @@ export function coreRunner<Divergence extends JudgedDivergence>(
       const trace = isTraced && (options.keepsEvents || watch !== null) ? take : undefined;
       const isStopped = () => watch !== null && watch.divergence !== null;
       const runOptions = { parameters, seed, rules, trace, isStopped };
-      attempt.result = isAimed ? attempt.runAimed(plan, runOptions) : runExecution(runOptions);
+      progress.result = isGuided ? progress.runGuided(plan, runOptions) : runExecution(runOptions);
     };
     if (options.runUnlessEndless === undefined) run();
     else await options.runUnlessEndless(run);
-    const { result, watch, events, reached, recorded, faultyMoves } = attempt;
+    const { result, watch, events, reached, recorded, faultyMoves } = progress;
     const divergence = watch?.divergence ?? null;
     const moves = recorded.slice(0, faultyMoves);
     const hasFailed = result === null || result.violation !== null || divergence !== null;
@@ -83,15 +84,20 @@ export function coreRunner<Divergence extends JudgedDivergence>(
       { parameters, forgotten, moves, healingSeed: start.healingSeed ?? seed },
     ];
     return {
-      ...{ hasFailed, moves, reached, result, divergence, events },
+      hasFailed,
+      moves,
+      reached,
+      result,
+      divergence,
+      events,
       isWatched: watch !== null,
-      schedules: isAimed && (hasFailed || events.length > 0) ? schedules : [],
+      schedules: isGuided && (hasFailed || events.length > 0) ? schedules : [],
     };
   };
 }
 
-/** What a run has done so far. It may be ended at any point, and begun again. */
-class Attempt<Divergence extends JudgedDivergence> {
+/** What a run has done so far. A time limit may end the run at any point, and restart it. */
+class RunProgress<Divergence extends JudgedDivergence> {
   readonly watch: Watch<Divergence> | null;
   readonly events: TraceEvent[] = [];
   readonly recorded: Move[] = [];
@@ -103,7 +109,7 @@ class Attempt<Divergence extends JudgedDivergence> {
     this.watch = watch;
   }
 
-  runAimed(plan: Plan, options: RunOptions & { isStopped(): boolean }): RunResult {
+  runGuided(plan: Plan, options: RunOptions & { isStopped(): boolean }): RunResult {
     const { parameters, rules, trace, isStopped } = options;
     const world = new World({ parameters, trace, keepsMessages: true, ...(rules && { rules }) });
     const record = (move: Move) => this.recorded.push(move);

@@ -1,9 +1,9 @@
 import type { EventQueue } from "./event-queue.ts";
 import type { FaultCounts } from "./faults.ts";
-import type { Happening } from "./happening.ts";
 import type { Move } from "./moves.ts";
 import type { SimulationParameters } from "./parameters.ts";
 import type { Random } from "./random.ts";
+import type { ScheduledEvent } from "./scheduled-event.ts";
 import type { World } from "./world.ts";
 
 export interface CrashesOptions {
@@ -11,77 +11,77 @@ export interface CrashesOptions {
   readonly random: Random;
   readonly world: World;
   readonly faults: FaultCounts;
-  readonly queue: EventQueue<Happening>;
+  readonly queue: EventQueue<ScheduledEvent>;
   /** Makes a move. @returns whether it applied */
-  make(move: Move): boolean;
-  onCrash(place: number): void;
-  onRestart(place: number): void;
+  makeMove(move: Move): boolean;
+  onCrash(serverIndex: number): void;
+  onRestart(serverIndex: number): void;
 }
 
-/** Servers that are killed, between two steps or in the middle of one, and start again from their disks. */
+/** Kills servers, between two steps or in the middle of one, and restarts them from their disks. */
 export class Crashes {
   readonly #options: CrashesOptions;
   /** Servers that are about to crash in the middle of their next step. */
-  readonly #isDoomed: boolean[];
+  readonly #crashesInNextStep: boolean[];
   /** Servers that are down for good. */
   readonly #staysDown: boolean[];
   #isHealed = false;
 
   constructor(options: CrashesOptions) {
     this.#options = options;
-    this.#isDoomed = options.world.hosts.map(() => false);
+    this.#crashesInNextStep = options.world.hosts.map(() => false);
     this.#staysDown = options.world.hosts.map(() => false);
   }
 
-  isDoomed(place: number): boolean {
-    return this.#isDoomed[place] === true;
+  crashesInNextStep(serverIndex: number): boolean {
+    return this.#crashesInNextStep[serverIndex] === true;
   }
 
   /** Kills a server, now or in its next step. */
-  strike(place: number): void {
-    if (this.#options.random.happens(500)) this.#isDoomed[place] = true;
-    else this.crash(place);
+  crashNowOrInNextStep(serverIndex: number): void {
+    if (this.#options.random.happens(500)) this.#crashesInNextStep[serverIndex] = true;
+    else this.crash(serverIndex);
   }
 
-  /** Kills a server now; any number of its steps that are not persisted yet reaches the disk. */
-  crash(place: number): void {
+  /** Kills a server now. A random prefix of its pending steps still reaches the disk. */
+  crash(serverIndex: number): void {
     const { random, world } = this.#options;
-    this.#kill(place, random.below((world.hosts[place]?.pending.length ?? 0) + 1));
+    this.#kill(serverIndex, random.below((world.hosts[serverIndex]?.pending.length ?? 0) + 1));
   }
 
-  restart(place: number): void {
-    const { world, make, faults, onRestart } = this.#options;
-    const isDown = world.hosts[place]?.server === null;
-    if (!isDown || this.#staysDown[place] === true) return;
-    if (!make({ type: "restart", server: place })) return;
+  restart(serverIndex: number): void {
+    const { world, makeMove, faults, onRestart } = this.#options;
+    const isDown = world.hosts[serverIndex]?.server === null;
+    if (!isDown || this.#staysDown[serverIndex] === true) return;
+    if (!makeMove({ type: "restart", server: serverIndex })) return;
     faults.restart++;
-    onRestart(place);
+    onRestart(serverIndex);
   }
 
-  /** From now on all servers are up but a minority that stays down. */
+  /** From now on all servers are up, except a minority that stays down. */
   heal(): void {
     const { parameters, random, world } = this.#options;
     this.#isHealed = true;
-    this.#isDoomed.fill(false);
+    this.#crashesInNextStep.fill(false);
     const { servers, downForGood } = parameters;
     const first = random.below(servers);
-    for (const { place, pending } of world.hosts) {
-      const staysDown = (place - first + servers) % servers < downForGood;
-      this.#staysDown[place] = staysDown;
-      if (staysDown) this.#kill(place, pending.length);
-      else this.restart(place);
+    for (const { serverIndex, pending } of world.hosts) {
+      const staysDown = (serverIndex - first + servers) % servers < downForGood;
+      this.#staysDown[serverIndex] = staysDown;
+      if (staysDown) this.#kill(serverIndex, pending.length);
+      else this.restart(serverIndex);
     }
   }
 
-  #kill(place: number, survive: number): void {
-    const { parameters, random, world, queue, make, onCrash } = this.#options;
-    const pending = world.hosts[place]?.pending.length ?? 0;
-    this.#isDoomed[place] = false;
-    if (!make({ type: "crash", server: place, survive })) return;
+  #kill(serverIndex: number, survive: number): void {
+    const { parameters, random, world, queue, makeMove, onCrash } = this.#options;
+    const pending = world.hosts[serverIndex]?.pending.length ?? 0;
+    this.#crashesInNextStep[serverIndex] = false;
+    if (!makeMove({ type: "crash", server: serverIndex, survive })) return;
     this.#count(pending, survive);
-    onCrash(place);
+    onCrash(serverIndex);
     if (this.#isHealed) return;
-    queue.schedule(1 + random.below(2 * parameters.downtime), { type: "restart", place });
+    queue.schedule(1 + random.below(2 * parameters.downtime), { type: "restart", serverIndex });
   }
 
   #count(pending: number, survive: number): void {

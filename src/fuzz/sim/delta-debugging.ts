@@ -1,13 +1,12 @@
 /**
- * Leaves out as many items of a list as it can while `fails` stays true of what is left.
+ * Removes as many items from a list as possible while `fails` stays true.
  *
  * This is Zeller and Hildebrandt's ddmin ("Simplifying and isolating failure-inducing input",
- * 2002), reduced to complements: leave out large pieces first, then ever smaller ones, until
- * no single item can be left out. Candidates are judged `batchSize` at a time, since a judge
- * may cost far more a call than a candidate; pieces that can each be left out are then left
- * out together, as many as will do.
+ * 2002), reduced to complements. It removes large pieces first, then smaller ones, until no single
+ * item can be removed. One call of a judge may be expensive, so `batchSize` candidates are judged
+ * together. It then tries to combine the successful removals.
  *
- * @param fails says of each candidate whether it still fails; it must be true of `items`
+ * @param fails says for each candidate whether it still fails; it must be true of `items`
  */
 export async function deltaDebug<Item>(
   items: readonly Item[],
@@ -18,14 +17,17 @@ export async function deltaDebug<Item>(
   let size = Math.max(1, Math.ceil(kept.length / 2));
   for (;;) {
     const before = kept.length;
-    kept = await leaveOutPieces(kept, size, fails, batchSize);
+    kept = await removePieces(kept, size, fails, batchSize);
     if (size > 1) size = Math.min(Math.floor(size / 2), Math.max(1, Math.ceil(kept.length / 2)));
     else if (kept.length === before) return kept;
   }
 }
 
-/** Tries to leave out each piece of `size` items, the last first: causes come early. */
-async function leaveOutPieces<Item>(
+/**
+ * Tries to remove each piece of `size` items. It begins at the end, because causes tend to come
+ * early.
+ */
+async function removePieces<Item>(
   items: readonly Item[],
   size: number,
   fails: (candidates: readonly (readonly Item[])[]) => Promise<readonly boolean[]>,
@@ -36,29 +38,33 @@ async function leaveOutPieces<Item>(
     pieces.push(items.slice(start, start + size));
   }
   const isKept = pieces.map(() => true);
-  const without = (places: readonly number[]): readonly Item[] =>
-    pieces.filter((_, place) => isKept[place] === true && !places.includes(place)).flat();
+  const without = (indexes: readonly number[]): readonly Item[] =>
+    pieces.filter((_, index) => isKept[index] === true && !indexes.includes(index)).flat();
   for (let end = pieces.length; end > 0; end -= batchSize) {
-    const places: number[] = [];
-    for (let place = end - 1; place >= Math.max(0, end - batchSize); place--) places.push(place);
-    const verdicts = await fails(places.map((place) => without([place])));
-    const removable = places.filter((_, at) => verdicts[at] === true);
-    const together = await mostTogether(removable, without, fails);
-    for (const place of together) isKept[place] = false;
+    const indexes: number[] = [];
+    for (let index = end - 1; index >= Math.max(0, end - batchSize); index--) indexes.push(index);
+    const verdicts = await fails(indexes.map((index) => without([index])));
+    const removable = indexes.filter((_, position) => verdicts[position] === true);
+    const together = await removableTogether(removable, without, fails);
+    for (const index of together) isKept[index] = false;
   }
   return without([]);
 }
 
-/** Of places that can each be left out, the longest run from the first that can go together. */
-async function mostTogether<Item>(
+/**
+ * Each of these pieces can be removed alone. Returns the longest prefix that can be removed
+ * together.
+ */
+async function removableTogether<Item>(
   removable: readonly number[],
-  without: (places: readonly number[]) => readonly Item[],
+  without: (indexes: readonly number[]) => readonly Item[],
   fails: (candidates: readonly (readonly Item[])[]) => Promise<readonly boolean[]>,
 ): Promise<readonly number[]> {
   if (removable.length <= 1) return removable;
-  const runs: (readonly number[])[] = [];
-  for (let length = 2; length <= removable.length; length++) runs.push(removable.slice(0, length));
-  const verdicts = await fails(runs.map(without));
-  const longest = runs.findLast((_, at) => verdicts[at] === true);
+  const prefixes: (readonly number[])[] = [];
+  for (let length = 2; length <= removable.length; length++)
+    prefixes.push(removable.slice(0, length));
+  const verdicts = await fails(prefixes.map(without));
+  const longest = prefixes.findLast((_, position) => verdicts[position] === true);
   return longest ?? removable.slice(0, 1);
 }

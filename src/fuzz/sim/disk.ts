@@ -1,14 +1,15 @@
 import type { Entry, PersistentState, ServerId, Snapshot, Term } from "../../core/index.ts";
 import type { StepRecord } from "./step-record.ts";
 
-/** The entries that a snapshot stands for. */
+/** Gives the entries that a snapshot covers. */
 export type EntriesOf = (snapshot: Snapshot) => readonly Entry[];
 
 /**
- * A server's stable storage: what survives a crash (Figure 2, "persistent state"). Steps are
- * written one after the other, so that a crash in the middle of a group leaves a prefix of it.
- * The entries that a snapshot stands for stay here for the oracles to see, as in
- * `spec/RaftSnapshots.tla`: a restarting server does not get them.
+ * A server's stable storage: the persistent state of Figure 2. Steps are written in order, so a
+ * crash in the middle of a group leaves a prefix of it.
+ *
+ * As in `spec/RaftSnapshots.tla`, compacted entries stay here for the oracles. A restarting server
+ * does not get them.
  */
 export class Disk {
   #currentTerm: Term = 0;
@@ -26,7 +27,7 @@ export class Disk {
     return this.#log;
   }
 
-  /** What is durable beside the log. */
+  /** The durable state besides the log. */
   get head(): Pick<StepRecord, "currentTerm" | "votedFor" | "snapshotIndex"> {
     const snapshotIndex = this.#snapshot?.lastIncludedIndex ?? 0;
     return { snapshotIndex, currentTerm: this.#currentTerm, votedFor: this.#votedFor };

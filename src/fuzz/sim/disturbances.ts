@@ -1,15 +1,15 @@
 import type { Crashes } from "./crashes.ts";
 import type { EventQueue } from "./event-queue.ts";
 import type { FaultCounts } from "./faults.ts";
-import type { Happening } from "./happening.ts";
 import type { Move } from "./moves.ts";
 import type { SimulationParameters } from "./parameters.ts";
 import type { Random } from "./random.ts";
+import type { ScheduledEvent } from "./scheduled-event.ts";
 import type { Timers } from "./timers.ts";
 import type { Transport } from "./transport.ts";
 import type { World } from "./world.ts";
 
-/** What goes wrong, or is asked for, every now and then. */
+/** A fault or an operator's request that recurs at random intervals. */
 export type Disturbance = "crash" | "partition" | "clockJump" | "change" | "handover";
 
 export interface DisturbancesOptions {
@@ -17,19 +17,22 @@ export interface DisturbancesOptions {
   readonly random: Random;
   readonly world: World;
   readonly faults: FaultCounts;
-  readonly queue: EventQueue<Happening>;
+  readonly queue: EventQueue<ScheduledEvent>;
   readonly transport: Transport;
   readonly timers: Timers;
   readonly crashes: Crashes;
   /** Makes a move. @returns whether it applied */
-  make(move: Move): boolean;
+  makeMove(move: Move): boolean;
   /** Whether a server's next step waits for a group, or for a crash. */
-  holds(place: number): boolean;
-  /** A server has taken a step. */
-  follow(place: number, held: boolean): void;
+  holdsSteps(serverIndex: number): boolean;
+  /** Call it after a server has taken a step. */
+  afterStep(serverIndex: number, held: boolean): void;
 }
 
-/** Crashes, partitions, clocks that jump, members that change, leaders that hand over: until all heals. */
+/**
+ * Schedules crashes, partitions, clock jumps, changes of members and transfers, until the faults
+ * heal.
+ */
 export class Disturbances {
   readonly #options: DisturbancesOptions;
   readonly #every: Readonly<Record<Disturbance, number>>;
@@ -54,20 +57,20 @@ export class Disturbances {
     this.#isHealed = true;
   }
 
-  happen(type: Disturbance): void {
+  trigger(type: Disturbance): void {
     if (this.#isHealed) return;
     this.#plan(type);
     const { world, timers, crashes } = this.#options;
     switch (type) {
       case "crash":
-        crashes.strike(this.#chooseVictim());
+        crashes.crashNowOrInNextStep(this.#chooseVictim());
         break;
       case "partition":
         this.#partition();
         break;
       case "clockJump": {
-        const place = this.#chooseVictim();
-        if (world.hosts[place]?.server !== null) timers.jump(place);
+        const serverIndex = this.#chooseVictim();
+        if (world.hosts[serverIndex]?.server !== null) timers.jump(serverIndex);
         break;
       }
       case "change":
@@ -85,11 +88,11 @@ export class Disturbances {
     if (every > 0) queue.schedule(1 + random.below(2 * every), { type });
   }
 
-  /** Leaders are hit as often as all others together: their faults are the telling ones. */
+  /** Half of the faults hit a leader, because those faults reveal the most. */
   #chooseVictim(): number {
     const { parameters, random } = this.#options;
     const leaders = this.#leaders;
-    if (leaders.length > 0 && random.happens(500)) return random.pick(leaders).place;
+    if (leaders.length > 0 && random.happens(500)) return random.pick(leaders).serverIndex;
     return random.below(parameters.servers);
   }
 
@@ -103,37 +106,37 @@ export class Disturbances {
     queue.schedule(1 + random.below(2 * parameters.partitionLength), { type: "healPartition" });
   }
 
-  /** Some leader is asked for any other members: one voter comes or goes, or all of them. */
+  /** Asks a random leader to change the members: by one voter, or to a random set. */
   #changeMembers(): void {
-    const { random, world, faults, make, holds, follow } = this.#options;
+    const { random, world, faults, makeMove, holdsSteps, afterStep } = this.#options;
     const leaders = this.#leaders;
     if (leaders.length === 0) return;
-    const { place, server } = random.pick(leaders);
-    const places = world.hosts.map((host) => host.place);
-    const one = random.pick(places);
-    const isSmall = random.happens(500);
-    const voters = places.filter((each) => {
+    const { serverIndex, server } = random.pick(leaders);
+    const allServers = world.hosts.map((host) => host.serverIndex);
+    const toggled = random.pick(allServers);
+    const togglesOne = random.happens(500);
+    const voters = allServers.filter((each) => {
       const votes = server?.configuration.voters.includes(`s${each + 1}`) === true;
-      return isSmall ? votes !== (each === one) : random.happens(500);
+      return togglesOne ? votes !== (each === toggled) : random.happens(500);
     });
-    if (voters.length === 0) voters.push(one);
-    const learners = places.filter((each) => !voters.includes(each) && random.happens(300));
-    const held = holds(place);
-    if (!make({ type: "change", server: place, voters, learners, held })) return;
+    if (voters.length === 0) voters.push(toggled);
+    const learners = allServers.filter((each) => !voters.includes(each) && random.happens(300));
+    const held = holdsSteps(serverIndex);
+    if (!makeMove({ type: "change", server: serverIndex, voters, learners, held })) return;
     faults.memberChange++;
-    follow(place, held);
+    afterStep(serverIndex, held);
   }
 
-  /** Some leader is asked to hand over to any other server. */
+  /** Asks a random leader to hand over to a random server. */
   #handOver(): void {
-    const { parameters, random, faults, make, holds, follow } = this.#options;
+    const { parameters, random, faults, makeMove, holdsSteps, afterStep } = this.#options;
     const leaders = this.#leaders;
     if (leaders.length === 0) return;
-    const { place } = random.pick(leaders);
+    const { serverIndex } = random.pick(leaders);
     const to = random.below(parameters.servers);
-    const held = holds(place);
-    if (!make({ type: "handover", server: place, to, held })) return;
+    const held = holdsSteps(serverIndex);
+    if (!makeMove({ type: "handover", server: serverIndex, to, held })) return;
     faults.handover++;
-    follow(place, held);
+    afterStep(serverIndex, held);
   }
 }

@@ -1,20 +1,20 @@
 import type { Violation } from "./oracles/violation.ts";
 
 /**
- * Calls something that may never return, and ends it then: whoever drives a simulation has a clock
- * for this, and the simulator has none.
+ * Calls a function that may never return, with a time limit. The caller provides it, because the
+ * simulator has no clock.
  *
- * @returns whether it returned
+ * @returns whether the function returned
  */
 export type Attempt = (run: () => void) => boolean;
 
-/** Waits for as long as it takes. */
+/** An attempt without a time limit. */
 export const withoutLimit: Attempt = (run) => {
   run();
   return true;
 };
 
-/** A run that does not end, for whatever reason. */
+/** The violation for a run that does not end. */
 export function endless(explanation: string): Violation {
   return { property: "EndsInTime", explanation };
 }

@@ -1,74 +1,77 @@
-/** What is to happen at a tick of virtual time. */
-interface Pending<Happening> {
+/** An event with its tick of virtual time. */
+interface Pending<Event> {
   readonly time: number;
   /** Of two at the same tick, the one that was scheduled first comes first. */
   readonly order: number;
-  readonly happening: Happening;
+  readonly event: Event;
 }
 
-/** The future of a simulated world: a binary heap, earliest first, ties in order of arrival. */
-export class EventQueue<Happening> {
-  readonly #heap: Pending<Happening>[] = [];
+/**
+ * The scheduled events of a simulation: a binary heap, earliest first. Ties are in the order of
+ * scheduling.
+ */
+export class EventQueue<Event> {
+  readonly #heap: Pending<Event>[] = [];
   #scheduled = 0;
   #now = 0;
 
-  /** The tick of what was taken last. */
+  /** The tick of the event that was taken last. */
   get now(): number {
     return this.#now;
   }
 
-  /** Lets something happen `delay` ticks from now; at once where it is 0. */
-  schedule(delay: number, happening: Happening): void {
-    const item: Pending<Happening> = {
+  /** Schedules an event `delay` ticks from now. */
+  schedule(delay: number, event: Event): void {
+    const item: Pending<Event> = {
       time: this.#now + delay,
       order: this.#scheduled++,
-      happening,
+      event,
     };
     const heap = this.#heap;
-    let place = heap.length;
+    let index = heap.length;
     heap.push(item);
-    while (place > 0) {
-      const above = (place - 1) >> 1;
-      const parent = heap[above];
+    while (index > 0) {
+      const parentIndex = (index - 1) >> 1;
+      const parent = heap[parentIndex];
       if (parent === undefined || !isBefore(item, parent)) break;
-      heap[place] = parent;
-      place = above;
+      heap[index] = parent;
+      index = parentIndex;
     }
-    heap[place] = item;
+    heap[index] = item;
   }
 
-  /** Takes what comes next, and moves the time on to it; null where nothing is left. */
-  take(): Happening | null {
+  /** Takes the next event, and advances the time to it; null if there is none. */
+  take(): Event | null {
     const heap = this.#heap;
     const first = heap[0];
     const last = heap.pop();
     if (first === undefined || last === undefined) return null;
-    if (heap.length > 0) this.#sinkFromTop(last);
+    if (heap.length > 0) this.#siftDown(last);
     this.#now = first.time;
-    return first.happening;
+    return first.event;
   }
 
-  #sinkFromTop(item: Pending<Happening>): void {
+  #siftDown(item: Pending<Event>): void {
     const heap = this.#heap;
     const size = heap.length;
-    let place = 0;
+    let index = 0;
     for (;;) {
-      let below = 2 * place + 1;
-      let child = heap[below];
+      let childIndex = 2 * index + 1;
+      let child = heap[childIndex];
       if (child === undefined) break;
-      const right = below + 1 < size ? heap[below + 1] : undefined;
+      const right = childIndex + 1 < size ? heap[childIndex + 1] : undefined;
       if (right !== undefined && isBefore(right, child)) {
         child = right;
-        below++;
+        childIndex++;
       }
       if (!isBefore(child, item)) break;
-      heap[place] = child;
-      place = below;
+      heap[index] = child;
+      index = childIndex;
     }
-    heap[place] = item;
+    heap[index] = item;
   }
 }
 
-function isBefore<Happening>(a: Pending<Happening>, b: Pending<Happening>): boolean {
+function isBefore<Event>(a: Pending<Event>, b: Pending<Event>): boolean {
   return a.time < b.time || (a.time === b.time && a.order < b.order);
 }

@@ -12,7 +12,7 @@ import type { SimulationParameters } from "./parameters.ts";
 export interface Origin {
   readonly seed?: number;
   readonly forgotten: string | null;
-  /** The command that makes the same trace again. */
+  /** The command that repeats the trace. */
   readonly replay?: string;
 }
 

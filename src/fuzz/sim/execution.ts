@@ -12,7 +12,7 @@ export interface ExecutionOptions {
   onViolation(violation: Violation): void;
 }
 
-/** Brings the state machines to what is applied, and the clients their answers. */
+/** Executes applied entries in the state machines, and answers the clients. */
 export class Execution {
   readonly acknowledged = new Acknowledged();
   readonly #replicas = new Replicas();
@@ -22,9 +22,9 @@ export class Execution {
     this.#options = options;
   }
 
-  /** Executes so many entries at the most, then answers the reads that have waited for them. */
-  execute(host: Host, server: Server, most: number): void {
-    const last = Math.min(host.applied, host.executed + most);
+  /** Executes at most `maxEntries` entries, and then answers the reads that waited for them. */
+  execute(host: Host, server: Server, maxEntries: number): void {
+    const last = Math.min(host.applied, host.executed + maxEntries);
     for (let index = host.executed + 1; index <= last; index++) {
       const entry = server.log.entryAt(index);
       const isOfMembers = configurationIn(entry.command) !== null;
@@ -43,7 +43,7 @@ export class Execution {
     }
   }
 
-  /** A state machine that is restored is what those that applied the same are. */
+  /** A restored state machine must equal every other one at the same index. */
   checkRestored(host: Host): void {
     this.#reportIf(this.#replicas.checkState(host.id, host.executed, host.machine.describe()));
   }

@@ -25,7 +25,7 @@ export const FAULT_KINDS = [
 export type FaultKind = (typeof FAULT_KINDS)[number];
 export type FaultCounts = Record<FaultKind, number>;
 
-/** Nothing has gone wrong yet. */
+/** Counts that are all 0. */
 export function noFaults(): FaultCounts {
   return {
     messageLost: 0,

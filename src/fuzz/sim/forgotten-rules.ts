@@ -1,37 +1,37 @@
 import { type PlacedConfiguration, type Rules, raftRules } from "../../core/index.ts";
 import { RULES, type RuleName } from "../../trace/protocol/index.ts";
 
-/** The configurations that a server which forgets `configurationOf` has gone by. */
-const followed = new WeakSet<PlacedConfiguration>();
+/** The configurations that a server has already adopted while it forgets `configurationOf`. */
+const adopted = new WeakSet<PlacedConfiguration>();
 
 /**
- * What is left of each rule once it is forgotten: the same as in the models of
- * `spec/models/Forgotten*.tla`, under the same names.
+ * The replacement for each forgotten rule. The models in `spec/models/Forgotten*.tla` have the same
+ * ones, under the same names.
  */
 const forgotten: Rules = {
   // Terms, §5.1
-  /** No term is larger than one's own. */
+  /** A server never adopts a larger term. */
   termIsLarger: () => false,
   /** A server keeps its role in a larger term. */
   roleInLargerTerm: (server) => server.role,
-  /** A server takes its vote along into a larger term. */
+  /** A server keeps its vote in a larger term. */
   voteInLargerTerm: (server) => server.votedFor,
   /** Requests of a smaller term are served. */
   termIsStale: () => false,
 
   // Elections, §5.2
-  /** A candidate stays in the term it is in; term 0 is before all terms. */
+  /** A candidate does not increment its term, except from 0 to 1. */
   termOfElection: (server) => Math.max(1, server.currentTerm),
-  /** Everybody who asks gets the vote. */
+  /** Every candidate gets the vote. */
   voteIsFree: () => true,
   /** Votes of earlier terms count. */
   voteIsOfThisTerm: () => true,
   /** Refusals count as votes. */
   voteIsGranted: () => true,
-  /** Half of the servers, rounded down, will do. */
+  /** Half of the servers, rounded down, count as a majority. */
   isMajority: (server, servers, voters = server.servers) =>
     servers >= Math.floor(voters.length / 2),
-  /** A candidate that hears of the leader of its term goes on. */
+  /** A candidate stays a candidate when it hears from the leader of its term. */
   roleUnderLeader: (server, message) =>
     server.rules.termIsLarger(server, message)
       ? server.rules.roleInLargerTerm(server)
@@ -40,15 +40,15 @@ const forgotten: Rules = {
   // Log replication, §5.3
   /** Every server takes commands into its log. */
   takesCommands: () => true,
-  /** A leader takes entries from others in its own term. */
+  /** A leader accepts entries from another leader of its term. */
   mayBeOverwritten: () => true,
-  /** It does not matter whether there is an entry at prevLogIndex ... */
+  /** A request is accepted without an entry at prevLogIndex. */
   previousEntryExists: () => true,
-  /** ... nor of what term it is. */
+  /** A request is accepted whatever the term at prevLogIndex is. */
   previousTermMatches: () => true,
-  /** Entries that agree cut the log as well. */
+  /** Matching entries also truncate the log. */
   entriesAgree: () => false,
-  /** A conflict cuts nothing: new entries go behind the wrong ones. */
+  /** A conflict truncates nothing: new entries are appended after the wrong ones. */
   logBeforeConflict: (server) => server.log.lastIndex,
   /** The end of the follower's log is acknowledged. */
   acknowledgedIndex: (_message, lastIndex) => lastIndex,
@@ -78,7 +78,7 @@ const forgotten: Rules = {
   lastTermsDiffer: () => false,
   /** Logs are compared by their last terms only. */
   logIsAtLeastAsLong: () => true,
-  /** Every candidate's log will do. */
+  /** Every candidate's log is good enough. */
   logIsUpToDate: () => true,
 
   // Stable storage, Figure 2
@@ -87,13 +87,13 @@ const forgotten: Rules = {
   recoveredLog: (stored) => stored.log.slice(0, -1),
 
   // Snapshots, §7
-  /** What is not applied is compacted too. */
+  /** Entries that are not applied are compacted too. */
   mayCompact: () => true,
-  /** Every snapshot is taken in, however old. */
+  /** Every snapshot is installed, however old it is. */
   snapshotIsNews: () => true,
-  /** A snapshot takes the place of any log. */
+  /** A snapshot replaces the whole log, even a matching one. */
   snapshotMatchesLog: () => false,
-  /** The snapshot is not found again, nor the entries that it stands for. */
+  /** A restart loses the snapshot, and the entries that it covers. */
   recoveredSnapshotIndex: () => 0,
 
   // Reads, §8
@@ -101,21 +101,21 @@ const forgotten: Rules = {
   hasCommittedInTerm: () => true,
   /** A round that began before the read was asked confirms it. */
   roundOfRead: (server) => Math.max(1, server.round),
-  /** A read sees what is applied, and not all that is committed. */
+  /** A read waits for lastApplied, not for commitIndex. */
   indexOfRead: (server) => server.lastApplied,
   /** Confirmations of earlier terms count. */
   confirmationIsOfThisTerm: () => true,
-  /** Nobody need confirm a leader. */
+  /** A leader needs no confirmation for a read. */
   confirmersOf: (server, _read, voters = server.servers) => voters.length,
-  /** A read is answered before what it must see is applied. */
+  /** A read is answered before its index is applied. */
   mayAnswer: () => true,
 
   // Changes of the members, §6
   /** A configuration survives the truncation of its entry. */
   configurationOf: (server) => {
     const latest = server.log.configurations.at(-1);
-    if (latest === undefined || followed.has(latest)) return server.configuration;
-    followed.add(latest);
+    if (latest === undefined || adopted.has(latest)) return server.configuration;
+    adopted.add(latest);
     return latest.configuration;
   },
   /** One majority of all voters, old and new, in place of one of each set. */
@@ -123,7 +123,7 @@ const forgotten: Rules = {
   /** Learners are counted like voters. */
   countsPeer: (server, peer, voters) =>
     voters.includes(peer) || server.configuration.learners.includes(peer),
-  /** A server counts itself also where it is no voter. */
+  /** A server counts itself even if it is not a voter. */
   countsItself: () => true,
   /** The next change begins before the last is committed. */
   latestChangeIsCommitted: () => true,
@@ -136,7 +136,7 @@ const forgotten: Rules = {
 /** The rules in the order of `spec/Raft.tla`, by the names they have there. */
 export const RULE_NAMES: readonly string[] = RULES;
 
-/** Raft without one of its rules; null where there is no rule of that name. */
+/** Raft without one of its rules; null if there is no rule of that name. */
 export function forgetRule(name: string): Rules | null {
   if (!RULE_NAMES.includes(name)) return null;
   // `logIsUpToDate` is called LogIsUpToDate in the spec.

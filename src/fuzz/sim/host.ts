@@ -22,19 +22,19 @@ export interface WaitingClient {
 }
 
 export interface HostOptions {
-  readonly place: number;
+  readonly serverIndex: number;
   readonly server: Omit<ServerOptions, "observer">;
-  /** All servers that may ever be of the cluster. */
+  /** All servers that may ever be members. */
   readonly cluster: readonly ServerId[];
   readonly maxSessions: number;
   readonly isTraced: boolean;
   readonly entriesOf: EntriesOf;
 }
 
-/** No call and no group of steps has nearly as many: what takes more takes them without end. */
-const MOST_PENDING = 50_000;
+/** A server with this many pending steps is in an endless loop. No correct call comes near it. */
+const MAX_PENDING = 50_000;
 
-/** A client that reads, and whom the server answers once it may. */
+/** A client that waits for its read. */
 export interface WaitingReader {
   readonly client: number;
   readonly request: number;
@@ -42,11 +42,11 @@ export interface WaitingReader {
 }
 
 /**
- * The machine that one server runs on: its disk, the steps it has not persisted yet, its
- * state machine, and the clients it owes an answer. It lives through crashes of the server.
+ * The machine that one server runs on. It has the disk, the pending steps, the state machine, and
+ * the waiting clients. It survives crashes of the server.
  */
 export class Host {
-  readonly place: number;
+  readonly serverIndex: number;
   readonly id: ServerId;
   readonly disk: Disk;
   /** The running server; null while it is down. */
@@ -60,9 +60,9 @@ export class Host {
   executed: Index = 0;
   /** By the index that the command was given. */
   readonly waiting = new Map<Index, WaitingClient>();
-  /** By what their read waits for. */
+  /** By the read that they wait for. */
   readonly readers = new Map<Read, WaitingReader[]>();
-  /** Reads that the server may answer, by the last index that it had applied then. */
+  /** The confirmed reads, each with the index that must be executed before it is answered. */
   readonly confirmed = new Map<Read, Index>();
   readonly #options: HostOptions;
   /** The `seq` of the last event that reached the trace. */
@@ -72,7 +72,7 @@ export class Host {
 
   constructor(options: HostOptions, createServer: (options: ServerOptions) => Server) {
     this.#options = options;
-    this.place = options.place;
+    this.serverIndex = options.serverIndex;
     this.id = options.server.id;
     this.disk = new Disk(options.entriesOf);
     this.machine = new KeyValueStore({ maxSessions: options.maxSessions });
@@ -100,7 +100,7 @@ export class Host {
     if (snapshotData !== null) this.install(snapshotIndex, snapshotData);
   }
 
-  /** The state machine becomes that of a snapshot. */
+  /** Restores the state machine from a snapshot. */
   install(index: Index, data: SnapshotData): void {
     this.machine = new KeyValueStore({ maxSessions: this.#options.maxSessions });
     this.machine.restore(data);
@@ -113,7 +113,9 @@ export class Host {
     return this.executed < this.applied || this.confirmed.size > 0;
   }
 
-  /** Counts an event that has reached the trace: `seq` has no gaps, whatever a crash undid. */
+  /**
+   * Counts an event that has reached the trace. So `seq` has no gaps, even if a crash undoes steps.
+   */
   countTraced(): void {
     this.#tracedSeq++;
   }
@@ -121,9 +123,9 @@ export class Host {
   #serverOptions(): ServerOptions {
     const observer = (server: Server, step: Step): void => {
       this.#recorder?.observe(server, step);
-      this.pending.push(recordStep(this.place, server, step, this.#event));
-      if (this.pending.length >= MOST_PENDING) {
-        throw new RangeError(`${this.id} takes ${MOST_PENDING} steps, and does not return`);
+      this.pending.push(recordStep(this.serverIndex, server, step, this.#event));
+      if (this.pending.length >= MAX_PENDING) {
+        throw new RangeError(`${this.id} takes ${MAX_PENDING} steps, and does not return`);
       }
     };
     return Object.assign({}, this.#options.server, { observer });

@@ -31,15 +31,15 @@ export class Links {
   }
 
   /**
-   * Cuts the cluster: in two halves that hear nothing of each other; so that one of them is
-   * heard and hears nothing; or some pairs of servers, so that who reaches whom is no longer
-   * transitive. There must be two servers or more.
+   * Makes a random partition, of one of three kinds: two sides that cannot reach each other, two
+   * sides with a cut in one direction, or cuts between random pairs. There must be two servers or
+   * more.
    *
-   * @param alone a server that may end up on a side of its own
+   * @param alone a server that may be alone on its side
    */
   partition(random: Random, alone: number): PartitionKind {
     const kind = random.pick<PartitionKind>(["partition", "oneWayPartition", "partialPartition"]);
-    // Both sides have a server: neither no bit is set nor all of them.
+    // Each bit is the side of one server. Neither side is empty.
     const sides = random.happens(500) ? 1 << alone : random.between(1, 2 ** this.#servers - 2);
     if (kind === "partialPartition") this.#cutSomePairs(random);
     else this.#cutInTwo(sides, kind === "oneWayPartition");

@@ -1,14 +1,15 @@
 import { MESSAGES } from "../../trace/protocol/index.ts";
 
 /**
- * One thing that happens to a simulated cluster. A list of moves is a schedule: with the
- * dials it is a whole execution, without any randomness.
+ * One thing that happens to a simulated cluster. A list of moves is a schedule. With the
+ * parameters, it defines a whole execution without any randomness.
  *
- * The network is the spec's set of all messages ever sent, so that loss, delay, duplication,
- * reordering and partitions need no moves: a message is received never, later, or again.
- * A message is named from the newest backwards, among those of its type on its link, since
- * such a name survives when earlier moves are left out. Likewise persisting is no move where
- * it follows at once; only a step that waits for its group is marked by `held`.
+ * As in the spec, the network is the set of all messages ever sent. So loss, delay, duplication,
+ * reordering and partitions need no moves: a message is delivered never, later, or again. A move
+ * names a message by its link, its type, and its age among those. That name survives when earlier
+ * moves are removed.
+ *
+ * A step is persisted at once, unless its move is `held`. It then waits for a `persist` move.
  */
 export type Move =
   | { readonly type: "timeout"; readonly server: number; readonly held: boolean }
@@ -23,7 +24,7 @@ export type Move =
       readonly held: boolean;
     }
   | {
-      /** Clients ask a server: for the next thing they want, or again for the last. */
+      /** Clients send their next request to a server, or repeat their last one. */
       readonly type: "ask";
       readonly clients: readonly number[];
       readonly server: number;
@@ -49,10 +50,13 @@ export type Move =
     }
   | { readonly type: "persist"; readonly server: number }
   | {
-      /** A server's state machine executes what waits for it, where that is no part of persisting. */
+      /**
+       * A server's state machine executes waiting entries. This is a move only if execution is
+       * delayed.
+       */
       readonly type: "execute";
       readonly server: number;
-      /** How many entries at the most. */
+      /** The maximum number of entries. */
       readonly entries: number;
     }
   | {
@@ -72,6 +76,22 @@ export type Move =
       /** Whether the client repeats its last read, with the same id. */
       readonly again: boolean;
     };
+
+/** The indexes of all servers that a move names. */
+export function serversOf(move: Move): readonly number[] {
+  switch (move.type) {
+    case "deliver":
+      return [move.from, move.to];
+    case "change":
+      return [move.server, ...move.voters, ...move.learners];
+    case "handover":
+      return [move.server, move.to];
+    case "answer":
+      return [];
+    default:
+      return [move.server];
+  }
+}
 
 /** A move in one line, such as `deliver s1 to s2 RequestVoteRequest`. */
 export function formatMove(move: Move): string {
@@ -120,7 +140,10 @@ function held(isHeld: boolean): string {
   return isHeld ? " held" : "";
 }
 
-/** The move that a line stands for; null where it stands for none. An adapter has its own types of messages. */
+/**
+ * Parses a move; null if the line is not one. With `hasOwnTypes`, it accepts an adapter's moves and
+ * message types.
+ */
 export function parseMove(
   line: string,
   options: { readonly hasOwnTypes?: boolean } = {},
@@ -151,7 +174,8 @@ export function parseMove(
     }
     case "change": {
       const voters = second === "to" ? parseNames("s", third) : null;
-      const learners = fourth === "with" ? parseNames("s", fifth) : fourth === "" ? [] : null;
+      if (fourth !== "" && fourth !== "with") return null;
+      const learners = fourth === "with" ? parseNames("s", fifth) : [];
       if (server === null || voters === null || learners === null || words.length > 6) return null;
       if (voters.some((voter) => learners.includes(voter))) return null;
       return { type, server, voters, learners, held: isHeld };
@@ -195,22 +219,22 @@ export function parseMove(
   }
 }
 
-/** Places, each once, from a list of names such as `s1,s3`; null where it is none. */
+/** The indexes in a list of names such as `s1,s3`; null if it is not such a list. */
 function parseNames(prefix: string, names: string): readonly number[] | null {
-  const places: number[] = [];
+  const indexes: number[] = [];
   for (const name of names.split(",")) {
-    const place = parseName(prefix, name);
-    if (place === null) return null;
-    places.push(place);
+    const index = parseName(prefix, name);
+    if (index === null) return null;
+    indexes.push(index);
   }
-  return places;
+  return indexes;
 }
 
-/** `s2` is place 1: names count from 1, places from 0. */
+/** The index in a name. Names count from 1 and indexes from 0, so `s2` has index 1. */
 function parseName(prefix: string, name: string, countsFrom = 1): number | null {
   if (!name.startsWith(prefix)) return null;
   const digits = name.slice(prefix.length);
   if (!/^\d{1,6}$/.test(digits)) return null;
-  const place = Number(digits) - countsFrom;
-  return place < 0 ? null : place;
+  const index = Number(digits) - countsFrom;
+  return index < 0 ? null : index;
 }

@@ -9,9 +9,9 @@ export interface Envelope {
 }
 
 /**
- * Every message that was ever sent, as in `spec/Network.tla`, so that a schedule can name
- * any of them. Kept only where a schedule is recorded or replayed: a seeded run knows the
- * messages that are under way, and needs no others.
+ * Every message that was ever sent, as in `spec/Network.tla`, so that a schedule can name any of
+ * them. It is kept only to record or replay a schedule. A seeded run needs only the messages in
+ * flight.
  */
 export class SentMessages<Message extends Envelope> {
   readonly #servers: number;
@@ -28,7 +28,7 @@ export class SentMessages<Message extends Envelope> {
     );
   }
 
-  /** The message of this type on this link that `age` others were sent after; null for none. */
+  /** The message of this type on this link with `age` later ones; null if there is none. */
   find(from: number, to: number, type: string, age: number): Message | null {
     const sent = this.#listOf(from, to, type);
     return sent[sent.length - 1 - age] ?? null;

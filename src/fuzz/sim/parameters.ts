@@ -1,8 +1,10 @@
 import fc from "fast-check";
 
 /**
- * What varies from run to run. Times are in ticks of virtual time, rates in thousandths;
- * all are integers. Every one of them has made some defect of a real Raft visible.
+ * The parameters of one simulated run. Times are in ticks of virtual time, and rates in
+ * thousandths. All are integers. Each parameter has exposed some defect of a real Raft.
+ *
+ * Schedule files have these fields under "dials", so their names must not change.
  */
 export interface SimulationParameters {
   /** Servers in the cluster, 1 to 7. */
@@ -16,8 +18,8 @@ export interface SimulationParameters {
   readonly appendsNoOp: boolean;
   readonly maxEntriesPerApply: number;
   /**
-   * The longest that a server waits before its state machine executes some of what is applied;
-   * 0: it executes all of it at once.
+   * The longest delay before a state machine executes some applied entries. With 0, it executes all
+   * of them at once.
    */
   readonly executionDelay: number;
 
@@ -53,18 +55,18 @@ export interface SimulationParameters {
 
   // Clients
   readonly clients: number;
-  /** Keys of the store: few, so that commands meet. */
+  /** Keys of the store. There are few, so that commands conflict. */
   readonly keys: number;
   /** Ticks that a client waits between an answer and its next command. */
   readonly thinkTime: number;
-  /** Ticks after which a client asks again, maybe somewhere else. */
+  /** A client's timeout: the ticks after which it retries, possibly at another server. */
   readonly patience: number;
   /** Ticks that a server gathers commands before it proposes them at once. */
   readonly proposalDelay: number;
   readonly answerLossRate: number;
   /** Sessions that the store keeps. */
   readonly maxSessions: number;
-  /** What the clients ask for depends on this and on nothing else. */
+  /** The seed of the clients' operations. They depend on nothing else. */
   readonly workload: number;
   /** Of a thousand gets, how many are reads without a log entry. */
   readonly readRate: number;
@@ -75,14 +77,14 @@ export interface SimulationParameters {
 
   // Members
   /**
-   * How many of the servers vote at first, where the members change: the others may join. 0: all
-   * vote, and stay.
+   * How many of the servers vote at first; the others may join. With 0, all vote and the members
+   * never change.
    */
   readonly firstVoters: number;
   /** Ticks from one change of the members to the next, on average; 0 for none. */
   readonly changeEvery: number;
 
-  /** Ticks from one handing over of the leadership to the next, on average; 0 for none. */
+  /** Ticks from one transfer of leadership to the next, on average; 0 for none. */
   readonly handoverEvery: number;
 
   /** Servers that stay down after the faults have healed: a minority. */
@@ -90,16 +92,19 @@ export interface SimulationParameters {
 
   /** A link between two servers that stays broken after the faults have healed. */
   readonly brokenLink: BrokenLink;
-  /** By how many ticks more the disk of the first server takes to persist a step, to the end. */
+  /**
+   * The extra ticks that the first server's disk takes to persist a step, also after the faults
+   * have healed.
+   */
   readonly slowDisk: number;
-  /** Whether the run goes on, if nothing is broken any more, to see what that costs. */
+  /** Whether the run ends by checking the cost of the steady state, if no fault remains. */
   readonly endsInCalm: boolean;
 }
 
 /** 0: none; 1: nothing passes either way; 2: nothing passes one way. */
 export type BrokenLink = 0 | 1 | 2;
 
-/** A cluster in which nothing goes wrong: the start of a test's own dials. */
+/** A cluster without faults. These are also the defaults for tests and for schedule files. */
 export const faultFreeParameters: SimulationParameters = {
   servers: 3,
   steps: 300,
@@ -144,12 +149,12 @@ export const faultFreeParameters: SimulationParameters = {
   endsInCalm: true,
 };
 
-/** The most servers that a majority can do without. */
+/** The size of the largest minority. */
 function minorityOf(servers: number): number {
   return Math.floor((servers - 1) / 2);
 }
 
-/** Zero now and then, so that a run without this fault occurs, and otherwise 1 to `max`. */
+/** 1 to `max`, and sometimes 0, so that some runs lack this fault. */
 function sometimes(max: number): fc.Arbitrary<number> {
   return fc.oneof(
     { arbitrary: fc.constant(0), weight: 1 },
@@ -157,7 +162,7 @@ function sometimes(max: number): fc.Arbitrary<number> {
   );
 }
 
-/** Zero mostly. */
+/** Usually 0, and otherwise 1 to `max`. */
 function seldom(max: number): fc.Arbitrary<number> {
   return fc.oneof(
     { arbitrary: fc.constant(0), weight: 3 },
@@ -165,7 +170,7 @@ function seldom(max: number): fc.Arbitrary<number> {
   );
 }
 
-/** Zero for never, or a mean distance. */
+/** A mean interval, and sometimes 0 for never. */
 function every(min: number, max: number): fc.Arbitrary<number> {
   return fc.oneof(
     { arbitrary: fc.constant(0), weight: 1 },
@@ -173,7 +178,7 @@ function every(min: number, max: number): fc.Arbitrary<number> {
   );
 }
 
-/** All dials, for a cluster of one of the given sizes and a safety phase of given length. */
+/** Random parameters, for a cluster of one of these sizes and a safety phase in this range. */
 export function parametersArbitrary(
   sizes: readonly number[],
   steps: { readonly min: number; readonly max: number },
@@ -214,7 +219,7 @@ export function parametersArbitrary(
       maxEntriesPerApply: fc.constantFrom(1, 2, 1000, 1000),
       readRate: fc.constantFrom(0, 500, 1000, 1000),
       compactEvery: fc.constantFrom(0, 1, 2, 3, 5, 10),
-      // What comes last here leaves the dials before it as they are for a seed.
+      // Add new parameters at the end. Then a seed keeps its values for the earlier ones.
       firstVoters: fc.oneof(
         { arbitrary: fc.constant(0), weight: 1 },
         { arbitrary: fc.integer({ min: 1, max: Math.max(...sizes) }), weight: 1 },
@@ -231,15 +236,15 @@ export function parametersArbitrary(
       slowServers: Math.min(parameters.slowServers, minorityOf(parameters.servers)),
       firstVoters: Math.min(parameters.firstVoters, parameters.servers),
       changeEvery: parameters.firstVoters === 0 ? 0 : parameters.changeEvery,
-      ...brokenForGood(parameters),
+      ...permanentFaults(parameters),
     }));
 }
 
 /**
- * What of all this leaves a majority that can talk and write. Where the members change, those that
- * stay down may come to be a majority, and so may those that a broken link or a slow disk hinders.
+ * Limits the permanent faults, so that a majority can still communicate and write. If the members
+ * change there are none, because the affected servers could become a majority.
  */
-function brokenForGood(
+function permanentFaults(
   parameters: Pick<
     SimulationParameters,
     "servers" | "firstVoters" | "downForGood" | "brokenLink" | "slowDisk"
@@ -255,12 +260,12 @@ function brokenForGood(
   return { downForGood: Math.min(parameters.downForGood, left), brokenLink, slowDisk };
 }
 
-/** The dials of one run: they follow from the seed alone. */
+/** The parameters of one run. They depend only on the seed. */
 export function parametersOfRun(
   arbitrary: fc.Arbitrary<SimulationParameters>,
   seed: number,
 ): SimulationParameters {
   const [parameters] = fc.sample(arbitrary, { seed, numRuns: 1 });
-  if (parameters === undefined) throw new RangeError("fast-check gave no dials");
+  if (parameters === undefined) throw new RangeError("fast-check gave no parameters");
   return parameters;
 }

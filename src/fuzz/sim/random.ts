@@ -85,7 +85,7 @@ function mix(value: number): number {
   return bits ^ (bits >>> 16);
 }
 
-/** One 32-bit integer of several, for a choice that must not depend on what came before. */
+/** Hashes several integers into one, for a choice that must not depend on earlier draws. */
 export function scatter(...values: readonly number[]): number {
   let bits = 0;
   for (const value of values) bits = mix((bits + 0x9e3779b9 + (value | 0)) | 0);

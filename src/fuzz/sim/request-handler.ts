@@ -5,7 +5,7 @@ import type { Host, WaitingReader } from "./host.ts";
 import type { Service } from "./oracles/service.ts";
 import type { Violation } from "./oracles/violation.ts";
 
-/** What became of a client's request to a server. */
+/** How a server handled a client's request. */
 export type Reception =
   | { readonly type: "taken" }
   /** The server does not lead; it names the leader it knows of, or null. */
@@ -46,7 +46,8 @@ export class RequestHandler {
         readers.push({ client, request: request.number, query: request.query });
         return;
       }
-      if (request.query !== null) this.#report(this.#service.refusesRead(host.place, server));
+      if (request.query !== null)
+        this.#report(this.#service.checkRefusedRead(host.serverIndex, server));
       const command = this.#clients.commandOf(client);
       host.waiting.set(first + commands.length, { client, request: request.number, command });
       commands.push(command);
@@ -60,6 +61,6 @@ export class RequestHandler {
     if (readers.length === 0) return;
     const read = requestRead(server);
     if (read !== null) host.readers.set(read, [...(host.readers.get(read) ?? []), ...readers]);
-    else this.#report(this.#service.refusesRead(host.place, server));
+    else this.#report(this.#service.checkRefusedRead(host.serverIndex, server));
   }
 }

@@ -1,6 +1,6 @@
 import { MAX_SERVERS } from "./cluster.ts";
 import { forgetRule } from "./forgotten-rules.ts";
-import { formatMove, type Move, parseMove } from "./moves.ts";
+import { formatMove, type Move, parseMove, serversOf } from "./moves.ts";
 import { faultFreeParameters, type SimulationParameters } from "./parameters.ts";
 import type { Schedule } from "./schedule.ts";
 
@@ -8,7 +8,7 @@ const FORMAT = "lockstep-schedule";
 const VERSION = 1;
 const FIELDS = ["format", "version", "forgotten", "adapter", "healingSeed", "dials", "moves"];
 
-/** A schedule's text is not one: what is wrong with it. */
+/** A text is not a valid schedule. */
 export class ScheduleFormatError extends Error {
   constructor(message: string) {
     super(message);
@@ -16,7 +16,7 @@ export class ScheduleFormatError extends Error {
   }
 }
 
-/** A schedule as a JSON text that a person can read and change, a line a move. */
+/** A schedule as JSON that a person can edit, with one line for each move. */
 export function formatSchedule(schedule: Schedule): string {
   const { parameters, forgotten, adapter, healingSeed, moves } = schedule;
   const document = {
@@ -32,10 +32,9 @@ export function formatSchedule(schedule: Schedule): string {
 }
 
 /**
- * The schedule that a text stands for. Dials that it does not name are those of a calm
- * cluster.
+ * Parses a schedule. A parameter that it leaves out has the value of `faultFreeParameters`.
  *
- * @throws ScheduleFormatError for a text that is none
+ * @throws ScheduleFormatError
  */
 export function parseSchedule(text: string): Schedule {
   const document = parseObject(text);
@@ -53,9 +52,9 @@ export function parseSchedule(text: string): Schedule {
   const parameters = parseParameters(document.dials);
   const forgotten = parseForgotten(document.forgotten);
   const healing = parseHealing(document.healingSeed);
-  const isIdle =
+  const mayHaveNoMoves =
     "healingSeed" in healing && Array.isArray(document.moves) && !document.moves.length;
-  const moves = isIdle ? [] : parseMoves(document.moves, document.adapter !== undefined);
+  const moves = mayHaveNoMoves ? [] : parseMoves(document.moves, document.adapter !== undefined);
   checkServers(moves, parameters.servers);
   return { parameters, forgotten, moves, ...healing, ...parseAdapter(document.adapter) };
 }
@@ -102,7 +101,7 @@ function parseParameters(value: unknown): SimulationParameters {
   if (!isObject(value)) throw new ScheduleFormatError('"dials": an object is expected');
   for (const [name, setting] of Object.entries(value)) {
     if (!(name in faultFreeParameters))
-      throw new ScheduleFormatError(`"dials.${name}" is not a dial`);
+      throw new ScheduleFormatError(`"dials.${name}" is not a parameter`);
     const isRight =
       typeof faultFreeParameters[name as keyof SimulationParameters] === "boolean"
         ? typeof setting === "boolean"
@@ -130,22 +129,12 @@ function parseParameters(value: unknown): SimulationParameters {
   return parameters;
 }
 
-/** A move of a server that the cluster does not have could never be made. */
+/** Rejects a move that names a server outside the cluster, because it could never be made. */
 function checkServers(moves: readonly Move[], servers: number): void {
-  moves.forEach((move, place) => {
-    const named =
-      move.type === "deliver"
-        ? [move.from, move.to]
-        : move.type === "change"
-          ? [move.server, ...move.voters, ...move.learners]
-          : move.type === "handover"
-            ? [move.server, move.to]
-            : "server" in move
-              ? [move.server]
-              : [];
-    if (named.every((server) => server < servers)) return;
+  moves.forEach((move, index) => {
+    if (serversOf(move).every((server) => server < servers)) return;
     throw new ScheduleFormatError(
-      `"moves", number ${place + 1}: "${formatMove(move)}" names a server beyond s${servers} (dials.servers)`,
+      `"moves", number ${index + 1}: "${formatMove(move)}" names a server beyond s${servers} (dials.servers)`,
     );
   });
 }
@@ -154,11 +143,11 @@ function parseMoves(value: unknown, isOfAdapter: boolean): readonly Move[] {
   if (!Array.isArray(value) || (value.length === 0 && !isOfAdapter)) {
     throw new ScheduleFormatError('"moves": a list of one move or more is expected');
   }
-  return value.map((line: unknown, place) => {
+  return value.map((line: unknown, index) => {
     const move = typeof line === "string" ? parseMove(line, { hasOwnTypes: isOfAdapter }) : null;
     if (move !== null) return move;
     throw new ScheduleFormatError(
-      `"moves", number ${place + 1}: ${JSON.stringify(line)} is not a move ` +
+      `"moves", number ${index + 1}: ${JSON.stringify(line)} is not a move ` +
         '(one is, for example, "deliver s1 to s2 RequestVoteRequest")',
     );
   });

@@ -8,7 +8,7 @@ import type { SimulationParameters } from "./parameters.ts";
 import { runExecution, runWithoutFaults } from "./run.ts";
 import { World } from "./world.ts";
 
-/** An execution that needs no seed: what the cluster is, and all that happens to it. */
+/** An execution that needs no seed: the parameters of a cluster, and all its moves. */
 export interface Schedule {
   readonly parameters: SimulationParameters;
   /** The rule that the servers forget; null for none. */
@@ -26,12 +26,12 @@ export interface Schedule {
   };
 }
 
-/** What a schedule leads to. */
+/** The result of replaying a schedule. */
 export interface ReplayResult {
   readonly violation: Violation | null;
-  /** Keys whose history was too much for the linearizability check. */
+  /** Keys whose history was too large for the linearizability check. */
   readonly undecided: readonly string[];
-  /** The moves that applied, in their order; those that did not changed nothing. */
+  /** The moves that were possible, in order. The others changed nothing. */
   readonly applied: readonly Move[];
   readonly events: readonly TraceEvent[];
   /** For each move that applied, how many events there were after it. */
@@ -39,12 +39,11 @@ export interface ReplayResult {
 }
 
 /**
- * Repeats an execution move by move, until its end or the first violation. A move that does
- * not apply (a message that was never sent, a server that is down) is skipped, so that any
- * list of moves is a schedule.
+ * Replays a schedule to its end or its first violation. It skips a move that is not possible, such
+ * as the delivery of a message that was never sent. So any list of moves is a schedule.
  *
- * @param isTraced whether the events of the trace are wanted, which takes a little longer
- * @param attempt ends what does not end by itself
+ * @param isTraced whether to record the events of the trace, which is a little slower
+ * @param attempt sets a time limit
  */
 export function replaySchedule(
   schedule: Schedule,
@@ -87,7 +86,7 @@ export function replaySchedule(
   return { violation: world.violation, undecided, applied, events, eventsAfter };
 }
 
-/** Runs a seed again and writes down its moves, also the one that never ends. */
+/** Runs a seed again, and records its moves. That includes a last move that never ends. */
 export function recordSchedule(
   parameters: SimulationParameters,
   seed: number,

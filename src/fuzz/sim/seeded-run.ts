@@ -1,6 +1,5 @@
 import type { Message, Rules } from "../../core/index.ts";
 import type { TraceEvent } from "../../trace/format.ts";
-import { type CalmCounts, noCalm } from "./calm-counts.ts";
 import { ClientBehaviour } from "./client-behaviour.ts";
 import { serverIndexOf } from "./cluster.ts";
 import { Crashes } from "./crashes.ts";
@@ -8,10 +7,11 @@ import { Disturbances } from "./disturbances.ts";
 import { endless } from "./endless.ts";
 import { EventQueue } from "./event-queue.ts";
 import { type FaultCounts, noFaults } from "./faults.ts";
-import type { Happening } from "./happening.ts";
 import type { Move } from "./moves.ts";
 import type { SimulationParameters } from "./parameters.ts";
 import { Random } from "./random.ts";
+import type { ScheduledEvent } from "./scheduled-event.ts";
+import { emptySteadyStateCounts, type SteadyStateCounts } from "./steady-state-counts.ts";
 import { roundTripOf, Timers } from "./timers.ts";
 import { Transport } from "./transport.ts";
 import { World } from "./world.ts";
@@ -21,37 +21,36 @@ export interface RunOptions {
   readonly seed: number;
   readonly rules?: Rules | undefined;
   readonly trace?: ((event: TraceEvent) => void) | undefined;
-  /** Asked before each happening: true ends the run where it is. */
+  /** Is called before each event. True ends the run. */
   readonly isStopped?: (() => boolean) | undefined;
-  /** Takes every move made, so that the run can be repeated without the seed. */
+  /** Gets every move, so that the run can be repeated without the seed. */
   readonly record?: ((move: Move) => void) | undefined;
 }
 
 /**
- * What happens in a run: messages, timers, requests. The longest run has a tenth of it. Servers that
- * send ever more messages let the time stand still, so that no deadline ends the run.
+ * A run with more scheduled events is endless; the longest correct one has a tenth of them. A
+ * deadline would not do, because a flood of messages keeps virtual time from advancing.
  */
-const MOST_HAPPENINGS = 200_000;
-const MOST_A_STEP = 200;
+const MAX_EVENTS = 200_000;
+const MAX_EVENTS_PER_STEP = 200;
 
-/** The first of them may be to what the client asked for before the faults healed. */
+/** The first answer may be for a request from before the faults healed. */
 const ANSWERS_AFTER_HEALING = 2;
 
 /**
- * One execution from its dials and a seed: virtual time, and chance at every turn, decide
- * which move of the world comes next. The same dials and seed give the same moves.
+ * One execution in virtual time. Its parameters and its seed decide all moves of the world.
  *
- * First comes a safety phase with all the faults that the dials ask for; then `heal` ends
- * them, and the run goes on for as long as whoever drives it calls `step`.
+ * It begins with a safety phase, which has the faults that the parameters ask for. `heal` ends
+ * them. The run continues for as long as the caller calls `step`.
  */
 export class SeededRun {
   readonly world: World;
   readonly faults: FaultCounts = noFaults();
-  /** Counted since the run began, or since `beginCalm`. */
-  calm: CalmCounts = noCalm();
+  /** Counted since the run began, or since `beginSteadyState`. */
+  steadyState: SteadyStateCounts = emptySteadyStateCounts();
   readonly #parameters: SimulationParameters;
   readonly #random: Random;
-  readonly #queue = new EventQueue<Happening>();
+  readonly #queue = new EventQueue<ScheduledEvent>();
   readonly #transport: Transport;
   readonly #timers: Timers;
   readonly #clients: ClientBehaviour;
@@ -61,7 +60,7 @@ export class SeededRun {
   readonly #disturbances: Disturbances;
   readonly #isPersistPlanned: boolean[];
   readonly #isExecutionPlanned: boolean[];
-  #happenings = 0;
+  #eventCount = 0;
   #isHealed = false;
 
   /** A run of our own core. */
@@ -93,12 +92,12 @@ export class SeededRun {
       world: this.world,
       faults,
       queue,
-      make: (move) => this.#make(move),
-      onCrash: (place) => {
-        this.#timers.stop(place);
-        this.#clients.takeGathered(place);
+      makeMove: (move) => this.#makeMove(move),
+      onCrash: (serverIndex) => {
+        this.#timers.stop(serverIndex);
+        this.#clients.takeGathered(serverIndex);
       },
-      onRestart: (place) => this.#timers.restart(place),
+      onRestart: (serverIndex) => this.#timers.restart(serverIndex),
     });
     this.#isPersistPlanned = this.world.hosts.map(() => false);
     this.#isExecutionPlanned = this.world.hosts.map(() => false);
@@ -111,13 +110,13 @@ export class SeededRun {
       transport,
       timers: this.#timers,
       crashes: this.#crashes,
-      make: (move) => this.#make(move),
-      holds: (place) => this.#holds(place),
-      follow: (place, held) => this.#follow(place, held),
+      makeMove: (move) => this.#makeMove(move),
+      holdsSteps: (serverIndex) => this.#holdsSteps(serverIndex),
+      afterStep: (serverIndex, held) => this.#afterStep(serverIndex, held),
     });
   }
 
-  /** Whether whoever looks on has seen enough. */
+  /** Whether the caller has ended the run. */
   get isStopped(): boolean {
     return this.#isStopped();
   }
@@ -132,24 +131,24 @@ export class SeededRun {
     return this.#timers.longestElectionTimeout;
   }
 
-  /** Lets the next thing happen. @returns false where nothing is left, or all stands still */
+  /** Handles the next event. @returns false if there is none, or if the run has ended */
   step(): boolean {
     if (this.isStopped) return false;
-    const happening = this.#queue.take();
-    if (happening === null || this.world.violation !== null) return false;
-    if (++this.#happenings > MOST_HAPPENINGS + MOST_A_STEP * this.#parameters.steps) {
+    const event = this.#queue.take();
+    if (event === null || this.world.violation !== null) return false;
+    if (++this.#eventCount > MAX_EVENTS + MAX_EVENTS_PER_STEP * this.#parameters.steps) {
       this.world.fail(
-        endless(`after ${this.#happenings} happenings the servers still do not rest`),
+        endless(`after ${this.#eventCount} scheduled events the servers still do not rest`),
       );
       return false;
     }
-    this.#happen(happening);
+    this.#handle(event);
     return true;
   }
 
   /**
-   * Ends all faults: links and clocks are right from now on, messages arrive, and all servers
-   * are up but a minority that stays down.
+   * Ends the faults. Links and clocks work from now on, and all servers are up except a minority
+   * that stays down.
    */
   heal(): void {
     this.#isHealed = true;
@@ -165,9 +164,9 @@ export class SeededRun {
     this.world.takeSent();
     this.world.takeAnswered();
     this.heal();
-    for (const { place, pending } of this.world.hosts) {
-      if (pending.length > 0) this.#planPersist(place);
-      this.#takeOutput(place);
+    for (const { serverIndex, pending } of this.world.hosts) {
+      if (pending.length > 0) this.#planPersist(serverIndex);
+      this.#takeOutput(serverIndex);
     }
   }
 
@@ -180,113 +179,115 @@ export class SeededRun {
     return this.#timers.heartbeatEvery;
   }
 
-  /** The longest that a message and its answer take where nothing goes wrong. */
+  /** The longest round trip without faults. */
   get roundTrip(): number {
     return roundTripOf(this.#parameters);
   }
 
-  /** The longest that an operation of a leader takes then, also with a slow disk or state machine. */
+  /**
+   * The longest time for a leader's operation without faults, including a slow disk or state
+   * machine.
+   */
   get answerTime(): number {
     const { slowDisk, executionDelay } = this.#parameters;
-    return this.roundTrip + 2 * slowDisk + executionDelay;
+    return roundTripOf(this.#parameters) + 2 * slowDisk + executionDelay;
   }
 
   /**
-   * From now on messages keep their order as well, and each client asks for one thing more, of
-   * whichever server that is up.
+   * Begins the steady state. Messages keep their order, and each client sends one more request.
    *
-   * @returns how many messages are under way, or are sent once a disk has what they tell of
+   * @returns how many messages are in flight, or wait for a disk write
    */
-  beginCalm(): number {
-    this.calm = noCalm();
+  beginSteadyState(): number {
+    this.steadyState = emptySteadyStateCounts();
     this.#clients.askOnceMore(this.world.hosts.filter((host) => host.server !== null));
     const waiting = this.world.hosts.flatMap(({ pending }) => pending.flatMap(({ sent }) => sent));
-    return this.#transport.beginCalm() + waiting.length;
+    return this.#transport.beginSteadyState() + waiting.length;
   }
 
-  /** Whether every client has been answered as often as it was to be since the faults healed. */
+  /** Whether every client has had the answers that it needs since the faults healed. */
   areClientsServed(): boolean {
     return this.#clients.areServed();
   }
 
-  #happen(happening: Happening): void {
-    switch (happening.type) {
+  #handle(event: ScheduledEvent): void {
+    switch (event.type) {
       case "deliver":
-        this.#arrive(happening.message, happening.order);
+        this.#arrive(event.message, event.order);
         break;
       case "timer":
-        if (this.#timers.hasElapsed(happening.place, happening.at)) this.#elapse(happening.place);
+        if (this.#timers.hasElapsed(event.serverIndex, event.at)) this.#onTimer(event.serverIndex);
         break;
       case "persist":
-        this.#persist(happening.place);
+        this.#persist(event.serverIndex);
         break;
       case "execute":
-        this.#execute(happening.place);
+        this.#execute(event.serverIndex);
         break;
       case "ask":
-        this.#clients.gather(happening.client, happening.place);
+        this.#clients.gather(event.client, event.serverIndex);
         break;
       case "propose":
-        this.#propose(happening.place);
+        this.#propose(event.serverIndex);
         break;
-      case "impatience":
-        this.#clients.askAgain(happening.client, happening.attempt);
+      case "clientTimeout":
+        this.#clients.retry(event.client, event.attempt);
         break;
       case "answer":
-        this.#answer(happening.client);
+        this.#answer(event.client);
         break;
       case "restart":
-        this.#crashes.restart(happening.place);
+        this.#crashes.restart(event.serverIndex);
         break;
       case "healPartition":
         this.#transport.healPartition();
         break;
       default:
-        this.#disturbances.happen(happening.type);
+        this.#disturbances.trigger(event.type);
     }
   }
 
-  #make(move: Move): boolean {
+  #makeMove(move: Move): boolean {
     this.#record?.(move);
     return this.world.apply(move);
   }
 
-  // What comes to servers
+  // Inputs of servers
 
   #arrive(message: Message, order: number): void {
     if (!this.#transport.getsThrough(message, order)) return;
-    if (this.#transport.isLate(order)) this.calm.late++;
+    if (this.#transport.isLate(order)) this.steadyState.late++;
     const from = serverIndexOf(message.from);
     const to = serverIndexOf(message.to);
     const age = this.#record === null ? 0 : (this.world.messages?.ageOf(message) ?? 0);
-    const held = this.#holds(to);
+    const held = this.#holdsSteps(to);
     this.#record?.({ type: "deliver", from, to, message: message.type, age, held });
-    if (this.world.deliver(message, held)) this.#follow(to, held);
+    if (this.world.deliver(message, held)) this.#afterStep(to, held);
   }
 
-  #elapse(place: number): void {
-    const server = this.world.hosts[place]?.server ?? null;
+  #onTimer(serverIndex: number): void {
+    const server = this.world.hosts[serverIndex]?.server ?? null;
     if (server === null) return;
-    const held = this.#holds(place);
+    const held = this.#holdsSteps(serverIndex);
     const leads = server.role === "Leader";
-    if (leads) this.#timers.startHeartbeat(place);
-    else this.#timers.startElection(place);
-    const type = !leads || this.#timers.isLeaderDue(place) ? "timeout" : "heartbeat";
-    this.#record?.({ type, server: place, held });
-    if (leads) this.calm.heartbeats++;
-    else this.calm.elections++;
-    if (this.world[type](place, held)) this.#follow(place, held);
+    if (leads) this.#timers.startHeartbeat(serverIndex);
+    else this.#timers.startElection(serverIndex);
+    const type = !leads || this.#timers.isLeaderDue(serverIndex) ? "timeout" : "heartbeat";
+    this.#record?.({ type, server: serverIndex, held });
+    if (leads) this.steadyState.heartbeats++;
+    else this.steadyState.elections++;
+    if (this.world[type](serverIndex, held)) this.#afterStep(serverIndex, held);
   }
 
-  #propose(place: number): void {
-    const clients = this.#clients.takeGathered(place);
+  #propose(serverIndex: number): void {
+    const clients = this.#clients.takeGathered(serverIndex);
     if (clients.length === 0) return;
-    const held = this.#holds(place);
-    this.#record?.({ type: "ask", clients, server: place, held });
-    const reception = this.world.ask(clients, place, held);
+    const held = this.#holdsSteps(serverIndex);
+    this.#record?.({ type: "ask", clients, server: serverIndex, held });
+    const reception = this.world.ask(clients, serverIndex, held);
     if (reception.type === "taken") {
-      this.calm.operations += clients.length;
-      this.#follow(place, held);
+      this.steadyState.operations += clients.length;
+      this.#afterStep(serverIndex, held);
     }
     if (reception.type === "redirected" && reception.leader !== null) {
       for (const client of clients) this.#clients.redirect(client, reception.leader);
@@ -294,54 +295,54 @@ export class SeededRun {
   }
 
   #answer(client: number): void {
-    if (this.#make({ type: "answer", client })) this.#clients.goOn(client);
+    if (this.#makeMove({ type: "answer", client })) this.#clients.onAnswered(client);
   }
 
-  // What follows of it
+  // Effects of steps
 
   /** Whether the server's next step waits for a group, or for a crash. */
-  #holds(place: number): boolean {
-    return this.#persistDelayOf(place) > 0 || this.#crashes.isDoomed(place);
+  #holdsSteps(serverIndex: number): boolean {
+    return this.#persistDelayOf(serverIndex) > 0 || this.#crashes.crashesInNextStep(serverIndex);
   }
 
-  #persistDelayOf(place: number): number {
+  #persistDelayOf(serverIndex: number): number {
     const { persistDelay, slowDisk } = this.#parameters;
-    return place === 0 ? persistDelay + slowDisk : persistDelay;
+    return serverIndex === 0 ? persistDelay + slowDisk : persistDelay;
   }
 
-  /** What follows of a step: messages, answers, timers, or a crash that was waiting. */
-  #follow(place: number, held: boolean): void {
-    if (this.#crashes.isDoomed(place)) {
-      this.#crashes.crash(place);
+  /** Handles the effects of a step: messages, answers and timers, or a planned crash. */
+  #afterStep(serverIndex: number, held: boolean): void {
+    if (this.#crashes.crashesInNextStep(serverIndex)) {
+      this.#crashes.crash(serverIndex);
       return;
     }
-    if (held) this.#planPersist(place);
-    this.#takeOutput(place);
+    if (held) this.#planPersist(serverIndex);
+    this.#takeOutput(serverIndex);
   }
 
   /** Sends and plans what a server's steps ask for. */
-  #takeOutput(place: number): void {
+  #takeOutput(serverIndex: number): void {
     this.#takeEffects();
-    this.#followTimer(place);
-    this.#planExecution(place);
-    this.#compact(place);
+    this.#updateTimer(serverIndex);
+    this.#planExecution(serverIndex);
+    this.#compact(serverIndex);
   }
 
   /** A server that has applied enough since its last snapshot takes one. */
-  #compact(place: number): void {
+  #compact(serverIndex: number): void {
     const { compactEvery } = this.#parameters;
-    const host = this.world.hosts[place];
+    const host = this.world.hosts[serverIndex];
     const server = host?.server ?? null;
     if (compactEvery === 0 || host === undefined || server === null) return;
     if (host.executed - server.snapshotIndex < compactEvery) return;
-    const held = this.#holds(place);
-    if (!this.#make({ type: "compact", server: place, held })) return;
-    if (held) this.#planPersist(place);
+    const held = this.#holdsSteps(serverIndex);
+    if (!this.#makeMove({ type: "compact", server: serverIndex, held })) return;
+    if (held) this.#planPersist(serverIndex);
   }
 
   #takeEffects(): void {
     for (const message of this.world.takeSent()) {
-      if (this.world.hosts[serverIndexOf(message.to)]?.server !== null) this.calm.messages++;
+      if (this.world.hosts[serverIndexOf(message.to)]?.server !== null) this.steadyState.messages++;
       this.#transport.send(message);
     }
     for (const client of this.world.takeAnswered()) {
@@ -353,48 +354,48 @@ export class SeededRun {
     }
   }
 
-  #planPersist(place: number): void {
-    if (this.#isPersistPlanned[place] === true) return;
-    this.#isPersistPlanned[place] = true;
-    const delay = this.#random.between(1, Math.max(1, this.#persistDelayOf(place)));
-    this.#queue.schedule(delay, { type: "persist", place });
+  #planPersist(serverIndex: number): void {
+    if (this.#isPersistPlanned[serverIndex] === true) return;
+    this.#isPersistPlanned[serverIndex] = true;
+    const delay = this.#random.between(1, Math.max(1, this.#persistDelayOf(serverIndex)));
+    this.#queue.schedule(delay, { type: "persist", serverIndex });
   }
 
-  #persist(place: number): void {
-    this.#isPersistPlanned[place] = false;
-    const pending = this.world.hosts[place]?.pending.length ?? 0;
-    if (!this.#make({ type: "persist", server: place })) return;
+  #persist(serverIndex: number): void {
+    this.#isPersistPlanned[serverIndex] = false;
+    const pending = this.world.hosts[serverIndex]?.pending.length ?? 0;
+    if (!this.#makeMove({ type: "persist", server: serverIndex })) return;
     if (pending > 1) this.faults.groupCommit++;
-    this.#takeOutput(place);
+    this.#takeOutput(serverIndex);
   }
 
-  /** The state machine gets a turn, where it does not execute all at once. */
-  #planExecution(place: number): void {
+  /** If execution is delayed, schedules the state machine's next turn. */
+  #planExecution(serverIndex: number): void {
     const { executionDelay } = this.#parameters;
-    if (executionDelay === 0 || this.#isExecutionPlanned[place] === true) return;
-    if (this.world.hosts[place]?.isBehind !== true) return;
-    this.#isExecutionPlanned[place] = true;
-    this.#queue.schedule(this.#random.between(1, executionDelay), { type: "execute", place });
+    if (executionDelay === 0 || this.#isExecutionPlanned[serverIndex] === true) return;
+    if (this.world.hosts[serverIndex]?.isBehind !== true) return;
+    this.#isExecutionPlanned[serverIndex] = true;
+    this.#queue.schedule(this.#random.between(1, executionDelay), { type: "execute", serverIndex });
   }
 
-  #execute(place: number): void {
-    this.#isExecutionPlanned[place] = false;
-    const host = this.world.hosts[place];
+  #execute(serverIndex: number): void {
+    this.#isExecutionPlanned[serverIndex] = false;
+    const host = this.world.hosts[serverIndex];
     if (host === undefined || !host.isBehind) return;
     const behind = host.applied - host.executed;
     const entries = this.#isHealed ? behind + 1 : this.#random.between(1, behind + 1);
-    if (!this.#make({ type: "execute", server: place, entries })) return;
+    if (!this.#makeMove({ type: "execute", server: serverIndex, entries })) return;
     this.#takeEffects();
-    this.#planExecution(place);
-    this.#compact(place);
+    this.#planExecution(serverIndex);
+    this.#compact(serverIndex);
   }
 
-  /** A server that won or lost its lead, or heard of a leader, starts its timer anew. */
-  #followTimer(place: number): void {
-    const server = this.world.hosts[place]?.server ?? null;
+  /** Restarts a server's timer if it became leader, stepped down, or heard from a leader. */
+  #updateTimer(serverIndex: number): void {
+    const server = this.world.hosts[serverIndex]?.server ?? null;
     if (server === null) return;
-    const isReset = this.world.timerReset[place] === true;
-    if (isReset) this.world.timerReset[place] = false;
-    this.#timers.follow(place, server.role === "Leader", isReset);
+    const isReset = this.world.timerReset[serverIndex] === true;
+    if (isReset) this.world.timerReset[serverIndex] = false;
+    this.#timers.update(serverIndex, server.role === "Leader", isReset);
   }
 }

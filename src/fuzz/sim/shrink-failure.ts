@@ -12,7 +12,7 @@ import { runExecution } from "./run.ts";
 import { recordSchedule, replaySchedule, type Schedule } from "./schedule.ts";
 import { type Failing, shrinkSchedule } from "./shrink.ts";
 
-/** A failure brought down to the moves that it takes. */
+/** A failure with only the moves that it needs. */
 export interface ShrunkFailure {
   /** The run that it comes from. */
   readonly seed: number;
@@ -21,7 +21,7 @@ export interface ShrunkFailure {
   readonly movesBefore: number;
 }
 
-/** A run in which an oracle saw something wrong. */
+/** A run in which an oracle found a violation. */
 export interface ViolatingRun extends FailedRun {
   readonly violation: Violation;
 }
@@ -31,39 +31,41 @@ export interface DivergingRun<Divergence extends JudgedDivergence> extends Faile
   readonly divergence: Divergence;
 }
 
-/** Who has a clock, and other things to do. */
+/**
+ * What shrinking needs from its caller: a time limit for runs, and a way to yield to the event
+ * loop.
+ */
 export interface ShrinkHost {
   readonly attempt: Attempt;
   readonly nextTurn: () => Promise<void>;
 }
 
-const PATIENT: ShrinkHost = { attempt: withoutLimit, nextTurn: async () => {} };
+const WITHOUT_LIMITS: ShrinkHost = { attempt: withoutLimit, nextTurn: async () => {} };
 
 /** The most events that a judge is given at a time while it shrinks a schedule. */
 const EVENTS_PER_BATCH = 20_000;
-const LARGEST_BATCH = 64;
+const MAX_BATCH = 64;
 
 /**
- * How many further runs are searched for the same failure: of several the one that shrinks
- * to the fewest moves is the one to show.
+ * Limits for the search for the same failure in other runs. The one that shrinks to the fewest
+ * moves is shown.
  */
 const FURTHER_RUNS = 1000;
 const FURTHER_FAILURES = 8;
-/** Few enough moves to be read at a glance: no further failure is looked for. */
+/** A failure with so few moves is easy to read, so no other is sought. */
 const FEW_MOVES = 12;
 
 /**
- * Shrinks what an oracle saw: a schedule fails if it leads to the same property's fall.
+ * Shrinks a violation. A candidate fails if it violates the same property.
  *
- * @param sizes of clusters that it may be shown in
- * @param host ends what does not end, and is given its turn now and then
- * @returns null where the moves alone do not show it again: a lack of progress is no moment
+ * @param sizes the sizes of cluster that the result may have
+ * @returns null if the moves alone do not repeat it, as with a lack of progress
  */
 export async function shrinkViolation(
   failure: ViolatingRun,
   forgotten: string | null,
   sizes: readonly number[],
-  host: ShrinkHost = PATIENT,
+  host: ShrinkHost = WITHOUT_LIMITS,
 ): Promise<ShrunkFailure | null> {
   const parametersOf = defaultParameters({ sizes: [smallSizeOf(sizes)], forgotten });
   let best = await shrinkOne(failure, forgotten, host);
@@ -102,7 +104,7 @@ export function scheduleOfFailure(
   return untilHealing ?? all;
 }
 
-/** Three servers take the fewest moves; fewer are often too few to go wrong. */
+/** Prefers three servers. More need more moves, and fewer often cannot fail. */
 function smallSizeOf(sizes: readonly number[]): number {
   const enough = sizes.filter((size) => size >= 3);
   return enough.length > 0 ? Math.min(...enough) : Math.max(...sizes);
@@ -126,7 +128,7 @@ async function shrinkOne(
   return { seed: failure.seed, schedule, movesBefore: applied.length };
 }
 
-/** Shrinks what the judge saw: a schedule fails if its trace diverges in the same way. */
+/** Shrinks a divergence. A candidate fails if its trace diverges in the same way. */
 export async function shrinkDivergence<Divergence extends JudgedDivergence>(
   failure: DivergingRun<Divergence>,
   forgotten: string | null,
@@ -141,7 +143,7 @@ export async function shrinkDivergence<Divergence extends JudgedDivergence>(
   const [fails] = await failing([cut]);
   if (fails !== true) return null;
   const events = Math.max(1, failure.divergence.event);
-  const batchSize = Math.min(LARGEST_BATCH, Math.max(8, Math.floor(EVENTS_PER_BATCH / events)));
+  const batchSize = Math.min(MAX_BATCH, Math.max(8, Math.floor(EVENTS_PER_BATCH / events)));
   const schedule = await shrinkSchedule(cut, failing, batchSize);
   return { seed: failure.seed, schedule, movesBefore: replayed.applied.length };
 }
@@ -151,16 +153,16 @@ function divergesLike<Divergence extends JudgedDivergence>(
   judge: Judge<Divergence>,
 ): Failing {
   return async (schedules) => {
-    const traces = schedules.map((schedule, place) => ({
-      name: `candidate ${place}`,
+    const traces = schedules.map((schedule, index) => ({
+      name: `candidate ${index}`,
       header: executionHeader(schedule.parameters, { forgotten: schedule.forgotten }),
       events: replaySchedule(schedule, true).events,
     }));
     const judged = traces.filter(({ events }) => events.length > 0);
     const verdicts = judged.length === 0 ? [] : await judge(judged);
     const failing = new Set(
-      judged.filter((_, place) => {
-        const divergence = verdicts[place]?.divergence ?? null;
+      judged.filter((_, index) => {
+        const divergence = verdicts[index]?.divergence ?? null;
         return divergence !== null && isAlike(divergence, wanted);
       }),
     );
@@ -168,7 +170,7 @@ function divergesLike<Divergence extends JudgedDivergence>(
   };
 }
 
-/** The same kind of divergence of the same action, over the same thing. */
+/** Whether two divergences have the same kind, action and first finding. */
 function isAlike(one: JudgedDivergence, other: JudgedDivergence): boolean {
   return (
     one.kind === other.kind &&

@@ -1,5 +1,5 @@
 import { deltaDebug } from "./delta-debugging.ts";
-import type { Move } from "./moves.ts";
+import { type Move, serversOf } from "./moves.ts";
 import type { SimulationParameters } from "./parameters.ts";
 import type { Schedule } from "./schedule.ts";
 
@@ -7,8 +7,8 @@ import type { Schedule } from "./schedule.ts";
 export type Failing = (schedules: readonly Schedule[]) => Promise<readonly boolean[]>;
 
 /**
- * Makes a failing schedule as short and as plain as it can, by leaving moves out and by
- * replacing what is left with something plainer, for as long as it still fails.
+ * Makes a failing schedule as short and simple as possible. It removes moves, and simplifies the
+ * remaining ones, while the schedule still fails.
  *
  * @param failing must be true of `schedule`
  * @param batchSize how many candidates to judge at a time
@@ -22,7 +22,7 @@ export async function shrinkSchedule(
   for (;;) {
     const before = sizeOf(best);
     best = await shorten(best, failing, batchSize);
-    best = await makePlainer(best, failing, batchSize);
+    best = await simplify(best, failing, batchSize);
     if (sizeOf(best) >= before) return await renameServers(best, failing);
   }
 }
@@ -34,7 +34,7 @@ async function shorten(schedule: Schedule, failing: Failing, batchSize: number):
   return { ...schedule, moves };
 }
 
-/** Smaller is plainer; what cannot be left out can still be held, aged, or of many clients. */
+/** The measure that shrinking reduces. The number of moves counts most, and then their details. */
 function sizeOf(schedule: Schedule): number {
   let size = 1000 * schedule.moves.length;
   for (const move of schedule.moves) {
@@ -48,23 +48,23 @@ function sizeOf(schedule: Schedule): number {
   return size;
 }
 
-/** Takes for each move the plainest of its kind that still fails. */
-async function makePlainer(
+/** Replaces each move with its simplest variant that still fails. */
+async function simplify(
   schedule: Schedule,
   failing: Failing,
   batchSize: number,
 ): Promise<Schedule> {
   let best = schedule;
-  const pending = schedule.moves.flatMap((move, place) =>
-    plainerMoves(move).map((plainer) => ({ place, plainer })),
+  const pending = schedule.moves.flatMap((move, index) =>
+    simplerMoves(move).map((variant) => ({ index, variant })),
   );
   while (pending.length > 0) {
     const batch = pending.splice(0, batchSize);
-    const candidates = batch.map(({ place, plainer }) => replaceMove(best, place, plainer));
+    const candidates = batch.map(({ index, variant }) => replaceMove(best, index, variant));
     const verdicts = await failing(candidates);
-    for (const [at, { place, plainer }] of batch.entries()) {
-      if (verdicts[at] !== true) continue;
-      const together = replaceMove(best, place, plainer);
+    for (const [candidate, { index, variant }] of batch.entries()) {
+      if (verdicts[candidate] !== true) continue;
+      const together = replaceMove(best, index, variant);
       if (sizeOf(together) >= sizeOf(best)) continue;
       const [stillFails] = await failing([together]);
       if (stillFails === true) best = together;
@@ -73,12 +73,12 @@ async function makePlainer(
   return best;
 }
 
-function replaceMove(schedule: Schedule, place: number, move: Move): Schedule {
-  return { ...schedule, moves: schedule.moves.with(place, move) };
+function replaceMove(schedule: Schedule, index: number, move: Move): Schedule {
+  return { ...schedule, moves: schedule.moves.with(index, move) };
 }
 
-/** What could stand for a move, the plainest first. */
-function plainerMoves(move: Move): readonly Move[] {
+/** Simpler variants of a move, the simplest first. */
+function simplerMoves(move: Move): readonly Move[] {
   switch (move.type) {
     case "timeout":
     case "heartbeat":
@@ -112,13 +112,13 @@ function plainerMoves(move: Move): readonly Move[] {
 
 /** Numbers the servers in the order in which they appear, and drops those that do not. */
 async function renameServers(schedule: Schedule, failing: Failing): Promise<Schedule> {
-  // Who votes at first is said by the numbers.
+  // The first voters are the servers with the lowest numbers, so renumbering would change them.
   if (schedule.parameters.firstVoters > 0) return schedule;
   const order: number[] = [];
   for (const move of schedule.moves) {
-    for (const place of serversOf(move)) if (!order.includes(place)) order.push(place);
+    for (const server of serversOf(move)) if (!order.includes(server)) order.push(server);
   }
-  const moves = schedule.moves.map((move) => withServers(move, (place) => order.indexOf(place)));
+  const moves = schedule.moves.map((move) => withServers(move, (server) => order.indexOf(server)));
   const sizes: number[] = [];
   for (let servers = Math.max(1, order.length); servers <= schedule.parameters.servers; servers++) {
     sizes.push(servers);
@@ -129,7 +129,7 @@ async function renameServers(schedule: Schedule, failing: Failing): Promise<Sche
     moves,
   }));
   const verdicts = await failing(candidates);
-  return candidates.find((_, at) => verdicts[at] === true) ?? schedule;
+  return candidates.find((_, candidate) => verdicts[candidate] === true) ?? schedule;
 }
 
 function withSize(parameters: SimulationParameters, servers: number): SimulationParameters {
@@ -137,21 +137,8 @@ function withSize(parameters: SimulationParameters, servers: number): Simulation
   return { ...parameters, servers, downForGood };
 }
 
-function serversOf(move: Move): readonly number[] {
-  switch (move.type) {
-    case "deliver":
-      return [move.from, move.to];
-    case "handover":
-      return [move.server, move.to];
-    case "answer":
-      return [];
-    default:
-      return [move.server];
-  }
-}
-
 /** The same move, with other numbers for the servers that make it. */
-export function withServers(move: Move, rename: (place: number) => number): Move {
+export function withServers(move: Move, rename: (server: number) => number): Move {
   switch (move.type) {
     case "deliver":
       return { ...move, from: rename(move.from), to: rename(move.to) };

@@ -18,13 +18,12 @@ import { ACTION, ACTIONS } from "../../trace/protocol/index.ts";
 import { serverIndexOf } from "./cluster.ts";
 
 /**
- * One step of one server and the server's variables right after it: what the disk, the
- * invariants and the trace need of it once the step is persisted. Until then a crash may
- * undo it.
+ * One step of one server, with the server's variables right after it. Once the step is persisted,
+ * the disk, the invariants and the trace use this record. Until then a crash may undo the step.
  */
 export interface StepRecord {
-  /** The server's place in the cluster, from 0. */
-  readonly place: number;
+  /** The server's index in the cluster, from 0. */
+  readonly serverIndex: number;
   readonly action: Action;
   readonly received: Message | null;
   readonly sent: readonly Message[];
@@ -45,11 +44,11 @@ export interface StepRecord {
   /** The log was cut before this index, and newEntries follow; 0 where it did not change. */
   readonly logChangedFrom: Index;
   readonly newEntries: readonly Entry[];
-  /** The place of the one peer whose progress this step may have changed; -1 for none. */
+  /** The index of the peer whose progress this step may have changed; -1 for none. */
   readonly peer: number;
   readonly nextIndex: Index;
   readonly matchIndex: Index;
-  /** The step as a trace tells it; null where nothing is traced. */
+  /** The step's event in the trace; null if the run is not traced. */
   readonly event: TraceEvent | null;
 }
 
@@ -57,7 +56,7 @@ const noEntries: readonly Entry[] = [];
 
 /** The record of a step that the server has just taken. */
 export function recordStep(
-  place: number,
+  serverIndex: number,
   server: Server,
   step: Step,
   event: TraceEvent | null,
@@ -66,7 +65,7 @@ export function recordStep(
   const { log } = server;
   const { logChangedFrom } = step;
   return {
-    place,
+    serverIndex,
     action: step.action,
     received: step.received,
     sent: step.sent,

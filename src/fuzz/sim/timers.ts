@@ -1,25 +1,25 @@
 import { Clock } from "./clock.ts";
 import type { EventQueue } from "./event-queue.ts";
 import type { FaultCounts } from "./faults.ts";
-import type { Happening } from "./happening.ts";
 import type { SimulationParameters } from "./parameters.ts";
 import type { Random } from "./random.ts";
+import type { ScheduledEvent } from "./scheduled-event.ts";
 
-/** The longest that a message and its answer take where nothing goes wrong. */
+/** The longest round trip without faults. */
 export function roundTripOf(parameters: SimulationParameters): number {
   const { delayMin, delaySpread, persistDelay, proposalDelay, slowness } = parameters;
   return 2 * (delayMin + delaySpread + persistDelay + proposalDelay + 2 * slowness + 1);
 }
 
 /**
- * The servers' timers, each by the server's own clock: a leader's for heartbeats, everybody
- * else's for elections. Timeouts are drawn anew each time (§5.2).
+ * The servers' timers. Each runs on its server's own clock. A leader has a heartbeat timer, and the
+ * others have election timers. Each election timeout is drawn again (§5.2).
  */
 export class Timers {
   readonly #parameters: SimulationParameters;
   readonly #random: Random;
   readonly #faults: FaultCounts;
-  readonly #queue: EventQueue<Happening>;
+  readonly #queue: EventQueue<ScheduledEvent>;
   readonly #clocks: readonly Clock[];
   /** Servers that led when their timer was last set. */
   readonly #leads: boolean[];
@@ -33,7 +33,7 @@ export class Timers {
     parameters: SimulationParameters,
     random: Random,
     faults: FaultCounts,
-    queue: EventQueue<Happening>,
+    queue: EventQueue<ScheduledEvent>,
   ) {
     this.#parameters = parameters;
     this.#random = random;
@@ -45,25 +45,25 @@ export class Timers {
     this.#clocks = Array.from({ length: parameters.servers }, () => new Clock(this.#drawRate()));
     this.#leads = this.#clocks.map(() => false);
     this.#leaderDeadlines = this.#clocks.map(() => 0);
-    for (let place = 0; place < parameters.servers; place++) this.startElection(place);
+    for (let serverIndex = 0; serverIndex < parameters.servers; serverIndex++)
+      this.startElection(serverIndex);
   }
 
   /**
-   * From now on clocks are right, and an election timeout is an order of magnitude longer
-   * than a message takes, without which there may be no leader (§5.6). A heartbeat is heard
-   * before the next one is sent, and a leader sends several in an election timeout: else it would
-   * step down, since it hears nobody who was not asked.
+   * From now on clocks are right, and the timing allows progress (§5.6). An election timeout is ten
+   * round trips or more. A heartbeat is answered before the next is sent. Several heartbeats fit in
+   * an election timeout, or a leader would step down for lack of responses.
    */
   heal(): void {
     for (const clock of this.#clocks) clock.repair();
     const roundTrip = roundTripOf(this.#parameters);
     this.#heartbeatEvery = Math.max(this.#heartbeatEvery, roundTrip);
-    const least = Math.max(10 * roundTrip, 3 * this.#heartbeatEvery);
-    this.#electionTimeout = Math.max(this.#electionTimeout, least);
+    const minTimeout = Math.max(10 * roundTrip, 3 * this.#heartbeatEvery);
+    this.#electionTimeout = Math.max(this.#electionTimeout, minTimeout);
     this.#electionSpread = this.#electionTimeout;
   }
 
-  /** The least that a server waits for a leader, and a leader for its followers. */
+  /** The shortest election timeout. A leader waits as long for its followers. */
   get electionTimeout(): number {
     return this.#electionTimeout;
   }
@@ -77,82 +77,82 @@ export class Timers {
     return this.#electionTimeout + this.#electionSpread;
   }
 
-  startElection(place: number): void {
-    this.#set(place, this.#electionTimeout + this.#random.below(this.#electionSpread + 1));
+  startElection(serverIndex: number): void {
+    this.#set(serverIndex, this.#electionTimeout + this.#random.below(this.#electionSpread + 1));
   }
 
-  startHeartbeat(place: number): void {
-    this.#set(place, this.#heartbeatEvery);
+  startHeartbeat(serverIndex: number): void {
+    this.#set(serverIndex, this.#heartbeatEvery);
   }
 
-  /** A server that won or lost its lead, or heard of a leader, starts its timer anew. */
-  follow(place: number, leads: boolean, isReset: boolean): void {
-    const isNew = leads !== this.#leads[place];
-    if (!isNew && !isReset) return;
-    this.#leads[place] = leads;
-    if (isNew || leads) this.#startLeaderDeadline(place);
-    if (!leads) this.startElection(place);
-    else if (isNew) this.startHeartbeat(place);
+  /** Restarts a server's timer if it became leader, stepped down, or heard from a leader. */
+  update(serverIndex: number, leads: boolean, isReset: boolean): void {
+    const hasChangedRole = leads !== this.#leads[serverIndex];
+    if (!hasChangedRole && !isReset) return;
+    this.#leads[serverIndex] = leads;
+    if (hasChangedRole || leads) this.#startLeaderDeadline(serverIndex);
+    if (!leads) this.startElection(serverIndex);
+    else if (hasChangedRole) this.startHeartbeat(serverIndex);
   }
 
-  /** Whether the election timeout of a leader has elapsed, which then begins anew. */
-  isLeaderDue(place: number): boolean {
-    const isDue = this.#queue.now >= (this.#leaderDeadlines[place] ?? 0);
-    if (isDue) this.#startLeaderDeadline(place);
+  /** Whether a leader's election timeout has elapsed. If so, it restarts. */
+  isLeaderDue(serverIndex: number): boolean {
+    const isDue = this.#queue.now >= (this.#leaderDeadlines[serverIndex] ?? 0);
+    if (isDue) this.#startLeaderDeadline(serverIndex);
     return isDue;
   }
 
   /** A server starts again, as a follower. */
-  restart(place: number): void {
-    this.#leads[place] = false;
-    this.startElection(place);
+  restart(serverIndex: number): void {
+    this.#leads[serverIndex] = false;
+    this.startElection(serverIndex);
   }
 
-  stop(place: number): void {
-    this.#clocks[place]?.stopTimer();
+  stop(serverIndex: number): void {
+    this.#clocks[serverIndex]?.stopTimer();
   }
 
-  /** Looks at a timer. @returns whether it has elapsed */
-  hasElapsed(place: number, at: number): boolean {
-    const clock = this.#clocks[place];
-    if (clock === undefined || clock.lookAt !== at) return false;
-    clock.lookAt = Number.POSITIVE_INFINITY;
+  /** Checks a timer. @returns whether it has elapsed */
+  hasElapsed(serverIndex: number, at: number): boolean {
+    const clock = this.#clocks[serverIndex];
+    if (clock === undefined || clock.checkAt !== at) return false;
+    clock.checkAt = Number.POSITIVE_INFINITY;
     if (clock.deadline <= this.#queue.now) return true;
-    this.#planLook(place, clock);
+    this.#planCheck(serverIndex, clock);
     return false;
   }
 
   /** A server's clock jumps, forward or back, by up to two election timeouts. */
-  jump(place: number): void {
-    const clock = this.#clocks[place];
+  jump(serverIndex: number): void {
+    const clock = this.#clocks[serverIndex];
     if (clock === undefined) return;
-    const reach = 2 * this.#parameters.electionTimeout;
+    const maxJump = 2 * this.#parameters.electionTimeout;
     this.#faults.clockJump++;
-    clock.jump(this.#queue.now, this.#random.between(-reach, reach));
-    this.#planEarlierLook(place, clock);
+    clock.jump(this.#queue.now, this.#random.between(-maxJump, maxJump));
+    this.#planEarlierCheck(serverIndex, clock);
   }
 
-  #startLeaderDeadline(place: number): void {
-    this.#leaderDeadlines[place] = this.#queue.now + this.#electionTimeout;
+  #startLeaderDeadline(serverIndex: number): void {
+    this.#leaderDeadlines[serverIndex] = this.#queue.now + this.#electionTimeout;
   }
 
-  #set(place: number, ticks: number): void {
-    const clock = this.#clocks[place];
+  #set(serverIndex: number, ticks: number): void {
+    const clock = this.#clocks[serverIndex];
     if (clock === undefined) return;
     clock.setTimer(this.#queue.now, ticks);
-    this.#planEarlierLook(place, clock);
+    this.#planEarlierCheck(serverIndex, clock);
   }
 
-  /** A look that comes too early finds the later deadline by itself. */
-  #planEarlierLook(place: number, clock: Clock): void {
-    if (clock.lookAt > clock.deadline) this.#planLook(place, clock);
+  /** A later deadline needs no new check: the planned one finds it, and plans the next. */
+  #planEarlierCheck(serverIndex: number, clock: Clock): void {
+    if (clock.checkAt > clock.deadline) this.#planCheck(serverIndex, clock);
   }
 
-  #planLook(place: number, clock: Clock): void {
+  #planCheck(serverIndex: number, clock: Clock): void {
     const at = clock.deadline;
     if (at === Number.POSITIVE_INFINITY) return;
-    clock.lookAt = at;
-    this.#queue.schedule(at - this.#queue.now, { type: "timer", place, at });
+    clock.checkAt = at;
+    this.#queue.schedule(at - this.#queue.now, { type: "timer", serverIndex, at });
   }
 
   #drawRate(): number {

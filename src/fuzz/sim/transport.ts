@@ -2,20 +2,20 @@ import type { Message } from "../../core/index.ts";
 import { serverIndexOf } from "./cluster.ts";
 import type { EventQueue } from "./event-queue.ts";
 import type { FaultCounts } from "./faults.ts";
-import type { Happening } from "./happening.ts";
 import { Links } from "./links.ts";
 import type { SimulationParameters } from "./parameters.ts";
 import type { Random } from "./random.ts";
+import type { ScheduledEvent } from "./scheduled-event.ts";
 
 /**
- * The network between the servers, with its faults: it decides for each message whether, how
- * often and when it arrives. Once healed it loses, repeats and detains nothing.
+ * The network between the servers. It decides whether, how often and when each message arrives.
+ * Once healed, it no longer loses, duplicates or detours messages.
  */
 export class Transport {
   readonly #parameters: SimulationParameters;
   readonly #random: Random;
   readonly #faults: FaultCounts;
-  readonly #queue: EventQueue<Happening>;
+  readonly #queue: EventQueue<ScheduledEvent>;
   readonly #links: Links;
   /** Servers whose messages, in and out, always take longer. */
   readonly #isSlow: readonly boolean[];
@@ -25,15 +25,15 @@ export class Transport {
   #isHealed = false;
   /** The order of the last message before the faults healed. */
   #lastBeforeHealing = 0;
-  #isCalm = false;
-  /** Deliveries that are due. */
-  #underWay = 0;
+  #isSteady = false;
+  /** The number of scheduled deliveries. */
+  #inFlight = 0;
 
   constructor(
     parameters: SimulationParameters,
     random: Random,
     faults: FaultCounts,
-    queue: EventQueue<Happening>,
+    queue: EventQueue<ScheduledEvent>,
   ) {
     this.#parameters = parameters;
     this.#random = random;
@@ -44,12 +44,12 @@ export class Transport {
     const first = random.below(parameters.servers);
     this.#isSlow = Array.from(
       { length: parameters.servers },
-      (_, place) =>
-        (place - first + parameters.servers) % parameters.servers < parameters.slowServers,
+      (_, serverIndex) =>
+        (serverIndex - first + parameters.servers) % parameters.servers < parameters.slowServers,
     );
   }
 
-  /** A message is sent: its arrivals are scheduled, none where it is lost. */
+  /** Schedules the arrivals of a message: none if it is lost, two if it is duplicated. */
   send(message: Message): void {
     const { lossRate, duplicateRate, detourRate, delaySpread, electionTimeout } = this.#parameters;
     const random = this.#random;
@@ -76,13 +76,13 @@ export class Transport {
   }
 
   #schedule(delay: number, message: Message, order: number): void {
-    this.#underWay++;
+    this.#inFlight++;
     this.#queue.schedule(delay, { type: "deliver", message, order });
   }
 
-  /** Whether a message that is due gets through: not where a partition cuts its link. */
+  /** Whether a due message arrives. It is lost if a partition cuts its link. */
   getsThrough(message: Message, order: number): boolean {
-    this.#underWay--;
+    this.#inFlight--;
     const from = serverIndexOf(message.from);
     const to = serverIndexOf(message.to);
     if (this.#links.isCut(from, to)) {
@@ -95,7 +95,7 @@ export class Transport {
     return true;
   }
 
-  /** A new partition takes the place of the one before; `alone` may be cut off by itself. */
+  /** Replaces the current partition with a new one. It may isolate the server `alone`. */
   partition(alone: number): void {
     this.#links.heal();
     this.#faults[this.#links.partition(this.#random, alone)]++;
@@ -114,10 +114,10 @@ export class Transport {
     if (brokenLink > 0) this.#links.breakOne(this.#random, brokenLink === 2);
   }
 
-  /** From now on messages keep their order. @returns how many are under way */
-  beginCalm(): number {
-    this.#isCalm = true;
-    return this.#underWay;
+  /** From now on messages keep their order. @returns how many are in flight */
+  beginSteadyState(): number {
+    this.#isSteady = true;
+    return this.#inFlight;
   }
 
   /** Whether a message was sent before the faults healed. */
@@ -132,6 +132,6 @@ export class Transport {
 
   drawDelay(): number {
     const { delayMin, delaySpread } = this.#parameters;
-    return this.#isCalm ? delayMin : delayMin + this.#random.below(delaySpread + 1);
+    return this.#isSteady ? delayMin : delayMin + this.#random.below(delaySpread + 1);
   }
 }

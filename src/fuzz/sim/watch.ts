@@ -1,4 +1,4 @@
-/** What the simulator knows of the trace check, which it does not import. */
+/** The simulator's view of the trace checker, which it does not import. */
 import type { TraceEvent } from "../../trace/format.ts";
 
 /** The first event that a judge found not to be a step of the spec. */
@@ -8,13 +8,13 @@ export interface JudgedDivergence {
   readonly event: number;
   readonly server: string;
   readonly action: string;
-  /** What is not as the spec has it: guards, variables or properties. */
+  /** The guards, variables or properties that differ from the spec. */
   readonly findings: readonly { readonly name: string }[];
 }
 
-/** Holds the steps of one execution against the spec while they are taken. */
+/** Checks the steps of one execution against the spec while they are taken. */
 export interface Watch<Divergence extends JudgedDivergence = JudgedDivergence> {
   take(event: TraceEvent): void;
-  /** The first that is no step of the spec: the execution ends there. */
+  /** The first event that is not a step of the spec. The execution ends there. */
   readonly divergence: Divergence | null;
 }

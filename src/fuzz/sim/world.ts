@@ -38,17 +38,16 @@ import type { StepRecord } from "./step-record.ts";
 export interface WorldOptions {
   readonly parameters: SimulationParameters;
   readonly rules?: Rules;
-  /** Takes the events of the trace, in one order of all servers; absent: nothing is traced. */
+  /** Gets the events of all servers in one order. Without it, nothing is traced. */
   readonly trace?: ((event: TraceEvent) => void) | undefined;
   /** Whether every message sent is kept, so that moves can name it. */
   readonly keepsMessages?: boolean;
 }
 
 /**
- * A simulated cluster with its clients, without time and without chance: it changes by moves
- * alone, and the same moves give the same world. Every step of a server is persisted, then
- * checked by the invariants, then traced; only then are its messages sent and its clients
- * answered.
+ * A simulated cluster with its clients. It has no time and no randomness: only moves change it, so
+ * the same moves give the same world. Each step is persisted, traced and checked by the invariants.
+ * Only then are its messages sent and its clients answered.
  */
 export class World {
   readonly hosts: readonly Host[];
@@ -56,16 +55,19 @@ export class World {
   readonly invariants: Invariants;
   readonly execution: Execution;
   readonly messages: SentMessages<Message> | null;
-  /** Messages sent and clients answered since whoever drives the world last took them. */
+  /** The messages sent and the clients answered since the caller last took them. */
   sent: Message[] = [];
   answered: number[] = [];
-  /** Steps persisted so far: actions of the spec that were taken for good. */
+  /** The number of persisted steps. A crash cannot undo these. */
   steps = 0;
   /** Of those, how many of each action. */
   readonly actions: Record<Action, number> = noActions();
-  /** Servers whose election timer starts anew since it was last looked at. */
+  /** By server: whether a step has reset its election timer. The reader clears the flag. */
   readonly timerReset: boolean[];
-  /** Whether executing is a move of its own, and not part of what makes its entries durable. */
+  /**
+   * Whether executing entries is a separate move. Otherwise they are executed when they are
+   * persisted.
+   */
   readonly #executesLater: boolean;
   readonly #service = new Service();
   readonly #requests: RequestHandler;
@@ -82,10 +84,10 @@ export class World {
     this.#trace = options.trace ?? null;
     this.messages = options.keepsMessages === true ? new SentMessages(parameters.servers) : null;
     this.hosts = servers.map(
-      (id, place) =>
+      (id, serverIndex) =>
         new Host(
           {
-            place,
+            serverIndex,
             server: {
               id,
               servers: voters,
@@ -121,12 +123,12 @@ export class World {
     this.invariants = new Invariants(servers, logs, undefined, membersChange ? voters : null);
   }
 
-  /** The first thing that must never be; after it nothing moves any more. */
+  /** The first violation. After it, no move is possible. */
   get violation(): Violation | null {
     return this.#verdict.violation;
   }
 
-  /** Makes a move. @returns false where it does not apply, and then nothing has changed */
+  /** Makes a move. @returns false if it is not possible; then nothing has changed */
   apply(move: Move): boolean {
     switch (move.type) {
       case "timeout":
@@ -160,93 +162,93 @@ export class World {
     }
   }
 
-  timeout(place: number, held: boolean): boolean {
-    const server = this.#running(place);
+  timeout(serverIndex: number, held: boolean): boolean {
+    const server = this.#running(serverIndex);
     if (server === null) return false;
     if (server.role !== "Leader")
-      return this.#drive(place, held, () => electionTimeout(server), "timeout");
-    this.#drive(place, held, () => leaderTimeout(server));
+      return this.#callCore(serverIndex, held, () => electionTimeout(server), "timeout");
+    this.#callCore(serverIndex, held, () => leaderTimeout(server));
     return true;
   }
 
-  heartbeat(place: number, held: boolean): boolean {
-    const server = this.#running(place);
+  heartbeat(serverIndex: number, held: boolean): boolean {
+    const server = this.#running(serverIndex);
     if (server === null || server.role !== "Leader") return false;
-    return this.#drive(place, held, () => heartbeat(server), "heartbeat");
+    return this.#callCore(serverIndex, held, () => heartbeat(server), "heartbeat");
   }
 
   /** A message arrives; whether it has arrived before makes no difference. */
   deliver(message: Message, held: boolean): boolean {
-    const place = serverIndexOf(message.to);
-    const server = this.#running(place);
+    const serverIndex = serverIndexOf(message.to);
+    const server = this.#running(serverIndex);
     if (server === null) return false;
-    return this.#drive(place, held, () => receive(server, message), message.type);
+    return this.#callCore(serverIndex, held, () => receive(server, message), message.type);
   }
 
-  /** Clients ask a server for what they want now, all in one proposal. */
-  ask(clients: readonly number[], place: number, held: boolean): Reception {
+  /** Clients send their current requests to a server, which proposes them together. */
+  ask(clients: readonly number[], serverIndex: number, held: boolean): Reception {
     const requests = clients.map((client) => this.clients.ask(client));
-    const host = this.hosts[place];
-    const server = this.#running(place);
+    const host = this.hosts[serverIndex];
+    const server = this.#running(serverIndex);
     if (host === undefined || server === null) return { type: "unheard" };
     if (!server.rules.takesCommands(server) || server.successor !== null) {
       const leader = server.successor ?? server.knownLeader;
-      this.#failIf(this.#service.namesLeader(server, this.#leaderOf(server.currentTerm)));
+      this.#failIf(this.#service.checkRedirect(server, this.#leaderOf(server.currentTerm)));
       return { type: "redirected", leader: leader === null ? null : serverIndexOf(leader) };
     }
     const batch = this.#requests.sort(host, server, clients, requests);
     if (batch.commands.length + batch.readers.length === 0) return { type: "unheard" };
-    this.#drive(place, held, () => this.#requests.submit(host, server, batch));
+    this.#callCore(serverIndex, held, () => this.#requests.submit(host, server, batch));
     return { type: "taken" };
   }
 
   /** The server compacts its log up to what its state machine has executed. */
-  compact(place: number, held: boolean): boolean {
-    const host = this.hosts[place];
-    const server = this.#running(place);
+  compact(serverIndex: number, held: boolean): boolean {
+    const host = this.hosts[serverIndex];
+    const server = this.#running(serverIndex);
     if (host === undefined || server === null) return false;
     const { lastIndex } = server.log;
-    // What is applied and not executed yet, no snapshot of the state machine holds.
+    // A snapshot can cover only executed entries. Only a forgotten MayCompact allows more.
     const isAhead =
       host.executed === server.lastApplied && server.rules.mayCompact(server, lastIndex);
     const index = isAhead ? lastIndex : host.executed;
     if (!canCompactLog(server, index)) return false;
     const data = [...host.machine.snapshot()].join("");
     this.execution.checkRestored(host);
-    return this.#drive(place, held, () => compactLog(server, index, data));
+    return this.#callCore(serverIndex, held, () => compactLog(server, index, data));
   }
 
-  /** The server is asked to change the members; it does so where it leads and nothing is under way. */
+  /** Asks a server to change the members. It does so if it leads and no change is in progress. */
   change(
-    place: number,
+    serverIndex: number,
     voters: readonly number[],
     learners: readonly number[],
     held: boolean,
   ): boolean {
-    const server = this.#running(place);
+    const server = this.#running(serverIndex);
     if (server === null) return false;
-    const named = (places: readonly number[]) =>
-      places.flatMap((each) => this.hosts[each]?.id ?? []);
+    const named = (indexes: readonly number[]) =>
+      indexes.flatMap((each) => this.hosts[each]?.id ?? []);
     const members = { voters: named(voters), learners: named(learners) };
-    return this.#drive(place, held, () => changeMembers(server, members));
+    return this.#callCore(serverIndex, held, () => changeMembers(server, members));
   }
 
-  /** The server is asked to hand over; it does so where it leads and the other one votes. */
-  handOver(place: number, to: number, held: boolean): boolean {
-    const server = this.#running(place);
+  /** Asks a server to hand over. It does so if it leads and the other server is a voter. */
+  handOver(serverIndex: number, to: number, held: boolean): boolean {
+    const server = this.#running(serverIndex);
     const successor = this.hosts[to]?.id;
     if (server === null || successor === undefined) return false;
-    let isBegun = false;
-    this.#drive(place, held, () => {
-      isBegun = transferLeadership(server, successor);
+    let hasBegun = false;
+    this.#callCore(serverIndex, held, () => {
+      hasBegun = transferLeadership(server, successor);
     });
-    return isBegun;
+    return hasBegun;
   }
 
-  /** What the server has done since it last persisted becomes durable, and takes effect. */
-  persist(place: number): boolean {
-    const host = this.hosts[place];
-    const server = this.#running(place);
+  /** Persists a server's pending steps. Then their messages, applies and reads take effect. */
+  persist(serverIndex: number): boolean {
+    const host = this.hosts[serverIndex];
+    const server = this.#running(serverIndex);
     if (host === undefined || server === null || host.pending.length === 0) return false;
     const { pending } = host;
     const before = host.disk.head;
@@ -271,21 +273,22 @@ export class World {
     return true;
   }
 
-  /** The server's state machine executes so many entries at the most of those that wait for it. */
-  execute(place: number, entries: number): boolean {
-    const host = this.hosts[place];
-    const server = this.#running(place);
+  /** The server's state machine executes at most so many waiting entries. */
+  execute(serverIndex: number, entries: number): boolean {
+    const host = this.hosts[serverIndex];
+    const server = this.#running(serverIndex);
     if (host === undefined || server === null || !host.isBehind) return false;
-    // What it would execute next is gone from the log: it waits for the snapshot to be durable.
+    // The next entry is no longer in the log. The state machine must wait until the snapshot is
+    // durable.
     if (server.snapshotIndex > host.executed) return false;
     this.execution.execute(host, server, entries);
     return true;
   }
 
   /** The server is killed; of its pending steps the first `survive` reach the disk. */
-  crash(place: number, survive: number): boolean {
-    const host = this.hosts[place];
-    if (host === undefined || this.#running(place) === null) return false;
+  crash(serverIndex: number, survive: number): boolean {
+    const host = this.hosts[serverIndex];
+    if (host === undefined || this.#running(serverIndex) === null) return false;
     for (const record of host.pending.slice(0, survive)) {
       if (!this.#makeDurable(host, record)) return true;
     }
@@ -294,11 +297,11 @@ export class World {
   }
 
   /** The server starts again from its disk; one that is up is killed first. */
-  restart(place: number): boolean {
-    const host = this.hosts[place];
+  restart(serverIndex: number): boolean {
+    const host = this.hosts[serverIndex];
     if (host === undefined || this.violation !== null) return false;
-    this.crash(place, 0);
-    return this.#drive(place, false, () => {
+    this.crash(serverIndex, 0);
+    return this.#callCore(serverIndex, false, () => {
       host.restart();
       this.execution.checkRestored(host);
     });
@@ -319,32 +322,32 @@ export class World {
   }
 
   #leaderOf(term: Term): ServerId | undefined {
-    const place = this.invariants.leaderOf(term);
-    return place === undefined ? undefined : this.hosts[place]?.id;
+    const serverIndex = this.invariants.leaderOf(term);
+    return serverIndex === undefined ? undefined : this.hosts[serverIndex]?.id;
   }
 
   #failIf(violation: Violation | null): void {
     if (violation !== null) this.fail(violation);
   }
 
-  /** Reports what an oracle outside of the world has seen. */
+  /** Reports a violation that an oracle has found. */
   fail(violation: Violation): void {
     this.#verdict.fail(violation.property, violation.explanation);
   }
 
-  #running(place: number): Server | null {
-    return this.violation === null ? (this.hosts[place]?.server ?? null) : null;
+  #running(serverIndex: number): Server | null {
+    return this.violation === null ? (this.hosts[serverIndex]?.server ?? null) : null;
   }
 
-  /** Lets the core take its steps; unless they are held for a group, they are persisted now. */
-  #drive(place: number, held: boolean, step: () => unknown, input?: Input): boolean {
-    const host = this.hosts[place];
+  /** Calls the core. Its steps are persisted at once, unless they are held for a group commit. */
+  #callCore(serverIndex: number, held: boolean, step: () => unknown, input?: Input): boolean {
+    const host = this.hosts[serverIndex];
     if (host === undefined) return false;
     const before = host.pending.length;
     try {
       step();
     } catch (error) {
-      this.persist(place);
+      this.persist(serverIndex);
       this.#verdict.fail("CoreNeverThrows", error instanceof Error ? error.message : String(error));
       return true;
     }
@@ -352,16 +355,16 @@ export class World {
     const broken = server && this.#ownSteps?.check(server, input, pending.slice(before));
     if (broken) {
       // A step that is not safe is the worse fault, so the invariants come first.
-      this.persist(place);
+      this.persist(serverIndex);
       this.fail(broken);
       return true;
     }
     if (pending.length === before) return false;
     if (server?.output.electionTimerReset === true) {
-      this.timerReset[place] = true;
+      this.timerReset[serverIndex] = true;
       server.output.electionTimerReset = false;
     }
-    if (!held) this.persist(place);
+    if (!held) this.persist(serverIndex);
     return true;
   }
 
@@ -371,7 +374,7 @@ export class World {
     this.steps++;
     this.actions[record.action]++;
     if (record.action === "AdvanceCommitIndex") {
-      this.#service.hasCommitted(host.place, record.currentTerm);
+      this.#service.recordCommit(host.serverIndex, record.currentTerm);
     }
     if (record.event !== null) {
       host.countTraced();
@@ -383,7 +386,9 @@ export class World {
     return false;
   }
 
-  /** The entries that made a snapshot: whoever took it had applied them. */
+  /**
+   * The entries that a snapshot covers. They are committed, because its creator had applied them.
+   */
   #entriesOf({ lastIncludedIndex }: Snapshot): readonly Entry[] {
     return this.invariants.committed.slice(0, lastIncludedIndex).map(({ entry }) => entry);
   }

@@ -33,14 +33,14 @@ describe("a campaign", () => {
       ...options,
       judge: async (traces) => {
         judged.push(...traces);
-        return traces.map((_, place) => ({ divergence: place === 2 ? divergence : null }));
+        return traces.map((_, index) => ({ divergence: index === 2 ? divergence : null }));
       },
     });
     expect(judged.map(({ header }) => header.seed)).toEqual([5, 15, 25, 35, 45]);
     expect(result.failure).toMatchObject({ seed: 25, divergence });
   });
 
-  it("takes no silence of the judge for a verdict", async () => {
+  it("fails if the judge gives no verdict", async () => {
     const options = { seed: 5, runs: 2, sizes: [3], forgotten: null, judgeEvery: 1 };
     await expect(runCampaign({ ...options, judge: async () => [] })).rejects.toThrow("no verdict");
   });
@@ -77,12 +77,12 @@ describe("liveness", () => {
     expect(runExecution({ parameters, seed: 1 }).violation?.property).toBe("Liveness");
   });
 
-  it("is missed where a majority is down", () => {
+  it("is violated if a majority is down", () => {
     const parameters = { ...faultFreeParameters, servers: 3, downForGood: 2 };
     expect(runExecution({ parameters, seed: 1 }).violation?.property).toBe("Liveness");
   });
 
-  it.each(["TermIsLarger", "VoteInLargerTerm"])("is missed without %s", (rule) => {
+  it.each(["TermIsLarger", "VoteInLargerTerm"])("is violated without %s", (rule) => {
     const rules = forgetRule(rule) ?? undefined;
     const parameters = {
       ...faultFreeParameters,

@@ -6,7 +6,7 @@ import { World } from "../../../src/fuzz/sim/world.ts";
 /** A cluster whose first server has been elected, and all of whose messages have arrived. */
 function ledCluster(servers: number, down: readonly number[] = []): World {
   const world = new World({ parameters: { ...faultFreeParameters, servers, clients: 1 } });
-  for (const place of down) world.crash(place, 0);
+  for (const serverIndex of down) world.crash(serverIndex, 0);
   world.timeout(0, false);
   deliverAll(world);
   return world;
@@ -18,7 +18,7 @@ function deliverAll(world: World): void {
   }
 }
 
-/** The client's next operation is asked for, and taken. */
+/** Registers the client's session. */
 function register(world: World): void {
   world.ask([0], 0, false);
   deliverAll(world);
@@ -32,7 +32,7 @@ function requests(messages: readonly Message[]): number {
 
 describe("the common case", () => {
   // @claim OneRoundACommand
-  it.each([3, 5, 7])("is one round of RPCs a command among %i servers", (servers) => {
+  it.each([3, 5, 7])("is one round of RPCs for each command among %i servers", (servers) => {
     const world = ledCluster(servers);
     register(world);
     world.ask([0], 0, false);
@@ -59,7 +59,7 @@ describe("the common case", () => {
   });
 
   // @claim AvailableWithAMajority
-  it("goes on among 5 servers of which 2 are down, and not with 3 down", () => {
+  it("makes progress with 2 of 5 servers down, and not with 3", () => {
     const world = ledCluster(5, [3, 4]);
     register(world);
     world.ask([0], 0, false);

@@ -15,8 +15,8 @@ import type { TraceEvent } from "../../../src/trace/format.ts";
 import { traceText } from "../../../src/trace/writer.ts";
 import { isLong } from "../../nightly.ts";
 
-/** Every fault at once; written out, so that nothing but the simulator decides the trace. */
-const rough: SimulationParameters = {
+/** Every fault at once. The values are fixed, so that only the simulator decides the trace. */
+const allFaults: SimulationParameters = {
   ...faultFreeParameters,
   ...{ servers: 5, steps: 600, maxEntriesPerRequest: 2, maxRequestsInFlight: 3, delaySpread: 12 },
   ...{ lossRate: 60, duplicateRate: 60, detourRate: 60, slowServers: 1, slowness: 15 },
@@ -33,23 +33,23 @@ function trace(parameters: SimulationParameters, seed: number): string {
 
 describe("the same seed", () => {
   it("gives the same bytes of trace on every run and machine", () => {
-    const hash = createHash("sha256").update(trace(rough, 7)).digest("hex");
+    const hash = createHash("sha256").update(trace(allFaults, 7)).digest("hex");
     expect(hash).toBe("a0d376af3ae02da3ce03d99f9e9cb2cfbf26f3273b546184d404de1042c49c58");
   });
 
   it("gives the same bytes as before in the same process, and another seed gives others", () => {
-    expect(trace(rough, 1)).toBe(trace(rough, 1));
-    expect(trace(rough, 2)).not.toBe(trace(rough, 1));
+    expect(trace(allFaults, 1)).toBe(trace(allFaults, 1));
+    expect(trace(allFaults, 2)).not.toBe(trace(allFaults, 1));
   });
 
-  it("gives the same dials", () => {
+  it("gives the same parameters", () => {
     const options = { sizes: [3, 5], forgotten: null };
     const [one, other] = [defaultParameters(options), defaultParameters(options)];
     for (const seed of [0, 1, 2, 1000]) expect(other(seed)).toEqual(one(seed));
     expect(one(1)).not.toEqual(one(2));
   });
 
-  it("gives the numbers of xoshiro128**, which lie where they are asked for", () => {
+  it("gives the numbers of xoshiro128**, within the requested range", () => {
     const random = new Random(42);
     expect([random.next(), random.next(), random.next()]).toEqual([
       2837322924, 544945897, 479756282,

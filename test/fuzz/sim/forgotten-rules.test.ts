@@ -24,7 +24,7 @@ const CAUGHT_BY_INVARIANTS: readonly (readonly [rule: string, moves: number])[] 
 ];
 
 /** These take hundreds of runs, or long to shrink. */
-const LATE = ["CommitIndexWithin", "LastTermsDiffer", "HasCommittedInTerm"];
+const SLOW = ["CommitIndexWithin", "LastTermsDiffer", "HasCommittedInTerm"];
 
 describe("the rules that can be forgotten", () => {
   it("are those of spec/rules.json, in its order", () => {
@@ -37,10 +37,10 @@ describe("the rules that can be forgotten", () => {
     expect(forgetRule("constructor")).toBe(null);
   });
 
-  it.each(CAUGHT_BY_INVARIANTS.filter(([rule]) => isLong || !LATE.includes(rule)))(
-    "%s is missed within 500 runs, and shrinks to at most %i moves",
+  it.each(CAUGHT_BY_INVARIANTS.filter(([rule]) => isLong || !SLOW.includes(rule)))(
+    "forgetting %s is caught within 500 runs, and shrinks to at most %i moves",
     { timeout: 120_000 },
-    async (forgotten, mostMoves) => {
+    async (forgotten, maxMoves) => {
       const options = {
         seed: 1,
         runs: RUNS,
@@ -54,7 +54,7 @@ describe("the rules that can be forgotten", () => {
       const shrunk = await shrinkViolation(failure, forgotten, options.sizes);
       if (shrunk === null) throw new Error("it did not shrink");
       const { moves } = shrunk.schedule;
-      expect(moves.length).toBeLessThanOrEqual(mostMoves);
+      expect(moves.length).toBeLessThanOrEqual(maxMoves);
       const again = replaySchedule(shrunk.schedule, false);
       expect(again.violation?.property).toBe(failure.violation.property);
       expect(replaySchedule({ ...shrunk.schedule, forgotten: null }, false).violation).toBe(null);

@@ -6,13 +6,13 @@ import { Invariants } from "../../../src/fuzz/sim/oracles/invariants.ts";
 import { Verdict, type Violation } from "../../../src/fuzz/sim/oracles/violation.ts";
 import type { StepRecord } from "../../../src/fuzz/sim/step-record.ts";
 
-/** Three servers whose steps are made up, to see that damage is seen. */
-class MadeUpCluster {
+/** Three servers with invented steps, to test that the invariants detect wrong ones. */
+class FakeCluster {
   readonly names = serverNames(3);
   readonly disks = this.names.map(() => new Disk(() => []));
   readonly invariants: Invariants;
-  readonly #last: StepRecord[] = this.names.map((_, place) => ({
-    place,
+  readonly #last: StepRecord[] = this.names.map((_, serverIndex) => ({
+    serverIndex,
     action: "Restart",
     received: null,
     sent: [],
@@ -37,16 +37,17 @@ class MadeUpCluster {
     event: null,
   }));
 
-  constructor(isLookedPast?: (property: string) => boolean) {
+  constructor(isIgnored?: (property: string) => boolean) {
     const logs = this.disks.map((disk) => disk.log);
-    this.invariants = new Invariants(this.names, logs, new Verdict(isLookedPast));
+    this.invariants = new Invariants(this.names, logs, new Verdict(isIgnored));
   }
 
-  /** The server takes a step that leaves it as before but for what is given. */
-  step(place: number, change: Partial<StepRecord>): Violation | null {
-    const before = this.#last[place];
-    const disk = this.disks[place];
-    if (before === undefined || disk === undefined) throw new RangeError(`no server ${place}`);
+  /** The server takes a step that changes only the given fields. */
+  step(serverIndex: number, change: Partial<StepRecord>): Violation | null {
+    const before = this.#last[serverIndex];
+    const disk = this.disks[serverIndex];
+    if (before === undefined || disk === undefined)
+      throw new RangeError(`no server ${serverIndex}`);
     const record: StepRecord = {
       ...before,
       ...{ logChangedFrom: 0, newEntries: [], sent: [], peer: -1, nextIndex: 0, matchIndex: 0 },
@@ -54,26 +55,26 @@ class MadeUpCluster {
     };
     disk.write(record);
     const settled = { ...record, lastIndex: disk.log.length };
-    this.#last[place] = settled;
+    this.#last[serverIndex] = settled;
     return this.invariants.check(settled);
   }
 
-  elect(place: number, term: number): Violation | null {
-    const votedFor = this.names[place] ?? null;
-    this.step(place, { action: "Timeout", currentTerm: term, votedFor, role: "Candidate" });
-    return this.step(place, { action: "BecomeLeader", role: "Leader" });
+  elect(serverIndex: number, term: number): Violation | null {
+    const votedFor = this.names[serverIndex] ?? null;
+    this.step(serverIndex, { action: "Timeout", currentTerm: term, votedFor, role: "Candidate" });
+    return this.step(serverIndex, { action: "BecomeLeader", role: "Leader" });
   }
 
-  write(place: number, from: number, ...entries: readonly Entry[]): Violation | null {
-    return this.step(place, {
+  write(serverIndex: number, from: number, ...entries: readonly Entry[]): Violation | null {
+    return this.step(serverIndex, {
       action: "HandleAppendEntriesRequest",
       logChangedFrom: from,
       newEntries: entries,
     });
   }
 
-  commit(place: number, commitIndex: number): Violation | null {
-    return this.step(place, { action: "AdvanceCommitIndex", commitIndex });
+  commit(serverIndex: number, commitIndex: number): Violation | null {
+    return this.step(serverIndex, { action: "AdvanceCommitIndex", commitIndex });
   }
 }
 
@@ -81,8 +82,8 @@ const a: Entry = { term: 1, command: "a" };
 const b: Entry = { term: 1, command: "b" };
 
 /** s1 leads term 1 and has committed `a`, which s2 holds as well. */
-function committedCluster(): MadeUpCluster {
-  const cluster = new MadeUpCluster();
+function committedCluster(): FakeCluster {
+  const cluster = new FakeCluster();
   expect(cluster.elect(0, 1)).toBe(null);
   expect(cluster.step(1, { action: "HandleRequestVoteRequest", currentTerm: 1 })).toBe(null);
   expect(cluster.write(0, 1, a)).toBe(null);
@@ -91,16 +92,16 @@ function committedCluster(): MadeUpCluster {
   return cluster;
 }
 
-describe("each invariant of the simulator is seen to fail", () => {
+describe("each invariant of the simulator detects a violation", () => {
   it("ElectionSafety: two leaders in a term", () => {
-    const cluster = new MadeUpCluster();
+    const cluster = new FakeCluster();
     cluster.elect(0, 1);
     expect(cluster.elect(1, 1)?.property).toBe("ElectionSafety");
   });
 
   it("OneVoteATerm: a vote that changes, or is gone after a restart", () => {
     for (const votedFor of ["s3", null]) {
-      const cluster = new MadeUpCluster();
+      const cluster = new FakeCluster();
       cluster.elect(0, 1);
       cluster.step(1, { action: "HandleRequestVoteRequest", currentTerm: 1, votedFor: "s1" });
       expect(cluster.step(1, { action: "Restart", votedFor })?.property).toBe("OneVoteATerm");
@@ -108,8 +109,8 @@ describe("each invariant of the simulator is seen to fail", () => {
   });
 
   it("AppliedEntriesAgree: two servers that have applied different entries", () => {
-    // Something else falls before it: it is looked past, as a search for harm does.
-    const cluster = new MadeUpCluster((property) => property !== "AppliedEntriesAgree");
+    // Another property is violated first. It is ignored, as in the explorer's search.
+    const cluster = new FakeCluster((property) => property !== "AppliedEntriesAgree");
     cluster.write(0, 1, a);
     cluster.write(1, 1, b);
     expect(cluster.step(0, { action: "Apply", lastApplied: 1 })).toBe(null);
@@ -121,28 +122,28 @@ describe("each invariant of the simulator is seen to fail", () => {
   });
 
   it("TermGrows: a term that goes back", () => {
-    const cluster = new MadeUpCluster();
+    const cluster = new FakeCluster();
     cluster.elect(0, 1);
     const change = { role: "Follower", currentTerm: 0, votedFor: null } as const;
     expect(cluster.step(0, { action: "Restart", ...change })?.property).toBe("TermGrows");
   });
 
   it("TermsBeginWithElections: a term out of nowhere", () => {
-    const cluster = new MadeUpCluster();
+    const cluster = new FakeCluster();
     const step = cluster.step(0, { action: "HandleRequestVoteRequest", currentTerm: 1 });
     expect(step?.property).toBe("TermsBeginWithElections");
-    const other = new MadeUpCluster();
+    const other = new FakeCluster();
     expect(other.elect(0, 2)?.property).toBe("TermsBeginWithElections");
   });
 
   it("LeaderVotedForItself: a leader that voted for somebody else", () => {
-    const cluster = new MadeUpCluster();
+    const cluster = new FakeCluster();
     const step = cluster.step(0, { action: "BecomeLeader", role: "Leader" });
     expect(step?.property).toBe("LeaderVotedForItself");
   });
 
   it("FollowersIssueNoRequests: a follower that asks for votes", () => {
-    const cluster = new MadeUpCluster();
+    const cluster = new FakeCluster();
     const request: Message = {
       ...{ id: "", type: "RequestVoteRequest", from: "s1", to: "s2" },
       ...{ term: 0, lastLogIndex: 0, lastLogTerm: 0 },
@@ -152,7 +153,7 @@ describe("each invariant of the simulator is seen to fail", () => {
   });
 
   it("LeaderAppendOnly: a leader that writes over its log", () => {
-    const cluster = new MadeUpCluster();
+    const cluster = new FakeCluster();
     cluster.elect(0, 1);
     cluster.write(0, 1, a, b);
     expect(cluster.write(0, 2)?.property).toBe("LeaderAppendOnly");
@@ -160,13 +161,13 @@ describe("each invariant of the simulator is seen to fail", () => {
 
   // @claim LogMatchingCommand
   it("LogMatching: another command at the same index and term", () => {
-    const cluster = new MadeUpCluster();
+    const cluster = new FakeCluster();
     cluster.write(0, 1, a);
     expect(cluster.write(1, 1, b)?.property).toBe("LogMatching");
   });
 
   it("LogMatching: the same entry after another one", () => {
-    const cluster = new MadeUpCluster();
+    const cluster = new FakeCluster();
     cluster.write(0, 1, a, { term: 3, command: "c" });
     const step = cluster.write(1, 1, { term: 2, command: "x" }, { term: 3, command: "c" });
     expect(step?.property).toBe("LogMatching");
@@ -178,7 +179,7 @@ describe("each invariant of the simulator is seen to fail", () => {
   });
 
   it("LeaderCompleteness: an entry committed late that a later leader lacks", () => {
-    const cluster = new MadeUpCluster();
+    const cluster = new FakeCluster();
     cluster.elect(0, 1);
     cluster.write(0, 1, a);
     cluster.write(1, 1, a);
@@ -186,8 +187,8 @@ describe("each invariant of the simulator is seen to fail", () => {
     expect(cluster.commit(0, 1)?.property).toBe("LeaderCompleteness");
   });
 
-  it("StateMachineSafety: a follower that takes for committed what is not", () => {
-    const cluster = new MadeUpCluster();
+  it("StateMachineSafety: a follower whose commit index covers an uncommitted entry", () => {
+    const cluster = new FakeCluster();
     cluster.write(1, 1, a);
     const step = cluster.step(1, { action: "HandleAppendEntriesRequest", commitIndex: 1 });
     expect(step?.property).toBe("StateMachineSafety");
@@ -202,7 +203,7 @@ describe("each invariant of the simulator is seen to fail", () => {
   });
 
   it("CommittedOnMajority: an entry committed on one server of three", () => {
-    const cluster = new MadeUpCluster();
+    const cluster = new FakeCluster();
     cluster.elect(0, 1);
     cluster.write(0, 1, a);
     expect(cluster.commit(0, 1)?.property).toBe("CommittedOnMajority");
@@ -215,7 +216,7 @@ describe("each invariant of the simulator is seen to fail", () => {
   });
 
   it("OnlyOwnTermIsCounted: a leader that commits an older term's entry", () => {
-    const cluster = new MadeUpCluster();
+    const cluster = new FakeCluster();
     cluster.write(0, 1, a);
     cluster.write(1, 1, a);
     cluster.elect(0, 1);
@@ -235,22 +236,22 @@ describe("each invariant of the simulator is seen to fail", () => {
   });
 
   it("AppliedIsCommitted and CommitIndexWithinLog", () => {
-    const cluster = new MadeUpCluster();
+    const cluster = new FakeCluster();
     const step = cluster.step(0, { action: "Apply", lastApplied: 1 });
     expect(step?.property).toBe("AppliedIsCommitted");
-    const other = new MadeUpCluster();
+    const other = new FakeCluster();
     const beyond = other.step(1, { action: "HandleAppendEntriesRequest", commitIndex: 1 });
     expect(beyond?.property).toBe("CommitIndexWithinLog");
   });
 
-  it("MatchIndexIsTrue: a leader that counts what is not there, or no longer", () => {
-    const cluster = new MadeUpCluster();
+  it("MatchIndexIsTrue: a leader that counts an entry which the follower lacks or has lost", () => {
+    const cluster = new FakeCluster();
     cluster.elect(0, 1);
     cluster.step(1, { action: "HandleRequestVoteRequest", currentTerm: 1 });
     cluster.write(0, 1, a);
     const response = { action: "HandleAppendEntriesResponse", peer: 1, nextIndex: 2 } as const;
     expect(cluster.step(0, { ...response, matchIndex: 1 })?.property).toBe("MatchIndexIsTrue");
-    const other = new MadeUpCluster();
+    const other = new FakeCluster();
     other.elect(0, 1);
     other.step(1, { action: "HandleRequestVoteRequest", currentTerm: 1 });
     other.write(0, 1, a);
@@ -260,7 +261,7 @@ describe("each invariant of the simulator is seen to fail", () => {
   });
 
   it("MatchIndexGrows and NextIndexAboveMatchIndex", () => {
-    const cluster = new MadeUpCluster();
+    const cluster = new FakeCluster();
     cluster.elect(0, 1);
     cluster.step(1, { action: "HandleRequestVoteRequest", currentTerm: 1 });
     cluster.write(0, 1, a);
@@ -270,7 +271,7 @@ describe("each invariant of the simulator is seen to fail", () => {
     const back = cluster.step(0, { ...response, matchIndex: 0, nextIndex: 2 });
     expect(back?.property).toBe("MatchIndexGrows");
     for (const nextIndex of [0, 2]) {
-      const other = new MadeUpCluster();
+      const other = new FakeCluster();
       other.elect(0, 1);
       const step = other.step(0, { ...response, matchIndex: 0, nextIndex });
       expect(step?.property).toBe("NextIndexAboveMatchIndex");

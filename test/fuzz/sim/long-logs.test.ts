@@ -25,29 +25,29 @@ const burst: SimulationParameters = {
 };
 
 /** Runs it to its end. @returns the result, and the most entries that a state machine had to execute in a turn */
-function runBusy(parameters: SimulationParameters): RunResult & { readonly mostBehind: number } {
-  let mostBehind = 0;
+function runBusy(parameters: SimulationParameters): RunResult & { readonly maxBehind: number } {
+  let maxBehind = 0;
   const result = runExecution({
     parameters,
     seed: 1,
     record: (move) => {
-      if (move.type === "execute") mostBehind = Math.max(mostBehind, move.entries);
+      if (move.type === "execute") maxBehind = Math.max(maxBehind, move.entries);
     },
   });
   expect(result.violation).toBe(null);
-  return { ...result, mostBehind };
+  return { ...result, maxBehind };
 }
 
 it("nothing is lost where execution is thousands of commands behind, with reads, snapshots and crashes meanwhile", () => {
-  const { mostBehind, actions, faults } = runBusy(burst);
-  expect(mostBehind).toBeGreaterThan(1000);
+  const { maxBehind, actions, faults } = runBusy(burst);
+  expect(maxBehind).toBeGreaterThan(1000);
   expect(actions.ClientRequest).toBeGreaterThan(4000);
   for (const count of [actions.AnswerRead, actions.CompactLog, faults.crash]) {
     expect(count).toBeGreaterThan(1);
   }
 });
 
-// The above has the same with a shorter log.
+// The test above covers the same with a shorter log.
 nightly("logs pass the index 65,536", { timeout: 900_000 }, () => {
   let committed = 0;
   const { violation } = runExecution({

@@ -7,7 +7,7 @@ import { World } from "../../../src/fuzz/sim/world.ts";
 describe("acknowledged commands", () => {
   const entry = { term: 1, command: "a" };
 
-  it("are missed on a server that lacks one, or holds something else there", () => {
+  it("count as lost if a server lacks one, or has another entry there", () => {
     const acknowledged = new Acknowledged();
     expect(acknowledged.add(1, entry)).toBe(null);
     expect(acknowledged.check("s1", [entry], 1)).toBe(null);
@@ -21,7 +21,7 @@ describe("acknowledged commands", () => {
     ]);
   });
 
-  it("are not two at one index", () => {
+  it("cannot share an index", () => {
     const acknowledged = new Acknowledged();
     acknowledged.add(1, entry);
     expect(acknowledged.add(1, { ...entry, command: "b" })?.property).toBe("AcknowledgedNeverLost");
@@ -29,7 +29,7 @@ describe("acknowledged commands", () => {
 });
 
 describe("replicas", () => {
-  it("are seen to differ by their first different answer", () => {
+  it("are reported at their first different answer", () => {
     const replicas = new Replicas();
     expect(replicas.check("s1", 1, { status: "done", value: "1" })).toBe(null);
     expect(replicas.check("s2", 1, { status: "done", value: "1" })).toBe(null);
@@ -39,14 +39,14 @@ describe("replicas", () => {
   });
 });
 
-describe("what a host is told to persist", () => {
+describe("the core's output", () => {
   it.each([
     ["its term or its vote", false, { voteChanged: false }],
     ["the log from index 1 on", false, { logChangedFrom: 0 }],
     ["the log from index 1 on", false, { logChangedFrom: 2 }],
     ["its snapshot", true, { snapshot: null }],
     ["whether the snapshot is the leader's", true, { snapshotInstalled: true }],
-  ])("is seen to lack %s", (missing, isCompacted, wrong) => {
+  ])("is reported if it lacks %s", (missing, isCompacted, wrong) => {
     const world = new World({ parameters: { ...faultFreeParameters, servers: 1 } });
     world.timeout(0, !isCompacted);
     if (isCompacted) world.compact(0, true);

@@ -8,14 +8,14 @@ import { parseSchedule, ScheduleFormatError } from "../../../src/fuzz/sim/schedu
 import { shrinkSchedule } from "../../../src/fuzz/sim/shrink.ts";
 import { isLong } from "../../nightly.ts";
 
-const place = fc.nat(4);
+const serverIndex = fc.nat(4);
 const held = fc.boolean();
 const moves: fc.Arbitrary<Move> = fc.oneof<fc.Arbitrary<Move>[]>(
-  fc.record({ type: fc.constantFrom("timeout", "heartbeat"), server: place, held }),
+  fc.record({ type: fc.constantFrom("timeout", "heartbeat"), server: serverIndex, held }),
   fc.record({
     type: fc.constant("deliver"),
-    from: place,
-    to: place,
+    from: serverIndex,
+    to: serverIndex,
     message: fc.constantFrom(
       "RequestVoteRequest",
       "RequestVoteResponse",
@@ -28,17 +28,17 @@ const moves: fc.Arbitrary<Move> = fc.oneof<fc.Arbitrary<Move>[]>(
   fc.record({
     type: fc.constant("ask"),
     clients: fc.uniqueArray(fc.nat(2), { minLength: 1 }),
-    server: place,
+    server: serverIndex,
     held,
   }),
   fc.record({ type: fc.constant("answer"), client: fc.nat(2) }),
-  fc.record({ type: fc.constantFrom("persist", "restart"), server: place }),
+  fc.record({ type: fc.constantFrom("persist", "restart"), server: serverIndex }),
   fc.record({
     type: fc.constant("execute"),
-    server: place,
+    server: serverIndex,
     entries: fc.integer({ min: 1, max: 9 }),
   }),
-  fc.record({ type: fc.constant("crash"), server: place, survive: fc.nat(3) }),
+  fc.record({ type: fc.constant("crash"), server: serverIndex, survive: fc.nat(3) }),
 );
 
 const ELECTION = [
@@ -49,7 +49,7 @@ const ELECTION = [
 
 function schedule(lines: readonly string[], forgotten: string | null = null): Schedule {
   const parsed = lines.map((line) => parseMove(line));
-  if (parsed.includes(null)) throw new Error("a line is no move");
+  if (parsed.includes(null)) throw new Error("a line is not a move");
   return {
     parameters: faultFreeParameters,
     forgotten,
@@ -58,7 +58,7 @@ function schedule(lines: readonly string[], forgotten: string | null = null): Sc
 }
 
 describe("moves", () => {
-  it("are what their lines say", () => {
+  it("are parsed as they are formatted", () => {
     fc.assert(
       fc.property(moves, (move) => {
         expect(parseMove(formatMove(move))).toEqual(move);
@@ -67,16 +67,16 @@ describe("moves", () => {
   });
 
   it.each(["", "timeout", "timeout s0", "timeout 1", "deliver s1 s2 RequestVoteRequest", "crash"])(
-    "are not %j",
+    "reject the line %j",
     (line) => expect(parseMove(line)).toBe(null),
   );
 });
 
-describe("any schedule whatever", () => {
+describe("any schedule", () => {
   it("keeps every invariant and oracle, and moves that do not apply are skipped", () => {
     const lists = fc.array(moves, { minLength: 50, maxLength: 300, size: "max" });
     const property = fc.property(lists, fc.integer({ min: 1, max: 5 }), (list, servers) => {
-      // Of some the state machines execute only when a move has them do so.
+      // In some clusters, executing is a separate move.
       const executionDelay = servers % 2;
       const parameters = {
         ...faultFreeParameters,
@@ -106,7 +106,7 @@ describe("any schedule whatever", () => {
     expect(counterexample?.[0].length).toBeLessThan(60);
   });
 
-  it("elects a leader where it says so", () => {
+  it("with the moves of an election elects a leader", () => {
     const { events, applied } = replaySchedule(schedule(ELECTION), true);
     expect(events.map(({ action }) => action)).toEqual([
       "Timeout",
@@ -158,7 +158,7 @@ describe("shrinking", () => {
     expect(await deltaDebug(all, failsWith(...all), batchSize)).toEqual(all);
   });
 
-  it("leaves no move that could be left out, and numbers the servers anew", async () => {
+  it("leaves no move that could be left out, and renumbers the servers", async () => {
     const lines = [
       ...["timeout s3", "ask c1 s2", "timeout s2", "heartbeat s2", "restart s1"],
       ...["deliver s2 to s3 RequestVoteRequest", "timeout s2"],
@@ -185,15 +185,15 @@ describe("a schedule's file", () => {
     ["{}", '"format"'],
     ['{"format":"lockstep-schedule","version":2}', "version is 2"],
     [`${head},"dials":7}`, '"dials"'],
-    [`${head},"dials":{"speed":7}}`, '"dials.speed" is not a dial'],
+    [`${head},"dials":{"speed":7}}`, '"dials.speed" is not a parameter'],
     [`${head},"dials":{"servers":8}}`, '"dials.servers"'],
     [`${head},"dials":{"servers":-1}}`, '"dials.servers"'],
     [`${head},"dials":{"keys":0}}`, '"dials.keys"'],
     [`${head},"dials":{},"forgotten":"Nothing"}`, '"forgotten"'],
     [`${head},"dials":{},"forgotten":null}`, '"moves"'],
     [`${head},"dials":{},"forgotten":null,"moves":["run"]}`, "number 1"],
-  ])("is refused: %s", (text, told) => {
+  ])("is refused: %s", (text, message) => {
     expect(() => parseSchedule(text)).toThrow(ScheduleFormatError);
-    expect(() => parseSchedule(text)).toThrow(told);
+    expect(() => parseSchedule(text)).toThrow(message);
   });
 });

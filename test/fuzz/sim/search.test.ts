@@ -15,7 +15,12 @@ import { type Plan, type Runner, search } from "../../../src/fuzz/sim/search/sea
 import { shrinkViolation } from "../../../src/fuzz/sim/shrink-failure.ts";
 
 type Run = CoreRun<JudgedDivergence>;
-const runner: Runner<Run> = coreRunner({ seed: 1, judgeEvery: 1, keepsEvents: false, aims: true });
+const runner: Runner<Run> = coreRunner({
+  seed: 1,
+  judgeEvery: 1,
+  keepsEvents: false,
+  isGuiding: true,
+});
 const parametersOf = defaultParameters({
   sizes: [3],
   steps: { min: 40, max: 80 },
@@ -95,7 +100,7 @@ test("the corpus is bounded, and prefers the moves that lead to a rare feature",
 test("a lack of progress in our core is shrunk to a schedule that shows it again", async () => {
   const forgotten = "TermIsLarger";
   // With this first seed, the scheduler makes the run of seed 1.
-  const aimed = coreRunner({ seed: 0, judgeEvery: 1, keepsEvents: false, aims: true });
+  const aimed = coreRunner({ seed: 0, judgeEvery: 1, keepsEvents: false, isGuiding: true });
   const { failure } = await runCampaign({
     ...{ seed: 1, runs: 1, sizes: [3], forgotten, judge: null, judgeEvery: 1 },
     parametersOf: () => ({ ...faultFreeParameters, steps: 10 }),

@@ -1,6 +1,6 @@
 /** What a call did, in words. It says only what the lines show. */
 import { counted } from "../../../src/support/counted.ts";
-import { told } from "../../../src/trace/shape.ts";
+import { describeValue } from "../../../src/trace/shape.ts";
 import type { Answered, LoggedMessage, OtherMessage } from "../../handlers/call.ts";
 import type { JudgedCall } from "../../safety/judge.ts";
 import { shownEnd } from "../../safety/logs.ts";
@@ -33,7 +33,7 @@ function messageText(message: LoggedMessage): string {
 }
 
 function otherText({ type }: OtherMessage): string {
-  return type === "PreVote" ? "a pre-vote message" : `a message of the type ${told(type)}`;
+  return type === "PreVote" ? "a pre-vote message" : `a message of the type ${describeValue(type)}`;
 }
 
 /** Lists a few requests of clients. A large batch is only counted. */
@@ -62,7 +62,8 @@ export function callText({ call, shown, lastIndex, kept }: JudgedCall): string {
   parts.push(
     ...listOrCount(
       asked.map(
-        ({ id, command }) => `took the ${command === null ? "read" : "command"} ${told(id)}`,
+        ({ id, command }) =>
+          `took the ${command === null ? "read" : "command"} ${describeValue(id)}`,
       ),
       "took",
     ),
@@ -98,7 +99,9 @@ export function callText({ call, shown, lastIndex, kept }: JudgedCall): string {
   }
   for (const [text, all] of receivers) parts.push(`sent ${text} to ${[...all].join(", ")}`);
   const answerText = ({ id, index }: Answered) =>
-    index === null ? `refused ${told(id)}` : `answered ${told(id)} at index ${index}`;
+    index === null
+      ? `refused ${describeValue(id)}`
+      : `answered ${describeValue(id)} at index ${index}`;
   parts.push(...listOrCount(answered.map(answerText), "answered"));
   return `${call.server} ${joined(parts) || "logged its state"}`;
 }

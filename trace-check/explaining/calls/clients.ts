@@ -1,5 +1,5 @@
 /** Diagnoses a rejected answer to a client, by the name of the false guard. */
-import { told } from "../../../src/trace/shape.ts";
+import { describeValue } from "../../../src/trace/shape.ts";
 import type { Subject } from "../../clients/clients.ts";
 import { configurationIn, type Status } from "../../clients/evidence.ts";
 import type { Basis } from "../../clients/reads.ts";
@@ -20,12 +20,13 @@ function lineOf({ call }: CallContext, { file, line }: { file: string; line: num
 }
 
 function nameOf({ id, command }: Request): string {
-  return `the ${command === null ? "read" : "command"} ${told(id)}`;
+  return `the ${command === null ? "read" : "command"} ${describeValue(id)}`;
 }
 
 function answerText(context: CallContext): string {
   const { id, request, index } = context.clients.subject as Subject;
-  if (request === undefined) return `${context.who} answered ${told(id)} at index ${index}.`;
+  if (request === undefined)
+    return `${context.who} answered ${describeValue(id)} at index ${index}.`;
   const { asked } = request;
   const what = request.command === null ? "served" : "acknowledged";
   return `${context.who} ${what} ${nameOf(request)} at index ${index}. ${asked.server} took it on ${lineOf(context, asked)}.`;

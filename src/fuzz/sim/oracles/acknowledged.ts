@@ -2,7 +2,7 @@ import type { Entry, Index } from "../../../core/index.ts";
 import { entryText, isSameEntry } from "./cluster-view.ts";
 import type { Violation } from "./violation.ts";
 
-/** Commands that a client was told are done: none is ever lost (§5.3, §8). */
+/** Checks that no acknowledged command is ever lost (§5.3, §8). */
 export class Acknowledged {
   readonly #entries = new Map<Index, Entry>();
 
@@ -10,7 +10,7 @@ export class Acknowledged {
     return this.#entries.size;
   }
 
-  /** A server tells a client that the entry at `index` has been executed. */
+  /** Records that a server has acknowledged the entry at `index` to a client. */
   add(index: Index, entry: Entry): Violation | null {
     const known = this.#entries.get(index);
     if (known !== undefined && !isSameEntry(known, entry)) {
@@ -20,7 +20,10 @@ export class Acknowledged {
     return null;
   }
 
-  /** At the end, when all has healed: a server that applied so far must hold them all. */
+  /**
+   * Call it at the end, after the faults have healed. The server must have applied every
+   * acknowledged entry.
+   */
   check(server: string, log: readonly Entry[], lastApplied: Index): Violation | null {
     for (const [index, entry] of this.#entries) {
       if (index > lastApplied) {

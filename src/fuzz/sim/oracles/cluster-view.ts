@@ -14,14 +14,14 @@ export interface ServerView {
 }
 
 /**
- * The whole cluster as its invariants see it. While a step is being checked, `servers` says
- * what was before the step, and `logs`, the disks themselves, what is after it.
+ * The whole cluster, for the invariants. While a step is checked, `servers` has the state before
+ * it. `logs` are the disks themselves, so they have the state after it.
  */
 export interface ClusterView {
   readonly names: readonly ServerId[];
   readonly servers: readonly ServerView[];
   readonly logs: readonly (readonly Entry[])[];
-  /** Who votes at first, where the members change; null where all vote and stay. */
+  /** The first voters; null if the members never change. */
   readonly firstVoters: readonly ServerId[] | null;
   /** History: who won the election of a term. */
   readonly leaders: Map<Term, number>;
@@ -62,8 +62,8 @@ export function createClusterView(
   };
 }
 
-/** Takes over what a checked step left behind. */
-export function takeOver(view: ClusterView, before: ServerView, after: StepRecord): void {
+/** Updates the view of a server after its step was checked. */
+export function updateView(view: ClusterView, before: ServerView, after: StepRecord): void {
   before.currentTerm = after.currentTerm;
   before.votedFor = after.votedFor;
   before.role = after.role;
@@ -74,7 +74,7 @@ export function takeOver(view: ClusterView, before: ServerView, after: StepRecor
   if (after.currentTerm > view.highestTerm) view.highestTerm = after.currentTerm;
 }
 
-/** The same entry: in one process it is mostly the same object. */
+/** Whether two entries are equal. In one process they are usually the same object. */
 export function isSameEntry(a: Entry | undefined, b: Entry | undefined): boolean {
   if (a === b) return true;
   return a !== undefined && b !== undefined && a.term === b.term && a.command === b.command;

@@ -3,36 +3,37 @@ import { byNumber } from "../../../support/counted.ts";
 import type { StepRecord } from "../step-record.ts";
 import { type ClusterView, entryText, isSameEntry, type ServerView } from "./cluster-view.ts";
 
-/** What Raft promises of committed entries, checked on one step. */
+/** Checks the properties of committed entries on one step. */
 export function checkCommitment(view: ClusterView, before: ServerView, after: StepRecord): void {
-  if (after.action === "AdvanceCommitIndex") takeIntoHistory(view, before, after);
+  if (after.action === "AdvanceCommitIndex") recordCommit(view, before, after);
   if (after.commitIndex !== before.commitIndex) checkCommitIndex(view, before, after);
   if (after.lastApplied !== before.lastApplied) checkLastApplied(view, before, after);
   if (after.lastApplied > after.commitIndex) {
     view.verdict.fail(
       "AppliedIsCommitted",
-      `${view.names[after.place]} has applied index ${after.lastApplied}, and its commitIndex is ${after.commitIndex}`,
+      `${view.names[after.serverIndex]} has applied index ${after.lastApplied}, and its commitIndex is ${after.commitIndex}`,
     );
   }
   if (after.logChangedFrom > 0) checkChangedLog(view, before, after);
-  if (after.action === "BecomeLeader") checkLeaderIsComplete(view, after.place, after.currentTerm);
+  if (after.action === "BecomeLeader")
+    checkLeaderIsComplete(view, after.serverIndex, after.currentTerm);
   if (after.lastApplied !== before.lastApplied || after.logChangedFrom > 0) {
     checkAppliedAgree(view, before, after);
   }
 }
 
-/** A leader commits: every index up to the new one is committed from now on. */
-function takeIntoHistory(view: ClusterView, before: ServerView, after: StepRecord): void {
+/** Records the entries that a leader has just committed, and checks them. */
+function recordCommit(view: ClusterView, before: ServerView, after: StepRecord): void {
   const { committed } = view;
-  const log = view.logs[after.place] ?? [];
+  const log = view.logs[after.serverIndex] ?? [];
   const term = after.currentTerm;
   const lastBefore = committed.length;
   for (let index = lastBefore + 1; index <= after.commitIndex; index++) {
     const entry = log[index - 1];
     if (entry !== undefined) committed.push({ entry, term });
   }
-  // A leader may come to know late what a leader of a later term has committed before it.
-  // Terms in the history never fall with the index, so that the loop ends early.
+  // An old leader may commit entries that a later leader has committed already. The history keeps
+  // the lowest term. Its terms never decrease with the index, so the loop can end early.
   for (let index = Math.min(lastBefore, after.commitIndex); index > 0; index--) {
     const known = committed[index - 1];
     if (known === undefined || known.term <= term) break;
@@ -40,24 +41,29 @@ function takeIntoHistory(view: ClusterView, before: ServerView, after: StepRecor
   }
   const from = before.commitIndex + 1;
   for (let index = from; index <= after.commitIndex; index++) checkOnMajority(view, index);
-  for (let place = 0; place < view.servers.length; place++) {
-    const server = view.servers[place];
-    if (place === after.place || server?.role !== "Leader" || server.currentTerm <= term) continue;
-    checkLeaderIsComplete(view, place, server.currentTerm);
+  for (let serverIndex = 0; serverIndex < view.servers.length; serverIndex++) {
+    const server = view.servers[serverIndex];
+    if (
+      serverIndex === after.serverIndex ||
+      server?.role !== "Leader" ||
+      server.currentTerm <= term
+    )
+      continue;
+    checkLeaderIsComplete(view, serverIndex, server.currentTerm);
   }
   const last = log[after.commitIndex - 1];
   if (last?.term !== term) {
     view.verdict.fail(
       "OnlyOwnTermIsCounted",
-      `the leader ${view.names[after.place]} of term ${term} committed up to index ` +
+      `the leader ${view.names[after.serverIndex]} of term ${term} committed up to index ` +
         `${after.commitIndex}, which holds ${entryText(last)}`,
     );
   }
 }
 
 /**
- * Committed entries stay on a majority of the servers (§5.3). Where the members change, that they
- * are durable is said in other words: see `members.ts`.
+ * Committed entries stay on a majority of the servers (§5.3). If the members change, `members.ts`
+ * checks durability instead.
  */
 function checkOnMajority(view: ClusterView, index: Index): void {
   if (view.firstVoters !== null) return;
@@ -72,17 +78,17 @@ function checkOnMajority(view: ClusterView, index: Index): void {
 }
 
 /** A leader holds what was committed in earlier terms (Figure 3, Leader Completeness). */
-function checkLeaderIsComplete(view: ClusterView, place: number, term: number): void {
+function checkLeaderIsComplete(view: ClusterView, serverIndex: number, term: number): void {
   const { committed } = view;
-  const log = view.logs[place] ?? [];
+  const log = view.logs[serverIndex] ?? [];
   for (let index = committed.length; index > 0; index--) {
     const known = committed[index - 1];
     if (known === undefined || known.term >= term) continue;
-    // What comes before is the same where this entry is: Log Matching is checked by itself.
+    // If this entry matches, so do all earlier ones. Log Matching is checked separately.
     if (isSameEntry(log[index - 1], known.entry)) return;
     view.verdict.fail(
       "LeaderCompleteness",
-      `the leader ${view.names[place]} of term ${term} holds ${entryText(log[index - 1])} at ` +
+      `the leader ${view.names[serverIndex]} of term ${term} holds ${entryText(log[index - 1])} at ` +
         `index ${index}, where ${entryText(known.entry)} was committed in term ${known.term}`,
     );
     return;
@@ -90,7 +96,7 @@ function checkLeaderIsComplete(view: ClusterView, place: number, term: number): 
 }
 
 function checkCommitIndex(view: ClusterView, before: ServerView, after: StepRecord): void {
-  const name = view.names[after.place];
+  const name = view.names[after.serverIndex];
   const { commitIndex } = after;
   if (commitIndex < before.commitIndex && after.action !== "Restart") {
     view.verdict.fail(
@@ -104,26 +110,26 @@ function checkCommitIndex(view: ClusterView, before: ServerView, after: StepReco
       `the commitIndex of ${name} is ${commitIndex}, and its log ends at ${after.lastIndex}`,
     );
   }
-  checkSafe(view, after, before.commitIndex + 1);
+  checkStateMachineSafety(view, after, before.commitIndex + 1);
 }
 
-/** No server takes for committed what is not, or something else at that index (Figure 3). */
-function checkSafe(view: ClusterView, after: StepRecord, from: Index): void {
-  const log = view.logs[after.place] ?? [];
+/** Every entry up to a server's commit index is the committed entry of its index (Figure 3). */
+function checkStateMachineSafety(view: ClusterView, after: StepRecord, from: Index): void {
+  const log = view.logs[after.serverIndex] ?? [];
   for (let index = from; index <= after.commitIndex; index++) {
     const entry = view.committed[index - 1]?.entry;
     if (entry !== undefined && isSameEntry(log[index - 1], entry)) continue;
     const truth = entry === undefined ? "nothing is committed" : `${entryText(entry)} is committed`;
     view.verdict.fail(
       "StateMachineSafety",
-      `${view.names[after.place]} takes ${entryText(log[index - 1])} at index ${index} for ` +
+      `${view.names[after.serverIndex]} takes ${entryText(log[index - 1])} at index ${index} for ` +
         `committed, where ${truth}`,
     );
   }
 }
 
 function checkLastApplied(view: ClusterView, before: ServerView, after: StepRecord): void {
-  const name = view.names[after.place];
+  const name = view.names[after.serverIndex];
   const { lastApplied } = after;
   if (lastApplied < before.lastApplied && after.action !== "Restart") {
     view.verdict.fail(
@@ -135,29 +141,30 @@ function checkLastApplied(view: ClusterView, before: ServerView, after: StepReco
 
 /** At an index that two servers have applied, they hold the same entry (Figure 3). */
 function checkAppliedAgree(view: ClusterView, before: ServerView, after: StepRecord): void {
-  const log = view.logs[after.place] ?? [];
+  const log = view.logs[after.serverIndex] ?? [];
   const changedFrom = after.logChangedFrom > 0 ? after.logChangedFrom : log.length + 1;
   const from = Math.min(changedFrom, before.lastApplied + 1);
-  for (let place = 0; place < view.servers.length; place++) {
-    if (place === after.place) continue;
-    const other = view.logs[place] ?? [];
-    const applied = Math.min(after.lastApplied, view.servers[place]?.lastApplied ?? 0);
+  for (let serverIndex = 0; serverIndex < view.servers.length; serverIndex++) {
+    if (serverIndex === after.serverIndex) continue;
+    const other = view.logs[serverIndex] ?? [];
+    const applied = Math.min(after.lastApplied, view.servers[serverIndex]?.lastApplied ?? 0);
     const last = Math.min(applied, log.length, other.length);
     for (let index = from; index <= last; index++) {
       if (isSameEntry(log[index - 1], other[index - 1])) continue;
       view.verdict.fail(
         "AppliedEntriesAgree",
-        `at index ${index} ${view.names[after.place]} has applied ${entryText(log[index - 1])}, ` +
-          `and ${view.names[place]} ${entryText(other[index - 1])}`,
+        `at index ${index} ${view.names[after.serverIndex]} has applied ${entryText(log[index - 1])}, ` +
+          `and ${view.names[serverIndex]} ${entryText(other[index - 1])}`,
       );
     }
   }
 }
 
-/** A log that is cut, or that a restart recovers, must not lose what is committed. */
+/** A truncation or a restart must not lose committed entries. */
 function checkChangedLog(view: ClusterView, before: ServerView, after: StepRecord): void {
   const lostFrom = after.action === "Restart" ? 1 : after.logChangedFrom;
   const lostTo = Math.min(before.lastIndex, view.committed.length);
   for (let index = lostFrom; index <= lostTo; index++) checkOnMajority(view, index);
-  if (after.logChangedFrom <= after.commitIndex) checkSafe(view, after, after.logChangedFrom);
+  if (after.logChangedFrom <= after.commitIndex)
+    checkStateMachineSafety(view, after, after.logChangedFrom);
 }

@@ -2,18 +2,18 @@ import { withArticle } from "../../../support/counted.ts";
 import type { StepRecord } from "../step-record.ts";
 import type { ClusterView, ServerView } from "./cluster-view.ts";
 
-/** What Raft promises of terms, votes and leaders, checked on one step. */
+/** Checks the properties of terms, votes and leaders on one step. */
 export function checkElections(view: ClusterView, before: ServerView, after: StepRecord): void {
   if (after.action === "BecomeLeader") checkElectionSafety(view, after);
   if (after.currentTerm !== before.currentTerm) checkTerm(view, before, after);
   else if (before.votedFor !== null && after.votedFor !== before.votedFor) {
-    const name = view.names[after.place];
+    const name = view.names[after.serverIndex];
     const voted = `${name} voted for ${before.votedFor} in term ${after.currentTerm}`;
     const now = after.votedFor === null ? "has no vote" : `votes for ${after.votedFor}`;
     view.verdict.fail("OneVoteATerm", `${voted} and now ${now}`);
   }
-  if (after.role !== "Follower" && after.votedFor !== view.names[after.place]) {
-    const name = view.names[after.place];
+  if (after.role !== "Follower" && after.votedFor !== view.names[after.serverIndex]) {
+    const name = view.names[after.serverIndex];
     view.verdict.fail(
       "LeaderVotedForItself",
       `${name} is a ${after.role} of term ${after.currentTerm} and its vote is ${after.votedFor}`,
@@ -25,18 +25,18 @@ export function checkElections(view: ClusterView, before: ServerView, after: Ste
 /** At most one leader can be elected in a given term (Figure 3). */
 function checkElectionSafety(view: ClusterView, after: StepRecord): void {
   const elected = view.leaders.get(after.currentTerm);
-  if (elected !== undefined && elected !== after.place) {
+  if (elected !== undefined && elected !== after.serverIndex) {
     view.verdict.fail(
       "ElectionSafety",
-      `term ${after.currentTerm} has the leaders ${view.names[elected]} and ${view.names[after.place]}`,
+      `term ${after.currentTerm} has the leaders ${view.names[elected]} and ${view.names[after.serverIndex]}`,
     );
   }
-  view.leaders.set(after.currentTerm, after.place);
+  view.leaders.set(after.currentTerm, after.serverIndex);
 }
 
 /** Terms only grow, and each begins with an election (§5.1). */
 function checkTerm(view: ClusterView, before: ServerView, after: StepRecord): void {
-  const name = view.names[after.place];
+  const name = view.names[after.serverIndex];
   if (after.currentTerm < before.currentTerm) {
     view.verdict.fail(
       "TermGrows",
@@ -57,7 +57,7 @@ function checkPassive(view: ClusterView, after: StepRecord): void {
     if (!message.type.endsWith("Response")) {
       view.verdict.fail(
         "FollowersIssueNoRequests",
-        `the follower ${view.names[after.place]} sent ${withArticle(message.type)}`,
+        `the follower ${view.names[after.serverIndex]} sent ${withArticle(message.type)}`,
       );
     }
   }

@@ -3,14 +3,14 @@ import type { World } from "../world.ts";
 import { type AreLinked, membersUp } from "./liveness.ts";
 import type { Violation } from "./violation.ts";
 
-/** What the whole history of an execution must satisfy. */
+/** The result of checking the whole history of an execution. */
 export interface EndResult {
   readonly violation: Violation | null;
-  /** Keys whose history was too much for the linearizability check. */
+  /** Keys whose history was too large for the linearizability check. */
   readonly undecided: readonly string[];
 }
 
-/** The oracles that need no more than what has happened so far. */
+/** Checks that the clients' history so far is linearizable. */
 export function checkHistory(world: World): EndResult {
   const { fault, undecided } = checkLinearizability(world.clients.history);
   if (fault === null) return { violation: null, undecided };
@@ -19,8 +19,8 @@ export function checkHistory(world: World): EndResult {
 }
 
 /**
- * The oracles of an execution whose servers have all caught up: equal state machines, and
- * every acknowledged command on every server.
+ * Call it after all servers have caught up. Their state machines must be equal, and each must have
+ * every acknowledged command.
  */
 export function checkServersAlike(world: World, areLinked: AreLinked): Violation | null {
   const up = membersUp(world, areLinked);

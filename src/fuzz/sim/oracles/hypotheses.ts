@@ -7,10 +7,12 @@ import type { Message, Server, ServerId } from "../../../core/index.ts";
 import type { StepRecord } from "../step-record.ts";
 import type { Violation } from "./violation.ts";
 
-/** What a call of the core was for: a timer, or a message of this type. */
+/** The input of a call of the core: a timer, or a message of this type. */
 export type Input = "timeout" | "heartbeat" | Message["type"];
 
-/** What a leader had for a peer after its last step. `wentBack` is the history of the spec. */
+/**
+ * A leader's indexes for a peer after its last step. `wentBack` is a history variable of the spec.
+ */
 interface Peer {
   nextIndex: number;
   matchIndex: number;
@@ -34,26 +36,29 @@ export class OwnSteps {
       const violation = this.#checkNextIndex(server, step);
       if (violation !== null) return violation;
     }
-    return unsent ?? checkDuties(server, input, steps);
+    return unsent ?? checkFairness(server, input, steps);
   }
 
   #checkNextIndex({ id }: Server, step: StepRecord): Violation | null {
     const { action, received, nextIndex, matchIndex } = step;
     if (action === "BecomeLeader") {
       const first = { nextIndex: step.lastIndex + 1, matchIndex: 0, wentBack: false };
-      this.#peers[step.place] = this.#names.map(() => ({ ...first }));
+      this.#peers[step.serverIndex] = this.#names.map(() => ({ ...first }));
     }
-    const peer = step.peer < 0 ? undefined : this.#peers[step.place]?.[step.peer];
+    const peer = step.peer < 0 ? undefined : this.#peers[step.serverIndex]?.[step.peer];
     if (peer === undefined) return null;
     const { nextIndex: next, matchIndex: match, wentBack } = peer;
-    // The theorem has no snapshots. With one, the leader begins anew after its last index.
+    // The theorem has no snapshots. After sending one, the leader restarts from its last index.
     const waits = matchIndex === match && action !== "SendInstallSnapshot";
     peer.nextIndex = nextIndex;
     peer.matchIndex = matchIndex;
     peer.wentBack = waits && (wentBack || nextIndex < next);
     if (wentBack && waits && nextIndex > next) {
       const what = `raises nextIndex for ${this.#names[step.peer]} from ${next} to ${nextIndex}`;
-      return broken("StaysBack", `${id} ${what}, with no acknowledgement since it went back`);
+      return hypothesisViolation(
+        "StaysBack",
+        `${id} ${what}, with no acknowledgement since it went back`,
+      );
     }
     if (received?.type !== "AppendEntriesResponse" || received.success) return null;
     const { term, prevLogIndex, lastLogIndex, from } = received;
@@ -63,7 +68,7 @@ export class OwnSteps {
       prevLogIndex < next &&
       match <= lastLogIndex;
     if (!isPending || nextIndex < next) return null;
-    return broken(
+    return hypothesisViolation(
       "GoesBack",
       `${from} refuses index ${prevLogIndex}, and ${id} does not lower nextIndex ${next}`,
     );
@@ -82,7 +87,7 @@ export class OwnSteps {
         request.prevLogIndex === nextIndex - 1 &&
         (request.entries.length > 0 || nextIndex > leader.log.lastIndex);
       if (isSent) continue;
-      return broken(
+      return hypothesisViolation(
         "SendsNext",
         `at a heartbeat ${leader.id} does not send ${to} its log from ${nextIndex}`,
       );
@@ -93,8 +98,11 @@ export class OwnSteps {
 
 const RAFT_MESSAGE = /^(RequestVote|AppendEntries)/;
 
-/** An action that must be fair is taken at the latest in the next call that gives it an occasion. */
-function checkDuties(
+/**
+ * Checks fairness: the core must take a fair action at the latest in the next call that can take
+ * it.
+ */
+function checkFairness(
   server: Server,
   input: Input | undefined,
   steps: readonly StepRecord[],
@@ -102,13 +110,16 @@ function checkDuties(
   const { id, role, log, peers } = server;
   const isMajority = (count: number) => 2 * count > peers.length + 1;
   if (steps.length === 0 && input !== undefined && RAFT_MESSAGE.test(input)) {
-    return broken("StableReceive", `${id} drops a message of the type ${input}`);
+    return hypothesisViolation("StableReceive", `${id} drops a message of the type ${input}`);
   }
   if (input === "timeout" && steps[0]?.action !== "Timeout") {
-    return broken("ElectionBegins", `${id} times out, and begins no election`);
+    return hypothesisViolation("ElectionBegins", `${id} times out, and begins no election`);
   }
   if (role === "Candidate" && isMajority(server.votesGranted.size)) {
-    return broken("BecomeLeader", `${id} has the votes of a majority, and does not lead`);
+    return hypothesisViolation(
+      "BecomeLeader",
+      `${id} has the votes of a majority, and does not lead`,
+    );
   }
   const mustApply = input === "heartbeat" || input === "AppendEntriesRequest";
   if (
@@ -116,23 +127,25 @@ function checkDuties(
     server.lastApplied < server.commitIndex &&
     !steps.some(({ action }) => action === "Apply")
   ) {
-    return broken("Applies", `${id} has committed entries that it does not apply`);
+    return hypothesisViolation("Applies", `${id} has committed entries that it does not apply`);
   }
   if (input !== "heartbeat") return null;
-  // Without this option the host's own commands must take the place of the empty entry.
+  // Without this option, the host's own commands must replace the empty entry.
   if (server.appendsNoOp && log.lastTerm !== server.currentTerm) {
-    return broken("AppendNoOp", `the leader ${id} has no entry of its term`);
+    return hypothesisViolation("AppendNoOp", `the leader ${id} has no entry of its term`);
   }
   const held = [log.lastIndex, ...peers.map((peer) => server.matchIndex.get(peer) ?? 0)];
-  const index = held.sort((a, b) => b - a)[held.length >> 1] ?? 0;
+  held.sort((a, b) => b - a);
+  // The highest index that a majority holds.
+  const index = held[Math.floor(held.length / 2)] ?? 0;
   if (index <= server.commitIndex || log.termAt(index) !== server.currentTerm) return null;
-  return broken(
+  return hypothesisViolation(
     "Advances",
     `a majority holds index ${index}, and the leader ${id} does not commit it`,
   );
 }
 
-function broken(property: string, explanation: string): Violation {
+function hypothesisViolation(property: string, explanation: string): Violation {
   return {
     property,
     explanation: `${explanation}; this breaks a hypothesis of the theorem of availability`,

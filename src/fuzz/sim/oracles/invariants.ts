@@ -1,6 +1,6 @@
 import type { Entry, ServerId, Term } from "../../../core/index.ts";
 import type { StepRecord } from "../step-record.ts";
-import { type ClusterView, createClusterView, takeOver } from "./cluster-view.ts";
+import { type ClusterView, createClusterView, updateView } from "./cluster-view.ts";
 import { checkCommitment } from "./commitment.ts";
 import { checkElections } from "./elections.ts";
 import { checkLogs, type KnownEntries } from "./logs.ts";
@@ -11,10 +11,10 @@ import { checkSnapshots } from "./snapshots.ts";
 import { Verdict, type Violation } from "./violation.ts";
 
 /**
- * The properties of `spec/RaftProperties.tla`, and of the modules on top of it, checked on every step while a simulated
- * cluster runs. Each looks only at what the step changed, so that a step costs the same in a
- * long execution as in a short one. They share no code with the core: they see the disks and
- * what each step left behind.
+ * Checks the properties of `spec/RaftProperties.tla` and its extensions on every step of a
+ * simulated cluster. Each check looks only at what the step changed, so its cost does not grow with
+ * the execution. The checks share no code with the core. They see only the disks and the records of
+ * the steps.
  */
 export class Invariants {
   readonly #view: ClusterView;
@@ -23,8 +23,8 @@ export class Invariants {
 
   /**
    * @param logs the durable log of each server, which the caller changes in place
-   * @param verdict where what falls is told
-   * @param firstVoters who votes at first, where the members change; null where all vote and stay
+   * @param verdict gets the violations
+   * @param firstVoters the first voters; null if the members never change
    */
   constructor(
     names: readonly ServerId[],
@@ -40,7 +40,7 @@ export class Invariants {
     return this.#view.committed;
   }
 
-  /** The place of the server that won the election of a term. */
+  /** The index of the server that won the election of a term. */
   leaderOf(term: Term): number | undefined {
     return this.#view.leaders.get(term);
   }
@@ -48,7 +48,7 @@ export class Invariants {
   /** Checks a step whose log is on disk already. @returns the first violation ever; null for none */
   check(record: StepRecord): Violation | null {
     const view = this.#view;
-    const before = view.servers[record.place];
+    const before = view.servers[record.serverIndex];
     if (before === undefined) return view.verdict.violation;
     checkElections(view, before, record);
     if (record.logChangedFrom > 0) checkLogs(view, this.#known, before, record);
@@ -57,7 +57,7 @@ export class Invariants {
     checkProgress(view, before, record);
     if (record.snapshotIndex > 0 || before.snapshotIndex > 0) checkSnapshots(view, before, record);
     if (record.round > 0) checkReads(view, this.#reads, record);
-    takeOver(view, before, record);
+    updateView(view, before, record);
     return view.verdict.violation;
   }
 }

@@ -6,15 +6,17 @@ import type { World } from "../world.ts";
 export type AreLinked = (one: number, other: number) => boolean;
 
 /**
- * The servers that are up, of the cluster for all that its leader knows, and that can talk with it;
- * others lag behind.
+ * The servers that must catch up: those that are up, in the leader's configuration, and linked to
+ * it.
  */
 export function membersUp(world: World, areLinked: AreLinked): readonly Host[] {
   const up = world.hosts.filter((host) => host.server !== null);
   const leader = leaderOf(up);
   if (leader?.server == null) return up;
   const members = membersOf(leader.server.configuration);
-  return up.filter(({ id, place }) => members.includes(id) && areLinked(leader.place, place));
+  return up.filter(
+    ({ id, serverIndex }) => members.includes(id) && areLinked(leader.serverIndex, serverIndex),
+  );
 }
 
 /** The leader of the latest term. */
@@ -25,10 +27,10 @@ export function leaderOf(hosts: readonly Host[]): Host | undefined {
 }
 
 /**
- * What must come true within a bounded time once faults have healed: a leader stands, and
- * every command is executed on every server that is up.
+ * The goal after the faults have healed: there is a leader, and every server that is up has
+ * executed every command.
  *
- * @returns null where all of it is true; otherwise what is not yet
+ * @returns what is still missing; null if the goal is reached
  */
 export function whatIsMissing(world: World, areLinked: AreLinked): string | null {
   const up = membersUp(world, areLinked);

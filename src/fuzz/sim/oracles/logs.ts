@@ -8,10 +8,13 @@ interface KnownEntry {
   readonly previousTerm: Term;
 }
 
-/** For each index all entries that any log has ever held there: one a term, if Raft is right. */
+/**
+ * For each index, all entries that any log has ever held there. A correct Raft has at most one for
+ * each term.
+ */
 export type KnownEntries = KnownEntry[][];
 
-/** What Raft promises of logs, checked on a step that changed one. */
+/** Checks the properties of logs on a step that changed one. */
 export function checkLogs(
   view: ClusterView,
   known: KnownEntries,
@@ -19,7 +22,7 @@ export function checkLogs(
   after: StepRecord,
 ): void {
   checkLeaderAppendOnly(view, before, after);
-  const log = view.logs[after.place] ?? [];
+  const log = view.logs[after.serverIndex] ?? [];
   for (let index = after.logChangedFrom; index <= log.length; index++) {
     checkLogMatching(view, known, after, log, index);
   }
@@ -31,15 +34,15 @@ function checkLeaderAppendOnly(view: ClusterView, before: ServerView, after: Ste
   if (after.logChangedFrom > before.lastIndex) return;
   view.verdict.fail(
     "LeaderAppendOnly",
-    `the leader ${view.names[after.place]} changed its log from index ${after.logChangedFrom} on, ` +
+    `the leader ${view.names[after.serverIndex]} changed its log from index ${after.logChangedFrom} on, ` +
       `which ended at ${before.lastIndex}`,
   );
 }
 
 /**
- * Entries of the same index and term are the same, and so are those before them (Figure 3).
- * The second part is said of the one entry before; the others follow by induction. Held
- * against every entry that ever was in a log: an index is written once a term.
+ * Entries with the same index and term are equal, and so are all before them (Figure 3). It
+ * compares only the previous entry; the rest follows by induction. It compares with every entry
+ * that was ever in a log, because an index is written once in a term.
  */
 function checkLogMatching(
   view: ClusterView,
@@ -59,13 +62,13 @@ function checkLogMatching(
   } else if (!isSameEntry(same.entry, entry)) {
     view.verdict.fail(
       "LogMatching",
-      `index ${index} holds ${entryText(entry)} on ${view.names[after.place]}, ` +
+      `index ${index} holds ${entryText(entry)} on ${view.names[after.serverIndex]}, ` +
         `and held ${entryText(same.entry)} elsewhere`,
     );
   } else if (same.previousTerm !== previousTerm) {
     view.verdict.fail(
       "LogMatching",
-      `index ${index} holds ${entryText(entry)} on ${view.names[after.place]} after an entry ` +
+      `index ${index} holds ${entryText(entry)} on ${view.names[after.serverIndex]} after an entry ` +
         `of term ${previousTerm}, and elsewhere after one of term ${same.previousTerm}`,
     );
   }

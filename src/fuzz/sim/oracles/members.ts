@@ -2,22 +2,22 @@ import type { Entry, ServerId } from "../../../core/index.ts";
 import type { StepRecord } from "../step-record.ts";
 import { type ClusterView, entryText, isSameEntry } from "./cluster-view.ts";
 
-/** Who takes part, as an entry of the log says it. */
+/** The voters in a configuration entry. */
 interface Members {
   readonly voters: readonly ServerId[];
   readonly newVoters: readonly ServerId[];
 }
 
 /** A configuration in a log, with its index. */
-interface Placed extends Members {
+interface IndexedMembers extends Members {
   readonly index: number;
 }
 
 const PREFIX = "§members ";
 
 /**
- * What `spec/RaftMembership.tla` promises while the members change, checked on one step: what is
- * committed is durable, one change is under way, and majorities of successive members meet.
+ * Checks the properties of `spec/RaftMembership.tla` on one step. Committed entries are durable, at
+ * most one change is uncommitted, and majorities of successive configurations intersect.
  */
 export function checkMembers(view: ClusterView, after: StepRecord): void {
   if (after.action === "Timeout" || after.action === "HandleTimeoutNow") {
@@ -29,7 +29,7 @@ export function checkMembers(view: ClusterView, after: StepRecord): void {
 }
 
 /** The configurations in a log, the latest first; the first members come last. */
-function* configurations(view: ClusterView, log: readonly Entry[]): Generator<Placed> {
+function* configurations(view: ClusterView, log: readonly Entry[]): Generator<IndexedMembers> {
   for (let index = log.length; index > 0; index--) {
     const command = log[index - 1]?.command ?? null;
     if (command?.startsWith(PREFIX) !== true) continue;
@@ -38,64 +38,76 @@ function* configurations(view: ClusterView, log: readonly Entry[]): Generator<Pl
   yield { index: 0, voters: view.firstVoters ?? view.names, newVoters: [] };
 }
 
-function latest(view: ClusterView, place: number): Placed {
-  const [found] = configurations(view, view.logs[place] ?? []);
+function latest(view: ClusterView, serverIndex: number): IndexedMembers {
+  const [found] = configurations(view, view.logs[serverIndex] ?? []);
   return found ?? { index: 0, voters: view.names, newVoters: [] };
 }
 
-/** Whether some servers can decide by a configuration: a majority of each set of voters. */
-function canDecide({ voters, newVoters }: Members, some: (server: ServerId) => boolean): boolean {
+/** Whether the servers for which `isIncluded` holds are a majority of each set of voters. */
+function isQuorum(
+  { voters, newVoters }: Members,
+  isIncluded: (server: ServerId) => boolean,
+): boolean {
   return [voters, newVoters].every(
-    (set) => set.length === 0 || 2 * set.filter(some).length > set.length,
+    (set) => set.length === 0 || 2 * set.filter(isIncluded).length > set.length,
   );
 }
 
-/** A server that lacks what is committed can never be elected, whoever the members are. */
+/** A server that lacks a committed entry can never be elected, in any configuration. */
 function checkDurable(view: ClusterView): void {
   const { committed, logs, names } = view;
   const last = committed.at(-1)?.entry;
   if (last === undefined) return;
-  for (const [place, log] of logs.entries()) {
+  for (const [serverIndex, log] of logs.entries()) {
     if (isSameEntry(log[committed.length - 1], last)) continue;
     const wouldVote = (voter: ServerId): boolean => {
       const other = logs[names.indexOf(voter)] ?? [];
       const [term, otherTerm] = [log.at(-1)?.term ?? 0, other.at(-1)?.term ?? 0];
       return term > otherTerm || (term === otherTerm && log.length >= other.length);
     };
-    if (!canDecide(latest(view, place), wouldVote)) continue;
+    if (!isQuorum(latest(view, serverIndex), wouldVote)) continue;
     view.verdict.fail(
       "CommittedIsDurable",
-      `${entryText(last)} is committed at index ${committed.length}; ${names[place]} lacks it and could be elected`,
+      `${entryText(last)} is committed at index ${committed.length}; ${names[serverIndex]} lacks it and could be elected`,
     );
   }
 }
 
 function checkChange(view: ClusterView, after: StepRecord): void {
   const { names, committed, verdict } = view;
-  const placed = [...configurations(view, view.logs[after.place] ?? [])];
-  const [next, now] = placed;
+  const all = [...configurations(view, view.logs[after.serverIndex] ?? [])];
+  const [next, now] = all;
   if (next === undefined || now === undefined) return;
-  if (placed.filter(({ index }) => index > committed.length).length > 1) {
+  if (all.filter(({ index }) => index > committed.length).length > 1) {
     verdict.fail(
       "OneChangeAtATime",
-      `${names[after.place]} changes the members at index ${next.index}, and the change at ${now.index} is not committed`,
+      `${names[after.serverIndex]} changes the members at index ${next.index}, and the change at ${now.index} is not committed`,
     );
   }
-  for (let some = 0; some < 2 ** names.length; some++) {
-    const isOne = (server: ServerId): boolean => ((some >> names.indexOf(server)) & 1) === 1;
-    if (!canDecide(now, isOne) || !canDecide(next, (server) => !isOne(server))) continue;
+  // Try every split into two sides. Each bit is the side of one server.
+  for (let sides = 0; sides < 2 ** names.length; sides++) {
+    const isOnFirstSide = (server: ServerId): boolean =>
+      ((sides >> names.indexOf(server)) & 1) === 1;
+    if (!isQuorum(now, isOnFirstSide) || !isQuorum(next, (server) => !isOnFirstSide(server)))
+      continue;
     verdict.fail(
       "SuccessiveMajoritiesMeet",
-      `${names.filter(isOne).join(", ")} decide by the members of index ${now.index}, and the others by those of ${next.index}`,
+      `${names.filter(isOnFirstSide).join(", ")} decide by the members of index ${now.index}, and the others by those of ${next.index}`,
     );
     return;
   }
 }
 
-/** Who has no vote does not ask for any: neither a learner, nor a server that knows it was removed. */
+/**
+ * A server without a vote begins no election: neither a learner, nor a server that knows it was
+ * removed.
+ */
 function checkCandidate(view: ClusterView, after: StepRecord): void {
-  const name = view.names[after.place] ?? "";
-  for (const { index, voters, newVoters } of configurations(view, view.logs[after.place] ?? [])) {
+  const name = view.names[after.serverIndex] ?? "";
+  for (const { index, voters, newVoters } of configurations(
+    view,
+    view.logs[after.serverIndex] ?? [],
+  )) {
     if (voters.includes(name) || newVoters.includes(name)) return;
     if (index <= after.commitIndex) break;
   }

@@ -5,8 +5,8 @@ import type { Violation } from "./violation.ts";
 type Stored = Pick<StepRecord, "currentTerm" | "votedFor" | "snapshotIndex">;
 
 /**
- * A host persists what the core's output names, and nothing else: the output of some steps names all
- * that they changed. The simulator's own disk keeps every step, so that no other oracle sees it.
+ * Checks that the core's output names everything that some steps changed, because a real host
+ * persists only that. No other oracle would see a gap, since the simulator's disk keeps every step.
  *
  * @param before what was durable before the steps
  */
@@ -16,32 +16,30 @@ export function checkOutput(
   steps: readonly StepRecord[],
   output: Output,
 ): Violation | null {
-  const last = steps.at(-1);
-  if (last === undefined) return null;
-  const isVoteNew = last.currentTerm !== before.currentTerm || last.votedFor !== before.votedFor;
-  const isSnapshotNew = last.snapshotIndex !== before.snapshotIndex;
-  // A restarted server has what its disk has.
-  const changes = steps.filter(({ action, logChangedFrom }) => {
-    return logChangedFrom > 0 && action !== "Restart";
-  });
-  const changedFrom = Math.min(...changes.map((step) => step.logChangedFrom));
-  const isInstalled = changes.some(({ action }) => action === "HandleInstallSnapshotRequest");
-  const { voteChanged, logChangedFrom, snapshot, snapshotInstalled } = output;
-  const missing =
-    isVoteNew && !voteChanged
-      ? "its term or its vote"
-      : isSnapshotNew && snapshot?.lastIncludedIndex !== last.snapshotIndex
-        ? "its snapshot"
-        : isInstalled !== snapshotInstalled
-          ? "whether the snapshot is the leader's"
-          : changes.length > 0 &&
-              (logChangedFrom === 0 ||
-                logChangedFrom > Math.max(changedFrom, last.snapshotIndex + 1))
-            ? `the log from index ${changedFrom} on`
-            : null;
+  const missing = missingFrom(output, before, steps);
   if (missing === null) return null;
   return {
     property: "OutputIsWhole",
     explanation: `${server} changed, and does not say: ${missing}`,
   };
+}
+
+/** The first change that the output does not name; null if it names all. */
+function missingFrom(output: Output, before: Stored, steps: readonly StepRecord[]): string | null {
+  const last = steps.at(-1);
+  if (last === undefined) return null;
+  const { voteChanged, logChangedFrom, snapshot, snapshotInstalled } = output;
+  const isVoteNew = last.currentTerm !== before.currentTerm || last.votedFor !== before.votedFor;
+  if (isVoteNew && !voteChanged) return "its term or its vote";
+  const isSnapshotNew = last.snapshotIndex !== before.snapshotIndex;
+  if (isSnapshotNew && snapshot?.lastIncludedIndex !== last.snapshotIndex) return "its snapshot";
+  // A restart reads the log from the disk, so it has nothing to persist.
+  const changes = steps.filter((step) => step.logChangedFrom > 0 && step.action !== "Restart");
+  const isInstalled = changes.some(({ action }) => action === "HandleInstallSnapshotRequest");
+  if (isInstalled !== snapshotInstalled) return "whether the snapshot is the leader's";
+  if (changes.length === 0) return null;
+  const changedFrom = Math.min(...changes.map((step) => step.logChangedFrom));
+  const firstToPersist = Math.max(changedFrom, last.snapshotIndex + 1);
+  if (logChangedFrom > 0 && logChangedFrom <= firstToPersist) return null;
+  return `the log from index ${changedFrom} on`;
 }

@@ -1,11 +1,11 @@
 import type { StepRecord } from "../step-record.ts";
 import { type ClusterView, isSameEntry, type ServerView } from "./cluster-view.ts";
 
-/** What a leader knows of its followers must be true, checked on one step (Figure 2). */
+/** Checks on one step that a leader's matchIndex and nextIndex are right (Figure 2). */
 export function checkProgress(view: ClusterView, before: ServerView, after: StepRecord): void {
   const size = view.names.length;
   if (after.action === "BecomeLeader") {
-    view.matchIndex.fill(0, after.place * size, (after.place + 1) * size);
+    view.matchIndex.fill(0, after.serverIndex * size, (after.serverIndex + 1) * size);
   } else if (after.peer >= 0) {
     checkPeer(view, after);
   }
@@ -14,36 +14,40 @@ export function checkProgress(view: ClusterView, before: ServerView, after: Step
 }
 
 function checkPeer(view: ClusterView, after: StepRecord): void {
-  const { place, peer, nextIndex, matchIndex } = after;
-  const at = place * view.names.length + peer;
-  const matchBefore = view.matchIndex[at] ?? 0;
-  const of = `of the leader ${view.names[place]} for ${view.names[peer]}`;
-  view.matchIndex[at] = matchIndex;
+  const { serverIndex, peer, nextIndex, matchIndex } = after;
+  const cell = serverIndex * view.names.length + peer;
+  const matchBefore = view.matchIndex[cell] ?? 0;
+  const whose = `of the leader ${view.names[serverIndex]} for ${view.names[peer]}`;
+  view.matchIndex[cell] = matchIndex;
   if (matchIndex < matchBefore) {
     view.verdict.fail(
       "MatchIndexGrows",
-      `matchIndex ${of} went from ${matchBefore} back to ${matchIndex}`,
+      `matchIndex ${whose} went from ${matchBefore} back to ${matchIndex}`,
     );
   }
   if (nextIndex <= matchIndex || nextIndex > after.lastIndex + 1) {
     view.verdict.fail(
       "NextIndexAboveMatchIndex",
-      `nextIndex ${of} is ${nextIndex}, matchIndex ${matchIndex}, and its log ends at ${after.lastIndex}`,
+      `nextIndex ${whose} is ${nextIndex}, matchIndex ${matchIndex}, and its log ends at ${after.lastIndex}`,
     );
   }
   if (matchIndex === matchBefore) return;
   const server = view.servers[peer];
-  if (server?.currentTerm === after.currentTerm) checkMatch(view, place, peer, matchIndex);
+  if (server?.currentTerm === after.currentTerm) checkMatch(view, serverIndex, peer, matchIndex);
 }
 
-/** A follower came to a term, or changed its log: the leader of its term still knows the truth. */
+/**
+ * After a follower's term or log has changed, the matchIndex of the leader of its term must still
+ * be true.
+ */
 function checkLeadersOf(view: ClusterView, after: StepRecord): void {
-  for (let place = 0; place < view.servers.length; place++) {
-    const leader = view.servers[place];
-    if (place === after.place || leader === undefined || leader.role !== "Leader") continue;
+  for (let serverIndex = 0; serverIndex < view.servers.length; serverIndex++) {
+    const leader = view.servers[serverIndex];
+    if (serverIndex === after.serverIndex || leader === undefined || leader.role !== "Leader")
+      continue;
     if (leader.currentTerm !== after.currentTerm) continue;
-    const match = view.matchIndex[place * view.names.length + after.place] ?? 0;
-    checkMatch(view, place, after.place, match);
+    const match = view.matchIndex[serverIndex * view.names.length + after.serverIndex] ?? 0;
+    checkMatch(view, serverIndex, after.serverIndex, match);
   }
 }
 

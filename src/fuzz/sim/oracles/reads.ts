@@ -2,13 +2,16 @@ import type { Index } from "../../../core/index.ts";
 import type { StepRecord } from "../step-record.ts";
 import type { ClusterView } from "./cluster-view.ts";
 
-/** The reads that wait, by server and by what they wait for: how much was committed when asked. */
+/**
+ * For each waiting read, how many entries were committed when it was requested. The key is its
+ * server, term, round and index.
+ */
 export type WaitingReads = Map<string, Index>;
 
-/** A read sees all that was committed, by whichever leader, before it was asked (§8). */
+/** A read sees every entry that any leader had committed before it was requested (§8). */
 export function checkReads(view: ClusterView, waiting: WaitingReads, after: StepRecord): void {
-  const { place, currentTerm, round, index } = after;
-  const read = `${place} ${currentTerm} ${round} ${index}`;
+  const { serverIndex, currentTerm, round, index } = after;
+  const read = `${serverIndex} ${currentTerm} ${round} ${index}`;
   if (after.action === "ReadRequest") waiting.set(read, view.committed.length);
   if (after.action !== "AnswerRead") return;
   const committedBefore = waiting.get(read) ?? 0;
@@ -16,7 +19,7 @@ export function checkReads(view: ClusterView, waiting: WaitingReads, after: Step
   if (after.lastApplied >= committedBefore) return;
   view.verdict.fail(
     "ReadsSeeWhatWasCommitted",
-    `${view.names[place]} answered a read having applied index ${after.lastApplied}, ` +
+    `${view.names[serverIndex]} answered a read having applied index ${after.lastApplied}, ` +
       `and ${committedBefore} were committed when it was asked`,
   );
 }

@@ -3,15 +3,18 @@ import type { StoreAnswer } from "../../../server/state-machine/index.ts";
 import type { Violation } from "./violation.ts";
 
 /**
- * Equal state machines: what one server's state machine answered to an index, every other's
- * answers to it too, and so does its own after a restart.
+ * Checks that the state machines are equal. All must give the same answer for an index, also after
+ * a restart.
  */
 export class Replicas {
   readonly #answers: (StoreAnswer | null)[] = [];
   /** By index: the state that a snapshot was taken of, or that was restored from one. */
   readonly #states = new Map<Index, string>();
 
-  /** The state after `index`, of a server that takes a snapshot or was restored from one. */
+  /**
+   * Compares the state after `index`. Call it when a server takes a snapshot, or is restored from
+   * one.
+   */
   checkState(server: string, index: Index, state: string): Violation | null {
     const first = this.#states.get(index);
     if (first === undefined) this.#states.set(index, state);
@@ -22,7 +25,7 @@ export class Replicas {
     };
   }
 
-  /** @returns what is wrong with this answer; null where nothing is */
+  /** Compares an answer with the first one for its index. */
   check(server: string, index: Index, answer: StoreAnswer | null): Violation | null {
     const first = this.#answers[index];
     if (first === undefined) {

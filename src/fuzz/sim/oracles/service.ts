@@ -1,31 +1,31 @@
 import type { Server, Term } from "../../../core/index.ts";
 import type { Violation } from "./violation.ts";
 
-/** What clients may rely on where a server does not do as they ask. */
+/** Checks a server's refusals and redirects. */
 export class Service {
-  /** By the server's place: the last term in which it committed an entry as a leader. */
+  /** By server: the last term in which it committed an entry as a leader. */
   readonly #committedIn = new Map<number, Term>();
 
   /** A leader has committed an entry, and that is durable. */
-  hasCommitted(place: number, term: Term): void {
-    this.#committedIn.set(place, term);
+  recordCommit(serverIndex: number, term: Term): void {
+    this.#committedIn.set(serverIndex, term);
   }
 
   /**
-   * A leader that has committed in its term answers reads without an entry in the log (§8). Where it
-   * refuses, the client's read goes into the log, and nobody sees more than that it takes longer.
+   * A leader that has committed in its term must serve reads without a log entry (§8). No other
+   * oracle would see a refusal: the read then goes through the log, and is only slower.
    */
-  refusesRead(place: number, server: Server): Violation | null {
+  checkRefusedRead(serverIndex: number, server: Server): Violation | null {
     const { currentTerm: term, role, id } = server;
-    if (role !== "Leader" || this.#committedIn.get(place) !== term) return null;
+    if (role !== "Leader" || this.#committedIn.get(serverIndex) !== term) return null;
     return {
       property: "ReadsAreServed",
       explanation: `the leader ${id} has committed an entry of its term ${term}, and refuses to read`,
     };
   }
 
-  /** Whom a server names, clients ask next: it won the election of that server's term. */
-  namesLeader(
+  /** The server that a redirect names must have won the election of the current term. */
+  checkRedirect(
     { knownLeader, currentTerm, id, role }: Server,
     leader: string | undefined,
   ): Violation | null {

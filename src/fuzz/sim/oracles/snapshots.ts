@@ -1,9 +1,9 @@
 import type { StepRecord } from "../step-record.ts";
 import type { ClusterView, ServerView } from "./cluster-view.ts";
 
-/** What a snapshot may include, checked on a step that changed it, or what is applied (§7). */
+/** Checks that a snapshot only grows, and covers only applied and committed entries (§7). */
 export function checkSnapshots(view: ClusterView, before: ServerView, after: StepRecord): void {
-  const name = view.names[after.place];
+  const name = view.names[after.serverIndex];
   const { snapshotIndex, lastApplied } = after;
   if (snapshotIndex < before.snapshotIndex) {
     view.verdict.fail(

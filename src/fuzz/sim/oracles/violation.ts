@@ -1,33 +1,33 @@
-/** Something that must never be, seen in a simulated execution. */
+/** A violated property in a simulated execution. */
 export interface Violation {
-  /** The property's name, that of `spec/RaftProperties.tla` where it is one of these. */
+  /** The property's name. Properties of `spec/RaftProperties.tla` have the same name as there. */
   readonly property: string;
   /** What was seen, in one sentence. */
   readonly explanation: string;
 }
 
-/** Keeps the first violation: what follows it only follows from it. */
+/** Keeps the first violation, because later ones are usually its consequences. */
 export class Verdict {
   #violation: Violation | null = null;
-  #lookedPast = 0;
-  readonly #isLookedPast: (property: string) => boolean;
+  #ignoredCount = 0;
+  readonly #isIgnored: (property: string) => boolean;
 
-  /** @param isLookedPast of a property whose fall is no violation here; by default of none */
-  constructor(isLookedPast: (property: string) => boolean = () => false) {
-    this.#isLookedPast = isLookedPast;
+  /** @param isIgnored whether violations of a property are only counted; by default none are */
+  constructor(isIgnored: (property: string) => boolean = () => false) {
+    this.#isIgnored = isIgnored;
   }
 
   get violation(): Violation | null {
     return this.#violation;
   }
 
-  /** How often a property fell that is looked past. */
-  get lookedPast(): number {
-    return this.#lookedPast;
+  /** How often an ignored property was violated. */
+  get ignoredCount(): number {
+    return this.#ignoredCount;
   }
 
   fail(property: string, explanation: string): void {
-    if (this.#isLookedPast(property)) this.#lookedPast++;
+    if (this.#isIgnored(property)) this.#ignoredCount++;
     else this.#violation ??= { property, explanation };
   }
 }

@@ -15,7 +15,7 @@ export function act(run: RunState, action: Action, server: number, length?: numb
     case "timeout":
     case "heartbeat":
     case "compact":
-      run.make({ type: action, server, held });
+      run.makeMove({ type: action, server, held });
       break;
     case "wait":
       wait(run, server);
@@ -29,7 +29,7 @@ export function act(run: RunState, action: Action, server: number, length?: numb
       break;
     case "crash":
     case "restart":
-      run.make({ type: "crash", server, survive: 0 });
+      run.makeMove({ type: "crash", server, survive: 0 });
       run.downtimeEnds[server] = action === "crash" ? run.endOfFault(length) : 0;
       break;
     case "isolate":
@@ -43,14 +43,15 @@ export function act(run: RunState, action: Action, server: number, length?: numb
       act(run, "isolate", server);
       if (run.style.weights.toggle > 0 && random.happens(400))
         act(run, "toggle", random.pick(run.servers));
-      for (let count = run.parameters.clients > 0 ? random.below(5) : 0; count > 0; count--)
-        ask(run, server);
+      if (run.parameters.clients > 0) {
+        for (let count = random.below(5); count > 0; count--) ask(run, server);
+      }
       if (random.happens(500))
-        run.make({ type: "timeout", server: random.pick(run.servers), held });
+        run.makeMove({ type: "timeout", server: random.pick(run.servers), held });
       break;
     case "late": {
-      const letters = run.mail.samplesFor(server);
-      if (letters.length > 0) run.deliverLate(random.pick(letters));
+      const trackedMessages = run.mail.samplesFor(server);
+      if (trackedMessages.length > 0) run.deliverLate(random.pick(trackedMessages));
       break;
     }
     case "stallWrites":
@@ -68,7 +69,7 @@ export function act(run: RunState, action: Action, server: number, length?: numb
 export function ask(run: RunState, server: number): void {
   if (!run.takeCommand()) return;
   const clients = [run.random.below(run.parameters.clients)];
-  run.make({ type: "ask", clients, server, held: false });
+  run.makeMove({ type: "ask", clients, server, held: false });
 }
 
 /** Clients read. After the first one, any of them may repeat its last read. */
@@ -76,7 +77,7 @@ function read(run: RunState, server: number, isFirstRepeated: boolean): void {
   const { random, style } = run;
   let again = isFirstRepeated;
   for (let count = random.pick([1, 1, 2, 3]); count > 0; count--) {
-    run.make({ type: "read", client: random.below(READERS), server, again });
+    run.makeMove({ type: "read", client: random.below(READERS), server, again });
     again = style.weights.readAgain > 0 && random.happens(500);
   }
 }
@@ -87,11 +88,11 @@ function askLeader(run: RunState, action: "handover" | "toggle" | "change", targ
   if (leaders.length === 0) return;
   const server = random.pick(leaders);
   if (action === "handover") {
-    run.make({ type: "handover", server, to: target, held: false });
+    run.makeMove({ type: "handover", server, to: target, held: false });
     return;
   }
   const now = run.view(server).voters;
-  // An operator may ask again for the members that there are.
+  // An operator may ask for the current members again.
   const isRepeat = action === "change" && random.happens(200);
   const voters = run.servers.filter((each) => {
     const isVoter = now.includes(`s${each + 1}`);
@@ -102,7 +103,7 @@ function askLeader(run: RunState, action: "handover" | "toggle" | "change", targ
   const learners = run.servers.filter(
     (each) => !voters.includes(each) && random.happens(run.style.learnerRate),
   );
-  run.make({ type: "change", server, voters, learners, held: false });
+  run.makeMove({ type: "change", server, voters, learners, held: false });
 }
 
 /** Time passes for a leader, or for all servers. */
@@ -111,12 +112,12 @@ function wait(run: RunState, leader: number): void {
   const random = run.random;
   if (electionTicks === 0) {
     for (let count = random.between(1, 5); count > 0; count--)
-      run.make({ type: "timeout", server: leader, held: false });
+      run.makeMove({ type: "timeout", server: leader, held: false });
     return;
   }
   const servers = random.happens(500) ? [leader] : run.servers;
   for (let count = random.between(1, electionTicks); count > 0; count--) {
-    for (const server of servers) run.make({ type: "tick", server });
+    for (const server of servers) run.makeMove({ type: "tick", server });
   }
 }
 
@@ -129,13 +130,13 @@ export function endOneFault(run: RunState): void {
   else if (lists.length > 0) run.random.pick(lists).fill(0);
 }
 
-/** At times a partition has only delayed the messages. */
+/** Ends the partition. Sometimes the messages that it blocked arrive after all. */
 function endPartition(run: RunState): void {
   const links = run.links;
   if (run.partitionEnds > 0 && run.random.happens(300)) {
     const server = run.random.pick(run.servers);
-    for (const letter of run.mail.heldBackFor(server)) {
-      if (links.isCut(letter.from, letter.to)) run.deliver(letter);
+    for (const tracked of run.mail.heldBackFor(server)) {
+      if (links.isCut(tracked.from, tracked.to)) run.deliver(tracked);
     }
   }
   run.partitionEnds = 0;

@@ -22,10 +22,10 @@ const AT_LEADER: Partial<Record<Action, number>> = {
 };
 /** The weight of a timeout while no server leads the latest term. */
 const ELECTION_WEIGHT = 25;
-/** An aim is taken for sure if the rarities of all inputs add up to this. */
+/** If the rarities of all inputs add up to this, the server certainly gets one of them. */
 const RARE_ENOUGH = 25;
 /** In a very rare state, a server gets up to so many inputs at once. */
-const MOST_AIMS = 3;
+const MAX_AIMS = 3;
 /** In thousandths: how often an aim also stalls the pending work of its server. */
 const STALL_RATE = 400;
 
@@ -53,13 +53,12 @@ export function actAtRandom(run: RunState, target = run.pickServer()): void {
 /** A server that could win an election. */
 function likelyWinner(run: RunState): number {
   const score = (server: number) => {
-    const { isUp, role, standing, lastIndex } = run.view(server);
+    const { isUp, role, membership, lastIndex } = run.view(server);
     const isCutOff = run.servers.every(
       (other) => other === server || run.links.isCut(server, other),
     );
-    return isUp && role !== "Leader" && standing === "voter"
-      ? lastIndex + (isCutOff ? 0 : 1000)
-      : -1;
+    if (!isUp || role === "Leader" || membership !== "voter") return -1;
+    return lastIndex + (isCutOff ? 0 : 1000);
   };
   const best = Math.max(...run.servers.map(score));
   return run.random.pick(run.servers.filter((server) => score(server) === best));
@@ -76,7 +75,7 @@ function canLead(run: RunState, leader: number): boolean {
   return 2 * followers.length > voters.length;
 }
 
-/** Gives a server an input that is rare in its state. @returns whether there was one */
+/** Aims at a server: gives it an input that is rare in its state. @returns whether there was one */
 export function aimAt(run: RunState, server: number): boolean {
   const features = run.features;
   const view = run.view(server);
@@ -91,7 +90,8 @@ export function aimAt(run: RunState, server: number): boolean {
       : features.rarity(server, run.mail.inputOf(choice, view.term)),
   );
   const total = rarities.reduce((sum, rarity) => sum + rarity, 0);
-  const count = Math.min(MOST_AIMS, Math.floor(total / RARE_ENOUGH + run.random.below(100) / 100));
+  // The random fraction rounds the quotient up or down in proportion.
+  const count = Math.min(MAX_AIMS, Math.floor(total / RARE_ENOUGH + run.random.below(100) / 100));
   for (let aim = 0; aim < count; aim++) {
     const choice = run.random.pickWeighted(choices, (_, index) => rarities[index] ?? 0);
     if (typeof choice === "string") act(run, choice, server);

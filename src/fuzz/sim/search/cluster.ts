@@ -13,10 +13,10 @@ export interface ServerView {
   readonly snapshotIndex: number;
   readonly pendingWrites: number;
   readonly pendingApplies: number;
-  /** The voters that its log names last. */
+  /** The voters of the last configuration in its log. */
   readonly voters: readonly string[];
-  /** What it is in the configuration that it uses. */
-  readonly standing: "voter" | "leaving" | "learner" | "outside";
+  /** Its membership in the configuration that it uses. */
+  readonly membership: "voter" | "leaving" | "learner" | "outside";
   /** How far its last change of members has come. */
   readonly change: "none" | "appended" | "committed" | "joint";
   /** How many changes of members in its log it has not applied. */
@@ -35,7 +35,7 @@ export interface ScheduledCluster<Message extends Envelope> {
   readonly hasLateApplies: boolean;
   view(server: number): ServerView;
   /** Makes or queues a move. @returns whether it is possible */
-  make(move: Move): boolean;
+  makeMove(move: Move): boolean;
   deliver(message: Message): boolean;
   /** The fields of a message, as a trace has them. */
   fieldsOf(message: Message): object;

@@ -9,9 +9,10 @@ interface Entry extends Reached {
 }
 
 const MAX_ENTRIES = 1000;
-/** A run begins with at most so many moves of another. */
-const LONGEST_PREFIX = 600;
-const MOST_BACK = 10;
+/** A run begins with at most this many moves of another. */
+const MAX_PREFIX = 600;
+/** A prefix may end fewer than this many moves before its feature. */
+const MAX_STEPS_BACK = 10;
 const MAX_COUNT = 0xffff;
 /** The best of so many random features is chosen. */
 const TOURNAMENT = 6;
@@ -46,7 +47,7 @@ export class Corpus {
       if (count < MAX_COUNT) counts[slot] = count + 1;
       if (count > 0 || moves === 0) return;
       this.features++;
-      if (moves > LONGEST_PREFIX) return;
+      if (moves > MAX_PREFIX) return;
       slots.push(slot);
       after.push(moves);
     });
@@ -67,8 +68,8 @@ export class Corpus {
       if (cost >= bestCost) continue;
       bestCost = cost;
       // Going back a little lets the last moves come in another order.
-      const length =
-        (entry.after[index] ?? 0) - (random.happens(500) ? random.below(MOST_BACK) : 0);
+      const back = random.happens(500) ? random.below(MAX_STEPS_BACK) : 0;
+      const length = (entry.after[index] ?? 0) - back;
       best = { ...entry.schedule, moves: entry.schedule.moves.slice(0, Math.max(1, length)) };
     }
     return best;

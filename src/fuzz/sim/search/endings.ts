@@ -11,9 +11,13 @@ const ENDING = hashOf("ending");
 export function endingClasses(views: readonly ServerView[], down: readonly number[]): number[] {
   const up = views.filter((_, server) => !down.includes(server));
   const { voters } = views.reduce((one, other) => (other.applied > one.applied ? other : one));
-  const most = (field: "term" | "lastIndex" | "snapshotIndex") =>
+  const maxOf = (field: "term" | "lastIndex" | "snapshotIndex") =>
     Math.max(...up.map((view) => view[field]));
-  const [term, lastIndex, snapshotIndex] = [most("term"), most("lastIndex"), most("snapshotIndex")];
+  const [term, lastIndex, snapshotIndex] = [
+    maxOf("term"),
+    maxOf("lastIndex"),
+    maxOf("snapshotIndex"),
+  ];
   const hasLeader = up.some(({ role }) => role === "Leader");
   const isVoter = (server: number) => voters.includes(`s${server + 1}`);
   const spareVoters =
@@ -31,6 +35,6 @@ export function endingClasses(views: readonly ServerView[], down: readonly numbe
       view.lastIndex < snapshotIndex,
       view.role === "Candidate",
     );
-    return combine(combine(ENDING, position), hashOf(view.standing));
+    return combine(combine(ENDING, position), hashOf(view.membership));
   });
 }

@@ -28,12 +28,15 @@ export interface Reached {
 }
 
 const ROLES = { Follower: 0, PreCandidate: 1, Candidate: 2, Leader: 3 };
-const STANDINGS = { voter: 0, leaving: 1, learner: 2, outside: 3 };
+const MEMBERSHIPS = { voter: 0, leaving: 1, learner: 2, outside: 3 };
 const CHANGES = { none: 0, appended: 1, committed: 2, joint: 3 };
 const COVERAGE = hashOf("coverage");
 const CLUSTER = hashOf("cluster");
 
-/** One server, as the features see it. The coarse class is rare less often, and then matters more. */
+/**
+ * One server, as the features see it. Its coarse class is seldom rare, so a rare one has more
+ * weight.
+ */
 interface Classified {
   readonly view: ServerView;
   readonly coarse: number;
@@ -94,7 +97,10 @@ export class Features {
     return 3 * rarityIn(coarse) + rarityIn(fine);
   }
 
-  /** An action is only counted. It may be no move, as a partition is not, so a schedule cannot repeat it. */
+  /**
+   * Counts an action without a position. Some actions, such as a partition, are not moves, so no
+   * schedule repeats them.
+   */
   noteAction(server: number, action: number): void {
     const { coarse, fine } = this.#classOf(server);
     this.#firstAfter.set(actionSlot(coarse, action), 0).set(actionSlot(fine, action), 0);
@@ -115,7 +121,10 @@ export class Features {
     const isSame = view.term === before.view.term && view.role === before.view.role;
     const commitAtChange = isSame ? before.commitAtChange : view.commitIndex;
     let reads = isSame && !hasAnswered ? before.reads : 0;
-    if (move?.type === "read") reads = reads === 0 ? 1 : Math.max(reads, move.again ? 3 : 2);
+    if (move?.type === "read") {
+      const several = move.again ? 3 : 2;
+      reads = reads === 0 ? 1 : Math.max(reads, several);
+    }
     const coarse = combine(coarseClass(view, view.commitIndex > commitAtChange), reads);
     const fine = this.#fineClass(view, coarse);
     this.#servers[server] = { view, coarse, fine, commitAtChange, reads };
@@ -123,11 +132,12 @@ export class Features {
     return fine !== before.fine || !isSame;
   }
 
-  /** Notes what the program itself says that a move reached. Twice as often in a run is a new feature. */
+  /** Records the program's own coverage. Each doubling of a count within a run is a new feature. */
   noteCoverage(name: number | string): void {
     const times = (this.#coverage.get(name) ?? 0) + 1;
     this.#coverage.set(name, times);
-    if ((times & (times - 1)) === 0) this.#note(combine(COVERAGE + times, hashOf(String(name))));
+    const isPowerOfTwo = (times & (times - 1)) === 0;
+    if (isPowerOfTwo) this.#note(combine(COVERAGE + times, hashOf(String(name))));
   }
 
   #endingSlots(down: readonly number[]): number[] {
@@ -196,7 +206,7 @@ function clusterClass(servers: readonly Classified[]): number {
       hasLongerLog,
       needsSnapshot,
       isJoint,
-      view.standing === "voter",
+      view.membership === "voter",
     );
     sum = (sum + combine(view.role === "Leader" ? 1 : 2, position)) | 0;
   }
@@ -221,6 +231,6 @@ function coarseClass(view: ServerView, hasCommitted: boolean): number {
     view.unappliedChanges > 1,
   );
   return (
-    1 + ROLES[view.role] + 4 * STANDINGS[view.standing] + 16 * CHANGES[view.change] + 64 * flags
+    1 + ROLES[view.role] + 4 * MEMBERSHIPS[view.membership] + 16 * CHANGES[view.change] + 64 * flags
   );
 }

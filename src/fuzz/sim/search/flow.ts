@@ -1,12 +1,14 @@
-/** What happens in a round by itself: messages arrive, writes end, and servers come back. */
+/**
+ * What happens in each round without an action: messages arrive, writes end, and servers restart.
+ */
 import type { Envelope } from "../network.ts";
-import type { Letter } from "./mail.ts";
+import type { TrackedMessage } from "./mail.ts";
 import type { RunState } from "./run-state.ts";
 
 /** What a rarity of 1 adds to the chance that a message is held back, in a run that always aims. */
 const AIMED_HOLDS = 0.1;
 /** In rounds. */
-const LONGEST_DELAY = 10;
+const MAX_DELAY = 10;
 
 /** @returns whether any message or work was ready, even if it waits for the next round */
 export function flow(run: RunState): boolean {
@@ -15,23 +17,23 @@ export function flow(run: RunState): boolean {
     if (!run.busy.has(server) && work(run, server)) hasFlow = true;
   }
   const mail = run.mail;
-  const due = mail.underWay;
-  mail.underWay = [];
-  for (const letter of due) {
-    if (letter.isKept) continue;
-    letter.delay ??= delayOf(run, letter);
-    if (letter.delay > LONGEST_DELAY || run.links.isCut(letter.from, letter.to)) {
-      mail.keep(letter);
+  const due = mail.inFlight;
+  mail.inFlight = [];
+  for (const tracked of due) {
+    if (tracked.isKept) continue;
+    tracked.delay ??= delayOf(run, tracked);
+    if (tracked.delay > MAX_DELAY || run.links.isCut(tracked.from, tracked.to)) {
+      mail.keep(tracked);
       continue;
     }
-    if (letter.delay-- > 0) {
-      mail.underWay.push(letter);
+    if (tracked.delay-- > 0) {
+      mail.inFlight.push(tracked);
       continue;
     }
     hasFlow = true;
-    if (run.random.happens(run.style.lagRate)) mail.underWay.push(letter);
-    else if (!run.deliver(letter)) mail.keep(letter);
-    else if (run.random.happens(run.style.repeatRate)) run.deliver(letter);
+    if (run.random.happens(run.style.lagRate)) mail.inFlight.push(tracked);
+    else if (!run.deliver(tracked)) mail.keep(tracked);
+    else if (run.random.happens(run.style.repeatRate)) run.deliver(tracked);
   }
   return hasFlow;
 }
@@ -40,9 +42,10 @@ function work(run: RunState, server: number): boolean {
   const { isUp, pendingWrites, pendingApplies, applied, snapshotIndex } = run.view(server);
   const { compactEvery } = run.parameters;
   const isNow = () => !run.random.happens(run.style.lagRate);
-  if (!isUp) return run.hasEnded(run.downtimeEnds[server]) && run.make({ type: "restart", server });
+  if (!isUp)
+    return run.hasEnded(run.downtimeEnds[server]) && run.makeMove({ type: "restart", server });
   if (compactEvery > 0 && applied - snapshotIndex >= compactEvery && isNow()) {
-    if (run.make({ type: "compact", server, held: false })) return true;
+    if (run.makeMove({ type: "compact", server, held: false })) return true;
   }
   const writes = pendingWrites > 0 && run.hasEnded(run.writesResume[server]);
   const applies = pendingApplies > 0 && run.hasEnded(run.appliesResume[server]);
@@ -52,17 +55,17 @@ function work(run: RunState, server: number): boolean {
   // In a run without lag, nothing comes between two writes.
   const count = run.style.lagRate === 0 ? pending : Number(isNow());
   let made = 0;
-  while (made < count && run.cluster.make({ type, server })) made++;
+  while (made < count && run.cluster.makeMove({ type, server })) made++;
   if (made > 0) run.busy.add(server);
   return made > 0 || count === 0;
 }
 
-/** The rounds for which a message waits. Beyond `LONGEST_DELAY`, only an action delivers it. */
-function delayOf(run: RunState, { to, kind, orderInKind }: Letter<Envelope>): number {
+/** The rounds for which a message waits. Beyond `MAX_DELAY`, only an action delivers it. */
+function delayOf(run: RunState, { to, kind, orderInKind }: TrackedMessage<Envelope>): number {
   const { holdRate, rareHoldRate, aimRate } = run.style;
   const random = run.random;
   const aimedRate = AIMED_HOLDS * aimRate * run.features.rarityOfAction(to, kind);
   if (!random.happens(holdRate + aimedRate + rareHoldRate / Math.sqrt(orderInKind))) return 0;
   run.features.noteAction(to, kind);
-  return random.between(1, 2 * LONGEST_DELAY);
+  return random.between(1, 2 * MAX_DELAY);
 }

@@ -9,22 +9,25 @@ export function releaseLate(run: RunState, server: number): void {
   const { isUp, term } = run.view(server);
   if (!isUp) return;
   const { random, features, mail, style } = run;
-  const letters = mail.samplesFor(server);
-  const rarities = letters.map((letter) => features.rarity(server, mail.inputOf(letter, term)));
-  letters.forEach((letter, index) => {
-    const rate = letter.hasArrived ? 0 : RELEASE_RATE * (rarities[index] ?? 0);
-    if (random.happens(rate)) run.deliverLate(letter);
+  const trackedMessages = mail.samplesFor(server);
+  const rarities = trackedMessages.map((tracked) =>
+    features.rarity(server, mail.inputOf(tracked, term)),
+  );
+  trackedMessages.forEach((tracked, index) => {
+    const rate = tracked.hasArrived ? 0 : RELEASE_RATE * (rarities[index] ?? 0);
+    if (random.happens(rate)) run.deliverLate(tracked);
   });
-  if (letters.length > 0 && random.happens(style.lateRate)) run.deliver(random.pick(letters));
+  if (trackedMessages.length > 0 && random.happens(style.lateRate))
+    run.deliver(random.pick(trackedMessages));
 }
 
 /** The messages that a server sent in earlier terms arrive, now that it leads. Their replies look current. */
 export function releaseEarlierTerms(run: RunState, leader: number): void {
   const { term } = run.view(leader);
   for (const server of run.servers) {
-    for (const letter of run.mail.samplesFor(server)) {
-      if (letter.from === leader && letter.term < term && run.random.happens(run.style.lateRate))
-        run.deliverLate(letter);
+    for (const tracked of run.mail.samplesFor(server)) {
+      if (tracked.from === leader && tracked.term < term && run.random.happens(run.style.lateRate))
+        run.deliverLate(tracked);
     }
   }
 }

@@ -1,4 +1,4 @@
-/** The scheduler's network. It has no time: a message is under way, or it is kept for later. */
+/** The scheduler's network. It has no time: a message is in flight, or it is kept for later. */
 import { serverIndexOf } from "../cluster.ts";
 import type { FaultCounts } from "../faults.ts";
 import type { Envelope } from "../network.ts";
@@ -6,7 +6,7 @@ import type { Random } from "../random.ts";
 import { combine, hashOf } from "./hash.ts";
 
 /** A message with what the scheduler knows of it. */
-export interface Letter<Message> {
+export interface TrackedMessage<Message> {
   readonly message: Message;
   readonly from: number;
   readonly to: number;
@@ -16,7 +16,7 @@ export interface Letter<Message> {
   readonly followsRead: boolean;
   readonly term: number;
   readonly order: number;
-  /** Its place among the messages of its kind, from 1. */
+  /** Its number among the messages of its kind, from 1. */
   readonly orderInKind: number;
   hasArrived: boolean;
   /** For how many more rounds it is delayed; null until the scheduler has decided that. */
@@ -26,16 +26,16 @@ export interface Letter<Message> {
 }
 
 /** Of each kind, so many messages are kept for one receiver. */
-const KEPT_OF_A_KIND = 6;
+const MAX_KEPT_PER_KIND = 6;
 
 export class Mail<Message extends Envelope> {
   /** In the order of sending. */
-  underWay: Letter<Message>[] = [];
-  readonly #letters = new Map<Message, Letter<Message>>();
+  inFlight: TrackedMessage<Message>[] = [];
+  readonly #trackedMessages = new Map<Message, TrackedMessage<Message>>();
   /** By kind: how many were sent. */
   readonly #counts = new Map<number, number>();
   /** By receiver and kind: messages that were held back, or that can arrive a second time. */
-  readonly #kept: Map<number, Letter<Message>[]>[];
+  readonly #kept: Map<number, TrackedMessage<Message>[]>[];
   /** By link: the order of the latest message that arrived. */
   readonly #latest: number[] = [];
   readonly #random: Random;
@@ -59,80 +59,86 @@ export class Mail<Message extends Envelope> {
     }
     const orderInKind = (this.#counts.get(kind) ?? 0) + 1;
     this.#counts.set(kind, orderInKind);
-    const letter = {
+    const tracked = {
       message,
       from: serverIndexOf(message.from),
       to: serverIndexOf(message.to),
       kind,
       followsRead,
       term,
-      order: this.#letters.size + 1,
+      order: this.#trackedMessages.size + 1,
       orderInKind,
       hasArrived: false,
       delay: null,
       isKept: false,
     };
-    this.#letters.set(message, letter);
-    this.underWay.push(letter);
+    this.#trackedMessages.set(message, tracked);
+    this.inFlight.push(tracked);
     // It counts as lost until it arrives.
     this.#faults.messageLost++;
   }
 
-  letterOf(message: Message): Letter<Message> | undefined {
-    return this.#letters.get(message);
+  trackedOf(message: Message): TrackedMessage<Message> | undefined {
+    return this.#trackedMessages.get(message);
   }
 
-  /** What a message is to a receiver in this term: its kind, its term, and whether it comes late. */
-  inputOf(letter: Letter<Message>, receiverTerm: number): number {
-    const isLate = letter.order <= (this.#latest[this.#linkOf(letter)] ?? 0);
-    return combine(letter.kind, 2 * Math.sign(letter.term - receiverTerm) + (isLate ? 1 : 0));
+  /**
+   * The class of a message as an input: its kind, its term relative to the receiver's, and whether
+   * it is late.
+   */
+  inputOf(tracked: TrackedMessage<Message>, receiverTerm: number): number {
+    const isLate = tracked.order <= (this.#latest[this.#linkOf(tracked)] ?? 0);
+    return combine(tracked.kind, 2 * Math.sign(tracked.term - receiverTerm) + (isLate ? 1 : 0));
   }
 
-  noteArrival(letter: Letter<Message>): void {
+  noteArrival(tracked: TrackedMessage<Message>): void {
     const faults = this.#faults;
-    const link = this.#linkOf(letter);
-    if (letter.hasArrived) faults.messageDuplicated++;
+    const link = this.#linkOf(tracked);
+    if (tracked.hasArrived) faults.messageDuplicated++;
     else faults.messageLost--;
-    if (letter.isKept && !letter.hasArrived) faults.messageDelayed++;
-    if (letter.order < (this.#latest[link] ?? 0)) faults.messageReordered++;
-    else this.#latest[link] = letter.order;
-    letter.hasArrived = true;
-    this.keep(letter);
+    if (tracked.isKept && !tracked.hasArrived) faults.messageDelayed++;
+    if (tracked.order < (this.#latest[link] ?? 0)) faults.messageReordered++;
+    else this.#latest[link] = tracked.order;
+    tracked.hasArrived = true;
+    this.keep(tracked);
   }
 
-  /** Keeps a message for later. The caller removes it from `underWay`. */
-  keep(letter: Letter<Message>): void {
-    if (letter.isKept) return;
-    letter.isKept = true;
-    const byKind = this.#kept[letter.to];
-    const kept = byKind?.get(letter.kind);
-    if (kept === undefined) byKind?.set(letter.kind, [letter]);
-    else if (kept.push(letter) > KEPT_OF_A_KIND) kept.splice(this.#random.below(KEPT_OF_A_KIND), 1);
+  /** Keeps a message for later. The caller removes it from `inFlight`. */
+  keep(tracked: TrackedMessage<Message>): void {
+    if (tracked.isKept) return;
+    tracked.isKept = true;
+    const byKind = this.#kept[tracked.to];
+    const kept = byKind?.get(tracked.kind);
+    if (kept === undefined) byKind?.set(tracked.kind, [tracked]);
+    else {
+      kept.push(tracked);
+      if (kept.length > MAX_KEPT_PER_KIND) kept.splice(this.#random.below(MAX_KEPT_PER_KIND), 1);
+    }
   }
 
   /** One kept message of each kind. So a rare kind is chosen as often as a common one. */
-  samplesFor(server: number): Letter<Message>[] {
+  samplesFor(server: number): TrackedMessage<Message>[] {
     const random = this.#random;
     return Array.from(this.#kept[server]?.values() ?? [], (kept) => {
-      const letter = random.pick(kept);
-      return letter.hasArrived ? random.pick(kept) : letter;
+      const tracked = random.pick(kept);
+      return tracked.hasArrived ? random.pick(kept) : tracked;
     });
   }
 
   /** The kept messages that are like this one, and go to the same server. */
-  allLike({ to, kind }: Letter<Message>): Letter<Message>[] {
+  allLike({ to, kind }: TrackedMessage<Message>): TrackedMessage<Message>[] {
     return [...(this.#kept[to]?.get(kind) ?? [])];
   }
 
   /** The kept messages for a server that have not arrived, in the order of sending. */
-  heldBackFor(server: number): Letter<Message>[] {
+  heldBackFor(server: number): TrackedMessage<Message>[] {
     return [...(this.#kept[server]?.values() ?? [])]
       .flat()
       .filter(({ hasArrived }) => !hasArrived)
       .sort((one, other) => one.order - other.order);
   }
 
-  #linkOf({ from, to }: Letter<Message>): number {
+  #linkOf({ from, to }: TrackedMessage<Message>): number {
     return from * this.#kept.length + to;
   }
 }

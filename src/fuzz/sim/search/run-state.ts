@@ -8,15 +8,15 @@ import type { SimulationParameters } from "../parameters.ts";
 import { Random } from "../random.ts";
 import type { ScheduledCluster, ServerView } from "./cluster.ts";
 import { type Experience, Features } from "./features.ts";
-import { type Letter, Mail } from "./mail.ts";
+import { Mail, type TrackedMessage } from "./mail.ts";
 import { drawStyle, type Style } from "./style.ts";
 
 type ServerMove = Extract<Move, { readonly server: number }>;
 
-/** What these moves ask of a server does not depend on its state. */
+/** These moves do not depend on the server's state, so several can be in one round. */
 const INDEPENDENT: readonly Move["type"][] = ["ask", "read", "tick"];
 
-const COMMANDS_AN_ACTION = 0.15;
+const COMMANDS_PER_ACTION = 0.15;
 
 export class RunState {
   readonly faults: FaultCounts = noFaults();
@@ -78,7 +78,7 @@ export class RunState {
   /** Counts an action. Each one allows a part of a command, so that logs stay short and calls cheap. */
   countAction(): void {
     this.actions++;
-    this.#commandsAllowed += COMMANDS_AN_ACTION;
+    this.#commandsAllowed += COMMANDS_PER_ACTION;
   }
 
   /** Whether one more command is allowed. It is then counted. */
@@ -94,23 +94,26 @@ export class RunState {
   }
 
   /** Makes a move now, or in a later round if it depends on one of this round. @returns false if it is not possible */
-  make(move: ServerMove): boolean {
+  makeMove(move: ServerMove): boolean {
     if (this.busy.has(move.server) && !INDEPENDENT.includes(move.type)) {
       this.agenda.push(move);
       return true;
     }
-    if (!this.cluster.make(move)) return false;
+    if (!this.cluster.makeMove(move)) return false;
     this.busy.add(move.server);
     return true;
   }
 
-  /** Which one of a kind matters is hidden from the scheduler, so at times they all arrive. */
-  deliverLate(letter: Letter<Envelope>): void {
-    for (const each of this.random.happens(400) ? this.mail.allLike(letter) : [letter])
+  /**
+   * Delivers a kept message, or sometimes all of its kind. The scheduler cannot see which one
+   * matters.
+   */
+  deliverLate(tracked: TrackedMessage<Envelope>): void {
+    for (const each of this.random.happens(400) ? this.mail.allLike(tracked) : [tracked])
       this.deliver(each);
   }
 
-  deliver({ message, to }: Letter<Envelope>): boolean {
+  deliver({ message, to }: TrackedMessage<Envelope>): boolean {
     if (!this.cluster.deliver(message)) return false;
     this.busy.add(to);
     return true;

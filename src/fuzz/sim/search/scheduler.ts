@@ -14,13 +14,13 @@ import { RunState } from "./run-state.ts";
 import { ACTION_HASHES } from "./style.ts";
 
 /** A cluster in which no move is possible must not keep a run from ending. */
-const ROUNDS_A_MOVE = 10;
+const MAX_ROUNDS_PER_MOVE = 10;
 /** In thousandths: the rewrites of a log that a restart follows. */
 const RESTART_RATE = 250;
-/** After a schedule, the messages among the last so many are still under way. */
-const STILL_UNDER_WAY = 12;
+/** After a schedule, only this many of the last messages can still be in flight. */
+const STILL_IN_FLIGHT = 12;
 /** In actions. */
-const LONGEST_HANDICAP = 80;
+const MAX_HANDICAP = 80;
 
 /**
  * A run goes in rounds. In each, messages arrive and pending work is done. An action, such as a
@@ -61,11 +61,11 @@ export class Scheduler<Message extends Envelope> {
   observe(made: MadeMove<Message>): void {
     const { server, move, received, sent = [], coverage = [] } = made;
     const features = this.#run.features;
-    const letter = received && this.#run.mail.letterOf(received);
+    const tracked = received && this.#run.mail.trackedOf(received);
     if (move !== null) features.moves++;
-    if (letter !== undefined) {
-      features.noteInput(server, this.#run.mail.inputOf(letter, features.viewOf(server).term));
-      this.#run.mail.noteArrival(letter);
+    if (tracked !== undefined) {
+      features.noteInput(server, this.#run.mail.inputOf(tracked, features.viewOf(server).term));
+      this.#run.mail.noteArrival(tracked);
     } else if (move !== null) {
       features.noteInput(
         server,
@@ -75,7 +75,7 @@ export class Scheduler<Message extends Envelope> {
       if (move.type === "crash" || move.type === "restart" || move.type === "handover")
         this.#run.faults[move.type]++;
     }
-    const followsRead = letter?.followsRead ?? move?.type === "read";
+    const followsRead = tracked?.followsRead ?? move?.type === "read";
     for (const message of sent)
       this.#run.mail.send(message, this.#run.cluster.fieldsOf(message), followsRead);
     for (const name of coverage) features.noteCoverage(name);
@@ -84,7 +84,7 @@ export class Scheduler<Message extends Envelope> {
     const after = features.viewOf(server);
     if (after.role === "Leader" && before.role !== "Leader") this.#elected.push(server);
     const hasLostLog = after.lastIndex < before.lastIndex || after.snapshotIndex > before.lastIndex;
-    if (letter !== undefined && hasLostLog) this.#rewritten = server;
+    if (tracked !== undefined && hasLostLog) this.#rewritten = server;
   }
 
   /** Makes or queues the moves of one round, which may have none. @returns false once the run is long enough */
@@ -95,7 +95,7 @@ export class Scheduler<Message extends Envelope> {
     const changed = this.#changed;
     this.#changed = [];
     this.#run.busy.clear();
-    for (const move of this.#run.agenda.splice(0)) this.#run.make(move);
+    for (const move of this.#run.agenda.splice(0)) this.#run.makeMove(move);
     if (this.#run.agenda.length > 0) return true;
     this.#restartAfterRewrite();
     const hasAimed =
@@ -131,15 +131,18 @@ export class Scheduler<Message extends Envelope> {
       act(run, "restart", server);
   }
 
-  /** Takes over from a schedule or a phase without faults, in a new style. The rounds then add about so many moves. */
+  /**
+   * Continues after a schedule or a phase without faults, in a new style. The next rounds add about
+   * `count` moves.
+   */
   addMoves(count: number): void {
     this.#run.changeStyle();
     this.#lastMove = this.#run.features.moves + count;
-    this.#roundsLeft = ROUNDS_A_MOVE * count;
+    this.#roundsLeft = MAX_ROUNDS_PER_MOVE * count;
     const mail = this.#run.mail;
-    const recent = mail.underWay.slice(-STILL_UNDER_WAY).filter(({ hasArrived }) => !hasArrived);
-    for (const letter of mail.underWay) if (!recent.includes(letter)) mail.keep(letter);
-    mail.underWay = recent;
+    const recent = mail.inFlight.slice(-STILL_IN_FLIGHT).filter(({ hasArrived }) => !hasArrived);
+    for (const tracked of mail.inFlight) if (!recent.includes(tracked)) mail.keep(tracked);
+    mail.inFlight = recent;
     this.#changed = this.#changed.slice(-1);
     this.#rewritten = null;
     this.#elected = [];
@@ -154,7 +157,7 @@ export class Scheduler<Message extends Envelope> {
         this.#run.appliesResume[server] = this.#run.endOfFault();
     }
     const { handicap } = this.#run.style;
-    if (handicap !== null && count > 0) act(this.#run, handicap, this.#run.focus, LONGEST_HANDICAP);
+    if (handicap !== null && count > 0) act(this.#run, handicap, this.#run.focus, MAX_HANDICAP);
   }
 
   /** Whether the faults should end now, because progress was rarely judged from such a state. */

@@ -47,8 +47,8 @@ export interface SearchOptions<Result extends Outcome> {
 }
 
 /** The search learns only between generations. Small ones learn soon, and large ones keep many cores busy. */
-const SMALLEST_GENERATION = 4;
-const LARGEST_GENERATION = 512;
+const MIN_GENERATION = 4;
+const MAX_GENERATION = 512;
 /** In thousandths: the runs that begin with moves from the corpus. */
 const VARIED_RATE = 400;
 /** Before so many runs, everything is new. */
@@ -61,7 +61,7 @@ export async function search<Result extends Outcome>(
   const { corpus, earlier = [] } = options;
   const total = earlier.length + options.runs;
   for (let done = 0; done < total; ) {
-    const size = Math.min(LARGEST_GENERATION, SMALLEST_GENERATION + Math.floor(done / 6));
+    const size = Math.min(MAX_GENERATION, MIN_GENERATION + Math.floor(done / 6));
     const { experience } = corpus;
     const plans = Array.from({ length: Math.min(size, total - done) }, (_, offset) =>
       planOf(options, done + offset, experience),

@@ -20,7 +20,9 @@ const USUAL_WEIGHTS = {
   /** It crashes, and starts again at once. */
   restart: 1.5,
   isolate: 1.5,
-  /** A leader is cut off, and takes requests of which nobody hears. That makes logs conflict. */
+  /**
+   * A leader is cut off, and appends commands that no other server gets. That makes logs conflict.
+   */
   depose: 4,
   partition: 1,
   /** An old message arrives, for the first time or again. */
@@ -47,7 +49,14 @@ export const ACTION_HASHES = Object.fromEntries(
 const ALWAYS: readonly Action[] = ["timeout", "heartbeat", "ask"];
 
 /** These often end a leader's term. */
-const UPSETTING: readonly Action[] = ["timeout", "depose", "crash", "restart", "partition", "wait"];
+const DISRUPTIVE: readonly Action[] = [
+  "timeout",
+  "depose",
+  "crash",
+  "restart",
+  "partition",
+  "wait",
+];
 
 /** In some runs an operator is busy, so that these meet each other. A transfer that fails ends by `wait`. */
 const BY_OPERATOR: readonly Action[] = ["handover", "toggle", "change", "wait"];
@@ -58,7 +67,7 @@ const HANDICAPS: readonly Action[] = ["isolate", "stallWrites", "stallApplies"];
 /** Rates are in thousandths. */
 export interface Style {
   readonly weights: Readonly<Record<Action, number>>;
-  /** What an aim may choose. */
+  /** The actions that `aimAt` may choose. */
   readonly aims: readonly Action[];
   /** How often an action comes while messages or work still wait. */
   readonly interruptRate: number;
@@ -84,7 +93,7 @@ export interface Style {
   readonly chainRate: number;
   /** After so many actions without a working leader, the faults so far end. Little happens without one. */
   readonly longestOutage: number;
-  /** How often the faults end in a state in which they never have. */
+  /** How often the faults end early, in a state from which progress was rarely checked. */
   readonly endingRate: number;
   /** The most actions for which a fault lasts. */
   readonly faultLength: number;
@@ -128,11 +137,11 @@ export function drawStyle(
   };
   const weights = { ...USUAL_WEIGHTS };
   // In a quiet run a leader lasts, and logs grow.
-  const unrest = random.pick([0.15, 0.5, 1, 2]);
+  const disruption = random.pick([0.15, 0.5, 1, 2]);
   const isOperated = random.happens(400);
   const handicap = random.happens(600) ? random.pick(HANDICAPS) : null;
   for (const action of ACTIONS) {
-    if (UPSETTING.includes(action)) weights[action] *= unrest;
+    if (DISRUPTIVE.includes(action)) weights[action] *= disruption;
     const factor = random.pick(ALWAYS.includes(action) ? [0.5, 1, 1, 3] : [0, 0, 1, 1, 1, 4]);
     weights[action] *= isOperated && BY_OPERATOR.includes(action) ? 5 : factor;
     if (isAllowed[action] === false) weights[action] = 0;
@@ -140,7 +149,7 @@ export function drawStyle(
   return {
     weights,
     aims: ACTIONS.filter((action) =>
-      UPSETTING.includes(action) ? weights[action] > 0 : isAllowed[action] !== false,
+      DISRUPTIVE.includes(action) ? weights[action] > 0 : isAllowed[action] !== false,
     ),
     interruptRate: random.pick([50, 150, 300, 600]),
     aimRate: random.pick([0, 400, 400, 800]),

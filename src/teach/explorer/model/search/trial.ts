@@ -70,7 +70,7 @@ export class Trial {
     this.#forget(rule);
     this.mistakes = 0;
     this.falseMatches = 0;
-    this.#otherViolationsAtStart = this.#verdict.lookedPast;
+    this.#otherViolationsAtStart = this.#verdict.ignoredCount;
     for (const server of start.down) this.down.add(server);
   }
 
@@ -81,7 +81,7 @@ export class Trial {
 
   /** How often a property was violated that is not wanted. */
   get otherViolations(): number {
-    return this.#verdict.lookedPast - this.#otherViolationsAtStart;
+    return this.#verdict.ignoredCount - this.#otherViolationsAtStart;
   }
 
   /** The servers that believe they lead. */

@@ -1,7 +1,7 @@
 /**
  * A lint warning: the trace is well-formed, but its logger has probably misunderstood the format.
  */
-export interface Suspicion {
+export interface LintWarning {
   readonly rule:
     | "serverWithoutEvents"
     | "variableNeverLogged"
@@ -23,4 +23,4 @@ export interface Suspicion {
 }
 
 /** A warning without its line and its count. */
-export type FirstSuspicion = Omit<Suspicion, "line" | "count">;
+export type LintProblem = Omit<LintWarning, "line" | "count">;

@@ -2,7 +2,7 @@ import { withArticle } from "../support/counted.ts";
 import type { TraceEvent, TraceHeader, TraceVariable } from "./format.ts";
 import { SentMessages } from "./lint-messages.ts";
 import { stepWarnings } from "./lint-steps.ts";
-import type { FirstSuspicion, Suspicion } from "./suspicion.ts";
+import type { LintProblem, LintWarning } from "./lint-warning.ts";
 
 /** The variable that each action always changes. If the header lists it, the event must log it. */
 const ALWAYS_CHANGED: Readonly<Partial<Record<TraceEvent["action"], TraceVariable>>> = {
@@ -33,9 +33,9 @@ const WORTH_LISTING = ["currentTerm", "votedFor", "log", "role", "commitIndex"] 
 /**
  * Collects the lint warnings of a trace, event by event. Each kind is kept once, with its count.
  */
-export class Suspicions {
+export class WarningCollector {
   readonly #header: TraceHeader;
-  readonly #found = new Map<string, Suspicion>();
+  readonly #found = new Map<string, LintWarning>();
   readonly #messages: SentMessages;
   readonly #servers = new Set<string>();
   /** The variables logged outside of a Restart, which has to log them anyway. */
@@ -99,18 +99,18 @@ export class Suspicions {
   }
 
   /** All that was found, by line. */
-  found(): readonly Suspicion[] {
+  found(): readonly LintWarning[] {
     const all = [...this.#wholeTraceWarnings(), ...this.#found.values(), ...this.#messages.found()];
     return all.sort((a, b) => a.line - b.line);
   }
 
-  #add(line: number, what: FirstSuspicion): void {
+  #add(line: number, what: LintProblem): void {
     const key = `${what.rule} ${what.problem}`;
     const known = this.#found.get(key) ?? { ...what, line, count: 0 };
     this.#found.set(key, { ...known, count: known.count + 1 });
   }
 
-  #wholeTraceWarnings(): readonly Suspicion[] {
+  #wholeTraceWarnings(): readonly LintWarning[] {
     const { variables, server, servers } = this.#header;
     const unlisted = WORTH_LISTING.filter((variable) => !variables.includes(variable));
     const silent = server === undefined ? servers.filter((each) => !this.#servers.has(each)) : [];
@@ -135,7 +135,7 @@ export class Suspicions {
     ];
   }
 
-  #neverLogged(): readonly Suspicion[] {
+  #neverLogged(): readonly LintWarning[] {
     return this.#header.variables.flatMap((variable) => {
       const unlogged = this.#unlogged.get(variable);
       const hasLogged = this.#logged.has(variable);
@@ -164,7 +164,7 @@ interface Unlogged {
   readonly action: TraceEvent["action"];
 }
 
-function notLoggedBy(variable: TraceVariable, action: string): FirstSuspicion {
+function notLoggedBy(variable: TraceVariable, action: string): LintProblem {
   return {
     rule: "incompleteStep",
     problem: `${withArticle(action)} does not log ${variable}, which it always changes`,
@@ -172,7 +172,7 @@ function notLoggedBy(variable: TraceVariable, action: string): FirstSuspicion {
   };
 }
 
-function neverLogged(variable: TraceVariable, detail: string): FirstSuspicion {
+function neverLogged(variable: TraceVariable, detail: string): LintProblem {
   return {
     rule: "variableNeverLogged",
     problem: `${variable} is among the header's variables and no event logs it, ${detail}`,

@@ -1,7 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { DEFAULT_SIZES } from "../../../src/cli/fuzz/options.ts";
 import { propose, type Rules, raftRules } from "../../../src/core/index.ts";
-import { checkCalm } from "../../../src/fuzz/sim/calm.ts";
 import { defaultParameters } from "../../../src/fuzz/sim/campaign.ts";
 import {
   faultFreeParameters,
@@ -9,10 +8,11 @@ import {
 } from "../../../src/fuzz/sim/parameters.ts";
 import { runExecution } from "../../../src/fuzz/sim/run.ts";
 import { SeededRun } from "../../../src/fuzz/sim/seeded-run.ts";
+import { checkSteadyState } from "../../../src/fuzz/sim/steady-state.ts";
 import { World } from "../../../src/fuzz/sim/world.ts";
 
-/** The property that falls with these rules; null for none. */
-function fallen(
+/** The property that is violated with these rules; null for none. */
+function violatedWith(
   rules: Partial<Rules>,
   parameters: Partial<SimulationParameters> = {},
 ): string | null {
@@ -21,8 +21,8 @@ function fallen(
   return violation?.property ?? null;
 }
 
-/** The same for rules that hold until the cluster is calm, and no longer. */
-function fallenOnceCalm(
+/** The same, but the rules change only when the steady state begins. */
+function violatedInSteadyState(
   rules: Partial<Rules>,
   change: (world: World) => void = () => {},
 ): string | null {
@@ -33,54 +33,54 @@ function fallenOnceCalm(
   while (!run.areClientsServed()) run.step();
   Object.assign(mixed, rules);
   change(run.world);
-  checkCalm(run, faultFreeParameters);
+  checkSteadyState(run, faultFreeParameters);
   return run.world.violation?.property ?? null;
 }
 
-describe("where nothing goes wrong", () => {
-  it("nothing is held against the servers", () => {
-    expect(fallen({})).toBe(null);
-    expect(fallenOnceCalm({})).toBe(null);
+describe("in the steady state", () => {
+  it("correct servers pass", () => {
+    expect(violatedWith({})).toBe(null);
+    expect(violatedInSteadyState({})).toBe(null);
   });
 
-  // In both runs a disk holds back what was begun before: a message in one, an entry in the other.
-  it.each([6030, 900_103])("nor is what waited for a disk, seed %i", (seed) => {
+  // In both runs, a disk delays earlier work: a message in one, an entry in the other.
+  it.each([6030, 900_103])("work that waited for a disk is not counted, seed %i", (seed) => {
     const parameters = defaultParameters({ sizes: DEFAULT_SIZES, forgotten: null })(seed);
     expect(runExecution({ parameters, seed }).violation).toBeNull();
   });
 
   it("entries are not sent again and again", () => {
-    // All that a follower has not acknowledged, each time: the spec leaves the choice.
-    expect(fallen({ nextIndexChoices: (match) => match + 1 })).toBe("MessagesAreBounded");
+    // The leader resends all unacknowledged entries each time. The spec allows that.
+    expect(violatedWith({ nextIndexChoices: (match) => match + 1 })).toBe("MessagesAreBounded");
   });
 
   it("leaders append nothing that nobody asked for", () => {
     const appendsMore = (world: World): void => {
       const { heartbeat } = world;
-      world.heartbeat = (place, held) => {
-        const server = world.hosts[place]?.server;
+      world.heartbeat = (serverIndex, held) => {
+        const server = world.hosts[serverIndex]?.server;
         if (server != null) propose(server, ["{}"]);
-        return heartbeat.call(world, place, held);
+        return heartbeat.call(world, serverIndex, held);
       };
     };
-    expect(fallenOnceCalm({}, appendsMore)).toBe("EntriesAreBounded");
+    expect(violatedInSteadyState({}, appendsMore)).toBe("EntriesAreBounded");
   });
 
-  it("clients are answered, and followers do not miss their leader", () => {
+  it("clients are answered, and followers do not time out", () => {
     // What a leader sends is dropped: all of it, or heartbeats alone.
-    expect(fallenOnceCalm({ mayBeOverwritten: () => false })).toBe("AnswersInTime");
+    expect(violatedInSteadyState({ mayBeOverwritten: () => false })).toBe("AnswersInTime");
     const mayBeOverwritten: Rules["mayBeOverwritten"] = (_, message) =>
       "entries" in message && message.entries.length > 0;
-    expect(fallenOnceCalm({ mayBeOverwritten })).toBe("LeadersStay");
+    expect(violatedInSteadyState({ mayBeOverwritten })).toBe("LeadersStay");
   });
 
   it("leaders answer reads, also once their log is compacted", () => {
     const hasCommittedInTerm: Rules["hasCommittedInTerm"] = (server) =>
       server.snapshotIndex < server.commitIndex && raftRules.hasCommittedInTerm(server);
-    expect(fallen({ hasCommittedInTerm }, { compactEvery: 1 })).toBe("ReadsAreServed");
+    expect(violatedWith({ hasCommittedInTerm }, { compactEvery: 1 })).toBe("ReadsAreServed");
   });
 
-  it("who is named as the leader leads", () => {
+  it("a redirect names the real leader", () => {
     const world = new World({ parameters: faultFreeParameters });
     world.timeout(0, false);
     for (const message of world.takeSent()) world.deliver(message, false);
