@@ -179,11 +179,6 @@ export class SeededRun {
     return this.#timers.heartbeatEvery;
   }
 
-  /** The longest round trip without faults. */
-  get roundTrip(): number {
-    return roundTripOf(this.#parameters);
-  }
-
   /**
    * The longest time for a leader's operation without faults, including a slow disk or state
    * machine.
