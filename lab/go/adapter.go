@@ -2,21 +2,50 @@
 package main
 
 import (
+	"bufio"
 	"encoding/json"
 	"fmt"
 	"os"
+	"runtime"
 	"runtime/debug"
 	"slices"
+	"strings"
 )
 
 type request struct {
-	Do, Server, Command string
-	Servers             []string
-	Disk                *Disk
-	Message             json.RawMessage
+	Do, Server, Command, ID string
+	Servers                 []string
+	Disk                    *string
+	Message                 json.RawMessage
 }
 
-var servers = map[string]*Raft{}
+type reportedState struct {
+	Role, VotedFor                        string
+	CurrentTerm, CommitIndex, LastApplied int
+	SnapshotIndex, SnapshotTerm           int
+	Log                                   any
+	VotesGranted                          map[string]bool `json:",omitempty"`
+	NextIndex, MatchIndex                 map[string]int  `json:",omitempty"`
+}
+
+type reportedCall struct {
+	effects
+	State           reportedState
+	Machine         string
+	Disk            *string
+	Service, Offers map[string]any `json:",omitempty"`
+}
+
+// runningServer is one life of one server. It remembers what it has reported, and then reports
+// only the changes.
+type runningServer struct {
+	raft          *Raft
+	snapshotIndex int
+	log           []Entry
+	disk          string
+}
+
+var servers = map[string]*runningServer{}
 
 func encode(value any) []byte {
 	text, err := json.Marshal(value)
@@ -33,6 +62,15 @@ func decode[Value any](text []byte) (value Value) {
 	return value
 }
 
+func startServer(r request) *runningServer {
+	raft := &Raft{Node: Node{
+		ID: r.Server, Peers: slices.DeleteFunc(r.Servers, func(each string) bool { return each == r.Server }),
+		Role: "Follower", VotesGranted: map[string]bool{}, NextIndex: map[string]int{}, MatchIndex: map[string]int{},
+	}}
+	raft.Node.serviceHost = &serviceHost{raft: raft}
+	return &runningServer{raft: raft, snapshotIndex: -1}
+}
+
 func receive(raft *Raft, message []byte) {
 	switch envelope := decode[struct{ Type, From string }](message); envelope.Type {
 	case "RequestVoteRequest":
@@ -45,7 +83,77 @@ func receive(raft *Raft, message []byte) {
 		raft.OnAppendEntriesResponse(envelope.From, decode[AppendEntriesResponse](message))
 	case "InstallSnapshotRequest":
 		raft.OnInstallSnapshot(envelope.From, decode[InstallSnapshotRequest](message))
+	case "ConfirmLeadershipRequest":
+		raft.OnConfirmLeadership(envelope.From, decode[ConfirmLeadershipRequest](message))
+	case "ConfirmLeadershipResponse":
+		raft.OnConfirmLeadershipResponse(envelope.From, decode[ConfirmLeadershipResponse](message))
 	}
+}
+
+func (s *runningServer) call(r request) {
+	switch raft := s.raft; r.Do {
+	case "start":
+		if r.Disk != nil {
+			raft.OnRestart(decode[Disk]([]byte(*r.Disk)))
+		}
+	case "timeout":
+		raft.OnElectionTimeout()
+	case "heartbeat":
+		raft.OnHeartbeatTimeout()
+	case "propose":
+		if clientRequest, isRequest := parseClientRequest(r.Command); isRequest {
+			raft.Node.serviceHost.current().OnRequest(clientRequest)
+		} else {
+			raft.OnClientCommand(r.Command)
+		}
+	case "read":
+		raft.OnClientRead(r.ID)
+	case "snapshot":
+		raft.OnSnapshotDue()
+	case "receive":
+		receive(raft, r.Message)
+	}
+}
+
+// changedLog gives the first index that has changed, and the entries from there on.
+func (s *runningServer) changedLog() any {
+	n, kept := &s.raft.Node, len(s.log)
+	isExtended := n.SnapshotIndex == s.snapshotIndex && len(n.Log) >= kept && slices.Equal(n.Log[:kept], s.log)
+	s.snapshotIndex, s.log = n.SnapshotIndex, append(s.log[:0], n.Log...)
+	if isExtended {
+		return []any{n.SnapshotIndex + kept + 1, append([]Entry{}, n.Log[kept:]...)}
+	}
+	return n.Log
+}
+
+func (s *runningServer) report() reportedCall {
+	n := &s.raft.Node
+	call := reportedCall{effects: n.effects, State: reportedState{
+		Role: n.Role, VotedFor: n.VotedFor, CurrentTerm: n.CurrentTerm, CommitIndex: n.CommitIndex,
+		LastApplied: n.LastApplied, SnapshotIndex: n.SnapshotIndex, SnapshotTerm: n.SnapshotTerm, Log: s.changedLog(),
+	}}
+	if n.Role == "Candidate" {
+		call.State.VotesGranted = n.VotesGranted
+	}
+	if n.Role == "Leader" {
+		call.State.NextIndex, call.State.MatchIndex = n.NextIndex, n.MatchIndex
+	}
+	if disk := n.effects.Disk; disk != nil && string(disk) != s.disk {
+		s.disk = string(disk)
+		call.Disk = &s.disk
+	}
+	for _, read := range call.Answered {
+		if read["refused"] == nil {
+			read["index"] = n.LastApplied
+		}
+	}
+	commands, _, hasService := strings.Cut(n.Machine, "\n")
+	call.Machine = commands
+	if host := n.serviceHost; hasService || host.service != nil {
+		call.Service = map[string]any{"data": host.current().Store.Data, "replies": host.replies}
+		host.replies = nil
+	}
+	return call
 }
 
 func handle(r request) (answer any) {
@@ -56,49 +164,29 @@ func handle(r request) (answer any) {
 		}
 	}()
 	if r.Do == "start" {
-		servers[r.Server] = &Raft{Node: Node{
-			ID: r.Server, Peers: slices.DeleteFunc(r.Servers, func(each string) bool { return each == r.Server }),
-			Role: "Follower", VotesGranted: map[string]bool{}, NextIndex: map[string]int{}, MatchIndex: map[string]int{},
-		}}
+		servers[r.Server] = startServer(r)
 	}
-	raft := servers[r.Server]
-	raft.effects = effects{}
-	switch r.Do {
-	case "start":
-		if r.Disk != nil {
-			raft.OnRestart(*r.Disk)
-		}
-	case "timeout":
-		raft.OnElectionTimeout()
-	case "heartbeat":
-		raft.OnHeartbeatTimeout()
-	case "propose":
-		raft.OnClientCommand(r.Command)
-	case "snapshot":
-		raft.OnSnapshotDue()
-	case "receive":
-		receive(raft, r.Message)
+	server := servers[r.Server]
+	server.raft.Node.effects = effects{}
+	server.call(r)
+	call := server.report()
+	if r.Do == "start" {
+		call.Offers = map[string]any{"snapshots": true}
 	}
-	state := raft.Node
-	if state.Role != "Candidate" {
-		state.VotesGranted = nil
-	}
-	if state.Role != "Leader" {
-		state.NextIndex, state.MatchIndex = nil, nil
-	}
-	return struct {
-		effects
-		State   Node
-		Machine string
-		Offers  map[string]bool
-	}{raft.effects, state, raft.Machine, map[string]bool{"snapshots": true}}
+	return call
 }
 
 func main() {
+	// One handler runs at a time, so more threads would only cost time.
+	runtime.GOMAXPROCS(1)
 	// Standard output carries the answers, so fmt.Println goes to standard error.
-	requests, answers := json.NewDecoder(os.Stdin), os.Stdout
+	requests, answers := bufio.NewReaderSize(os.Stdin, 1<<16), bufio.NewWriterSize(os.Stdout, 1<<16)
 	os.Stdout = os.Stderr
-	for r := (request{}); requests.Decode(&r) == nil; r = (request{}) {
-		answers.Write(append(encode(handle(r)), '\n'))
+	for line, err := requests.ReadBytes('\n'); err == nil; line, err = requests.ReadBytes('\n') {
+		answers.Write(append(encode(handle(decode[request](line))), '\n'))
+		// Requests that arrive together are answered in one write, which is faster.
+		if requests.Buffered() == 0 {
+			answers.Flush()
+		}
 	}
 }

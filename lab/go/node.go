@@ -48,31 +48,44 @@ type InstallSnapshotRequest struct {
 	Data              string
 }
 
+// ConfirmLeadershipRequest is for reads: a leader asks a peer whether it is still in the leader's term.
+type ConfirmLeadershipRequest struct {
+	Term  int
+	Round int // any number that you like
+}
+
+type ConfirmLeadershipResponse struct {
+	Term  int
+	Round int // says which request this answers
+}
+
 type Node struct {
-	ID            string   `json:"-"`
-	Peers         []string `json:"-"`
-	Role          string   // "Follower", "Candidate" or "Leader"
+	ID            string
+	Peers         []string
+	Role          string // "Follower", "Candidate" or "Leader"
 	CurrentTerm   int
 	VotedFor      string  // "" for nobody
 	Log           []Entry // the entries after the snapshot; the first entry of all has index 1
 	CommitIndex   int
 	LastApplied   int
-	VotesGranted  map[string]bool `json:",omitempty"` // of a candidate
-	NextIndex     map[string]int  `json:",omitempty"` // of a leader, by peer
-	MatchIndex    map[string]int  `json:",omitempty"`
+	VotesGranted  map[string]bool // of a candidate
+	NextIndex     map[string]int  // of a leader, by peer
+	MatchIndex    map[string]int
 	SnapshotIndex int
 	SnapshotTerm  int
-	SnapshotData  string `json:"-"`
-	Machine       string `json:"-"` // the state machine: all applied commands in one string
+	SnapshotData  string
+	Machine       string // the state machine as a string; set it only to load a snapshot
 	effects       effects
+	serviceHost   *serviceHost
 }
 
 // effects is what one call did, for the adapter.
 type effects struct {
-	Sent       []map[string]any
+	Sent       []json.RawMessage `json:",omitempty"`
 	Applied    []Entry
+	Answered   []map[string]any `json:",omitempty"`
 	TimerReset bool
-	Disk       json.RawMessage
+	Disk       []byte `json:"-"`
 }
 
 func (n *Node) LastIndex() int { return n.SnapshotIndex + len(n.Log) }
@@ -96,9 +109,8 @@ func (n *Node) TruncateFrom(index int) { n.Log = n.Log[:n.place(index, n.LastInd
 
 // Send lets a message leave after the handler. It may be lost, repeated or delayed.
 func (n *Node) Send(to string, message any) {
-	fields := decode[map[string]any](encode(message))
-	fields["type"], fields["from"], fields["to"] = reflect.Indirect(reflect.ValueOf(message)).Type().Name(), n.ID, to
-	n.effects.Sent = append(n.effects.Sent, fields)
+	kind, fields := reflect.Indirect(reflect.ValueOf(message)).Type().Name(), encode(message)[1:]
+	n.effects.Sent = append(n.effects.Sent, fmt.Appendf(nil, `{"type":%q,"from":%q,"to":%q,%s`, kind, n.ID, to, fields))
 }
 
 func (n *Node) ResetElectionTimer() { n.effects.TimerReset = true }
@@ -106,11 +118,26 @@ func (n *Node) ResetElectionTimer() { n.effects.TimerReset = true }
 // Apply gives an entry to the state machine. You raise LastApplied.
 func (n *Node) Apply(entry Entry) {
 	n.effects.Applied = append(n.effects.Applied, entry)
-	n.Machine += entry.Command
+	n.serviceHost.apply(entry.Command)
 }
 
 // Save replaces what the disk holds. It is stored as JSON.
 func (n *Node) Save(disk Disk) { n.effects.Disk = encode(disk) }
+
+// ServeRead answers a read, from the state machine as it is at the end of this handler.
+func (n *Node) ServeRead(id string) {
+	n.effects.Answered = append(n.effects.Answered, map[string]any{"id": id})
+}
+
+// RefuseRead tells the client to ask another server.
+func (n *Node) RefuseRead(id string) {
+	n.effects.Answered = append(n.effects.Answered, map[string]any{"id": id, "refused": true})
+}
+
+// These let a Raft without reads compile.
+func (n *Node) OnClientRead(string)                                           {}
+func (n *Node) OnConfirmLeadership(string, ConfirmLeadershipRequest)          {}
+func (n *Node) OnConfirmLeadershipResponse(string, ConfirmLeadershipResponse) {}
 
 func (n *Node) place(index, last int) int {
 	if index <= n.SnapshotIndex || index > last {

@@ -53,3 +53,16 @@ func (r *Raft) OnSnapshotDue() {
 // §7; Figure 13. The snapshot comes in one piece. Answer with an AppendEntriesResponse.
 func (r *Raft) OnInstallSnapshot(sender string, request InstallSnapshotRequest) {
 }
+
+// §8. Any server may get this call, also twice with one id. Call ServeRead or RefuseRead, now or
+// in a later handler.
+func (r *Raft) OnClientRead(id string) {
+}
+
+// §8. The paper confirms a leader with heartbeats. Here that has messages of its own.
+func (r *Raft) OnConfirmLeadership(sender string, request ConfirmLeadershipRequest) {
+}
+
+// §8. The response may be older than the reads that wait.
+func (r *Raft) OnConfirmLeadershipResponse(sender string, response ConfirmLeadershipResponse) {
+}

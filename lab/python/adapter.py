@@ -2,7 +2,6 @@
 
 import json
 import sys
-import traceback
 
 # Standard output carries the answers, so print() goes to standard error.
 answers, sys.stdout = sys.stdout, sys.stderr
@@ -10,6 +9,8 @@ sys.dont_write_bytecode = True
 
 import node
 from raft import Raft
+from service import Service
+from store import ServiceHost, parse_request
 
 HANDLERS = {
     "timeout": "on_election_timeout",
@@ -20,45 +21,102 @@ HANDLERS = {
     "AppendEntriesRequest": "on_append_entries",
     "AppendEntriesResponse": "on_append_entries_response",
     "InstallSnapshotRequest": "on_install_snapshot",
+    "ConfirmLeadershipRequest": "on_confirm_leadership",
+    "ConfirmLeadershipResponse": "on_confirm_leadership_response",
 }
-STATE = "role current_term voted_for log commit_index last_applied snapshot_index snapshot_term".split()
-decode = json.JSONDecoder(object_hook=lambda it: node.Entry(**it) if it.keys() == {"term", "command"} else it).decode
-encode = json.JSONEncoder(default=vars, separators=(",", ":")).encode
-servers = {}
+decode = json.JSONDecoder(object_hook=lambda it: node.Entry(**it) if len(it) == 2 and it.keys() == {"term", "command"} else it).raw_decode
 
 
-def handle(request):
-    name, action = request["server"], request["do"]
-    if action == "start":
-        servers[name] = Raft(name, request["servers"])
-    raft = servers[name]
-    raft.effects = {"sent": [], "applied": [], "timerReset": False, "disk": None}
-    if action == "start":
-        raft.effects["offers"] = {"snapshots": True}
-        if request["disk"] is not None:
-            raft.on_restart(decode(request["disk"]))
-    elif action == "propose":
-        raft.on_client_command(request["command"])
-    elif action == "receive":
-        fields = request["message"]
-        kind, sender, _ = fields.pop("type"), fields.pop("from"), fields.pop("to")
-        getattr(raft, HANDLERS[kind])(sender, getattr(node, kind)(**fields))
-    else:
-        getattr(raft, HANDLERS[action])()
-    state = {field: getattr(raft, field) for field in STATE}
-    if raft.role == "Candidate":
-        state["votes_granted"] = sorted(raft.votes_granted)
-    if raft.role == "Leader":
-        state.update(next_index=raft.next_index, match_index=raft.match_index)
-    return {"state": state, "machine": raft.machine, **raft.effects}
+class Server:
+    """One life of one server. It remembers what it has reported, and then reports only the changes."""
+
+    def __init__(self, name, servers):
+        self.raft = Raft(name, servers)
+        self.raft.service_host = ServiceHost(self.raft, Service)
+        self.snapshot_index, self.log, self.disk = None, [], None
+
+    def call(self, request):
+        raft, action = self.raft, request["do"]
+        if action == "receive":
+            fields = request["message"]
+            kind, sender, _ = fields.pop("type"), fields.pop("from"), fields.pop("to")
+            getattr(raft, HANDLERS[kind])(sender, getattr(node, kind)(**fields))
+        elif action == "start":
+            raft.effects["offers"] = {"snapshots": True}
+            if request["disk"] is not None:
+                raft.on_restart(decode(request["disk"])[0])
+        elif action == "propose":
+            client_request = parse_request(request["command"])
+            if client_request is None:
+                raft.on_client_command(request["command"])
+            else:
+                raft.service_host.current().on_request(client_request)
+        elif action == "read":
+            raft.on_client_read(request["id"])
+        else:
+            getattr(raft, HANDLERS[action])()
+
+    def changed_log(self):
+        """The first index that has changed, and the entries from there on."""
+        raft, old = self.raft, self.log
+        self.log = log = [(entry.term, entry.command) for entry in raft.log]
+        is_extended = raft.snapshot_index == self.snapshot_index and log[: len(old)] == old
+        self.snapshot_index = raft.snapshot_index
+        return [raft.snapshot_index + len(old) + 1, raft.log[len(old) :]] if is_extended else raft.log
+
+    def answer(self, request):
+        raft, host = self.raft, self.raft.service_host
+        answer = raft.effects = {"sent": [], "applied": [], "timerReset": False, "disk": None}
+        self.call(request)
+        state = answer["state"] = {
+            "role": raft.role,
+            "current_term": raft.current_term,
+            "voted_for": raft.voted_for,
+            "log": self.changed_log(),
+            "commit_index": raft.commit_index,
+            "last_applied": raft.last_applied,
+            "snapshot_index": raft.snapshot_index,
+            "snapshot_term": raft.snapshot_term,
+        }
+        if raft.role == "Candidate":
+            state["votes_granted"] = sorted(raft.votes_granted)
+        elif raft.role == "Leader":
+            state["next_index"], state["match_index"] = raft.next_index, raft.match_index
+        if answer["disk"] == self.disk:
+            answer["disk"] = None
+        self.disk = answer["disk"] or self.disk
+        for read in answer.get("answered", ()):
+            if "refused" not in read:
+                read["index"] = raft.last_applied
+        answer["machine"], _, snapshot = raft.machine.partition("\n")
+        if snapshot or host.service:
+            answer["service"] = {"data": host.current().data, "replies": host.replies}
+            host.replies = []
+        return answer
 
 
-for line in sys.stdin:
+def handle(line, servers):
     try:
-        answer = encode(handle(decode(line)))
+        request = decode(line.decode())[0]
+        if request["do"] == "start":
+            servers[request["server"]] = Server(request["server"], request["servers"])
+        return node.encode(servers[request["server"]].answer(request))
     except Exception as error:
+        import traceback
+
         traceback.print_exc(limit=-4)
-        answer = encode({"error": repr(error)})
-    sys.stderr.flush()
-    answers.write(answer + "\n")
-    answers.flush()
+        return node.encode({"error": repr(error)})
+
+
+def main():
+    servers, rest = {}, b""
+    # Requests that arrive together are answered in one write, which is faster.
+    for chunk in iter(sys.stdin.buffer.read1, b""):
+        *lines, rest = (rest + chunk).split(b"\n")
+        text = "".join([handle(line, servers) + "\n" for line in lines])
+        sys.stderr.flush()
+        answers.write(text)
+        answers.flush()
+
+
+main()

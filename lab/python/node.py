@@ -4,6 +4,8 @@ import json
 from dataclasses import dataclass
 from typing import List, Optional
 
+encode = json.JSONEncoder(default=vars, separators=(",", ":"), check_circular=False).encode
+
 
 @dataclass
 class Entry:
@@ -50,6 +52,20 @@ class InstallSnapshotRequest:
     data: str
 
 
+@dataclass
+class ConfirmLeadershipRequest:
+    """For reads: a leader asks a peer whether it is still in the leader's term."""
+
+    term: int
+    round: int  # any number that you like
+
+
+@dataclass
+class ConfirmLeadershipResponse:
+    term: int
+    round: int  # says which request this answers
+
+
 class Node:
     def __init__(self, name, servers):
         self.id = name
@@ -66,8 +82,9 @@ class Node:
         self.snapshot_index = 0
         self.snapshot_term = 0
         self.snapshot_data = ""
-        self.machine = ""  # the state machine: all applied commands in one string
+        self.machine = ""  # the state machine as a string; set it only to load a snapshot
         self.effects = {"sent": [], "applied": []}  # for the adapter
+        self.service_host = None  # for the adapter
 
     def last_index(self):
         return self.snapshot_index + len(self.log)
@@ -96,11 +113,22 @@ class Node:
     def apply(self, entry):
         """Gives an entry to the state machine. You raise last_applied."""
         self.effects["applied"].append(entry)
-        self.machine += entry.command or ""
+        self.service_host.apply(entry.command or "")
 
     def save(self, disk):
         """Replaces what the disk holds with a dict. Its values may be JSON values and entries."""
-        self.effects["disk"] = json.dumps(disk, default=vars)
+        self.effects["disk"] = encode(disk)
+
+    def serve_read(self, read_id):
+        """Answers a read, from the state machine as it is at the end of this handler."""
+        self.effects.setdefault("answered", []).append({"id": read_id})
+
+    def refuse_read(self, read_id):
+        """Tells the client to ask another server."""
+        self.effects.setdefault("answered", []).append({"id": read_id, "refused": True})
+
+    def on_client_read(self, read_id):
+        """Lets a Raft without reads run."""
 
     def _place(self, index, last):
         if not self.snapshot_index < index <= last:

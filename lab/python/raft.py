@@ -6,6 +6,8 @@ every message. What you print appears beside the moves of a failure.
 from node import (
     AppendEntriesRequest,
     AppendEntriesResponse,
+    ConfirmLeadershipRequest,
+    ConfirmLeadershipResponse,
     Entry,
     InstallSnapshotRequest,
     Node,
@@ -45,3 +47,13 @@ class Raft(Node):
 
     def on_install_snapshot(self, sender: str, request: InstallSnapshotRequest):
         """§7; Figure 13. The snapshot comes in one piece. Answer with an AppendEntriesResponse."""
+
+    def on_client_read(self, read_id: str):
+        """§8. Any server may get this call, also twice with one id. Call serve_read or
+        refuse_read, now or in a later handler."""
+
+    def on_confirm_leadership(self, sender: str, request: ConfirmLeadershipRequest):
+        """§8. The paper confirms a leader with heartbeats. Here that has messages of its own."""
+
+    def on_confirm_leadership_response(self, sender: str, response: ConfirmLeadershipResponse):
+        """§8. The response may be older than the reads that wait."""

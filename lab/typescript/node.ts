@@ -46,17 +46,35 @@ export interface InstallSnapshotRequest {
   data: string;
 }
 
+/** For reads: a leader asks a peer whether it is still in the leader's term. */
+export interface ConfirmLeadershipRequest {
+  type: "ConfirmLeadershipRequest";
+  term: number;
+  /** Any number that you like. */
+  round: number;
+}
+
+export interface ConfirmLeadershipResponse {
+  type: "ConfirmLeadershipResponse";
+  term: number;
+  /** Says which request this answers. */
+  round: number;
+}
+
 export type Message =
   | RequestVoteRequest
   | RequestVoteResponse
   | AppendEntriesRequest
   | AppendEntriesResponse
-  | InstallSnapshotRequest;
+  | InstallSnapshotRequest
+  | ConfirmLeadershipRequest
+  | ConfirmLeadershipResponse;
 
 /** What one call did, for the adapter. */
 export class Effects {
   sent: object[] = [];
   applied: Entry[] = [];
+  answered: { id: string; refused?: true }[] = [];
   timerReset = false;
   disk: string | null = null;
 }
@@ -79,9 +97,11 @@ export class Node<Disk> {
   snapshotIndex = 0;
   snapshotTerm = 0;
   snapshotData = "";
-  /** The state machine: all applied commands in one string. */
+  /** The state machine as a string. Set it only to load a snapshot. */
   machine = "";
+  /** For the adapter. */
   effects = new Effects();
+  serviceHost!: { apply(command: string): void };
 
   constructor(id: string, servers: string[]) {
     this.id = id;
@@ -122,13 +142,28 @@ export class Node<Disk> {
   /** Gives an entry to the state machine. You raise lastApplied. */
   apply(entry: Entry): void {
     this.effects.applied.push(entry);
-    this.machine += entry.command ?? "";
+    this.serviceHost.apply(entry.command ?? "");
   }
 
   /** Replaces what the disk holds. It is stored as JSON. */
   save(disk: Disk): void {
     this.effects.disk = JSON.stringify(disk);
   }
+
+  /** Answers a read, from the state machine as it is at the end of this handler. */
+  serveRead(id: string): void {
+    this.effects.answered.push({ id });
+  }
+
+  /** Tells the client to ask another server. */
+  refuseRead(id: string): void {
+    this.effects.answered.push({ id, refused: true });
+  }
+
+  // These let a Raft without reads compile.
+  onClientRead(_id: string): void {}
+  onConfirmLeadership(_sender: string, _request: ConfirmLeadershipRequest): void {}
+  onConfirmLeadershipResponse(_sender: string, _response: ConfirmLeadershipResponse): void {}
 
   #place(index: number, last: number): number {
     if (index > this.snapshotIndex && index <= last) return index - this.snapshotIndex - 1;

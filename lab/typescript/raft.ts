@@ -7,6 +7,8 @@
 import {
   type AppendEntriesRequest,
   type AppendEntriesResponse,
+  type ConfirmLeadershipRequest,
+  type ConfirmLeadershipResponse,
   type InstallSnapshotRequest,
   Node,
   type RequestVoteRequest,
@@ -51,4 +53,16 @@ export class Raft extends Node<Disk> {
 
   /** §7; Figure 13. The snapshot comes in one piece. Answer with an AppendEntriesResponse. */
   onInstallSnapshot(sender: string, request: InstallSnapshotRequest): void {}
+
+  /**
+   * §8. Any server may get this call, also twice with one id. Call serveRead or refuseRead, now or
+   * in a later handler.
+   */
+  onClientRead(id: string): void {}
+
+  /** §8. The paper confirms a leader with heartbeats. Here that has messages of its own. */
+  onConfirmLeadership(sender: string, request: ConfirmLeadershipRequest): void {}
+
+  /** §8. The response may be older than the reads that wait. */
+  onConfirmLeadershipResponse(sender: string, response: ConfirmLeadershipResponse): void {}
 }

@@ -50,7 +50,7 @@ export const COMMANDS: readonly ListedCommand[] = [
   {
     name: "lab",
     summary: "Write Raft yourself: a skeleton, and tests in stages.",
-    load: async () => (await import("./lab.ts")).labCommand,
+    load: async () => (await import("./lab/lab.ts")).labCommand,
   },
   {
     name: "serve",

@@ -12,7 +12,7 @@ import { ROOT } from "./prepare.mjs";
 const COMMANDS = {
   check: "check/check.ts",
   fuzz: "fuzz/fuzz.ts",
-  lab: "lab.ts",
+  lab: "lab/lab.ts",
   "trace-logger": "trace-logger.ts",
   adapter: "adapter.ts",
 };

@@ -3,6 +3,7 @@
 import type { TraceEvent, TraceMessage } from "../../src/trace/format.ts";
 import { MESSAGE } from "../../src/trace/protocol/index.ts";
 import { INITIAL_VALUES } from "../explaining/calls/as-events.ts";
+import { messageData } from "../explaining/calls/call-json.ts";
 import type { Explanation } from "../explaining/explain.ts";
 import type { Call, LoggedEntry } from "../handlers/call.ts";
 import type { ServerState } from "../judging/plain-values.ts";
@@ -21,13 +22,30 @@ export interface ServerChange {
   readonly where: string;
 }
 
+interface RecordedCall extends ServerChange {
+  readonly event: TraceEvent;
+  readonly text: string;
+  /** Only from the fuzzer: the move's result, what the program printed, and whether it crashed. */
+  readonly result?: string;
+  readonly output?: string;
+  readonly isDown?: boolean;
+}
+
 export interface Recording {
   readonly name: string;
   readonly servers: readonly string[];
   readonly initial: readonly ServerChange[];
-  readonly calls: readonly (ServerChange & { event: TraceEvent; text: string })[];
+  readonly calls: readonly RecordedCall[];
   /** Why the last call fails; null if none does. */
   readonly explanation: Explanation | null;
+  /** From the fuzzer, in place of `explanation`: what is wrong after the last call. */
+  readonly failure?: { readonly title: string; readonly lines: readonly string[] };
+}
+
+/** One call as it was logged, with the messages that can be drawn. They need ids of their own. */
+export function shownCall(call: Call): ServerChange & { readonly sent: readonly TraceMessage[] } {
+  const messages = [...call.sent.map(messageData), ...(call.otherSent ?? [])] as TraceMessage[];
+  return { ...asLogged(call), sent: messages.filter(({ type }) => type in MESSAGE).map(completed) };
 }
 
 /** The calls that the judge kept. */
@@ -117,7 +135,7 @@ function shown({ term = 0, command: named, fields }: LoggedEntry): ShownEntry {
 /** Fills in "?" for the fields that a message's label needs and the program left out. */
 function completed(message: TraceMessage): TraceMessage {
   const names =
-    "matchIndex prevLogIndex lastLogIndex lastLogTerm prevLogTerm leaderCommit lastIncludedTerm";
+    "matchIndex prevLogIndex lastLogIndex lastLogTerm prevLogTerm leaderCommit lastIncludedTerm round";
   const unknown = Object.fromEntries(names.split(" ").map((name) => [name, "?"]));
   return Object.assign(unknown, { entries: [] }, message);
 }

@@ -51,7 +51,7 @@ export function saveStory(
   replayOf: (scheduleFile: string | null) => string,
   io: CommandIo,
 ) {
-  const { schedule, trace, pictures: _, ...fields } = story;
+  const { schedule, trace, pictures: _pictures, drawing: _drawing, ...fields } = story;
   const stem = writeFailureFiles(
     folder,
     name,

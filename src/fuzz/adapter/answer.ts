@@ -42,6 +42,7 @@ const ANSWER_FIELDS = [
   "pendingApplies",
   "coverage",
   "machine",
+  "service",
   "timerReset",
   "error",
   "offers",

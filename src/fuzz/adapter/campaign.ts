@@ -27,6 +27,8 @@ export interface Campaign extends Partial<Omit<SearchOptions<RunSummary>, "clust
   readonly seed: number;
   readonly runs: number;
   parametersOf(seed: number): SimulationParameters;
+  /** False gives a failure as it was found. */
+  readonly shrinks?: boolean;
 }
 
 /** What the runs covered, and the first failure. */
@@ -76,7 +78,7 @@ export async function runAdapterCampaign(
   subject: Subject,
   campaign: Campaign,
 ): Promise<FuzzReport> {
-  const { seed, parametersOf, corpus = new Corpus() } = campaign;
+  const { seed, parametersOf, corpus = new Corpus(), shrinks = true } = campaign;
   const totals = noTotals();
   const notes = new Map<string, string>();
   const found: Story[] = [];
@@ -108,7 +110,7 @@ export async function runAdapterCampaign(
     features: corpus.features,
     notes: [...notes.values()],
     reach: reach.result(),
-    failures: unshrunk === undefined ? [] : [await shrinkStory(subject, unshrunk, parametersOf)],
+    failures: unshrunk && shrinks ? [await shrinkStory(subject, unshrunk, parametersOf)] : found,
   };
 }
 

@@ -1,7 +1,6 @@
 import type { Call } from "../../../trace-check/index.ts";
 import { serverNames } from "../sim/cluster.ts";
 import { SentMessages } from "../sim/network.ts";
-import type { Violation } from "../sim/oracles/violation.ts";
 import type { SimulationParameters } from "../sim/parameters.ts";
 import {
   type Fields,
@@ -13,6 +12,7 @@ import {
   type Summary,
   withId,
 } from "./answer.ts";
+import type { AdvisedViolation, ExtraJudge } from "./extra-judge.ts";
 import { AdapterHost } from "./host.ts";
 import { JudgedTrace } from "./judged-trace.ts";
 import { StateMachines } from "./machines.ts";
@@ -36,7 +36,8 @@ export class ClusterRecord {
   readonly timerReset: boolean[];
   readonly trace: JudgedTrace;
   readonly turns: Turn[] = [];
-  violation: Violation | null = null;
+  readonly extraJudge: ExtraJudge | undefined;
+  violation: AdvisedViolation | null = null;
   /** Whether an answer had `disk`. A Raft without a disk is never restarted. */
   hasDisk = false;
   protected readonly servers: readonly string[];
@@ -48,7 +49,7 @@ export class ClusterRecord {
   #packetCount = 0;
 
   constructor(
-    { offers, judging, allow = [] }: Subject,
+    { offers, judging, allow = [], extraJudge }: Subject,
     parameters: SimulationParameters,
     seed: number,
   ) {
@@ -57,6 +58,7 @@ export class ClusterRecord {
     this.parameters = parameters;
     this.seed = seed;
     this.offers = offers;
+    this.extraJudge = extraJudge?.();
     this.servers = servers;
     this.firstVoters = voters;
     this.hosts = servers.map((id, index) => new AdapterHost(id, index, voters));
@@ -84,7 +86,7 @@ export class ClusterRecord {
   }
 
   /** Ends the run. The first violation counts. */
-  fail(violation: Violation): void {
+  fail(violation: AdvisedViolation): void {
     this.violation ??= violation;
   }
 
@@ -126,9 +128,11 @@ export class ClusterRecord {
     this.#judge(turn, answer, sent, answered);
     const { call } = this.trace;
     if (call?.server === host.id) {
+      turn.calls = concatenated(turn.calls, [call]);
       turn.log = call.state.log;
       if (this.parameters.firstVoters > 0) this.#trackMembers(host, call.state);
     }
+    this.violation ??= this.extraJudge?.judge(turn, before, answer) ?? null;
     if (answer.machine !== undefined)
       this.violation ??= this.#machines.compare(host, answer.machine);
     this.#takeStorage(turn, answer);

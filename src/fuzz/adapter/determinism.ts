@@ -12,11 +12,12 @@ export const DID_NOT_REPEAT = `The adapter is not deterministic: the failure did
 /** Makes the same moves again. @returns a message about the first different answer, or null */
 export async function differenceOnRepeat(
   subject: Subject,
-  { parameters, seed, turns }: AdapterWorld,
+  { parameters, seed, turns, extraJudge }: AdapterWorld,
 ): Promise<string | null> {
   const moves = turns.flatMap(({ move }) => move ?? []);
   const again = await replay(
-    { ...subject, judging: "off" },
+    // Such clients learn from the checker's logs which replies are right.
+    extraJudge?.clients ? subject : { ...subject, judging: "off" },
     { parameters, moves, forgotten: null, adapter: { seed, heals: false } },
   );
   const resultOf = (turn: Turn | undefined) =>

@@ -88,7 +88,7 @@ export class ProgressPhase {
     const { offers } = this.#world;
     const commands = this.#commands;
     await this.#expectCommit();
-    if (offers.answers) {
+    if (offers.answers || this.#world.extraJudge?.clients) {
       await this.#expect("ClientsAreAnswered", () =>
         commands.some(isAcknowledged) ? null : "commands are committed, but no client is told so",
       );

@@ -58,6 +58,8 @@ export interface AdapterAnswer {
   readonly pendingApplies?: number;
   readonly coverage?: readonly (number | string)[];
   readonly machine?: unknown;
+  /** Only the lab reads it: the data and the replies of a key-value service. */
+  readonly service?: unknown;
   readonly timerReset?: boolean;
   readonly error?: string;
   readonly offers?: AdapterOffers;

@@ -28,9 +28,9 @@ export class ClientRequests {
   #commands = 0;
   #reads = 0;
 
-  newCommand(): ClientRequest {
+  newCommand(command?: string): ClientRequest {
     const number = ++this.#commands;
-    return this.#add(`c${number}`, `x${number}`);
+    return this.#add(`c${number}`, command ?? `x${number}`);
   }
 
   newRead(client: number): ClientRequest {

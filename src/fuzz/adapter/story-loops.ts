@@ -82,21 +82,27 @@ export function diagnosisOf(turns: readonly Turn[]): string | null {
   return repeated.length === 0 ? null : repeated.slice(0, 4).join(" ");
 }
 
-function symptomsOf({ host, received, sent = [] }: Turn): readonly string[] {
+function symptomsOf({ host, received, sent = [], state }: Turn): readonly string[] {
   if (received === undefined) return [];
   const replies = sent
     .filter(({ to }) => to === received.from)
     .map(({ logged }) => withNormalizedNames(logged));
-  const { prevlogindex: previous, lastincludedindex: snapshot } = withNormalizedNames(
-    received.logged,
-  );
+  const fields = withNormalizedNames(received.logged);
+  const { prevlogindex: previous, lastincludedindex: snapshot, leadercommit: commit } = fields;
   const request = `${received.type} of ${received.from}`;
   if (replies.some(({ votegranted }) => votegranted === false))
     return [`${host.id} refuses the ${request} again and again.`];
   if (snapshot !== undefined)
     return [`${received.from} sends ${host.id} the snapshot of index ${snapshot} again and again.`];
-  if (previous === undefined || !replies.some(({ success }) => success === false)) return [];
+  if (previous === undefined) return [];
+  if (replies.some(({ success }) => success === false))
+    return [
+      `${host.id} refuses the same ${request} again and again: its prevLogIndex stays ${previous}.`,
+    ];
+  if (replies.length === 0) return [`${host.id} ignores the ${request} again and again.`];
+  if (state === undefined || !(state.commitIndex < Math.min(Number(commit), Number(previous))))
+    return [];
   return [
-    `${host.id} refuses the same ${request} again and again: its prevLogIndex stays ${previous}.`,
+    `${host.id} accepts leaderCommit ${commit} again and again, but its commit index stays ${state.commitIndex}.`,
   ];
 }

@@ -52,6 +52,7 @@ function resultText({
   state,
   sent = [],
   answered = [],
+  remarks = [],
   pendingWrites = 0,
 }: Turn): string {
   const writes = counted(pendingWrites, "pending write");
@@ -62,7 +63,7 @@ function resultText({
     return `sends ${type} to ${receivers.join(", ")}`;
   });
   const parts = [stateText(state), ...(pendingWrites > 0 ? [writes] : []), ...sends];
-  return `${host.id}: ${[...parts, ...answered.map(answerText)].join("; ")}`;
+  return `${host.id}: ${[...parts, ...answered.map(answerText), ...remarks].join("; ")}`;
 }
 
 function answerText({ id, index }: ClientAnswer): string {

@@ -6,6 +6,7 @@ import { excerpt } from "./protocol.ts";
 import { scheduleOf } from "./replay.ts";
 import { diagnosisOf, type Loop, loopIn, repeatsIn } from "./story-loops.ts";
 import { describeTurn, stateText, type TurnText } from "./story-moves.ts";
+import { type Drawing, drawingOf } from "./story-recording.ts";
 import type { AdapterWorld, Turn } from "./world.ts";
 
 /** One move of a story. */
@@ -34,6 +35,8 @@ export interface Story {
   readonly servers: number;
   readonly property: string;
   readonly explanation: string;
+  /** How to correct a failure that the lab has found. */
+  readonly advice?: string;
   readonly moves: readonly StoryMove[];
   /** For a lack of progress: what happened after the faults ended, and each server's last state. */
   readonly ending: {
@@ -49,6 +52,8 @@ export interface Story {
   readonly firstWrongStep: Explanation | null;
   /** All servers after each move, those of the ending included. */
   readonly pictures: readonly (readonly ServerPicture[])[];
+  /** The same for the explorer, with every move up to the last one that is shown. */
+  readonly drawing: Drawing;
   readonly warning: string | null;
   /** The text of a file for `--replay`. */
   readonly schedule: string;
@@ -79,11 +84,25 @@ export async function storyOf(world: AdapterWorld): Promise<Story> {
   const leadIn = loop?.leadIn.slice(-MAX_MOVES_BEFORE_LOOP) ?? [];
   const ending = [...leadIn, ...(loop?.round.slice(0, MAX_MOVES_OF_LOOP) ?? [])];
   const moves = turns.map(describe);
+  const advice = world.violation?.advice;
+  const last = ending.at(-1) ?? turns.at(-1);
+  const drawn = world.turns.slice(0, last ? world.turns.indexOf(last) + 1 : world.hosts.length);
+  const drawing = drawingOf(
+    world.hosts.map(({ id }) => id),
+    drawn,
+    (turn) => {
+      if (!numbers.has(turn)) return null;
+      const move = describe(turn);
+      const { number, result, output } = move;
+      return { where: `move ${number}`, text: headlineOf(move), result, output };
+    },
+  );
   return {
     seed: world.seed,
     servers: world.hosts.length,
     property: world.violation?.property ?? "",
     explanation: world.violation?.explanation ?? "",
+    ...(advice !== undefined && { advice }),
     moves,
     ending: loop && {
       moves: ending.map(describe),
@@ -93,6 +112,7 @@ export async function storyOf(world: AdapterWorld): Promise<Story> {
     diagnosis: diagnosisOf(loop?.all ?? finalRepeatOf(turns, moves)),
     firstWrongStep: await world.trace.explain(),
     pictures: picturesOf(world, new Set([...turns, ...ending])),
+    drawing,
     warning: null,
     schedule: formatSchedule(schedule),
     trace: world.trace.text(),
@@ -207,7 +227,7 @@ function endingLines(ending: NonNullable<Story["ending"]>, movesBefore: number):
 
 /** The story for people, without the word FAILED. */
 export function storyText(story: Story): string {
-  const { property, explanation, servers, moves, ending, firstWrongStep, warning } = story;
+  const { property, explanation, servers, moves, ending, warning } = story;
   const verdict = property === "Scenario" ? explanation : `${property}: ${explanation}`;
   const lines = [verdict, ...(story.diagnosis === null ? [] : [story.diagnosis]), ""];
   if (moves.length > 0) {
@@ -215,14 +235,15 @@ export function storyText(story: Story): string {
     lines.push(...foldedLines(moves), "");
   }
   if (ending !== null) lines.push(...endingLines(ending, moves.length), "");
-  if (firstWrongStep !== null) lines.push(...reasonLines(story), "");
+  const reasons = reasonLines(story);
+  if (reasons.length > 0) lines.push(...reasons, "");
   if (warning !== null) lines.push(warning, "");
   return lines.join("\n");
 }
 
 /** The rule that the last move breaks, and what the server should have done. */
-export function reasonLines({ firstWrongStep }: Story): readonly string[] {
-  if (firstWrongStep === null) return [];
+export function reasonLines({ firstWrongStep, advice }: Story): readonly string[] {
+  if (firstWrongStep === null) return advice === undefined ? [] : [`Hint:      ${advice}`];
   const { did, because, instead, allow } = firstWrongStep;
   const rules = because.flatMap(({ meaning }) => meaning ?? []);
   return [
@@ -231,7 +252,7 @@ export function reasonLines({ firstWrongStep }: Story): readonly string[] {
       ({ sentence, section }) =>
         `The rule:  ${sentence}${section && ` (Raft, section ${section})`}`,
     ),
-    `Instead:   ${instead}`,
+    ...(instead ? [`Instead:   ${instead}`] : []),
     ...(allow ? [`By design? ${allow}`] : []),
   ].map((line) => excerpt(line, 2000));
 }

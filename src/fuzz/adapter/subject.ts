@@ -1,3 +1,4 @@
+import type { ExtraJudge } from "./extra-judge.ts";
 import type { Judging } from "./judged-trace.ts";
 import type { Adapter, AdapterOffers } from "./protocol.ts";
 
@@ -10,4 +11,6 @@ export interface Subject {
   readonly allow?: readonly string[] | undefined;
   /** Whether the adapter's output is kept for each move, which is slower. */
   readonly keepsOutput?: boolean;
+  /** Makes a second judge for each run. */
+  readonly extraJudge?: () => ExtraJudge;
 }

@@ -27,6 +27,10 @@ export interface Turn {
   state?: Summary;
   sent?: readonly Packet[];
   answered?: readonly ClientAnswer[];
+  /** What an extra judge has seen of the move, in words. */
+  remarks?: readonly string[];
+  /** The adapter's answers, as the checker has read them. */
+  calls?: readonly Call[];
   log?: Call["state"]["log"];
   /** The writes that were pending after the move. In a crash, those that were lost. */
   pendingWrites?: number;

@@ -114,7 +114,7 @@ export class AdapterWorld extends ClusterRecord {
         queue({ do: move.type, server });
         break;
       case "ask":
-        for (const _ of move.clients) this.propose(host);
+        for (const client of move.clients) this.propose(host, client);
         break;
       case "read":
         this.read(move.client, host, move.again);
@@ -151,11 +151,12 @@ export class AdapterWorld extends ClusterRecord {
   }
 
   /** Queues a new command for a server that is up. */
-  propose(host: AdapterHost): ClientRequest {
-    const asked = this.requests.newCommand();
+  propose(host: AdapterHost, client = 0): ClientRequest {
+    const chosen = this.extraJudge?.clients?.commandOf(client);
+    const asked = this.requests.newCommand(chosen?.command);
     const id = this.offers.answers && { id: asked.id };
     this.#queue.push({
-      move: { type: "ask", clients: [0], server: host.serverIndex, held: false },
+      move: { type: "ask", clients: [chosen?.client ?? 0], server: host.serverIndex, held: false },
       host,
       asked,
       request: { do: "propose", server: host.id, command: asked.command ?? "", ...id },

@@ -1,8 +1,11 @@
 /** The words in which the lab's scenarios are written. They fit any correct Raft. */
 import type { Summary } from "../../fuzz/adapter/answer.ts";
+import type { AdapterHost } from "../../fuzz/adapter/host.ts";
+import type { ClientRequest } from "../../fuzz/adapter/requests.ts";
 import { AdapterWorld, type Packet, type Subject } from "../../fuzz/adapter/world.ts";
 import { serverIndexOf } from "../../fuzz/sim/cluster.ts";
 import { faultFreeParameters } from "../../fuzz/sim/parameters.ts";
+import { type ClientName, clientNumber, type Sending } from "./clients.ts";
 
 /** One named situation. In its texts, a handler's name stands in braces, as TypeScript spells it. */
 export interface Scenario {
@@ -29,13 +32,12 @@ export class Script {
   }
 
   state(server: string): Summary {
-    const host = this.world.hosts[serverIndexOf(server)];
-    if (host === undefined) throw new RangeError(`the scenario has no server ${server}`);
-    return host.state;
+    return this.#host(server).state;
   }
 
-  expect(isSo: boolean, explanation: string): void {
-    if (!isSo) this.world.fail({ property: "Scenario", explanation });
+  /** @param advice how to correct it. A lecturer can turn that off. */
+  expect(isSo: boolean, explanation: string, advice: string): void {
+    if (!isSo) this.world.fail({ property: "Scenario", explanation, advice });
   }
 
   async move(type: "timeout" | "heartbeat" | "restart" | "compact", server: string): Promise<void> {
@@ -43,13 +45,19 @@ export class Script {
     await this.world.flush();
   }
 
+  /** Sends a command to a server that need not accept it. */
+  async offer(server: string): Promise<void> {
+    this.world.propose(this.#host(server));
+    await this.world.flush();
+  }
+
   async propose(leader: string): Promise<void> {
     const before = this.state(leader).lastIndex;
-    this.world.apply({ type: "ask", clients: [0], server: serverIndexOf(leader), held: false });
-    await this.world.flush();
+    await this.offer(leader);
     this.expect(
       this.state(leader).lastIndex > before,
-      `${leader} leads, but did not append the command. See {onClientCommand} (§5.3).`,
+      `${leader} leads, but did not append the command.`,
+      "See {onClientCommand} (§5.3).",
     );
   }
 
@@ -73,7 +81,8 @@ export class Script {
       );
       this.expect(
         this.delivered.length < limit,
-        "The servers never stop answering each other. After a response, send a request only if nextIndex has changed.",
+        "The servers never stop answering each other.",
+        "After a response, send a request only if nextIndex has changed.",
       );
     }
   }
@@ -92,7 +101,8 @@ export class Script {
       (await this.campaign(candidate, ...voters)) || (await this.campaign(candidate, ...voters));
     this.expect(
       leads,
-      `${candidate} should lead with the votes of ${[candidate, ...voters].join(", ")}. See {onRequestVote} and {onRequestVoteResponse} (§5.2).`,
+      `${candidate} should lead with the votes of ${[candidate, ...voters].join(", ")}.`,
+      "See {onRequestVote} and {onRequestVoteResponse} (§5.2).",
     );
   }
 
@@ -102,13 +112,14 @@ export class Script {
     followers: readonly string[],
     isSo: () => boolean,
     explanation: string,
+    advice: string,
   ): Promise<void> {
     await this.exchange([leader, ...followers]);
     for (let beat = 0; beat < MOST_HEARTBEATS && !isSo(); beat++) {
       await this.move("heartbeat", leader);
       await this.exchange([leader, ...followers]);
     }
-    this.expect(isSo(), explanation);
+    this.expect(isSo(), explanation, advice);
   }
 
   /** Sends heartbeats until these followers have a log as long as the leader's. */
@@ -123,13 +134,19 @@ export class Script {
       leader,
       followers,
       haveAll,
-      `The log of ${leader} did not reach ${followers.join(" and ")}. See ${advice}.`,
+      `The log of ${leader} did not reach ${followers.join(" and ")}.`,
+      `See ${advice}.`,
     );
   }
 
   /** Proposes a command, and expects that all of these servers apply it. */
   async commit(leader: string, ...followers: string[]): Promise<void> {
     await this.propose(leader);
+    await this.settle(leader, ...followers);
+  }
+
+  /** Expects that all of these servers apply the leader's whole log. */
+  async settle(leader: string, ...followers: string[]): Promise<void> {
     await this.replicate(leader, ...followers);
     const { lastIndex } = this.state(leader);
     for (const server of [leader, ...followers]) {
@@ -139,13 +156,15 @@ export class Script {
         leader,
         followers,
         () => this.state(server).commitIndex >= lastIndex,
-        `${server} did not commit entry ${lastIndex}. See ${handler} (§5.3).`,
+        `${server} did not commit entry ${lastIndex}.`,
+        `See ${handler} (§5.3).`,
       );
       await this.beatUntil(
         leader,
         followers,
         () => this.state(server).lastApplied === lastIndex,
-        `${server} has committed entry ${lastIndex}, but did not apply it. Call {apply} for each committed entry, and raise {lastApplied} (Figure 2).`,
+        `${server} has committed entry ${lastIndex}, but did not apply it.`,
+        "Call {apply} for each committed entry, and raise {lastApplied} (Figure 2).",
       );
     }
   }
@@ -155,7 +174,39 @@ export class Script {
     const { snapshotIndex, lastApplied } = this.state(server);
     this.expect(
       snapshotIndex === lastApplied,
-      `${server} should have a snapshot up to entry ${lastApplied}. See {onSnapshotDue} (§7).`,
+      `${server} should have a snapshot up to entry ${lastApplied}.`,
+      "See {onSnapshotDue} (§7).",
     );
+  }
+
+  /** A client of the key-value service sends a request. */
+  async ask(server: string, client: ClientName, sending: Sending): Promise<ClientRequest> {
+    const asked = this.world.propose(this.#host(server), clientNumber(client, sending));
+    await this.world.flush();
+    return asked;
+  }
+
+  async read(server: string): Promise<ClientRequest> {
+    const asked = this.world.read(0, this.#host(server));
+    await this.world.flush();
+    return asked;
+  }
+
+  /** Takes the messages under way to one server out of the network, to deliver them later. */
+  holdFor(server: string): readonly Packet[] {
+    return this.world.takeSent().filter(({ to }) => to === server);
+  }
+
+  /** Delivers messages, and holds back what their receivers send to one server. */
+  async repliesTo(server: string, packets: readonly Packet[]): Promise<readonly Packet[]> {
+    this.world.takeSent();
+    await this.deliver(packets);
+    return this.holdFor(server);
+  }
+
+  #host(server: string): AdapterHost {
+    const host = this.world.hosts[serverIndexOf(server)];
+    if (host === undefined) throw new RangeError(`the scenario has no server ${server}`);
+    return host;
   }
 }

@@ -1,83 +1,124 @@
-/** The tests of a stage, and their results as JUnit XML. */
-import { ADAPTER_SIZES, explainFailure, runAdapterCampaign } from "../../fuzz/adapter/campaign.ts";
+/** The tests of a stage: its scenarios, and then its random runs. */
+import {
+  ADAPTER_SIZES,
+  explainFailure,
+  replayReport,
+  runAdapterCampaign,
+} from "../../fuzz/adapter/campaign.ts";
 import { adapterParameters } from "../../fuzz/adapter/run.ts";
 import { type Story, storyOf } from "../../fuzz/adapter/story.ts";
-import type { Subject } from "../../fuzz/adapter/world.ts";
-import { escapeXml } from "../../support/xml.ts";
+import type { AdapterWorld, Subject } from "../../fuzz/adapter/world.ts";
+import type { Schedule } from "../../fuzz/sim/schedule.ts";
+import { LabJudge } from "./judges/lab-judge.ts";
+import { NewProcesses, type Process } from "./new-processes.ts";
 import { type Scenario, Script } from "./script.ts";
 import { STAGES, type Stage } from "./stages.ts";
+
+/** A student's code, running. */
+export interface Program {
+  readonly subject: Subject;
+  /** Starts the same code in another process. */
+  start(): Process;
+  /** False saves time where only the verdict matters. */
+  readonly shrinks: boolean;
+}
+
+export interface Outcome {
+  readonly failures: readonly Story[];
+  readonly notes: readonly string[];
+}
 
 export interface LabTest {
   readonly stage: Stage;
   readonly name: string;
-  run(
-    subject: Subject,
-  ): Promise<{ readonly failures: readonly Story[]; readonly notes: readonly string[] }>;
+  run(program: Program): Promise<Outcome>;
 }
 
-export interface LabResult {
-  readonly stage: string;
-  readonly name: string;
-  readonly status: "passed" | "failed" | "not run";
-  readonly message: string;
+/** The skeleton chooses the fields and the messages, so a note on them does not help the student. */
+const ABOUT_THE_SKELETON = /^(ignored|a message of an unknown type)/;
+const KEEPS_MEMORY =
+  "This passes if the server restarts in the same process. So it keeps something in a global variable, which a real restart loses.";
+
+/** One test for each named scenario of a stage. */
+export function scenariosOf(stage: Stage): readonly LabTest[] {
+  return stage.scenarios.map((scenario) => ({
+    stage,
+    name: scenario.name,
+    run: (program) => testScenario(scenario, inStage(program, stage)),
+  }));
 }
 
-/** The scenarios of a stage, and then its random runs. */
-export function testsOf(stage: Stage, runs: number, firstSeed: number): readonly LabTest[] {
-  const random = async (subject: Subject) => {
+/** The test with the random runs of a stage. */
+export function randomRunsOf(stage: Stage, runs = stage.runs, firstSeed = 1): LabTest {
+  const run = async (program: Program) => {
+    const { subject, shrinks } = inStage(program, stage);
     const parameters = adapterParameters(ADAPTER_SIZES, subject.offers);
-    const seed = firstSeed + STAGES.indexOf(stage) * runs;
     const { failures, notes } = await runAdapterCampaign(subject, {
       runs,
-      seed,
+      seed: firstSeed + STAGES.indexOf(stage) * runs,
       parametersOf: (each) => ({ ...parameters(each), ...stage.parameters }),
+      shrinks,
     });
-    // The skeleton chooses the fields, so a note on them does not help the student.
-    return { failures, notes: notes.filter((note) => !note.startsWith("ignored")) };
+    return { failures, notes: notes.filter((note) => !ABOUT_THE_SKELETON.test(note)) };
   };
-  return [
-    ...stage.scenarios.map((scenario) => ({
-      stage,
-      name: scenario.name,
-      run: (subject: Subject) => play(scenario, subject),
-    })),
-    { stage, name: "random runs", run: random },
-  ];
+  return { stage, name: "random runs", run };
 }
 
-async function play(scenario: Scenario, subject: Subject): ReturnType<LabTest["run"]> {
+/** The test that makes the moves of an earlier failure. */
+export function replayOf(stage: Stage, schedule: Schedule): LabTest {
+  const run = (program: Program) =>
+    withRealRestarts(inStage(program, stage), (subject) => replayReport(subject, schedule));
+  return { stage, name: "the saved moves", run };
+}
+
+/** The skeleton offers no reads, because the earlier stages must pass without them. */
+function inStage(program: Program, { clients }: Stage): Program {
+  const { reads = "quorum", ...offers } = program.subject.offers;
+  const subject = {
+    ...program.subject,
+    offers: clients === "reads" ? { ...offers, reads } : offers,
+    extraJudge: () => new LabJudge(clients === "key-value"),
+  };
+  return { ...program, subject };
+}
+
+async function withRealRestarts<Result>(
+  { subject, start }: Program,
+  use: (subject: Subject) => Promise<Result>,
+): Promise<Result> {
+  const adapter = new NewProcesses(subject.adapter, start);
+  try {
+    return await use({ ...subject, adapter });
+  } finally {
+    await adapter.end();
+  }
+}
+
+async function play(scenario: Scenario, subject: Subject): Promise<AdapterWorld> {
   const script = new Script(subject, scenario.servers);
-  const { world } = script;
-  await world.flush();
+  await script.world.flush();
   await scenario.play(script);
-  if (world.violation === null) return { failures: [], notes: [] };
-  const story =
-    world.violation.property === "Scenario"
-      ? await storyOf(world)
-      : await explainFailure(subject, world);
-  return { failures: [story], notes: [] };
+  return script.world;
 }
 
-/** One suite for each stage. A test that was not run is a failure, so that no grader counts it as passed. */
-export function labJunit(results: readonly LabResult[]): string {
-  const suites = [...new Set(results.map(({ stage }) => stage))].flatMap((stage) => {
-    const tests = results.filter((each) => each.stage === stage);
-    const failures = tests.filter(({ status }) => status !== "passed").length;
-    const cases = tests.map(({ name, status, message }) => {
-      const failure = `<failure message="${escapeXml(message.split("\n")[0] ?? "")}">${escapeXml(message)}</failure>`;
-      return `    <testcase classname="${stage}" name="${escapeXml(name)}">${status === "passed" ? "" : failure}</testcase>`;
-    });
-    return [
-      `  <testsuite name="${stage}" tests="${tests.length}" failures="${failures}">`,
-      ...cases,
-      "  </testsuite>",
-    ];
-  });
-  return [
-    '<?xml version="1.0" encoding="UTF-8"?>',
-    "<testsuites>",
-    ...suites,
-    "</testsuites>",
-    "",
-  ].join("\n");
+async function testScenario(scenario: Scenario, program: Program): Promise<Outcome> {
+  const world = await withRealRestarts(program, (subject) => play(scenario, subject));
+  const failures = world.violation === null ? [] : [await explain(scenario, world, program)];
+  return { failures, notes: [] };
+}
+
+/** Shrinking makes many restarts, so it uses one process. That needs a failure which shows there too. */
+async function explain(
+  scenario: Scenario,
+  world: AdapterWorld,
+  { subject, shrinks }: Program,
+): Promise<Story> {
+  const property = world.violation?.property;
+  if (!shrinks || property === "NeverHangs") return await storyOf(world);
+  if (world.turns.some(({ move }) => move?.type === "restart")) {
+    const { violation, turns } = await play(scenario, subject);
+    if (violation === null || turns.length > world.turns.length)
+      return { ...(await storyOf(world)), diagnosis: KEEPS_MEMORY };
+  }
+  return property === "Scenario" ? await storyOf(world) : await explainFailure(subject, world);
 }

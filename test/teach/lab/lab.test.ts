@@ -1,31 +1,17 @@
-import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
-import { medianOf } from "../../../src/cli/bench/measuring.ts";
+import { describe, expect, test } from "vitest";
 import { packageFolder } from "../../../src/support/environment.ts";
 import { LESSONS } from "../../../src/teach/explorer/lessons/index.ts";
 import { LANGUAGES } from "../../../src/teach/lab/languages.ts";
 import { STAGES } from "../../../src/teach/lab/stages.ts";
-import { lockstepAgain } from "../../cli/program.ts";
 import { isLong, nightly } from "../../nightly.ts";
-import { BUGS } from "./bugs.ts";
+import { IS_HERE, LONG, labFolders } from "./folders.ts";
 
-const cwd = mkdtempSync(join(tmpdir(), "lockstep-lab-"));
-afterAll(() => rmSync(cwd, { recursive: true, force: true }));
-
-const SOLUTIONS = join(import.meta.dirname, "solutions");
-const LONG = { timeout: 1_800_000 };
-const IS_HERE = {
-  typescript: true,
-  python: spawnSync("python3", ["--version"]).status === 0,
-  go: spawnSync("go", ["version"]).status === 0,
-};
-const lab = (...args: string[]) => lockstepAgain(["lab", ...args], { cwd });
+const { cwd, lab, solve, folderWith } = labFolders();
 
 describe.each(["typescript", "python", "go"] as const)("the skeleton in %s", LONG, (language) => {
-  const { file, spell } = LANGUAGES[language];
+  const { spell } = LANGUAGES[language];
 
   test.runIf(IS_HERE[language])("says what to write first, and its solution passes", async () => {
     expect((await lab("new", language, language)).exitCode).toBe(0);
@@ -41,16 +27,16 @@ describe.each(["typescript", "python", "go"] as const)("the skeleton in %s", LON
       stdout: expect.stringContaining(`Write ${spell("onElectionTimeout")} first`),
     });
     expect(junit().split("<failure").length).toBe(junit().split("<testcase").length);
-    cpSync(join(SOLUTIONS, file), join(cwd, language, file));
+    expect(junit().split("<testsuite ")).toHaveLength(1 + STAGES.length);
+    solve(language, language);
     expect((await lab("new", language, language)).stderr).toContain("exists already");
-    const solved = await lab(
-      "test",
-      language,
-      "--junit",
-      "results.xml",
-      ...(isLong ? [] : ["--runs", "1"]),
-    );
+    // Go starts fastest, so it runs all stages. The last two call every handler of a skeleton.
+    const stages = JSON.stringify({ stages: ["key-value", "reads"] });
+    if (!isLong && language !== "go") writeFileSync(join(cwd, language, "lab.json"), stages);
+    const runs = isLong ? [] : ["--runs", "1"];
+    const solved = await lab("test", language, "--junit", "results.xml", ...runs);
     expect(solved.exitCode, solved.stdout + solved.stderr).toBe(0);
+    expect(solved.stdout).not.toContain("note:");
     expect(junit()).not.toContain("<failure");
   });
 });
@@ -70,42 +56,44 @@ test("each stage links to a lesson", () => {
   );
 });
 
-function plant(name: string): string {
-  const [, text = "", replacement = ""] = BUGS.find(([each]) => each === name) ?? [];
-  const parts = readFileSync(join(SOLUTIONS, "raft.py"), "utf8").split(text);
-  expect(parts, name).toHaveLength(2);
-  const folder = name.replace(/\W/g, "-");
-  cpSync(join(packageFolder(), "lab", "python"), join(cwd, folder), { recursive: true });
-  writeFileSync(join(cwd, folder, "raft.py"), parts.join(replacement));
-  return folder;
-}
+test.each([
+  ["{", "the file cannot be read"],
+  ["[]", "it is not a JSON object"],
+  ['{"hint":false}', 'there is no setting "hint"'],
+  ['{"hints":"no"}', '"hints" must be true or false'],
+  ['{"stages":[]}', '"stages" must list one or more of elections'],
+  ['{"stages":["election"]}', '"stages" must list one or more of elections'],
+  ['{"stages":["elections"]}', 'has no stage reads. Add it to "stages"'],
+])("lab.json with %s is refused", async (text, message) => {
+  mkdirSync(join(cwd, "settings"), { recursive: true });
+  writeFileSync(join(cwd, "settings", "raft.py"), "");
+  writeFileSync(join(cwd, "settings", "lab.json"), text);
+  expect(await lab("test", "settings", "--stage", "reads")).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining(message),
+  });
+});
 
-describe.runIf(IS_HERE.python)("a planted bug", LONG, () => {
-  test.each([
-    ["saves the term without the vote", "restarts", "RecoveredVote"],
-    ["commits an entry of an older term by counting", "figure-8", "EntryIsOfThisTerm"],
-    ["loses the state machine of a snapshot", "snapshots", "StateMachinesAgree"],
-  ])("fails a scenario, and the printed command repeats it: %s", async (name, stage, rule) => {
-    const { stdout } = await lab("test", plant(name), "--stage", stage);
-    expect(stdout).toContain(`FAILED  ${rule}`);
-    expect(stdout).not.toContain("random runs");
-    const again = /^replay +npx lockstep lab (.*)$/m.exec(stdout)?.[1] ?? "";
-    expect((await lab(...again.split(" "))).stdout).toContain(`FAILED  ${rule}`);
+describe("a folder of release b549071", LONG, () => {
+  const OLD = join(import.meta.dirname, "b549071");
+  cpSync(OLD, join(cwd, "old"), { recursive: true });
+
+  test("has no later stage", async () => {
+    expect(await lab("test", "old", "--stage", "key-value")).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringContaining("Its skeleton is older than that stage"),
+    });
   });
 
-  // The scenarios above find three of these in npm test.
-  nightly("is found by random runs, and told in few moves", async () => {
-    const moves: number[] = [];
-    for (const [name, , , note] of BUGS) {
-      const { stdout } = await lockstepAgain(
-        ["fuzz", "--exec", LANGUAGES.python.command, "--json"],
-        { cwd: join(cwd, plant(name)) },
-      );
-      const { failures, notes } = JSON.parse(stdout);
-      if (note === undefined) expect.soft(failures, name).toHaveLength(1);
-      else expect.soft(notes.join(), name).toContain(note);
-      if (failures.length > 0) moves.push(failures[0].moves.length);
-    }
-    expect(medianOf(moves)).toBeLessThanOrEqual(15);
+  nightly("passes its five stages", async () => {
+    expect((await lab("test", "old")).stdout).toContain(
+      "PASSED  elections, replication, restarts, figure-8, snapshots\n",
+    );
+  });
+
+  nightly("has a file raft that passes them in a new skeleton too", async () => {
+    const files = { "raft.py": readFileSync(join(OLD, "raft.py"), "utf8") };
+    const { stdout } = await lab("test", await folderWith("python", files), "--runs", "1");
+    expect(stdout).toContain("reads\n  ✗ the leader serves a read");
   });
 });

@@ -2,7 +2,17 @@
 
 package main
 
-type Raft struct{ Node }
+type Raft struct {
+	Node
+	round int
+	reads []waitingRead
+}
+
+type waitingRead struct {
+	id          string
+	round       int
+	confirmedBy map[string]bool
+}
 
 type Disk struct {
 	Term, SnapshotIndex, SnapshotTerm int
@@ -28,6 +38,7 @@ func (r *Raft) load(index, term int, data string, log []Entry) {
 func (r *Raft) isCurrent(term int) bool {
 	if term > r.CurrentTerm {
 		r.CurrentTerm, r.VotedFor, r.Role = term, "", "Follower"
+		r.reads = nil
 		r.persist()
 	}
 	return term == r.CurrentTerm
@@ -132,6 +143,7 @@ func (r *Raft) OnAppendEntriesResponse(sender string, m AppendEntriesResponse) {
 			r.commit(index)
 		}
 	}
+	r.serveReads()
 }
 
 func (r *Raft) commit(index int) {
@@ -150,4 +162,41 @@ func (r *Raft) OnInstallSnapshot(sender string, m InstallSnapshotRequest) {
 		r.load(m.LastIncludedIndex, m.LastIncludedTerm, m.Data, nil)
 	}
 	r.Send(sender, AppendEntriesResponse{r.CurrentTerm, follows, m.LastIncludedIndex})
+}
+
+func (r *Raft) OnClientRead(id string) {
+	if r.Role != "Leader" {
+		r.RefuseRead(id)
+		return
+	}
+	r.round++
+	r.reads = append(r.reads, waitingRead{id, r.round, map[string]bool{r.ID: true}})
+	for _, peer := range r.Peers {
+		r.Send(peer, ConfirmLeadershipRequest{r.CurrentTerm, r.round})
+	}
+}
+
+func (r *Raft) OnConfirmLeadership(sender string, m ConfirmLeadershipRequest) {
+	if r.follows(m.Term) {
+		r.Send(sender, ConfirmLeadershipResponse{r.CurrentTerm, m.Round})
+	}
+}
+
+func (r *Raft) OnConfirmLeadershipResponse(sender string, m ConfirmLeadershipResponse) {
+	if !r.isCurrent(m.Term) {
+		return
+	}
+	for _, read := range r.reads {
+		if read.round <= m.Round {
+			read.confirmedBy[sender] = true
+		}
+	}
+	r.serveReads()
+}
+
+func (r *Raft) serveReads() {
+	for len(r.reads) > 0 && 2*len(r.reads[0].confirmedBy) > len(r.Peers)+1 && r.TermAt(r.CommitIndex) == r.CurrentTerm {
+		r.ServeRead(r.reads[0].id)
+		r.reads = r.reads[1:]
+	}
 }

@@ -6,6 +6,12 @@ DURABLE = ["current_term", "voted_for", "log", "snapshot_index", "snapshot_term"
 
 
 class Raft(Node):
+    def __init__(self, name, servers):
+        super().__init__(name, servers)
+        self.round = 0
+        self.reads = []  # the id of each read that waits, with its round
+        self.confirmed = {}  # by peer: the last round that it has answered
+
     def persist(self):
         self.save({name: getattr(self, name) for name in DURABLE})
 
@@ -21,6 +27,8 @@ class Raft(Node):
         if message.term > self.current_term:
             self.current_term, self.voted_for, self.role = message.term, None, "Follower"
             self.persist()
+            while self.reads:
+                self.refuse_read(self.reads.pop()[0])
         return message.term == self.current_term
 
     def is_majority(self, count):
@@ -120,6 +128,7 @@ class Raft(Node):
                 continue
             if self.is_majority(1 + sum(match >= index for match in self.match_index.values())):
                 self.commit(index)
+        self.serve_reads()
 
     def commit(self, index):
         self.commit_index = max(self.commit_index, index)
@@ -141,3 +150,27 @@ class Raft(Node):
             self.keep_snapshot(request.last_included_index, request.last_included_term, request.data)
             self.load_snapshot()
         self.answer(sender, follows, request.last_included_index)
+
+    def on_client_read(self, read_id):
+        if self.role != "Leader":
+            return self.refuse_read(read_id)
+        self.round += 1
+        self.reads.append((read_id, self.round))
+        for peer in self.peers:
+            self.send(peer, ConfirmLeadershipRequest(self.current_term, self.round))
+
+    def on_confirm_leadership(self, sender, request):
+        # The rounds of an earlier term must not pass for those of this one.
+        answered = request.round if self.is_current(request) else 0
+        self.send(sender, ConfirmLeadershipResponse(self.current_term, answered))
+
+    def on_confirm_leadership_response(self, sender, response):
+        if self.is_current(response):
+            self.confirmed[sender] = max(self.confirmed.get(sender, 0), response.round)
+            self.serve_reads()
+
+    def serve_reads(self):
+        if self.term_at(self.commit_index) != self.current_term:
+            return
+        while self.reads and self.is_majority(1 + sum(last >= self.reads[0][1] for last in self.confirmed.values())):
+            self.serve_read(self.reads.pop(0)[0])

@@ -1,4 +1,7 @@
-/** A solution of the lab. Its leaders begin with an empty entry, and do not wait for acknowledgements. */
+/**
+ * A solution of the lab. Its leaders begin with an empty entry, and do not wait for acknowledgements.
+ * Its reads go through the log.
+ */
 import type * as lab from "./node.js";
 import { Node } from "./node.js";
 
@@ -8,6 +11,9 @@ type Disk = Pick<
 >;
 
 export class Raft extends Node<Disk> {
+  /** The reads that wait, each for an empty entry of its own. */
+  reads: { id: string; index: number }[] = [];
+
   persist(): void {
     const { currentTerm, votedFor, log, snapshotIndex, snapshotTerm, snapshotData } = this;
     this.save({ currentTerm, votedFor, log, snapshotIndex, snapshotTerm, snapshotData });
@@ -29,6 +35,7 @@ export class Raft extends Node<Disk> {
   isCurrent({ term }: lab.Message): boolean {
     if (term > this.currentTerm) {
       [this.currentTerm, this.votedFor, this.role] = [term, null, "Follower"];
+      for (const { id } of this.reads.splice(0)) this.refuseRead(id);
       this.persist();
     }
     return term === this.currentTerm;
@@ -132,6 +139,7 @@ export class Raft extends Node<Disk> {
   commit(index: number): void {
     this.commitIndex = Math.max(this.commitIndex, index);
     while (this.lastApplied < this.commitIndex) this.apply(this.entryAt(++this.lastApplied));
+    while (this.reads[0]?.index <= this.lastApplied) this.serveRead(this.reads.splice(0, 1)[0].id);
   }
 
   onSnapshotDue(): void {
@@ -145,5 +153,11 @@ export class Raft extends Node<Disk> {
     if (follows && this.has(index, term)) this.commit(index);
     else if (follows) this.load(index, term, m.data, []);
     this.answer(sender, follows, this.commitIndex);
+  }
+
+  onClientRead(id: string): void {
+    if (this.role === "Leader") this.reads.push({ id, index: this.lastIndex() + 1 });
+    else this.refuseRead(id);
+    this.onClientCommand(null);
   }
 }

@@ -1,0 +1,71 @@
+/** The options of `lockstep lab test`. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { LANGUAGES, type Language } from "../../teach/lab/languages.ts";
+import { STAGES, type Stage } from "../../teach/lab/stages.ts";
+import { badInput } from "../command.ts";
+import { answerSeconds } from "../fuzz/options.ts";
+import { JSON_OPTION, parseWords } from "../option-table.ts";
+import { integerOption, oneOf, refuseEmpty } from "../options.ts";
+import { readSettings, SETTINGS_FILE } from "./settings.ts";
+
+const RUNS = STAGES.map(({ runs }) => runs);
+
+export const HINTS_OPTION = { "no-hints": "a failure does not say how to correct it" };
+
+export const OPTIONS = {
+  "stage NAME": "run only this stage",
+  "runs N": `random runs of each stage (${Math.min(...RUNS)} to ${Math.max(...RUNS)}, by the stage)`,
+  "seed S": "the seed of the first random run (1)",
+  "replay FILE": "with --stage: make only the moves of a failure",
+  open: "show a failure in the browser",
+  strict: "a safe difference from the paper fails too",
+  ...HINTS_OPTION,
+  "exec COMMAND": "start the adapter with this command, in FOLDER",
+  "timeout T": "seconds that a handler may take (5)",
+  "junit FILE": "write the results as JUnit XML",
+  ...JSON_OPTION,
+};
+
+export type TestOptions = ReturnType<typeof parseTest>;
+
+/** Reads the command line, and the settings of the folder that it names. */
+export function parseTest(args: readonly string[]) {
+  const { values, positionals } = parseWords(args, OPTIONS);
+  const [folder = ".", ...others] = positionals;
+  if (others.length > 0) throw badInput("Name one folder.");
+  for (const name of ["junit", "exec", "replay"] as const) refuseEmpty(`--${name}`, values[name]);
+  const found = Object.values<Language>(LANGUAGES).find(({ file }) =>
+    existsSync(join(folder, file)),
+  );
+  if ((values.exec ?? found) === undefined || !existsSync(`${folder}/`)) {
+    throw badInput(
+      `The folder ${folder} has no raft.ts, raft.py or raft.go. Name the folder of your lab, or make one: lockstep lab new python my-raft`,
+    );
+  }
+  if (values.replay !== undefined && values.stage === undefined)
+    throw badInput("--replay needs --stage. Copy the command that the failure printed.");
+  const { stages, hints } = readSettings(folder);
+  return {
+    ...values,
+    folder,
+    language: found ?? LANGUAGES.typescript,
+    stages: values.stage === undefined ? stages : [stageOf(values.stage, stages, folder)],
+    hasHints: hints && !values["no-hints"],
+    runs: integerOption("--runs", values.runs, 1, 1_000_000) ?? undefined,
+    seed: integerOption("--seed", values.seed, 0, 2_000_000_000) ?? 1,
+    seconds: answerSeconds(values.timeout),
+  };
+}
+
+function stageOf(wanted: string, stages: readonly Stage[], folder: string): Stage {
+  const names = STAGES.map(({ name }) => name);
+  const known = oneOf("--stage", wanted, names);
+  const stage = stages.find(({ name }) => name === known);
+  if (stage !== undefined) return stage;
+  const file = join(folder, SETTINGS_FILE);
+  const advice = existsSync(file)
+    ? `Add it to "stages" in ${file}.`
+    : "Its skeleton is older than that stage. Make a new folder with lockstep lab new, and copy your file raft into it.";
+  throw badInput(`The folder ${folder} has no stage ${known}. ${advice}`);
+}

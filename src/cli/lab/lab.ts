@@ -1,0 +1,39 @@
+/** `lockstep lab`: a skeleton of Raft for students, and its tests. */
+import { STAGES } from "../../teach/lab/stages.ts";
+import { badInput, type Command } from "../command.ts";
+import { JSON_OPTION, optionsHelp, parseWords } from "../option-table.ts";
+import { OPTIONS, parseTest } from "./arguments.ts";
+import { writeSkeleton } from "./new.ts";
+import { testLab } from "./test.ts";
+
+const HELP = `Write Raft yourself. "new" writes a skeleton with empty handlers. "test" runs the stages in order,
+and stops at a failure. See docs/lab.md.
+
+Stages: ${STAGES.map(({ name }) => name).join(", ")}
+
+Usage: lockstep lab new typescript|python|go FOLDER [--no-hints]
+       lockstep lab test [FOLDER] [OPTIONS]
+
+Options:
+${optionsHelp(OPTIONS)}
+
+Examples:
+  lockstep lab new python my-raft
+  lockstep lab test my-raft
+  lockstep lab test my-raft --runs 500 --junit results.xml
+
+Exit codes: 0 done, or all tests pass; 1 a test fails; 2 bad usage, or the program does not start.
+`;
+
+export const labCommand: Command = {
+  name: "lab",
+  help: HELP,
+  options: OPTIONS,
+  run: async (args, io) => {
+    const at = args.findIndex((word) => word !== "--json");
+    if (args[at] === "new") return writeSkeleton(args.toSpliced(at, 1), io);
+    if (args[at] === "test") return await testLab(parseTest(args.toSpliced(at, 1)), io);
+    parseWords(args, JSON_OPTION);
+    throw badInput("Use lockstep lab new LANGUAGE FOLDER, or lockstep lab test.");
+  },
+};

@@ -1,0 +1,79 @@
+/** Starts a student's code. It is compiled once, although restarts need many processes. */
+import { spawnSync } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { ChildAdapter } from "../../fuzz/adapter/child.ts";
+import { makeScratchFolder } from "../../support/scratch.ts";
+import { LANGUAGES } from "../../teach/lab/languages.ts";
+import type { Program } from "../../teach/lab/tests.ts";
+import type { CommandIo } from "../command.ts";
+import { withChild } from "../fuzz/exec.ts";
+import { quoted } from "../quoted.ts";
+import type { TestOptions } from "./arguments.ts";
+import { setUpCommands } from "./new.ts";
+
+const COMPILED_TYPESCRIPT = "node --enable-source-maps dist/adapter.js";
+
+/** Runs the code of a lab's folder for as long as `use` needs it. */
+export async function withProgram<Result>(
+  options: TestOptions,
+  io: CommandIo,
+  use: (program: Program) => Promise<Result>,
+): Promise<Result> {
+  const { folder, language, seconds, strict } = options;
+  // If the Go compiler is killed, it leaves its files behind. This folder goes when Lockstep ends.
+  const build = language === LANGUAGES.go ? makeScratchFolder("lockstep-go-") : null;
+  const { first, later } = commandsOf(options, build?.folder, io);
+  const child = {
+    cwd: folder,
+    env: { GOTMPDIR: build?.folder, ...io.env },
+    seconds,
+    startSeconds: 36 * seconds,
+    startAdvice: adviceAtStart(options),
+  };
+  const start = () => new ChildAdapter({ ...child, command: later });
+  try {
+    return await withChild({ ...child, command: first }, strict, (subject) =>
+      use({ subject, start, shrinks: true }),
+    );
+  } finally {
+    await build?.remove();
+  }
+}
+
+function commandsOf(
+  { exec, language, folder }: TestOptions,
+  build: string | undefined,
+  io: CommandIo,
+) {
+  if (exec !== undefined) return { first: exec, later: exec };
+  if (build !== undefined) {
+    const program = quoted(join(build, "raft.exe"));
+    return { first: `go build -buildvcs=false -o ${program} . && ${program}`, later: program };
+  }
+  if (language === LANGUAGES.python) {
+    const command = pythonCommand(folder, io);
+    return { first: command, later: command };
+  }
+  // A student may have changed how npm starts the program.
+  const scripts = join(folder, "package.json");
+  const isCompiled =
+    existsSync(scripts) && readFileSync(scripts, "utf8").includes(`&& ${COMPILED_TYPESCRIPT}"`);
+  return { first: language.command, later: isCompiled ? COMPILED_TYPESCRIPT : language.command };
+}
+
+/** With a version manager, `python3` is a script that takes longer than Python needs to start. */
+function pythonCommand(cwd: string, { env }: CommandIo): string {
+  const { command } = LANGUAGES.python;
+  const [name = "", script] = command.split(" ");
+  const ask = ["-c", "import sys; print(sys.executable)"];
+  const path = spawnSync(name, ask, { cwd, env: { ...env }, encoding: "utf8" }).stdout?.trim();
+  return path && existsSync(path) ? `${quoted(path)} ${script}` : command;
+}
+
+/** The student did not choose the skeleton's command, so the fault is in the code or the set-up. */
+function adviceAtStart({ exec, language, folder }: TestOptions): string | undefined {
+  if (exec !== undefined) return undefined;
+  const setUp = setUpCommands(language, folder).map((each) => ` A new folder first needs: ${each}`);
+  return `Correct the error that it printed.${setUp.join("")}`;
+}

@@ -1,0 +1,103 @@
+/** `lockstep lab test`: runs the tests up to the first failure, and reports them. */
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import type { Story } from "../../fuzz/adapter/story.ts";
+import { packageFolder } from "../../support/environment.ts";
+import { EnvironmentError } from "../../support/environment-error.ts";
+import { type LabResult, labJunit } from "../../teach/lab/junit.ts";
+import { type LabTest, randomRunsOf, replayOf, scenariosOf } from "../../teach/lab/tests.ts";
+import { forStudent } from "../../teach/lab/wording.ts";
+import { type CommandIo, EXIT, type ExitCode } from "../command.ts";
+import { PAGE } from "../explore/page-text.ts";
+import { openStory, saveStory } from "../fuzz/exec.ts";
+import { readSchedule } from "../fuzz/fuzz.ts";
+import { FAILURE_FOLDER } from "../fuzz/options.ts";
+import { jsonText, mark, styled, verdictWord } from "../io.ts";
+import { writeOut } from "../out-folder.ts";
+import { LOCKSTEP, quotedAll } from "../quoted.ts";
+import { tuneV8 } from "../tune-v8.ts";
+import type { TestOptions } from "./arguments.ts";
+import { withProgram } from "./program.ts";
+
+/** Tests the code in a lab's folder. */
+export async function testLab(options: TestOptions, io: CommandIo): Promise<ExitCode> {
+  const { stages, junit, runs, seed } = options;
+  const schedule = options.replay === undefined ? null : await readSchedule(options.replay);
+  const tests = stages.flatMap((stage) =>
+    schedule === null
+      ? [...scenariosOf(stage), randomRunsOf(stage, runs, seed)]
+      : [replayOf(stage, schedule)],
+  );
+  const results = tests.map(
+    ({ stage, name }): LabResult => ({
+      stage: stage.name,
+      name,
+      status: "not run",
+      message: "Not run: the tests stopped before this one.",
+    }),
+  );
+  const say = (text: string) => options.json || io.stdout(text);
+  const kinds = new Set<unknown>();
+  const isNewKind = (note: string) => kinds.size < kinds.add(note.split(",")[0]).size;
+  // A grader finds the results so far, also if the program does not start or the run is killed.
+  const writeJunit = () =>
+    junit === undefined || writeOut(junit, labJunit(results), "name another file with --junit");
+  writeJunit();
+  tuneV8();
+  const failure = await withProgram(options, io, async (program) => {
+    for (const [at, each] of tests.entries()) {
+      const { stage, name } = each;
+      if (stage !== tests[at - 1]?.stage) say(`${styled(io, "bold", stage.name)}\n`);
+      const { failures, notes } = await each.run(program);
+      const story = failures[0] && forStudent(failures[0], options.language, options.hasHints);
+      const message = story === undefined ? "" : failureText(story, each, options, io);
+      results[at] = { stage: stage.name, name, status: story ? "failed" : "passed", message };
+      writeJunit();
+      const noteLines = notes.filter(isNewKind).map((note) => `    note: ${note}\n`);
+      say(`  ${mark(io, !story)} ${name}\n${noteLines.join("")}`);
+      if (story !== undefined) return { story, message };
+    }
+    return null;
+  });
+  const verdict = failure === null ? "holds" : "violated";
+  const passed =
+    schedule === null
+      ? stages.map(({ name }) => name).join(", ")
+      : "these moves; now run all tests again";
+  say(`\n${verdictWord(io, verdict)}  ${failure?.message ?? `${passed}\n`}`);
+  if (options.json) io.stdout(jsonText({ verdict, tests: results }));
+  if (failure !== null && options.open) await openStory(failure.story, io);
+  return EXIT[verdict];
+}
+
+function failureText(
+  story: Story,
+  { stage }: LabTest,
+  options: TestOptions,
+  io: CommandIo,
+): string {
+  const { folder, exec, strict, runs = stage.runs, seed } = options;
+  const isScenario = story.property === "Scenario";
+  const commandOf = (file: string | null) => {
+    const moves = file === null ? ["--runs", `${runs}`, "--seed", `${seed}`] : ["--replay", file];
+    const flags = [
+      ...(exec ? ["--exec", exec] : []),
+      ...(strict ? ["--strict"] : []),
+      ...(options["no-hints"] ? ["--no-hints"] : []),
+      ...(isScenario ? [] : moves),
+    ];
+    return `${LOCKSTEP} lab test ${quotedAll([folder, "--stage", stage.name, ...flags])}`;
+  };
+  const { text } = saveStory(story, join(folder, FAILURE_FOLDER), stage.name, commandOf, io);
+  return text + lessonLine(stage.lesson);
+}
+
+/** Empty if the single file has no folder to write the page to. */
+function lessonLine(lesson: string): string {
+  try {
+    return `lesson    ${pathToFileURL(join(packageFolder(), PAGE))}#lesson=${lesson}\n`;
+  } catch (error) {
+    if (error instanceof EnvironmentError) return "";
+    throw error;
+  }
+}

@@ -1,0 +1,22 @@
+/** How the lab adds its own checks and clients to the runs of an adapter. */
+import type { Violation } from "../sim/oracles/violation.ts";
+import type { Fields, Summary } from "./answer.ts";
+import type { Turn } from "./turn.ts";
+
+export interface AdvisedViolation extends Violation {
+  /** How to correct it. */
+  readonly advice?: string;
+}
+
+/** Clients that choose their own commands. The judge sets the `answer` of their requests. */
+export interface ExtraClients {
+  /** The command that a client sends now, and the client that a schedule must name for it. */
+  commandOf(client: number): { readonly client: number; readonly command: string };
+}
+
+/** It belongs to one run, and gets each answer that the specification allows. */
+export interface ExtraJudge {
+  readonly clients: ExtraClients | undefined;
+  /** @param before the server's state before the call @throws AdapterError */
+  judge(turn: Turn, before: Summary, answer: Fields): AdvisedViolation | null;
+}

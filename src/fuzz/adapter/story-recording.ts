@@ -1,0 +1,76 @@
+/** The moves of a failure as data for the explorer. Each move becomes one call, with its number. */
+import { changeLog, type Recording, shownCall } from "../../../trace-check/index.ts";
+import type { TraceAction } from "../../trace/format.ts";
+import { ACTIONS } from "../../trace/protocol/index.ts";
+import type { Turn } from "./turn.ts";
+
+type RecordedCall = Recording["calls"][number];
+type Log = RecordedCall["added"][number][];
+
+/** The drawing of a failure, without the words that explain it. */
+export type Drawing = Pick<Recording, "servers" | "initial" | "calls">;
+
+/** @param textOf the words for a move; null for the first start of a server */
+export function drawingOf(
+  servers: readonly string[],
+  turns: readonly Turn[],
+  textOf: (turn: Turn) => Pick<RecordedCall, "where" | "text" | "result" | "output"> | null,
+): Drawing {
+  const logs = servers.map((): Log => []);
+  const terms = servers.map(() => 0);
+  const initial: Recording["initial"][number][] = [];
+  const calls: RecordedCall[] = [];
+  for (const turn of turns) {
+    const { id: server, serverIndex } = turn.host;
+    const shown = (turn.calls ?? []).map(shownCall);
+    const log = logs[serverIndex] ?? [];
+    const old = [...log];
+    for (const each of shown) changeLog(log, each);
+    const changed = log.findIndex((entry, at) => entry !== old[at]);
+    const kept = changed < 0 ? log.length : changed;
+    const change = {
+      server,
+      variables: Object.assign({}, ...shown.map(({ variables }) => variables)),
+      kept,
+      added: log.slice(kept),
+    };
+    const text = textOf(turn);
+    if (text === null) {
+      initial.push({ ...change, where: "the start" });
+      continue;
+    }
+    const term = turn.state?.term ?? terms[serverIndex] ?? 0;
+    const event = {
+      server,
+      seq: calls.length + 1,
+      action: actionOf(turn),
+      ...(turn.received && { received: String(turn.received.logged.id) }),
+      sent: shown.flatMap(({ sent }) => sent),
+      changed: {
+        ...(term !== terms[serverIndex] && { currentTerm: term }),
+        ...(kept < Math.max(old.length, log.length) && { log: [kept + 1, change.added] }),
+      },
+    } as RecordedCall["event"];
+    terms[serverIndex] = term;
+    calls.push({ ...change, ...text, event, isDown: turn.move?.type === "crash" });
+  }
+  return { servers, initial, calls };
+}
+
+const ACTION_OF_MOVE: Readonly<Record<string, TraceAction>> = {
+  heartbeat: "SendAppendEntries",
+  ask: "ClientRequest",
+  read: "ReadRequest",
+  compact: "CompactLog",
+  change: "ChangeConfiguration",
+  handover: "SendTimeoutNow",
+  apply: "Apply",
+  crash: "Restart",
+  restart: "Restart",
+};
+
+/** The nearest action of Raft.tla. The explorer needs one, but shows the move's own words. */
+function actionOf({ move, received, calls }: Turn): TraceAction {
+  const handler = `Handle${calls?.[0]?.received?.type ?? received?.type}`;
+  return ACTIONS.find((each) => each === handler) ?? ACTION_OF_MOVE[move?.type ?? ""] ?? "Timeout";
+}

@@ -1,0 +1,43 @@
+/** What the lab judges besides the specification, from what the skeleton has observed. */
+import type { Fields, Summary } from "../../../fuzz/adapter/answer.ts";
+import type { AdvisedViolation, ExtraJudge } from "../../../fuzz/adapter/extra-judge.ts";
+import type { Turn } from "../../../fuzz/adapter/turn.ts";
+import { ServiceClients } from "../clients.ts";
+import { judgeApplied } from "./applied.ts";
+import { ServiceJudge } from "./service.ts";
+import { judgeTimer } from "./timers.ts";
+
+/** The judge of one run. An adapter of one's own is judged only by the fields that it gives. */
+export class LabJudge implements ExtraJudge {
+  readonly clients: ServiceClients | undefined;
+  readonly #service: ServiceJudge | undefined;
+  /** By server and index: the commands that its log has or had, also those in its snapshot. */
+  readonly #commands: (string | undefined)[][] = [];
+
+  constructor(hasService: boolean) {
+    this.clients = hasService ? new ServiceClients() : undefined;
+    this.#service = this.clients && new ServiceJudge(this.clients);
+  }
+
+  judge(turn: Turn, before: Summary, answer: Fields): AdvisedViolation | null {
+    const { applied, timerreset: isReset, service } = answer;
+    const commands = this.#followLog(turn);
+    const list = Array.isArray(applied) ? applied : [];
+    return (
+      (applied === undefined ? null : judgeApplied(turn, before, list, commands)) ??
+      (typeof isReset === "boolean" ? judgeTimer(turn, before, isReset) : null) ??
+      this.#service?.judge(turn, service, commands) ??
+      null
+    );
+  }
+
+  #followLog({ host, log }: Turn): readonly (string | undefined)[] {
+    const commands = this.#commands[host.serverIndex] ?? [];
+    this.#commands[host.serverIndex] = commands;
+    log?.entries.forEach(({ command }, at) => {
+      // The checker gives a command as JSON. The lab's commands need no escapes.
+      commands[log.from + at] = command?.startsWith('"') ? command.slice(1, -1) : undefined;
+    });
+    return commands;
+  }
+}

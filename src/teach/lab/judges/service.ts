@@ -1,0 +1,132 @@
+/** Judges a key-value service by a model that executes each committed request once. */
+import { isObject } from "../../../fuzz/adapter/answer.ts";
+import type { AdvisedViolation } from "../../../fuzz/adapter/extra-judge.ts";
+import { AdapterError, excerpt } from "../../../fuzz/adapter/protocol.ts";
+import type { Turn } from "../../../fuzz/adapter/turn.ts";
+import { parseRequest, type Reply, type ServiceClients } from "../clients.ts";
+
+type Data = Readonly<Record<string, unknown>>;
+
+export class ServiceJudge {
+  readonly #clients: ServiceClients;
+  /** By index: the data after that many entries. */
+  readonly #data: Data[] = [{}];
+  /** By client: the result of each request that has run, from number 1 on. */
+  readonly #results = new Map<string, string[]>();
+  /** The indexes of the entries whose request had run before. */
+  readonly #repeats = new Set<number>();
+  /** By server: its applied index when its data was last compared. */
+  readonly #checked: number[] = [];
+
+  constructor(clients: ServiceClients) {
+    this.#clients = clients;
+  }
+
+  /** @param service that field of the answer @param commands those of the server's log, by index */
+  judge(
+    turn: Turn,
+    service: unknown,
+    commands: readonly (string | undefined)[],
+  ): AdvisedViolation | null {
+    const { data, replies } = readService(service);
+    const { id, state } = turn.host;
+    while (this.#data.length <= state.commitIndex) this.#execute(commands[this.#data.length]);
+    this.#clients.noteMove(turn);
+    if (replies.length > 0) turn.remarks = replies.map(replyText);
+    const wrongData = this.#judgeData(turn, data, commands);
+    if (wrongData !== null) return wrongData;
+    // A client ignores a reply to a request that it has finished.
+    for (const reply of replies.filter((each) => this.#clients.isCurrent(each))) {
+      const wrong = this.#judgeReply(id, reply);
+      if (wrong !== null) return wrong;
+      this.#clients.noteReply(turn.host, reply);
+    }
+    return null;
+  }
+
+  #execute(command = ""): void {
+    const data = this.#data.at(-1) ?? {};
+    const request = parseRequest(command);
+    const results = this.#results.get(request?.client ?? "") ?? [];
+    if (request === null || request.number <= results.length) {
+      if (request !== null) this.#repeats.add(this.#data.length);
+      this.#data.push(data);
+      return;
+    }
+    const { client, operation, key, value } = request;
+    const previous = String(data[key] ?? "");
+    this.#results.set(client, [...results, previous]);
+    this.#data.push({ ...data, [key]: operation === "append" ? previous + value : value });
+  }
+
+  #judgeData(
+    { host, request, received }: Turn,
+    data: Data,
+    commands: readonly (string | undefined)[],
+  ): AdvisedViolation | null {
+    const right = this.#data[host.applied] ?? {};
+    const key = Object.keys({ ...right, ...data }).find((each) => data[each] !== right[each]);
+    const from = this.#checked[host.serverIndex] ?? 0;
+    this.#checked[host.serverIndex] = host.applied;
+    if (key === undefined) return null;
+    const [has, should] = [data[key], right[key]].map(shown);
+    const explanation = `after entry ${host.applied}, the key ${excerpt(key)} of ${host.id} is ${has}. It should be ${should}.`;
+    const isLoaded = request?.do === "start" || received?.type === "InstallSnapshotRequest";
+    if (isLoaded && host.applied === host.state.snapshotIndex) {
+      const advice = "{onSnapshot} must return all data, and {onRestore} must put it back (§7).";
+      return { property: "ServiceIsRestored", explanation, advice };
+    }
+    const repeat = [...this.#repeats].find((index) => index > from && index <= host.applied);
+    if (repeat === undefined) {
+      const advice =
+        "Call {execute} in {onApply} and nowhere else, for each request that is new. Each client has its own numbers (§8).";
+      return { property: "RequestsRun", explanation, advice };
+    }
+    return {
+      property: "RequestsRunOnce",
+      explanation: `${explanation} Entry ${repeat} repeats the request "${commands[repeat]}".`,
+      advice:
+        "Keep the last number of each client, and do not execute a request up to that number. Do this in {onApply}, and put these sessions into the snapshot (§8).",
+    };
+  }
+
+  #judgeReply(server: string, reply: Reply): AdvisedViolation | null {
+    const { client, number, result } = reply;
+    const right = this.#results.get(client)?.[number - 1];
+    if (result === right) return null;
+    const did = `${server} replied ${shown(result)} to request ${number} of ${client}`;
+    return right === undefined
+      ? {
+          property: "ReplyIsCommitted",
+          explanation: `${did}, but that request is not committed.`,
+          advice:
+            "Reply only to a request that {onApply} has got. Another leader may put another request at the same index (§8).",
+        }
+      : {
+          property: "ReplyIsRight",
+          explanation: `${did}. The result of that request was ${shown(right)}.`,
+          advice:
+            "Keep the last result of each client in its session, and give it to a retry. Put it into the snapshot too (§8).",
+        };
+  }
+}
+
+function shown(value: unknown): string {
+  return value === undefined ? "missing" : excerpt(JSON.stringify(value), 100);
+}
+
+function replyText({ client, number, result }: Reply): string {
+  return `replies ${shown(result)} to ${excerpt(client, 20)} ${number}`;
+}
+
+/** The skeleton leaves the field out until the service is first used. */
+function readService(value: unknown): { data: Data; replies: readonly Reply[] } {
+  const service = value ?? {};
+  const [data, replies] = isObject(service) ? [service.data ?? {}, service.replies ?? []] : [];
+  const isReply = (each: unknown): each is Reply =>
+    isObject(each) && typeof each.client === "string" && Number.isSafeInteger(each.number);
+  if (isObject(data) && Array.isArray(replies) && replies.every(isReply)) return { data, replies };
+  throw new AdapterError(
+    `"service" is ${shown(value)}. Give {"data":{"x":"a1"},"replies":[{"client":"alice","number":1,"result":""}]}.`,
+  );
+}

@@ -1,0 +1,46 @@
+/**
+ * Makes a restart real: the server continues in a process in which it has never run. So it loses
+ * its global variables too, in any language. That is too slow for random runs.
+ */
+import type { Adapter } from "../../fuzz/adapter/protocol.ts";
+
+/** An adapter whose process can be ended. */
+export interface Process extends Adapter {
+  end(): Promise<void>;
+}
+
+/** The servers of one run. The nth restart of each server shares one process, which saves starts. */
+export class NewProcesses implements Adapter {
+  readonly #first: Adapter;
+  readonly #start: () => Process;
+  readonly #started: Process[] = [];
+  /** By server: how often it has restarted. */
+  readonly #restarts = new Map<string, number>();
+  #last: Adapter;
+
+  /** @param first holds each server until its first restart */
+  constructor(first: Adapter, start: () => Process) {
+    this.#first = this.#last = first;
+    this.#start = start;
+  }
+
+  async call(request: string): Promise<string> {
+    const { do: action, server } = JSON.parse(request);
+    const restarts = (this.#restarts.get(server) ?? -1) + (action === "start" ? 1 : 0);
+    this.#restarts.set(server, restarts);
+    if (restarts > this.#started.length) this.#started.push(this.#start());
+    const left = action === "start" && ![...this.#restarts.values()].includes(restarts - 1);
+    if (left) await this.#started[restarts - 2]?.end();
+    this.#last = this.#started[restarts - 1] ?? this.#first;
+    return await this.#last.call(request);
+  }
+
+  takeOutput(): Promise<string> {
+    return this.#last.takeOutput();
+  }
+
+  /** Ends the processes that it has started. */
+  async end(): Promise<void> {
+    await Promise.all(this.#started.map((each) => each.end()));
+  }
+}

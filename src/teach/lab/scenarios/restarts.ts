@@ -1,0 +1,58 @@
+/** What must survive a restart. Each restart here starts a new process. */
+import type { Scenario } from "../script.ts";
+import { leaveOneBehind } from "./replication.ts";
+
+export const RESTARTS: readonly Scenario[] = [
+  {
+    name: "a vote survives a restart",
+    play: async (s) => {
+      await s.elect("s1", "s2");
+      s.expect(
+        s.world.hosts[1]?.disk !== null,
+        "s2 has voted, but saved nothing.",
+        "Call {save} whenever term, vote or log change, and read them in {onRestart} (Figure 2).",
+      );
+      await s.move("restart", "s2");
+      await s.campaign("s3", "s2");
+    },
+  },
+  {
+    name: "a candidate remembers its term and its own vote",
+    play: async (s) => {
+      await s.elect("s1", "s2");
+      await s.move("restart", "s1");
+      await s.campaign("s3", "s1");
+    },
+  },
+  {
+    name: "overwritten entries do not come back in a restart",
+    play: async (s) => {
+      await s.elect("s1", "s2");
+      for (let count = 0; count < 3; count++) await s.propose("s1");
+      await s.elect("s2", "s3");
+      await s.commit("s2", "s1");
+      await s.move("restart", "s1");
+      await s.commit("s2", "s1");
+    },
+  },
+  {
+    name: "committed entries survive a restart of all servers",
+    play: async (s) => {
+      await leaveOneBehind(s, 2);
+      for (const server of ["s1", "s2", "s3"]) await s.move("restart", server);
+      await s.elect("s2", "s3");
+      await s.commit("s2", "s1", "s3");
+    },
+  },
+  {
+    name: "a restarted leader ignores the responses to its requests",
+    play: async (s) => {
+      await leaveOneBehind(s, 1);
+      await s.propose("s1");
+      await s.move("heartbeat", "s1");
+      const late = await s.repliesTo("s1", s.holdFor("s2"));
+      await s.move("restart", "s1");
+      await s.deliver(late);
+    },
+  },
+];

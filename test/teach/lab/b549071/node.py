@@ -1,0 +1,108 @@
+"""The state, messages and helpers that your Raft builds on. You need not change this file."""
+
+import json
+from dataclasses import dataclass
+from typing import List, Optional
+
+
+@dataclass
+class Entry:
+    term: int
+    command: Optional[str]
+
+
+@dataclass
+class RequestVoteRequest:
+    term: int
+    last_log_index: int
+    last_log_term: int
+
+
+@dataclass
+class RequestVoteResponse:
+    term: int
+    vote_granted: bool
+
+
+@dataclass
+class AppendEntriesRequest:
+    term: int
+    prev_log_index: int
+    prev_log_term: int
+    entries: List[Entry]
+    leader_commit: int
+
+
+@dataclass
+class AppendEntriesResponse:
+    term: int
+    success: bool
+    # The paper's caller knows which request a response belongs to. Here the response must say it.
+    # On success: the last index that the request covered. On refusal: any hint that you like.
+    match_index: int = 0
+
+
+@dataclass
+class InstallSnapshotRequest:
+    term: int
+    last_included_index: int
+    last_included_term: int
+    data: str
+
+
+class Node:
+    def __init__(self, name, servers):
+        self.id = name
+        self.peers = [each for each in servers if each != name]
+        self.role = "Follower"  # or "Candidate", or "Leader"
+        self.current_term = 0
+        self.voted_for = None
+        self.log = []  # the entries after the snapshot; the first entry of all has index 1
+        self.commit_index = 0
+        self.last_applied = 0
+        self.votes_granted = set()  # of a candidate
+        self.next_index = {}  # of a leader, by peer
+        self.match_index = {}
+        self.snapshot_index = 0
+        self.snapshot_term = 0
+        self.snapshot_data = ""
+        self.machine = ""  # the state machine: all applied commands in one string
+        self.effects = {"sent": [], "applied": []}  # for the adapter
+
+    def last_index(self):
+        return self.snapshot_index + len(self.log)
+
+    def term_at(self, index):
+        """The term of an entry, also of the last one in the snapshot. It is 0 for index 0."""
+        return self.snapshot_term if index == self.snapshot_index else self.entry_at(index).term
+
+    def entry_at(self, index):
+        return self.log[self._place(index, self.last_index())]
+
+    def entries_from(self, index):
+        return self.log[self._place(index, self.last_index() + 1) :]
+
+    def truncate_from(self, index):
+        """Removes this entry and all after it."""
+        del self.log[self._place(index, self.last_index() + 1) :]
+
+    def send(self, to, message):
+        """The message leaves after the handler. It may be lost, repeated or delayed."""
+        self.effects["sent"].append({"type": type(message).__name__, "from": self.id, "to": to, **vars(message)})
+
+    def reset_election_timer(self):
+        self.effects["timerReset"] = True
+
+    def apply(self, entry):
+        """Gives an entry to the state machine. You raise last_applied."""
+        self.effects["applied"].append(entry)
+        self.machine += entry.command or ""
+
+    def save(self, disk):
+        """Replaces what the disk holds with a dict. Its values may be JSON values and entries."""
+        self.effects["disk"] = json.dumps(disk, default=vars)
+
+    def _place(self, index, last):
+        if not self.snapshot_index < index <= last:
+            raise IndexError(f"no entry {index}: snapshot_index is {self.snapshot_index}, last_index() is {self.last_index()}")
+        return index - self.snapshot_index - 1

@@ -1,0 +1,67 @@
+/** What a student reads after a failure. */
+import { describe, expect, test } from "vitest";
+import { nightly } from "../../nightly.ts";
+import { replaced, solution } from "./first-failure.ts";
+import { IS_HERE, LONG, labFolders } from "./folders.ts";
+import { GLOBAL_DISK, MISTAKES } from "./mistakes.ts";
+
+const { lab, folderWith, replay } = labFolders();
+const raftWith = (part: string, replacement: string) => ({
+  "raft.py": replaced(solution("raft.py"), part, replacement),
+});
+const ERASES = raftWith(
+  "for entry in request.entries:",
+  "self.truncate_from(index + 1)\n        for entry in request.entries:",
+);
+
+describe.runIf(IS_HERE.python)("a failure", LONG, () => {
+  test("names a global variable that a restart loses, and its command repeats it", async () => {
+    const folder = await folderWith("python", GLOBAL_DISK);
+    const { stdout } = await lab("test", folder, "--stage", "restarts");
+    expect(stdout).toMatch(/^FAILED {2}Recovered.*\n.*global variable[\s\S]*^Instead:/m);
+    expect((await replay(stdout)).stdout).toContain("FAILED  Recovered");
+  });
+
+  test("folds what repeats, and says what that is", async () => {
+    const files = raftWith("self.commit(min(request.leader_commit, index))", "");
+    const folder = await folderWith("python", files, "--no-hints");
+    const { stdout } = await lab("test", folder, "--stage", "replication");
+    expect(stdout).toContain("s2 accepts leaderCommit 1 again and again");
+    expect(stdout).toMatch(/Moves 6 to 8 repeat 14 more times/);
+    expect(stdout).not.toContain("Hint:");
+  });
+
+  // npm test has the two above.
+  nightly("says that the same request is refused again and again", async () => {
+    const files = raftWith("min(before - 1, response.match_index)", "before - 1");
+    const { stdout } = await lab(
+      "test",
+      await folderWith("python", files),
+      "--stage",
+      "replication",
+    );
+    expect(stdout).toContain("s3 refuses the same AppendEntriesRequest of s2 again and again");
+    expect(stdout).toMatch(/^ {3}1 {2}timeout s1/m);
+    expect(stdout).toMatch(/^Hint: +See on_heartbeat_timeout/m);
+  });
+
+  nightly("says which move sent a late message, and has no fix with --no-hints", async () => {
+    const folder = await folderWith("python", ERASES);
+    const { stdout } = await lab("test", folder, "--stage", "replication", "--no-hints");
+    expect(stdout).toMatch(/no entries.*, sent in move 3\n.*\n\nLast move/);
+    for (const text of [stdout, (await replay(stdout)).stdout]) {
+      expect(text).toContain("The rule:");
+      expect(text).not.toContain("Instead:");
+    }
+  });
+
+  nightly.each(MISTAKES.filter(({ name }) => /other number|earlier term/.test(name)))(
+    "of clients is repeated by its command: $name",
+    async ({ files, stage, property }) => {
+      const { stdout } = await lab("test", await folderWith("python", files), "--stage", stage);
+      const [verdict = "no verdict"] = /^FAILED .*/m.exec(stdout) ?? [];
+      expect(verdict).toContain(property);
+      expect((await replay(stdout)).stdout).toContain(verdict);
+    },
+  );
+});

@@ -1,0 +1,108 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { medianOf } from "../../../src/cli/bench/measuring.ts";
+import { LANGUAGES } from "../../../src/teach/lab/languages.ts";
+import { RAFT_STAGES, STAGES } from "../../../src/teach/lab/stages.ts";
+import { lockstepAgain } from "../../cli/program.ts";
+import { nightly } from "../../nightly.ts";
+import { BUGS } from "./bugs.ts";
+import { firstFailure, replaced, solution } from "./first-failure.ts";
+import { IS_HERE, LONG, labFolders } from "./folders.ts";
+import { MISTAKES, type Mistake } from "./mistakes.ts";
+import { HARMLESS, shuffledMutants } from "./mutants/mutants.ts";
+
+const { cwd, lab, folderWith, replay } = labFolders();
+
+describe.runIf(IS_HERE.python)("a usual mistake", LONG, () => {
+  const failsItsScenario = async ({ files, stage, test, property }: Mistake) => {
+    const stages = STAGES.filter(({ name }) => name === stage);
+    expect(await firstFailure(files, { stages })).toEqual({ stage, test, property });
+  };
+  // One mistake for each of the lab's own checks.
+  const QUICK = /refuses a vote|never calls|every entry|current value|read at once/;
+  const quick = MISTAKES.filter(({ name }) => QUICK.test(name));
+  test.each(quick)("fails a named scenario: $name", failsItsScenario);
+  nightly.each(MISTAKES.filter((each) => !quick.includes(each)))(
+    "fails a named scenario: $name",
+    failsItsScenario,
+  );
+});
+
+describe.runIf(IS_HERE.python)("a planted bug", LONG, () => {
+  const planted = BUGS.map(([name, text, replacement, note]) => ({
+    name,
+    note,
+    files: { "raft.py": replaced(solution("raft.py"), text, replacement) },
+  }));
+
+  // The usual mistakes above take the same way in npm test.
+  nightly.each(planted.filter(({ note }) => note === undefined))(
+    "fails a named scenario: $name",
+    async ({ files }) => {
+      const failure = await firstFailure(files, { stages: RAFT_STAGES, hasRandomRuns: false });
+      expect(failure).toMatchObject({ property: expect.stringMatching(/^\w+$/) });
+    },
+  );
+
+  nightly("is found by random runs, and shown in few moves", async () => {
+    const moves: number[] = [];
+    for (const { name, note, files } of planted) {
+      const { stdout } = await lockstepAgain(
+        ["fuzz", "--exec", LANGUAGES.python.command, "--json"],
+        { cwd: join(cwd, await folderWith("python", files)) },
+      );
+      const { failures, notes } = JSON.parse(stdout);
+      if (note === undefined) expect.soft(failures, name).toHaveLength(1);
+      else expect.soft(notes.join(), name).toContain(note);
+      if (failures.length > 0) moves.push(failures[0].moves.length);
+    }
+    expect(medianOf(moves)).toBeLessThanOrEqual(15);
+  });
+
+  // `npm run test:lab-mutants` runs the mutants.
+  nightly("each argument for a harmless mutant belongs to a mutant", () => {
+    const names = shuffledMutants(1).map(({ name }) => name);
+    expect(Object.keys(HARMLESS).filter((name) => !names.includes(name))).toEqual([]);
+  });
+});
+
+// npm test has a timer, `apply` and a global disk in Python, which needs no compiler.
+describe.runIf(IS_HERE.go)("the Raft with four faults", LONG, () => {
+  const REPAIRS = {
+    "a refused vote does not reset the election timer": [
+      ["r.ResetElectionTimer() // MISTAKE: also when the vote is refused", ""],
+    ],
+    "a replaced leader does not reset the election timer": [
+      ["r.ResetElectionTimer() // MISTAKE: also for a deposed leader", ""],
+    ],
+    "a command is committed and applied": [
+      ["// MISTAKE: Apply is never called", "r.Apply(r.EntryAt(r.LastApplied))"],
+    ],
+    "a vote survives a restart": [
+      ["r.Save(Disk{})", "r.Save(decode[Disk](mem[r.ID]))"],
+      ["d = decode[Disk](mem[r.ID])", ""],
+    ],
+  } as const;
+  const repairedExcept = async (kept: string) => {
+    let text = readFileSync(join(import.meta.dirname, "four-faults", "raft.go"), "utf8");
+    for (const [scenario, edits] of Object.entries(REPAIRS))
+      for (const [part, other] of scenario === kept ? [] : edits)
+        text = replaced(text, part, other);
+    const stages = RAFT_STAGES.map(({ name }) => name);
+    return await folderWith("go", { "raft.go": text, "lab.json": JSON.stringify({ stages }) });
+  };
+
+  nightly.each(Object.keys(REPAIRS))("one fault alone fails the scenario: %s", async (name) => {
+    const { exitCode, stdout } = await lab("test", await repairedExcept(name), "--runs", "1");
+    expect(exitCode).toBe(1);
+    expect(stdout).toContain(`✗ ${name}\n`);
+    const [verdict = "no verdict"] = /^FAILED .*/m.exec(stdout) ?? [];
+    expect((await replay(stdout)).stdout).toContain(verdict);
+  });
+
+  nightly("passes with --strict once all four are repaired", async () => {
+    const { exitCode, stdout } = await lab("test", await repairedExcept(""), "--strict");
+    expect(exitCode, stdout).toBe(0);
+  });
+});

@@ -1,0 +1,201 @@
+/** What students usually get wrong about timers, applying, retries and reads, as changes of the solution in Python. */
+import { type Files, replaced, solution } from "./first-failure.ts";
+
+export interface Mistake {
+  readonly name: string;
+  readonly stage: string;
+  /** The scenario that finds it, and the rule that it breaks there. */
+  readonly test: string;
+  readonly property: string;
+  readonly files: Files;
+}
+
+type Edit = readonly [part: string, replacement: string];
+
+function edited(file: string, ...edits: readonly Edit[]): Files {
+  return { [file]: edits.reduce((text, edit) => replaced(text, ...edit), solution(file)) };
+}
+
+const raft = (...edits: readonly Edit[]) => edited("raft.py", ...edits);
+const service = (...edits: readonly Edit[]) => edited("service.py", ...edits);
+const before = (part: string, line: string): Edit => [part, `${line}\n        ${part}`];
+
+export const GLOBAL_DISK = raft(
+  ["class Raft(", "DISKS = {}\n\n\nclass Raft("],
+  [
+    "self.save({name: getattr(self, name) for name in DURABLE})",
+    "self.save({})\n        DISKS[self.id] = {name: getattr(self, name) for name in DURABLE}",
+  ],
+  ["update(disk)", "update(DISKS.get(self.id, {}))"],
+);
+
+export const MISTAKES: readonly Mistake[] = [
+  {
+    name: "resets the timer when it refuses a vote",
+    stage: "elections",
+    test: "a refused vote does not reset the election timer",
+    property: "TimerKeepsRunning",
+    files: raft(before("if grants:", "self.reset_election_timer()")),
+  },
+  {
+    name: "resets the timer at every larger term",
+    stage: "replication",
+    test: "a follower that is behind loses the election, and catches up",
+    property: "TimerKeepsRunning",
+    files: raft([
+      "while self.reads:",
+      "self.reset_election_timer()\n            while self.reads:",
+    ]),
+  },
+  {
+    name: "resets the timer for a replaced leader",
+    stage: "elections",
+    test: "a replaced leader does not reset the election timer",
+    property: "TimerKeepsRunning",
+    files: raft(before("if not self.is_current(request):", "self.reset_election_timer()")),
+  },
+  {
+    name: "never calls apply",
+    stage: "replication",
+    test: "a command is committed and applied",
+    property: "AppliesEveryEntry",
+    files: raft(["self.apply(self.entry_at(self.last_applied))", ""]),
+  },
+  {
+    name: "keeps its disk in a global variable",
+    stage: "restarts",
+    test: "a vote survives a restart",
+    property: "RecoveredCurrentTerm",
+    files: GLOBAL_DISK,
+  },
+  {
+    name: "executes every entry",
+    stage: "key-value",
+    test: "a retry runs once, and gets the first result",
+    property: "RequestsRunOnce",
+    files: service(["if request.number > number:", "if True:"]),
+  },
+  {
+    name: "looks for a retry only before it proposes",
+    stage: "key-value",
+    test: "a retry before the commit runs once",
+    property: "RequestsRunOnce",
+    files: service(
+      ["if request.number > number:", "if True:"],
+      before(
+        "self.propose(request)",
+        'number, result = self.sessions.get(request.client, (0, ""))\n        if request.number <= number: return self.reply(request, result)',
+      ),
+    ),
+  },
+  {
+    name: "gives a retry the current value",
+    stage: "key-value",
+    test: "a retry runs once, and gets the first result",
+    property: "ReplyIsRight",
+    files: service(before("if request.number > number:", "result = self.data.get(request.key)")),
+  },
+  {
+    name: "does not reply to a retry",
+    stage: "key-value",
+    test: "a retry runs once, and gets the first result",
+    property: "Scenario",
+    files: service(["request.number < number", "request.number <= number"]),
+  },
+  {
+    name: "takes every other number for a new request",
+    stage: "key-value",
+    test: "a late copy of an earlier request does not run",
+    property: "RequestsRunOnce",
+    files: service(["request.number < number", "False"], ["number > number", "number != number"]),
+  },
+  {
+    name: "has one session for all clients",
+    stage: "key-value",
+    test: "requests are executed and answered",
+    property: "RequestsRun",
+    files: service(["get(request.client", 'get("all"'], ["[request.client]", '["all"]']),
+  },
+  {
+    name: "replies before the commit",
+    stage: "key-value",
+    test: "requests are executed and answered",
+    property: "ReplyIsCommitted",
+    files: service(
+      before("self.propose(request)", 'self.reply(request, self.data.get(request.key, ""))'),
+    ),
+  },
+  {
+    name: "proposes each request only once",
+    stage: "key-value",
+    test: "a request that a replaced leader has lost runs at its retry",
+    property: "Scenario",
+    files: service(
+      before("self.sessions = {}", "self.proposed = set()"),
+      before(
+        "self.propose(request)",
+        "if request in self.proposed: return\n        self.proposed.add(request)",
+      ),
+      before("if request.number < number:", "self.proposed.discard(request)"),
+    ),
+  },
+  {
+    name: "leaves the sessions out of the snapshot",
+    stage: "key-value",
+    test: "sessions survive a restart from a snapshot",
+    property: "RequestsRunOnce",
+    files: service(['snapshot["sessions"]', "{}"]),
+  },
+  {
+    name: "does not restore its data",
+    stage: "key-value",
+    test: "sessions survive a restart from a snapshot",
+    property: "ServiceIsRestored",
+    files: service(['snapshot["data"]', "{}"]),
+  },
+  {
+    name: "serves a read at once",
+    stage: "reads",
+    test: "the leader serves a read",
+    property: "LeaderIsConfirmed",
+    files: raft(before("self.round += 1", "return self.serve_read(read_id)")),
+  },
+  {
+    name: "lets a follower serve a read",
+    stage: "reads",
+    test: "a follower does not serve a read on its own",
+    property: "ReadHasLeader",
+    files: raft(["return self.refuse_read", "return self.serve_read"]),
+  },
+  {
+    name: "takes one confirmation for a majority",
+    stage: "reads",
+    test: "a replaced leader serves no read",
+    property: "LeaderIsConfirmed",
+    files: raft(["self.is_majority(1 + sum(last", "any((last"]),
+  },
+  {
+    name: "serves a read before it has committed in its term",
+    stage: "reads",
+    test: "a new leader serves no read before it has committed in its term",
+    property: "ReadSeesEarlierTerms",
+    files: raft(["self.term_at(self.commit_index) != self.current_term", "False"]),
+  },
+  {
+    name: "takes any confirmation for the latest",
+    stage: "reads",
+    test: "a confirmation does not count for a later read",
+    property: "LeaderIsConfirmed",
+    files: raft(["0), response.round)", "0), self.round)"]),
+  },
+  {
+    name: "confirms a round of an earlier term",
+    stage: "reads",
+    test: "a confirmation does not count in a later term",
+    property: "LeaderIsConfirmed",
+    files: raft([
+      "if self.is_current(request) else 0",
+      "if self.is_current(request) else request.round",
+    ]),
+  },
+];
