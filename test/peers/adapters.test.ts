@@ -66,9 +66,17 @@ async function expectKnownFaults(program: string, library: string) {
   }
 }
 
+/** The schedule reaches a rare case in which the library is right, and is easily accused. */
+async function expectNotAccused(program: string, library: string) {
+  const schedule = join(import.meta.dirname, "once-accused", `${library}.json`);
+  expect((await fuzz(program, ["--replay", schedule])).failures).toEqual([]);
+}
+
 describe("etcd's raft", LONG, () => {
   nightly("passes", async () => {
-    await expectToSurvive(await buildDriver(newFolder(), ETCD_ADAPTER));
+    const program = await buildDriver(newFolder(), ETCD_ADAPTER);
+    await expectNotAccused(program, "etcd");
+    await expectToSurvive(program);
   });
 
   nightly("fails by its known faults", async () => {
@@ -98,7 +106,9 @@ describe("etcd's raft", LONG, () => {
 
 describe("raft-rs", LONG, () => {
   nightly("passes", async () => {
-    await expectToSurvive(await buildRaftRs(newFolder()));
+    const program = await buildRaftRs(newFolder());
+    await expectNotAccused(program, "raft-rs");
+    await expectToSurvive(program);
   });
 
   nightly("fails by its known faults", async () => {

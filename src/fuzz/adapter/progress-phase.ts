@@ -135,7 +135,9 @@ export class ProgressPhase {
     await this.#expect(
       "ChangesComplete",
       () => (isDone() ? null : "the leader completes no change of members"),
-      this.#throttled(run.electionTimeout / 2, (leader) => {
+      // A leader may drop a change that follows a command, and then refuse the next change too.
+      // So there are several attempts between two commands.
+      this.#throttled(run.electionTimeout / 4, (leader) => {
         const current = world.members.committed.voterSets.at(-1) ?? [];
         const others = world.hosts.filter((host) => host !== leader);
         const toggled = others[attempts++ % others.length];
