@@ -1,4 +1,6 @@
-/** The certificates that docs/running-a-cluster.md tells how to make, by the programs that it names. */
+/**
+ * The certificates that docs/running-a-cluster.md describes, made by the programs that it names.
+ */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -73,21 +75,30 @@ describe.skipIf(Number(major) < 3)("with the certificates of docs/running-a-clus
     expect(run("curl", ["-s", ...anonymous], folder)).toBe("");
   });
 
-  /** Starts the server of the document, a cluster of its own, on ports that are free. */
+  /** Starts the document's server as a cluster of one, on free ports. */
   async function startServing(command: string): Promise<{ tcp: string; http: string }> {
     const tls = command.slice(command.indexOf("--tls")).split(" ");
-    const own = ["--id", "s1", "--cluster", "demo", "--folder", "s1", "--server", "s1=127.0.0.1:0"];
-    const args = [MAIN, "serve", ...own, "--http", "s1=127.0.0.1:0", "--json", ...tls];
-    let told = "";
+    const flags = [
+      "--id",
+      "s1",
+      "--cluster",
+      "demo",
+      "--folder",
+      "s1",
+      "--server",
+      "s1=127.0.0.1:0",
+    ];
+    const args = [MAIN, "serve", ...flags, "--http", "s1=127.0.0.1:0", "--json", ...tls];
+    let output = "";
     server = spawn(process.execPath, args, { cwd: folder, stdio: ["ignore", "pipe", "inherit"] });
     server.stdout?.on("data", (piece) => {
-      told += piece;
+      output += piece;
     });
     await until(
-      () => told.includes("}\n"),
-      () => `the server tells of itself: ${told}`,
+      () => output.includes("}\n"),
+      () => `the server prints its status: ${output}`,
     );
-    const { address, httpAddress } = JSON.parse(told);
+    const { address, httpAddress } = JSON.parse(output);
     return { tcp: address, http: httpAddress };
   }
 });

@@ -58,7 +58,7 @@ describe.skipIf(process.platform === "win32")("lockstep check --open", () => {
     expect(await whatWasOpened()).toBe(page);
   });
 
-  test("opens the report where several traces diverge", async () => {
+  test("opens the report if several traces diverge", async () => {
     rmSync(opened(), { force: true });
     const other = await write(join(folder, "other.ndjson"), await divergingTrace());
     const { stderr } = await open(browser, trace, other);
@@ -66,7 +66,7 @@ describe.skipIf(process.platform === "win32")("lockstep check --open", () => {
     expect(stderr).toContain(`the report is in ${page}`);
   });
 
-  test("says where the report is where nothing can open it", async () => {
+  test("prints the report's path if nothing can open it", async () => {
     const { exitCode, stderr } = await open(join(folder, "no-such-browser"), trace);
     expect(exitCode).toBe(1);
     expect(stderr).toContain("no browser was found");

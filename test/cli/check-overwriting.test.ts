@@ -1,4 +1,4 @@
-/** `lockstep check` writes nothing in the place of what it reads. */
+/** `lockstep check` never overwrites its input. */
 import { mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -26,12 +26,12 @@ async function refusal(...args: readonly string[]): Promise<string> {
 
 describe("lockstep check refuses", () => {
   test.each(["traces", "link"])(
-    "a report in the place of a trace, by whatever path: %s",
+    "a report that would overwrite a trace, by any path: %s",
     async (by) => {
       const report = join(folder, by, "a.ndjson");
       for (const path of [trace, join(folder, "traces")]) {
-        const told = await refusal("--report", `json=${report}`, path);
-        expect(told).toMatch(
+        const message = await refusal("--report", `json=${report}`, path);
+        expect(message).toMatch(
           /^--report .*a\.ndjson would overwrite a trace that is checked: name another file\.$/,
         );
       }
@@ -40,8 +40,8 @@ describe("lockstep check refuses", () => {
 
   test.each(["traces", "link"])("minimal traces in the folder of a trace: %s", async (by) => {
     for (const path of [trace, join(folder, "traces")]) {
-      const told = await refusal("--minimise", "--out", join(folder, by), path);
-      expect(told).toMatch(
+      const message = await refusal("--minimise", "--out", join(folder, by), path);
+      expect(message).toMatch(
         /^--out .* is the folder of .*a\.ndjson, a trace that is checked and would be/,
       );
     }
@@ -49,8 +49,8 @@ describe("lockstep check refuses", () => {
 
   test("two reports into one file", async () => {
     const file = join(folder, "report");
-    const told = await refusal("--report", `json=${file}`, "--report", `html=${file}`, trace);
-    expect(told).toBe(`--report names ${file} twice: name another file.`);
+    const message = await refusal("--report", `json=${file}`, "--report", `html=${file}`, trace);
+    expect(message).toBe(`--report names ${file} twice: name another file.`);
   });
 
   test("nothing else", async () => {

@@ -1,4 +1,7 @@
-/** `lockstep check --resume`: an interrupted check goes on, and says what a whole one says. */
+/**
+ * `lockstep check --resume`: an interrupted check continues, and gives the same result as a whole
+ * one.
+ */
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,24 +10,24 @@ import { CommandError } from "../../src/cli/command.ts";
 import type { TraceToCheck } from "../../trace-check/index.ts";
 import { check, valid, write } from "../trace-check/reports/run-check.ts";
 
-/** Of them one part has 200, and the next one the others. */
+/** The first part has 200 of them, and the second the rest. */
 const FILES = 210;
 
 let folder = "";
 let traces = "";
-/** What a check of all says, and the journal of one. */
+/** The result of a complete check, and its journal. */
 let whole: Awaited<ReturnType<typeof report>>;
 let known = "";
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), "lockstep-resume-"));
   traces = join(folder, "traces");
   const short: TraceToCheck = { ...valid, events: valid.events.slice(0, 4) };
-  const place = valid.events.findIndex(({ action }) => action === "Apply");
-  const event = valid.events[place];
+  const index = valid.events.findIndex(({ action }) => action === "Apply");
+  const event = valid.events[index];
   if (event === undefined) throw new Error("nothing is applied");
   const wrong = {
     ...valid,
-    events: valid.events.slice(0, place + 1).with(place, { ...event, index: 9 }),
+    events: valid.events.slice(0, index + 1).with(index, { ...event, index: 9 }),
   };
   for (let number = 0; number < FILES; number++) {
     const name = `${String(number).padStart(4, "0")}.ndjson`;
@@ -48,14 +51,14 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-/** A journal in which all is remembered. */
+/** The journal of a complete check. */
 async function journalOf(name: string): Promise<string> {
   const journal = join(folder, `${name}.journal`);
   await writeFile(journal, known);
   return journal;
 }
 
-/** The JSON report without what differs from run to run, and how far it was at first. */
+/** The JSON report without the fields that vary between runs, and the progress at the start. */
 async function report(...args: readonly string[]) {
   const { stdout, stderr, exitCode } = await check("--json", "--coverage", ...args, traces);
   const { eventsPerSecond: _, ...result } = JSON.parse(stdout);
@@ -63,7 +66,7 @@ async function report(...args: readonly string[]) {
 }
 
 describe("lockstep check --resume", () => {
-  test("says what a check without it says, also after an interruption, and repeats nothing", async () => {
+  test("gives the same result as a plain check, also after an interruption, and repeats nothing", async () => {
     const journal = await journalOf("check");
     expect(whole.exitCode).toBe(1);
     expect(whole.result.invalid).toBe(3);
@@ -82,28 +85,28 @@ describe("lockstep check --resume", () => {
     expect(again.first).toBe(`checked ${FILES + 3} of ${FILES + 3} files`);
   });
 
-  test("judges anew an execution of which another file has come", async () => {
+  test("checks an execution again if it has a new file", async () => {
     const journal = join(folder, "late.journal");
     const [first, ...others] = valid.header.servers;
     const files = [first, ...others].map((server) => join(traces, `execution-${server}.ndjson`));
     const few = await check("--resume", journal, ...files.slice(0, -1));
     expect(few.exitCode).not.toBe(0);
     expect((await check("--resume", journal, ...files)).exitCode).toBe(0);
-    // What was judged of it before counts no more, and what is judged now is remembered.
+    // Its old result no longer counts, and the new one is recorded.
     const again = await check("--json", "--resume", journal, ...files);
     expect(again.exitCode).toBe(0);
     expect(again.stderr.split("\n")[0]).toBe(`checked ${files.length} of ${files.length} files`);
     expect(JSON.parse(again.stdout).traces).toBe(1);
   });
 
-  test("counts once what two checks at the same time have judged", async () => {
+  test("counts a trace once if two concurrent checks have judged it", async () => {
     const journal = await journalOf("twice");
     const [header, ...parts] = (await readFile(journal, "utf8")).trimEnd().split("\n");
     await writeFile(journal, `${[header, ...parts, ...parts].join("\n")}\n`);
     expect((await report("--resume", journal)).result).toEqual(whole.result);
   });
 
-  test("draws in the HTML report what was found before", async () => {
+  test("includes earlier findings in the HTML report", async () => {
     const journal = await journalOf("html");
     const page = join(folder, "report.html");
     await report("--resume", journal, "--report", `html=${page}`);
@@ -114,7 +117,7 @@ describe("lockstep check --resume", () => {
     ).toHaveLength(whole.result.invalid);
   });
 
-  test("takes no results of another judge, and no other file", async () => {
+  test("refuses the journal of another judge, and a file that is not a journal", async () => {
     const journal = await journalOf("other");
     const error = await check("--resume", journal, traces).catch((thrown: unknown) => thrown);
     expect(error).toBeInstanceOf(CommandError);
@@ -130,7 +133,7 @@ describe("lockstep check --resume", () => {
     await expect(check("--resume", "/dev/null/x", traces)).rejects.toThrow("cannot be written");
   });
 
-  test("judges anew what has changed, with the part that it was in", async () => {
+  test("checks a changed file again, with the rest of its part", async () => {
     const journal = await journalOf("changed");
     await write(join(traces, "0007.ndjson"), { ...valid, events: valid.events.slice(0, 4) });
     const after = await report("--resume", journal);

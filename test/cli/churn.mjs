@@ -1,7 +1,7 @@
 /**
- * Loaded into a process before its program: once the file CHURN_AFTER is there, makes garbage in the old
- * generation, beside 60 MB that stay alive, and writes to the file CHURN_RESULT by how many times the
- * heap was larger at the most.
+ * Preloaded into a process. Once the file CHURN_AFTER exists, it creates garbage in the old
+ * generation, beside 60 MB of live data. It writes the peak ratio of heap size to live data into
+ * the file CHURN_RESULT.
  */
 import { existsSync, writeFileSync } from "node:fs";
 import { setFlagsFromString } from "node:v8";
@@ -19,11 +19,11 @@ function churn(result) {
   runInNewContext("gc")();
   const alive = process.memoryUsage().heapUsed;
   let most = 0;
-  let place = 0;
+  let index = 0;
   for (let turn = 0; turn < 200; turn++) {
     for (let made = 0; made < 10_000; made++) {
-      place = (place + 7919) % held.length;
-      held[place] = record(made);
+      index = (index + 7919) % held.length;
+      held[index] = record(made);
     }
     most = Math.max(most, process.memoryUsage().heapUsed);
   }

@@ -51,7 +51,7 @@ async function clientWith(env: CommandIo["env"], ...args: readonly string[]) {
   return { exitCode, stdout, stderr };
 }
 
-/** An authority, and the certificates and keys of two whom it has signed. */
+/** An authority, and two certificates that it has signed, with their keys. */
 async function writeCertificates(): Promise<void> {
   const authority = await makeAuthority();
   writeFileSync(join(folder, "authority.pem"), authority.certificate);
@@ -63,7 +63,7 @@ async function writeCertificates(): Promise<void> {
 }
 
 describe("lockstep client", () => {
-  test("puts, gets, deletes, and sets only what it finds as expected", async () => {
+  test("puts, gets, deletes, and compares before it sets", async () => {
     expect(await client("get", "x")).toEqual({
       exitCode: 1,
       stdout: "",
@@ -92,7 +92,7 @@ describe("lockstep client", () => {
     expect((await client("get", "x")).stdout).toBe("--absent\n");
   });
 
-  test("asks no server for a key that none would take", async () => {
+  test("rejects an invalid key before it asks a server", async () => {
     const key = "k".repeat(1024);
     expect((await client("put", key, "1")).exitCode).toBe(0);
     const nobody = { LOCKSTEP_SERVERS: "s1=127.0.0.1:1" };
@@ -119,7 +119,7 @@ describe("lockstep client", () => {
     expect(JSON.parse(stdout).servers).toMatchObject([{ id: "s1", role: "Leader" }, { id: "s2" }]);
   });
 
-  test("tells the status of each server, also of one that is down", async () => {
+  test("reports the status of each server, also of one that is down", async () => {
     const { stdout, exitCode } = await client("status", "--server", `s9=127.0.0.1:1`);
     expect({ stdout, exitCode }).toEqual({
       stdout: expect.stringMatching(/^s9 +does not answer +s9 \(127.0.0.1:1\): .*ECONNREFUSED/),
@@ -136,7 +136,7 @@ describe("lockstep client", () => {
     const [s1 = ""] = servers.replace("s1=", "").split(",");
     writeFileSync(file, JSON.stringify({ id: "s1", clusterId: "test", servers: { s1 } }));
     expect((await clientWith({}, "put", "x", "1", "--config", file)).exitCode).toBe(0);
-    // Its follower leads on to the leader.
+    // The follower redirects to the leader.
     expect((await clientWith({}, "get", "x", "--server", flag)).stdout).toBe("1\n");
     writeFileSync(file, JSON.stringify({ clusterId: "other", servers: { s1 } }));
     const { exitCode, stderr } = await client("get", "x", "--config", file);
@@ -144,7 +144,7 @@ describe("lockstep client", () => {
     expect(stderr).toContain("this is cluster test");
   });
 
-  test("tells at once that no server is of the cluster that is meant, and that of one that is down", async () => {
+  test("reports at once that the servers belong to another cluster, and that one is down", async () => {
     const begin = performance.now();
     const all = await client("get", "x", "--cluster", "other");
     expect(performance.now() - begin).toBeLessThan(3000);
@@ -165,7 +165,7 @@ describe("lockstep client", () => {
     );
   });
 
-  test("recognizes the HTTP API of a server when it gets there", async () => {
+  test("recognizes that an address is a server's HTTP API", async () => {
     const api = await HttpApi.open({
       server: cluster.server("s1"),
       listen: "127.0.0.1:0",

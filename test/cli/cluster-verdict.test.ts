@@ -17,7 +17,7 @@ import { emptyBasis } from "../../trace-check/index.ts";
 
 const io: CommandIo = { stdout: () => {}, stderr: () => {}, env: {}, color: false };
 
-/** A run in which all but the history is as it must be. */
+/** A run in which everything but the history is correct. */
 function runWith(history: HistoryJudgement): JudgedRun {
   return {
     options: parseClusterArguments(["--seed", "1", "--out", "nowhere-that-exists"]),
@@ -57,7 +57,7 @@ function runWith(history: HistoryJudgement): JudgedRun {
   };
 }
 
-/** What a client reads of a key that nobody has written. */
+/** The history of a client that reads a key which nobody has written. */
 function historyOfRead(value: string | null): HistoryJudgement {
   const history = new History(() => {});
   history.answer(history.invoke(1, { type: "get", key: "k" }), { status: "done", value });
@@ -65,14 +65,14 @@ function historyOfRead(value: string | null): HistoryJudgement {
 }
 
 describe("what lockstep cluster says of a run", () => {
-  test("each noun as its number has it", () => {
+  test("uses singular and plural correctly", () => {
     const text = summaryText(runWith(historyOfRead(null)), io);
     expect(text).toContain("1 operation on 1 key, as one store could have answered it");
     expect(text).toContain("1 acknowledged command, on the disks of a majority");
     expect(text).not.toMatch(/\b1 [a-z]+s\b/);
   });
 
-  test("holds where all was decided, and nothing is wrong", () => {
+  test("holds if everything was decided, and nothing is wrong", () => {
     const run = runWith(historyOfRead(null));
     expect(verdictOf(run)).toBe("holds");
     expect(exitCodeOf(run)).toBe(0);
@@ -87,7 +87,7 @@ describe("what lockstep cluster says of a run", () => {
     expect(JSON.parse(documentOf(run))).toMatchObject({ holds: false, verdict: "violated" });
   });
 
-  test("is undecided where a history was too much for the check", () => {
+  test("is undecided if a history is too large to check", () => {
     const run = runWith({ ...historyOfRead(null), undecided: ["k"] });
     expect(verdictOf(run)).toBe("undecided");
     expect(exitCodeOf(run)).toBe(3);
@@ -107,7 +107,7 @@ test("faults that Windows cannot have are refused there, and named", () => {
   expect(parse).toThrow("--chaos pauses processes by SIGSTOP, which Windows does not have");
 });
 
-test("the command that repeats a run has all that shapes its load", () => {
+test("the command that repeats a run has every option of its load", () => {
   const out = ["--out", "nowhere-that-exists"];
   const options = parseClusterArguments(["--pause", "0", "--burst", "5", "--clients", "2", ...out]);
   const { again } = JSON.parse(documentOf({ ...runWith(historyOfRead(null)), options }));

@@ -122,7 +122,7 @@ describe("lockstep", () => {
     });
   });
 
-  test("a negative number is an option's value, and its command's to judge", async () => {
+  test("a negative number is an option's value, which its command validates", async () => {
     for (const args of [["--size", "-3"], ["--size=-3"]]) {
       expect(await run("measure", ...args)).toEqual({ exitCode: 0, stdout: "-3\n", stderr: "" });
     }
@@ -130,7 +130,7 @@ describe("lockstep", () => {
   });
 });
 
-describe("an error is told in a line, without a stack trace", () => {
+describe("an error is reported in one line, without a stack trace", () => {
   test.each([
     ["badly", EXIT.badInput, "line 3 of t.ndjson is no JSON: correct it."],
     ["bare", EXIT.environment, "No Java was found. Install it."],
@@ -152,7 +152,7 @@ describe("an error is told in a line, without a stack trace", () => {
     });
   });
 
-  test("one that nobody foresaw is said to be ours", async () => {
+  test("an unexpected error is reported as a bug", async () => {
     expect((await run("fault")).stderr).toContain("bug in lockstep");
   });
 });

@@ -75,7 +75,7 @@ describe("the program", () => {
     expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: "0.1.0\n" });
   });
 
-  test("ends in peace when nobody reads its output", async () => {
+  test("ends cleanly when nobody reads its output", async () => {
     const child = spawn(process.execPath, [MAIN, "model", "--list"], {
       stdio: ["ignore", "pipe", "pipe"],
     });
@@ -88,10 +88,10 @@ describe("the program", () => {
     expect(stderr).toBe("");
   });
 
-  test("goes on to its verdict when nobody reads its output", async () => {
+  test("runs to its verdict when nobody reads its output", async () => {
     const traces = join(ROOT, "docs", "examples", "votes-twice.ndjson");
     const check = ["check", "--engine", "compiled", "--resume", join(bare, "unread.journal")];
-    // A pipe of the shell: one that Node makes is a socket, which tells later of no reader.
+    // Use a shell's pipe. Node's pipes are sockets, which report a closed reader later.
     const script = '{ { "$@" 2>&1; echo $? >&3; } | :; } 3>&1';
     const args = ["-c", script, "sh", process.execPath, MAIN, ...check, traces];
     const { stdout } = await runProgram("/bin/sh", args);
@@ -141,7 +141,7 @@ describe("without Java", () => {
     }
   });
 
-  test("lockstep model --engine compiled runs all the same", async () => {
+  test("lockstep model --engine compiled still runs", async () => {
     const args = ["model", "ForgetVoteIsFree", "--engine", "compiled"];
     const { exitCode, stdout } = await lockstepAgain(args, { env: withoutJava() });
     expect(exitCode).toBe(0);
@@ -160,7 +160,7 @@ describe("without Java", () => {
     expect(exitCode).toBe(0);
   });
 
-  test("and with Java but no network, TLC is said to be what is missing", async () => {
+  test("and with Java but no network, TLC is reported as missing", async () => {
     const tools = join(bare, "tools");
     mkdirSync(tools, { recursive: true });
     const { stdout } = await runProgram("/bin/sh", ["-c", "command -v java"]);
@@ -232,7 +232,7 @@ describe("lockstep model", () => {
   });
 });
 
-test("a process of its own comes to its end after several models, which share a JVM", async () => {
+test("the process exits after several models that share a JVM", async () => {
   const args = ["model", "ForgetVoteIsFree", "ForgetNextIndexChoices"];
   const { exitCode, stdout } = await lockstep(args);
   expect(stdout).toContain("2 models, all as the manifest says");

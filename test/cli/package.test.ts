@@ -45,7 +45,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** What `npm install` makes of a package, which takes npm long. */
+/** Unpacks a package as `npm install` would, but faster. */
 async function unpack(tarball: string): Promise<void> {
   const modules = join(elsewhere, "node_modules");
   mkdirSync(join(modules, ".bin"), { recursive: true });
@@ -67,7 +67,7 @@ async function npm(args: readonly string[], cwd = elsewhere): Promise<void> {
   expect(exitCode, stderr).toBe(0);
 }
 
-/** Has TypeScript compile a program that uses the package, with no types but its own. */
+/** Compiles a program that uses the package, with no other types. */
 function compile(file: string, ...more: string[]): Promise<ProgramResult> {
   const tsc = join(ROOT, "node_modules", "typescript", "bin", "tsc");
   const flags = ["--module", "nodenext", "--target", "es2023", "--strict", "--types", ""];
@@ -98,7 +98,7 @@ function lockstep(...args: string[]): Promise<ProgramResult> {
 }
 
 describe("what the packages of a clone need", () => {
-  test("is no script of theirs: npm warns of each that is neither allowed nor refused", () => {
+  test("is none of their scripts: npm warns about each that is neither allowed nor refused", () => {
     const { allowScripts } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
     const lock = JSON.parse(readFileSync(join(ROOT, "package-lock.json"), "utf8"));
     const packages = Object.entries<{ readonly hasInstallScript?: boolean }>(lock.packages);
@@ -114,7 +114,7 @@ describe("what the packages of a clone need", () => {
 });
 
 describe("the package, installed elsewhere", () => {
-  test("does what the manual says of it first, without Java", async () => {
+  test("runs the manual's first example, without Java", async () => {
     const [, command = ""] =
       /^npx lockstep (check .*node_modules\S*)$/m.exec(readDocument("docs/your-own-raft.md")) ?? [];
     const { exitCode, stdout } = await npx(...command.split(" "));
@@ -212,7 +212,7 @@ describe("the package, installed elsewhere", () => {
     ].join("\n");
     writeFileSync(join(elsewhere, "server.ts"), program);
     expect(readdirSync(join(elsewhere, "node_modules"))).not.toContain("@types");
-    // Every type that the package names is looked at, and not only those that the program uses.
+    // Every type that the package names is checked, not only those that the program uses.
     const compiled = await compile("server.ts", "--lib", "es2023", "--skipLibCheck", "false");
     expect(compiled).toMatchObject({ exitCode: 0, stdout: "" });
     const { exitCode, stderr } = await runProgram(process.execPath, ["server.js"], {
@@ -227,7 +227,7 @@ describe("the package, installed elsewhere", () => {
       expect(names).toContain(name);
     }
     for (const name of [".ci", ".github"]) expect(names).not.toContain(name);
-    // The pages that others lead to, and what Java runs, lie where they do in a clone.
+    // Linked pages and Java sources are at the same paths as in a clone.
     for (const name of ["test", "src"]) {
       const files = filesBelow(join(installed, name));
       expect(files.filter((file) => !/(README\.md|\.csv|\.java)$/.test(file))).toEqual([]);
@@ -242,7 +242,7 @@ describe("the package, installed elsewhere", () => {
     expect(declarations.filter((file) => file.startsWith("dist/src/cli/"))).toEqual([]);
   });
 
-  test("has all that its pages lead to", () => {
+  test("has every file that its pages link to", () => {
     const pages = filesBelow(installed).filter((file) => file.endsWith(".md"));
     expect(pages).toContain("docs/embedding.md");
     const missing = pages.flatMap((page) =>

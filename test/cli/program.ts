@@ -45,8 +45,9 @@ let shared: ChildProcess | undefined;
 let last: Promise<unknown> = Promise.resolve();
 
 /**
- * The same in one process for all calls of a test file, one after the other: the program takes half
- * a second to start. For what ends by itself and needs no process of its own, such as a refusal.
+ * Like `lockstep`, but all calls of a test file share one process, because the program takes half a
+ * second to start. Use it for a command that ends by itself and needs no process of its own, such
+ * as a refusal.
  */
 export function lockstepAgain(
   args: readonly string[],
@@ -71,7 +72,7 @@ async function resultOf(run: SharedRun): Promise<ProgramResult> {
       child.send(run);
     });
   } finally {
-    // It ends with this process, and does not keep it.
+    // It ends with this process, and does not keep it alive.
     child.removeAllListeners();
     child.channel?.unref();
     child.unref();

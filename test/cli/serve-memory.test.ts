@@ -15,7 +15,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-/** By how many times the heap was larger than what was alive, once the file `begun` is there. */
+/** The ratio of heap size to live data, measured once the file `begun` exists. */
 async function growthOf(args: readonly string[], begun: string): Promise<number> {
   const result = join(folder, "result");
   const env = { ...process.env, CHURN_AFTER: begun, CHURN_RESULT: result };
@@ -48,7 +48,7 @@ function readResult(path: string): string {
 // By itself V8 takes 4.4 times here (Node 20). `npm test` has what the server asks of V8:
 // bound-heap.test.ts.
 nightly("the heap of lockstep serve stays within about twice what is alive", async () => {
-  const own = ["--id", "s1", "--cluster", "memory", "--folder", join(folder, "s1")];
-  const serve = [MAIN, "serve", ...own, "--server", "s1=127.0.0.1:1", "--listen", "127.0.0.1:0"];
+  const flags = ["--id", "s1", "--cluster", "memory", "--folder", join(folder, "s1")];
+  const serve = [MAIN, "serve", ...flags, "--server", "s1=127.0.0.1:1", "--listen", "127.0.0.1:0"];
   expect(await growthOf(serve, join(folder, "s1", "server.json"))).toBeLessThan(3);
 });

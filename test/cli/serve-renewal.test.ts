@@ -15,7 +15,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-test("lockstep serve takes its certificates anew at SIGHUP, and keeps them while they do not fit", async () => {
+test("lockstep serve reloads its certificates at SIGHUP, and keeps the old ones while the files do not match", async () => {
   const authority = await makeAuthority();
   const write = async (names: readonly ("certificate" | "key")[]): Promise<void> => {
     const made = await makeCertificate(authority, { names: ["s1"] });
@@ -24,8 +24,8 @@ test("lockstep serve takes its certificates anew at SIGHUP, and keeps them while
   writeFileSync(join(folder, "authority"), authority.certificate);
   await write(["certificate", "key"]);
   const tls = ["authority", "certificate", "key"].flatMap((name) => [`--tls-${name}`, name]);
-  const own = ["--id", "s1", "--cluster", "test", "--folder", "s1", "--server", "s1=127.0.0.1:0"];
-  child = spawn(process.execPath, [MAIN, "serve", ...own, ...tls], { cwd: folder });
+  const flags = ["--id", "s1", "--cluster", "test", "--folder", "s1", "--server", "s1=127.0.0.1:0"];
+  child = spawn(process.execPath, [MAIN, "serve", ...flags, ...tls], { cwd: folder });
   let log = "";
   child.stderr?.on("data", (piece) => {
     log += piece;

@@ -19,7 +19,7 @@ beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), "lockstep-restore-"));
   running = [];
   const ports = await Promise.all([freePort(), freePort(), freePort()]);
-  const servers = ports.map((port, place) => `s${place + 1}=127.0.0.1:${port}`);
+  const servers = ports.map((port, index) => `s${index + 1}=127.0.0.1:${port}`);
   env = { ...process.env, LOCKSTEP_SERVERS: servers.join(",") };
 });
 afterEach(() => {
@@ -57,11 +57,11 @@ function client(...args: string[]): Promise<ProgramResult> {
 }
 
 function restore(id: string): Promise<ProgramResult> {
-  const own = ["--id", id, "--cluster", "new", "--folder", `new-${id}`];
-  return run("restore", BACKUP, ...own);
+  const flags = ["--id", id, "--cluster", "new", "--folder", `new-${id}`];
+  return run("restore", BACKUP, ...flags);
 }
 
-test("a cluster is founded from a backup, and takes no server that begins without it", async () => {
+test("a cluster is founded from a backup, and refuses a server that was not restored", async () => {
   for (const id of ["s1", "s2"]) serve(id, "old");
   // More than fits into one part.
   const value = "ä😀".repeat(300_000);

@@ -36,7 +36,7 @@ async function freePort(): Promise<number> {
   return typeof address === "object" ? (address?.port ?? 0) : 0;
 }
 
-/** Writes a configuration of one server alone, and says where. */
+/** Writes the configuration of a single server, and returns its path. */
 async function configure(more: Readonly<Record<string, unknown>> = {}): Promise<string> {
   const path = join(folder, "s1.json");
   const configuration = {
@@ -97,7 +97,7 @@ async function ask(url: string, options: RequestInit = {}): Promise<unknown> {
 }
 
 describe("lockstep serve", () => {
-  test("serves by its configuration, tells of itself, and ends with 0 at SIGTERM", async () => {
+  test("serves by its configuration, prints its status, and exits with 0 at SIGTERM", async () => {
     const { ready, stop } = await serve(await configure());
     expect(ready).toMatchObject({ id: "s1", clusterId: "test", currentTerm: 0 });
     const base = `http://${ready.httpAddress}`;
@@ -196,7 +196,7 @@ describe("lockstep serve", () => {
       "segmentBytes is 99999999999999: an integer is expected, 4096 at the least and 1073741824 at the most",
     ],
     [
-      "a number that is none",
+      "an invalid number",
       {},
       ["--segment-bytes", "16MiB"],
       "--segment-bytes 16MiB is not a positive integer",
@@ -209,7 +209,7 @@ describe("lockstep serve", () => {
     ],
     ["an unknown level", {}, ["--log-level", "loud"], "info, warn, error is expected"],
     ["a timeout too short", { heartbeatMs: 40 }, [], "elects leaders all the time"],
-  ])("%s is bad usage, told in a line", async (what, more, flags, message) => {
+  ])("%s is bad usage, reported in one line", async (what, more, flags, message) => {
     const config = what === "no setting" ? [] : ["--config", await configure(more)];
     const { exitCode, stderr } = await lockstepAgain(["serve", ...config, ...flags], {
       env: { PATH: process.env.PATH },
@@ -230,11 +230,11 @@ describe("lockstep serve", () => {
     ["trace", "a-folder", /trace \S+a-folder cannot be written: it is a folder\. Name a file/],
     ["trace", "not-there/", /trace \S+not-there\/ cannot be written: it is a folder\. Name a file/],
   ])(
-    "a %s that is of the wrong kind (%s) is bad input, told in a line",
-    async (setting, place, words) => {
+    "a %s that is of the wrong kind (%s) is bad input, reported in one line",
+    async (setting, path, words) => {
       writeFileSync(join(folder, "a-file"), "");
       mkdirSync(join(folder, "a-folder"));
-      const config = await configure({ [setting]: `${folder}/${place}` });
+      const config = await configure({ [setting]: `${folder}/${path}` });
       const before = readdirSync(folder);
       const { exitCode, stderr } = await lockstepAgain(["serve", "--config", config]);
       expect({ exitCode, stderr }).toEqual({ exitCode: 2, stderr: expect.stringMatching(words) });
@@ -246,17 +246,20 @@ describe("lockstep serve", () => {
   test.skipIf(process.platform !== "linux").each([
     ["folder", "/sys/s1"],
     ["trace", "/sys/traces/s1.ndjson"],
-  ])("a %s that the machine refuses (%s) is for who runs the machine", async (setting, place) => {
-    const { exitCode, stderr } = await lockstepAgain([
-      ...["serve", "--config", await configure({ [setting]: place })],
-    ]);
-    expect({ exitCode, stderr }).toEqual({
-      exitCode: 3,
-      stderr: expect.stringMatching(/^lockstep serve: E\w+: .*: .+\.\n$/),
-    });
-  });
+  ])(
+    "a %s that the machine refuses (%s) is a problem of the environment",
+    async (setting, path) => {
+      const { exitCode, stderr } = await lockstepAgain([
+        ...["serve", "--config", await configure({ [setting]: path })],
+      ]);
+      expect({ exitCode, stderr }).toEqual({
+        exitCode: 3,
+        stderr: expect.stringMatching(/^lockstep serve: E\w+: .*: .+\.\n$/),
+      });
+    },
+  );
 
-  test("an address that is in use is told, and nothing is left locked", async () => {
+  test("an address that is in use is reported, and nothing is left locked", async () => {
     const config = await configure();
     const first = await serve(config);
     const other = join(folder, "other.json");

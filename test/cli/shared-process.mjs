@@ -12,10 +12,10 @@ let runs = 0;
 
 process.on("message", async (message) => {
   const { main, args, env, cwd } = /** @type {import("./program.ts").SharedRun} */ (message);
-  const said = { stdout: "", stderr: "" };
+  const output = { stdout: "", stderr: "" };
   for (const name of /** @type {const} */ (["stdout", "stderr"])) {
     process[name].write = (/** @type {string | Uint8Array} */ text) => {
-      said[name] += text;
+      output[name] += text;
       return true;
     };
   }
@@ -26,5 +26,5 @@ process.on("message", async (message) => {
   process.chdir(cwd);
   // The query makes it another module, which runs again; what it imports is loaded once.
   await import(`${pathToFileURL(main)}?run=${++runs}`);
-  process.send?.({ exitCode: process.exitCode, ...said });
+  process.send?.({ exitCode: process.exitCode, ...output });
 });

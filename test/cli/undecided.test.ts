@@ -1,4 +1,4 @@
-/** A history that is too much for the check of linearizability is no pass, whoever asks. */
+/** A history that is too large to check for linearizability never passes, in any command. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -11,7 +11,7 @@ import { defaultParameters } from "../../src/fuzz/sim/campaign.ts";
 import { recordSchedule } from "../../src/fuzz/sim/schedule.ts";
 import { formatSchedule } from "../../src/fuzz/sim/schedule-file.ts";
 
-/** Every history is too much for a check that may look at nothing. */
+/** With a budget of zero, every history is too large. */
 vi.mock("../../src/fuzz/history/linearizability.ts", async (original) => {
   const history = await original<typeof import("../../src/fuzz/history/linearizability.ts")>();
   const { checkLinearizability } = history;
@@ -54,7 +54,7 @@ test("lockstep fuzz ends with 3, and names the seed and the key", async () => {
   expect(undecided).toContainEqual({ seed: 7, key: expect.any(String) });
 });
 
-test("so it does where a rule is forgotten and not noticed, and with --replay", async () => {
+test("also if a forgotten rule is not noticed, and with --replay", async () => {
   const unnoticed = await fuzz("--runs", "2", "--forget", "RoleUnderLeader", "--servers", "1");
   expect(unnoticed.exitCode).toBe(3);
   expect(unnoticed.stdout).toMatch(NOT_EVERYTHING);
@@ -68,7 +68,7 @@ test("so it does where a rule is forgotten and not noticed, and with --replay", 
   );
 });
 
-test("what is found counts more than what is not decided", async () => {
+test("a violation takes precedence over an undecided history", async () => {
   const caught = await fuzz("--forget", "IsMajority", "--servers", "3", "--out", folder);
   expect(caught.exitCode).toBe(1);
   expect(caught.stdout).toMatch(/^FAILED {2}/m);

@@ -1,4 +1,6 @@
-/** Places that cannot be written: one line that says what, where and what to do; and nothing is lost. */
+/**
+ * Paths that cannot be written: one line says what, where and what to do, and no result is lost.
+ */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -37,8 +39,8 @@ function lines(text: string): readonly string[] {
   return text.trimEnd().split("\n");
 }
 
-/** The failure that is told, without what differs from run to run. */
-function toldOf({ stdout }: ProgramResult): string {
+/** The reported failure, without the parts that vary between runs. */
+function failureOf({ stdout }: ProgramResult): string {
   return stdout.slice(stdout.indexOf("failure ")).replace(/[\d,]+ a second/, "");
 }
 
@@ -61,7 +63,7 @@ describe.skipIf(process.platform !== "linux")("lockstep fuzz", () => {
     expect({ exitCode: again.exitCode, stderr: again.stderr }).toEqual({ exitCode: 1, stderr: "" });
   });
 
-  test("tells the command that finds a failure again where nothing can be written at all", async () => {
+  test("prints the command that repeats a failure if nothing can be written at all", async () => {
     const nowhere = { cwd: UNWRITABLE, temporary: UNWRITABLE };
     const found = await lockstep(FORGET, nowhere);
     expect(found.exitCode).toBe(1);
@@ -96,7 +98,7 @@ describe.skipIf(process.platform !== "linux")("lockstep fuzz", () => {
     const names = readdirSync(join(folder, "twice"));
     // The trace, and the schedule before and after it was shrunk.
     expect(names).toHaveLength(3);
-    expect(toldOf(same)).toBe(toldOf(first));
+    expect(failureOf(same)).toBe(failureOf(first));
     const other = await lockstep(["fuzz", "--forget", "IsMajority", "--seed", "1", ...out]);
     expect(other.exitCode).toBe(1);
     const left = readdirSync(join(folder, "twice"));
@@ -111,7 +113,7 @@ describe.skipIf(process.platform !== "linux")("lockstep fuzz", () => {
 describe.skipIf(process.platform !== "linux")("lockstep check", () => {
   const check = ["check", "--engine", "compiled"];
 
-  test("tells a divergence although its minimal trace, or a report, cannot be written", async () => {
+  test("reports a divergence although its minimal trace, or a report, cannot be written", async () => {
     const reports = ["--report", `sarif=${FULL}`, "--report", `junit=${join(folder, "junit.xml")}`];
     const minimise = ["--minimise", "--out", join(UNWRITABLE, "minimal")];
     const { exitCode, stdout, stderr } = await lockstep([
@@ -131,14 +133,14 @@ describe.skipIf(process.platform !== "linux")("lockstep check", () => {
     expect(existsSync(join(folder, "junit.xml"))).toBe(true);
   });
 
-  test("ends with 3 where all holds and a report is not whole", async () => {
+  test("exits with 3 if everything holds but a report is incomplete", async () => {
     const example = join(ROOT, "spec", "examples", "election.ndjson");
     const { exitCode, stdout } = await lockstep([...check, "--report", `html=${FULL}`, example]);
     expect({ exitCode, holds: stdout.includes("PASSED") }).toEqual({ exitCode: 3, holds: true });
   });
 
   test.each(["sarif", "html", "junit", "json", "itf"])(
-    "refuses a place for a %s report at once",
+    "refuses a path for a %s report at once",
     async (format) => {
       const report = `${format}=${UNWRITABLE}/report`;
       const { exitCode, stdout, stderr } = await lockstep([
@@ -186,7 +188,7 @@ describe.skipIf(process.platform !== "linux")("other commands", () => {
     ]);
   });
 
-  test("a temporary folder that cannot be made is told with what to do", async () => {
+  test("a temporary folder that cannot be made is reported, with advice", async () => {
     const { exitCode, stderr } = await lockstep(["check", "--engine", "tlc", diverging], {
       temporary: UNWRITABLE,
     });

@@ -48,7 +48,7 @@ async function ciRun(
   return { exitCode: result.exitCode, last: result.stdout.trimEnd().split("\n").at(-1) };
 }
 
-describe(".ci/run ends with the true counts, alone on a line", () => {
+describe(".ci/run ends with the true counts on their own line", () => {
   test("and succeeds where all tests passed", async () => {
     expect(await ciRun(0, { passed: 12, failed: 0 })).toEqual({
       exitCode: 0,

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { byNumber, counted, withArticle } from "../../src/support/counted.ts";
 
-test("numbers and names are said as people say them", () => {
+test("formats numbers, plurals and articles", () => {
   expect(counted(1, "trace")).toBe("1 trace");
   expect(counted(0, "trace")).toBe("0 traces");
   expect(counted(1_234, "entry", "entries")).toBe("1,234 entries");

@@ -13,7 +13,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const MODULE = pathToFileURL(join(ROOT, "dist", "src", "support", "scratch.js")).href;
 
-/** What is left among the temporary files of a program that ends at some moment. */
+/** The temporary files that a program leaves behind when it exits. */
 async function leftBy(lines: string): Promise<readonly string[]> {
   const program = `
     import { writeFile, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** Each benchmark comes to its end. No test asks how fast. test/cli/bench.test.ts has `hour`. */
+/** Each benchmark runs to its end. No test checks the speed. test/cli/bench.test.ts has `hour`. */
 import { expect, test } from "vitest";
 import type { Figure } from "../../../src/cli/bench/benchmark.ts";
 import { simulate } from "../../../src/cli/bench/simulated-traces.ts";

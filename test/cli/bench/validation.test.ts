@@ -6,7 +6,7 @@ import { LocalCluster } from "../../server/cluster.ts";
 let cluster: LocalCluster;
 afterEach(() => cluster.remove());
 
-test("the traces of a cluster are checked, and copies of them as executions of their own", async () => {
+test("the traces of a cluster are checked, and their copies as separate executions", async () => {
   cluster = new LocalCluster(3);
   await cluster.startAll();
   for (const command of ["a", "b", "c"]) await cluster.execute(command);
@@ -23,7 +23,7 @@ test("the traces of a cluster are checked, and copies of them as executions of t
   expect(three.events).toBe(3 * one.events);
   expect(three.actions.ClientRequest).toBe(9);
 
-  // Where not all that was to be checked holds, nothing was measured.
+  // If a checked trace is invalid, there is no measurement.
   await expect(measureValidation(copies, { seconds: 2, executions: 2 })).rejects.toThrow(
     "are not valid: lockstep check says why",
   );

@@ -34,9 +34,9 @@ function trace(calls: readonly object[], header: object = {}, name?: string): st
 }
 
 async function lockstep(args: readonly string[]) {
-  const said = { stdout: "", stderr: "" };
-  const into = (stream: keyof typeof said) => (text: string) => {
-    said[stream] += text;
+  const output = { stdout: "", stderr: "" };
+  const into = (stream: keyof typeof output) => (text: string) => {
+    output[stream] += text;
   };
   // Without Java.
   const io = {
@@ -45,7 +45,7 @@ async function lockstep(args: readonly string[]) {
     env: { PATH: folder },
     color: false,
   };
-  return { exitCode: await dispatch(args, COMMANDS, io), ...said };
+  return { exitCode: await dispatch(args, COMMANDS, io), ...output };
 }
 
 /** The one verdict that a text has; undefined if it has none, or both. */
@@ -80,10 +80,10 @@ const READERS: Readonly<Record<string, (text: string) => boolean | undefined>> =
 };
 
 /** These hold events and no verdict. If one is on standard output, standard error has the verdict. */
-const OF_EVENTS = ["shiviz", "itf"];
+const EVENT_FORMATS = ["shiviz", "itf"];
 
 async function expectAgreement(args: readonly string[], formats: readonly string[], code: number) {
-  const inFiles = formats.filter((format) => !OF_EVENTS.includes(format));
+  const inFiles = formats.filter((format) => !EVENT_FORMATS.includes(format));
   const fileOf = (format: string) => join(folder, "reports", format);
   const reports = inFiles.map((format) => `--report=${format}=${fileOf(format)}`);
   const { exitCode, stdout, stderr } = await lockstep([...args, "--format=github", ...reports]);
@@ -148,7 +148,7 @@ test.each<[string, number, ...string[]]>([
   const { exitCode, stdout, stderr } = await lockstep(["check", ...args]);
   expect({ exitCode, orders: commandsIn(stdout + stderr) }).toEqual({ exitCode: code, orders: [] });
   expect(/^PASSED/m.test(stdout)).toBe(code === 0);
-  for (const format of OF_EVENTS) {
+  for (const format of EVENT_FORMATS) {
     const events = await lockstep(["check", ...args, `--format=${format}`]);
     expect(events.exitCode === 0, format).toBe(code === 0);
     expect(/^PASSED/m.test(events.stderr), format).toBe(code === 0);

@@ -48,13 +48,18 @@ export async function runAction(repository: string, step: ActionStep) {
     writeFileSync(join(temporary, name), text);
     return join(temporary, name);
   };
-  const own = Object.entries<string>(env).map(([name, value]) => [name, filled(value)]);
+  const actionEnv = Object.entries<string>(env).map(([name, value]) => [name, filled(value)]);
   const files = { GITHUB_OUTPUT: file("output"), GITHUB_STEP_SUMMARY: file("summary") };
   try {
     const args = ["--noprofile", "--norc", "-eo", "pipefail", file("script", filled(run))];
     const result = await runProgram("bash", args, {
       cwd: resolve(repository, filled(cwd)),
-      env: { ...process.env, ...Object.fromEntries(own), ...files, GITHUB_ACTION_PATH: folder },
+      env: {
+        ...process.env,
+        ...Object.fromEntries(actionEnv),
+        ...files,
+        GITHUB_ACTION_PATH: folder,
+      },
     });
     const outputs = readFileSync(files.GITHUB_OUTPUT, "utf8").split("\n");
     return {

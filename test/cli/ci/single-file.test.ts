@@ -84,7 +84,7 @@ test.each([[["model", "Smoke"]], [["fuzz", "--whole-servers"]]])(
   },
 );
 
-nightly("asks TLC if it is told to", async () => {
+nightly("uses TLC on request", async () => {
   const { stdout } = await lockstep(
     ["check", "--engine=both", "--json", "calls.ndjson", "steps.ndjson"],
     process.env,

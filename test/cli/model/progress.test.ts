@@ -13,32 +13,32 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-/** What is told after ten seconds, where TLC has generated so many states by then. */
-function toldAt(generatedStates: number): string {
+/** The progress line after ten seconds, if TLC has generated this many states by then. */
+function progressAt(generatedStates: number): string {
   if (model === undefined) throw new Error("there is no model Reduced3x2");
-  let told = "";
+  let line = "";
   const io: CommandIo = {
     stdout: () => {},
     stderr: (text) => {
-      told = text;
+      line = text;
     },
     env: {},
     color: false,
   };
-  const tell = modelProgressReporter(model, 2, io);
+  const report = modelProgressReporter(model, 2, io);
   vi.advanceTimersByTime(10_000);
-  tell({ generatedStates, distinctStates: 100_000, queue: 5_000 });
-  return told;
+  report({ generatedStates, distinctStates: 100_000, queue: 5_000 });
+  return line;
 }
 
-test("tells states, queue, rate and the time that is left", () => {
-  expect(toldAt(844_738)).toBe(
+test("reports states, queue, rate and the remaining time", () => {
+  expect(progressAt(844_738)).toBe(
     "  Reduced3x2: 100,000 distinct states, 5,000 in the queue, 84,474 generated a second, 10.0 s left\n",
   );
 });
 
 test("guesses no time from the rate of a JVM that has just started", () => {
-  expect(toldAt(800)).toBe(
+  expect(progressAt(800)).toBe(
     "  Reduced3x2: 100,000 distinct states, 5,000 in the queue, 80 generated a second\n",
   );
 });

@@ -33,18 +33,18 @@ import util.ToolIO;
 import util.UniqueString;
 
 /**
- * Has TLC's evaluator answer many questions about module Constructs of the current folder. A run of
- * TLC ends at its first error, and most of these questions have an error as their answer.
+ * Asks TLC's evaluator many questions about the module Constructs in the current folder. A normal
+ * run of TLC ends at its first error, and most of these questions have an error as their answer.
  *
- * A line of questions.txt has, separated by tabs: "value" or "step"; a term, as the names of
- * definitions in prefix order; the operands that a, b and c hold; and those that they hold next. The
- * line of answers.txt has the value, or each value of y' that the step makes, or "error".
+ * A line of questions.txt has four parts, separated by tabs: "value" or "step"; a term, as names of
+ * definitions in prefix order; the values of a, b and c; and their next values. Its line in
+ * answers.txt has the value, or each value of y' that the step generates, or "error".
  */
 final class TlcEvaluates {
   private static final Map<String, OpDefNode> definitions = new HashMap<>();
   private static FastTool tool;
 
-  /** A term's operands are not cached, so it is evaluated as if they stood in its text. */
+  /** A term's operands are not cached, so it is evaluated as if they were written inline. */
   private static LazyValue term(Iterator<String> names) {
     OpDefNode definition = definitions.get(names.next());
     Context context = Context.Empty;
@@ -56,7 +56,7 @@ final class TlcEvaluates {
     return term(Arrays.asList(names.split(" ")).iterator());
   }
 
-  /** The value as a variable would hold it. */
+  /** The value as a variable would store it. */
   private static Value stored(LazyValue term, TLCState now, TLCState next) {
     Value value = tool.eval(term.expr, term.con, now, next, EvalControl.Clear, CostModel.DO_NOT_RECORD);
     value.deepNormalize();
@@ -74,7 +74,7 @@ final class TlcEvaluates {
     return state;
   }
 
-  /** The same text for equal values, however TLC holds and orders them. */
+  /** The same text for equal values, however TLC stores and orders them. */
   private static String text(Value value) {
     TreeSet<String> parts = new TreeSet<>();
     if (value instanceof Enumerable) {

@@ -39,7 +39,7 @@ const NOT_MEASURED =
 /** A block that only refuses, or only fills in what SANY never leaves out. */
 const NEEDS_NO_TEST = /^(case \S+ )?\W*(return )?(throw |refuse\(|null\W*$|\[\]\W*$|$)|^\?[?.]/;
 
-// `npm test` holds the list of accepted constructs, in constructs.test.ts.
+// `npm test` checks the list of accepted constructs, in constructs.test.ts.
 nightly(
   "the generated tests reach the branches of the compiler",
   { timeout: 600_000 },

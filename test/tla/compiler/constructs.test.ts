@@ -28,7 +28,8 @@ test("the compiler accepts exactly the constructs that agree with TLC, at their 
     });
     expect(disagreements.slice(0, 20)).toEqual([]);
 
-    // A refusal compares nothing: each use needs an equal value, and a case in which TLC has none.
+    // A refusal compares nothing. So each use needs a case with an equal value, and one in which
+    // TLC fails.
     const [withValue, illTyped] = [new Set<string>(), new Set<string>()];
     const counted = new Set<string>();
     for (const [i, { term }] of single.entries()) {

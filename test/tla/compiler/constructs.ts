@@ -4,7 +4,7 @@ const lines = (text: string): readonly string[] =>
   text.split("\n").flatMap((line) => line.trim() || []);
 const items = (text: string): readonly string[] => lines(text).flatMap((line) => line.split(" ; "));
 
-/** Values that a variable can hold. Equal ones stand here in each way in which TLC holds them. */
+/** Values that a variable can store. Equal values appear once for each of TLC's representations. */
 export const STORABLE = items(String.raw`
   0 ; 1 ; 2 ; -1 ; TRUE ; FALSE ; "f" ; "ab" ; "" ; Nil ; S1 ; Typed
   {} ; {1} ; {2, 1, 1} ; {"g", "f"} ; BOOLEAN ; {Nil, 1} ; {S2, S1} ; {{1}, {}} ; {<<2, 1>>, <<1, 2>>}
@@ -14,7 +14,7 @@ export const STORABLE = items(String.raw`
   [v \in 1 .. 2 |-> v] ; [v \in {2, 1} |-> 1] ; [v \in {0, 2} |-> 1] ; [v \in {"f"} |-> 1]
   [v \in {} |-> 1] ; [v \in {1}, w \in {2} |-> 3] ; S2 :> 1 @@ S1 :> 2`);
 
-/** With those that cannot be listed, and those that TLC can use only in part. */
+/** Also the values that cannot be enumerated, and those that TLC supports only in part. */
 export const OPERANDS = [
   ...STORABLE,
   ...items(String.raw`
@@ -78,7 +78,7 @@ export const EXPRESSIONS = [
   "\\/ $1\n\\/ $2",
 ];
 
-/** Expressions whose holes stand under a prime, so that what fills them has none. */
+/** Expressions whose holes are primed, so their operands must have no prime. */
 export const PRIMING = items(`
   $1' ; UNCHANGED $1 ; UNCHANGED <<$1, $2>> ; [$1]_($2) ; <<$1>>_($2) ; Keeps($1) ; Give(Keeps, $1)
   Give(LAMBDA i : i' = i, $1) ; GiveOn(LAMBDA i : <<i', i>>, $1) ; Apply(LAMBDA i : <<i, $1'>>, $2)

@@ -15,14 +15,14 @@ import { locateTlc } from "../../../src/tla/setup/tlc.ts";
 import { nightly } from "../../nightly.ts";
 import { randomExpressions } from "./random-expressions.ts";
 
-/** LOCKSTEP_EXPRESSIONS=10000 takes all; of those without a value TLC is asked one by one. */
+/** LOCKSTEP_EXPRESSIONS=10000 runs all. TLC gets the failing expressions one at a time. */
 const COUNT = Number(process.env.LOCKSTEP_EXPRESSIONS ?? 60);
 const ERRORS = Math.ceil(COUNT / 100);
 const BATCH = 500;
 
 const EXTENDS = "EXTENDS Integers, Sequences, FiniteSets, TLC";
 
-/** Expressions that are easily taken otherwise than TLC takes them, or that it refuses. */
+/** Expressions that are easy to evaluate differently from TLC, or that TLC rejects. */
 const ODD: readonly string[] = [
   'SubSeq("abc", 2, 3)',
   'SubSeq("abc", 3, 2)',
@@ -83,8 +83,8 @@ async function evaluate(
 }
 
 /**
- * Which sets of consecutive numbers TLC prints as `1..3`, and which by their elements, depends on
- * how it came by them; the same set either way.
+ * TLC prints a set of consecutive numbers as `1..3` or by its elements, depending on how it
+ * computed the set. This makes both forms equal.
  */
 function withoutIntervals(text: string): string {
   return text.replace(/(-?\d+)\.\.(-?\d+)/g, (_, low: string, high: string) => {
@@ -101,7 +101,7 @@ async function runTlc(folder: string, lines: readonly string[]): Promise<string>
   await writeFile(join(folder, "Batch.tla"), moduleOf("Batch", lines));
   await writeFile(join(folder, "Batch.cfg"), "");
   const { java } = await locateJava();
-  // TLC names its folder by the second: two runs in one second would want the same.
+  // TLC names its folder after the current second, so two runs in one second would collide.
   const states = await mkdtemp(join(folder, "states-"));
   const args = [
     ...["-Xss64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"],
@@ -139,8 +139,8 @@ nightly(
             : "",
         );
         const printed = await runTlc(folder, lines);
-        const said = new Map(
-          // TLC breaks a line that gets long, and leaves the string whole.
+        const answers = new Map(
+          // TLC wraps long lines, but not inside a string.
           [...printed.matchAll(/^<<\s?(\d+),\s+"(.*)",\s+(TRUE|FALSE)\s?>>$/gm)].map((match) => [
             Number(match[1]),
             { text: match[2]?.replaceAll("\\", "") ?? "", isEqual: match[3] === "TRUE" },
@@ -149,8 +149,9 @@ nightly(
         if (!printed.includes("Finished in")) throw new Error(`TLC did not finish:\n${printed}`);
         outcomes.forEach((outcome, i) => {
           if (outcome.kind !== "value") return;
-          const tlc = said.get(i);
-          // TLC orders strings as it met them: sets of those may be printed in another order.
+          const tlc = answers.get(i);
+          // TLC orders strings by when it first saw them, so sets of strings may print in another
+          // order.
           const isSame =
             tlc?.isEqual &&
             (outcome.text.includes('"') ||

@@ -13,14 +13,14 @@ export function isFailure(answer: string): boolean {
   return /^(error|refused|crash) /.test(answer);
 }
 
-/** Every way to fill so many holes, or `most` random ones if there are more. */
-function fillings(pool: readonly string[], holes: number, most: number): readonly string[][] {
+/** Every way to fill the holes, or `max` random ones if there are more. */
+function fillings(pool: readonly string[], holes: number, max: number): readonly string[][] {
   const random = randomFrom(holes);
   const all = pool.length ** holes;
-  return Array.from({ length: Math.min(all, most) }, (_, number) =>
+  return Array.from({ length: Math.min(all, max) }, (_, number) =>
     Array.from({ length: holes }, (_, hole) => {
       const inOrder = Math.floor(number / pool.length ** hole) % pool.length;
-      return pool[all <= most ? inOrder : random(pool.length)] as string;
+      return pool[all <= max ? inOrder : random(pool.length)] as string;
     }),
   );
 }
@@ -101,7 +101,9 @@ export function singleQuestions(evaluators: Evaluators, each: number): readonly 
   return texts.flatMap((text) => questionsAbout(evaluators, text, each));
 }
 
-/** Constructs inside each other: the result of one, as each engine holds it, is an operand of the next. */
+/**
+ * Nested constructs: the result of one, in each engine's representation, is an operand of the next.
+ */
 export function nestedQuestions(evaluators: Evaluators, count: number, seed: number): Question[] {
   const random = randomFrom(seed);
   const oneOf = <T>(items: readonly T[]) => items[random(items.length)] as T;
@@ -131,7 +133,10 @@ export function nestedQuestions(evaluators: Evaluators, count: number, seed: num
   return questions;
 }
 
-/** TLC fails at these well-typed expressions for the way in which it holds a sequence. The engine has their value. */
+/**
+ * TLC fails on these well-typed expressions because of how it stores a sequence. The engine has
+ * their value.
+ */
 const FAULTS_OF_TLC =
   /^error (Argument mismatch in operator application|class \S+FcnRcdValue cannot be cast|The argument of Len should be a sequence, but instead it is: <<)/;
 

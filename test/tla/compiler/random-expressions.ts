@@ -71,7 +71,7 @@ class Expressions {
     return `v${this.#names}`;
   }
 
-  /** Ways to any type: IF, LET, CASE, fields and arguments. */
+  /** Constructs that can have any type: IF, LET, CASE, fields and arguments. */
   #general(type: Type): readonly ((depth: number, scope: readonly Variable[]) => string)[] {
     return [
       (d, s) =>
@@ -127,7 +127,7 @@ class Expressions {
           (d, s) => `${m("seq", d, s)}[${pick("1", m("int", d, s))}]`,
           (d, s) => `(-${m("int", d, s)})`,
           (d, s) => {
-            // A name of its own: within its scope another CHOOSE may stand.
+            // A fresh name, because another CHOOSE may be nested inside.
             const [z, y] = [this.#fresh(), this.#fresh()];
             return `(CHOOSE ${z} \\in ${m("ints", d, s)} : \\A ${y} \\in ${m("ints", d, s)} : ${y} <= ${z})`;
           },
@@ -216,7 +216,7 @@ class Expressions {
   }
 }
 
-/** So many expressions, the same from the same seed. */
+/** `count` expressions. The same seed gives the same ones. */
 export function randomExpressions(seed: number, count: number): readonly string[] {
   const expressions = new Expressions(seed);
   return Array.from({ length: count }, (_, i) => expressions.any(2 + (i % 3)));

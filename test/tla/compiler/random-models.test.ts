@@ -1,4 +1,7 @@
-/** Random models: the compiled engine gives TLC's verdict and counts, or refuses by name and place. */
+/**
+ * Random models: the compiled engine gives TLC's verdict and counts, or refuses with a name and a
+ * location.
+ */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -19,7 +22,7 @@ import { randomModel } from "./random-models.ts";
 /** LOCKSTEP_RANDOM_MODELS=FIRST-LAST names the seeds. */
 const SEEDS = process.env.LOCKSTEP_RANDOM_MODELS ?? (isLong ? "1-10000" : "1-25");
 const [FIRST = 1, LAST = FIRST] = SEEDS.split("-").map(Number);
-/** TLC leaves threads and memory behind: a JVM takes so many models. */
+/** TLC leaks threads and memory, so one JVM runs at most this many models. */
 const BATCH = 500;
 const STARTS = Array.from(
   { length: Math.ceil((LAST - FIRST + 1) / BATCH) },

@@ -4,7 +4,7 @@
  */
 import fc from "fast-check";
 
-/** The files of a model by name: Root.tla, Root.cfg, and the modules that Root rests on. */
+/** The files of a model by name: Root.tla, Root.cfg, and the modules that Root depends on. */
 export type RandomModel = Readonly<Record<string, string>>;
 
 /** The same model for the same seed. */
@@ -13,7 +13,7 @@ export function randomModel(seed: number): RandomModel {
   return new Writer(choices).model();
 }
 
-/** Names that JavaScript, the runtime or the generated code has a use for. */
+/** Names that JavaScript, the runtime or the generated code also uses. */
 const RESERVED =
   "H R C now after emit then blank copy from same following base place all tuple self constructor toString prototype length undefined NaN Object arguments eval let class new null this yield await static enum name xBefore x_2 Next_step field_a".split(
     " ",
@@ -38,7 +38,7 @@ type Type = "number" | "truth";
 interface Operator {
   readonly name: string;
   readonly type: Type;
-  /** Each is a number, but for "F", an operator on numbers. */
+  /** Each is a number, except "F", which is an operator on numbers. */
   readonly parameters: readonly ("n" | "F")[];
   /** Whether it may have primes: then its arguments have none. */
   readonly hasPrimes: boolean;
@@ -138,7 +138,7 @@ class Writer {
       ["F", "n"],
     );
     const hasPrimes = scope.mayPrime && this.#below(3) > 0;
-    const own = parameters.map((each): Operator => {
+    const locals = parameters.map((each): Operator => {
       return {
         name: this.#name(),
         type: "number",
@@ -146,9 +146,11 @@ class Writer {
         hasPrimes: false,
       };
     });
-    const inner = { ...withOperators(scope, ...own), mayPrime: hasPrimes };
-    const written = own.map((each) => (each.parameters.length > 0 ? `${each.name}(_)` : each.name));
-    const head = own.length === 0 ? name : `${name}(${written.join(", ")})`;
+    const inner = { ...withOperators(scope, ...locals), mayPrime: hasPrimes };
+    const written = locals.map((each) =>
+      each.parameters.length > 0 ? `${each.name}(_)` : each.name,
+    );
+    const head = locals.length === 0 ? name : `${name}(${written.join(", ")})`;
     const body = type === "number" ? this.#number(inner) : this.#truth(inner);
     return [`${head} == ${body}`, { name, type, parameters, hasPrimes }];
   }
@@ -363,7 +365,7 @@ class Writer {
     const configuration = [
       this.#oneOf("SPECIFICATION Spec", "INIT Init NEXT Next"),
       `CONSTANT ${size} ${this.#oneOf("= 0", "=2", "<- Two")}`,
-      // What an instance with a parameter brings cannot be replaced.
+      // A definition from an instance with a parameter cannot be replaced.
       this.#oneOf("", "Limit = 2", "Limit<-Two", k === "p" ? "" : "Most <- [Inner]Two"),
       "Nodes = {m1, m2}",
       this.#oneOf("", "", "VIEW View", "SYMMETRY Swaps"),

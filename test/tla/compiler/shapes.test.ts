@@ -1,4 +1,4 @@
-/** Code that rests on declared types takes the same steps, and no step can leave those types. */
+/** Code that relies on declared types takes the same steps, and no step can leave those types. */
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { parseConfiguration } from "../../../src/tla/compiler/configuration.ts";

@@ -1,8 +1,7 @@
 /**
- * `CommittedInPlace` of spec/traces/TraceRaft.tla leaves what is committed where it is, unless a commit
- * changes something there. With WholeProperties it makes all of it anew, as `CommittedAfter` of
- * spec/Raft.tla does: held against each other on commits into histories made at random, and on
- * recorded executions.
+ * `CommittedInPlace` of spec/traces/TraceRaft.tla updates the committed history in place. With
+ * WholeProperties it rebuilds the history, as `CommittedAfter` of spec/Raft.tla does. These tests
+ * compare the two on random histories, and on recorded executions.
  */
 import { expect, test } from "vitest";
 import { build } from "../../../src/tla/engine/generated/trace-raft.ts";
@@ -85,7 +84,7 @@ function stateWith(term: number, log: readonly Value[], committed: readonly Valu
   };
 }
 
-test("a commit in place is the commit that makes the whole history anew", () => {
+test("a commit in place equals a commit that rebuilds the history", () => {
   const random = randomFrom(1);
   let lowered = 0;
   for (let round = 0; round < 2000; round++) {
@@ -115,10 +114,10 @@ test("recorded executions commit the same in both ways, in terms that never decr
   const whole = new TraceWalk(trace, names, { wholeProperties: true });
   let state = inPlace.initial();
   let other = whole.initial();
-  for (let place = 0; place < trace.events.length; place++) {
-    const step = inPlace.step(state, events.at(place));
-    const otherStep = whole.step(other, events.at(place));
-    if ("kind" in step || "kind" in otherStep) throw new Error(`event ${place} diverges`);
+  for (let index = 0; index < trace.events.length; index++) {
+    const step = inPlace.step(state, events.at(index));
+    const otherStep = whole.step(other, events.at(index));
+    if ("kind" in step || "kind" in otherStep) throw new Error(`event ${index} diverges`);
     state = step.after;
     other = otherStep.after;
     expect(equal(state.committed as Value, other.committed as Value)).toBe(true);

@@ -2,20 +2,20 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { isLong } from "../../nightly.ts";
-import { type Explored, exploredByEngine, exploredByTlc, ownModels } from "./explored.ts";
+import { type Explored, exploredByEngine, exploredByTlc, testModels } from "./explored.ts";
 
 const RECORDED = join(import.meta.dirname, "specs", "results.json");
 const MINUTES = 600_000;
 
 /**
- * TLC takes a second a model: its results are kept in results.json. LOCKSTEP_TLC=all has TLC
- * do all of them again and writes the file; without it, TLC does a few.
+ * TLC takes a second for each model, so its results are kept in results.json. LOCKSTEP_TLC=all runs
+ * TLC on all of them and rewrites the file. Otherwise TLC runs only these.
  */
-const AGAIN = ["Abstractions", "HanoiUnguarded"];
+const RERUN = ["Abstractions", "HanoiUnguarded"];
 
 /** SANY takes a second to read each: the others wait for `npm run test:long`. */
 const DAILY = [
-  ...AGAIN,
+  ...RERUN,
   "BoundedFifo",
   "ConstantGuards",
   "IdiomsAllGiven",
@@ -29,9 +29,9 @@ async function recorded(): Promise<Record<string, Explored>> {
   return JSON.parse(await readFile(RECORDED, "utf8"));
 }
 
-const models = await ownModels();
+const models = await testModels();
 
-/** An error ends the search somewhere inside a level: its depth is not told by TLC. */
+/** An error ends the search inside a level, and TLC does not report the depth then. */
 function comparable({ result, ...counts }: Explored): unknown {
   return result === "error" ? { result } : { result, ...counts };
 }
@@ -41,7 +41,7 @@ describe("the engine explores as TLC does with one worker", () => {
     const isAll = process.env.LOCKSTEP_TLC === "all";
     const results: Record<string, Explored> = {};
     for (const [name, model] of models) {
-      if (isAll || AGAIN.includes(name)) results[name] = await exploredByTlc(model);
+      if (isAll || RERUN.includes(name)) results[name] = await exploredByTlc(model);
     }
     if (isAll) await writeFile(RECORDED, `${JSON.stringify(results, null, 2)}\n`);
     expect(await recorded()).toMatchObject(results);

@@ -14,12 +14,15 @@ import { currentTree, readParsed } from "../../../src/tla/model-check/compiled/p
 import { locateJava } from "../../../src/tla/setup/java.ts";
 import { locateTlc } from "../../../src/tla/setup/tlc.ts";
 
-/** What came of exploring a model, in terms that TLC and the engine share. */
+/** The result of exploring a model, in terms that TLC and the engine share. */
 export interface Explored {
   /** "pass", "invariant Name", "property Name", "deadlock" or "error". */
   readonly result: string;
   readonly depth: number;
-  /** Of a model that passes and whose counts are TLC's; one that fails stops within a level. */
+  /**
+   * Only for a model that passes and whose counts must equal TLC's. A failing one stops inside a
+   * level.
+   */
   readonly distinctStates: number | null;
   readonly generatedStates: number | null;
 }
@@ -34,7 +37,7 @@ export interface Model {
 const SPECS = join(import.meta.dirname, "specs");
 
 /** The specs of test/tla/engine/specs: each configuration belongs to the module its name begins with. */
-export async function ownModels(): Promise<ReadonlyMap<string, Model>> {
+export async function testModels(): Promise<ReadonlyMap<string, Model>> {
   const files = await readdir(SPECS);
   const modules = files.filter((file) => file.endsWith(".tla")).map((file) => file.slice(0, -4));
   const models = files
@@ -59,7 +62,9 @@ export async function ownModels(): Promise<ReadonlyMap<string, Model>> {
 
 const trees = new Map<string, Promise<SpecTree>>();
 
-/** As it is committed, where its folder has it so; else SANY is asked, for half a second. */
+/**
+ * The committed tree if it is current. Otherwise SANY parses the module, which takes half a second.
+ */
 export async function treeOf(model: Model): Promise<SpecTree> {
   const folder = dirname(model.module);
   const name = basename(model.module, ".tla");

@@ -1,8 +1,8 @@
-/** What is noted of the conjuncts that are false ends with what is evaluated. */
+/** The recording of false conjuncts ends with the evaluation. */
 import { expect, test } from "vitest";
 import { failedConjuncts } from "../../../src/tla/engine/failed-conjuncts.ts";
 
-test("guards are waived no longer than asked for, also where the evaluation throws", () => {
+test("guards stop being waived when the evaluation ends, even if it throws", () => {
   const { result, failed } = failedConjuncts.during(() => failedConjuncts.guard(7, 1, 2), {
     waivesGuards: true,
   });

@@ -16,7 +16,7 @@ function definition(): string {
   return text.split("\n").find((line) => line.startsWith(`Forgotten${RULE}(`)) ?? "";
 }
 
-test("where the spec forgets a rule as well, both engines name the same broken property", {
+test("if the spec forgets a rule too, both engines name the same violated property", {
   timeout: TLC_MILLISECONDS,
 }, async () => {
   const rules = forgetRule(RULE);

@@ -1,6 +1,6 @@
 /**
- * Sets that grow from each other share what they have in common, and know by what one is more than
- * the other. Each must stay what it was, whatever was made of it since: held against plain lists.
+ * Sets that grow from each other share their elements, and remember their difference. Later
+ * versions must not change an earlier one. These tests compare them with plain lists.
  */
 import { expect, test } from "vitest";
 import {
@@ -40,7 +40,7 @@ function isRight({ set, numbers }: Version): boolean {
 test.each([
   ["listed", setOf([])],
   ["unordered", UnorderedSet.empty()],
-])("of many versions of a set that is %s each stays what it was", (_, empty) => {
+])("later versions of a set that is %s do not change earlier ones", (_, empty) => {
   const random = randomFrom(9);
   const versions: Version[] = [{ set: empty, numbers: new Set() }];
   for (let round = 0; round < 600; round++) {

@@ -1,7 +1,7 @@
 /**
- * The properties of spec/traces/TraceRaft.tla in their incremental form are the whole ones: held against
- * each other on steps of recorded executions of which the outcome was changed at random, in what
- * the acting server and the history may change, so that properties fall.
+ * The incremental properties of spec/traces/TraceRaft.tla must equal the whole ones. This test
+ * compares them on steps of recorded executions. It randomly changes the acting server's state and
+ * the history after each step, so that properties are violated.
  */
 import { expect, test } from "vitest";
 import { EvaluationError } from "../../../src/tla/engine/errors.ts";
@@ -106,7 +106,10 @@ function otherCommitted(committed: Value | undefined, random: Random): Value {
   return tuple(all);
 }
 
-/** A request to the server of entries around the end of its snapshot: its own, or others. */
+/**
+ * A request to the server with entries around the end of its snapshot: its own entries, or
+ * different ones.
+ */
 function someRequest(state: State, server: string, servers: readonly string[], random: Random) {
   const log = at(state, "log", server);
   const snapshotIndex = Number(at(state, "snapshotIndex", server));
@@ -183,8 +186,8 @@ test("the incremental properties are the whole ones on steps that were changed a
     const events = new Events(trace.events, names);
     const random = randomFrom(number + 1);
     let now = walk.initial();
-    for (const [place, { server }] of trace.events.entries()) {
-      const step = walk.step(now, events.at(place));
+    for (const [index, { server }] of trace.events.entries()) {
+      const step = walk.step(now, events.at(index));
       if ("kind" in step) throw new Error(`${trace.name} diverges`);
       const acting = names.server(server);
       for (let i = 0; i < MUTATIONS_OF_A_STEP; i++) {
@@ -192,13 +195,13 @@ test("the incremental properties are the whole ones on steps that were changed a
         const request = random(3) === 0 ? someRequest(now, acting, servers, random) : null;
         const extra = setOf(request === null ? [] : [request]);
         const before = { ...now, messages: union(now.messages as Value, extra) };
-        // The properties held before, also of the request that is on its way.
+        // The properties held before, also for the request in flight.
         if (namesOf(whole, before, before, acting) !== "") continue;
         const after = { ...mutated, messages: union(mutated.messages as Value, extra) };
         const expected = namesOf(whole, before, after, acting);
         const actual = namesOf(incremental, before, after, acting);
         for (const name of expected.split(",")) found.set(name, (found.get(name) ?? 0) + 1);
-        if (actual !== expected) disagreements.push({ place, expected, actual });
+        if (actual !== expected) disagreements.push({ place: index, expected, actual });
       }
       now = step.after;
     }

@@ -16,16 +16,16 @@ interface Entry {
   readonly depth?: number;
 }
 
-/** LOCKSTEP_MODELS says up to how many states; TLC's own figures are in the manifest. */
-const MOST_STATES = Number(process.env.LOCKSTEP_MODELS ?? 800);
+/** LOCKSTEP_MODELS is the limit on states. TLC's figures are in the manifest. */
+const MAX_STATES = Number(process.env.LOCKSTEP_MODELS ?? 800);
 
 const entries: readonly Entry[] = JSON.parse(
   await readFile(specFile("manifest.json"), "utf8"),
 ).models;
-/** A simulation has no counts, nor an end. Liveness is refused before any state is made. */
+/** A simulation has no counts and no end. Liveness is refused before any state is generated. */
 const chosen = entries.filter(
   ({ kind, distinctStates }) =>
-    kind === "liveness" || (distinctStates !== undefined && distinctStates <= MOST_STATES),
+    kind === "liveness" || (distinctStates !== undefined && distinctStates <= MAX_STATES),
 );
 
 function modelOf(entry: Entry) {

@@ -1,7 +1,7 @@
 import type { TraceEvent } from "../../../src/trace/format.ts";
 import type { TraceToCheck } from "../../../trace-check/index.ts";
 
-/** Numbers below a bound, the same from the same seed. */
+/** Random numbers below a bound. The same seed gives the same ones. */
 export function randomFrom(seed: number): (bound: number) => number {
   let state = (Math.imul(seed, 2654435761) + 97) >>> 0;
   return (bound) => {
@@ -20,44 +20,44 @@ const ROLES = ["Follower", "Candidate", "Leader"];
 export function mutate(trace: TraceToCheck, seed: number): TraceToCheck {
   const random = randomFrom(seed);
   const events = structuredClone(trace.events) as TraceEvent[];
-  const place = 5 + random(events.length - 5);
-  const event = events[place] as TraceEvent;
+  const index = 5 + random(events.length - 5);
+  const event = events[index] as TraceEvent;
   switch (random(8)) {
     case 0:
-      events.splice(place, 1);
+      events.splice(index, 1);
       break;
     case 1:
-      events.splice(place, 0, event);
+      events.splice(index, 0, event);
       break;
     case 2:
-      events[place] = { ...event, received: otherMessage(events, place, random) };
+      events[index] = { ...event, received: otherMessage(events, index, random) };
       break;
     case 3: {
       const { changed: _, ...rest } = event;
-      events[place] = rest;
+      events[index] = rest;
       break;
     }
     case 4: {
       const { sent: _, ...rest } = event;
-      events[place] = rest;
+      events[index] = rest;
       break;
     }
     default:
-      events[place] = changeLeaf(event, trace.header.servers, random);
+      events[index] = changeLeaf(event, trace.header.servers, random);
   }
   return { ...trace, name: `${trace.name}, mutation ${seed}`, events };
 }
 
 function otherMessage(
   events: readonly TraceEvent[],
-  place: number,
+  index: number,
   random: (bound: number) => number,
 ): string {
-  const ids = events.slice(0, place).flatMap((event) => (event.sent ?? []).map(({ id }) => id));
+  const ids = events.slice(0, index).flatMap((event) => (event.sent ?? []).map(({ id }) => id));
   return ids[random(ids.length)] ?? "none";
 }
 
-/** One number, boolean, role or server somewhere in the event becomes another. */
+/** Changes one number, boolean, role or server in the event. */
 function changeLeaf(
   event: TraceEvent,
   servers: readonly string[],

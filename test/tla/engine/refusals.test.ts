@@ -26,7 +26,7 @@ async function outcomeOf(
   }
 }
 
-/** Why a module of these definitions is refused, by name and place. */
+/** Why a module of these definitions is refused, with the name and location. */
 async function refusalOf(definitions: string, configuration?: string): Promise<string> {
   const refusal = await outcomeOf(definitions, configuration).catch((error: unknown) => error);
   expect(refusal).toBeInstanceOf(RefusedError);
@@ -35,7 +35,7 @@ async function refusalOf(definitions: string, configuration?: string): Promise<s
 
 const STEP = "Next == x < 2 /\\ x' = x + 1\n";
 
-/** What a spec may use and this engine does not cover: each is refused by name and place. */
+/** Constructs that this engine does not support. Each is refused with its name and location. */
 const UNCOVERED: readonly (readonly [string, string, RegExp])[] = [
   ["ENABLED", `${STEP}Inv == ENABLED Next`, /ENABLED.*module Refused, line 7, column 8/],
   [
@@ -55,9 +55,9 @@ const UNCOVERED: readonly (readonly [string, string, RegExp])[] = [
 ];
 
 test.each(isLong ? UNCOVERED : UNCOVERED.slice(0, 2))(
-  "%s is refused by name and place",
-  async (_, text, said) => {
-    expect(await refusalOf(text)).toMatch(said);
+  "%s is refused with its name and location",
+  async (_, text, message) => {
+    expect(await refusalOf(text)).toMatch(message);
   },
 );
 
@@ -69,12 +69,12 @@ test("a CHOOSE with two strings as witnesses is refused: TLC's order is not know
 test.each([
   ["POSTCONDITION Inv", /has a POSTCONDITION, which only TLC/],
   ["CONSTANT N = 2147483648", /2147483648 of the configuration is beyond/],
-])("%s of a configuration is refused", async (line, said) => {
+])("%s of a configuration is refused", async (line, message) => {
   const configuration = `INIT Init\nNEXT Next\nINVARIANT Inv\n${line}`;
-  await expect(outcomeOf(`${STEP}Inv == TRUE`, configuration)).rejects.toThrow(said);
+  await expect(outcomeOf(`${STEP}Inv == TRUE`, configuration)).rejects.toThrow(message);
 });
 
-test("a model value that has a type by its name is not compared with what has another", async () => {
+test("a typed model value cannot be compared with a value of another type", async () => {
   const text = `CONSTANTS A, B\n${STEP}Inv == A # B /\\ A # x`;
   const configuration = (a: string, b: string) =>
     `INIT Init\nNEXT Next\nINVARIANT Inv\nCHECK_DEADLOCK FALSE\nCONSTANTS A = ${a}\nB = ${b}`;
@@ -83,7 +83,7 @@ test("a model value that has a type by its name is not compared with what has an
   expect((await outcomeOf(text, configuration("s_1", "t_1"))).violation?.kind).toBe("error");
 });
 
-test("an assumption without a value is an error that is told", async () => {
+test("an assumption without a value is reported as an error", async () => {
   const { violation } = await outcomeOf(`ASSUME <<1>>[2] = 1\n${STEP}Inv == TRUE`);
   expect(violation).toMatchObject({
     kind: "error",
@@ -105,12 +105,12 @@ test("a variable that an action leaves without a value is an error, as in TLC", 
   });
 });
 
-test("an error of evaluation is a result, and has TLC's words", async () => {
+test("an evaluation error is a result, in TLC's words", async () => {
   const { violation } = await outcomeOf(`${STEP}Inv == <<1>>[x + 1] = 1`);
   expect(violation?.name).toMatch(/access index 2 of tuple\n<<1>>\nwhich is out of bounds/);
 });
 
-test("what SANY has something against is refused, though its exporter writes it out", async () => {
+test("a module with semantic errors is refused, although SANY's exporter writes it", async () => {
   const nested = "CHOOSE z \\in {1} : \\A y \\in {CHOOSE z \\in {1} : z = 1} : y <= z";
   await expect(outcomeOf(`${STEP}Inv == x <= ${nested}`)).rejects.toThrow(
     /Multiply-defined symbol 'z'/,
@@ -122,22 +122,22 @@ test.each([
   ["Refused", "Wide(n) == n", /replaces Wide by Wider, which takes another number of operands/],
 ])(
   "an override of module %s's definition that does not fit is refused",
-  async (module, wide, said) => {
+  async (module, wide, message) => {
     const text = `${STEP}Inv == TRUE\n${wide}\nWider == 2`;
     const configuration = `INIT Init\nNEXT Next\nINVARIANT Inv\nCONSTANT Wide <- [${module}]Wider`;
-    expect(await refusalOf(text, configuration)).toMatch(said);
+    expect(await refusalOf(text, configuration)).toMatch(message);
   },
 );
 
-test("a set that TLC does not list, of what cannot be compared, is refused", async () => {
-  // TLC goes through the one and then the other, and compares nothing.
+test("a lazy set of incomparable elements is refused", async () => {
+  // TLC enumerates one set and then the other, and compares nothing.
   const text = `${STEP}Inv == \\A f \\in [1 .. 2 -> SUBSET {1}] \\cup ({1} \\X SUBSET {"a"}) : DOMAIN f = 1 .. 2`;
   await expect(outcomeOf(text)).rejects.toThrow(
     /cannot be compared, is not covered.* It is met in Inv, module Refused, line 7, column 1\./,
   );
 });
 
-test("a set of a configuration, of what cannot be compared, is refused by the constant's name", async () => {
+test("a constant with incomparable elements is refused by its name", async () => {
   const text = `CONSTANT Mixed\n${STEP}Inv == Mixed # {}`;
   const configuration = 'INIT Init\nNEXT Next\nINVARIANT Inv\nCONSTANT Mixed = {1, "s"}';
   await expect(outcomeOf(text, configuration)).rejects.toThrow(/value of Mixed is invalid/);
@@ -147,12 +147,12 @@ test.each([
   ["an action", "Next == x < 2 /\\ Nat # Int /\\ x' = x + 1\nInv == TRUE", /met in Next, .*line 6/],
   ["a property", `${STEP}Inv == [][Nat # Int]_x`, /met in Inv, .*line 7/],
   ["a constraint", `${STEP}Inv == Nat # Int`, /met in Inv, .*line 7/],
-])("what is refused while %s is evaluated is refused by its place", async (kind, text, said) => {
+])("a refusal while %s is evaluated has its location", async (kind, text, message) => {
   const section = {
     "an action": "INVARIANT",
     "a property": "PROPERTY",
     "a constraint": "CONSTRAINT",
   }[kind];
   const configuration = `INIT Init\nNEXT Next\n${section} Inv`;
-  await expect(outcomeOf(text, configuration)).rejects.toThrow(said);
+  await expect(outcomeOf(text, configuration)).rejects.toThrow(message);
 });

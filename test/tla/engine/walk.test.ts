@@ -1,17 +1,17 @@
 import { expect, test } from "vitest";
 import { show } from "../../../src/tla/engine/show.ts";
 import { walk } from "../../../src/tla/engine/walk.ts";
-import { compiled, ownModels } from "./explored.ts";
+import { compiled, testModels } from "./explored.ts";
 
 const MINUTE = 60_000;
 
 async function specOf(name: string) {
-  const model = (await ownModels()).get(name);
+  const model = (await testModels()).get(name);
   if (model === undefined) throw new Error(`${name} is no model`);
   return compiled(model);
 }
 
-test("a random walk is the same from the same seed, and another from another", {
+test("a random walk depends only on its seed", {
   timeout: MINUTE,
 }, async () => {
   const spec = await specOf("Readers");
@@ -24,7 +24,7 @@ test("a random walk is the same from the same seed, and another from another", {
   expect(shown(1)).not.toEqual(shown(2));
 });
 
-test("random walks come upon an invariant that is broken, and stop there", {
+test("random walks find a violated invariant, and stop there", {
   timeout: MINUTE,
 }, async () => {
   const spec = await specOf("Jugs");
@@ -37,7 +37,7 @@ test("random walks come upon an invariant that is broken, and stop there", {
   }
 });
 
-test("a walk that comes to a deadlock, or begins against a property, says so", {
+test("a walk reports a deadlock, and an initial state that violates a property", {
   timeout: MINUTE,
 }, async () => {
   const spec = await specOf("IdiomsAngles");

@@ -11,7 +11,7 @@ const watch = (name: string, header: TraceHeader) => new Watch(name, header);
 const RUNS = isLong ? 40 : 12;
 const CAMPAIGN = { seed: 1, sizes: [3, 5], judge: null, judgeEvery: 1 };
 
-test("every step is looked at, and a right implementation goes on to its end", async () => {
+test("every step is checked, and a correct implementation runs to its end", async () => {
   const result = await runCampaign<Divergence>({ ...CAMPAIGN, runs: RUNS, forgotten: null, watch });
   expect(result.failure).toBeNull();
   expect(result.judgedTraces).toBe(RUNS);
@@ -19,7 +19,7 @@ test("every step is looked at, and a right implementation goes on to its end", a
 });
 
 test.each(["TermIsStale", "EntriesAgree", "AcknowledgedIndex", "LogIsAtLeastAsLong"])(
-  "a run without %s ends at the event that a judge of its whole trace names",
+  "a run without %s stops at the event that a check of its whole trace reports",
   async (forgotten) => {
     const { failure } = await runCampaign<Divergence>({
       ...CAMPAIGN,
@@ -40,7 +40,7 @@ test.each(["TermIsStale", "EntriesAgree", "AcknowledgedIndex", "LogIsAtLeastAsLo
     const once = { ...CAMPAIGN, seed, runs: 1, forgotten, watch };
     const { events } = await runCampaign<Divergence>(once);
     expect(events).toBeGreaterThan(divergence?.event ?? 0);
-    // What one happening leads to is still taken, and no more.
+    // The steps of the current scheduled event are still taken, and no more.
     expect(events).toBeLessThan((divergence?.event ?? 0) + 60);
   },
 );

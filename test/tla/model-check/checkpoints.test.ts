@@ -1,6 +1,6 @@
 /**
- * Long runs are saved, stopped and gone on with. TLC saves once a minute at the most, so the
- * whole way takes a model of minutes and is walked with LOCKSTEP_CHECKPOINTS=1.
+ * Long runs can be saved, stopped and resumed. TLC saves at most once a minute, so the full test
+ * needs a model that takes minutes. It runs only with LOCKSTEP_CHECKPOINTS=1.
  */
 import { spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:fs";
@@ -29,7 +29,7 @@ function save(run: string, seconds: number): void {
   utimesSync(join(folder, run, "queue.chkpt"), seconds, seconds);
 }
 
-test("the run that was saved last is gone on with", () => {
+test("the latest checkpoint is resumed", () => {
   expect(latestCheckpoint(folder)).toBeNull();
   expect(latestCheckpoint(join(folder, "none"))).toBeNull();
   save("26-11-24-10-00-00", 200);
@@ -41,13 +41,13 @@ test("the run that was saved last is gone on with", () => {
   );
 });
 
-test("where nothing was saved, --resume says so", async () => {
+test("--resume reports that there is no checkpoint", async () => {
   const { exitCode, stderr } = await lockstepAgain(["model", "Reduced3x2", "--resume", folder]);
   expect(exitCode).toBe(2);
   expect(stderr).toContain("holds no checkpoint");
 });
 
-test("what another model saved, or as many workers as are not asked for, is not gone on with", async () => {
+test("a checkpoint of another model, or of another number of workers, is not resumed", async () => {
   save("26-11-24-10-00-00", 100);
   const run = join(folder, "26-11-24-10-00-00");
   for (const name of ["MCReduced3x2.st", "MCReduced3x2-0", "MCReduced3x2-1"]) {
@@ -65,7 +65,7 @@ test("what another model saved, or as many workers as are not asked for, is not 
   );
 });
 
-test("a run that goes on is held to the states found, not to those that it generated itself", () => {
+test("a resumed run is judged by its distinct states, not by those that it generated", () => {
   const model = readManifest().find(({ name }) => name === "Reduced3x2");
   if (model === undefined) throw new Error("there is no model Reduced3x2");
   const report: TlcReport = {
@@ -89,7 +89,7 @@ test("a run that goes on is held to the states found, not to those that it gener
   ]);
 });
 
-test("saving and going on take one model, and minutes", async () => {
+test("checkpoints need one model, and a number of minutes", async () => {
   const many = await lockstepAgain(["model", "--checkpoints", folder]);
   expect(many).toMatchObject({ exitCode: 2 });
   expect(many.stderr).toContain("the name of one model");

@@ -25,8 +25,8 @@ import { TLC_MILLISECONDS } from "../../spec/checker.ts";
 
 const models = readManifest();
 
-/** Of these the committed form is made again; LOCKSTEP_PARSED=all has SANY read every module. */
-const AGAIN = ["MCReplicatedLogForgetMayApply"];
+/** These modules are parsed again. LOCKSTEP_PARSED=all parses every module. */
+const REPARSED = ["MCReplicatedLogForgetMayApply"];
 
 function modelNamed(name: string): Model {
   const model = models.find((each) => each.name === name);
@@ -38,8 +38,8 @@ function withoutParser(): ModelCompiler {
   return new ModelCompiler(() => Promise.reject(new Error("SANY was asked for")));
 }
 
-describe("what SANY read in the models is committed", () => {
-  test("and is of the text that the modules have now: else run `lockstep compile`", async () => {
+describe("the committed parse of the models", () => {
+  test("matches the current modules: otherwise run `lockstep compile`", async () => {
     const parsed = await readParsed();
     const stale: string[] = [];
     for (const { module } of models) {
@@ -49,7 +49,7 @@ describe("what SANY read in the models is committed", () => {
   });
 
   const modules = [...new Set(models.map(({ module }) => module))];
-  const again = process.env.LOCKSTEP_PARSED === "all" ? modules : AGAIN;
+  const again = process.env.LOCKSTEP_PARSED === "all" ? modules : REPARSED;
   test.each(again)("%s gives the code that it gives when SANY reads it now", async (module) => {
     const parser = { java: (await locateJava()).java, jar: await locateTlc() };
     const read = await parseModule(module, parser);
@@ -63,7 +63,7 @@ describe("what SANY read in the models is committed", () => {
     expect(unpack(pack([read, read]), module)).toEqual(unpack(pack([read]), module));
   });
 
-  describe("where a module is another since", () => {
+  describe("when a module has changed", () => {
     let copy = "";
     beforeAll(async () => {
       copy = await mkdtemp(join(tmpdir(), "lockstep-models-"));
@@ -71,7 +71,7 @@ describe("what SANY read in the models is committed", () => {
     });
     afterAll(() => rm(copy, { recursive: true, force: true }));
 
-    test("SANY is asked, for those alone that rest on it", async () => {
+    test("SANY parses only the modules that depend on it", async () => {
       const file = join(copy, "spec", "RaftReads.tla");
       await writeFile(file, `${await readFile(file, "utf8")}\n\\* More is said.\n`);
       const parser = () => Promise.reject(new Error("SANY was asked for"));
@@ -108,7 +108,7 @@ describe("the compiled engine on a model", () => {
     },
   );
 
-  test("fails it where the manifest says another count, depth, result or action", async () => {
+  test("fails it if the count, depth, result or actions differ from the manifest", async () => {
     const model = modelNamed("ForgetNextIndexChoices");
     const spec = await withoutParser().compile(model);
     const others: readonly (readonly [Partial<Model>, RegExp])[] = [
@@ -126,7 +126,7 @@ describe("the compiled engine on a model", () => {
     expect(exploreModel(model, spec).ok).toBe(true);
   });
 
-  test("explains a counterexample as that of TLC is explained", async () => {
+  test("explains a counterexample in the same way as TLC's", async () => {
     const model = modelNamed("ForgetVoteIsFree");
     const verdict = exploreModel(model, await withoutParser().compile(model));
     expect(verdict).toMatchObject({ ok: true, result: "fail", violated: "ElectionSafety" });
@@ -139,7 +139,7 @@ describe("the compiled engine on a model", () => {
     expect(verdict.counterexample).toHaveLength(model.depth ?? 0);
   });
 
-  test("refuses liveness by name and place", async () => {
+  test("refuses liveness with its name and location", async () => {
     const compiling = withoutParser().compile(modelNamed("LivenessWithoutMajority"));
     await expect(compiling).rejects.toThrow(RefusedError);
     await expect(withoutParser().compile(modelNamed("Liveness"))).rejects.toThrow(
@@ -156,8 +156,9 @@ describe("the compiled engine on a model", () => {
     },
   );
 
-  test("says where its counts are not TLC's, and does not compare them", async () => {
-    // `step`, which the view leaves out, is of the state that came first: TLC finds 223 and 837.
+  test("says when its counts may differ from TLC's, and does not compare them", async () => {
+    // The view leaves out `step`, which comes from the first state that was found: TLC finds 223
+    // and 837.
     const model = {
       ...modelNamed("ForgetTermIsLarger"),
       distinctStates: 223,

@@ -1,4 +1,4 @@
-/** `lockstep model FILE.cfg`: specs that Lockstep has never seen, from a folder of their own. */
+/** `lockstep model FILE.cfg`: custom models, in a folder of their own. */
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -33,7 +33,7 @@ Rests == <>[](big = 0)
 
 const SPEC = "SPECIFICATION Spec\nCONSTANT Size = 5\n";
 
-/** One that is on Raft.tla itself: its states do not say by which steps they came about. */
+/** A model directly on Raft.tla. Its states do not record their steps. */
 const LEAD = `---- MODULE Lead ----
 EXTENDS MCRaft
 CONSTANTS s1, s2, c1
@@ -68,7 +68,7 @@ const FILES: Readonly<Record<string, string>> = {
 let folder = "";
 
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "lockstep-own-"));
+  folder = mkdtempSync(join(tmpdir(), "lockstep-custom-"));
   for (const [name, text] of Object.entries(FILES)) writeFileSync(join(folder, name), text);
 });
 
@@ -77,7 +77,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const model = (...words: readonly string[]): ReturnType<typeof runHere> => runHere(folder, words);
 
 describe("a spec of another protocol", () => {
-  test("has its violated invariant told: definition, values, steps, and what to do next", async () => {
+  test("reports a violated invariant: definition, values, steps, and what to do next", async () => {
     const { code, stdout } = await model("Jugs.cfg");
     expect(code).toBe(1);
     expect(stdout).toMatch(/^✗ Jugs: NotFour is violated/);
@@ -89,20 +89,23 @@ describe("a spec of another protocol", () => {
   });
 
   // `npm test` compares the engines in test/tla/compiler.
-  nightly("is judged alike by both engines, which say what was never taken", async () => {
-    const { code, stdout } = await model(
-      ...["Jugs.tla", "Holds.cfg", "--engine", "both", "--json", "--expect", "states:16"],
-    );
-    expect(code).toBe(0);
-    const { models, disagreement } = JSON.parse(stdout);
-    expect(disagreement).toBeNull();
-    expect(models).toMatchObject([
-      { engine: "tlc", result: "pass", distinctStates: 16, neverTaken: ["Spill"] },
-      { engine: "compiled", result: "pass", distinctStates: 16, neverTaken: ["Spill"] },
-    ]);
-  });
+  nightly(
+    "gets the same verdict from both engines, which list the actions never taken",
+    async () => {
+      const { code, stdout } = await model(
+        ...["Jugs.tla", "Holds.cfg", "--engine", "both", "--json", "--expect", "states:16"],
+      );
+      expect(code).toBe(0);
+      const { models, disagreement } = JSON.parse(stdout);
+      expect(disagreement).toBeNull();
+      expect(models).toMatchObject([
+        { engine: "tlc", result: "pass", distinctStates: 16, neverTaken: ["Spill"] },
+        { engine: "compiled", result: "pass", distinctStates: 16, neverTaken: ["Spill"] },
+      ]);
+    },
+  );
 
-  test("is as expected where the property that was named is violated, and no other", async () => {
+  test("passes with --expect only if exactly that property is violated", async () => {
     const compiled = ["Jugs.cfg", "--engine", "compiled", "--expect"];
     expect(await model(...compiled, "violated:NotFour")).toMatchObject({ code: 0 });
     expect(await model(...compiled, "violated:Rests")).toMatchObject({ code: 1 });
@@ -117,7 +120,7 @@ describe("a spec of another protocol", () => {
     expect(states[6]).toMatchObject({ "#meta": { index: 6 }, big: { "#bigint": "4" } });
   });
 
-  test("has a lasso told as what repeats for ever", async () => {
+  test("reports a lasso as states that repeat for ever", async () => {
     const { code, stdout } = await model("Jugs.tla", "Rests.cfg");
     expect(code).toBe(1);
     expect(stdout).toContain("Rests is violated");
@@ -127,7 +130,7 @@ describe("a spec of another protocol", () => {
     );
   });
 
-  test("has a deadlock told, and how to allow it", async () => {
+  test("reports a deadlock, and how to allow it", async () => {
     const { code, stdout } = await model("Jugs.tla", "Deadlock.cfg", "--engine", "compiled");
     expect(code).toBe(1);
     expect(stdout).toMatch(/deadlock[\s\S]*CHECK_DEADLOCK FALSE into Deadlock\.cfg/);
@@ -138,13 +141,13 @@ test.each([
   [["Jugs.tla", "Assumes.cfg"], "The ASSUME at Jugs.tla, line 5, column 8 is false"],
   [["Broken.cfg"], "Broken.tla: "],
   [["Unknown.cfg"], "Unknown.tla, line 3, column 13: Unknown operator: `y'."],
-])("%s is not checked, and the place is named", async (files, complaint) => {
+])("%s is not checked, and the location is named", async (files, complaint) => {
   const { code, stdout } = await model(...files);
   expect(code).toBe(2);
   expect(stdout).toContain(complaint);
 });
 
-test("what a configuration lacks is named, with what to write, by the compiled engine too", async () => {
+test("a missing part of a configuration is named with advice, also by the compiled engine", async () => {
   await expect(model("Jugs.tla", "NoSize.cfg", "--engine", "compiled")).rejects.toThrow(
     /parameter Size is not assigned a value\. Give it one under CONSTANTS in NoSize\.cfg: Size = 3/,
   );
@@ -189,7 +192,7 @@ test("a counterexample on Raft.tla names its steps, and replays as it is pasted"
 
 // `npm test` does the same with the installed package: test/cli/package.test.ts.
 nightly(
-  "a model that --new began, outside of the package, passes, and loses Election Safety with its rule",
+  "a model from --new passes outside the package, and violates Election Safety without its rule",
   async () => {
     const path = join(folder, "Mine");
     expect(await model("--new", "Mine")).toMatchObject({ code: 0 });

@@ -1,6 +1,6 @@
 /**
- * TLC's distributed mode: two worker processes on this machine find the states that one process
- * finds, and what that mode would pass unseen is refused.
+ * TLC's distributed mode: two worker processes on this machine find the same states as one process.
+ * Properties that this mode would ignore are refused.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -38,7 +38,7 @@ Grows == [][counts' # counts]_counts
 
 const CONFIGS = {
   passes: "INVARIANT Small",
-  falls: "INVARIANT Smaller",
+  violated: "INVARIANT Smaller",
   steps: "INVARIANT Small\nPROPERTY Grows",
 } as const;
 
@@ -96,18 +96,18 @@ async function distribute(config: Config, settings: Partial<DistributedRun> = {}
 }
 
 /**
- * A Java that loses a search so many times, as TLC's server has been seen to (in 2 of 130 runs of
- * two seconds), and is then the real one.
+ * A Java that loses a search `times` times, and then is the real one. TLC's server did so in 2 of
+ * 130 runs of two seconds.
  */
 function losingJava(times: number): string {
   if (typeof checker === "string") throw new Error(checker);
-  const place = mkdtempSync(join(folder, "java-"));
-  const java = join(place, "java");
+  const javaFolder = mkdtempSync(join(folder, "java-"));
+  const java = join(javaFolder, "java");
   const lines = [
     "#!/bin/sh",
-    `runs=$(ls ${place} | wc -l)`,
+    `runs=$(ls ${javaFolder} | wc -l)`,
     `if [ "$runs" -gt ${times} ]; then exec "${checker.java}" "$@"; fi`,
-    `touch ${place}/run-$runs`,
+    `touch ${javaFolder}/run-$runs`,
     "echo '@!@!@STARTMSG 1000:1 @!@!@'",
     "echo 'The exception was a java.lang.NullPointerException'",
     `echo ': Cannot read the array length because "this.states" is null'`,
@@ -119,9 +119,8 @@ function losingJava(times: number): string {
 }
 
 describe.skipIf(typeof checker === "string")("two workers", () => {
-  // TLC gives all work to the worker that comes first, and a small search may be over before the
-  // second has come: then it is run again with eight times the states.
-  // In `npm test` the two of a process that comes from elsewhere find them.
+  // TLC gives all work to the first worker, and a small search may end before the second joins. It
+  // is then run again with eight times the states. `npm test` runs the next test instead.
   nightly(
     "find the states that one process finds",
     async () => {
@@ -142,7 +141,7 @@ describe.skipIf(typeof checker === "string")("two workers", () => {
   );
 
   test(
-    "of one process that comes from elsewhere find them too",
+    "of a process that joins find them too",
     async () => {
       if (typeof checker === "string") return;
       const server = { host: LOOPBACK, port: await freePort() };
@@ -164,7 +163,7 @@ describe.skipIf(typeof checker === "string")("two workers", () => {
   );
 
   nightly(
-    "are asked again where TLC's server loses the search at its end",
+    "run again if TLC's server loses the search at its end",
     async () => {
       const once = await distribute("passes", { java: losingJava(1) });
       expect(once.report).toMatchObject({ result: "pass", distinctStates: 512, problem: null });
@@ -176,7 +175,7 @@ describe.skipIf(typeof checker === "string")("two workers", () => {
   );
 
   test(
-    "are not asked again where the search of other machines is lost",
+    "do not run again if a search with remote workers is lost",
     async () => {
       const lost = await distribute("passes", { java: losingJava(1), workers: 0 });
       expect(lost.report.result).toBe("error");
@@ -186,9 +185,9 @@ describe.skipIf(typeof checker === "string")("two workers", () => {
   );
 
   nightly(
-    "find that an invariant falls",
+    "find that an invariant is violated",
     async () => {
-      const { report } = await distribute("falls");
+      const { report } = await distribute("violated");
       expect(report).toMatchObject({ result: "fail", problem: null });
     },
     TLC_MILLISECONDS,
@@ -205,15 +204,15 @@ test.each([
   expect(stderr).toContain(why);
 });
 
-describe("what the distributed mode would pass unseen", () => {
+describe("what the distributed mode would ignore", () => {
   test("is named: a property of steps", async () => {
     expect(await whyNotDistributed(folder, model("passes"))).toBeNull();
     expect(await whyNotDistributed(folder, model("steps"))).toContain("would pass Grows unseen");
   });
 
-  test("is named: a property that must fall, and random behaviours", async () => {
-    const falling = { ...model("falls"), expected: "Smaller" };
-    expect(await whyNotDistributed(folder, falling)).toContain("does not name a violated");
+  test("is named: a property that must be violated, and random behaviours", async () => {
+    const violating = { ...model("violated"), expected: "Smaller" };
+    expect(await whyNotDistributed(folder, violating)).toContain("does not name a violated");
     const random = { ...model("passes"), simulate: { behaviours: 1, depth: 1, seed: 1 } };
     expect(await whyNotDistributed(folder, random)).toContain("random");
   });

@@ -98,21 +98,21 @@ test.each([
 ])("text that would be ignored is an error: %j", (text, expected) =>
   withScratchFolder("lockstep-cfg-", async (folder) => {
     writeFileSync(join(folder, "M.cfg"), `CONSTANT N = 5 INIT Init\n${text}`);
-    const said = await model(probe("M.tla"), join(folder, "M.cfg"));
-    expect(said).toMatch(/^2 /);
-    expect(said).toMatch(expected);
+    const output = await model(probe("M.tla"), join(folder, "M.cfg"));
+    expect(output).toMatch(/^2 /);
+    expect(output).toMatch(expected);
   }),
 );
 
 test("ITF has an interval as a set, and a string without escapes", async () => {
-  const said = await model(
+  const output = await model(
     probe("Range.cfg"),
     "--format",
     "itf",
     "--engine",
     isLong ? "tlc" : "compiled",
   );
-  expect(JSON.parse(said.slice(said.indexOf("\n{"))).states[0]).toMatchObject({
+  expect(JSON.parse(output.slice(output.indexOf("\n{"))).states[0]).toMatchObject({
     set: { "#set": [{ "#bigint": "1" }, { "#bigint": "2" }] },
     text: 'a"b',
   });

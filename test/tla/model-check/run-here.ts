@@ -2,18 +2,17 @@ import { join } from "node:path";
 import type { Command } from "../../../src/cli/command.ts";
 import { modelCommand } from "../../../src/cli/model/model.ts";
 
-interface Said {
+interface Output {
   readonly code: number;
   readonly stdout: string;
 }
 
 /**
- * `lockstep model` in this process, as if called from a folder: names of files, and new ones, are there,
- * and so is what it finds.
+ * Runs `lockstep model` in this process, as if from `folder`: it reads and writes its files there.
  */
-export async function runHere(folder: string, words: readonly string[]): Promise<Said> {
-  const args = words.map((word, place) => {
-    const isFile = /^\w+\.(cfg|tla)$/.test(word) || words[place - 1] === "--new";
+export async function runHere(folder: string, words: readonly string[]): Promise<Output> {
+  const args = words.map((word, index) => {
+    const isFile = /^\w+\.(cfg|tla)$/.test(word) || words[index - 1] === "--new";
     return isFile ? join(folder, word) : word;
   });
   const isOfFile = words.some((word) => /\.(cfg|tla)$/.test(word));
@@ -21,7 +20,7 @@ export async function runHere(folder: string, words: readonly string[]): Promise
 }
 
 /** A command in this process. */
-export async function run(command: Command, args: readonly string[]): Promise<Said> {
+export async function run(command: Command, args: readonly string[]): Promise<Output> {
   let stdout = "";
   const io = {
     stdout: (text: string) => {

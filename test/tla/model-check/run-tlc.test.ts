@@ -12,7 +12,7 @@ import type { ModelVerdict } from "../../../src/tla/model-check/verdict.ts";
 import { TlcPool } from "../../../src/tla/setup/tlc-pool.ts";
 import { isLong } from "../../nightly.ts";
 
-// A counter from 0 to 3 that may be set back once: 5 states in all.
+// A counter from 0 to 3 that may be reset once: 5 states in all.
 const COUNTER = `
 ------------------------------ MODULE MCCounter ------------------------------
 EXTENDS Naturals
@@ -77,7 +77,7 @@ afterAll(async () => {
 async function check(
   config: keyof typeof CONFIGS,
   more: Partial<Model> = {},
-  start: "warm" | "own" = "warm",
+  start: "warm" | "new" = "warm",
 ): Promise<ModelVerdict> {
   const model: Model = {
     name: "Counter",
@@ -98,7 +98,7 @@ async function check(
 describe("a model of random behaviours", () => {
   const simulate = { behaviours: 20, depth: 10, seed: 1 };
 
-  test("passes where none breaks a property, and tells how many states it went through", async () => {
+  test("passes if none violates a property, and reports the number of states", async () => {
     const verdict = await check("never", { simulate });
     expect(verdict).toMatchObject({ result: "pass", ok: true, distinctStates: null });
     expect(verdict.generatedStates).toBeGreaterThan(20);
@@ -133,7 +133,7 @@ describe("a model that passes", () => {
     expect(await check("never", { notTaken: ["Never"] })).toMatchObject({ ok: true });
   });
 
-  test("is not ok where a property ought to have fallen", async () => {
+  test("is not ok if a property should have been violated", async () => {
     const verdict = await check("passes", { expected: "Small" });
     expect(verdict.problems).toEqual(["Small should be violated, but every property holds"]);
   });
@@ -145,7 +145,7 @@ describe("a model that passes", () => {
   });
 });
 
-describe("a model in which a property falls", () => {
+describe("a model that violates a property", () => {
   test("names the invariant, the length of its counterexample, and explains each step", async () => {
     const verdict = await check("invariant", { expected: "Small", depth: 4 });
     expect(verdict).toMatchObject({ result: "fail", violated: "Small", depth: 4, ok: true });
@@ -168,7 +168,7 @@ describe("a model in which a property falls", () => {
     expect(verdict.counterexample.at(-1)?.action).toMatch(/nothing more happens|for ever/);
   });
 
-  test("is not ok where it ought to pass, or another property to fall", async () => {
+  test("is not ok if it should pass, or should violate another property", async () => {
     expect((await check("invariant")).problems).toEqual(["Small does not hold"]);
     const other = await check("invariant", { expected: "Grows" });
     expect(other).toMatchObject({ ok: false });
@@ -203,15 +203,15 @@ describe("a model that TLC cannot check is never ok", () => {
   });
 });
 
-test("a JVM that has run other models says what one that is new says", async () => {
+test("a warm JVM gives the same result as a new one", async () => {
   const all = isLong
     ? (["invariant", "temporal", "passes", "never"] as const)
     : ["temporal" as const];
-  // Of a model in which a property falls, TLC counts some actions again as it goes back over them.
+  // After a violation, TLC counts some actions again while it rebuilds the counterexample.
   const without = ({ seconds, actions, ...verdict }: ModelVerdict): object => {
     return { ...verdict, actions: verdict.result === "pass" ? actions : null };
   };
   for (const config of all) {
-    expect(without(await check(config))).toEqual(without(await check(config, {}, "own")));
+    expect(without(await check(config))).toEqual(without(await check(config, {}, "new")));
   }
 });

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { shareCores, type Task } from "../../../src/tla/model-check/share-cores.ts";
 
-/** Tasks that take some milliseconds each, and what the most of their cores at one time was. */
+/** Tasks that take some milliseconds each, and the most cores that they used at once. */
 function plan(widths: readonly number[], milliseconds: readonly number[]) {
   let busy = 0;
   const seen = { most: 0 };
@@ -32,10 +32,10 @@ test("results come in the order of the tasks, whichever ends first", async () =>
   expect(seen.most).toBe(2);
 });
 
-test("a slow task does not keep the others from being begun", async () => {
+test("a slow task does not keep the others from starting", async () => {
   const { tasks } = plan([1, 1, 1, 1, 1], [300, 10, 10, 10, 10]);
   const order: number[] = [];
-  const told = tasks.map(
+  const recorded = tasks.map(
     (task, index): Task<number> => ({
       cores: 1,
       run: async () => {
@@ -45,21 +45,21 @@ test("a slow task does not keep the others from being begun", async () => {
       },
     }),
   );
-  await all(shareCores(told, 2));
+  await all(shareCores(recorded, 2));
   expect(order.at(-1)).toBe(0);
 });
 
-test("a long task is begun first, and its result keeps its place", async () => {
+test("a long task starts first, and its result stays in order", async () => {
   const { tasks } = plan([1, 1, 1], [1, 1, 1]);
   const begun: number[] = [];
-  const told = tasks.map((task, index): Task<number> => {
+  const recorded = tasks.map((task, index): Task<number> => {
     const run = () => {
       begun.push(index);
       return task.run();
     };
     return { cores: 1, isLong: index === 2, run };
   });
-  expect(await all(shareCores(told, 1))).toEqual([0, 1, 2]);
+  expect(await all(shareCores(recorded, 1))).toEqual([0, 1, 2]);
   expect(begun).toEqual([2, 0, 1]);
 });
 
@@ -72,7 +72,7 @@ test("a wide task waits for its cores, and one wider than the machine runs alone
   expect(narrow.seen.most).toBe(2);
 });
 
-test("an error is thrown in its turn, after what was running has ended", async () => {
+test("an error is thrown in order, after the running tasks have ended", async () => {
   const { tasks } = plan([1, 1, 1], [1, 30, 1]);
   const broken: Task<number> = { cores: 1, run: () => Promise.reject(new Error("broken")) };
   let ended = false;

@@ -50,13 +50,13 @@ describe("what a step changed", () => {
     ]);
   });
 
-  test("of a set is what came and went", () => {
+  test("for a set is the added and removed elements", () => {
     expect(changes("/\\ messages = {2, 3}")).toMatchObject([
       { place: "messages", added: ["3"], removed: ["1"] },
     ]);
   });
 
-  test("of a sequence is what was appended or cut", () => {
+  test("for a sequence is what was appended or truncated", () => {
     expect(changes("/\\ log = (s1 :> <<1>> @@ s2 :> <<1, 5>>)")).toMatchObject([
       { place: "log[s1]", added: [], removed: ["2"] },
       { place: "log[s2]", added: ["5"], removed: [] },

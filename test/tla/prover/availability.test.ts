@@ -85,7 +85,7 @@ test.each(BUGS.filter((_, k) => isLong || k === 0))(
   },
 );
 
-/** By rule that costs liveness, an obligation that is lost without it. */
+/** For each rule that liveness needs, an obligation that fails without it. */
 const LOST = {
   TermIsLarger: "Informed:reached",
   VoteInLargerTerm: "OneIsActive:HandleRequestVoteRequest",

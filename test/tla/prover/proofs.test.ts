@@ -81,7 +81,7 @@ for (const name of proofNames()) {
   });
 }
 
-// cvc5 gets no hints that are tuned for it. Only for Raft is it held to confirm every obligation.
+// cvc5 gets no hints that are tuned for it. Only for Raft must it confirm every obligation.
 nightly.each(proofNames())("cvc5 confirms %s and its axioms", AN_HOUR, async (name) => {
   const { recheck, axioms, provedByZ3 } = await prove(await treeOf(name), { ...Z3, cvc5: CVC5 });
   expect(recheck?.axioms).toEqual(axioms);

@@ -23,7 +23,7 @@ async function from(answer: Answer, more: Partial<Download> = {}): Promise<Downl
 }
 
 describe("a download", () => {
-  test("gives the whole file, and says how far it is", async () => {
+  test("gives the whole file, and reports its progress", async () => {
     const progress: number[] = [];
     const wanted = await from((response) => response.end(BYTES), {
       onProgress: (received) => progress.push(received),
@@ -32,7 +32,7 @@ describe("a download", () => {
     expect(progress.at(-1)).toBe(BYTES.length);
   });
 
-  test("that is cut off is tried again, and is an error where it never ends", async () => {
+  test("that is cut off is retried, and fails if it never completes", async () => {
     let isDown = false;
     const cutOff: Answer = (response, number) => {
       if (number > 0 && !isDown) response.end(BYTES);
@@ -71,17 +71,17 @@ describe("a download", () => {
   });
 });
 
-test("a file is kept under its name where its SHA-256 is right, and else not at all", async () => {
+test("a file is saved only if its SHA-256 is correct", async () => {
   const folder = mkdtempSync(join(tmpdir(), "lockstep-download-"));
-  const place = { from: "http://here", file: join(folder, "file.jar"), sha256: SHA256 };
+  const target = { from: "http://here", file: join(folder, "file.jar"), sha256: SHA256 };
   try {
-    await expect(saveVerified(BYTES.subarray(1), place)).rejects.toThrow(
+    await expect(saveVerified(BYTES.subarray(1), target)).rejects.toThrow(
       /SHA-256 is [0-9a-f]{64}, not /,
     );
     expect(readdirSync(folder)).toEqual([]);
-    await saveVerified(BYTES, place);
+    await saveVerified(BYTES, target);
     expect(readdirSync(folder)).toEqual(["file.jar"]);
-    expect(readFileSync(place.file).equals(BYTES)).toBe(true);
+    expect(readFileSync(target.file).equals(BYTES)).toBe(true);
   } finally {
     rmSync(folder, { recursive: true });
   }

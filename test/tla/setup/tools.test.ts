@@ -53,13 +53,13 @@ describe("Java", () => {
     expect(java.version.startsWith(String(java.major))).toBe(true);
   });
 
-  test("that is missing is told with how to get it", async () => {
+  test("that is missing is reported, with how to get it", async () => {
     const error = await locateJava(bareMachine()).catch((thrown: unknown) => thrown);
     expect(error).toBeInstanceOf(EnvironmentError);
     expect(String(error)).toMatch(/No Java was found.*openjdk-17.*JAVA_HOME/s);
   });
 
-  test("that is too old is told by its version", async () => {
+  test("that is too old is reported with its version", async () => {
     plant("java", `echo 'openjdk version "1.8.0_392"' >&2`);
     await expect(locateJava(bareMachine())).rejects.toThrow(/Java 1\.8\.0_392, and TLC needs 11/);
   });
@@ -69,7 +69,7 @@ describe("Java", () => {
     await expect(locateJava(bareMachine())).rejects.toThrow(/does not run/);
   });
 
-  test("of JAVA_HOME goes before that of the PATH; a JRE has no javac", async () => {
+  test("of JAVA_HOME takes precedence over the PATH; a JRE has no javac", async () => {
     plant("java", `echo 'openjdk version "21.0.2"' >&2`);
     const env = bareMachine({ JAVA_HOME: folder, PATH: "" });
     const java = await locateJava(env);
@@ -128,7 +128,7 @@ describe("TLC", () => {
     }
   });
 
-  test("never is what was cut off or changed on its way", async () => {
+  test("is never a download that was truncated or changed", async () => {
     const jar = readFileSync(await locateTlc());
     const server = await serve((response) => response.end(jar.subarray(0, -1000)));
     const env = bareMachine({ LOCKSTEP_MAVEN_REPOSITORY: server.url });
@@ -142,7 +142,7 @@ describe("TLC", () => {
     }
   });
 
-  test("that cannot be had says what was tried, and what to do", async () => {
+  test("that cannot be fetched says what was tried, and what to do", async () => {
     const server = await serve((response) => response.writeHead(404).end());
     const env = bareMachine({ LOCKSTEP_MAVEN_REPOSITORY: server.url });
     const error = await locateTlc({ env }).catch((thrown: unknown) => thrown);
@@ -189,7 +189,7 @@ describe("TLC", () => {
     });
   });
 
-  test("comes by curl or mvn where Node's own way fails", async () => {
+  test("comes by curl or mvn if Node's fetch fails", async () => {
     const source = await locateTlc();
     const server = await serve((response) => response.writeHead(404).end());
     const env = bareMachine({ LOCKSTEP_MAVEN_REPOSITORY: server.url });

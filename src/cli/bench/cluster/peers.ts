@@ -55,7 +55,7 @@ export function hashicorpPeer(program: string, electionMilliseconds?: number): P
     args: ({ id, folder, address }, founders) => {
       mkdirSync(folder, { recursive: true });
       const servers = founders.map((each) => `${each.id}=${each.second}`).join(",");
-      return ["-id", id, "-servers", servers, "-door", address, "-dir", folder, ...timeout];
+      return ["-id", id, "-servers", servers, "-clients", address, "-dir", folder, ...timeout];
     },
   };
 }

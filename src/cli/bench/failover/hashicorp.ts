@@ -3,7 +3,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import type { Cluster } from "../cluster/processes.ts";
 import type { WrittenCluster } from "./pause.ts";
 
-/** What a server answers: see test/cli/bench/hashicorp-raft/door.go. */
+/** What a server answers: see test/cli/bench/hashicorp-raft/clients.go. */
 const EXECUTED = 0;
 const ANSWER_BYTES = 5;
 

@@ -1,6 +1,6 @@
 // One server of the peer of `lockstep bench cluster`: hashicorp/raft with the log and the vote in
 // raft-wal, which has every append on the disk before it returns, a key-value store as the state
-// machine, and a binary door for clients. Three of these processes are the cluster.
+// machine, and a binary protocol for clients. Three of these processes are the cluster.
 package main
 
 import (
@@ -23,7 +23,7 @@ import (
 func main() {
 	id := flag.String("id", "", "this server, as in -servers")
 	servers := flag.String("servers", "", "id=host:port of every server, for Raft, by commas")
-	door := flag.String("door", "", "host:port for clients")
+	clientAddress := flag.String("clients", "", "host:port for clients")
 	folder := flag.String("dir", "", "where the log is kept")
 	entries := flag.Int("max-append-entries", 64, "the most entries in one AppendEntries (the default of hashicorp/raft)")
 	election := flag.Duration("election", 0, "the timeout of followers and candidates; 0: that of hashicorp/raft")
@@ -33,7 +33,7 @@ func main() {
 	if err != nil {
 		fail(err)
 	}
-	listener, err := net.Listen("tcp", *door)
+	listener, err := net.Listen("tcp", *clientAddress)
 	if err != nil {
 		fail(err)
 	}

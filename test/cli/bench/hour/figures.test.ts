@@ -41,11 +41,11 @@ const figureOf = (samples: readonly Sample[], what: string) =>
 const HALVES = "alive in s1, the second half by the first";
 const GREW = "alive in s1, by how much it grew in the second half";
 
-/** Of a log that grows between two snapshots. */
+/** The memory of a log that grows between two snapshots. */
 const sawtooth = (minutes: number): number => 60 + 20 * (minutes % 1);
 
 describe("whether memory stays flat", () => {
-  test("what V8 keeps beyond what is alive is told as such", () => {
+  test("heap that V8 keeps beyond the live data is reported separately", () => {
     const samples = samplesOf((minutes) => (minutes < 30 ? 150 : 200), sawtooth);
     const resident = figureOf(
       samples,
@@ -58,7 +58,7 @@ describe("whether memory stays flat", () => {
     expect(Math.abs(figureOf(samples, GREW)?.value ?? Number.NaN)).toBeLessThan(2);
   });
 
-  test("a leak shows, where the resident memory does not tell it from garbage", () => {
+  test("a leak shows, even if resident memory cannot distinguish it from garbage", () => {
     const leaky = (minutes: number): number => sawtooth(minutes) + minutes / 2;
     const samples = samplesOf(() => 200, leaky);
     const alive = figureOf(samples, HALVES);

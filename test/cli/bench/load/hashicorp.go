@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// hashicorpClient speaks the protocol of test/cli/bench/hashicorp-raft/door.go.
+// hashicorpClient speaks the protocol of test/cli/bench/hashicorp-raft/clients.go.
 type hashicorpClient struct {
 	connection net.Conn
 	reader     *bufio.Reader

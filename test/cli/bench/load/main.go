@@ -43,7 +43,7 @@ type result struct {
 
 func main() {
 	peer := flag.String("peer", "", "hashicorp, etcd or lockstep")
-	addresses := flag.String("addresses", "", "host:port of every server's door, by commas")
+	addresses := flag.String("addresses", "", "host:port for clients of every server, with commas")
 	clients := flag.Int("clients", 1, "how many clients")
 	size := flag.Int("size", 100, "bytes of a value")
 	keys := flag.Int("keys", 10000, "how many keys")

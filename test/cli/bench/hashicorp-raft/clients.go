@@ -10,14 +10,14 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// What the door answers in its one byte.
+// The status byte of an answer.
 const (
 	executed  = 0
 	notLeader = 1
 	failed    = 2
 )
 
-// The most bytes of a request.
+// The maximum size of a request.
 const maxRequest = 1 << 20
 
 // serve takes requests: the length of the rest in four bytes, a number of the client's in four,
@@ -33,7 +33,7 @@ func serve(listener net.Listener, node *raft.Raft) {
 	}
 }
 
-// answer is owed for one request; a nil future has the status already.
+// answer is the pending reply to one request. If its future is nil, the status is already known.
 type answer struct {
 	number uint32
 	status byte
