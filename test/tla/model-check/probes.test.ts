@@ -91,7 +91,7 @@ test.each([
   ["NEXT Next\u00a0\nINVARIANT Small", /line 2, column 10: .*no-break space/],
   ["NEXT Next (* INVARIANT Small", /comment does not end/],
   ["NEXT Next Small", /does not take Small/],
-  ["NEXT Next NEXT Init", /NEXT stands twice/],
+  ["NEXT Next NEXT Init", /NEXT appears twice/],
   ["NEXT Next CONSTANT N = 2", /N has two values/],
   ["NEXT Next CONSTANT Smal = TRUE", /No module has Smal/],
   ["SPECIFICATION Next", /Keep one of the two forms/],
