@@ -8,7 +8,7 @@ const LONGEST = [
   "tla/prover/proofs",
   ...[
     "fuzz/cluster/processes",
-    "tla/model-check/own-models",
+    "tla/model-check/custom-models",
     "teach/explorer/page",
     "teach/explorer/page-lessons",
   ],

@@ -217,14 +217,14 @@ describe("lockstep model", () => {
     [["model", "--size", "huge"], /--size huge is not known: use smoke or full or deep/],
     [["model", "--workers", "0"], /--workers 0: expected a whole number from 1 to/],
     [["model", "--engine", "tlx"], /--engine tlx is not known: use tlc or compiled/],
-    [["model", "Smoke", "--engine", "compiled", "--workers", "2"], /--workers is of TLC/],
+    [["model", "Smoke", "--engine", "compiled", "--workers", "2"], /--workers needs TLC/],
     [
       ["model", "LivenessWithoutMajority", "--engine", "compiled"],
       /LivenessWithoutMajority is not run: a liveness property .*lockstep model LivenessWithoutMajority has TLC/,
     ],
     [["model", "--checkpoints=", "Smoke"], /--checkpoints is empty/],
     [["model", "--resume", "/dev/null/x", "Smoke"], /\/dev\/null\/x holds nothing/],
-    [["model", "Reads", "--size", "smoke"], /Reads is of the size full: leave --size smoke out/],
+    [["model", "Reads", "--size", "smoke"], /Reads has the size full: leave --size smoke out/],
   ])("%j is bad usage", async (args, message) => {
     const { exitCode, stderr, stdout } = await lockstepAgain(args);
     expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: "" });
