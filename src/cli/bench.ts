@@ -1,10 +1,10 @@
-/** `lockstep bench`: how fast things are, each beside what it is compared with. */
+/** `lockstep bench`: measures speed, beside other programs. */
 
 import { withCommas } from "../support/counted.ts";
 import { suggestion } from "../support/suggest.ts";
 import {
   type Benchmark,
-  type Extent,
+  type BenchSettings,
   type Figure,
   isReached,
   runBenchmark,
@@ -44,7 +44,7 @@ const BENCHMARKS: readonly Benchmark[] = [
 
 const DEFAULT_RUNS = 5;
 
-/** Those that are measured by default, or only on request. */
+/** The help lines of the benchmarks that run by default, or only on request. */
 function listOf(isOnRequest: boolean): string {
   return BENCHMARKS.filter((benchmark) => (benchmark.isOnRequest === true) === isOnRequest)
     .map(({ name, summary }) => `  ${name.padEnd(10)}  ${summary}`)
@@ -92,7 +92,7 @@ export const benchCommand: Command = {
   options: OPTIONS,
   run: async (args, io) => {
     const { values, positionals } = parseWords(args, OPTIONS);
-    const extent: Extent = {
+    const extent: BenchSettings = {
       runs: integerOption("--runs", values.runs, 1, 999) ?? DEFAULT_RUNS,
       commands: integerOption("--commands", values.commands, 1, 1e9),
       seconds: integerOption("--seconds", values.seconds, 1, 1e6),
@@ -124,7 +124,7 @@ export const benchCommand: Command = {
   },
 };
 
-/** Those that are named; without a name all to list, and to run those that take no request. */
+/** The named benchmarks. Without a name: all for `--list`, and otherwise the default ones. */
 function select(names: readonly string[], isListing: boolean): readonly Benchmark[] {
   const known = BENCHMARKS.map(({ name }) => name);
   for (const name of names) {
@@ -142,7 +142,7 @@ function figuresText(figures: readonly Figure[], io: CommandIo): string {
   const rows = figures.map((figure) => {
     const isGood = isReached(figure);
     const sign = isGood === null ? " " : mark(io, isGood);
-    return [sign, ` ${figure.what}`, numberText(figure.value), figure.unit, askedText(figure)];
+    return [sign, ` ${figure.what}`, numberText(figure.value), figure.unit, targetText(figure)];
   });
   return markedTable(rows, [1]);
 }
@@ -152,7 +152,7 @@ function numberText(value: number): string {
   return value.toPrecision(3);
 }
 
-function askedText({ asked }: Figure): string {
+function targetText({ asked }: Figure): string {
   if (asked === null) return "";
   const parts = [
     ...(asked.least === undefined ? [] : [`at least ${numberText(asked.least)}`]),

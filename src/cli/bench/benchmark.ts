@@ -1,4 +1,4 @@
-/** What a benchmark of `lockstep bench` is given, and what it gives. */
+/** The input and the output of a benchmark. */
 import { withScratchFolder } from "../../support/scratch.ts";
 
 /** One measured figure. */
@@ -6,11 +6,11 @@ export interface Figure {
   readonly what: string;
   readonly value: number;
   readonly unit: string;
-  /** What was set out to reach, as "at most 1" or "at least 2000"; null where nothing was. */
+  /** The target, such as "at most 1" or "at least 2000". Null if there is none. */
   readonly asked: { readonly least?: number; readonly most?: number } | null;
 }
 
-/** @param asked what was set out to reach */
+/** @param asked the target */
 export function figure(
   what: string,
   value: number,
@@ -20,8 +20,8 @@ export function figure(
   return { what, value, unit, asked };
 }
 
-/** What the command line asks for. Where it gives no size, a benchmark has its own. */
-export interface Extent {
+/** The sizes from the command line. A benchmark has its own default for each. */
+export interface BenchSettings {
   /** How often each thing is measured, alternating with what it is compared with. */
   readonly runs: number;
   /** Whether to do a hundredth of the work, only to see that it runs. */
@@ -30,21 +30,21 @@ export interface Extent {
   readonly seconds: number | undefined;
   /** The size of the state, in MB. */
   readonly megabytes: number | undefined;
-  /** A file for what is sampled meanwhile, as CSV. */
+  /** A CSV file for the samples that are taken during the run. */
   readonly samplesFile: string | undefined;
 }
 
 /** An amount of work, or a hundredth of it. */
-export function sized({ isSmall }: Extent, amount: number): number {
+export function sized({ isSmall }: BenchSettings, amount: number): number {
   return isSmall ? Math.ceil(amount / 100) : amount;
 }
 
 /** What a benchmark works with. */
-export interface Bench extends Extent {
-  /** An empty folder, which goes at the end. */
+export interface Bench extends BenchSettings {
+  /** An empty folder, which is removed at the end. */
   readonly folder: string;
   progress(line: string): void;
-  /** Closes something when the benchmark ends, also if it fails: the last one first. */
+  /** Closes something when the benchmark ends, even if it fails. The last one is closed first. */
   closeAtEnd<Open extends { close(): unknown }>(open: Open): Open;
 }
 
@@ -52,7 +52,7 @@ export interface Benchmark {
   readonly name: string;
   /** What it measures, in one line. */
   readonly summary: string;
-  /** Whether it is measured only where it is asked for by its name. */
+  /** Whether it runs only if it is named. */
   readonly isOnRequest?: boolean;
   measure(bench: Bench): Promise<readonly Figure[]>;
 }
@@ -60,7 +60,7 @@ export interface Benchmark {
 /** Runs a benchmark, and leaves no process or file of it behind. */
 export function runBenchmark(
   { name, measure }: Benchmark,
-  extent: Extent,
+  extent: BenchSettings,
   progress: Bench["progress"],
 ): Promise<readonly Figure[]> {
   const opened: { close(): unknown }[] = [];
@@ -77,7 +77,7 @@ export function runBenchmark(
   });
 }
 
-/** Whether the figure is what was set out to reach; null where nothing was. */
+/** Whether the figure meets its target. Null if it has none. */
 export function isReached({ value, asked }: Figure): boolean | null {
   if (asked === null) return null;
   return value >= (asked.least ?? Number.NEGATIVE_INFINITY) && value <= (asked.most ?? Infinity);

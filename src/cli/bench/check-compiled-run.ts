@@ -1,6 +1,7 @@
 /**
- * One measured process of the compiled engine, as `lockstep check` is one: checks the traces of a
- * folder again and again, which are of one shape. Prints one JSON line, a `CheckedAgain`.
+ * Measures the compiled engine in a process of its own, as `lockstep check` runs. It repeatedly
+ * checks the traces of a folder, which have one shape. It prints a `CheckTimings` as one line of
+ * JSON.
  *
  * Usage: node check-compiled-run.js FOLDER RUNS WARM-UPS
  */
@@ -9,14 +10,14 @@ import { join } from "node:path";
 import { judgeSteps, openSteps, Receipts, sectionsOf } from "../../../trace-check/index.ts";
 import { secondsOfParsing, startCpuClock } from "./measuring.ts";
 
-/** What the process took, in CPU seconds a run. */
-export interface CheckedAgain {
+/** The CPU seconds of each run. */
+export interface CheckTimings {
   readonly checking: readonly number[];
   /** Reading alone, without the spec. */
   readonly reading: readonly number[];
   /** `JSON.parse` on the same lines, which were read and split before. */
   readonly parsing: readonly number[];
-  /** The most memory that checking took, in KiB. */
+  /** The peak memory of checking, in KiB. */
   readonly peak: number;
 }
 
@@ -49,10 +50,10 @@ for (let run = 0; run < Number(warmUps); run++) await readAll(files);
 const checking: number[] = [];
 const reading: number[] = [];
 const parsing: number[] = [];
-// In turns, so that what else the machine does meanwhile disturbs all of them alike.
+// Alternate, so that other load on the machine affects all of them alike.
 for (let run = 0; run < Number(runs); run++) {
   checking.push(await secondsOf(() => checkAll(files)));
   reading.push(await secondsOf(() => readAll(files)));
   parsing.push(secondsOfParsing(files));
 }
-console.log(JSON.stringify({ checking, reading, parsing, peak } satisfies CheckedAgain));
+console.log(JSON.stringify({ checking, reading, parsing, peak } satisfies CheckTimings));

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { builtProgram } from "../../fuzz/cluster/processes/programs.ts";
 import { eventLine, headerLine } from "../../trace/writer.ts";
 import { type Bench, type Figure, figure, sized } from "./benchmark.ts";
-import type { CheckedAgain } from "./check-compiled-run.ts";
+import type { CheckTimings } from "./check-compiled-run.ts";
 import { medianOf, medianRatio, resultOf } from "./measuring.ts";
 import { headerOf, type Shape, simulate } from "./simulated-traces.ts";
 
@@ -24,7 +24,7 @@ const FIVE: NamedShape = {
   asked: { least: 70_000 },
 };
 
-/** The same kind of execution, cut off here or there: so seldom asked that logs stay short. */
+/** The same kind of execution at different lengths. Clients rarely send, so logs stay short. */
 function ofLength(eventsEach: number, traces: number): NamedShape {
   const name = "3 servers, clients that seldom ask";
   return { name, traces, eventsEach, servers: 3, thinkTime: 125_000 };
@@ -36,14 +36,14 @@ const GROWING: NamedShape = {
   ...{ traces: 1, eventsEach: 20_000, servers: 3, thinkTime: 100 },
 };
 
-/** Longer traces are checked no more often than twice. */
+/** Traces with more events than this are checked at most twice. */
 const LONG = 200_000;
-const MOST_RUNS_OF_LONG = 2;
-/** The JavaScript compiler takes its time over the first 200,000 events: they are not counted. */
+const MAX_RUNS_OF_LONG = 2;
+/** V8 is still compiling during the first 200,000 events, so they are not counted. */
 const WARM_UP_EVENTS = 200_000;
 const MEBIBYTE = 1024 * 1024;
 
-/** @returns also the events a second of the traces of 3 servers */
+/** @returns the figures, and the events a second for 3 servers */
 export async function measureFiles(bench: Bench) {
   const three = await measure(THREE, bench);
   const five = await measure(FIVE, bench);
@@ -72,8 +72,8 @@ export async function measureFiles(bench: Bench) {
 }
 
 /**
- * Checks the traces in a process of their own, as `lockstep check` does: what the JavaScript
- * compiler has learned of other shapes costs a third of the speed.
+ * Checks the traces in a new process, as `lockstep check` does. If V8 has already optimised for
+ * other shapes, a third of the speed is lost.
  */
 async function measure(whole: NamedShape, bench: Bench) {
   const shape = { ...whole, eventsEach: sized(bench, whole.eventsEach) };
@@ -82,23 +82,23 @@ async function measure(whole: NamedShape, bench: Bench) {
   progress(`compiled, ${traces} traces of ${eventsEach} events, ${name}`);
   const folder = join(bench.folder, "traces");
   await mkdir(folder);
-  const seeds = Array.from({ length: traces }, (_, place) => place + 1);
+  const seeds = Array.from({ length: traces }, (_, index) => index + 1);
   const logs = seeds.map((seed) => write(join(folder, `${seed}.ndjson`), shape, seed));
   const events = traces * eventsEach;
-  const times = events > LONG ? Math.min(runs, MOST_RUNS_OF_LONG) : runs;
+  const times = events > LONG ? Math.min(runs, MAX_RUNS_OF_LONG) : runs;
   const warmUps = Math.ceil(sized(bench, WARM_UP_EVENTS) / events);
   const program = builtProgram(import.meta.url, "check-compiled-run");
   const args = [program, folder, `${times}`, `${warmUps}`];
-  const { checking, reading, parsing, peak } = await resultOf<CheckedAgain>(process.execPath, args);
+  const { checking, reading, parsing, peak } = await resultOf<CheckTimings>(process.execPath, args);
   await rm(folder, { recursive: true });
   const what = `compiled, file to verdict: ${traces} of ${eventsEach} events, ${name}, logs up to ${Math.max(...logs)}`;
   return {
     speed: figure(what, events / medianOf(checking), "events a CPU s", asked),
     read: events / medianOf(reading),
     parsed: events / medianOf(parsing),
-    /** The speed of checking by that of `JSON.parse` alone. */
+    /** The speed of checking, relative to `JSON.parse` alone. */
     byParsing: medianRatio(parsing, checking),
-    /** The most memory, in MiB. */
+    /** The peak memory, in MiB. */
     peak: (peak * 1024) / MEBIBYTE,
   };
 }

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { builtProgram } from "../../fuzz/cluster/processes/programs.ts";
 import { type Bench, type Figure, figure, sized } from "./benchmark.ts";
-import { inTurns, medianOf, medianRatio, secondsOfParsing } from "./measuring.ts";
+import { alternating, medianOf, medianRatio, secondsOfParsing } from "./measuring.ts";
 
 const RUNS = 400;
 
@@ -16,7 +16,9 @@ const CPU_AT_EXIT = `data:text/javascript,${encodeURIComponent(`
   if (isMainThread) process.on("exit", () => writeSync(2, "\\n" + JSON.stringify(process.cpuUsage())));
 `)}`;
 
-/** The start of Node and its compiler count. The traces have snapshots, reads and members. */
+/**
+ * The start of Node and its compilation are included. The traces have snapshots, reads and members.
+ */
 export async function measureProcess(bench: Bench): Promise<readonly Figure[]> {
   const folder = join(bench.folder, "fuzzed");
   const fuzz = `fuzz --runs ${sized(bench, RUNS)} --seed 11 --servers 3`;
@@ -29,7 +31,7 @@ export async function measureProcess(bench: Bench): Promise<readonly Figure[]> {
     checking: () => cpuSecondsOf(["check", folder, "--engine", "compiled", "--workers", "1"]),
     parsing: async () => secondsOfParsing(files),
   };
-  const { checking = [], parsing = [] } = await inTurns(bench, "lockstep check", ways, (way) =>
+  const { checking = [], parsing = [] } = await alternating(bench, "lockstep check", ways, (way) =>
     way(),
   );
   return [

@@ -18,8 +18,9 @@ const AS_COMPILED: Shape = { traces: 25, eventsEach: 2000, servers: 3, thinkTime
 const LONGEST_LOGS: Shape = { traces: 5, eventsEach: 10_000, servers: 3, thinkTime: 10 };
 
 /**
- * Both engines on traces of simulated executions, and what their length costs. TLC is run once on
- * each 50,000 events: that takes a minute and more, by its CPU time, which other work disturbs little.
+ * Both engines on traces of simulated executions, and the cost of their length. TLC runs only once
+ * on each 50,000 events, because that takes over a minute. Its CPU time is measured, which other
+ * load barely affects.
  */
 export const checkBenchmark: Benchmark = {
   name: "check",
@@ -91,8 +92,8 @@ async function cpuSeconds(
 
 function simulateAll(shape: Shape) {
   let longestLog = 0;
-  const traces = Array.from({ length: shape.traces }, (_, place): TraceToCheck => {
-    const seed = place + 1;
+  const traces = Array.from({ length: shape.traces }, (_, index): TraceToCheck => {
+    const seed = index + 1;
     const events: TraceEvent[] = [];
     longestLog = Math.max(
       longestLog,

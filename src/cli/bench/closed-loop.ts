@@ -4,7 +4,9 @@ import { StoreClient } from "../../server/client/index.ts";
 const VALUE = "v".repeat(100);
 const KEYS = 10_000;
 
-/** Clients that each put one value after the other, and how many commands were done in each second. */
+/**
+ * Clients that each put one value after another. It counts the commands that finish in each second.
+ */
 export class ClosedLoop {
   readonly #clients: readonly StoreClient[];
   #isStopped = false;
@@ -15,18 +17,18 @@ export class ClosedLoop {
   }
 
   start(): void {
-    for (const [place, client] of this.#clients.entries()) void this.#run(client, place);
+    for (const [index, client] of this.#clients.entries()) void this.#run(client, index);
   }
 
   /** @returns how many commands were done in each second, until `isOver` settles */
   async rates(isOver: Promise<unknown>): Promise<readonly number[]> {
     const rates: number[] = [];
-    let goesOn = true;
+    let isRunning = true;
     const end = (): void => {
-      goesOn = false;
+      isRunning = false;
     };
     isOver.then(end, end);
-    for (let at = performance.now(); goesOn; ) {
+    for (let at = performance.now(); isRunning; ) {
       const before = this.#done;
       await wait(1000);
       const now = performance.now();
@@ -41,13 +43,13 @@ export class ClosedLoop {
     for (const client of this.#clients) client.close();
   }
 
-  async #run(client: StoreClient, place: number): Promise<void> {
-    for (let number = place; !this.#isStopped; number += this.#clients.length) {
+  async #run(client: StoreClient, index: number): Promise<void> {
+    for (let number = index; !this.#isStopped; number += this.#clients.length) {
       try {
         await client.put(`key${number % KEYS}`, VALUE);
         this.#done++;
       } catch {
-        // It counts as not done; the next one is asked for.
+        // It counts as not done, and the client sends the next one.
       }
     }
   }

@@ -5,13 +5,13 @@ import { buildLoad, drive, type LoadResult } from "./cluster/drive.ts";
 import { buildGoProgram } from "./cluster/peer-programs.ts";
 import { etcdPeer, hashicorpPeer, lockstepPeer } from "./cluster/peers.ts";
 import { measureValidation, type Validation } from "./cluster/validation.ts";
-import { inTurns, medianOf, medianRatio } from "./measuring.ts";
+import { alternating, medianOf, medianRatio } from "./measuring.ts";
 
 export const CLIENTS = [1, 64, 256] as const;
 const VALIDATED_CLIENTS = 64;
 const SECONDS = 4;
-/** Tracing may cost so much of the commits. */
-export const LEAST_TRACED = { least: 0.85 };
+/** The target: a traced cluster reaches this share of the commits. */
+export const TRACED_TARGET = { least: 0.85 };
 
 /** Clusters of three processes with fsync: Lockstep, without and with a trace, beside others. */
 export const clusterBenchmark: Benchmark = {
@@ -34,7 +34,7 @@ export const clusterBenchmark: Benchmark = {
     for (const clients of CLIENTS) {
       const who = counted(clients, "client");
       const validated: Figure[] = [];
-      const results = await inTurns(bench, who, peers, (peer, run) =>
+      const results = await alternating(bench, who, peers, (peer, run) =>
         drive(bench, { peer, load, clients, seconds: SECONDS }, async (traces, seconds) => {
           if (peer !== traced || clients !== VALIDATED_CLIENTS || run < bench.runs) return;
           validated.push(...validationFigures(await measureValidation(traces, { seconds }), who));
@@ -52,7 +52,10 @@ const WORDS = {
   p99Milliseconds: { name: "p99", unit: "ms" },
 } as const;
 
-/** What clusters did under so many clients, as figures; of one that was not there, none. */
+/**
+ * The results of clusters under one number of clients, as figures. A cluster that did not run has
+ * none.
+ */
 export class Results {
   readonly #who: string;
   readonly #results: Readonly<Record<string, readonly LoadResult[]>>;
@@ -102,7 +105,13 @@ function clusterFigures(results: Results, clients: number): readonly Figure[] {
           ...results.ratio("lockstep", "hashicorp", "p99Milliseconds", { most: 1 }),
           ...results.ratio("lockstep", "etcd", "p99Milliseconds", { most: 1 }),
         ]),
-    ...results.ratio("lockstep traced", "lockstep", "perSecond", LEAST_TRACED, "traced / untraced"),
+    ...results.ratio(
+      "lockstep traced",
+      "lockstep",
+      "perSecond",
+      TRACED_TARGET,
+      "traced / untraced",
+    ),
   ];
 }
 

@@ -16,7 +16,10 @@ import {
 } from "../../core/index.ts";
 import { startCpuClock } from "./measuring.ts";
 
-/** Commands of 100 bytes, made before the clock starts: as a socket gives them, and a multiple of any batch. */
+/**
+ * Commands of 100 bytes, as a socket gives them. They are made before the clock starts. Their
+ * number is a multiple of every batch size.
+ */
 const COMMANDS = Array.from({ length: 1024 }, (_, number) =>
   Buffer.from(`${number}`.padStart(100, "x")).toString("latin1"),
 );
@@ -40,7 +43,7 @@ function createHost(id: string, servers: readonly string[]): Host {
   };
 }
 
-/** Does what a host owes its server: persist, then apply, then hand over the messages. */
+/** The host's work for its server: persist, then apply, then return the messages. */
 function ready(host: Host): ReturnType<typeof takeOutput>["messages"] {
   const { server, storage } = host;
   const output = takeOutput(server);

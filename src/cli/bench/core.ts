@@ -2,9 +2,9 @@ import { builtProgram } from "../../fuzz/cluster/processes/programs.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
 import { type Bench, type Benchmark, type Figure, figure, sized } from "./benchmark.ts";
 import { buildGoProgram, buildRustProgram } from "./cluster/peer-programs.ts";
-import { inTurns, medianOf, medianRatio, resultOf } from "./measuring.ts";
+import { alternating, medianOf, medianRatio, resultOf } from "./measuring.ts";
 
-/** `most`: what was set out to reach of the core's time by that of etcd's raft. */
+/** `most` is the target for the core's time, relative to etcd's raft. */
 const SIZES = [
   { batch: 1, entries: 200_000, most: 0.45 },
   { batch: 64, entries: 640_000, most: 0.9 },
@@ -12,7 +12,9 @@ const SIZES = [
 
 const ETCD = "etcd raft";
 
-/** What the core is measured beside; each takes the number of entries, and how many in a proposal. */
+/**
+ * The programs that the core is compared with. Each takes the number of entries and the batch size.
+ */
 const PEERS = [
   { name: ETCD, takes: "", build: (folder: string) => buildGoProgram("etcd-raft", folder) },
   {
@@ -22,23 +24,23 @@ const PEERS = [
   },
 ] as const;
 
-/** A program and what comes before the two numbers. */
+/** A program, and its arguments before those two numbers. */
 type Program = readonly [program: string, ...args: string[]];
 
 /**
- * The CPU time an entry takes in the core, in process and without disk, 3 servers, 100-byte entries,
- * and in go.etcd.io/raft v3.6.0 and raft-rs 0.7.0 by RawNode, in alternating runs.
+ * The CPU time for one entry, with 3 servers in one process, no disk, and entries of 100 bytes. The
+ * core alternates with go.etcd.io/raft v3.6.0 and raft-rs 0.7.0, which run through RawNode.
  */
 export const coreBenchmark: Benchmark = {
   name: "core",
   summary: "the core's CPU time an entry, beside etcd's raft (Go) and raft-rs (Rust)",
   async measure(bench) {
-    const own: Program = [process.execPath, builtProgram(import.meta.url, "core-run")];
-    const programs = { core: own, ...(bench.isSmall ? {} : await buildPeers(bench)) };
+    const ours: Program = [process.execPath, builtProgram(import.meta.url, "core-run")];
+    const programs = { core: ours, ...(bench.isSmall ? {} : await buildPeers(bench)) };
     const figures: Figure[] = [];
     for (const { batch, entries, most } of SIZES) {
       const size = `${batch} in a proposal`;
-      const micros = await inTurns(bench, size, programs, async ([program, ...args]) => {
+      const micros = await alternating(bench, size, programs, async ([program, ...args]) => {
         const all = [...args, `${sized(bench, entries)}`, `${batch}`];
         return (await resultOf<{ cpuMicrosPerEntry: number }>(program, all)).cpuMicrosPerEntry;
       });
@@ -54,7 +56,7 @@ export const coreBenchmark: Benchmark = {
   },
 };
 
-/** Those whose source (it is not in the package) and language are there. */
+/** Builds the peers whose source and compiler are available. The npm package lacks their source. */
 async function buildPeers({ folder, progress }: Bench): Promise<Record<string, Program>> {
   const built: Record<string, Program> = {};
   for (const { name, takes, build } of PEERS) {

@@ -8,11 +8,14 @@ import { packageFolder } from "../../support/environment.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
 import { LANGUAGES } from "../../teach/lab/languages.ts";
 import { type Benchmark, figure } from "./benchmark.ts";
-import { inTurns, medianOf, medianRatio, secondsOf } from "./measuring.ts";
+import { alternating, medianOf, medianRatio, secondsOf } from "./measuring.ts";
 
 const SEEDS = 30;
 
-/** The same runs of the lab's solution in Python, with and without the judge. Two processes work, so it takes wall time. */
+/**
+ * The same runs of the lab's solution in Python, with and without the judge. Two processes work, so
+ * it measures wall time.
+ */
 export const execBenchmark: Benchmark = {
   name: "exec",
   summary: "fuzz --exec on a Raft in Python, with and without the check of each move",
@@ -48,7 +51,7 @@ export const execBenchmark: Benchmark = {
       return moves / seconds;
     };
     await speed("safety"); // so that no run pays for the compiler
-    const { checked = [], unchecked = [] } = await inTurns<Judging, number>(
+    const { checked = [], unchecked = [] } = await alternating<Judging, number>(
       bench,
       "Python",
       { checked: "safety", unchecked: "off" },

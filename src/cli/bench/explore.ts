@@ -1,14 +1,14 @@
-/** Models explored by the compiled engine and by TLC with one worker, in turns. */
+/** Explores models alternately with the compiled engine and with TLC on one worker. */
 import { builtProgram } from "../../fuzz/cluster/processes/programs.ts";
 import { locateModelChecker, type ModelChecker } from "../../tla/model-check/check-model.ts";
 import { folderOf, type Model, readManifest } from "../../tla/model-check/manifest.ts";
 import { runTlc } from "../../tla/model-check/run-tlc.ts";
 import { TLC_CODE, type TlcMessage } from "../../tla/model-check/tlc-messages.ts";
 import { type Bench, type Benchmark, type Figure, figure } from "./benchmark.ts";
-import { inTurns, medianOf, medianRatio, resultOf } from "./measuring.ts";
+import { alternating, medianOf, medianRatio, resultOf } from "./measuring.ts";
 
 /** A search of fewer states is over before it can be measured. */
-const LEAST_STATES = 1000;
+const MIN_STATES = 1000;
 
 /** Models that take minutes: each is explored once. */
 const LARGE = ["Reads", "Snapshots", "Reduced3x2"];
@@ -25,7 +25,7 @@ export const exploreBenchmark: Benchmark = {
     const models = readManifest();
     const smoke = models.filter(
       ({ size, expected, distinctStates = 0 }) =>
-        size === "smoke" && expected === "pass" && distinctStates >= LEAST_STATES,
+        size === "smoke" && expected === "pass" && distinctStates >= MIN_STATES,
     );
     const large = models.filter(({ name }) => LARGE.includes(name));
     const figures: Figure[] = [];
@@ -39,7 +39,7 @@ export const exploreBenchmark: Benchmark = {
 
 async function measureModel(model: Model, checker: ModelChecker, bench: Bench): Promise<Figure[]> {
   const engines = { ours: () => byEngine(model), theirs: () => byTlc(model, checker) };
-  const { ours = [], theirs = [] } = await inTurns(bench, model.name, engines, (run) => run());
+  const { ours = [], theirs = [] } = await alternating(bench, model.name, engines, (run) => run());
   const what = `${model.name}, ${model.distinctStates} states`;
   const unit = "distinct states a s";
   const asked = model.size === "smoke" ? { least: 1 } : null;
@@ -50,7 +50,7 @@ async function measureModel(model: Model, checker: ModelChecker, bench: Bench): 
   ];
 }
 
-/** A process of its own, as a user has it: what the JavaScript compiler takes counts. */
+/** Runs in a new process, as for a user, so V8's compilation time is included. */
 async function byEngine({ name }: Model): Promise<number> {
   const program = builtProgram(import.meta.url, "../main");
   const args = [program, "model", name, "--engine", "compiled", "--json"];
@@ -62,7 +62,7 @@ async function byEngine({ name }: Model): Promise<number> {
   return distinctStates / seconds;
 }
 
-/** From the first state to the last, by when TLC says so. */
+/** Measures from the first state to the last, by the times of TLC's messages. */
 async function byTlc(model: Model, checker: ModelChecker): Promise<number> {
   let begin = Number.NaN;
   let end = Number.NaN;

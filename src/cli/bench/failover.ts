@@ -6,59 +6,62 @@ import { hashicorpPeer, lockstepPeer, type Member, type Peer } from "./cluster/p
 import { Cluster } from "./cluster/processes.ts";
 import { HashicorpCluster } from "./failover/hashicorp.ts";
 import { LockstepCluster } from "./failover/lockstep.ts";
-import { pauseAfter, type WrittenCluster } from "./failover/pause.ts";
-import { inTurns, medianOf, repeat } from "./measuring.ts";
+import { type ClusterWriter, pauseAfter } from "./failover/pause.ts";
+import { alternating, medianOf, repeat } from "./measuring.ts";
 
-/** The election timeout of a server that is told none. */
+/** A server's default election timeout. */
 const ELECTION_MILLISECONDS = 500;
 
-/** How often it is looked whether a server is back: for half a minute. */
-const LOOK_MILLISECONDS = 50;
-const MOST_LOOKS = 600;
+/** The interval at which a restarted server is polled, for at most half a minute. */
+const POLL_MILLISECONDS = 50;
+const MAX_POLLS = 600;
 
 /** The leader stops, or is killed, and comes back. @returns how long writes paused */
 async function loseLeader(
   cluster: Cluster,
-  client: WrittenCluster,
+  client: ClusterWriter,
   signal: "SIGTERM" | "SIGKILL",
 ): Promise<number> {
-  const place = await client.leader();
-  const leader = cluster.founders[place] as Member;
+  const index = await client.leader();
+  const leader = cluster.founders[index] as Member;
   const pause = await pauseAfter(client, () => cluster.signal(leader.id, signal));
-  // It would find its folder and its ports in use.
+  // Otherwise the new process would find its folder and ports in use.
   await cluster.untilEnded(leader.id);
   // After kill -9, raft-wal may not open its log: "sealed segment has no index block".
   if (signal === "SIGKILL" && client instanceof HashicorpCluster) {
     rmSync(leader.folder, { recursive: true, force: true });
   }
   cluster.start(leader);
-  for (let times = 0; !(await client.isBack(place)); times++) {
-    if (times === MOST_LOOKS) throw new Error(`server ${leader.id} does not come back`);
-    await wait(LOOK_MILLISECONDS);
+  for (let times = 0; !(await client.isBack(index)); times++) {
+    if (times === MAX_POLLS) throw new Error(`server ${leader.id} does not come back`);
+    await wait(POLL_MILLISECONDS);
   }
   return pause;
 }
 
-/** A follower comes back where nobody reaches it, though it reaches the others. */
-async function loseWayToFollower(cluster: Cluster, client: WrittenCluster): Promise<void> {
+/**
+ * Restarts a follower at an address that nobody knows. It reaches the others, but they do not reach
+ * it.
+ */
+async function makeFollowerUnreachable(cluster: Cluster, client: ClusterWriter): Promise<void> {
   const { founders, spare } = cluster;
-  const place = ((await client.leader()) + 1) % founders.length;
-  const moved = { ...(founders[place] as Member), address: spare.address };
+  const index = ((await client.leader()) + 1) % founders.length;
+  const moved = { ...(founders[index] as Member), address: spare.address };
   cluster.signal(moved.id, "SIGKILL");
   await cluster.untilEnded(moved.id);
-  cluster.start(moved, founders.with(place, moved));
+  cluster.start(moved, founders.with(index, moved));
 }
 
-/** Three servers, of which one stops, is killed, or is reached by nobody: how long writes pause. */
+/** How long writes pause if one of three servers stops, is killed, or becomes unreachable. */
 export const failoverBenchmark: Benchmark = {
   name: "failover",
   summary: "time without writes when a leader stops or is killed, or a link is cut one way",
   isOnRequest: true,
   async measure(bench) {
-    const start = async (peer: Peer, Client: new (cluster: Cluster) => WrittenCluster) => {
+    const start = async (peer: Peer, Client: new (cluster: Cluster) => ClusterWriter) => {
       const cluster = await Cluster.of(peer, bench);
-      // They complain of each server that is down.
-      cluster.complaints = "ignore";
+      // They log an error for each server that is down.
+      cluster.stderr = "ignore";
       cluster.startAll();
       const client = bench.closeAtEnd(new Client(cluster));
       await client.put("0");
@@ -69,14 +72,14 @@ export const failoverBenchmark: Benchmark = {
     const ours = await start(lockstepPeer(), LockstepCluster);
     const theirs = await start(hashicorpPeer(program, ELECTION_MILLISECONDS), HashicorpCluster);
     const pausesAfter = (signal: "SIGTERM" | "SIGKILL") =>
-      inTurns(bench, signal, { ours, theirs }, async ({ cluster, client }) => {
+      alternating(bench, signal, { ours, theirs }, async ({ cluster, client }) => {
         const pause = await loseLeader(cluster, client, signal);
         bench.progress(`${cluster.peer.name}: ${Math.round(pause)} ms`);
         return pause;
       });
     const stopped = await pausesAfter("SIGTERM");
     const killed = await pausesAfter("SIGKILL");
-    await loseWayToFollower(ours.cluster, ours.client);
+    await makeFollowerUnreachable(ours.cluster, ours.client);
     const beside = await repeat(bench, "cut link", () => pauseAfter(ours.client, () => undefined));
     return [
       ...figuresOf("after SIGTERM of the leader", stopped.ours, { most: 200 }, { most: 50 }),

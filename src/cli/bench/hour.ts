@@ -3,21 +3,21 @@ import type { Bench, Benchmark } from "./benchmark.ts";
 import { lockstepPeer } from "./cluster/peers.ts";
 import { Cluster } from "./cluster/processes.ts";
 import { hourFigures, MIB } from "./hour/figures.ts";
-import { type Column, most, type Sample, takeSample } from "./hour/samples.ts";
+import { type Column, maximum, type Sample, takeSample } from "./hour/samples.ts";
 import { SteadyLoad } from "./hour/steady-load.ts";
 import { repeat, secondsOf } from "./measuring.ts";
 
 const COMMANDS = 10_000_000;
 const SECONDS = 3600;
 
-/** How often is looked, in a run of some length; in a short one oftener. */
+/** The interval between samples. A short run has a shorter one. */
 const SAMPLE_SECONDS = 10;
-const LEAST_SAMPLES = 60;
+const MIN_SAMPLES = 60;
 
 /**
- * Three servers, each a process with fsync, under a steady load of ten million commands in an hour:
- * whether memory, disk and log stay flat, and what a restart takes after it, all three killed
- * (SIGKILL) and started again, until a read is answered.
+ * Three servers, each a process with fsync, under a steady load of ten million commands in an hour.
+ * It measures whether memory, disk and log stay flat. Then it kills all three (SIGKILL), and
+ * measures the restart until a read is answered.
  */
 export const hourBenchmark: Benchmark = {
   name: "hour",
@@ -33,10 +33,10 @@ export const hourBenchmark: Benchmark = {
     };
     bench.progress(`${commands} commands in ${seconds} s, three servers in ${cluster.folder}`);
     await start();
-    const stopLooking = look(bench, cluster, load);
+    const stopSampling = startSampling(bench, cluster, load);
     const took = await load.run(commands, seconds);
-    const samples = await stopLooking();
-    if (!cluster.isWhole) throw new Error("a server ended by itself");
+    const samples = await stopSampling();
+    if (!cluster.allRunning) throw new Error("a server ended by itself");
     const restarts = await repeat(bench, "restart", async () => {
       await cluster.stop("SIGKILL");
       return await secondsOf(start);
@@ -45,8 +45,16 @@ export const hourBenchmark: Benchmark = {
   },
 };
 
-/** Looks at all servers again and again. @returns what stops that, and gives the samples */
-function look(bench: Bench, { founders }: Cluster, load: SteadyLoad): () => Promise<Sample[]> {
+/**
+ * Samples all servers at intervals.
+ *
+ * @returns a function that stops sampling, and gives the samples
+ */
+function startSampling(
+  bench: Bench,
+  { founders }: Cluster,
+  load: SteadyLoad,
+): () => Promise<Sample[]> {
   const { seconds = SECONDS, samplesFile, progress } = bench;
   const samples: Sample[] = [];
   if (samplesFile !== undefined) writeFileSync(samplesFile, "");
@@ -56,14 +64,14 @@ function look(bench: Bench, { founders }: Cluster, load: SteadyLoad): () => Prom
   const begin = performance.now();
   const takeAll = async (): Promise<void> => {
     const at = { seconds: Math.round((performance.now() - begin) / 100) / 10 };
-    for (const { id: server, second: http, folder } of founders) {
+    for (const { id: server, secondAddress: http, folder } of founders) {
       const sample = await takeSample({ ...at, server, executed: load.executed }, http, folder);
       if (samples.length === 0) writeRow(Object.keys(sample));
       samples.push(sample);
       writeRow(Object.values(sample));
     }
     const last = samples.slice(-founders.length);
-    const mebibytes = (column: Column): number => Math.round(most(last, column) / MIB);
+    const mebibytes = (column: Column): number => Math.round(maximum(last, column) / MIB);
     progress(
       `${Math.round(at.seconds)} s of ${seconds}, ${load.executed} commands, ` +
         `memory ${mebibytes("rssBytes")} MiB, alive ${mebibytes("aliveBytes")} MiB, ` +
@@ -74,7 +82,7 @@ function look(bench: Bench, { founders }: Cluster, load: SteadyLoad): () => Prom
   const takeNext = (): void => {
     taking = taking.then(takeAll).catch((error: unknown) => progress(`no sample: ${error}`));
   };
-  const timer = setInterval(takeNext, 1000 * Math.min(SAMPLE_SECONDS, seconds / LEAST_SAMPLES));
+  const timer = setInterval(takeNext, 1000 * Math.min(SAMPLE_SECONDS, seconds / MIN_SAMPLES));
   return async () => {
     clearInterval(timer);
     await taking;

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { promisify } from "node:util";
 import type { Bench } from "./benchmark.ts";
 
-/** The number in the middle, or the mean of the two there; NaN of none. */
+/** The median. NaN for an empty list. */
 export function medianOf(numbers: readonly number[]): number {
   const sorted = [...numbers].sort((a, b) => a - b);
   const middle = Math.floor(sorted.length / 2);
@@ -13,8 +13,8 @@ export function medianOf(numbers: readonly number[]): number {
 }
 
 /**
- * What one is by the other, run by run, and of that the median: a ratio of the same minute holds on a
- * busy machine where a time does not.
+ * The median of the ratios of each run. On a busy machine, a ratio within one minute is reliable,
+ * and a time is not.
  */
 export function medianRatio(ones: readonly number[], others: readonly number[]): number {
   return medianOf(ones.map((one, run) => one / (others[run] ?? Number.NaN)));
@@ -57,12 +57,12 @@ export async function repeat<Result>(
 }
 
 /**
- * In each run one subject follows the other, since only what was measured in the same minute can be
- * compared; and the first of one run is the last of the next.
+ * Measures each subject once in each run, because only measurements of the same minute can be
+ * compared. The order is reversed from one run to the next.
  *
- * @returns by name what each did, run by run
+ * @returns the results of each subject, by name
  */
-export async function inTurns<Subject, Result>(
+export async function alternating<Subject, Result>(
   bench: Bench,
   what: string,
   subjects: Readonly<Record<string, Subject>>,

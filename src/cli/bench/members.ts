@@ -15,7 +15,7 @@ import { medianOf } from "./measuring.ts";
 
 const CLIENTS = 64;
 
-/** The state that a new server has to get, where no other size is asked for. */
+/** The default size of the state that a new server must fetch. */
 const MEGABYTES = 1000;
 /** It is made of values of this length. */
 const VALUE = "v".repeat(64 * 1024);
@@ -24,8 +24,8 @@ const WARMUP_SECONDS = 6;
 const SECONDS = 10;
 
 /**
- * A server of three is killed for good under the load of 64 clients, and a new one takes its place by one
- * command: what that costs the clients.
+ * One of three servers is killed for good under the load of 64 clients, and one command replaces
+ * it. This measures the cost to the clients.
  */
 export const membersBenchmark: Benchmark = {
   name: "members",
@@ -97,7 +97,10 @@ async function found(folder: string, servers: readonly string[], megabytes: numb
   }
 }
 
-/** Ends when a server has executed nearly all that it knows to be committed: the load goes on. */
+/**
+ * Waits until a server has executed nearly all that it knows to be committed. The load continues,
+ * so it never has all.
+ */
 async function untilExecuting(id: string, client: StoreClient): Promise<void> {
   for (;;) {
     const { lastApplied, commitIndex } = await client.status(id);

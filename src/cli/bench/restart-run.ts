@@ -1,9 +1,8 @@
 /**
  * A cluster of one server, in a process of its own, for `restart.ts`. It runs until it is killed.
  *
- * Usage: node restart-run.js FOLDER COMMANDS
- * Executes so many commands, and prints a line of JSON when it leads and has executed them: how many
- * the log has, and what memory it took.
+ * It executes this many commands as the leader. Then it prints a line of JSON with the length of
+ * the log, and its peak memory and disk use.
  */
 
 import type { Outcome } from "../../server/running-server.ts";
@@ -13,17 +12,17 @@ import { KeyValueMachine } from "../../server/state-machine.ts";
 /** What a run prints. */
 export interface RestartRun {
   readonly lastIndex: number;
-  /** The most while the first half was executed, and the most after that, in bytes. */
+  /** The peak memory in the first half of the commands, and in the second, in bytes. */
   readonly rssEarly: number;
-  readonly rssMost: number;
-  readonly diskMost: number;
+  readonly rssLate: number;
+  readonly diskPeak: number;
 }
 
-const UNDER_WAY = 256;
+const IN_FLIGHT = 256;
 const KEYS = 10_000;
 const VALUE = "v".repeat(100);
 
-/** The server's memory and disk are looked at as often. */
+/** How many times the server's memory and disk are sampled. */
 const SAMPLES = 200;
 
 const [folder = "", commands] = process.argv.slice(2);
@@ -40,15 +39,15 @@ while (server.status().role !== "Leader") await new Promise((wait) => setTimeout
 await server.query(JSON.stringify({ type: "get", key: "k1" }));
 console.log(JSON.stringify(await execute(Number(commands))));
 
-/** Has commands executed, so many at a time. */
+/** Executes the commands, with `IN_FLIGHT` at a time. */
 async function execute(count: number): Promise<RestartRun> {
-  let [proposed, executed, rssEarly, rssMost, diskMost] = [0, 0, 0, 0, 0];
+  let [proposed, executed, rssEarly, rssLate, diskPeak] = [0, 0, 0, 0, 0];
   const sample = (): void => {
     const rss = process.memoryUsage.rss();
     if (executed * 2 <= count) rssEarly = Math.max(rssEarly, rss);
-    else rssMost = Math.max(rssMost, rss);
+    else rssLate = Math.max(rssLate, rss);
     const disk = server.metrics().find(({ name }) => name === "lockstep_disk_bytes");
-    diskMost = Math.max(diskMost, disk?.samples[0]?.value ?? 0);
+    diskPeak = Math.max(diskPeak, disk?.samples[0]?.value ?? 0);
   };
   const client = async (): Promise<void> => {
     while (proposed < count) {
@@ -61,6 +60,6 @@ async function execute(count: number): Promise<RestartRun> {
       if (executed % Math.ceil(count / SAMPLES) === 0) sample();
     }
   };
-  await Promise.all(Array.from({ length: UNDER_WAY }, client));
-  return { lastIndex: server.status().lastIndex, rssEarly, rssMost, diskMost };
+  await Promise.all(Array.from({ length: IN_FLIGHT }, client));
+  return { lastIndex: server.status().lastIndex, rssEarly, rssLate, diskPeak };
 }

@@ -3,17 +3,17 @@ import { createInterface } from "node:readline";
 import { builtProgram } from "../../fuzz/cluster/processes/programs.ts";
 import { killAtExit } from "../../support/scratch.ts";
 import { type Benchmark, figure, sized } from "./benchmark.ts";
-import { MIB, MOST_DISK_MIB } from "./hour/figures.ts";
+import { MAX_DISK_MIB, MIB } from "./hour/figures.ts";
 import { repeat, secondsOf } from "./measuring.ts";
 import type { RestartRun } from "./restart-run.ts";
 
-/** How many commands are behind the server, where no other number is asked for. */
+/** The default number of commands before the restart. */
 const COMMANDS = 1_000_000;
 
 /**
- * One server with a million commands of 100 bytes behind it, killed (SIGKILL) and started again: what
- * the restart takes, until it leads and has answered a read; and what the million took of memory and
- * disk.
+ * One server executes a million commands of 100 bytes, and is killed (SIGKILL) and started again.
+ * This measures the restart until it has answered a read, and the memory and disk that the commands
+ * took.
  */
 export const restartBenchmark: Benchmark = {
   name: "restart",
@@ -22,7 +22,7 @@ export const restartBenchmark: Benchmark = {
     const { commands = sized(bench, COMMANDS), folder, progress } = bench;
     progress(`${commands} commands`);
     const begin = performance.now();
-    const { lastIndex, rssEarly, rssMost, diskMost } = await run(folder, commands);
+    const { lastIndex, rssEarly, rssLate, diskPeak } = await run(folder, commands);
     const seconds = (performance.now() - begin) / 1000;
     const restarts = await repeat(bench, "starting again", () => secondsOf(() => run(folder, 0)));
     return [
@@ -31,9 +31,9 @@ export const restartBenchmark: Benchmark = {
       figure("restart until a read is answered, the longest", Math.max(...restarts), "s", {
         most: 5,
       }),
-      figure("disk, the most", diskMost / MIB, "MiB", { most: MOST_DISK_MIB }),
+      figure("disk, the most", diskPeak / MIB, "MiB", { most: MAX_DISK_MIB }),
       figure("memory, the most of the first half", rssEarly / MIB, "MiB"),
-      figure("memory, that of the second half by that of the first", rssMost / rssEarly, "times", {
+      figure("memory, that of the second half by that of the first", rssLate / rssEarly, "times", {
         most: 1.1,
       }),
     ];

@@ -6,15 +6,15 @@ import { runExecution } from "../../fuzz/sim/run.ts";
 import type { TraceEvent } from "../../trace/format.ts";
 import { eventLine } from "../../trace/writer.ts";
 import { type Bench, type Benchmark, figure, sized } from "./benchmark.ts";
-import { inTurns, medianOf, repeat, startCpuClock } from "./measuring.ts";
+import { alternating, medianOf, repeat, startCpuClock } from "./measuring.ts";
 
 const SEEDS = 2000;
 const WATCHED_SEEDS = 500;
 
 /**
- * The simulator under all faults, on one core: steps a second of CPU time, where a step is one
- * action of the spec taken by one server. Every invariant looks on at every step; the start
- * of each world, its end, and the check of its clients' history are within the time.
+ * The simulator's steps for each second of CPU time, under all faults, on one core. A step is one
+ * action of the spec by one server. Every invariant is checked at every step. The time includes the
+ * start and end of each run, and the check of its clients' history.
  */
 export const simBenchmark: Benchmark = {
   name: "sim",
@@ -36,7 +36,9 @@ export const simBenchmark: Benchmark = {
       });
     withTrace(); // so that neither pays for the compiler
     const ways = { untraced: without, traced: withTrace };
-    const { untraced = [], traced = [] } = await inTurns(bench, "simulated", ways, (way) => way());
+    const { untraced = [], traced = [] } = await alternating(bench, "simulated", ways, (way) =>
+      way(),
+    );
     const watched = await measureWatching(bench);
     const unit = "steps a CPU second";
     return [
@@ -50,7 +52,10 @@ export const simBenchmark: Benchmark = {
   },
 };
 
-/** Steps a second of CPU time with the compiled spec looking at each: the median over the runs. */
+/**
+ * Steps for each second of CPU time while the compiled spec checks each step: the median of the
+ * runs.
+ */
 export async function measureWatching(bench: Bench): Promise<number> {
   const measure = () =>
     stepsPerSecond(sized(bench, WATCHED_SEEDS), (parameters, seed) => {
@@ -66,7 +71,9 @@ export async function measureWatching(bench: Bench): Promise<number> {
   return medianOf(await repeat(bench, "each step checked", measure));
 }
 
-/** Over executions of 3 and 5 servers, the same each time; `take` gives the steps of one. */
+/**
+ * Runs the same executions of 3 and 5 servers each time. `take` runs one, and returns its steps.
+ */
 function stepsPerSecond(
   seeds: number,
   take: (parameters: SimulationParameters, seed: number) => number,

@@ -5,12 +5,12 @@ import { faultFreeParameters, type SimulationParameters } from "../../fuzz/sim/p
 import { SeededRun } from "../../fuzz/sim/seeded-run.ts";
 import type { TraceEvent, TraceHeader } from "../../trace/format.ts";
 
-/** Traces that are alike. */
+/** The size and kind of a set of similar traces. */
 export interface Shape {
   readonly traces: number;
   readonly eventsEach: number;
   readonly servers: number;
-  /** How long a client waits before it asks again: the longer, the shorter are the logs. */
+  /** How long a client waits between requests. A longer wait gives shorter logs. */
   readonly thinkTime: number;
 }
 

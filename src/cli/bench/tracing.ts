@@ -3,12 +3,12 @@ import type { Bench, Benchmark, Figure } from "./benchmark.ts";
 import { buildLoad, type Load } from "./cluster/drive.ts";
 import { lockstepPeer } from "./cluster/peers.ts";
 import { Cluster } from "./cluster/processes.ts";
-import { CLIENTS, LEAST_TRACED, Results } from "./cluster.ts";
-import { inTurns } from "./measuring.ts";
+import { CLIENTS, Results, TRACED_TARGET } from "./cluster.ts";
+import { alternating } from "./measuring.ts";
 
 /**
- * V8 compiles what a server runs while it runs it. Until that is done a traced one is slower by more,
- * since it runs more code.
+ * V8 compiles a server's code while it runs. Until that is done, tracing costs more, because a
+ * traced server runs more code.
  */
 const WARMUP_SECONDS = 15;
 const TURN_SECONDS = 2;
@@ -25,14 +25,16 @@ export const tracingBenchmark: Benchmark = {
       const results = await takeTurns(bench, load, clients);
       figures.push(
         ...results.medians(["untraced", "traced"], "perSecond"),
-        ...results.ratio("traced", "untraced", "perSecond", LEAST_TRACED),
+        ...results.ratio("traced", "untraced", "perSecond", TRACED_TARGET),
       );
     }
     return figures;
   },
 };
 
-/** Two clusters stay up, and are under load in turns: what disturbs the machine meets both. */
+/**
+ * Two clusters stay up and take turns under load, so that other load on the machine affects both.
+ */
 async function takeTurns(bench: Bench, load: Load, clients: number): Promise<Results> {
   const warmedUp = async (isTraced: boolean): Promise<Cluster> => {
     const cluster = await Cluster.of(lockstepPeer({ isTraced }), bench);
@@ -45,7 +47,7 @@ async function takeTurns(bench: Bench, load: Load, clients: number): Promise<Res
   const clusters = { untraced: await warmedUp(false), traced: await warmedUp(true) };
   const who = counted(clients, "client");
   const turn = { clients, seconds: TURN_SECONDS };
-  const results = await inTurns(bench, who, clusters, (cluster) => load(cluster, turn));
+  const results = await alternating(bench, who, clusters, (cluster) => load(cluster, turn));
   for (const cluster of Object.values(clusters)) await cluster.close();
   return new Results(who, results);
 }

@@ -16,16 +16,17 @@ const LONG_SECONDS = 60;
 /** What one run measured. */
 interface Measured {
   readonly short: Validation;
-  /** With logs that are compacted again and again, and snapshots sent. */
+  /** With repeated compaction of logs, and snapshots that are sent. */
   readonly long: Validation;
   /** As many copies of the long one as there are cores, together. */
   readonly together: Validation;
 }
 
 /**
- * Whether checking keeps up with a cluster of three processes with fsync under 64 clients: events a
- * second checked by events a second produced, of a short execution and of a long one, on one thread, and
- * of several executions on all cores. Nothing is measured while the cluster runs.
+ * Whether checking keeps up with a cluster of three processes with fsync under 64 clients. It
+ * compares the rate of checking events with the rate of producing them: for a short and a long
+ * execution on one thread, and for several executions on all cores. The check runs after the
+ * cluster has stopped.
  */
 export const validationBenchmark: Benchmark = {
   name: "validation",

@@ -1,4 +1,4 @@
-/** What `lockstep check` is told to do. */
+/** The command line of `lockstep check`. */
 
 import { availableParallelism } from "node:os";
 import { badInput } from "../command.ts";
@@ -20,7 +20,7 @@ export const FORMATS = [
 ] as const;
 export type Format = (typeof FORMATS)[number];
 
-/** Whose own traces are read as they are. */
+/** Other projects' trace formats that are read directly. */
 const SOURCES = ["etcd-raft"] as const;
 
 export const CHECK_OPTIONS = {
@@ -53,7 +53,7 @@ export const CHECK_OPTIONS = {
 
 export type CheckArguments = Readonly<ReturnType<typeof parseCheckArguments>>;
 
-/** @throws CommandError for what it does not understand */
+/** @throws CommandError for invalid options */
 export function parseCheckArguments(args: readonly string[]) {
   const { values, positionals } = parseWords(args, CHECK_OPTIONS);
   refuseEmptyPaths(positionals);
@@ -71,40 +71,40 @@ export function parseCheckArguments(args: readonly string[]) {
   refuseEmpty("--resume", values.resume);
   const from = values.from === undefined ? null : oneOf("--from", values.from, SOURCES);
   const { format, fileReports } = reportOptions(values, FORMATS);
-  const [ofOwnFormats] = given(values, ["lint", "resume"]);
-  if (from !== null && ofOwnFormats !== undefined) {
+  const [unsupported] = given(values, ["lint", "resume"]);
+  if (from !== null && unsupported !== undefined) {
     throw badInput(
-      `--${ofOwnFormats} reads only Lockstep's own formats, but --from names another one: leave one out.`,
+      `--${unsupported} reads only Lockstep's own formats, but --from names another one: leave one out.`,
     );
   }
   if (values.lint) refuseWithLint(format, values);
   if (values.resume !== undefined) refuseWithResume(format, fileReports);
   return {
     paths: positionals,
-    /** Null where none is named. */
+    /** Null if none is named. */
     engine: values.engine === undefined ? null : oneOf("--engine", values.engine, ENGINES),
     strict: values.strict,
     allow: allowOption(values.allow),
-    /** Whose own format the traces have; null for Lockstep's. */
+    /** The other project whose format the traces have. Null for Lockstep's. */
     from,
     /** How many threads check files at once. */
     workers: integerOption("--workers", values.workers, 1, 999) ?? availableParallelism(),
-    /** Of the report on standard output. */
+    /** The format of the report on standard output. */
     format,
     isJson: values.json,
     fileReports,
     lint: values.lint,
     countRules: values.coverage || values["require-coverage"],
     requireCoverage: values["require-coverage"],
-    /** Where to write the fewest events of each divergence; null for nowhere. */
+    /** The folder for the minimal trace of each divergence. Null without `--minimise`. */
     minimiseInto: values.minimise ? (values.out ?? "check-minimal") : null,
     open: values.open,
-    /** The file that remembers what was judged; null where nothing is remembered. */
+    /** The journal of `--resume`, or null. */
     journal: values.resume ?? null,
   };
 }
 
-/** --lint checks no step, so that there is nothing to minimise, to open or to count. */
+/** --lint checks no step, so there is nothing to minimise, to open or to count. */
 function refuseWithLint(format: Format, values: Readonly<Record<string, unknown>>): void {
   if (format !== "text" && format !== "json") {
     throw badInput("--lint reports as --format text or json.");
@@ -124,7 +124,7 @@ function refuseWithLint(format: Format, values: Readonly<Record<string, unknown>
   throw badInput(`--lint checks no step, and --${other} needs it: leave one out.`);
 }
 
-/** What was judged before is remembered without its events, which these reports consist of. */
+/** The journal does not keep the events, which these reports consist of. */
 function refuseWithResume(format: Format, fileReports: readonly FileReport<Format>[]): void {
   for (const each of [format, ...fileReports.map((report) => report.format)]) {
     if (each !== "shiviz" && each !== "itf") continue;

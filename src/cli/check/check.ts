@@ -1,4 +1,4 @@
-/** `lockstep check`: recorded executions held against the spec. */
+/** `lockstep check`: compares recorded executions with the spec. */
 
 import { pathToFileURL } from "node:url";
 import {
@@ -34,7 +34,7 @@ import {
 import { defaultEngine, engineNamed, styleOf } from "./engine.ts";
 import { HISTORY_OPTION, judgeHistoryFile, namesHistory } from "./history.ts";
 import { minimalWriter } from "./minimal.ts";
-import { explorerReport, openAddress, placeToOpen } from "./open.ts";
+import { explorerReport, openAddress, temporaryReportPath } from "./open.ts";
 import { refuseOverwriting } from "./overwriting.ts";
 import { type Report, reportTo } from "./reports.ts";
 import { checkResumably, filesOf, type ResumedResult, specDigest } from "./resumable.ts";
@@ -114,7 +114,7 @@ async function checkAndReport(
   try {
     for (const report of fileReports) add(report);
     if (options.open && page === undefined) {
-      page = placeToOpen();
+      page = temporaryReportPath();
       add({ format: "html", file: page });
       reports.push(explored);
     }
@@ -130,13 +130,13 @@ async function checkAndReport(
     ? requireCoverage(judged.result, firstPath)
     : judged.result;
   for (const report of reports) report.finish?.(result, judged.pictured);
-  for (const line of linesBeside(format, result)) io.stderr(`${line}\n`);
+  for (const line of stderrLines(format, result)) io.stderr(`${line}\n`);
   if (options.open && page !== undefined) await show(page, explored.write(), io);
   return EXIT[verdictOf(result)];
 }
 
-/** For standard error: what the report on standard output has no place for. */
-function linesBeside(format: Format, result: CheckResult): readonly string[] {
+/** The lines for standard error, which the format on standard output cannot include. */
+function stderrLines(format: Format, result: CheckResult): readonly string[] {
   const notes = notesOf(result).map((note) => `note  ${note}`);
   const gaps = result.otherFailures?.flatMap(({ details }) => details) ?? [];
   const lines = gaps.map((gap) => `coverage: ${gap}`);
@@ -170,7 +170,7 @@ async function judge(
   const { files } = await filesOf(options.paths);
   if (!areSmall(files)) tuneV8();
   if (options.journal === null) {
-    const tell = progressReporter(io, SECONDS_BETWEEN_PROGRESS);
+    const reportProgress = progressReporter(io, SECONDS_BETWEEN_PROGRESS);
     const result = await checkPaths(options.paths, {
       ...check,
       needsEvents: reports.some(({ needsEvents }) => needsEvents),
@@ -178,7 +178,7 @@ async function judge(
         for (const report of reports) report.take?.(judged);
       },
       onProgress: (traces, events) =>
-        tell(
+        reportProgress(
           () =>
             `checked ${counted(traces, "trace")} of ${counted(files.length, "file")}, ${counted(events, "event")}`,
         ),
@@ -202,7 +202,10 @@ async function judge(
   });
 }
 
-/** Once a flag of V8 has changed, Node's own modules load slowly. A short check loses by that. */
+/**
+ * After a flag of V8 has changed, Node's own modules load slowly. That would slow a short check
+ * down.
+ */
 function areSmall(files: readonly string[]): boolean {
   let bytes = 0;
   return files.every((file) => {
@@ -212,21 +215,21 @@ function areSmall(files: readonly string[]): boolean {
   });
 }
 
-/** Opens the explorer where it has something to show, else the report; tells of both. */
+/** Opens the explorer if it has something to show, and otherwise the report. Prints both paths. */
 async function show(report: string, explorer: string | null, io: CommandIo): Promise<void> {
   const isOpen = await openAddress(pathToFileURL(explorer ?? report).href, io.env);
-  const places =
+  const locations =
     explorer === null
       ? `the report is in ${report}`
       : `the divergence is in ${explorer}, the report in ${report}`;
   io.stderr(
     isOpen
-      ? `${places}\n`
-      : `${places}; no browser was found: open the file yourself, or set BROWSER\n`,
+      ? `${locations}\n`
+      : `${locations}; no browser was found: open the file yourself, or set BROWSER\n`,
   );
 }
 
-/** Judges the form alone, as text or JSON. Warnings are told and are no fault. */
+/** Checks only the format, and reports as text or JSON. Warnings do not fail the check. */
 async function lint(options: CheckArguments, io: CommandIo): Promise<ExitCode> {
   const reports: LintReport[] = [];
   const { files, malformed: faults, notes } = await filesOf(options.paths);

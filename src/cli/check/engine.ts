@@ -17,7 +17,10 @@ import type { CommandIo } from "../command.ts";
 import { styled } from "../io.ts";
 import type { EngineName } from "../options.ts";
 
-/** TLC, or the compiled spec where there is no Java. The single file fetches nothing unasked. */
+/**
+ * TLC, or the compiled spec if there is no Java. The single file downloads nothing unless it is
+ * asked to.
+ */
 export async function defaultEngine(io: CommandIo): Promise<EngineName> {
   if (SINGLE_FILE !== null) return "compiled";
   return await locateJava(io.env).then(
@@ -26,7 +29,7 @@ export async function defaultEngine(io: CommandIo): Promise<EngineName> {
   );
 }
 
-/** `workers`: how many threads check files at once, where the engine can. */
+/** @param workers how many threads check files at once, if the engine supports that */
 export function engineNamed(name: EngineName, workers: number, io: CommandIo): Engine {
   switch (name) {
     case "tlc":
@@ -38,7 +41,7 @@ export function engineNamed(name: EngineName, workers: number, io: CommandIo): E
   }
 }
 
-/** TLC, looked for (and fetched) once there is something to check. */
+/** TLC, which is located or downloaded only when there is something to check. */
 function tlcEngine(io: CommandIo): Engine {
   let located: Promise<Engine> | undefined;
   const locate = async () => {
@@ -58,7 +61,7 @@ function tlcEngine(io: CommandIo): Engine {
   };
 }
 
-/** Traces can be checked without what TLC needs. */
+/** Adds the advice that the compiled engine needs neither Java nor TLC. */
 function nameOtherEngine(error: unknown): never {
   if (!(error instanceof EnvironmentError)) throw error;
   throw new EnvironmentError(

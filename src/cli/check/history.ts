@@ -1,4 +1,4 @@
-/** `lockstep check --history`: what the clients of a cluster saw, judged again. */
+/** `lockstep check --history`: checks the saved history of a cluster's clients again. */
 import { createReadStream } from "node:fs";
 import { createInterface } from "node:readline";
 import { checkLinearizability, type HistoryOperation } from "../../fuzz/history/linearizability.ts";
@@ -25,7 +25,7 @@ export function namesHistory(args: readonly string[]): boolean {
   return args.some((arg) => arg === "--history" || arg.startsWith("--history="));
 }
 
-/** Says whether one store could have answered as the clients were answered. */
+/** Checks whether the history is linearizable. */
 export async function judgeHistoryFile(args: readonly string[], io: CommandIo): Promise<ExitCode> {
   const values = parseFlags(args, { ...HISTORY_OPTION, ...JSON_OPTION });
   const file = values.history ?? "";
@@ -63,7 +63,7 @@ async function readHistory(file: string): Promise<readonly HistoryOperation[]> {
     throw error;
   }
   if (operations.length === 0) throw badInput(`${file} has no operation: ${EXPECTED}.`);
-  // A file has them key by key.
+  // The file is sorted by key.
   return operations.sort((one, other) => one.invoked - other.invoked);
 }
 
@@ -75,7 +75,7 @@ function parseOperation(text: string, where: string): HistoryOperation {
   try {
     value = JSON.parse(text);
   } catch {
-    // What is no JSON is refused with all else that is no operation.
+    // Invalid JSON gets the same error as any other invalid line.
   }
   const { operation, invoked, answered, answer } = value ?? {};
   const isOperation =

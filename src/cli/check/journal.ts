@@ -1,7 +1,7 @@
 /**
- * The journal of a check that can be resumed: what came of each part of the traces, a line a part,
- * written as soon as it is known. A part counts as done while all its files have the bytes that they
- * had, and no other file belongs to an execution of its.
+ * The journal of a resumable check. It has one line with the result of each part of the traces,
+ * written as soon as that is known. A part counts as done while its files are unchanged, and none
+ * of its executions has gained a file.
  */
 
 import { createHash } from "node:crypto";
@@ -13,9 +13,9 @@ import { writeOut } from "../out-folder.ts";
 
 const JOURNAL_VERSION = 1;
 
-/** What all parts of a journal have in common: results of another judge do not count. */
+/** What judged the parts of a journal. Results of another judge are not reused. */
 export interface JudgedBy {
-  /** Of lockstep. */
+  /** The version of Lockstep. */
   readonly version: string;
   /** The SHA-256 of the spec's modules. */
   readonly spec: string;
@@ -23,7 +23,7 @@ export interface JudgedBy {
   readonly countRules: boolean;
 }
 
-/** Some files, judged together, and what came of it. */
+/** Files that were judged together, and their result. */
 export interface Part {
   /** Each file with the SHA-256 of its bytes. */
   readonly files: Readonly<Record<string, string>>;
@@ -31,12 +31,16 @@ export interface Part {
   readonly pictured: readonly PicturedDivergence[];
 }
 
-/** Reads the journal, or begins it where there is none. @throws CommandError where it is no journal of this judge */
+/**
+ * Reads the journal, or creates it.
+ *
+ * @throws CommandError if it is not a journal of this judge
+ */
 export function openJournal(file: string, judgedBy: JudgedBy): readonly Part[] {
   const header = { journal: JOURNAL_VERSION, ...judgedBy };
   const text = existsSync(file) ? textOf(file) : "";
   const lines = text.split("\n").slice(0, -1);
-  const [first, ...parts] = lines.map((line, place) => parsed(file, place + 1, line));
+  const [first, ...parts] = lines.map((line, index) => parseLine(file, index + 1, line));
   if (first === undefined) {
     write(file, `${JSON.stringify(header)}\n`);
     return [];
@@ -49,15 +53,15 @@ export function openJournal(file: string, judgedBy: JudgedBy): readonly Part[] {
   }
   // What follows the last newline was being written when the check was interrupted.
   if (!text.endsWith("\n")) write(file, lines.map((line) => `${line}\n`).join(""));
-  return parts.map((part, place) => asPart(file, place + 2, part));
+  return parts.map((part, index) => asPart(file, index + 2, part));
 }
 
-/** @throws the system's error where the journal cannot be written any more */
+/** @throws the system's error if the journal can no longer be written */
 export function addPart(file: string, part: Part): void {
   appendFileSync(file, `${JSON.stringify(part)}\n`);
 }
 
-/** The SHA-256 of a file's bytes; null where it cannot be read. */
+/** The SHA-256 of a file's bytes. Null if it cannot be read. */
 export async function digestOf(file: string): Promise<string | null> {
   const hash = createHash("sha256");
   try {
@@ -84,11 +88,11 @@ function write(file: string, text: string): void {
   writeOut(file, text, "name another file with --resume", `the journal ${file}`);
 }
 
-function parsed(file: string, line: number, text: string): unknown {
+function parseLine(file: string, line: number, text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    throw noJournal(file, line);
+    throw invalidJournal(file, line);
   }
 }
 
@@ -99,12 +103,12 @@ function asPart(file: string, line: number, value: unknown): Part {
     "files" in value &&
     "result" in value &&
     "pictured" in value;
-  if (!isPart) throw noJournal(file, line);
-  // It is this program's own: the header says that the same version wrote it.
+  if (!isPart) throw invalidJournal(file, line);
+  // The header says that this version wrote it, so its content is trusted.
   return value as Part;
 }
 
-function noJournal(file: string, line: number): CommandError {
+function invalidJournal(file: string, line: number): CommandError {
   return badInput(
     `${file}:${line}: this is not a journal of lockstep check: name another file with --resume, or remove it.`,
   );

@@ -1,4 +1,4 @@
-/** The fewest events that still diverge, written to files. */
+/** Writes minimal traces: the fewest events that still diverge. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import {
@@ -15,9 +15,9 @@ import type { CommandIo } from "../command.ts";
 import { cannotWrite } from "../out-folder.ts";
 
 /**
- * Writes what is left of each diverging trace into a folder, under the path of the trace.
- * The folder is none of those that are checked, or the next check would take these for traces too.
- * A file that cannot be written is told, and the divergence is reported without it.
+ * Writes the minimal trace of each divergence into a folder, named after the trace's path. The
+ * folder must not be among the checked ones, or the next check would read these files too. If a
+ * file cannot be written, it warns, and the divergence is reported without it.
  */
 export function minimalWriter(
   folder: string,

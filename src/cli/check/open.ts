@@ -1,4 +1,4 @@
-/** Shows a file to whoever sits at this machine. */
+/** Opens a report in the user's browser. */
 import { spawn } from "node:child_process";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,16 +9,16 @@ import { embeddedSteps } from "../../teach/explorer/model/embedded.ts";
 import { emptyPage, withTrace } from "../explore/page-text.ts";
 import type { Report } from "./reports.ts";
 
-/** Where the report that `--open` shows lies, unless `--report html=FILE` says otherwise. */
-export function placeToOpen(): string {
+/** A temporary path for the report of `--open`, used if there is no `--report html=FILE`. */
+export function temporaryReportPath(): string {
   return join(mkdtempSync(join(tmpdir(), "lockstep-report-")), "report.html");
 }
 
 /**
- * Has the system open an address in the browser, and does not wait for it.
+ * Opens an address in the browser, and does not wait for it.
  *
  * @param env BROWSER names a program to be used in place of the system's own
- * @returns false where there is nothing to open it with
+ * @returns false if no program could be started
  */
 export async function openAddress(address: string, env: Environment): Promise<boolean> {
   const [program, ...args] = opener(env);
@@ -45,7 +45,7 @@ function opener(env: Environment): [string, ...string[]] {
 export interface ExplorerReport extends Report {
   /**
    * Writes the page, which opens at the divergence.
-   * @returns where it is; null where not exactly one trace diverged
+   * @returns its path, or null unless exactly one trace diverged
    */
   write(): string | null;
 }

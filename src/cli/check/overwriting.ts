@@ -1,4 +1,4 @@
-/** What `lockstep check` writes must not take the place of what it reads. */
+/** Keeps `lockstep check` from overwriting its input. */
 
 import { dirname } from "node:path";
 import { listTraces } from "../../../trace-check/index.ts";
@@ -7,9 +7,9 @@ import { badInput } from "../command.ts";
 import type { CheckArguments } from "./arguments.ts";
 
 /**
- * Looks whether a report or a minimal trace would overwrite a trace.
+ * Checks that no report or minimal trace would overwrite a trace.
  *
- * @throws CommandError where one would, before anything is written
+ * @throws CommandError if one would, before anything is written
  */
 export async function refuseOverwriting(
   options: Pick<CheckArguments, "paths" | "fileReports" | "minimiseInto">,

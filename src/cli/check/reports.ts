@@ -22,25 +22,25 @@ import { badInput } from "../command.ts";
 import type { Write } from "../report-files.ts";
 import type { Format } from "./arguments.ts";
 
-/** One report in the making. */
+/** A report that is being written. */
 export interface Report {
-  /** Whether it is made of the events of valid traces as well. */
+  /** Whether it also needs the events of valid traces. */
   readonly needsEvents?: boolean;
-  /** Told of every trace once it is judged. */
+  /** Called for each trace when it is judged. */
   take?(judged: Judged): void;
-  /** @param remembered the divergences in the journal of a check, which gives no trace to `take` */
+  /** @param remembered the divergences from a journal. A resumable check does not call `take`. */
   finish?(result: CheckResult, remembered: readonly PicturedDivergence[]): void;
 }
 
 /** What all reports may want to know. */
 export interface ReportContext {
-  /** Of this program. */
+  /** The version of Lockstep. */
   readonly version: string;
   readonly style: Style;
 }
 
 /** A divergence beyond these is counted in the HTML report and not drawn. */
-const MOST_PICTURES = 50;
+const MAX_PICTURES = 50;
 
 export function reportTo(write: Write, format: Format, context: ReportContext): Report {
   if (format === "html") return htmlTo(write);
@@ -57,7 +57,7 @@ export function reportTo(write: Write, format: Format, context: ReportContext): 
   return { finish: (result) => write(ofResult[format](result)) };
 }
 
-/** The divergence of a trace with its picture; none of a valid one. */
+/** The divergence of a trace with its picture. Empty for a valid trace. */
 export function picturesOf({ loaded, verdict, explanation, calls }: Judged): PicturedDivergence[] {
   if (verdict.divergence === null || explanation === null) return [];
   const timeline = timelineOf(loaded.trace, verdict.divergence.event);
@@ -74,10 +74,10 @@ function htmlTo(write: Write): Report {
   const pictured: PicturedDivergence[] = [];
   return {
     take: (judged) => {
-      if (pictured.length < MOST_PICTURES) pictured.push(...picturesOf(judged));
+      if (pictured.length < MAX_PICTURES) pictured.push(...picturesOf(judged));
     },
     finish: (result, remembered) =>
-      write(htmlReport(result, [...pictured, ...remembered].slice(0, MOST_PICTURES))),
+      write(htmlReport(result, [...pictured, ...remembered].slice(0, MAX_PICTURES))),
   };
 }
 
@@ -100,7 +100,7 @@ function itfTo(write: Write): Report {
         const first = only.loaded.trace.name;
         only = null;
         throw badInput(
-          "a report in the itf format is of one trace, and there are more: " +
+          "a report in the itf format holds one trace, but there are more: " +
             `${first} and ${judged.loaded.trace.name}. ` +
             "Name one file, or the files of one execution.",
         );

@@ -1,4 +1,4 @@
-/** A check in parts, each of which is remembered: interrupted, it goes on where it was. */
+/** A check in parts. Each part is recorded in a journal, so an interrupted check can continue. */
 import { createHash } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import {
@@ -16,17 +16,17 @@ import { specModules } from "../../tla/setup/spec-folders.ts";
 import { addPart, digestOf, type JudgedBy, openJournal, type Part } from "./journal.ts";
 import { picturesOf } from "./reports.ts";
 
-/** Of one part, whichever is reached first: what an interruption may cost. */
-const MOST_FILES = 200;
-const MOST_BYTES = 64 * 1024 * 1024;
+/** The limits of one part, which bound the work that an interruption loses. */
+const MAX_FILES = 200;
+const MAX_BYTES = 64 * 1024 * 1024;
 
 export interface ResumableOptions {
   readonly journal: string;
   readonly judgedBy: JudgedBy;
   readonly check: CheckOptions;
-  /** Told once where the journal cannot be written any more: the check goes on without it. */
+  /** Called once if the journal can no longer be written. The check continues without it. */
   readonly onUnwritten?: (error: unknown) => void;
-  /** Told of the files that are done, of so many. */
+  /** Called with the number of finished files, and of all files. */
   readonly onProgress?: (done: number, files: number) => void;
 }
 
@@ -35,7 +35,7 @@ export interface ResumedResult {
   readonly pictured: readonly PicturedDivergence[];
 }
 
-/** @throws CommandError for a journal that is none; EngineError where the engine cannot */
+/** @throws CommandError for an invalid journal, and EngineError if the engine fails */
 export async function checkResumably(
   paths: readonly string[],
   options: ResumableOptions,
@@ -46,31 +46,31 @@ export async function checkResumably(
   for (const file of files) digests.set(file, (await digestOf(file)) ?? "unreadable");
   const units = await unitsOf(files);
   const done = withoutRepeats(
-    known.filter((part) => stillHolds(part, digests) && isWhole(part, units)),
+    known.filter((part) => hasUnchangedFiles(part, digests) && hasWholeExecutions(part, units)),
   );
   const isDone = new Set(done.flatMap((part) => Object.keys(part.files)));
   options.onProgress?.(isDone.size, files.length);
   const parts = [...done];
   let judged = isDone.size;
-  let isRemembering = true;
+  let canWriteJournal = true;
   for (const group of groupsOf(units.filter((unit) => !unit.some((file) => isDone.has(file))))) {
     const part = await checkPart(group, digests, options.check);
     try {
-      if (isRemembering) addPart(options.journal, part);
+      if (canWriteJournal) addPart(options.journal, part);
     } catch (error) {
-      isRemembering = false;
+      canWriteJournal = false;
       options.onUnwritten?.(error);
     }
     parts.push(part);
     judged += group.length;
     options.onProgress?.(judged, files.length);
   }
-  const place = new Map(files.map((file, number) => [file, number]));
+  const indexOfFile = new Map(files.map((file, number) => [file, number]));
   return {
-    result: added(parts, { malformed, notes }, options.judgedBy, place),
+    result: combinedResult(parts, { malformed, notes }, options.judgedBy, indexOfFile),
     pictured: inOrder(
       parts.flatMap(({ pictured }) => pictured),
-      ({ divergence }) => place.get(divergence.file),
+      ({ divergence }) => indexOfFile.get(divergence.file),
     ),
   };
 }
@@ -89,19 +89,19 @@ export async function filesOf(paths: readonly string[]) {
   return { files: sources.map(({ file }) => file), ...unread };
 }
 
-function stillHolds({ files }: Part, digests: ReadonlyMap<string, string>): boolean {
+function hasUnchangedFiles({ files }: Part, digests: ReadonlyMap<string, string>): boolean {
   return Object.entries(files).every(([file, digest]) => digests.get(file) === digest);
 }
 
-/** Whether no file has come to an execution since the part was judged, of which it then had a share. */
-function isWhole({ files }: Part, units: readonly (readonly string[])[]): boolean {
+/** Whether the part has all the files of its executions. One may have gained a file since. */
+function hasWholeExecutions({ files }: Part, units: readonly (readonly string[])[]): boolean {
   return units.every((unit) => {
     const known = unit.filter((file) => Object.hasOwn(files, file));
     return known.length === 0 || known.length === unit.length;
   });
 }
 
-/** Two checks at once into one journal leave parts that have files in common: the first counts. */
+/** Two concurrent checks can write parts with common files into one journal. The first counts. */
 function withoutRepeats(parts: readonly Part[]): readonly Part[] {
   const seen = new Set<string>();
   return parts.filter(({ files }) => {
@@ -112,7 +112,9 @@ function withoutRepeats(parts: readonly Part[]): readonly Part[] {
   });
 }
 
-/** What is judged together, in the order of the files: those of one execution, or one alone. */
+/**
+ * The units that must be judged together, in order: the files of one execution, or a single file.
+ */
 async function unitsOf(files: readonly string[]): Promise<readonly (readonly string[])[]> {
   const units = new Map<string, string[]>();
   for (const file of files) {
@@ -123,7 +125,7 @@ async function unitsOf(files: readonly string[]): Promise<readonly (readonly str
   return [...units.values()];
 }
 
-/** Parts in the order of the units, none of which is divided. */
+/** Groups the units into parts, in order. No unit is split. */
 function groupsOf(units: readonly (readonly string[])[]): readonly (readonly string[])[] {
   const groups: string[][] = [];
   let bytes = 0;
@@ -131,7 +133,7 @@ function groupsOf(units: readonly (readonly string[])[]): readonly (readonly str
     const size = unit.reduce((sum, file) => sum + sizeOf(file), 0);
     const last = groups.at(-1);
     const isFull =
-      last === undefined || last.length + unit.length > MOST_FILES || bytes + size > MOST_BYTES;
+      last === undefined || last.length + unit.length > MAX_FILES || bytes + size > MAX_BYTES;
     if (isFull) groups.push([...unit]);
     else last.push(...unit);
     bytes = isFull ? size : bytes + size;
@@ -143,7 +145,7 @@ function sizeOf(file: string): number {
   return statSync(file, { throwIfNoEntry: false })?.size ?? 0;
 }
 
-/** The execution that a file's header names; null where it names none, or is none. */
+/** The execution that a file's header names. Null if it names none, or the file has no header. */
 async function executionOf(file: string): Promise<string | null> {
   const execution: unknown = Reflect.get(Object(await firstValueOf({ file })), "execution");
   return execution === undefined ? null : String(execution);
@@ -167,11 +169,11 @@ async function checkPart(
 }
 
 /** The parts as one result, in the order of the files. */
-function added(
+function combinedResult(
   parts: readonly Part[],
   { malformed, notes }: Pick<CheckResult, "malformed" | "notes">,
   { engine, countRules }: JudgedBy,
-  place: ReadonlyMap<string, number>,
+  indexOfFile: ReadonlyMap<string, number>,
 ): CheckResult {
   const results = parts.map(({ result }) => result);
   const rules = countRules ? emptyRuleCounts(Object.keys(results[0]?.rules ?? {})) : null;
@@ -182,11 +184,11 @@ function added(
   const result = tally.result(seconds.reduce((sum, each) => sum + each, 0));
   return {
     ...result,
-    divergences: inOrder(result.divergences, ({ file }) => place.get(file)),
-    malformed: inOrder(result.malformed, ({ file }) => place.get(file)),
+    divergences: inOrder(result.divergences, ({ file }) => indexOfFile.get(file)),
+    malformed: inOrder(result.malformed, ({ file }) => indexOfFile.get(file)),
   };
 }
 
-function inOrder<T>(items: readonly T[], place: (item: T) => number | undefined): readonly T[] {
-  return [...items].sort((a, b) => (place(a) ?? -1) - (place(b) ?? -1));
+function inOrder<T>(items: readonly T[], indexOf: (item: T) => number | undefined): readonly T[] {
+  return [...items].sort((a, b) => (indexOf(a) ?? -1) - (indexOf(b) ?? -1));
 }

@@ -16,7 +16,7 @@ import { storyPage } from "../../fuzz/adapter/story-page.ts";
 import type { Subject } from "../../fuzz/adapter/world.ts";
 import type { Schedule } from "../../fuzz/sim/schedule.ts";
 import { allowText } from "../check/allow.ts";
-import { openAddress, placeToOpen } from "../check/open.ts";
+import { openAddress, temporaryReportPath } from "../check/open.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode } from "../command.ts";
 import { outFolder, writeOut } from "../out-folder.ts";
 import { LOCKSTEP, quoted } from "../quoted.ts";
@@ -68,7 +68,7 @@ export function saveStory(
 
 /** Plays a failure in the browser. */
 export async function openStory(story: Story, io: CommandIo): Promise<void> {
-  const file = placeToOpen();
+  const file = temporaryReportPath();
   writeOut(file, storyPage(story), "set TMPDIR to another folder");
   const isOpen = await openAddress(pathToFileURL(file).href, io.env);
   io.stderr(`page      ${file}${isOpen ? "" : " (open it in a browser)"}\n`);

@@ -147,7 +147,7 @@ describe("lockstep check --format itf", () => {
     await write(join(folder, "two", "b.ndjson"), valid);
     await expect(check("--format", "itf", join(folder, "two"))).rejects.toMatchObject({
       exitCode: 2,
-      message: expect.stringContaining("is of one trace"),
+      message: expect.stringContaining("holds one trace"),
     });
   });
 });

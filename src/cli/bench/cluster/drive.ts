@@ -11,7 +11,7 @@ export interface LoadResult {
   readonly p99Milliseconds: number;
 }
 
-/** Puts a cluster under the load of so many clients. The warm-up comes first, and is not counted. */
+/** Puts a cluster under load. The warm-up comes first, and is not counted. */
 export type Load = (
   cluster: Cluster,
   extent: { readonly clients: number; readonly seconds: number; readonly warmup?: number },
@@ -39,23 +39,23 @@ interface DriveOptions {
   readonly load: Load;
   readonly clients: number;
   readonly seconds: number;
-  /** Does something to the cluster in the seconds of its load; its end is waited for. */
+  /** Disturbs the cluster while it is under load. The benchmark waits for it to finish. */
   readonly disturb?: (cluster: Cluster, seconds: number) => Promise<void>;
 }
 
 /**
- * Node compiles what it runs while it runs it. On two cores, with 256 clients, three servers made 23,000
- * commits in the first second under load, 26,000 in the third and 31,000 in the seventh. The programs of Go
- * are given the same time.
+ * Node compiles code while it runs it. On two cores, with 256 clients, three servers made 23,000
+ * commits in the first second under load, 26,000 in the third and 31,000 in the seventh. The Go
+ * programs get the same warm-up.
  */
 const WARMUP_SECONDS = 6;
 
 /**
  * Starts a fresh cluster, measures it under the load, and stops it.
  *
- * @param inspect looks at what the cluster has left, which was under load for so many seconds
- * @returns what the load measured, and what `inspect` says
- * @throws EnvironmentError where the folder is in memory
+ * @param inspect examines the cluster's folder, given the seconds under load
+ * @returns what the load measured, and the result of `inspect`
+ * @throws EnvironmentError if the folder is in memory
  */
 export async function drive<Left>(
   bench: Bench,

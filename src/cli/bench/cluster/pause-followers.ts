@@ -2,13 +2,13 @@ import { setTimeout as wait } from "node:timers/promises";
 import { StoreClient } from "../../../server/client/index.ts";
 import type { Cluster } from "./processes.ts";
 
-/** How long a follower is away: longer than a log takes to be compacted under load. */
+/** How long a follower is paused: longer than a log takes to be compacted under load. */
 const AWAY_SECONDS = 10;
 const BETWEEN_SECONDS = 3;
 
 /**
- * Has followers stand still in turn, each for so long that the leader has compacted its log meanwhile,
- * and has to send its snapshot.
+ * Pauses the followers one after another. Each pause is so long that the leader compacts its log,
+ * and must send its snapshot.
  */
 export async function pauseFollowers(cluster: Cluster, seconds: number): Promise<void> {
   const { servers, founders } = cluster;

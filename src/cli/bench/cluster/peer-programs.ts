@@ -22,7 +22,7 @@ export async function buildGoProgram(
   return program;
 }
 
-/** The same of a program in Rust. Cargo keeps what it has built in the source's folder. */
+/** Like `buildGoProgram`, for Rust. Cargo keeps its output in the source's folder. */
 export async function buildRustProgram(name: "raft-rs"): Promise<string> {
   await build(name, ["cargo", "build", "--release", "--locked"], "install Rust, https://rustup.rs");
   return join(sourceOf(name), "target", "release", `${name}${EXTENSION}`);

@@ -1,24 +1,24 @@
 import { mkdirSync } from "node:fs";
 import { builtProgram } from "../../../fuzz/cluster/processes/programs.ts";
 
-/** One server of a cluster, and what it has for itself. */
+/** One server of a cluster, with its folder and addresses. */
 export interface Member {
   readonly id: string;
   readonly folder: string;
   /** `HOST:PORT` for clients. */
   readonly address: string;
-  /** A second one: Lockstep's is for HTTP, that of the others for Raft. */
-  readonly second: string;
+  /** A second address: for HTTP in Lockstep, and for Raft in the others. */
+  readonly secondAddress: string;
 }
 
-/** A program of which a cluster can be started and driven. */
+/** A program from which a cluster can be started. */
 export interface Peer {
   readonly name: string;
-  /** Its name for the load. */
+  /** Its name for the load generator. */
   readonly load: string;
   readonly program: string;
   /** The arguments of one server, in a cluster that begins with the founders. */
-  args(own: Member, founders: readonly Member[]): readonly string[];
+  args(member: Member, founders: readonly Member[]): readonly string[];
 }
 
 /** Lockstep's own server. One that is not a founder waits to be added. */
@@ -28,13 +28,13 @@ export function lockstepPeer({ isTraced = false, hasHttp = false } = {}): Peer {
     name: isTraced ? "lockstep, traced" : "lockstep",
     load: "lockstep",
     program: process.execPath,
-    args: (own, founders) => [
-      ...[main, "serve", "--id", own.id, "--cluster", "bench", "--folder", own.folder],
-      ...(founders.includes(own)
+    args: (member, founders) => [
+      ...[main, "serve", "--id", member.id, "--cluster", "bench", "--folder", member.folder],
+      ...(founders.includes(member)
         ? founders.map(({ id, address }) => `--server=${id}=${address}`)
-        : ["--join", "--listen", own.address]),
-      ...(hasHttp ? founders.map(({ id, second }) => `--http=${id}=${second}`) : []),
-      ...(isTraced ? ["--trace", `${own.folder}.ndjson`] : []),
+        : ["--join", "--listen", member.address]),
+      ...(hasHttp ? founders.map(({ id, secondAddress }) => `--http=${id}=${secondAddress}`) : []),
+      ...(isTraced ? ["--trace", `${member.folder}.ndjson`] : []),
       "--log-level=warn",
     ],
   };
@@ -43,7 +43,7 @@ export function lockstepPeer({ isTraced = false, hasHttp = false } = {}): Peer {
 /**
  * hashicorp/raft with raft-wal: see test/cli/bench/hashicorp-raft.
  *
- * @param electionMilliseconds its election timeout, where it is not to have its own
+ * @param electionMilliseconds its election timeout, in place of its default
  */
 export function hashicorpPeer(program: string, electionMilliseconds?: number): Peer {
   const timeout =
@@ -54,7 +54,7 @@ export function hashicorpPeer(program: string, electionMilliseconds?: number): P
     program,
     args: ({ id, folder, address }, founders) => {
       mkdirSync(folder, { recursive: true });
-      const servers = founders.map((each) => `${each.id}=${each.second}`).join(",");
+      const servers = founders.map((each) => `${each.id}=${each.secondAddress}`).join(",");
       return ["-id", id, "-servers", servers, "-clients", address, "-dir", folder, ...timeout];
     },
   };
@@ -66,9 +66,9 @@ export function etcdPeer(program: string): Peer {
     name: "etcd",
     load: "etcd",
     program,
-    args: ({ id, folder, address, second }, founders) => {
-      const cluster = founders.map((each) => `${each.id}=http://${each.second}`).join(",");
-      const [clients, raft] = [`http://${address}`, `http://${second}`];
+    args: ({ id, folder, address, secondAddress }, founders) => {
+      const cluster = founders.map((each) => `${each.id}=http://${each.secondAddress}`).join(",");
+      const [clients, raft] = [`http://${address}`, `http://${secondAddress}`];
       return [
         ...["--name", id, "--data-dir", folder, "--initial-cluster", cluster],
         ...["--initial-advertise-peer-urls", raft, "--listen-peer-urls", raft],

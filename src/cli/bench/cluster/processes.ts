@@ -8,8 +8,8 @@ import { EnvironmentError } from "../../../support/environment-error.ts";
 import type { Bench } from "../benchmark.ts";
 import type { Member, Peer } from "./peers.ts";
 
-/** How long a process that was asked to stop may take until it is killed. */
-const PATIENCE_MILLISECONDS = 5000;
+/** How long a process may take to stop before it is killed. */
+const STOP_TIMEOUT_MILLISECONDS = 5000;
 
 /** What Linux calls a file system that is in memory. */
 const TMPFS = 0x01021994;
@@ -22,15 +22,15 @@ export class Cluster {
   readonly founders: readonly Member[];
   /** A fourth server, which `startAll` leaves out. */
   readonly spare: Member;
-  /** What becomes of their standard error. */
-  complaints: "inherit" | "ignore" = "inherit";
+  /** Where their standard error goes. */
+  stderr: "inherit" | "ignore" = "inherit";
   readonly #reaper = new Reaper();
   readonly #children = new Map<string, ChildProcess>();
 
   /**
    * Finds a folder and ports for a cluster, and starts nothing yet.
    *
-   * @throws EnvironmentError where the folder is in memory, so that nothing would be measured
+   * @throws EnvironmentError if the folder is in memory, where an fsync costs nothing
    */
   static async of(peer: Peer, { folder, closeAtEnd }: Bench): Promise<Cluster> {
     if (statfsSync(folder).type === TMPFS) {
@@ -44,11 +44,11 @@ export class Cluster {
   private constructor(peer: Peer, within: string, ports: readonly number[]) {
     this.peer = peer;
     this.folder = mkdtempSync(join(within, `${peer.load}-`));
-    const member = (id: string, place: number): Member => ({
+    const member = (id: string, index: number): Member => ({
       id,
       folder: join(this.folder, id),
-      address: `127.0.0.1:${ports[2 * place]}`,
-      second: `127.0.0.1:${ports[2 * place + 1]}`,
+      address: `127.0.0.1:${ports[2 * index]}`,
+      secondAddress: `127.0.0.1:${ports[2 * index + 1]}`,
     });
     this.founders = ["s1", "s2", "s3"].map(member);
     this.spare = member("s4", 3);
@@ -59,8 +59,8 @@ export class Cluster {
     return Object.fromEntries(this.founders.map(({ id, address }) => [id, address]));
   }
 
-  /** Whether every server runs that was started. */
-  get isWhole(): boolean {
+  /** Whether every server that was started still runs. */
+  get allRunning(): boolean {
     return ![...this.#children.values()].some(hasEnded);
   }
 
@@ -70,21 +70,21 @@ export class Cluster {
 
   start(member: Member, founders = this.founders): void {
     const args = this.peer.args(member, founders);
-    const child = spawn(this.peer.program, args, { stdio: ["ignore", "ignore", this.complaints] });
+    const child = spawn(this.peer.program, args, { stdio: ["ignore", "ignore", this.stderr] });
     this.#reaper.watch(child);
     this.#children.set(member.id, child);
   }
 
-  /** Has a server stand still, as a machine that is away does, or go on; or ends it. */
+  /** Sends a signal to a server, to pause, continue or end it. */
   signal(id: string, signal: NodeJS.Signals): void {
     this.#children.get(id)?.kill(signal);
   }
 
-  /** Waits until a server has ended that was told to, and kills it where it does not. */
+  /** Waits until a server that was asked to stop has ended. Kills it if that takes too long. */
   async untilEnded(id: string): Promise<void> {
     const child = this.#children.get(id);
     if (child === undefined || hasEnded(child)) return;
-    const timer = setTimeout(() => child.kill("SIGKILL"), PATIENCE_MILLISECONDS);
+    const timer = setTimeout(() => child.kill("SIGKILL"), STOP_TIMEOUT_MILLISECONDS);
     await once(child, "exit");
     clearTimeout(timer);
   }

@@ -10,12 +10,12 @@ import {
 } from "../../../../trace-check/index.ts";
 import { startCpuClock } from "../measuring.ts";
 
-/** How fast a cluster makes events, and how fast they are checked. */
+/** How fast a cluster produces events, and how fast they are checked. */
 export interface Validation {
   readonly events: number;
   readonly producedPerSecond: number;
   readonly checkedPerSecond: number;
-  /** Of the processor, which other work on the machine does not take away. */
+  /** By CPU time, which other load on the machine does not affect. */
   readonly checkedPerCpuSecond: number;
   /** How many events of each action there were. */
   readonly actions: CheckResult["coverage"];
@@ -24,16 +24,16 @@ export interface Validation {
 export interface ValidationOptions {
   /** How long the cluster was under load. */
   readonly seconds: number;
-  /** How many executions are in the folder: 1 by itself. */
+  /** How many executions are in the folder. By default, 1. */
   readonly executions?: number;
-  /** How many threads check them: 1 by itself. */
+  /** How many threads check them. By default, 1. */
   readonly workers?: number;
 }
 
 /**
  * Checks the traces that a cluster has left in a folder, by the compiled spec.
  *
- * @throws Error where the traces do not hold: then nothing was measured
+ * @throws Error if a trace is invalid, because then nothing was measured
  */
 export async function measureValidation(
   folder: string,
@@ -57,19 +57,19 @@ export async function measureValidation(
   };
 }
 
-/** Makes executions of their own of the one whose traces are in a folder, so many, into another. */
+/** Copies the traces of one execution into another folder, each copy as a separate execution. */
 export async function copyExecution(folder: string, into: string, copies: number): Promise<void> {
   const names = readdirSync(folder).filter((name) => name.endsWith(".ndjson"));
   for (let copy = 1; copy <= copies; copy++) {
-    const place = join(into, String(copy));
-    mkdirSync(place, { recursive: true });
+    const copyFolder = join(into, String(copy));
+    mkdirSync(copyFolder, { recursive: true });
     for (const name of names) {
-      await copyAs(`copy ${copy}`, join(folder, name), join(place, name));
+      await copyAs(`copy ${copy}`, join(folder, name), join(copyFolder, name));
     }
   }
 }
 
-/** Copies a trace under the name of another execution, which its first line says. */
+/** Copies a trace, with another execution name in its header. */
 async function copyAs(execution: string, from: string, to: string): Promise<void> {
   const header = await firstLine(from);
   const target = createWriteStream(to);

@@ -1,18 +1,18 @@
 import { connect, type Socket } from "node:net";
 import { setTimeout as wait } from "node:timers/promises";
 import type { Cluster } from "../cluster/processes.ts";
-import type { WrittenCluster } from "./pause.ts";
+import type { ClusterWriter } from "./pause.ts";
 
 /** What a server answers: see test/cli/bench/hashicorp-raft/clients.go. */
 const EXECUTED = 0;
 const ANSWER_BYTES = 5;
 
-/** How long a client waits until it asks all servers again, and how often it does. */
-const AGAIN_MILLISECONDS = 5;
-const MOST_TIMES = 10_000;
+/** How long a client waits before it tries all servers again, and how often it tries. */
+const RETRY_MILLISECONDS = 5;
+const MAX_RETRIES = 10_000;
 
-/** One request at a time to one server. */
-class Door {
+/** A connection to one server, for one request at a time. */
+class Connection {
   readonly #address: string;
   #socket: Socket | null = null;
   #answer: (status: number | null) => void = () => undefined;
@@ -21,7 +21,7 @@ class Door {
     this.#address = address;
   }
 
-  /** @returns what it answers; null where it does not */
+  /** @returns the status of the answer, or null if the connection closed */
   ask(command: Buffer): Promise<number | null> {
     const frame = Buffer.alloc(8 + command.length);
     frame.writeUInt32BE(4 + command.length);
@@ -57,12 +57,12 @@ class Door {
 }
 
 /** A cluster of hashicorp/raft. */
-export class HashicorpCluster implements WrittenCluster {
-  readonly #doors: readonly Door[];
+export class HashicorpCluster implements ClusterWriter {
+  readonly #connections: readonly Connection[];
   #last = 0;
 
   constructor({ founders }: Cluster) {
-    this.#doors = founders.map(({ address }) => new Door(address));
+    this.#connections = founders.map(({ address }) => new Connection(address));
   }
 
   async put(value: string): Promise<void> {
@@ -79,23 +79,23 @@ export class HashicorpCluster implements WrittenCluster {
   }
 
   async isBack(server: number): Promise<boolean> {
-    if ((await this.#doors[server]?.ask(Buffer.alloc(0))) === null) return false;
-    // It listens before it has what it missed: a few small entries.
+    if ((await this.#connections[server]?.ask(Buffer.alloc(0))) === null) return false;
+    // It listens before it has caught up on a few small entries.
     await wait(500);
     return true;
   }
 
   close(): void {
-    for (const door of this.#doors) door.close();
+    for (const connection of this.#connections) connection.close();
   }
 
   async #askLeader(command: Buffer): Promise<void> {
-    for (let times = 0; times < MOST_TIMES; times++) {
-      for (const _ of this.#doors) {
-        if ((await this.#doors[this.#last]?.ask(command)) === EXECUTED) return;
-        this.#last = (this.#last + 1) % this.#doors.length;
+    for (let times = 0; times < MAX_RETRIES; times++) {
+      for (const _ of this.#connections) {
+        if ((await this.#connections[this.#last]?.ask(command)) === EXECUTED) return;
+        this.#last = (this.#last + 1) % this.#connections.length;
       }
-      await wait(AGAIN_MILLISECONDS);
+      await wait(RETRY_MILLISECONDS);
     }
     throw new Error("the servers of hashicorp/raft have no leader");
   }

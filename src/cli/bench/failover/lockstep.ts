@@ -1,10 +1,10 @@
 import { setTimeout as wait } from "node:timers/promises";
 import { StoreClient } from "../../../server/client/index.ts";
 import type { Cluster } from "../cluster/processes.ts";
-import type { WrittenCluster } from "./pause.ts";
+import type { ClusterWriter } from "./pause.ts";
 
 /** A cluster of Lockstep's own servers. */
-export class LockstepCluster implements WrittenCluster {
+export class LockstepCluster implements ClusterWriter {
   readonly #client: StoreClient;
   readonly #names: readonly string[];
 

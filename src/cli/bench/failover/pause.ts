@@ -1,23 +1,23 @@
 import { setTimeout as wait } from "node:timers/promises";
 
 /** Three servers, and a client that knows them all. */
-export interface WrittenCluster {
-  /** Writes once, to whoever leads, and as long as it takes. */
+export interface ClusterWriter {
+  /** Writes once to the leader, however long that takes. */
   put(value: string): Promise<void>;
-  /** The place of the server that leads, once one does. */
+  /** The index of the leader, once there is one. */
   leader(): Promise<number>;
   /** Whether a server that was started again follows the leader. */
   isBack(server: number): Promise<boolean>;
   close(): void;
 }
 
-/** Writes go on for so long before something happens, */
+/** How long writes run before the fault. */
 const BEFORE_MILLISECONDS = 200;
-/** and for several election timeouts after it. */
+/** How long they run after it: several election timeouts. */
 const AFTER_MILLISECONDS = 2500;
 
 /** Makes one write after the other. @returns the longest time without one after `act`, in milliseconds */
-export async function pauseAfter(cluster: WrittenCluster, act: () => void): Promise<number> {
+export async function pauseAfter(cluster: ClusterWriter, act: () => void): Promise<number> {
   let isOver = false;
   let lastAt = performance.now();
   let longest = 0;

@@ -1,14 +1,14 @@
 import { type Figure, figure } from "../benchmark.ts";
 import { medianOf } from "../measuring.ts";
-import { type Column, growthAnHour, most, type Sample } from "./samples.ts";
+import { type Column, growthPerHour, maximum, type Sample } from "./samples.ts";
 
 export const MIB = 1024 * 1024;
 
 /** The bound of a log is 32 MiB of commands; a segment is 16 MiB, and a spare one is kept ready. */
-export const MOST_DISK_MIB = 128;
+export const MAX_DISK_MIB = 128;
 
-/** The most that the second half may take by what the first did. */
-const MOST_GROWTH = 1.1;
+/** The limit for the second half's memory, relative to the first half's. */
+const MAX_GROWTH = 1.1;
 
 /** What the run gave. */
 export interface HourResult {
@@ -21,9 +21,9 @@ export interface HourResult {
 }
 
 /**
- * What the servers took in parts of the run. Resident memory is what the process holds of the machine,
- * garbage and reserves of V8 included; what is alive after full collections shows whether anything
- * grows. The log grows between two snapshots, and what is alive with it, so medians are compared.
+ * The servers' resource use in parts of the run. Resident memory includes garbage and V8's
+ * reserves. The live size after full collections shows whether anything leaks. The log grows
+ * between two snapshots, and the live size with it, so medians are compared.
  */
 export function hourFigures({ load, took, samples, restarts }: HourResult): readonly Figure[] {
   const { executed, failed } = load;
@@ -33,10 +33,10 @@ export function hourFigures({ load, took, samples, restarts }: HourResult): read
     figure("executed", executed / took, "commands a second"),
     ...residentFigures(samples),
     ...aliveFigures(samples),
-    figure("disk of a server, the most", most(samples, "diskBytes") / MIB, "MiB", {
-      most: MOST_DISK_MIB,
+    figure("disk of a server, the most", maximum(samples, "diskBytes") / MIB, "MiB", {
+      most: MAX_DISK_MIB,
     }),
-    figure("entries in a log, the most", most(samples, "logEntries"), ""),
+    figure("entries in a log, the most", maximum(samples, "logEntries"), ""),
     figure("restart of all until a read is answered, the longest", Math.max(...restarts), "s", {
       most: 5,
     }),
@@ -47,7 +47,7 @@ function residentFigures(samples: readonly Sample[]): readonly Figure[] {
   const memory = (what: string, from: number, to: number): Figure =>
     figure(
       `memory of a server, the most ${what}`,
-      most(between(samples, from, to), "rssBytes") / MIB,
+      maximum(between(samples, from, to), "rssBytes") / MIB,
       "MiB",
     );
   return [
@@ -59,17 +59,17 @@ function residentFigures(samples: readonly Sample[]): readonly Figure[] {
       "memory, the median of the second half by that of the first",
       growthOfHalves(samples, "rssBytes"),
       "times",
-      { most: MOST_GROWTH },
+      { most: MAX_GROWTH },
     ),
-    ...serversIn(samples).flatMap(([server, own]): readonly Figure[] => [
+    ...serversIn(samples).flatMap(([server, ofServer]): readonly Figure[] => [
       figure(
         `memory of ${server}, the second half by the first`,
-        growthOfHalves(own, "rssBytes"),
+        growthOfHalves(ofServer, "rssBytes"),
         "times",
       ),
-      grewFigure(`memory of ${server}`, own, "rssBytes"),
-      grewFigure(`heap reserved by ${server}`, own, "heapTotalBytes"),
-      grewFigure(`outside the heap of ${server}`, own, "externalBytes"),
+      grewFigure(`memory of ${server}`, ofServer, "rssBytes"),
+      grewFigure(`heap reserved by ${server}`, ofServer, "heapTotalBytes"),
+      grewFigure(`outside the heap of ${server}`, ofServer, "externalBytes"),
     ]),
   ];
 }
@@ -78,26 +78,26 @@ function residentFigures(samples: readonly Sample[]): readonly Figure[] {
 function aliveFigures(samples: readonly Sample[]): readonly Figure[] {
   const known = samples.filter(({ fullCollections }) => fullCollections > 0);
   return serversIn(samples).flatMap(([server]): readonly Figure[] => {
-    const own = known.filter((sample) => sample.server === server);
-    const collections = own.at(-1)?.fullCollections ?? 0;
+    const ofServer = known.filter((sample) => sample.server === server);
+    const collections = ofServer.at(-1)?.fullCollections ?? 0;
     const counted = figure(`full collections of ${server}`, collections, "");
-    if (between(own, 0, 0.5).length === 0) return [counted];
+    if (between(ofServer, 0, 0.5).length === 0) return [counted];
     return [
       counted,
-      figure(`alive in ${server}, the median`, median(own, "aliveBytes") / MIB, "MiB"),
+      figure(`alive in ${server}, the median`, median(ofServer, "aliveBytes") / MIB, "MiB"),
       figure(
         `alive in ${server}, the second half by the first`,
-        growthOfHalves(own, "aliveBytes"),
+        growthOfHalves(ofServer, "aliveBytes"),
         "times",
-        { most: MOST_GROWTH },
+        { most: MAX_GROWTH },
       ),
-      grewFigure(`alive in ${server}`, own, "aliveBytes"),
+      grewFigure(`alive in ${server}`, ofServer, "aliveBytes"),
     ];
   });
 }
 
 function grewFigure(what: string, samples: readonly Sample[], column: Column): Figure {
-  const growth = growthAnHour(between(samples, 0.5, 1), column) / MIB;
+  const growth = growthPerHour(between(samples, 0.5, 1), column) / MIB;
   return figure(`${what}, by how much it grew in the second half`, growth, "MiB an hour");
 }
 
@@ -109,9 +109,9 @@ function median(samples: readonly Sample[], column: Column): number {
   return medianOf(samples.map((sample) => sample[column]));
 }
 
-/** The samples of a part of the run: 0 is its begin, 1 its end. */
+/** The samples of a part of the run: 0 is its start, and 1 its end. */
 function between(samples: readonly Sample[], from: number, to: number): readonly Sample[] {
-  const end = most(samples, "seconds");
+  const end = maximum(samples, "seconds");
   return samples.filter(({ seconds }) => seconds >= from * end && seconds <= to * end);
 }
 

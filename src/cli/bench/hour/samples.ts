@@ -1,12 +1,15 @@
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 
-/** What one server takes at one moment: a row of the CSV file, its fields the columns. */
+/**
+ * One server's resource use at one moment. It is a row of the CSV file, with a column for each
+ * field.
+ */
 export interface Sample {
   /** Since the load began. */
   readonly seconds: number;
   readonly server: string;
-  /** What the clients have had answered by then. */
+  /** The commands that were answered by then. */
   readonly executed: number;
   /** Resident memory. */
   readonly rssBytes: number;
@@ -19,19 +22,19 @@ export interface Sample {
   readonly fullCollections: number;
   /** All files of its folder. */
   readonly diskBytes: number;
-  /** The entries of its log: those that no snapshot has taken the place of. */
+  /** The entries of its log that no snapshot has replaced. */
   readonly logEntries: number;
 }
 
-/** What a sample has a number of. */
+/** The numeric fields of a sample. */
 export type Column = Exclude<keyof Sample, "server">;
 
 /** The largest value in a column. */
-export function most(samples: readonly Sample[], column: Column): number {
+export function maximum(samples: readonly Sample[], column: Column): number {
   return Math.max(...samples.map((sample) => sample[column]));
 }
 
-/** What a server takes now, by its own metrics and the files of its folder. */
+/** Samples a server, from its metrics and the files of its folder. */
 export async function takeSample(
   at: Pick<Sample, "seconds" | "server" | "executed">,
   httpAddress: string,
@@ -57,7 +60,7 @@ export async function takeSample(
   };
 }
 
-/** A file that goes while it is looked at counts for nothing. */
+/** A file that is deleted meanwhile counts as empty. */
 function bytesUnder(folder: string): number {
   const names = readdirSync(folder, { recursive: true, encoding: "utf8" });
   return names.reduce((sum, name) => {
@@ -66,8 +69,8 @@ function bytesUnder(folder: string): number {
   }, 0);
 }
 
-/** By how much a column grows in an hour, by the line of least squares. */
-export function growthAnHour(samples: readonly Sample[], column: Column): number {
+/** How much a column grows in an hour, by a least-squares line. */
+export function growthPerHour(samples: readonly Sample[], column: Column): number {
   const mean = (of: (sample: Sample) => number): number =>
     samples.reduce((sum, sample) => sum + of(sample), 0) / samples.length;
   const seconds = mean((sample) => sample.seconds);

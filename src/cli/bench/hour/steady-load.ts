@@ -4,15 +4,15 @@ const CLIENTS = 8;
 const KEYS = 10_000;
 const VALUE = "v".repeat(100);
 
-/** How often it is seen what is due. */
+/** How often the commands that are due are sent. */
 const TICK_MILLISECONDS = 10;
 
-/** The most commands under way: a cluster that does not keep up has the rest come later. */
-const MOST_UNDER_WAY = 512;
+/** The most commands in flight. If the cluster does not keep up, the rest are sent later. */
+const MAX_IN_FLIGHT = 512;
 
 /**
- * Has a cluster execute commands at a steady rate: clients with sessions put values of 100 bytes under
- * keys in turn.
+ * Sends commands to a cluster at a steady rate. Clients with sessions put values of 100 bytes, and
+ * cycle through the keys.
  */
 export class SteadyLoad {
   /** How many commands were answered, and how many gave up. */
@@ -52,7 +52,7 @@ export class SteadyLoad {
   }
 
   #beginUpTo(due: number): void {
-    while (this.#begun < due && this.#begun - this.executed - this.failed < MOST_UNDER_WAY) {
+    while (this.#begun < due && this.#begun - this.executed - this.failed < MAX_IN_FLIGHT) {
       const number = this.#begun++;
       this.#clients[number % CLIENTS]?.put(keyOf(number), VALUE).then(
         () => {
