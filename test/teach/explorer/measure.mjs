@@ -127,7 +127,7 @@ async function writeTrace(file, servers, thinkTime) {
     thinkTime,
     steps: 1_000_000,
   };
-  const run = new SeededRun({
+  const run = SeededRun.ofCore({
     parameters,
     seed: 1,
     trace: (/** @type {import("../../../src/trace/format.ts").TraceEvent} */ event) =>
