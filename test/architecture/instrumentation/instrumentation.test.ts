@@ -92,8 +92,8 @@ const PROOFS: readonly {
         does: "an assignment in the simulator",
         planted: inFile(
           "src/fuzz/sim/world.ts",
-          "this.#drive(place, held, () => leaderTimeout(server));",
-          "server.votedFor = null;\n    this.#drive(place, held, () => leaderTimeout(server));",
+          "this.#callCore(serverIndex, held, () => leaderTimeout(server));",
+          "server.votedFor = null;\n    this.#callCore(serverIndex, held, () => leaderTimeout(server));",
         ),
         told: /src\/fuzz\/sim\/world\.ts:\d+: server\.votedFor = null/,
       },

@@ -51,19 +51,19 @@ export const storageDefects: readonly Defect[] = [
     planted: [
       {
         file: "src/fuzz/sim/world.ts",
-        find: "    if (!held) this.persist(place);\n    return true;",
+        find: "    if (!held) this.persist(serverIndex);\n    return true;",
         by: `    for (const message of held ? (host.server?.output.messages.splice(0) ?? []) : []) {
       this.sent.push(message);
       this.messages?.add(message);
     }
     if (host.server !== null && held) host.server.sentBefore = 0;
-    if (!held) this.persist(place);
+    if (!held) this.persist(serverIndex);
     return true;`,
       },
       {
         file: "src/fuzz/sim/seeded-run.ts",
-        find: "    if (this.#crashes.isDoomed(place)) {\n",
-        by: "    this.#takeEffects();\n    if (this.#crashes.isDoomed(place)) {\n",
+        find: "    if (this.#crashes.crashesInNextStep(serverIndex)) {\n",
+        by: "    this.#takeEffects();\n    if (this.#crashes.crashesInNextStep(serverIndex)) {\n",
       },
     ],
     seenBy: "trace check",
