@@ -220,10 +220,10 @@ describe("lockstep model", () => {
     [["model", "Smoke", "--engine", "compiled", "--workers", "2"], /--workers needs TLC/],
     [
       ["model", "LivenessWithoutMajority", "--engine", "compiled"],
-      /LivenessWithoutMajority is not run: a liveness property .*lockstep model LivenessWithoutMajority has TLC/,
+      /LivenessWithoutMajority is not run: a liveness property .*Use TLC: lockstep model LivenessWithoutMajority/,
     ],
     [["model", "--checkpoints=", "Smoke"], /--checkpoints is empty/],
-    [["model", "--resume", "/dev/null/x", "Smoke"], /\/dev\/null\/x holds nothing/],
+    [["model", "--resume", "/dev/null/x", "Smoke"], /\/dev\/null\/x holds no checkpoint/],
     [["model", "Reads", "--size", "smoke"], /Reads has the size full: leave --size smoke out/],
   ])("%j is bad usage", async (args, message) => {
     const { exitCode, stderr, stdout } = await lockstepAgain(args);

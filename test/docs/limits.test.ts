@@ -165,7 +165,7 @@ describe("a figure within a sentence is that of the code", () => {
       "docs/running-a-cluster.md",
       "within a minute",
       "src/cli/serve/certificate-files.ts",
-      "LOOK_MILLISECONDS = 30_000;",
+      "POLL_MILLISECONDS = 30_000;",
     ],
     [
       "spec/TRACE.md",
