@@ -16,7 +16,7 @@ import type { Type } from "./types.ts";
 import type { ExpressionWriter } from "./writer.ts";
 
 /** TLC's integers have 32 bits. */
-const MAX_INTEGER = 2 ** 31 - 1;
+const MAX_TLC_INTEGER = 2 ** 31 - 1;
 
 const MAX_EXPANSIONS = 200;
 
@@ -48,7 +48,7 @@ export class Expressions implements ExpressionWriter {
   value(expression: Argument, context: Context): Code {
     switch (expression.kind) {
       case "number":
-        if (expression.value > MAX_INTEGER)
+        if (expression.value > MAX_TLC_INTEGER)
           return refuse(`the number ${expression.value}`, expression.place);
         return code(String(expression.value), "number", true);
       case "string":
