@@ -14,3 +14,11 @@ export function tuneV8(): void {
   if (process.versions.node.startsWith("20."))
     setFlagsFromString("--max-inlined-bytecode-size-cumulative=50");
 }
+
+/**
+ * For a server. V8 optimises a function after it has run for a while, and a server with few clients
+ * runs each one rarely. By default it would stay slow for its first tens of thousands of commands.
+ */
+export function optimiseSooner(): void {
+  if (process.versions.node.startsWith("20.")) setFlagsFromString("--interrupt-budget=10000");
+}

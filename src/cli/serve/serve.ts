@@ -14,6 +14,7 @@ import { type Command, CommandError, EXIT, type ExitCode } from "../command.ts";
 import { jsonText } from "../io.ts";
 import { optionsHelp } from "../option-table.ts";
 import { stopSignal } from "../signals.ts";
+import { optimiseSooner } from "../tune-v8.ts";
 import { parseServeArguments, readTls, SERVE_OPTIONS, type ServeSettings } from "./arguments.ts";
 import { boundHeap } from "./bound-heap.ts";
 import { watchCertificates } from "./certificate-files.ts";
@@ -49,6 +50,7 @@ export const serveCommand: Command = {
   run: async (args, io) => {
     const { settings, json } = parseServeArguments(args, io.env);
     boundHeap();
+    optimiseSooner();
     const signalled = stopSignal();
     const log = logTo(io, settings.id, settings.logLevel);
     const server = await start(settings, log);
