@@ -21,7 +21,7 @@ export interface Entry {
  */
 export interface Entries {
   readonly length: number;
-  at(place: number): Entry | undefined;
+  at(position: number): Entry | undefined;
   /** The entries from `begin` up to, but not including, `end`, as a new array. */
   slice(begin: number, end: number): Entry[];
   push(entry: Entry): void;
@@ -44,8 +44,8 @@ export class EntryArray implements Entries {
     return this.#entries.length;
   }
 
-  at(place: number): Entry | undefined {
-    return this.#entries[place];
+  at(position: number): Entry | undefined {
+    return this.#entries[position];
   }
 
   slice(begin: number, end: number): Entry[] {
@@ -77,11 +77,11 @@ export function countWithin(
   characters: number,
 ): number {
   let left = characters;
-  let place = begin;
-  while (place < end) {
-    left -= entries[place]?.command?.length ?? 0;
+  let position = begin;
+  while (position < end) {
+    left -= entries[position]?.command?.length ?? 0;
     if (left < 0) break;
-    place++;
+    position++;
   }
-  return Math.max(1, place - begin);
+  return Math.max(1, position - begin);
 }

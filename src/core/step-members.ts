@@ -17,8 +17,8 @@ export function mayCampaign(server: Server): boolean {
   const { configurations } = server.log;
   const isVoter = ({ voters, newVoters }: Configuration): boolean =>
     voters.includes(server.id) || newVoters.includes(server.id);
-  for (let place = configurations.length - 1; place >= 0; place--) {
-    const placed = configurations[place];
+  for (let position = configurations.length - 1; position >= 0; position--) {
+    const placed = configurations[position];
     if (placed === undefined || isVoter(placed.configuration)) return true;
     if (placed.index <= server.commitIndex) return false;
   }

@@ -38,7 +38,7 @@ export function Logs({ session, frame }: Moment) {
             <th scope="col">term</th>
             <th scope="col">vote</th>
             <th scope="col" title="commitIndex / lastApplied">
-              commit
+              commit/<span class="second-word">applied</span>
             </th>
             {indexes.map((index) => (
               <th
