@@ -46,6 +46,7 @@ export async function minimise(
     },
   };
   const all = Array.from({ length: last + 1 }, (_, position) => position);
+  // Without an obstacle, these events still diverge in the same way.
   const ifDiverging = async (positions: Positions) =>
     (await obstacleOf(positions)) ? null : positions;
   // The receipt of a message that nobody sent diverges in any state.

@@ -71,7 +71,7 @@ export function matchList(
     const before = ends;
     ends = [];
     for (const end of before) addMatchingIndexes(log, value, end, last, ends);
-    if (ends.length === 0) return missing(log, before, last, count, value.json);
+    if (ends.length === 0) return noMatchAfter(log, before, last, count, value.json);
     if (isNoOp(value)) continue;
     const other = sequence[offset + confirmed];
     if (other === undefined) added.push(value);
@@ -81,7 +81,7 @@ export function matchList(
   }
   if (!mustReach || ends.some((end) => nextCommand(log, end, last) === null))
     return { start, ends, confirmed, added };
-  return missing(log, ends, last, values.length, null);
+  return noMatchAfter(log, ends, last, values.length, null);
 }
 
 /** Servers may add fields of their own to an applied entry, so the log decides where it is known. */
@@ -127,7 +127,13 @@ function isAt(log: Log, value: AppliedValue, index: number): boolean {
   return Number(named.replaceAll('"', "")) + log.shift === index;
 }
 
-function missing(
+/**
+ * Names the entry that was expected after the highest of `ends`.
+ *
+ * @param count how many values of the list have matched
+ * @param actual the value in its place; null if the list ended too early
+ */
+function noMatchAfter(
   log: Log,
   ends: readonly number[],
   last: number,

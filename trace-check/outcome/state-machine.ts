@@ -52,13 +52,13 @@ export class StateMachine {
   /** The possible positions according to its lists, the lowest first. */
   #positions: readonly Position[];
   #lastApplied = 0;
-  /** The last lastApplied that a line without a list reached. */
-  #passed = 0;
+  /** The last `lastApplied` of a line that had no list of applied commands. */
+  #unlistedUpTo = 0;
   #hasListed = false;
   /**
    * From a start until the next list: the highest index that a state machine on disk can have kept.
    */
-  #kept: number | null = null;
+  #keptOnDisk: number | null = null;
 
   constructor(log: Log, shared: Shared) {
     this.#log = log;
@@ -74,7 +74,7 @@ export class StateMachine {
   /** Whether lastApplied is past commands that no list of this server has. */
   get hasUnlisted(): boolean {
     const { own, received } = this.#snapshots;
-    const listed = Math.max(this.#highest, this.#kept === null ? 0 : own, ...received);
+    const listed = Math.max(this.#highest, this.#keptOnDisk === null ? 0 : own, ...received);
     return nextCommand(this.#log, listed, this.#lastApplied) !== null;
   }
 
@@ -89,7 +89,7 @@ export class StateMachine {
       this.#rewind(lastApplied);
     const reached = (lastApplied ?? 0) > this.#lastApplied ? lastApplied : undefined;
     if (applied === undefined) {
-      if (reached !== undefined) this.#passed = reached;
+      if (reached !== undefined) this.#unlistedUpTo = reached;
     } else {
       if (reached !== undefined) this.#requireEntry(call, reached);
       if (applied.length > 0) this.#takeList(call, applied, reached);
@@ -109,7 +109,7 @@ export class StateMachine {
 
   /** The highest index that the state machine may have reached, according to its server's lines. */
   get #reach(): number {
-    return Math.max(this.#highest, this.#passed, this.#lastApplied);
+    return Math.max(this.#highest, this.#unlistedUpTo, this.#lastApplied);
   }
 
   #catchUp(): void {
@@ -122,7 +122,7 @@ export class StateMachine {
   /** lastApplied must be within the log. No later list can correct that. */
   #requireEntry(call: Call, reached: number): void {
     const end = endOfLog(call);
-    if (reached <= Math.max(end, this.#kept ?? 0) || this.#snapshots.covers(reached)) return;
+    if (reached <= Math.max(end, this.#keptOnDisk ?? 0) || this.#snapshots.covers(reached)) return;
     const facts = `${call.server}'s lastApplied is ${reached}, and its log ends at index ${end}. It cannot have applied entry ${reached}.`;
     throw new Violation("AppliedInOrder", call, facts, [end, reached]);
   }
@@ -131,7 +131,7 @@ export class StateMachine {
     const { lastApplied, commitIndex = 0 } = call.state;
     const reach = call.isInitial ? (lastApplied ?? commitIndex) : this.#reach;
     this.#snapshots.start(call, reach);
-    this.#kept = reach;
+    this.#keptOnDisk = reach;
     this.#lastApplied = 0;
     if (call.isInitial) this.#positions = [this.#at(reach)];
     if (lastApplied === undefined || applied?.length) return;
@@ -139,9 +139,9 @@ export class StateMachine {
     if (lastApplied < (this.skipped?.index ?? 0)) this.skipped = null;
     if (applied !== undefined && lastApplied > reach) this.#passWithEmptyList(call, lastApplied);
     this.#positions = [this.#at(lastApplied)];
-    this.#kept = lastApplied;
+    this.#keptOnDisk = lastApplied;
     this.#lastApplied = lastApplied;
-    this.#passed = 0;
+    this.#unlistedUpTo = 0;
   }
 
   #compact({ line }: Call): void {
@@ -168,19 +168,24 @@ export class StateMachine {
   #rewind(index: number): void {
     if (!this.#snapshots.received.includes(index) && index !== this.#snapshots.own) return;
     this.#positions = [this.#at(index)];
-    this.#passed = 0;
+    this.#unlistedUpTo = 0;
     this.skipped = null;
   }
 
-  /** Where its next list may begin. */
+  /**
+   * Where the next list of applied commands may begin: where the last one ended, at a later snapshot
+   * that the server received, or at a `lastApplied` that was logged without a list. The first list
+   * after a start may also begin where `Snapshots.startsOf` says.
+   */
   #starts(call: Call): readonly Position[] {
     const { received } = this.#snapshots;
-    const isNew = this.#kept !== null;
-    const lowest = isNew ? 0 : this.listedUpTo;
-    if (!isNew && this.#passed <= lowest && received.every((index) => index <= lowest))
+    const isFirstList = this.#keptOnDisk !== null;
+    const lowest = isFirstList ? 0 : this.listedUpTo;
+    // A shortcut for the usual case, in which there is no other start.
+    if (!isFirstList && this.#unlistedUpTo <= lowest && received.every((index) => index <= lowest))
       return this.#positions;
-    const first = isNew ? this.#snapshots.startsOf(call) : [];
-    const later = [this.#passed, ...received].filter((index) => index > lowest);
+    const first = isFirstList ? this.#snapshots.startsOf(call) : [];
+    const later = [this.#unlistedUpTo, ...received].filter((index) => index > lowest);
     const at = (index: number) => this.#at(index);
     return distinct([...first.map(at), ...this.#positions, ...later.map(at)]);
   }
@@ -193,7 +198,7 @@ export class StateMachine {
   #takeList(call: Call, values: readonly AppliedValue[], reached: number | undefined): void {
     const read = (start: Position) => this.#matchFrom(start, values, reached, call);
     const results = this.#starts(call).map(read);
-    const kept = this.#kept;
+    const kept = this.#keptOnDisk;
     if (kept !== null && reached === undefined && this.#lastApplied === 0) {
       const before = this.#positions.at(-1) as Position;
       results.push(
@@ -216,7 +221,7 @@ export class StateMachine {
     if (reached === undefined && hasNoContent(this.#log.at(this.listedUpTo)))
       this.#unindexed.add(values);
     else this.#unindexed.clear();
-    this.#kept = null;
+    this.#keptOnDisk = null;
     this.#hasListed = true;
     this.#shared.hasListed = true;
   }
@@ -247,22 +252,22 @@ export class StateMachine {
     if (reached !== undefined) {
       const point = this.#shared.sequences.reach(reached, isCertain ? pointOf(first) : null);
       this.#positions = [{ index: reached, point }];
-      this.#passed = 0;
+      this.#unlistedUpTo = 0;
       return;
     }
     const ends = fits.flatMap((fit) => fit.ends.map((index) => ({ index, point: pointOf(fit) })));
     this.#positions = distinct(ends.sort((a, b) => a.index - b.index).slice(0, MAX_POSITIONS));
-    if (this.#kept !== null && this.#passed > this.#lastApplied) this.#passed = 0;
+    if (this.#keptOnDisk !== null && this.#unlistedUpTo > this.#lastApplied) this.#unlistedUpTo = 0;
   }
 
   #noteGaps(start: number): void {
     const shared = this.#shared;
     const isLoaded = this.#snapshots.received.includes(start);
     if (this.skipped !== null && (isLoaded || start < this.skipped.index)) {
-      shared.listsLate ||= !isLoaded && this.#kept === null;
+      shared.listsLate ||= !isLoaded && this.#keptOnDisk === null;
       this.skipped = null;
     }
-    if (start === this.#passed && !isLoaded)
+    if (start === this.#unlistedUpTo && !isLoaded)
       shared.hasUnlisted ||= nextCommand(this.#log, this.listedUpTo, start) !== null;
   }
 

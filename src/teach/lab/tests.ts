@@ -107,7 +107,10 @@ async function testScenario(scenario: Scenario, program: Program): Promise<Outco
   return { failures, notes: [] };
 }
 
-/** Shrinking makes many restarts, so it uses one process. That needs a failure which shows there too. */
+/**
+ * Tells a failure, shrunk if possible. A hang is not shrunk, since each try would cost a timeout. Nor
+ * is a scenario's own expectation, which needs all moves of the scenario.
+ */
 async function explain(
   scenario: Scenario,
   world: AdapterWorld,
@@ -117,6 +120,8 @@ async function explain(
   if (!shrinks || property === "NeverHangs") return await storyOf(world);
   if (world.turns.some(({ move }) => move?.type === "restart")) {
     const { violation, turns } = await play(scenario, subject);
+    // Shrinking restarts servers within one process. A replay there that gets past the failure has
+    // used memory that a real restart loses.
     if (violation === null || turns.length > world.turns.length)
       return { ...(await storyOf(world)), diagnosis: KEEPS_MEMORY };
   }

@@ -193,7 +193,10 @@ export function changeable(f: Value): FunctionValue {
   throw uncertain(`Attempted to apply EXCEPT to ${show(f)}, which is not a function.`);
 }
 
-/** The index of an EXCEPT's key in the domain of a function, or -1 if it is not there. */
+/**
+ * The index of an EXCEPT's key in the domain of a function, or -1 if it is not there. A key of the
+ * wrong type is an `uncertain` error, because TLC may evaluate the EXCEPT later or never.
+ */
 export function indexOf(f: FunctionValue, key: Value): number {
   const { domain } = f;
   const index = domain.position(key);

@@ -20,6 +20,10 @@ const AT_LEADER: Partial<Record<Action, number>> = {
   crash: 200,
   restart: 200,
 };
+/** Above this rate, an action is left out while no server leads. */
+const MOSTLY_AT_LEADER = 500;
+/** In thousandths: how often a timeout goes to a server that could win, while none leads. */
+const LIKELY_WINNER_RATE = 600;
 /** The weight of a timeout while no server leads the latest term. */
 const ELECTION_WEIGHT = 25;
 /** If the rarities of all inputs add up to this, the server certainly gets one of them. */
@@ -29,7 +33,12 @@ const MAX_AIMS = 3;
 /** In thousandths: how often an aim also stalls the pending work of its server. */
 const STALL_RATE = 400;
 
-/** Takes any action that the style allows. */
+/**
+ * Takes any action that the style allows.
+ *
+ * @param target the server that acts, unless the action goes to a leader or to the likely winner of
+ * an election. A chained action has the same target, so that several faults meet one server.
+ */
 export function actAtRandom(run: RunState, target = run.pickServer()): void {
   const random = run.random;
   const leaders = run.leaders();
@@ -38,12 +47,13 @@ export function actAtRandom(run: RunState, target = run.pickServer()): void {
   if (run.outage > run.style.longestOutage) endOneFault(run);
   const action = random.pickWeighted(ACTIONS, (each) => {
     if (each === "timeout" && !hasLeader) return ELECTION_WEIGHT;
-    const isUseless = NEED_LEADER.includes(each) || (AT_LEADER[each] ?? 0) > 500;
+    const isUseless = NEED_LEADER.includes(each) || (AT_LEADER[each] ?? 0) > MOSTLY_AT_LEADER;
     return leaders.length === 0 && isUseless ? 0 : run.style.weights[each];
   });
   const isAtLeader = leaders.length > 0 && random.happens(AT_LEADER[action] ?? 0);
   let server = isAtLeader ? random.pick(leaders) : target;
-  if (action === "timeout" && !hasLeader && random.happens(600)) server = likelyWinner(run);
+  if (action === "timeout" && !hasLeader && random.happens(LIKELY_WINNER_RATE))
+    server = likelyWinner(run);
   const isBurst = REPEATABLE.includes(action) && random.happens(run.style.burstRate);
   for (let count = isBurst ? random.between(2, 10) : 1; count > 0; count--)
     act(run, action, server);

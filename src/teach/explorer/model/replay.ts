@@ -66,6 +66,11 @@ export function replaySteps(session: Session, steps: readonly Planned[]): Sessio
   return now;
 }
 
+/**
+ * Delivers a message. If it is the last copy and is needed later, it is duplicated first.
+ *
+ * @returns the session after that; the reason if a move is refused; null if no such message is under way
+ */
 function receive(
   session: Session,
   choice: Choice,
