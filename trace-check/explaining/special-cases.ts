@@ -55,8 +55,8 @@ function conflictKept(
   { name, expected, actual }: Finding,
 ) {
   const position = firstDifference(list(expected), list(actual));
-  const [own, other] = [expected, actual].map((log) => Object(list(log)[position]).term);
-  if (other !== state.logTerms[position] || other === own) return null;
+  const [leaderTerm, keptTerm] = [expected, actual].map((log) => Object(list(log)[position]).term);
+  if (keptTerm !== state.logTerms[position] || keptTerm === leaderTerm) return null;
   const text = `${event.server} kept its entry ${position + 1}, which conflicts with that of ${received?.from}.`;
   const instead = `It should remove its entries from index ${position + 1} on before it appends those of ${received?.from}.`;
   return { name, text, instead };

@@ -127,6 +127,18 @@ function unshownEntries(s: Server, { state, sent }: Call, end: number | undefine
   });
 }
 
+/**
+ * A server promises to keep the entries that it acknowledges. A snapshot that conflicts with them
+ * ends that promise, so a restart may bring them back. If the spec refuses this step, it also
+ * refuses the installation, which then reports the rule.
+ */
+function releaseBySnapshot(s: Server, snapshot: Message): void {
+  const end = Math.min(s.lastIndex, snapshot.count);
+  let conflict = s.commitIndex + 1;
+  while (conflict <= end && snapshot.termAt(conflict) === s.termAt(conflict)) conflict++;
+  if (conflict <= end) s.cluster.spec.tryStep("ReleaseBySnapshot", s.id, snapshot, conflict);
+}
+
 class LogEditor {
   hasTaken = false;
   readonly #s: Server;
@@ -137,7 +149,10 @@ class LogEditor {
     this.#call = call;
   }
 
-  /** Installs the highest of the received snapshots that the line shows. */
+  /**
+   * Installs the highest of the received snapshots that the line shows. In the spec, a snapshot is a
+   * Commit message that has entries.
+   */
   install(isShown: (snapshot: Message) => boolean): void {
     const s = this.#s;
     const [snapshot] = s.commits
@@ -145,10 +160,7 @@ class LogEditor {
       .sort((a, b) => b.index - a.index);
     if (snapshot === undefined) return;
     this.#becomeFollower();
-    const end = Math.min(s.lastIndex, snapshot.count);
-    let conflict = s.commitIndex + 1;
-    while (conflict <= end && snapshot.termAt(conflict) === s.termAt(conflict)) conflict++;
-    if (conflict <= end) s.cluster.spec.tryStep("ReleaseBySnapshot", s.id, snapshot, conflict);
+    releaseBySnapshot(s, snapshot);
     s.use("InstallSnapshot", snapshot);
     s.snapshotInstalled = snapshot.index;
   }

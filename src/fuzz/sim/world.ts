@@ -245,7 +245,11 @@ export class World {
     return hasBegun;
   }
 
-  /** Persists a server's pending steps. Then their messages, applies and reads take effect. */
+  /**
+   * Persists a server's pending steps. Then their messages, applies and reads take effect.
+   *
+   * @returns whether the move was possible, also if a step then violated an invariant
+   */
   persist(serverIndex: number): boolean {
     const host = this.hosts[serverIndex];
     const server = this.#running(serverIndex);

@@ -102,7 +102,8 @@ export function longSnapshot(
   const writer = new ByteWriter(256);
   writer.byte(FRAME.message);
   writeMessage(writer, { ...message, data: "" });
-  // The last byte is the length of the empty text. Replace it with the real length.
+  // `data` is the last field, so the last byte is the length of the empty text. Replace it with the
+  // real length. As in `ByteWriter.text`, that is doubled, and its lowest bit means UTF-16.
   writer.length--;
   writer.integer(2 * text.bytes + (text.encoding === "utf8" ? 0 : 1));
   const head = writer.written();

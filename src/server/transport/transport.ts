@@ -41,7 +41,7 @@ export interface LogEnd {
 
 export interface PeerState {
   readonly isConnected: boolean;
-  /** Whether its release knows changes of members and TimeoutNow; null until it was heard. */
+  /** Whether its release knows changes of members, TimeoutNow and pre-votes; null until it was heard. */
   readonly followsChanges: boolean | null;
   /** Whether it refuses this server because this server is not a member. */
   readonly isShutOut: boolean;

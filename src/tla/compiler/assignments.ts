@@ -52,13 +52,17 @@ export class Assignments {
     return true;
   }
 
-  /** left = right: gives a variable its value, or tests it. */
+  /**
+   * left = right. The code gives the variable its value, runs the rest of the action (`then`), and
+   * restores the variable for the next disjunct. If it has a value already, the code only tests that.
+   */
   equation(expression: Application, context: Context, then: Then): string {
     const variable = this.#assignedVariable(operandAt(expression, 0), context);
     if (variable === null) return this.#conjuncts.guard(expression, context, then);
     const { js: value, type } = this.#writer.value(operandAt(expression, 1), context);
     this.#checkType(variable, type, expression);
     const target = `${targetState(context)}.${variable}`;
+    // An explanation finds the assignment in this list, by the name of its variable.
     this.#conjuncts.register(expression, variable, "variable");
     if (this.#setsDirectly([variable], context))
       return [`${target} = ${value};`, then(), `${target} = now.${variable};`].join("\n");

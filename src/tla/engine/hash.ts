@@ -130,6 +130,7 @@ function hashPermuted(
   return first;
 }
 
+/** Returns the first half of the hash. The other half is left in `second`, which each call overwrites. */
 function hashParts(
   value: FunctionValue | SetValue,
   number: number,
