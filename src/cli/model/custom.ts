@@ -112,7 +112,9 @@ async function verdictOf(
   });
   const advice = report.problem === null ? null : adviceOn(report.problem, custom);
   const problems = [...judged.problems, ...(advice === null ? [] : [advice])];
-  if (expectedStates !== null && report.distinctStates !== expectedStates) {
+  // An unexpected violation ends the search early, so its count of states says nothing.
+  const hasEndedEarly = report.result === "fail" && modelWithExpectation.expected === "pass";
+  if (expectedStates !== null && report.distinctStates !== expectedStates && !hasEndedEarly) {
     const found = report.distinctStates ?? "none: the search did not run";
     problems.push(`expected ${expectedStates} distinct states, found ${found}`);
   }
