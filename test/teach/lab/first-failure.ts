@@ -31,7 +31,7 @@ let python: string | undefined;
 /** The scenarios of all stages come first, because they are cheap. Null if every test passes. */
 export function firstFailure(
   changed: Files,
-  { stages = STAGES, hasRandomRuns = true } = {},
+  { stages = STAGES, hasScenarios = true, hasRandomRuns = true } = {},
 ): Promise<Failure | null> {
   // `python3` may be a slow script that looks for the real program.
   python ??= execFileSync("python3", [
@@ -39,7 +39,7 @@ export function firstFailure(
     "import sys; print(sys.executable, end='')",
   ]).toString();
   const tests = [
-    ...stages.flatMap(scenariosOf),
+    ...(hasScenarios ? stages.flatMap(scenariosOf) : []),
     ...(hasRandomRuns ? stages.map((stage) => randomRunsOf(stage)) : []),
   ];
   return withScratchFolder("lockstep-lab-", async (cwd) => {

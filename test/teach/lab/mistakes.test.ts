@@ -27,6 +27,16 @@ describe.runIf(IS_HERE.python)("a usual mistake", LONG, () => {
     "fails a named scenario: $name",
     failsItsScenario,
   );
+
+  const BY_CHANCE = /refuses a vote|other number|out of the snapshot|for the latest/;
+  nightly.each(MISTAKES.filter(({ name }) => BY_CHANCE.test(name)))(
+    "fails in random runs too: $name",
+    async ({ files, stage, property }) => {
+      const stages = STAGES.filter(({ name }) => name === stage);
+      const failure = await firstFailure(files, { stages, hasScenarios: false });
+      expect(failure).toEqual({ stage, test: "random runs", property });
+    },
+  );
 });
 
 describe.runIf(IS_HERE.python)("a planted bug", LONG, () => {

@@ -198,4 +198,11 @@ export const MISTAKES: readonly Mistake[] = [
       "if self.is_current(request) else request.round",
     ]),
   },
+  {
+    name: "keeps the confirmations that it got before it led",
+    stage: "reads",
+    test: "a confirmation does not count in a later term",
+    property: "LeaderIsConfirmed",
+    files: raft(["            self.confirmed = {}\n", ""]),
+  },
 ];

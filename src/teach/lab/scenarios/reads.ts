@@ -93,6 +93,7 @@ export const READS: readonly Scenario[] = [
       const ofOldTerm = await s.repliesTo("s1", requests);
       // The restart makes the leader count its rounds from the start again.
       await s.move("restart", "s1");
+      await s.deliver(ofOldTerm);
       await s.elect("s1", "s2");
       await s.commit("s1", "s2");
       const ofNewTerm = await s.repliesTo("s1", requests);

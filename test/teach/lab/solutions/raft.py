@@ -62,6 +62,7 @@ class Raft(Node):
             self.role = "Leader"
             self.next_index = {peer: self.last_index() + 1 for peer in self.peers}
             self.match_index = {peer: 0 for peer in self.peers}
+            self.confirmed = {}
             self.on_heartbeat_timeout()
 
     def on_heartbeat_timeout(self):
