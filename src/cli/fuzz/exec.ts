@@ -11,13 +11,13 @@ import { ChildAdapter, type ChildOptions } from "../../fuzz/adapter/child.ts";
 import { AdapterError } from "../../fuzz/adapter/protocol.ts";
 import { adapterParameters } from "../../fuzz/adapter/run.ts";
 import { adapterRunner, type RunSummary } from "../../fuzz/adapter/runner.ts";
-import { type Story, storyText } from "../../fuzz/adapter/story.ts";
-import { storyPage } from "../../fuzz/adapter/story-page.ts";
+import { reasonLines, type Story, storyText } from "../../fuzz/adapter/story.ts";
 import type { Subject } from "../../fuzz/adapter/world.ts";
 import type { Schedule } from "../../fuzz/sim/schedule.ts";
 import { allowText } from "../check/allow.ts";
 import { openAddress, temporaryReportPath } from "../check/open.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode } from "../command.ts";
+import { emptyPage, withTrace } from "../explore/page-text.ts";
 import { outFolder, writeOut } from "../out-folder.ts";
 import { LOCKSTEP, quoted } from "../quoted.ts";
 import { printerOf, ReportFiles, type Write } from "../report-files.ts";
@@ -66,10 +66,20 @@ export function saveStory(
   return { text, json: { ...fields, scheduleFile, traceFile, replay } };
 }
 
-/** Plays a failure in the browser. */
+/** The explorer, which opens at the last move of a failure. */
+function explorerPage(story: Story): string {
+  const { property, explanation, diagnosis, drawing } = story;
+  const failure = {
+    title: property === "Scenario" ? explanation : `${property}: ${explanation}`,
+    lines: [...(diagnosis === null ? [] : [diagnosis]), ...reasonLines(story)],
+  };
+  return withTrace(emptyPage(), { name: "Your Raft", ...drawing, explanation: null, failure });
+}
+
+/** Shows a failure in the browser. */
 export async function openStory(story: Story, io: CommandIo): Promise<void> {
   const file = temporaryReportPath();
-  writeOut(file, storyPage(story), "set TMPDIR to another folder");
+  writeOut(file, explorerPage(story), "set TMPDIR to another folder");
   const isOpen = await openAddress(pathToFileURL(file).href, io.env);
   io.stderr(`page      ${file}${isOpen ? "" : " (open it in a browser)"}\n`);
 }

@@ -1,7 +1,4 @@
-/**
- * A page that plays a story. The explorer cannot: it repeats each step with our own core, and another
- * Raft may take other steps.
- */
+/** The HTML report of a failure. It lists all moves, and is far smaller than the explorer. */
 import { escapeXml } from "../../support/xml.ts";
 import {
   headlineOf,

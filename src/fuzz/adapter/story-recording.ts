@@ -1,7 +1,8 @@
 /** The moves of a failure as data for the explorer. Each move becomes one call, with its number. */
 import { changeLog, type Recording, shownCall } from "../../../trace-check/index.ts";
-import type { TraceAction } from "../../trace/format.ts";
+import type { TraceAction, TraceMessage } from "../../trace/format.ts";
 import { ACTIONS } from "../../trace/protocol/index.ts";
+import { withNormalizedNames } from "./answer.ts";
 import type { Turn } from "./turn.ts";
 
 type RecordedCall = Recording["calls"][number];
@@ -45,7 +46,7 @@ export function drawingOf(
       seq: calls.length + 1,
       action: actionOf(turn),
       ...(turn.received && { received: String(turn.received.logged.id) }),
-      sent: shown.flatMap(({ sent }) => sent),
+      sent: shown.flatMap(({ sent }) => sent.map((message) => withRound(message, turn))),
       changed: {
         ...(term !== terms[serverIndex] && { currentTerm: term }),
         ...(kept < Math.max(old.length, log.length) && { log: [kept + 1, change.added] }),
@@ -55,6 +56,13 @@ export function drawingOf(
     calls.push({ ...change, ...text, event, isDown: turn.move?.type === "crash" });
   }
   return { servers, initial, calls };
+}
+
+/** The checker does not read the round of a confirmation, but the drawing shows it. */
+function withRound(message: TraceMessage, { sent = [] }: Turn): TraceMessage {
+  const packet = sent.find(({ logged }) => String(logged.id) === message.id);
+  const { round } = withNormalizedNames(packet?.logged ?? {});
+  return typeof round === "number" ? Object.assign({}, message, { round }) : message;
 }
 
 const ACTION_OF_MOVE: Readonly<Record<string, TraceAction>> = {

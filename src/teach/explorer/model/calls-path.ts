@@ -18,11 +18,11 @@ export class CallsPath extends Path {
 
   constructor(recording: Recording) {
     super();
-    const { servers, calls, explanation } = recording;
+    const { servers, calls, explanation, failure } = recording;
     this.recording = recording;
     this.spec = new SpecSide(servers);
     this.length = calls.length + 1;
-    this.divergesAt = explanation === null ? null : calls.length;
+    this.divergesAt = explanation === null && failure === undefined ? null : calls.length;
     this.#initial = this.spec.initial();
     this.#flights = flightsOf(calls.map(({ event }) => event));
   }
@@ -33,7 +33,10 @@ export class CallsPath extends Path {
       state: this.#initial,
       view: this.#viewAt(position),
       cluster: null,
-      network: networkAt(this.#flights, position, this.length - 1),
+      network: {
+        ...networkAt(this.#flights, position, this.length - 1),
+        down: this.#downAt(position),
+      },
       timers: new Map(),
       seqs: new Map(),
       forgotten: null,
@@ -52,6 +55,12 @@ export class CallsPath extends Path {
 
   termAt(position: number, server: string): number {
     return this.#viewAt(position).servers.get(server)?.currentTerm ?? 0;
+  }
+
+  #downAt(position: number): ReadonlySet<string> {
+    const calls = this.recording.calls.slice(0, position);
+    const isDown = (id: string) => calls.findLast(({ server }) => server === id)?.isDown;
+    return new Set(this.recording.servers.filter(isDown));
   }
 
   #viewAt(position: number): ClusterView {

@@ -1,6 +1,7 @@
 /** One line of a trace by handler, with the verdict of `lockstep check` on it. */
 import type { CallsPath } from "../model/calls-path.ts";
 import { WhyNot } from "./divergence.tsx";
+import { MovePanel } from "./move-panel.tsx";
 
 export function CallPanel({
   path,
@@ -9,7 +10,8 @@ export function CallPanel({
   readonly path: CallsPath;
   readonly position: number;
 }) {
-  const { calls, explanation } = path.recording;
+  const { calls, explanation, failure } = path.recording;
+  if (failure !== undefined) return <MovePanel path={path} position={position} />;
   const call = calls[position - 1];
   if (call === undefined) {
     return (

@@ -57,10 +57,10 @@ function openSteps(trace: TraceToCheck, notes: readonly string[], isEmbedded: bo
 function openCalls(recording: Recording): void {
   const path = new CallsPath(recording);
   const { divergesAt, spec } = path;
-  const note =
-    divergesAt === null
-      ? `${counted(recording.calls.length, "call")}, and the spec allows each.`
-      : `The spec does not allow call ${divergesAt}.`;
+  let note = `The spec does not allow call ${divergesAt}.`;
+  if (recording.failure) note = `fails after ${counted(recording.calls.length, "move")}.`;
+  if (divergesAt === null)
+    note = `${counted(recording.calls.length, "call")}, and the spec allows each.`;
   store.show(
     { spec, path, position: divergesAt ?? 0, branches: [] },
     { recorded: { name: recording.name, note, isEmbedded: true }, announcement: note },

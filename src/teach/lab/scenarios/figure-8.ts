@@ -36,4 +36,13 @@ export const FIGURE_8: readonly Scenario[] = [
       await s.campaign("s5", "s3", "s4");
     },
   },
+  {
+    name: "a committed entry replaces an entry of a later term",
+    servers: 5,
+    play: async (s) => {
+      await figure8(s);
+      await s.commit("s1", "s2", "s3");
+      await s.commit("s1", "s2", "s5");
+    },
+  },
 ];
