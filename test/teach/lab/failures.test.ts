@@ -22,7 +22,8 @@ describe.runIf(IS_HERE.python)("a failure", LONG, () => {
     expect((await replay(stdout)).stdout).toContain("FAILED  Recovered");
   });
 
-  test("folds what repeats, and says what that is", async () => {
+  // npm test folds moves in test/fuzz/adapter, and replays a failure above.
+  nightly("folds what repeats, and says what that is", async () => {
     const files = raftWith("self.commit(min(request.leader_commit, index))", "");
     const folder = await folderWith("python", files, "--no-hints");
     const { stdout } = await lab("test", folder, "--stage", "replication");
@@ -31,7 +32,6 @@ describe.runIf(IS_HERE.python)("a failure", LONG, () => {
     expect(stdout).not.toContain("Hint:");
   });
 
-  // npm test has the two above.
   nightly("says that the same request is refused again and again", async () => {
     const files = raftWith("min(before - 1, response.match_index)", "before - 1");
     const { stdout } = await lab(

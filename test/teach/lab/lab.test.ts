@@ -30,8 +30,8 @@ describe.each(["typescript", "python", "go"] as const)("the skeleton in %s", LON
     expect(junit().split("<testsuite ")).toHaveLength(1 + STAGES.length);
     solve(language, language);
     expect((await lab("new", language, language)).stderr).toContain("exists already");
-    // Go starts fastest, so it runs all stages. The last two call every handler of a skeleton.
-    const stages = JSON.stringify({ stages: ["key-value", "reads"] });
+    // Go starts fastest, so it runs all stages. The others run one of the last two.
+    const stages = JSON.stringify({ stages: [language === "python" ? "reads" : "key-value"] });
     if (!isLong && language !== "go") writeFileSync(join(cwd, language, "lab.json"), stages);
     const runs = isLong ? [] : ["--runs", "1"];
     const solved = await lab("test", language, "--junit", "results.xml", ...runs);

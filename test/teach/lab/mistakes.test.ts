@@ -20,7 +20,7 @@ describe.runIf(IS_HERE.python)("a usual mistake", LONG, () => {
     expect(await firstFailure(files, { stages })).toEqual({ stage, test, property });
   };
   // One mistake for each of the lab's own checks.
-  const QUICK = /refuses a vote|never calls|every entry|current value|read at once/;
+  const QUICK = /refuses a vote|never calls|every entry/;
   const quick = MISTAKES.filter(({ name }) => QUICK.test(name));
   test.each(quick)("fails a named scenario: $name", failsItsScenario);
   nightly.each(MISTAKES.filter((each) => !quick.includes(each)))(
