@@ -78,8 +78,9 @@ const model = (...words: readonly string[]): ReturnType<typeof runHere> => runHe
 
 describe("a spec of another protocol", () => {
   test("reports a violated invariant: definition, values, steps, and what to do next", async () => {
-    const { code, stdout } = await model("Jugs.cfg");
+    const { code, stdout } = await model("Jugs.cfg", "--expect", "states:16");
     expect(code).toBe(1);
+    expect(stdout).not.toContain("expected 16");
     expect(stdout).toMatch(/^✗ Jugs: NotFour is violated/);
     expect(stdout).toMatch(
       /Jugs\.tla, line 17:\n.*NotFour ==\n.*big # 4\n {2}In state 7:\n.*big = 4\n/,
