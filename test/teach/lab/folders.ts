@@ -1,9 +1,10 @@
 /** Folders of the lab for tests, in a temporary folder that goes with the test file. */
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { extname, join } from "node:path";
 import { afterAll, expect } from "vitest";
+import { packageFolder } from "../../../src/support/environment.ts";
 import { LANGUAGES } from "../../../src/teach/lab/languages.ts";
 import { lockstepAgain } from "../../cli/program.ts";
 import { type Files, SOLUTIONS } from "./first-failure.ts";
@@ -27,10 +28,20 @@ export function labFolders() {
       cpSync(join(SOLUTIONS, each), join(cwd, folder, each));
   };
   /** A new folder with the solution, of which some files are replaced. */
-  const folderWith = async (language: "python" | "go", files: Files, ...options: string[]) => {
+  const folderWith = async (
+    language: keyof typeof LANGUAGES,
+    files: Files,
+    ...options: string[]
+  ) => {
     const folder = `lab-${++count}`;
     expect((await lab("new", language, folder, ...options)).exitCode).toBe(0);
     solve(language, folder);
+    if (language === "typescript")
+      symlinkSync(
+        join(packageFolder(), "node_modules"),
+        join(cwd, folder, "node_modules"),
+        "junction",
+      );
     for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, folder, name), text);
     return folder;
   };

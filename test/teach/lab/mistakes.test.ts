@@ -39,6 +39,29 @@ describe.runIf(IS_HERE.python)("a usual mistake", LONG, () => {
   );
 });
 
+// The judges are the same for all languages. These show that each skeleton feeds them.
+describe.each([
+  ["go", "service.go", ", snapshot.Sessions", ", s.sessions", "key-value", "RequestsRunOnce"],
+  ["go", "raft.go", "read.round <= m.Round", "true", "reads", "LeaderIsConfirmed"],
+  ["typescript", "service.ts", "this.sessions = sessions;", "", "key-value", "RequestsRunOnce"],
+  [
+    "typescript",
+    "raft.ts",
+    "index: this.lastIndex() + 1",
+    "index: this.lastIndex()",
+    "reads",
+    "LeaderIsConfirmed",
+  ],
+] as const)("a usual mistake in %s, in %s", LONG, (language, file, part, other, stage, rule) => {
+  if (!IS_HERE[language]) return test.skip("needs its compiler");
+  nightly("fails a named scenario", async () => {
+    const folder = await folderWith(language, { [file]: replaced(solution(file), part, other) });
+    const { stdout } = await lab("test", folder, "--stage", stage);
+    expect(stdout).toContain(`FAILED  ${rule}`);
+    expect(stdout).not.toContain("random runs");
+  });
+});
+
 describe.runIf(IS_HERE.python)("a planted bug", LONG, () => {
   const planted = BUGS.map(([name, text, replacement, note]) => ({
     name,
