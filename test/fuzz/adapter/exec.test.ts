@@ -88,7 +88,7 @@ test("a failure is shrunk, repeated from its file, and played on a page", async 
   const { exitCode, text } = await fuzz(adapter("throws"), ...replay, "--open");
   expect(exitCode).toBe(1);
   expect(readFileSync(/^page +(.*html)/m.exec(text)?.[1] ?? "", "utf8")).toContain(
-    "my &lt;last&gt; words",
+    "my \\u003clast> words",
   );
   expect((await fuzz(adapter("correct"), ...replay)).exitCode).toBe(0);
   expect((await lockstepAgain(["fuzz", ...replay], { cwd })).stderr).toContain("add --exec");
