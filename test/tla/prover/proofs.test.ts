@@ -81,11 +81,13 @@ for (const name of proofNames()) {
   });
 }
 
-// cvc5 gets no hints that are tuned for it. Only for Raft must it confirm every obligation.
+/** cvc5 gets no hints that are tuned for it. Version 1.0.3 leaves so many obligations unconfirmed. */
+const UNCONFIRMED: Readonly<Record<string, number>> = { RaftComplete: 1, SafeRaft: 4 };
+
 nightly.each(proofNames())("cvc5 confirms %s and its axioms", AN_HOUR, async (name) => {
   const { recheck, axioms, provedByZ3 } = await prove(await treeOf(name), { ...Z3, cvc5: CVC5 });
   expect(recheck?.axioms).toEqual(axioms);
-  expect(recheck?.obligations).toBeGreaterThanOrEqual(provedByZ3 * (name === "Raft" ? 1 : 0.9));
+  expect(recheck?.obligations).toBeGreaterThanOrEqual(provedByZ3 - (UNCONFIRMED[name] ?? 0));
 });
 
 test("each claim of the paper names theorems of a proof, a model, or why it has neither", async () => {
