@@ -70,7 +70,9 @@ func (s *server) store(u update) {
 func (s *server) Compact() {
 	index := s.Machine.Index
 	term, err := s.disk.log.Term(index)
-	isStored := err == nil && term == s.Machine.Term && term <= get(s.disk.hard.Term) && index < *s.unstableOffset
+	// A snapshot shows that its entries are committed. So the term that committed them must be stored first.
+	isTermStored := s.State().Term <= get(s.disk.hard.Term)
+	isStored := err == nil && term == s.Machine.Term && isTermStored && index < *s.unstableOffset
 	if !isStored || index > s.node.BasicStatus().Applied {
 		return
 	}
