@@ -28,6 +28,7 @@ async function main(filters) {
   if (filters.length === 0) {
     stages.push(stage("lint", ["@biomejs/biome/bin/biome", "check", "."]));
     stages.push(stage("types", ["typescript/bin/tsc", "--noEmit", "-p", "test/tsconfig.json"]));
+    stages.push(stage("page", ["typescript/bin/tsc", "-p", "src/teach/explorer/tsconfig.json"]));
   }
   stages.push(tests(filters));
   summarise(stages);

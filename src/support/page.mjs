@@ -1,7 +1,6 @@
 // Builds the page of `lockstep explore` as one self-contained file. This is plain JavaScript,
 // because it is part of the build; see prepare.mjs.
 // @ts-check
-import { spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -67,13 +66,6 @@ export async function buildPage() {
       .replace("/* style */", () => style)
       .replace("/* script */", () => script.replaceAll("</script", "<\\/script")),
   );
-}
-
-/** Checks the page's types, because esbuild only strips them. */
-export function checkPageTypes() {
-  const tsc = join(ROOT, "node_modules", "typescript", "bin", "tsc");
-  const args = [tsc, "-p", join(ROOT, "src", "teach", "explorer", "tsconfig.json")];
-  return spawnSync(process.execPath, args, { cwd: ROOT, stdio: "inherit" }).status === 0;
 }
 
 /**
@@ -158,7 +150,4 @@ function modulesOfPage() {
   };
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  if (!checkPageTypes()) process.exit(1);
-  await buildPage();
-}
+if (process.argv[1] === fileURLToPath(import.meta.url)) await buildPage();

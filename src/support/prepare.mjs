@@ -65,7 +65,9 @@ function build() {
   // tsc trusts its record, and would not write a deleted file again.
   if (!existsSync(MAIN)) rmSync(BUILD_RECORD, { force: true });
   const incremental = ["--incremental", "--tsBuildInfoFile", BUILD_RECORD];
-  const { status } = run(process.execPath, [tsc, "-p", "tsconfig.json", ...incremental]);
+  // `npm test` checks the types, so that `npm start` need not wait for that.
+  const args = [tsc, "-p", "tsconfig.json", "--noCheck", ...incremental];
+  const { status } = run(process.execPath, args);
   if (status !== 0) fail(1, "The build failed: tsc says above what is wrong.");
   removeLeftovers();
   ignoreUnreachedDeclarations();
