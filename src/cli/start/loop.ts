@@ -72,12 +72,9 @@ export const SMOKE_MODEL = "Smoke";
 
 /** Runs the stages one after another. A failure in one does not stop the others. */
 export async function runLoop(options: LoopOptions): Promise<LoopResult> {
-  // Each stage leaves a core idle for much of its time, so they run together.
-  const [model, proof = null, fuzzed] = await Promise.all([
-    checkSmokeModel(options),
-    options.prover?.(),
-    fuzz(options),
-  ]);
+  const modelAndRuns = async () => [await checkSmokeModel(options), await fuzz(options)] as const;
+  // Each stage leaves a core idle for much of its time, so the proof runs beside the others.
+  const [[model, fuzzed], proof = null] = await Promise.all([modelAndRuns(), options.prover?.()]);
   const { faults, actions } = fuzzed.campaign;
   const faultsNotSeen = FAULT_KINDS.filter((kind) => faults[kind] === 0);
   const actionsNotTaken = ACTIONS.filter((action) => actions[action] === 0);

@@ -20,6 +20,7 @@ import { JSON_OPTION, optionsHelp, parseFlags } from "../option-table.ts";
 import { integerOption } from "../options.ts";
 import { counted, progressReporter } from "../progress.ts";
 import { PROOF_WORKERS, throwAsBadInput } from "../prove.ts";
+import { tuneV8 } from "../tune-v8.ts";
 import {
   type Judge,
   type LoopOptions,
@@ -75,6 +76,7 @@ export const startCommand: Command = {
     const begin = performance.now();
     const report = (line: string) => io.stderr(`${line}\n`);
     const { leftOut, ...tools } = await findTools(io, report);
+    tuneV8();
     const result = await runLoop({ ...tools, runs, seed, sizes: SIZES, onStage: report });
     const seconds = (performance.now() - begin) / 1000;
     io.stdout(
