@@ -117,10 +117,11 @@ export class ChildAdapter implements Adapter {
     this.close();
   }
 
-  /** Kills the adapter at once. */
+  /** Kills the adapter at once. The next process is not blamed for what this one did last. */
   readonly close = (): void => {
     const child = this.#child;
     this.#child = null;
+    this.#pendingError = null;
     clearTimeout(this.#timer);
     process.off("exit", this.close);
     if (child === null) return;
@@ -221,10 +222,10 @@ export class ChildAdapter implements Adapter {
 
   #fail(message: string, property: AdapterError["property"] = null): void {
     const error = new AdapterError(message, property);
+    this.close();
     if (this.#waiting === null) this.#pendingError = error;
     else this.#waiting.resolve([...this.#waiting.answers, error]);
     this.#waiting = null;
-    this.close();
   }
 }
 

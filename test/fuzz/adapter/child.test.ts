@@ -54,6 +54,19 @@ test("the last output is kept when a wrong answer is read before it", async () =
   });
 });
 
+test("a process that was closed leaves no error for the next one", async () => {
+  const script = "process.stdin.on('data', (data) => process.stdout.write(data, process.exit))";
+  const command = `"${process.execPath}" -e "${script}"`;
+  const child = new ChildAdapter({ command, env: process.env, seconds: 600 });
+  onTestFinished(child.close);
+  const listeners = process.listenerCount("exit");
+  expect(await child.call("one")).toBe("one");
+  // The adapter gives up this listener when it notices the exit.
+  while (process.listenerCount("exit") > listeners) await nextTurn();
+  child.close();
+  expect(await child.call("two")).toBe("two");
+});
+
 test("several requests go in one write, and the answers before an exit are kept", async () => {
   const script = `require('node:readline').createInterface({ input: process.stdin }).on('line', (line) =>
     line === 'exit' ? process.exit(3) : require('node:fs').writeSync(1, line + require('node:os').EOL))`;
