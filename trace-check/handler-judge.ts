@@ -29,6 +29,8 @@ export class HandlerJudge {
   failure: LineFailure | null = null;
   readonly #judge: CallJudge;
   readonly #reader: CallReader;
+  /** The lines that were read and not judged. */
+  readonly #waiting: Call[] = [];
   #line = 1;
 
   /** @param header the first line, parsed @throws TraceFormatError */
@@ -52,13 +54,32 @@ export class HandlerJudge {
 
   /** Judges the next line, parsed. Lines after a failure are not read. @throws TraceFormatError */
   take(value: unknown): LineFailure | null {
-    if (this.failure !== null) return this.failure;
-    const judge = this.#judge;
+    this.read(value);
+    return this.catchUp();
+  }
+
+  /**
+   * Reads the next line, and leaves its verdict to `catchUp`. Many lines in a row are judged faster
+   * than lines between which other code runs.
+   *
+   * @throws TraceFormatError
+   */
+  read(value: unknown): void {
+    if (this.failure !== null) return;
+    const { name, indexing } = this.#judge;
     const line = ++this.#line;
-    const call = atLine(judge.name, line, () => this.#reader.read(value, line));
-    if (judge.admit(call)) judge.take(call);
-    this.call = call.isInitial ? call : judge.indexing.fromOne(call);
-    return this.#noteFailure(line);
+    const call = atLine(name, line, () => this.#reader.read(value, line));
+    this.#waiting.push(call);
+    this.call = call.isInitial ? call : indexing.fromOne(call);
+  }
+
+  /** Judges the lines that `read` has read, up to the first that fails. @throws TraceFormatError */
+  catchUp(): LineFailure | null {
+    const judge = this.#judge;
+    for (const call of this.#waiting.splice(0)) {
+      if (judge.admit(call) && !judge.take(call)) return this.#noteFailure(call.line);
+    }
+    return this.failure;
   }
 
   #noteFailure(line: number): LineFailure | null {
@@ -71,6 +92,7 @@ export class HandlerJudge {
 
   /** Says that no line follows. An earlier line fails now if it lacks a command that no later one has. */
   finish(): LineFailure | null {
+    this.catchUp();
     this.#judge.end();
     return this.#noteFailure(this.#judge.failure?.call.line ?? 0);
   }

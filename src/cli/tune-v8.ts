@@ -1,4 +1,5 @@
 import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 
 /**
  * Tunes V8 for a check or a simulation of a few seconds, which ends before V8 would adapt by
@@ -13,6 +14,18 @@ export function tuneV8(): void {
   // Node 20 has only the slow optimiser, which takes longer than such a run does.
   if (process.versions.node.startsWith("20."))
     setFlagsFromString("--max-inlined-bytecode-size-cumulative=50");
+}
+
+let collect: ((options: { type: "minor" }) => void) | undefined;
+
+/**
+ * Call it between two runs of an adapter. A run keeps all its moves, so a collection during a run
+ * must copy them. After the run, there is nothing to copy.
+ */
+export function collectYoungGarbage(): void {
+  if (collect === undefined) setFlagsFromString("--expose-gc");
+  collect ??= runInNewContext("gc");
+  collect?.({ type: "minor" });
 }
 
 /**

@@ -94,7 +94,7 @@ function simulatorReading(line: unknown, before: answers.Summary | null): Readin
     readOffers(answer.offers);
     if (coverage !== undefined && coverage !== null) answers.readCoverage(coverage);
     answers.readSummary(state, before);
-    for (const count of [answer.pendingwrites, answer.pendingapplies])
+    for (const count of [answer.pendingWrites, answer.pendingApplies])
       answers.readPending(count, "", null);
     const sent = answers
       .readMessages(answer.sent, SERVERS)

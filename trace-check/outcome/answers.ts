@@ -84,7 +84,7 @@ export class Answers {
     this.#isInTimeOrder = isInTimeOrder;
     this.#order.receive(call);
     if (call.asked === undefined) return;
-    this.#committed.onCommand ??= (index, showing) => this.#onCommandShown(index, showing);
+    this.#committed.onCommand ??= this.#onCommandShown.bind(this);
     for (const asked of call.asked) this.#ask(asked, call);
   }
 

@@ -6,6 +6,7 @@
 import type { Call, HandlerHeader, LoggedEntry, LoggedMessage } from "../handlers/call.ts";
 import type { Indexing } from "../handlers/indexing.ts";
 import { Answers } from "./answers.ts";
+import type { Log } from "./applied-list.ts";
 import { Committed } from "./committed.ts";
 import { MAX_CLOSED } from "./recent.ts";
 import { Sequences } from "./sequences.ts";
@@ -20,6 +21,31 @@ interface Server {
   showsRole: boolean;
   /** The term that it leads if it is shown as leader; undefined if no line has shown one. */
   term: number | undefined;
+}
+
+/** A server's log, as the judge of its state machine reads it. */
+class LogView implements Log {
+  readonly #log: ShownLog;
+  readonly #committed: Committed;
+  readonly #indexing: Indexing;
+
+  constructor(log: ShownLog, committed: Committed, indexing: Indexing) {
+    this.#log = log;
+    this.#committed = committed;
+    this.#indexing = indexing;
+  }
+
+  at(index: number): LoggedEntry {
+    return this.#log.at(index);
+  }
+
+  get lastCommand(): number {
+    return Math.max(this.#committed.lastCommand, this.#log.end);
+  }
+
+  get shift(): number {
+    return this.#indexing.shift;
+  }
 }
 
 export class OutcomeJudge {
@@ -126,18 +152,8 @@ export class OutcomeJudge {
   }
 
   #add(name: string): Server {
-    const committed = this.#committed;
-    const indexing = this.#indexing;
-    const log = new ShownLog(committed, !this.#witnesses.has(name));
-    const view = {
-      at: (index: number) => log.at(index),
-      get lastCommand() {
-        return Math.max(committed.lastCommand, log.end);
-      },
-      get shift() {
-        return indexing.shift;
-      },
-    };
+    const log = new ShownLog(this.#committed, !this.#witnesses.has(name));
+    const view = new LogView(log, this.#committed, this.#indexing);
     const machine = this.#witnesses.has(name) ? null : new StateMachine(view, this.#shared);
     const server = { log, machine, showsRole: false, term: undefined };
     this.#servers.set(name, server);

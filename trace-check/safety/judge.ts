@@ -16,7 +16,7 @@ import { takeSteps } from "./call-steps.ts";
 import { Cluster, type Server } from "./cluster.ts";
 import { actionsOf, answersOf } from "./coverage.ts";
 import { noteDifferences, type TakenCall } from "./differences.ts";
-import { type Fault, LineFails } from "./faults.ts";
+import { type Fault, LineFails, type Refused } from "./faults.ts";
 import { noteGuesses, refuseIfGuessed } from "./guesses.ts";
 import { waitOf } from "./order.ts";
 import { sentAs } from "./receiving.ts";
@@ -113,10 +113,7 @@ export class CallJudge {
     const fault = faultInAllowed(allow);
     if (fault !== null) throw new FormatError("allow", ...fault);
     this.cluster = new Cluster({ ...header, allow }, options.recordsSteps === true);
-    this.cluster.allowed.reportedName = (refused) => {
-      const failure = { ...(this.#current as Failure), fault: refused };
-      return options.diagnose?.(this, failure)[0] ?? refused.guard.name;
-    };
+    this.cluster.allowed.reportedName = this.#reportedName.bind(this);
     this.clients = new Clients(this.cluster, options.isMerged === true);
     this.indexing = this.cluster.indexing;
     this.outcome = new OutcomeJudge(header, this.indexing);
@@ -198,6 +195,11 @@ export class CallJudge {
     const isEarlier = ({ number }: JudgedCall) => number < judged.number;
     this.#recent = this.history.filter(isEarlier);
     this.#lastVoteChanges.clear();
+  }
+
+  #reportedName(fault: Refused): string {
+    const failure = { ...(this.#current as Failure), fault };
+    return this.#options.diagnose?.(this, failure)[0] ?? fault.guard.name;
   }
 
   #waitOf(read: Call): Wait | null {

@@ -1,6 +1,7 @@
 /** `lockstep fuzz --exec`: another Raft under random faults. */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { BlockingPipe } from "../../fuzz/adapter/blocking-pipe.ts";
 import {
   connectAdapter,
   type FuzzReport,
@@ -21,7 +22,7 @@ import { emptyPage, withTrace } from "../explore/page-text.ts";
 import { outFolder, writeOut } from "../out-folder.ts";
 import { LOCKSTEP, quoted } from "../quoted.ts";
 import { printerOf, ReportFiles, type Write } from "../report-files.ts";
-import { tuneV8 } from "../tune-v8.ts";
+import { collectYoungGarbage, tuneV8 } from "../tune-v8.ts";
 import { type ExecResult, execReport } from "./exec-reports.ts";
 import { saveUnshrunk, writeFailureFiles } from "./failure.ts";
 import { type ExecFormat, FAILURE_FOLDER, type FuzzOptions } from "./options.ts";
@@ -29,11 +30,10 @@ import { type SearchSetup, withSearch } from "./search.ts";
 
 /** Runs an adapter for as long as `use` needs it. An adapter that breaks the protocol is bad input. */
 export async function withChild<Result>(
-  options: ChildOptions,
+  child: ChildAdapter,
   isStrict: boolean,
   use: (subject: Subject) => Promise<Result>,
 ): Promise<Result> {
-  const child = new ChildAdapter(options);
   try {
     return await use(await connectAdapter(child, isStrict ? "strict" : "safety"));
   } catch (error) {
@@ -125,7 +125,8 @@ async function runAdapter(
   tuneV8();
   if (out !== null) outFolder(out);
   const child = { command, env: { ...io.env }, seconds };
-  const report = await withChild(child, isStrict, (subject) =>
+  const adapter = new ChildAdapter(child, await BlockingPipe.open());
+  const report = await withChild(adapter, isStrict, (subject) =>
     schedule === null
       ? searchAdapter({ ...subject, allow }, child, options, io)
       : replayReport({ ...subject, allow }, schedule),
@@ -174,6 +175,7 @@ function searchAdapter(
           saveUnshrunk(run.story.schedule, plan.seed, out ?? FAILURE_FOLDER, replay, io.stderr);
         }
         search.onRun(run, plan);
+        collectYoungGarbage();
         if (out === null || run.trace === null) return;
         writeOut(
           join(out, `seed-${plan.seed}.ndjson`),

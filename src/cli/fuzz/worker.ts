@@ -1,6 +1,7 @@
 /** The program of a `WorkerProcess`. Import only its types. */
 
 import { Watch } from "../../../trace-check/index.ts";
+import { BlockingPipe } from "../../fuzz/adapter/blocking-pipe.ts";
 import { connectAdapter } from "../../fuzz/adapter/campaign.ts";
 import { ChildAdapter, type ChildOptions } from "../../fuzz/adapter/child.ts";
 import { AdapterError } from "../../fuzz/adapter/protocol.ts";
@@ -10,7 +11,7 @@ import { type CoreRunSettings, coreRunner } from "../../fuzz/sim/core-runner.ts"
 import type { Experience } from "../../fuzz/sim/search/features.ts";
 import type { Plan, Runner } from "../../fuzz/sim/search/search.ts";
 import type { TraceHeader } from "../../trace/format.ts";
-import { tuneV8 } from "../tune-v8.ts";
+import { collectYoungGarbage, tuneV8 } from "../tune-v8.ts";
 import { runUnlessEndless } from "./time-limit.ts";
 
 /** Which Raft a worker runs, and how. */
@@ -42,9 +43,10 @@ async function runnerOf(job: Job): Promise<Runner<unknown>> {
       watch: job.isWatched ? watch : undefined,
     });
   }
-  adapter = new ChildAdapter(job.child);
+  adapter = new ChildAdapter(job.child, await BlockingPipe.open());
   const subject = await connectAdapter(adapter, job.judge.judging);
-  return adapterRunner({ ...subject, ...job.judge }, job.runner);
+  const run = adapterRunner({ ...subject, ...job.judge }, job.runner);
+  return (plan) => run(plan).finally(collectYoungGarbage);
 }
 
 let adapter: ChildAdapter | undefined;

@@ -33,7 +33,7 @@ export async function withProgram<Result>(
   };
   const start = () => new ChildAdapter({ ...child, command: later });
   try {
-    return await withChild({ ...child, command: first }, strict, (subject) =>
+    return await withChild(new ChildAdapter({ ...child, command: first }), strict, (subject) =>
       use({ subject, start, shrinks: true }),
     );
   } finally {

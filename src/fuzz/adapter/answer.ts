@@ -47,7 +47,11 @@ const ANSWER_FIELDS = [
   "error",
   "offers",
 ];
-const NORMALIZED_FIELDS = new Set(["server", ...ANSWER_FIELDS].map((name) => name.toLowerCase()));
+const ANSWER_NAMES = spellingsOf(["server", ...ANSWER_FIELDS]);
+const STATE_NAMES = spellingsOf([
+  ...["currentTerm", "term", "votedFor", "vote", "role", "state", "log", "entries"],
+  ...["lastLogIndex", "commitIndex", "lastApplied", "snapshotIndex", "snapshotTerm"],
+]);
 const MAX_MESSAGES = 1000;
 const normalizedNames = new Map<string, string>();
 
@@ -71,7 +75,25 @@ export function withNormalizedNames(value: Fields): Fields {
   return fields;
 }
 
-/** The fields of an answer, by their names in lower case. */
+/** Maps each name, and its normalized form, to the name. */
+function spellingsOf(names: readonly string[]): ReadonlyMap<string, string> {
+  return new Map(names.flatMap((name) => [name, name.toLowerCase()].map((each) => [each, name])));
+}
+
+/** The same fields, with the known ones spelled as in `names`. Most objects need no copy for that. */
+function respelled(value: Fields, names: ReadonlyMap<string, string>): Fields {
+  let isExact = true;
+  for (const name in value) isExact &&= names.get(name) === name;
+  if (isExact) return value;
+  const fields: Record<string, unknown> = {};
+  for (const name in value) {
+    const known = names.get(normalizeName(name));
+    if (known !== undefined) fields[known] = value[name];
+  }
+  return fields;
+}
+
+/** The fields of an answer, spelled as the manual does. */
 export function readAnswer(line: string): Fields {
   let value: unknown = null;
   try {
@@ -87,13 +109,32 @@ export function readAnswer(line: string): Fields {
       `The answer is not a JSON object on one line: ${excerpt(line)}\nPrint all other text to standard error.`,
     );
   }
+  const answer = respelled(value, ANSWER_NAMES);
+  if (answer === value) return answer;
   for (const name in value) {
-    if (NORMALIZED_FIELDS.has(normalizeName(name))) continue;
+    if (ANSWER_NAMES.has(normalizeName(name))) continue;
     throw new AdapterError(
       `An answer has no field "${excerpt(name)}"${suggestion(name, ANSWER_FIELDS)}. Its fields are ${ANSWER_FIELDS.join(", ")}.`,
     );
   }
-  return withNormalizedNames(value);
+  return answer;
+}
+
+const MAX_REMEMBERED_ANSWERS = 1000;
+const MAX_REMEMBERED_LENGTH = 8000;
+
+/** Reads answers, each different one only once. Many calls change nothing, so answers repeat. */
+export class AnswerReader {
+  readonly #known = new Map<string, Fields>();
+
+  read(line: string): Fields {
+    if (line.length > MAX_REMEMBERED_LENGTH) return readAnswer(line);
+    const known = this.#known.get(line);
+    if (known !== undefined) return known;
+    const answer = readAnswer(line);
+    if (this.#known.size < MAX_REMEMBERED_ANSWERS) this.#known.set(line, answer);
+    return answer;
+  }
 }
 
 /**
@@ -133,49 +174,51 @@ export function readAnswered(value: unknown): readonly ClientAnswer[] {
 /** The state after a call. Only `start` must show all of it; `before` is null there. */
 export function readSummary(value: unknown, before: Summary | null): Summary {
   if (!isObject(value)) throw new AdapterError('The answer has no object "state".');
-  const state = withNormalizedNames(value);
-  const required = (name: string, found: unknown) => {
-    if (found !== undefined) return found;
-    throw new AdapterError(
-      `The state has no ${name}. Give currentTerm, votedFor, role, log and commitIndex.`,
-    );
-  };
+  const state = respelled(value, STATE_NAMES);
   const role = String(required("role", state.role ?? state.state ?? before?.role));
-  const snapshotIndex = Number(state.snapshotindex ?? before?.snapshotIndex ?? 0);
+  const snapshotIndex = Number(state.snapshotIndex ?? before?.snapshotIndex ?? 0);
   const log = state.log === null ? [] : (state.log ?? state.entries);
   // A vote of null is a value, so `??` would be wrong here.
-  const vote = [state.votedfor, state.vote, before?.vote].find((each) => each !== undefined);
-  const lastApplied = state.lastapplied ?? before?.lastApplied ?? null;
+  const vote = state.votedFor === undefined ? state.vote : state.votedFor;
+  const lastApplied = state.lastApplied ?? before?.lastApplied ?? null;
   const showsRole = (state.role ?? state.state) !== undefined;
-  const lastIndex = lastIndexOf(log, snapshotIndex) ?? state.lastlogindex ?? before?.lastIndex;
+  const lastIndex = lastIndexOf(log, snapshotIndex) ?? state.lastLogIndex ?? before?.lastIndex;
+  const standard = standardRole(role);
+  const isPreCandidate = standard !== role && /pre.?cand/i.test(role);
   return {
-    role: standardRole(role),
-    isPreCandidate: showsRole ? /pre.?cand/i.test(role) : before?.isPreCandidate === true,
-    term: Number(required("currentTerm", state.currentterm ?? state.term ?? before?.term)),
-    vote: standardVote(vote),
+    role: standard,
+    isPreCandidate: showsRole ? isPreCandidate : before?.isPreCandidate === true,
+    term: Number(required("currentTerm", state.currentTerm ?? state.term ?? before?.term)),
+    vote: vote === undefined ? before?.vote : standardVote(vote),
     lastIndex: Number(required("log", lastIndex)),
-    commitIndex: Number(required("commitIndex", state.commitindex ?? before?.commitIndex)),
+    commitIndex: Number(required("commitIndex", state.commitIndex ?? before?.commitIndex)),
     lastApplied: lastApplied === null ? null : Number(lastApplied),
     snapshotIndex,
   };
 }
 
+function required(name: string, found: unknown): unknown {
+  if (found !== undefined) return found;
+  throw new AdapterError(
+    `The state has no ${name}. Give currentTerm, votedFor, role, log and commitIndex.`,
+  );
+}
+
 function standardRole(role: string): string {
+  if (role === "Follower" || role === "Leader") return role;
   if (/leader/i.test(role)) return "Leader";
   return /candidate/i.test(role) ? "Candidate" : "Follower";
 }
 
 /** Anything but a name, such as "" or -1, means that the server has not voted. */
 function standardVote(vote: unknown): Summary["vote"] {
-  if (vote === undefined) return undefined;
   return typeof vote === "string" && vote !== "" ? vote : null;
 }
 
 /** A log is a list of all entries after the snapshot, or a change: `[firstIndex, entries]`. */
 function lastIndexOf(log: unknown, snapshotIndex: number): number | undefined {
   if (!Array.isArray(log)) return undefined;
-  const [from, entries] = log;
-  if (typeof from === "number") return from - 1 + (entries?.length ?? 0);
+  if (typeof log[0] === "number") return log[0] - 1 + (log[1]?.length ?? 0);
   return snapshotIndex + log.length;
 }
 
@@ -215,7 +258,8 @@ export function readMessages(value: unknown, servers: readonly string[]): readon
     }
     return { type: String(fields.type ?? "").replace(/\W/g, "") || "Message", to, content };
   });
-  return messages.sort((one, other) => servers.indexOf(one.to) - servers.indexOf(other.to));
+  const isSorted = messages.every(({ to }, index) => to >= (messages[index - 1]?.to ?? ""));
+  return isSorted ? messages : messages.sort((one, other) => one.to.localeCompare(other.to));
 }
 
 /** A message for the trace. It gets an id, so that the judge can distinguish equal replies. */

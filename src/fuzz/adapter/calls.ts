@@ -6,6 +6,8 @@ import type { Turn } from "./turn.ts";
 /** Requests in one write. Their answers are in memory together. */
 const MAX_BATCH_SIZE = 32;
 
+export type CallResult = "acted" | "idle" | "failed";
+
 /** Calls an adapter for queued turns. A round trip is costly, so several requests go in one write. */
 export class Calls {
   readonly #subject: Subject;
@@ -19,13 +21,21 @@ export class Calls {
     this.#queue = queue;
   }
 
+  /** The answer to a turn of one call, if it came with an earlier batch. It replaces `make`. */
+  takeReady(turn: Turn): string | null {
+    const [line] = this.#buffered;
+    if (typeof line !== "string" || this.#callCount(turn) !== 1) return null;
+    this.#buffered.shift();
+    return line;
+  }
+
   /**
    * Makes the calls of one turn, and gives each answer to `take`.
    *
    * For an adapter with ticks, a timeout is as many ticks as the shortest election timeout. If the
    * server has not acted by then, it gets the same number again.
    */
-  async make(turn: Turn, take: (line: string) => "acted" | "idle" | "failed"): Promise<void> {
+  async make(turn: Turn, take: (line: string) => CallResult): Promise<void> {
     const count = this.#callCount(turn);
     const maxRounds = count > 1 ? 2 : 1;
     let hasActed = false;
@@ -45,18 +55,21 @@ export class Calls {
    * Sends the request of a turn `count` times, and the requests of queued turns in the same batch.
    * The batch ends after a timeout by ticks, since its answers decide whether more ticks follow.
    */
-  async #send(first: Turn, count: number): Promise<(string | AdapterError)[]> {
+  #send(first: Turn, count: number): Promise<(string | AdapterError)[]> {
     const { adapter, keepsOutput } = this.#subject;
     const request = writeExactly(first.request);
-    if (adapter.callAll === undefined || keepsOutput) return [await adapter.call(request)];
-    const requests = new Array<string>(count).fill(request);
+    if (adapter.callAll === undefined || keepsOutput)
+      return adapter.call(request).then((answer) => [answer]);
+    const requests: string[] = [];
+    while (requests.length < count) requests.push(request);
     let last = first;
     for (const turn of this.#queue) {
       if (this.#callCount(last) > 1 || requests.length >= MAX_BATCH_SIZE) break;
-      requests.push(...new Array<string>(this.#callCount(turn)).fill(writeExactly(turn.request)));
+      const next = writeExactly(turn.request);
+      for (let left = this.#callCount(turn); left > 0; left--) requests.push(next);
       last = turn;
     }
-    return await adapter.callAll(requests);
+    return adapter.callAll(requests);
   }
 
   /** How many calls a turn makes together. */

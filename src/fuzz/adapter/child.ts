@@ -1,7 +1,9 @@
 /** An adapter in a process of its own. */
-import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from "node:child_process";
+import { type ChildProcessByStdio, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
+import type { Readable, Writable } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
+import type { BlockingPipe } from "./blocking-pipe.ts";
 import { type Adapter, AdapterError, excerpt } from "./protocol.ts";
 
 const MAX_LINE_LENGTH = 16 * 1024 * 1024;
@@ -29,6 +31,9 @@ export interface ChildOptions {
 
 type Answers = (string | AdapterError)[];
 
+/** Its standard output is null if that is a blocking pipe. */
+type Child = ChildProcessByStdio<Writable, Readable | null, Readable>;
+
 /** Requests that were written together. */
 interface Batch {
   readonly size: number;
@@ -39,7 +44,8 @@ interface Batch {
 /** Starts the command at the first call, and again after it has ended. `end` and `close` end its descendants too. */
 export class ChildAdapter implements Adapter {
   readonly #options: ChildOptions;
-  #child: ChildProcessWithoutNullStreams | null = null;
+  #child: Child | null = null;
+  #pipe: BlockingPipe | null;
   #timer: NodeJS.Timeout | undefined;
   #waiting: Batch | null = null;
   #acceptsBatches = false;
@@ -48,9 +54,16 @@ export class ChildAdapter implements Adapter {
   #hasAnswered = false;
   #partialLine = "";
   #output = "";
+  /** Whether it has printed since the blocking pipe last woke us. */
+  #isPrinting = false;
 
-  constructor(options: ChildOptions) {
+  /**
+   * @param pipe for the answers of the first process. It is faster, but this thread can do little
+   * else during a call. `end` and `close` close it.
+   */
+  constructor(options: ChildOptions, pipe: BlockingPipe | null = null) {
     this.#options = options;
+    this.#pipe = pipe;
   }
 
   async call(request: string): Promise<string> {
@@ -90,7 +103,18 @@ export class ChildAdapter implements Adapter {
       this.#waiting = { size: requests.length, answers: [], resolve };
       this.#timer?.refresh();
       this.#child.stdin.write(`${requests.join("\n")}\n`);
+      if (this.#pipe !== null) void this.#readBlocking(this.#pipe, this.#waiting);
     });
+  }
+
+  async #readBlocking(pipe: BlockingPipe, batch: Batch): Promise<void> {
+    while (this.#waiting === batch) {
+      const isDue = pipe.takeWakeUp();
+      if (isDue) this.#isPrinting = false;
+      // Only the event loop reads standard error. If that pipe is full, the adapter waits.
+      if (isDue || this.#isPrinting) await nextTurn();
+      if (this.#waiting === batch) this.#read(pipe.read());
+    }
   }
 
   async takeOutput(): Promise<string> {
@@ -108,7 +132,7 @@ export class ChildAdapter implements Adapter {
     if (child !== null && child.exitCode === null && child.signalCode === null) {
       clearTimeout(this.#timer);
       // From now on, its output and its exit are not errors.
-      child.stdout.removeAllListeners("data").resume();
+      child.stdout?.removeAllListeners("data").resume();
       child.removeAllListeners("close");
       child.stdin.end();
       const signal = AbortSignal.timeout(1000 * CLEAN_UP_SECONDS);
@@ -124,26 +148,35 @@ export class ChildAdapter implements Adapter {
     this.#pendingError = null;
     clearTimeout(this.#timer);
     process.off("exit", this.close);
+    killTree(child?.pid);
+    this.#pipe?.close();
+    this.#pipe = null;
     if (child === null) return;
-    killTree(child.pid);
     child.stdin.destroy();
-    child.stdout.destroy();
+    child.stdout?.destroy();
     // Its last output may still be in the pipe. A descendant that has escaped could keep the pipe open.
     setImmediate(() => setImmediate(() => child.stderr.destroy()));
   };
 
-  #start(): ChildProcessWithoutNullStreams {
+  #start(): Child {
     const { command, cwd, env, seconds, startSeconds = 6 * seconds } = this.#options;
     const { startAdvice = `Check the command: ${command}` } = this.#options;
     // In a process group of its own, so that one signal ends all that the shell has started.
-    const child = spawn(command, { shell: true, detached: !IS_WINDOWS, cwd, env: { ...env } });
+    const child = spawn(command, {
+      shell: true,
+      detached: !IS_WINDOWS,
+      cwd,
+      env: { ...env },
+      stdio: ["pipe", this.#pipe?.writingEnd ?? "pipe", "pipe"],
+    }) as Child;
     process.on("exit", this.close);
     this.#hasAnswered = false;
     this.#partialLine = "";
     this.#setTimeout(startSeconds);
-    child.stdout.setEncoding("utf8").on("data", (text: string) => this.#read(text));
+    child.stdout?.setEncoding("utf8").on("data", (text: string) => this.#read(text));
     child.stderr.setEncoding("utf8").on("data", (text: string) => {
       this.#output = (this.#output + text).slice(-MAX_OUTPUT_LENGTH);
+      this.#isPrinting = true;
     });
     // A broken pipe is reported as the exit that caused it.
     child.stdin.on("error", () => {});
@@ -153,6 +186,7 @@ export class ChildAdapter implements Adapter {
       if (child === this.#child) killTree(child.pid);
     });
     child.on("close", (code, signal) => {
+      if (child === this.#child && this.#pipe !== null) this.#read(this.#pipe.readRest());
       if (child !== this.#child) return;
       const how = signal === null ? `with exit code ${code}` : `by ${signal}`;
       if (this.#hasAnswered) this.#fail(`the adapter ended ${how}`, "NeverExits");
@@ -193,10 +227,7 @@ export class ChildAdapter implements Adapter {
   }
 
   #read(text: string): void {
-    const pieces = text.split("\n");
-    pieces[0] = this.#partialLine + pieces[0];
-    this.#partialLine = pieces.pop() ?? "";
-    const lines = pieces.map((line) => line.trim()).filter((line) => line !== "");
+    const lines = this.#completeLines(text);
     const waiting = this.#waiting;
     const missing = waiting === null ? 0 : waiting.size - waiting.answers.length;
     if (this.#partialLine.length > MAX_LINE_LENGTH) {
@@ -218,6 +249,20 @@ export class ChildAdapter implements Adapter {
         waiting.resolve(waiting.answers);
       }
     }
+  }
+
+  /** The lines that end in this text, without the blank ones. */
+  #completeLines(text: string): string[] {
+    const lines: string[] = [];
+    let start = 0;
+    for (let end = text.indexOf("\n"); end >= 0; end = text.indexOf("\n", start)) {
+      const line = (this.#partialLine + text.slice(start, end)).trim();
+      if (line !== "") lines.push(line);
+      this.#partialLine = "";
+      start = end + 1;
+    }
+    this.#partialLine += text.slice(start);
+    return lines;
   }
 
   #fail(message: string, property: AdapterError["property"] = null): void {

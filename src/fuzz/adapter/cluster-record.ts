@@ -18,12 +18,14 @@ import { JudgedTrace } from "./judged-trace.ts";
 import { StateMachines } from "./machines.ts";
 import { Members } from "./members.ts";
 import { type AdapterOffers, type ClientAnswer, excerpt } from "./protocol.ts";
-import { ClientRequests } from "./requests.ts";
+import { type ClientRequest, ClientRequests } from "./requests.ts";
 import { type Situation, SituationObserver } from "./situations.ts";
 import type { Subject } from "./subject.ts";
 import type { Packet, Turn } from "./turn.ts";
 
-/** Everything that an adapter's answers have shown in one run. Each answer is judged on arrival. */
+const NO_PACKETS: readonly Packet[] = [];
+
+/** Everything that an adapter's answers have shown in one run, and the verdict on them. */
 export class ClusterRecord {
   readonly parameters: SimulationParameters;
   readonly seed: number;
@@ -49,7 +51,7 @@ export class ClusterRecord {
   #packetCount = 0;
 
   constructor(
-    { offers, judging, allow = [], extraJudge }: Subject,
+    { offers, judging, judgesLate, allow = [], extraJudge }: Subject,
     parameters: SimulationParameters,
     seed: number,
   ) {
@@ -72,7 +74,7 @@ export class ClusterRecord {
       ...(offers.reads === "lease" && { reads: "lease" }),
       ...(allow.length > 0 && { allow }),
     };
-    this.trace = new JudgedTrace(header, judging);
+    this.trace = new JudgedTrace(header, judging, judgesLate);
   }
 
   /** The hard situations that this run has reached. */
@@ -88,6 +90,18 @@ export class ClusterRecord {
   /** Ends the run. The first violation counts. */
   fail(violation: AdvisedViolation): void {
     this.violation ??= violation;
+  }
+
+  /** Gives the last verdicts. A wrong move counts before all that followed it, which is dropped. */
+  finish(): void {
+    const { trace, turns } = this;
+    const wrongMove = trace.catchUp();
+    if (wrongMove !== null) {
+      const line = trace.lines.length;
+      const position = turns.findIndex(({ calls }) => calls?.some((call) => call.line === line));
+      if (position >= 0) turns.length = position + 1;
+    }
+    this.violation = wrongMove ?? this.violation ?? trace.finish();
   }
 
   /** Records a move, before the adapter is asked. */
@@ -136,7 +150,7 @@ export class ClusterRecord {
     if (answer.machine !== undefined)
       this.violation ??= this.#machines.compare(host, answer.machine);
     this.#takeStorage(turn, answer);
-    this.#trackTimer(turn, before, answer.timerreset);
+    this.#trackTimer(turn, before, answer.timerReset);
     this.requests.noteCommits(host, before, turn.asked);
     this.#observer.afterMove(turn, before, { pendingWrites, pendingApplies });
     return (
@@ -148,6 +162,10 @@ export class ClusterRecord {
   }
 
   #takeMessages(turn: Turn, messages: unknown): readonly Packet[] {
+    if (messages === undefined || messages === null) {
+      turn.sent ??= NO_PACKETS;
+      return NO_PACKETS;
+    }
     const { id, state, isUp } = turn.host;
     const sent = readMessages(messages, this.servers).map(({ type, to, content }) => ({
       type,
@@ -165,18 +183,18 @@ export class ClusterRecord {
     return sent;
   }
 
-  #takeStorage(turn: Turn, { disk, pendingwrites, pendingapplies }: Fields): void {
+  #takeStorage(turn: Turn, { disk, pendingWrites, pendingApplies }: Fields): void {
     const { host } = turn;
     const { writesLater, appliesLater } = this.offers;
     this.hasDisk ||= disk !== undefined;
     host.disk = disk ?? host.disk;
     host.pendingWrites = readPending(
-      pendingwrites,
+      pendingWrites,
       "pendingWrites",
       writesLater ? null : "writesLater",
     );
     host.pendingApplies = readPending(
-      pendingapplies,
+      pendingApplies,
       "pendingApplies",
       appliesLater ? null : "appliesLater",
     );
@@ -212,20 +230,27 @@ export class ClusterRecord {
     sent: readonly Packet[],
     answered: readonly ClientAnswer[],
   ): void {
-    const line: Record<string, unknown> = { server: host.id };
     if (move === null && host.state.role === "Follower" && host.state.term > 0) {
-      this.violation ??= this.trace.add({ ...line, initial: true, state });
+      this.violation ??= this.trace.add({ server: host.id, initial: true, state });
     }
-    if (move?.type === "restart") line.restarted = true;
-    if (received !== undefined) line.received = received.logged;
-    if (asked?.command === null) line.asked = [{ id: asked.id, read: true }];
-    else if (asked && this.offers.answers) line.asked = [{ id: asked.id, command: asked.command }];
-    if (sent.length > 0) line.sent = sent.map((packet) => packet.logged);
-    if (applied !== undefined) line.applied = applied ?? [];
-    if (answered.length > 0) line.answered = answered;
-    line.state = state;
+    // Every line has every field, because V8 reads objects of one shape faster.
+    const line = {
+      server: host.id,
+      restarted: move?.type === "restart" || undefined,
+      received: received?.logged,
+      asked: asked && this.#askedOf(asked),
+      sent: sent.length > 0 ? sent.map((packet) => packet.logged) : undefined,
+      applied: applied === null ? [] : applied,
+      answered: answered.length > 0 ? answered : undefined,
+      state,
+    };
     if (move === null) this.violation ??= this.trace.addStart(line, host === this.hosts.at(-1));
     else this.violation ??= this.trace.add(line);
+  }
+
+  #askedOf({ id, command }: ClientRequest): readonly object[] | undefined {
+    if (command === null) return [{ id, read: true }];
+    return this.offers.answers ? [{ id, command }] : undefined;
   }
 }
 
@@ -238,5 +263,6 @@ function concatenated<Item>(
 
 /** The answer to a tick in which nothing happened. */
 function isEmptyAnswer(answer: Fields): boolean {
-  return Object.keys(answer).every((name) => name === "coverage" || name === "offers");
+  for (const name in answer) if (name !== "coverage" && name !== "offers") return false;
+  return true;
 }

@@ -17,13 +17,19 @@ export type Judging = "safety" | "strict" | "off";
 const TRACE_NAME = "the run";
 const LOCATION_PREFIX = /^the run(:\d+)?: /;
 
-/** The handler trace of one run. Each line is judged when it is added. */
+/** With late verdicts, so many lines are judged together. */
+const LINES_JUDGED_TOGETHER = 500;
+
+/** The handler trace of one run, and its judge. */
 export class JudgedTrace {
   readonly lines: object[];
   readonly #judge: HandlerJudge | null;
   readonly #firstCalls: object[] = [];
+  readonly #judgesLate: boolean;
 
-  constructor(fields: object, judging: Judging) {
+  /** @param judgesLate whether `add` may leave a line to a later call, or to `catchUp` */
+  constructor(fields: object, judging: Judging, judgesLate = false) {
+    this.#judgesLate = judgesLate;
     const header = { format: "lockstep-raft-handlers", version: 1, ...fields };
     this.lines = [header];
     this.#judge =
@@ -39,7 +45,16 @@ export class JudgedTrace {
 
   add(line: object): Violation | null {
     this.lines.push(line);
-    return violationOf(asAdapterError(() => this.#judge?.take(line)));
+    asAdapterError(() => this.#judge?.read(line));
+    const isDue = !this.#judgesLate || this.lines.length % LINES_JUDGED_TOGETHER === 0;
+    return isDue ? this.catchUp() : null;
+  }
+
+  /** Judges the lines that have no verdict yet. The trace then ends with the first that fails. */
+  catchUp(): Violation | null {
+    const failure = asAdapterError(() => this.#judge?.catchUp());
+    if (failure && this.#judgesLate) this.lines.length = failure.line;
+    return violationOf(failure);
   }
 
   /**

@@ -110,9 +110,12 @@ export class Members {
 
   /** The servers that are members now, or become members if an entry of some log is committed. */
   possibleMembers(hosts: readonly AdapterHost[]): readonly AdapterHost[] {
-    const uncommitted = this.#uncommitted.flat().filter(({ index }) => index > this.#commitIndex);
-    const names = [this.#latest, ...uncommitted].flatMap(({ members }) => members);
-    return hosts.filter(({ id }) => names.includes(id));
+    const joinsIn = (changes: readonly Configuration[], id: string) =>
+      changes.some(({ index, members }) => index > this.#commitIndex && members.includes(id));
+    return hosts.filter(
+      ({ id }) =>
+        this.#latest.members.includes(id) || this.#uncommitted.some((each) => joinsIn(each, id)),
+    );
   }
 
   /**
@@ -152,6 +155,7 @@ export class Members {
   }
 
   #committedAt(last: number): Configuration {
+    if (this.#latest.index <= last) return this.#latest;
     return this.#committed.findLast(({ index }) => index <= Math.max(0, last)) ?? this.#latest;
   }
 }

@@ -18,7 +18,7 @@ export async function replay(
   const { parameters, adapter } = schedule;
   let world = await makeMoves(subject, schedule);
   if (!adapter?.heals) {
-    world.violation ??= world.trace.finish();
+    world.finish();
     return world;
   }
   if (adapter.staysDown) {

@@ -14,7 +14,7 @@ import type { Outcome, Plan } from "../sim/search/search.ts";
 import { judgeProgress, judgeProgressAsLeft } from "./progress.ts";
 import type { AdapterOffers } from "./protocol.ts";
 import { scheduledCluster } from "./scheduled-cluster.ts";
-import { AdapterWorld, type Subject } from "./world.ts";
+import { AdapterWorld, type Subject, type Turn } from "./world.ts";
 
 /** How many moves with faults come between two phases without faults. One number is drawn. */
 const MOVES_BETWEEN_PHASES = [20, 60, 120, 200];
@@ -67,7 +67,8 @@ export async function runPlan(subject: Subject, plan: Plan): Promise<AdapterRun>
     plan.choices,
     plan.experience,
   );
-  world.onTurn = ({ host, move, received, sent, coverage, answered }) =>
+  // V8 takes `x.y = () => …` for long-lived, and would keep the whole run in memory with it.
+  const observe = ({ host, move, received, sent, coverage, answered }: Turn) =>
     scheduler.observe({
       server: host.serverIndex,
       move,
@@ -76,6 +77,7 @@ export async function runPlan(subject: Subject, plan: Plan): Promise<AdapterRun>
       coverage,
       hasAnswered: answered !== undefined,
     });
+  world.onTurn = observe;
   const random = new Random(~plan.choices);
   const injectFaults = async (count: number) => {
     scheduler.addMoves(count);
@@ -98,7 +100,7 @@ export async function runPlan(subject: Subject, plan: Plan): Promise<AdapterRun>
     between: () => injectFaults(repeated ? 0 : random.pick(MOVES_BETWEEN_PHASES)),
     choose: (untried) => scheduler.chooseDown(untried),
   });
-  world.violation ??= world.trace.finish();
+  world.finish();
   return {
     world,
     faults: scheduler.faults,

@@ -36,9 +36,9 @@ export interface RunnerOptions {
 }
 
 /**
- * Makes runs with batches of requests where the adapter accepts them. An adapter that handles a
- * batch concurrently may fail only because of that. So a failure is confirmed with one request at a
- * time.
+ * Makes runs with batches of requests and of verdicts, where the adapter accepts batches. An adapter
+ * that handles a batch concurrently may fail only because of that. So a failure is confirmed with one
+ * request and one verdict at a time.
  */
 export function adapterRunner(subject: Subject, options: RunnerOptions): Runner<RunSummary> {
   const { adapter } = subject;
@@ -46,9 +46,11 @@ export function adapterRunner(subject: Subject, options: RunnerOptions): Runner<
     ...subject,
     adapter: { call: (request) => adapter.call(request), takeOutput: () => adapter.takeOutput() },
   };
+  // The lab's judge relies on the verdict of each move.
+  const batched: Subject = { ...subject, judgesLate: subject.extraJudge === undefined };
   let usesBatches = adapter.callAll !== undefined;
   const inBatches = (plan: Plan) =>
-    summarize(subject, plan, options).catch((error: unknown) => {
+    summarize(batched, plan, options).catch((error: unknown) => {
       if (error instanceof AdapterError) return error;
       throw error;
     });

@@ -11,6 +11,11 @@ export interface Subject {
   readonly allow?: readonly string[] | undefined;
   /** Whether the adapter's output is kept for each move, which is slower. */
   readonly keepsOutput?: boolean;
+  /**
+   * Whether many moves are judged together, which is faster. A run may then go on after a wrong
+   * move, so only the verdict of `finish` counts.
+   */
+  readonly judgesLate?: boolean;
   /** Makes a second judge for each run. */
   readonly extraJudge?: () => ExtraJudge;
 }

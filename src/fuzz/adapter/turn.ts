@@ -22,19 +22,42 @@ export interface Turn {
   move: Move | null;
   readonly host: AdapterHost;
   readonly request: AdapterRequest | null;
-  readonly received?: Packet;
-  readonly asked?: ClientRequest;
-  state?: Summary;
-  sent?: readonly Packet[];
-  answered?: readonly ClientAnswer[];
+  readonly received?: Packet | undefined;
+  readonly asked?: ClientRequest | undefined;
+  state?: Summary | undefined;
+  sent?: readonly Packet[] | undefined;
+  answered?: readonly ClientAnswer[] | undefined;
   /** What an extra judge has seen of the move, in words. */
   remarks?: readonly string[];
   /** The adapter's answers, as the checker has read them. */
-  calls?: readonly Call[];
+  calls?: readonly Call[] | undefined;
   log?: Call["state"]["log"];
   /** The writes that were pending after the move. In a crash, those that were lost. */
-  pendingWrites?: number;
+  pendingWrites?: number | undefined;
   /** The adapter's own names for what the move reached. */
-  coverage?: readonly (number | string)[];
+  coverage?: readonly (number | string)[] | undefined;
   output?: string;
+}
+
+/** A turn without a result. It has all usual fields, because V8 reads objects of one shape faster. */
+export function newTurn(
+  move: Move | null,
+  host: AdapterHost,
+  request: AdapterRequest | null,
+  { received, asked }: Pick<Turn, "received" | "asked"> = {},
+): Turn {
+  return {
+    move,
+    host,
+    request,
+    received,
+    asked,
+    state: undefined,
+    sent: undefined,
+    answered: undefined,
+    calls: undefined,
+    log: undefined,
+    pendingWrites: undefined,
+    coverage: undefined,
+  };
 }

@@ -1,15 +1,15 @@
 import { serverIndexOf } from "../sim/cluster.ts";
 import type { Move } from "../sim/moves.ts";
 import type { SimulationParameters } from "../sim/parameters.ts";
-import { readAnswer } from "./answer.ts";
-import { Calls } from "./calls.ts";
+import { AnswerReader } from "./answer.ts";
+import { type CallResult, Calls } from "./calls.ts";
 import { ClusterRecord } from "./cluster-record.ts";
 import type { AdapterHost } from "./host.ts";
 import { electionTicksOf } from "./offers.ts";
 import { AdapterError, type AdapterRequest, withContext, writeExactly } from "./protocol.ts";
 import type { ClientRequest } from "./requests.ts";
 import type { Subject } from "./subject.ts";
-import type { Packet, Turn } from "./turn.ts";
+import { newTurn, type Packet, type Turn } from "./turn.ts";
 
 export type { Packet, Subject, Turn };
 
@@ -26,6 +26,7 @@ export class AdapterWorld extends ClusterRecord {
   onTurn: ((turn: Turn) => void) | null = null;
   readonly #subject: Subject;
   readonly #queue: Turn[] = [];
+  readonly #answers = new AnswerReader();
   /** By server: how often its clock has ticked. */
   readonly #clocks: number[];
 
@@ -33,8 +34,7 @@ export class AdapterWorld extends ClusterRecord {
     super(subject, parameters, seed);
     this.#subject = subject;
     this.#clocks = this.hosts.map(() => 0);
-    for (const host of this.hosts)
-      this.#queue.push({ move: null, host, request: this.#startRequest(host) });
+    for (const host of this.hosts) this.#queue.push(newTurn(null, host, this.#startRequest(host)));
   }
 
   get isIdle(): boolean {
@@ -94,7 +94,9 @@ export class AdapterWorld extends ClusterRecord {
     const names = (indexes: readonly number[]) =>
       this.servers.filter((_, index) => indexes.includes(index));
     const queue = (request: AdapterRequest | null) =>
-      this.#queue.push({ move: "held" in move ? { ...move, held: false } : move, host, request });
+      this.#queue.push(
+        newTurn("held" in move && move.held ? { ...move, held: false } : move, host, request),
+      );
     switch (move.type) {
       case "timeout":
         if (host.leads) this.apply({ ...move, type: "heartbeat" });
@@ -141,12 +143,10 @@ export class AdapterWorld extends ClusterRecord {
   deliver(received: Packet): boolean {
     const host = this.hosts[serverIndexOf(received.to)];
     if (!host?.isUp) return false;
-    this.#queue.push({
-      move: this.messages.deliveryOf(received, false),
-      host,
-      received,
-      request: { do: "receive", server: host.id, message: received.content },
-    });
+    const request = { do: "receive", server: host.id, message: received.content } as const;
+    this.#queue.push(
+      newTurn(this.messages.deliveryOf(received, false), host, request, { received }),
+    );
     return true;
   }
 
@@ -155,12 +155,15 @@ export class AdapterWorld extends ClusterRecord {
     const chosen = this.extraJudge?.clients?.commandOf(client);
     const asked = this.requests.newCommand(chosen?.command);
     const id = this.offers.answers && { id: asked.id };
-    this.#queue.push({
-      move: { type: "ask", clients: [chosen?.client ?? 0], server: host.serverIndex, held: false },
-      host,
-      asked,
-      request: { do: "propose", server: host.id, command: asked.command ?? "", ...id },
-    });
+    const clients = [chosen?.client ?? 0];
+    const move = { type: "ask", clients, server: host.serverIndex, held: false } as const;
+    const request = {
+      do: "propose",
+      server: host.id,
+      command: asked.command ?? "",
+      ...id,
+    } as const;
+    this.#queue.push(newTurn(move, host, request, { asked }));
     return asked;
   }
 
@@ -168,12 +171,8 @@ export class AdapterWorld extends ClusterRecord {
   read(client: number, host: AdapterHost, again = false): ClientRequest {
     const repeated = again ? this.requests.lastReadOf(client) : undefined;
     const asked = repeated ?? this.requests.newRead(client);
-    this.#queue.push({
-      move: { type: "read", client, server: host.serverIndex, again },
-      host,
-      asked,
-      request: { do: "read", server: host.id, id: asked.id },
-    });
+    const move = { type: "read", client, server: host.serverIndex, again } as const;
+    this.#queue.push(newTurn(move, host, { do: "read", server: host.id, id: asked.id }, { asked }));
     return asked;
   }
 
@@ -186,11 +185,9 @@ export class AdapterWorld extends ClusterRecord {
       if (turn === undefined) return;
       this.beginTurn(turn);
       try {
-        await calls.make(turn, (line) => {
-          const hasActed = this.takeAnswer(turn, readAnswer(line));
-          if (this.violation !== null) return "failed";
-          return hasActed ? "acted" : "idle";
-        });
+        const ready = calls.takeReady(turn);
+        if (ready === null) await calls.make(turn, (line) => this.#take(turn, line));
+        else this.#take(turn, ready);
       } catch (error) {
         if (!(error instanceof AdapterError)) throw error;
         const { property, message } = error;
@@ -206,6 +203,12 @@ export class AdapterWorld extends ClusterRecord {
     }
   }
 
+  #take(turn: Turn, line: string): CallResult {
+    const hasActed = this.takeAnswer(turn, this.#answers.read(line));
+    if (this.violation !== null) return "failed";
+    return hasActed ? "acted" : "idle";
+  }
+
   /**
    * Queues ticks. A lease assumes that clocks agree. So with leases, no clock gets ahead by more
    * than one tick.
@@ -214,7 +217,7 @@ export class AdapterWorld extends ClusterRecord {
     const queue = (each: AdapterHost) => {
       this.#clocks[each.serverIndex] = this.#clockOf(each) + 1;
       const request = { do: "tick", server: each.id } as const;
-      this.#queue.push({ move: { type: "tick", server: each.serverIndex }, host: each, request });
+      this.#queue.push(newTurn({ type: "tick", server: each.serverIndex }, each, request));
     };
     for (let tick = 0; tick < count; tick++) {
       for (const other of this.offers.reads === "lease" ? this.hosts : []) {

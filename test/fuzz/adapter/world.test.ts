@@ -284,3 +284,26 @@ test("a pass names the offers that are lacking, and the situations that never oc
   expect(situations).toMatchObject({ leaderCrash: 1, secondLeader: 0, readAtOldLeader: 0 });
   expect(situations).not.toHaveProperty("snapshotDuringChange");
 });
+
+describe("late verdicts", () => {
+  test.each<Flaw | undefined>([
+    undefined,
+    "acknowledges before it writes",
+    "serves reads without a quorum",
+    "answers before it commits",
+  ])("give the same failure, moves and trace: %s", async (flaw) => {
+    const subject = await subjectOf(smallRaft(flaw));
+    const parametersOf = adapterParameters([3], subject.offers);
+    const resultOf = async (seed: number, judgesLate: boolean) => {
+      const { world } = await runSeed({ ...subject, judgesLate }, parametersOf(seed), seed);
+      return { violation: world.violation, schedule: scheduleOf(world), trace: world.trace.text() };
+    };
+    let failures = 0;
+    for (let seed = 1; seed <= 4; seed++) {
+      const atOnce = await resultOf(seed, false);
+      expect(await resultOf(seed, true)).toEqual(atOnce);
+      if (atOnce.violation !== null) failures++;
+    }
+    expect(failures > 0).toBe(flaw !== undefined);
+  });
+});

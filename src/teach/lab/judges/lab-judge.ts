@@ -20,7 +20,7 @@ export class LabJudge implements ExtraJudge {
   }
 
   judge(turn: Turn, before: Summary, answer: Fields): AdvisedViolation | null {
-    const { applied, timerreset: isReset, service } = answer;
+    const { applied, timerReset: isReset, service } = answer;
     const commands = this.#followLog(turn);
     const list = Array.isArray(applied) ? applied : [];
     return (

@@ -1,0 +1,106 @@
+/**
+ * A pipe whose reader blocks. A short answer costs much less this way than through the event loop,
+ * and a search waits for an answer after every few moves.
+ */
+import { spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { StringDecoder } from "node:string_decoder";
+import { Worker } from "node:worker_threads";
+
+/** No text in UTF-8 has this byte. */
+const WAKE_UP = 0xff;
+const WAKE_UP_MILLISECONDS = 25;
+
+/** A full pipe refuses the byte, but then its reader is not blocked. */
+const WAKER = `
+  const { constants, openSync, writeSync } = require("node:fs");
+  const { parentPort, workerData } = require("node:worker_threads");
+  const pipe = openSync(workerData, constants.O_WRONLY | constants.O_NONBLOCK);
+  setInterval(() => {
+    try { writeSync(pipe, Buffer.of(${WAKE_UP})); } catch {}
+  }, ${WAKE_UP_MILLISECONDS});
+  parentPort.postMessage("open");
+`;
+
+/**
+ * A blocked thread handles no signal and no timer. So a second thread writes a byte into the pipe
+ * at short intervals, and the reader then lets the event loop run.
+ */
+export class BlockingPipe {
+  /** The file descriptor to give to the writing process. */
+  readonly writingEnd: number;
+  readonly #blockingEnd: number;
+  readonly #pollingEnd: number;
+  readonly #waker: Worker;
+  readonly #buffer = Buffer.allocUnsafe(1 << 16);
+  readonly #decoder = new StringDecoder();
+  #wasWoken = false;
+
+  /** Null on a system without named pipes, such as Windows. */
+  static async open(): Promise<BlockingPipe | null> {
+    if (process.platform === "win32") return null;
+    let folder: string | undefined;
+    let pipe: BlockingPipe | undefined;
+    try {
+      folder = mkdtempSync(join(tmpdir(), "lockstep-pipe-"));
+      const path = join(folder, "answers");
+      if (spawnSync("mkfifo", [path]).status !== 0) return null;
+      pipe = new BlockingPipe(path);
+      await once(pipe.#waker, "message");
+      pipe.#waker.unref();
+      return pipe;
+    } catch {
+      pipe?.close();
+      return null;
+    } finally {
+      if (folder !== undefined) rmSync(folder, { recursive: true, force: true });
+    }
+  }
+
+  private constructor(path: string) {
+    // In this order, no end waits for another one to be opened.
+    this.#pollingEnd = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+    this.writingEnd = openSync(path, constants.O_WRONLY);
+    this.#blockingEnd = openSync(path, constants.O_RDONLY);
+    this.#waker = new Worker(WAKER, { eval: true, workerData: path, execArgv: [] });
+  }
+
+  /** Blocks until there is text, or until the event loop is due. The text may be empty. */
+  read(): string {
+    return this.#readFrom(this.#blockingEnd);
+  }
+
+  /** The text that is in the pipe now. */
+  readRest(): string {
+    let text = "";
+    try {
+      for (let part = "start"; part !== ""; text += part) part = this.#readFrom(this.#pollingEnd);
+    } catch {
+      // The pipe is empty.
+    }
+    return text;
+  }
+
+  /** Whether the reader must let the event loop run. It is true once for each interval. */
+  takeWakeUp(): boolean {
+    const wasWoken = this.#wasWoken;
+    this.#wasWoken = false;
+    return wasWoken;
+  }
+
+  close(): void {
+    void this.#waker.terminate();
+    for (const end of [this.writingEnd, this.#blockingEnd, this.#pollingEnd]) closeSync(end);
+  }
+
+  #readFrom(end: number): string {
+    const buffer = this.#buffer;
+    const bytes = buffer.subarray(0, readSync(end, buffer, 0, buffer.length, null));
+    if (!bytes.includes(WAKE_UP)) return this.#decoder.write(bytes);
+    this.#wasWoken = true;
+    return this.#decoder.write(bytes.filter((byte) => byte !== WAKE_UP));
+  }
+}
