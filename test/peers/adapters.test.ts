@@ -69,7 +69,8 @@ async function expectKnownFaults(program: string, library: string) {
 /** The schedule reaches a rare case in which the library is right, and is easily accused. */
 async function expectNotAccused(program: string, library: string) {
   const schedule = join(import.meta.dirname, "once-accused", `${library}.json`);
-  expect((await fuzz(program, ["--replay", schedule])).failures).toEqual([]);
+  // A note would say that some moves are no longer possible, and the case is perhaps not reached.
+  expect(await fuzz(program, ["--replay", schedule])).toMatchObject({ failures: [], notes: [] });
 }
 
 describe("etcd's raft", LONG, () => {

@@ -7,6 +7,7 @@ export interface Configuration {
   readonly index: number;
   /** One set, or two in a joint phase. A quorum needs a majority of each. */
   readonly voterSets: readonly (readonly string[])[];
+  readonly learners: readonly string[];
   /** Voters and learners. */
   readonly members: readonly string[];
 }
@@ -29,7 +30,7 @@ export class Members {
 
   constructor(voters: readonly string[], takesEffect: "append" | "apply") {
     this.#takesEffect = takesEffect;
-    this.#latest = { index: 0, voterSets: [voters], members: voters };
+    this.#latest = { index: 0, voterSets: [voters], learners: [], members: voters };
     this.#committed = [this.#latest];
   }
 
@@ -55,7 +56,7 @@ export class Members {
       const { voters, newVoters, learners = [] } = configuration;
       const voterSets = newVoters?.length ? [voters, newVoters] : [voters];
       const members = [...new Set([...voterSets.flat(), ...learners])];
-      changes.push({ index: from + offset, voterSets, members });
+      changes.push({ index: from + offset, voterSets, learners, members });
     });
     for (const change of changes) {
       if (change.index <= this.#commitIndex || change.index > state.commitIndex) continue;

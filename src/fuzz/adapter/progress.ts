@@ -13,6 +13,8 @@ export const PROGRESS_LIMITS: ProgressLimits = { timeouts: 40, calls: 40_000 };
  * more.
  */
 const MAX_PHASES = 11;
+/** Besides those, so many phases may give a minority a second turn. */
+const MAX_REPEATS = 3;
 
 /** The properties that are judged after the faults end, in their order. */
 export const PROGRESS_PROPERTIES = [
@@ -32,7 +34,8 @@ export const PROGRESS_PROPERTIES = [
 export interface PhasePlan {
   /** May inject faults. */
   between?(): Promise<void>;
-  choose(untried: readonly Minority[]): Minority;
+  /** It may choose from `all`, and so give a minority a second turn. */
+  choose(untried: readonly Minority[], all: readonly Minority[]): Minority;
 }
 
 /**
@@ -44,14 +47,18 @@ export async function judgeProgress(
   limits = PROGRESS_LIMITS,
 ): Promise<void> {
   const tried = new Set<string>();
-  const untried = () => [...minoritiesOf(world), []].filter((down) => !tried.has(down.join()));
+  const isUntried = (down: Minority) => !tried.has(down.join());
+  const all = () => [...minoritiesOf(world), []];
+  let repeats = 0;
   while (canJudgeProgress(world)) {
-    const choices = untried();
+    const choices = all();
     // A change of members may have removed the servers of all untried minorities.
-    const down = choices.length > 0 ? plan.choose(choices) : [];
+    const untried = choices.some(isUntried) ? choices.filter(isUntried) : [[]];
+    const down = plan.choose(untried, repeats < MAX_REPEATS ? choices : untried);
+    if (!isUntried(down)) repeats++;
     tried.add(down.join());
     await judgeProgressWithout(world, down, limits);
-    if (!canJudgeProgress(world) || tried.size === MAX_PHASES || untried().length === 0) return;
+    if (!canJudgeProgress(world) || tried.size === MAX_PHASES || !all().some(isUntried)) return;
     await plan.between?.();
   }
 }

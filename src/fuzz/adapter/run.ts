@@ -98,7 +98,7 @@ export async function runPlan(subject: Subject, plan: Plan): Promise<AdapterRun>
   if (adapter?.staysDown) await judgeProgressAsLeft(world);
   await judgeProgress(world, {
     between: () => injectFaults(repeated ? 0 : random.pick(MOVES_BETWEEN_PHASES)),
-    choose: (untried) => scheduler.chooseDown(untried),
+    choose: (untried, all) => scheduler.chooseDown(untried, all),
   });
   world.finish();
   return {

@@ -33,6 +33,7 @@ function viewOf(host: AdapterHost, members: Members): ServerView {
     pendingWrites: host.pendingWrites,
     pendingApplies: host.pendingApplies,
     voters: host.voters,
+    learners: members.lastInLog(host).learners,
     membership: membershipOf(host, members),
     change: changeOf(host, members),
     unappliedChanges: members.countUnapplied(host),

@@ -123,6 +123,7 @@ function viewOf({ server, disk, pending, executed, isBehind }: Host): ServerView
     pendingWrites: Math.min(1, pending.length),
     pendingApplies: isBehind ? 1 : 0,
     voters: server?.configuration.voters ?? [],
+    learners: server?.configuration.learners ?? [],
     membership: server === null ? "voter" : membershipOf(server),
     change: server === null ? "none" : changeOf(server),
     unappliedChanges:

@@ -24,6 +24,7 @@ type server struct {
 
 	role                                         *raft.State
 	term, vote, commit, elapsed, electionTimeout *uint64
+	checkQuorum                                  *bool
 }
 
 type coverageLogger struct{ host.Logger }
@@ -51,6 +52,7 @@ func start(h *host.Host) host.Server {
 	s.commit = host.Private[uint64](&s.peer, "raft", "log", "committed")
 	s.elapsed = host.Private[uint64](&s.peer, "raft", "electionTick")
 	s.electionTimeout = host.Private[uint64](&s.peer, "raft", "randomizedElectionTimeout")
+	s.checkQuorum = host.Private[bool](&s.peer, "raft", "checkQuorum")
 	return s
 }
 
@@ -75,7 +77,21 @@ func (s *server) Receive(wire []byte) {
 		}
 		s.forwardedReads[context] = true
 	}
-	check(s.core().Handle(m))
+	core := s.core()
+	if s.mustAnswerOldLeader(m) && !*s.checkQuorum {
+		*s.checkQuorum = true
+		defer func() { *s.checkQuorum = false }()
+	}
+	check(core.Handle(m))
+}
+
+// Without CheckQuorum and pre-vote, the core ignores a leader of an earlier term, and relies on its own
+// request for a vote to tell that leader. A server that would never ask that leader stays behind for ever.
+func (s *server) mustAnswerOldLeader(m pb.Message) bool {
+	_, isVoter := s.members.Addresses[s.ID]
+	_, knowsLeader := s.members.Addresses[m.From]
+	isOldLeader := m.Type == pb.Heartbeat && m.Term < *s.term
+	return isOldLeader && !(isVoter && knowsLeader) && host.Avoids("old-leader-ignored")
 }
 
 func (s *server) Propose(command string) bool {

@@ -1,8 +1,10 @@
 /** Turns an action into moves and faults. */
-import type { RunState } from "./run-state.ts";
+import type { RunState, ServerMove } from "./run-state.ts";
 import { ACTION_HASHES, type Action } from "./style.ts";
 
 const READERS = 3;
+/** In thousandths: the changes that promote a learner. The others remove it. */
+const PROMOTION_RATE = 800;
 
 /** Takes an action. One that is not possible does nothing. A fault lasts for at most `length` actions. */
 export function act(run: RunState, action: Action, server: number, length?: number): void {
@@ -60,8 +62,14 @@ export function act(run: RunState, action: Action, server: number, length?: numb
     case "stallApplies":
       run.appliesResume[server] = run.endOfFault(length);
       break;
-    default:
-      askLeader(run, action, server);
+    case "handover":
+      askLeader(run, (leader) => ({ type: "handover", server: leader, to: server, held }));
+      break;
+    case "toggle":
+      changeOne(run, server, run.style.learnerRate);
+      break;
+    case "change":
+      changeAny(run);
   }
 }
 
@@ -82,28 +90,52 @@ function read(run: RunState, server: number, isFirstRepeated: boolean): void {
   }
 }
 
-function askLeader(run: RunState, action: "handover" | "toggle" | "change", target: number): void {
-  const random = run.random;
+function askLeader(run: RunState, moveAt: (leader: number) => ServerMove): void {
   const leaders = run.leaders();
-  if (leaders.length === 0) return;
-  const server = random.pick(leaders);
-  if (action === "handover") {
-    run.makeMove({ type: "handover", server, to: target, held: false });
-    return;
-  }
-  const now = run.view(server).voters;
-  // An operator may ask for the current members again.
-  const isRepeat = action === "change" && random.happens(200);
-  const voters = run.servers.filter((each) => {
-    const isVoter = now.includes(`s${each + 1}`);
-    if (action === "toggle") return isVoter !== (each === target);
-    return isRepeat ? isVoter : random.happens(600);
+  if (leaders.length > 0) run.makeMove(moveAt(run.random.pick(leaders)));
+}
+
+/**
+ * Asks a leader to add, promote, demote or remove one server.
+ *
+ * @param learnerRate in thousandths: how often a server that is not a learner becomes one
+ */
+export function changeOne(run: RunState, target: number, learnerRate: number): void {
+  askLeader(run, (server) => {
+    const now = run.view(server);
+    const othersIn = (names: readonly string[]) =>
+      run.servers.filter((each) => each !== target && names.includes(`s${each + 1}`));
+    const [voters, learners] = [othersIn(now.voters), othersIn(now.learners)];
+    const name = `s${target + 1}`;
+    if (voters.length === 0) voters.push(target);
+    else if (now.learners.includes(name)) {
+      if (run.random.happens(PROMOTION_RATE)) voters.push(target);
+    } else if (run.random.happens(learnerRate)) learners.push(target);
+    else if (!now.voters.includes(name)) voters.push(target);
+    return {
+      type: "change",
+      server,
+      voters: voters.sort(),
+      learners: learners.sort(),
+      held: false,
+    };
   });
-  if (voters.length === 0) voters.push(random.pick(run.servers));
-  const learners = run.servers.filter(
-    (each) => !voters.includes(each) && random.happens(run.style.learnerRate),
-  );
-  run.makeMove({ type: "change", server, voters, learners, held: false });
+}
+
+/** Asks a leader for any members. An operator may also ask for the current voters again. */
+function changeAny(run: RunState): void {
+  const { random, servers, style } = run;
+  askLeader(run, (server) => {
+    const isRepeat = random.happens(200);
+    const voters = servers.filter((each) =>
+      isRepeat ? run.view(server).voters.includes(`s${each + 1}`) : random.happens(600),
+    );
+    if (voters.length === 0) voters.push(random.pick(servers));
+    const learners = servers.filter(
+      (each) => !voters.includes(each) && random.happens(style.learnerRate),
+    );
+    return { type: "change", server, voters, learners, held: false };
+  });
 }
 
 /** Time passes for a leader, or for all servers. */
@@ -131,7 +163,7 @@ export function endOneFault(run: RunState): void {
 }
 
 /** Ends the partition. Sometimes the messages that it blocked arrive after all. */
-function endPartition(run: RunState): void {
+export function endPartition(run: RunState): void {
   const links = run.links;
   if (run.partitionEnds > 0 && run.random.happens(300)) {
     const server = run.random.pick(run.servers);

@@ -42,7 +42,7 @@ const STALL_RATE = 400;
 export function actAtRandom(run: RunState, target = run.pickServer()): void {
   const random = run.random;
   const leaders = run.leaders();
-  const hasLeader = leaders.some((server) => canLead(run, server));
+  const hasLeader = workingLeader(run) !== undefined;
   run.outage = hasLeader ? 0 : run.outage + 1;
   if (run.outage > run.style.longestOutage) endOneFault(run);
   const action = random.pickWeighted(ACTIONS, (each) => {
@@ -72,6 +72,11 @@ function likelyWinner(run: RunState): number {
   };
   const best = Math.max(...run.servers.map(score));
   return run.random.pick(run.servers.filter((server) => score(server) === best));
+}
+
+/** A leader that can commit, if there is one. */
+export function workingLeader(run: RunState): number | undefined {
+  return run.leaders().find((server) => canLead(run, server));
 }
 
 /** Whether a leader has the latest term among those that it can reach, and reaches most voters. */

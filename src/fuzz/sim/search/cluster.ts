@@ -15,6 +15,8 @@ export interface ServerView {
   readonly pendingApplies: number;
   /** The voters of the last configuration in its log. */
   readonly voters: readonly string[];
+  /** The learners of that configuration. */
+  readonly learners: readonly string[];
   /** Its membership in the configuration that it uses. */
   readonly membership: "voter" | "leaving" | "learner" | "outside";
   /** How far its last change of members has come. */

@@ -28,6 +28,9 @@ export interface TrackedMessage<Message> {
 /** Of each kind, so many messages are kept for one receiver. */
 const MAX_KEPT_PER_KIND = 6;
 
+/** A kind is rare if it is less than one message in so many. */
+const RARE_KIND = 12;
+
 export class Mail<Message extends Envelope> {
   /** In the order of sending. */
   inFlight: TrackedMessage<Message>[] = [];
@@ -38,6 +41,8 @@ export class Mail<Message extends Envelope> {
   readonly #kept: Map<number, TrackedMessage<Message>[]>[];
   /** By link: the order of the latest message that arrived. */
   readonly #latest: number[] = [];
+  /** The server whose messages of rare kinds wait, and those messages. */
+  #slow: { readonly server: number; readonly waiting: TrackedMessage<Message>[] } | null = null;
   readonly #random: Random;
   readonly #faults: FaultCounts;
 
@@ -73,9 +78,23 @@ export class Mail<Message extends Envelope> {
       isKept: false,
     };
     this.#trackedMessages.set(message, tracked);
-    this.inFlight.push(tracked);
+    const isRare = RARE_KIND * orderInKind < tracked.order;
+    if (isRare && this.#slow?.server === tracked.to) this.#slow.waiting.push(tracked);
+    else this.inFlight.push(tracked);
     // It counts as lost until it arrives.
     this.#faults.messageLost++;
+  }
+
+  /** From now on, messages of rare kinds to this server wait for `releaseRareKinds`. */
+  holdRareKindsFor(server: number): void {
+    this.#slow = { server, waiting: [] };
+  }
+
+  /** The messages that have waited, in the order of sending. The caller may deliver them. */
+  releaseRareKinds(): readonly TrackedMessage<Message>[] {
+    const waiting = this.#slow?.waiting ?? [];
+    this.#slow = null;
+    return waiting;
   }
 
   trackedOf(message: Message): TrackedMessage<Message> | undefined {

@@ -11,7 +11,7 @@ import { type Experience, Features } from "./features.ts";
 import { Mail, type TrackedMessage } from "./mail.ts";
 import { drawStyle, type Style } from "./style.ts";
 
-type ServerMove = Extract<Move, { readonly server: number }>;
+export type ServerMove = Extract<Move, { readonly server: number }>;
 
 /** These moves do not depend on the server's state, so several can be in one round. */
 const INDEPENDENT: readonly Move["type"][] = ["ask", "read", "tick"];
@@ -44,6 +44,10 @@ export class RunState {
   chained: number | null = null;
   /** The servers that have a move in this round. */
   readonly busy = new Set<number>();
+  /** The steps that are left of the current plot. */
+  plot: (() => void)[] = [];
+  /** Set if a plot has ended this stretch of faults: how the cluster should then go on. */
+  ending: "without the leader" | "with all servers" | null = null;
   #commandsAllowed = 0;
 
   constructor(
@@ -73,6 +77,14 @@ export class RunState {
       followers.length > 0 && this.random.happens(600) ? followers : this.servers,
     );
     this.#commandsAllowed = this.style.spareCommands;
+    this.plot = [];
+    this.ending = null;
+    this.mail.releaseRareKinds();
+  }
+
+  /** Makes sure that the next command is allowed. */
+  allowCommand(): void {
+    this.#commandsAllowed = Math.max(1, this.#commandsAllowed);
   }
 
   /** Counts an action. Each one allows a part of a command, so that logs stay short and calls cheap. */
@@ -109,8 +121,12 @@ export class RunState {
    * matters.
    */
   deliverLate(tracked: TrackedMessage<Envelope>): void {
-    for (const each of this.random.happens(400) ? this.mail.allLike(tracked) : [tracked])
-      this.deliver(each);
+    const { term } = this.view(tracked.to);
+    // Messages of earlier terms are all treated alike, so one of them is enough.
+    const isWorthIt = (each: TrackedMessage<Envelope>) =>
+      each === tracked || each.term === 0 || each.term >= term;
+    const all = this.random.happens(400) ? this.mail.allLike(tracked).filter(isWorthIt) : [tracked];
+    for (const each of all) this.deliver(each);
   }
 
   deliver({ message, to }: TrackedMessage<Envelope>): boolean {

@@ -3,13 +3,14 @@ import { serverIndexOf } from "../cluster.ts";
 import type { FaultCounts } from "../faults.ts";
 import type { Envelope } from "../network.ts";
 import type { SimulationParameters } from "../parameters.ts";
-import { act, ask } from "./actions.ts";
-import { actAtRandom, aimAt } from "./choosing.ts";
+import { act, ask, endPartition } from "./actions.ts";
+import { actAtRandom, aimAt, workingLeader } from "./choosing.ts";
 import type { MadeMove, Minority, ScheduledCluster } from "./cluster.ts";
 import type { Experience, Reached } from "./features.ts";
 import { flow } from "./flow.ts";
 import { hashOf } from "./hash.ts";
 import { releaseEarlierTerms, releaseLate } from "./late-messages.ts";
+import { drawPlot } from "./plots.ts";
 import { RunState } from "./run-state.ts";
 import { ACTION_HASHES } from "./style.ts";
 
@@ -17,6 +18,12 @@ import { ACTION_HASHES } from "./style.ts";
 const MAX_ROUNDS_PER_MOVE = 10;
 /** In thousandths: the rewrites of a log that a restart follows. */
 const RESTART_RATE = 250;
+/** In thousandths: the leaders that get a read just after they have stepped down. */
+const FORMER_LEADER_RATE = 750;
+/** During a plot, other actions come only this much as often. */
+const CALM_IN_A_PLOT = 0.15;
+/** A stretch of faults may be so much longer, if its plot needs that. */
+const MOVES_TO_END_A_PLOT = 150;
 /** After a schedule, only this many of the last messages can still be in flight. */
 const STILL_IN_FLIGHT = 12;
 /** In actions. */
@@ -35,6 +42,8 @@ export class Scheduler<Message extends Envelope> {
   #changed: number[] = [];
   /** A server that cut its log, or replaced it by a snapshot, in the last round. */
   #rewritten: number | null = null;
+  /** A server that stopped leading in the last round. */
+  #deposed: number | null = null;
   /** The servers that were elected in the last round. */
   #elected: number[] = [];
   #lastMove = 0;
@@ -83,21 +92,28 @@ export class Scheduler<Message extends Envelope> {
     if (features.noteState(made, this.#run.cluster.view(server))) this.#changed.push(server);
     const after = features.viewOf(server);
     if (after.role === "Leader" && before.role !== "Leader") this.#elected.push(server);
+    if (before.role === "Leader" && after.role !== "Leader") this.#deposed = server;
     const hasLostLog = after.lastIndex < before.lastIndex || after.snapshotIndex > before.lastIndex;
     if (tracked !== undefined && hasLostLog) this.#rewritten = server;
   }
 
   /** Makes or queues the moves of one round, which may have none. @returns false once the run is long enough */
   round(): boolean {
-    if (this.#run.features.moves >= this.#lastMove || this.#roundsLeft-- <= 0) return false;
+    const isInPlot = this.#run.plot.length > 0;
+    if (this.#run.ending !== null || this.#roundsLeft-- <= 0) return false;
+    if (this.#run.features.moves >= this.#lastMove + (isInPlot ? MOVES_TO_END_A_PLOT : 0))
+      return false;
     const random = this.#run.random;
-    const { aimRate, interruptRate } = this.#run.style;
+    const calm = isInPlot ? CALM_IN_A_PLOT : 1;
+    const aimRate = calm * this.#run.style.aimRate;
+    const interruptRate = calm * this.#run.style.interruptRate;
     const changed = this.#changed;
     this.#changed = [];
     this.#run.busy.clear();
     for (const move of this.#run.agenda.splice(0)) this.#run.makeMove(move);
     if (this.#run.agenda.length > 0) return true;
     this.#restartAfterRewrite();
+    this.#askFormerLeader();
     const hasAimed =
       changed.length > 0 && random.happens(aimRate) && aimAt(this.#run, random.pick(changed));
     const { chained } = this.#run;
@@ -117,9 +133,35 @@ export class Scheduler<Message extends Envelope> {
       if (pendingWrites + pendingApplies > 0 && random.happens(aimRate) && aimAt(this.#run, server))
         return true;
     }
+    if (this.#followPlot()) return true;
     do actAtRandom(this.#run);
     while (random.happens(interruptRate));
     return true;
+  }
+
+  /** Takes the next step of a plot, or may begin one. @returns whether there was a step */
+  #followPlot(): boolean {
+    const run = this.#run;
+    const beginsPlot = run.plot.length === 0 && run.random.happens(run.style.plotRate);
+    const leader = beginsPlot ? workingLeader(run) : undefined;
+    if (leader !== undefined) {
+      run.plot = drawPlot(run, leader);
+      run.chained = null;
+    }
+    const step = run.plot.shift();
+    step?.();
+    return step !== undefined;
+  }
+
+  /** Clients do not know at once that their leader has stepped down. */
+  #askFormerLeader(): void {
+    const run = this.#run;
+    const server = this.#deposed;
+    this.#deposed = null;
+    if (server === null) return;
+    if (run.style.allows("read") && run.random.happens(FORMER_LEADER_RATE))
+      act(run, "read", server);
+    if (run.style.allows("ask") && run.random.happens(FORMER_LEADER_RATE / 3)) ask(run, server);
   }
 
   /** Storage that only appends is easy. A restart shows whether a rewrite reached the disk too. */
@@ -136,8 +178,11 @@ export class Scheduler<Message extends Envelope> {
    * `count` moves.
    */
   addMoves(count: number): void {
+    const wasInPlot = this.#run.plot.length > 0 || this.#run.ending !== null;
     this.#run.changeStyle();
-    this.#lastMove = this.#run.features.moves + count;
+    const needsHealth = this.#run.style.plotRate === 1000;
+    if (wasInPlot || needsHealth) endPartition(this.#run);
+    this.#lastMove = this.#run.features.moves + (needsHealth ? 2 * count : count);
     this.#roundsLeft = MAX_ROUNDS_PER_MOVE * count;
     const mail = this.#run.mail;
     const recent = mail.inFlight.slice(-STILL_IN_FLIGHT).filter(({ hasArrived }) => !hasArrived);
@@ -145,12 +190,17 @@ export class Scheduler<Message extends Envelope> {
     mail.inFlight = recent;
     this.#changed = this.#changed.slice(-1);
     this.#rewritten = null;
+    this.#deposed = null;
     this.#elected = [];
     this.#run.agenda.length = 0;
     for (const server of this.#run.servers) {
       const { isUp, pendingWrites, pendingApplies } = this.#run.view(server);
-      const staysDown = !isUp && this.#run.random.happens(500);
+      const staysDown = !isUp && !needsHealth && this.#run.random.happens(500);
       this.#run.downtimeEnds[server] = staysDown ? this.#run.endOfFault() : 0;
+      if (needsHealth) {
+        this.#run.writesResume[server] = this.#run.appliesResume[server] = 0;
+        continue;
+      }
       if (pendingWrites > 0 && this.#run.random.happens(300))
         this.#run.writesResume[server] = this.#run.endOfFault();
       if (pendingApplies > 0 && this.#run.random.happens(300))
@@ -168,11 +218,20 @@ export class Scheduler<Message extends Envelope> {
     return run.random.happens(1000 * Math.max(...rarities));
   }
 
-  /** Chooses which servers stay down when the faults end. It prefers those that leave a rare state. */
-  chooseDown(choices: readonly Minority[]): Minority {
-    const { features, random } = this.#run;
+  /**
+   * Chooses which servers stay down when the faults end. It prefers those that leave a rare state.
+   * Only a plot chooses a minority that has had its turn.
+   */
+  chooseDown(untried: readonly Minority[], all: readonly Minority[]): Minority {
+    const { features, random, ending } = this.#run;
     const rarityOf = (down: Minority) => features.rarityOfEnding(down.map(serverIndexOf));
-    const down = random.pickWeighted(choices, (each) => rarityOf(each) + Number.EPSILON);
+    const fitsPlot = (down: Minority) => {
+      if (ending === "with all servers") return down.length === 0;
+      return ending !== null && down.some((id) => this.#run.leaders().includes(serverIndexOf(id)));
+    };
+    const preferred =
+      [untried, all].find((each) => each.some(fitsPlot))?.filter(fitsPlot) ?? untried;
+    const down = random.pickWeighted(preferred, (each) => rarityOf(each) + Number.EPSILON);
     features.noteEnding(down.map(serverIndexOf));
     return down;
   }

@@ -67,12 +67,16 @@ const HANDICAPS: readonly Action[] = ["isolate", "stallWrites", "stallApplies"];
 /** Rates are in thousandths. */
 export interface Style {
   readonly weights: Readonly<Record<Action, number>>;
+  /** Whether the cluster and its parameters allow an action, whatever its weight. */
+  allows(action: Action): boolean;
   /** The actions that `aimAt` may choose. */
   readonly aims: readonly Action[];
   /** How often an action comes while messages or work still wait. */
   readonly interruptRate: number;
   /** How often a server in a new state gets the input that is rarest there. */
   readonly aimRate: number;
+  /** How often a plot begins in place of an action. */
+  readonly plotRate: number;
   /** How often a message, a write or an apply waits for the next round. */
   readonly lagRate: number;
   /** How often a message is held back. It may never arrive. */
@@ -104,6 +108,23 @@ export interface Style {
   /** How often a change makes a learner of a server that is not to vote. */
   readonly learnerRate: number;
 }
+
+/** In thousandths: the styles that consist of plots. Other faults would mostly spoil those. */
+const PLOTTED_RATE = 250;
+/** Changes of members make more plots possible. */
+const PLOTTED_RATE_WITH_CHANGES = 650;
+const PLOTS_ONLY = {
+  plotRate: 1000,
+  interruptRate: 30,
+  aimRate: 100,
+  holdRate: 0,
+  rareHoldRate: 0,
+  lateRate: 0,
+  loadRate: 0,
+  chainRate: 0,
+  longestOutage: 0,
+  handicap: null,
+} satisfies Partial<Style>;
 
 /** What a cluster can do, besides what its parameters say. */
 interface Abilities {
@@ -146,13 +167,15 @@ export function drawStyle(
     weights[action] *= isOperated && BY_OPERATOR.includes(action) ? 5 : factor;
     if (isAllowed[action] === false) weights[action] = 0;
   }
-  return {
+  const style: Style = {
     weights,
+    allows: (action) => isAllowed[action] !== false,
     aims: ACTIONS.filter((action) =>
       DISRUPTIVE.includes(action) ? weights[action] > 0 : isAllowed[action] !== false,
     ),
     interruptRate: random.pick([50, 150, 300, 600]),
     aimRate: random.pick([0, 400, 400, 800]),
+    plotRate: random.pick([0, 0, 200]),
     lagRate: random.pick([0, 0, 100, 400]),
     holdRate: random.pick([0, 0, 50, 200]),
     repeatRate: random.pick([0, 0, 0, 150]),
@@ -169,4 +192,6 @@ export function drawStyle(
     handicap: handicap !== null && isAllowed[handicap] !== false ? handicap : null,
     learnerRate: random.pick([0, 400, 900]),
   };
+  const plottedRate = parameters.changeEvery > 0 ? PLOTTED_RATE_WITH_CHANGES : PLOTTED_RATE;
+  return random.happens(plottedRate) ? { ...style, ...PLOTS_ONLY } : style;
 }

@@ -140,7 +140,7 @@ impl Server {
         if choices.one_in(4, "frees memory") {
             node.raft.maybe_free_inflight_buffers();
         }
-        if choices.one_in(6, "asks for a snapshot") && self.ticks == 2 + choices.by(node.raft.id).below(12, "when") {
+        if choices.one_in(3, "asks for a snapshot") && self.ticks == 2 + choices.by(node.raft.id).below(12, "when") {
             _ = node.request_snapshot();
         }
         // A follower that waits for such a snapshot takes no entries, but the leader may need it to commit first.
@@ -160,10 +160,27 @@ impl Server {
         if message.msg_type == MessageType::MsgReadIndex && self.is_repeated_read(&message.entries[0].data) {
             return;
         }
+        // A follower that has asked for a snapshot takes an older one too, and loses acknowledged entries.
+        let is_too_old = message.get_snapshot().get_metadata().index < self.node.raft.pending_request_snapshot;
+        if message.msg_type == MessageType::MsgSnapshot && is_too_old && flags::avoids("snapshot-older-than-request") {
+            return;
+        }
         // raft drops a proposal that it cannot take, and a reply of a server that it does not know.
         let was_pre_candidate = self.node.raft.state == StateRole::PreCandidate;
+        let check_quorum = self.node.raft.check_quorum;
+        self.node.raft.check_quorum |= self.must_answer_old_leader(&message);
         _ = self.node.step(message);
+        self.node.raft.check_quorum = check_quorum;
         self.lost_pre_votes += u64::from(was_pre_candidate && self.node.raft.state == StateRole::Follower);
+    }
+
+    /// Without check_quorum and pre-vote, the crate ignores a leader of an earlier term, and relies on its own
+    /// request for a vote to tell that leader. A server that would never ask that leader stays behind for ever.
+    fn must_answer_old_leader(&self, message: &Message) -> bool {
+        let raft = &self.node.raft;
+        let is_old_leader = message.msg_type == MessageType::MsgHeartbeat && message.term < raft.term;
+        let would_ask = raft.promotable() && raft.prs().conf().voters().contains(message.from);
+        is_old_leader && !would_ask && flags::avoids("old-leader-ignored")
     }
 
     pub fn propose(&mut self, id: Option<&str>, command: &str) {
