@@ -15,6 +15,7 @@ import type { Admission } from "../transport/admission.ts";
 import type { LogEnd, Transport } from "../transport/transport.ts";
 import type { Backup } from "./backup.ts";
 import { assertKeepsCommitted } from "./committed-entries.ts";
+import { FollowerPace } from "./follower-pace.ts";
 import type { HostOptions } from "./host-options.ts";
 import { TurnBudget } from "./machine-calls.ts";
 import { Outbox } from "./outbox.ts";
@@ -49,6 +50,7 @@ export class Host implements RunningServer {
   readonly #log: QuietLog;
   readonly #core: Server;
   readonly #parts: HostParts;
+  readonly #followerPace = new FollowerPace(() => this.#turn());
   #heartbeatTimer: NodeJS.Timeout | null = null;
   #state: "starting" | "running" | "stopping" | "stopped" = "starting";
   #isScheduled = false;
@@ -336,6 +338,9 @@ export class Host implements RunningServer {
 
   #execute(): void {
     const { execution, persistence, turns, reads, compaction, backups } = this.#parts;
+    const mayWait = this.#core.role === "Follower" && this.#parts.proposals.inLog === 0;
+    if (mayWait && this.#followerPace.isPaused) return;
+    const before = execution.executed;
     const isMoreToExecute = execution.executeUpTo(persistence.executable, new TurnBudget());
     const { executed } = execution;
     const isMoreToAnswer =
@@ -343,6 +348,7 @@ export class Host implements RunningServer {
     compaction.begin(executed);
     backups.take(executed);
     if (isMoreToExecute || isMoreToAnswer) this.#schedule();
+    else if (mayWait && !turns.isBusy) this.#followerPace.noteCaughtUp(executed - before);
   }
 
   /**
@@ -367,6 +373,7 @@ export class Host implements RunningServer {
     this.#parts.persistence.close();
     this.#parts.electionTimer.stop();
     this.#parts.batchPace.stop();
+    this.#followerPace.stop();
     if (this.#heartbeatTimer !== null) clearInterval(this.#heartbeatTimer);
     this.#parts.proposals.refuseQueue(reason);
     this.#parts.proposals.abandonLog(reason);

@@ -134,7 +134,15 @@ export class Persistence {
     };
     this.#beganAt = performance.now();
     if (snapshot !== null && output.snapshotInstalled) await this.#saveInstalled(snapshot);
-    const persisted = storage.persist(batch);
+    let { messages } = output;
+    const sendEarly = () => {
+      this.#outbox?.send(messages, null);
+      messages = [];
+    };
+    const persisted = storage.persist(
+      batch,
+      this.#onlyOffersEntries(output) ? sendEarly : undefined,
+    );
     // Prepares the trace while the disk works.
     const writable = events === null ? null : (trace?.writable(events) ?? null);
     await persisted;
@@ -146,8 +154,19 @@ export class Persistence {
     this.#durableIndex = lastIndex;
     if (base !== null) compaction.cleanUp(base);
     const traced = writable === null ? null : trace?.writeRecorded(writable);
-    this.#outbox?.send(output.messages, traced ?? null);
+    this.#outbox?.send(messages, traced ?? null);
     onDurable();
+  }
+
+  /**
+   * Whether the messages acknowledge nothing of this batch. They then need the flush, but not the
+   * checks after it: the leader counts its own copy for no client before those have ended.
+   */
+  #onlyOffersEntries({ voteChanged, snapshot, messages }: Output): boolean {
+    const { core, trace } = this.#options;
+    if (trace !== null || voteChanged || snapshot !== null) return false;
+    const areRequests = messages.every(({ type }) => type === "AppendEntriesRequest");
+    return areRequests && messages.length > 0 && core.commitIndex <= this.#durableIndex;
   }
 
   /** A long snapshot was already saved while it arrived. */

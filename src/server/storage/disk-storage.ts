@@ -54,7 +54,7 @@ export async function openDisk(
         get diskBytes() {
           return log.diskBytes + snapshots.bytes + FLUSH_MARK_BYTES;
         },
-        persist: (batch) => log.append(batch),
+        persist: (batch, onFlushed) => log.append(batch, onFlushed),
         saveSnapshot: ({ data, ...info }, texts = [data]) => snapshots.save(info, texts),
         async compact(base) {
           await log.removeUpTo(base.index);

@@ -188,11 +188,19 @@ class NodeFile implements OpenFile {
 const FEW_BYTES = 1024;
 
 /**
- * The disk counts as fast, and the load as light, after this many small flushes in a row that took
+ * The disk counts as fast, and the load as light, after this many small flushes that took
  * less than QUICK_MILLISECONDS. Under load, a flush that blocks costs commits.
  */
 const QUICK_FLUSHES = 4;
 const QUICK_MILLISECONDS = 1;
+
+/**
+ * A fast disk has a slower flush now and then. It cancels only this many quick ones, of which at
+ * most MAX_QUICK_FLUSHES are counted. One that takes STALLED_MILLISECONDS cancels all.
+ */
+const COST_OF_A_SLOW_FLUSH = 4;
+const MAX_QUICK_FLUSHES = 16;
+const STALLED_MILLISECONDS = 10;
 
 /**
  * Flushes small writes on the main thread, while the disk is fast. The round trip to another thread
@@ -220,7 +228,9 @@ class BlockingFile extends NodeFile {
     const begin = performance.now();
     if (isQuick) system.fdatasyncSync(this.#descriptor);
     else await super.sync();
-    const wasQuick = performance.now() - begin < QUICK_MILLISECONDS;
-    this.#quickFlushes = isSmall && wasQuick ? this.#quickFlushes + 1 : 0;
+    const took = performance.now() - begin;
+    const count = this.#quickFlushes + (took < QUICK_MILLISECONDS ? 1 : -COST_OF_A_SLOW_FLUSH);
+    const staysFast = isSmall && took < STALLED_MILLISECONDS;
+    this.#quickFlushes = staysFast ? Math.max(0, Math.min(MAX_QUICK_FLUSHES, count)) : 0;
   }
 }

@@ -6,8 +6,12 @@ import type { Files } from "./files.ts";
  * by `NodeServerOptions.openStorage`.
  */
 export interface Storage {
-  /** Makes a batch durable. Never call it again after it has failed. */
-  persist(batch: Batch): Promise<void>;
+  /**
+   * Makes a batch durable. Never call it again after it has failed.
+   *
+   * @param onFlushed may be called when the batch is on the disk, and only bookkeeping is left
+   */
+  persist(batch: Batch, onFlushed?: () => void): Promise<void>;
   /**
    * Makes a snapshot durable. The snapshot is valid only after a batch that names it as the base of
    * the log.

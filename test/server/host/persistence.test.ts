@@ -1,16 +1,18 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { describe, expect, test, vi } from "vitest";
-import { compactLog, type Message, type Server } from "../../../src/core/index.ts";
+import { compactLog, type Message, propose, type Server } from "../../../src/core/index.ts";
 import { Persistence } from "../../../src/server/host/persistence.ts";
 import { HostCounters } from "../../../src/server/monitoring/metrics.ts";
 import { WholeSnapshots } from "../../../src/server/storage/snapshots.ts";
 import type { Batch } from "../../../src/server/storage/storage.ts";
 import { EventText } from "../../../src/server/trace/event-text.ts";
 import {
+  acknowledge,
   entries,
   follower,
   give,
   HEARTBEAT,
+  leader,
   snapshotUpTo,
   VOTE_REQUEST,
 } from "../../core/one-server.ts";
@@ -24,9 +26,11 @@ function persisting(core: Server, isTraced = false) {
   const note = (what: string) => async () => void happened.push(what);
   const batches: Batch[] = [];
   let end = (_error?: Error) => {};
-  const persist = (batch: Batch) => {
+  let flushed = () => {};
+  const persist = (batch: Batch, onFlushed?: () => void) => {
     batches.push(batch);
     happened.push("write");
+    flushed = () => onFlushed?.();
     return new Promise<void>((resolve, reject) => {
       end = (error) => (error === undefined ? resolve() : reject(error));
     });
@@ -60,7 +64,8 @@ function persisting(core: Server, isTraced = false) {
     end(error);
     await nextTurn();
   };
-  return { core, persistence, snapshots, counters, happened, batches, finish };
+  const flush = () => flushed();
+  return { core, persistence, snapshots, counters, happened, batches, flush, finish };
 }
 
 /** A vote that is being persisted. */
@@ -131,6 +136,38 @@ describe("a vote", () => {
     await finish();
     now.mockRestore();
     expect(observe.mock.calls).toEqual([[0.25]]);
+  });
+});
+
+describe("between the flush and the mark", () => {
+  function proposing(isTraced = false) {
+    const core = leader();
+    for (const peer of core.peers) acknowledge(core, core.log.lastIndex, peer);
+    const host = persisting(core, isTraced);
+    propose(core, ["new"]);
+    host.persistence.flush(false);
+    return host;
+  }
+
+  test("a leader's entries leave, and it executes none of them", async () => {
+    const { core, persistence, happened, flush, finish } = proposing();
+    flush();
+    expect(happened).toEqual(["write", "send 2"]);
+    acknowledge(core, core.log.lastIndex);
+    expect(persistence.executable).toBe(core.log.lastIndex - 1);
+    await finish();
+    expect(happened).toEqual(["write", "send 2", "send 0", "durable"]);
+    expect(persistence.executable).toBe(core.log.lastIndex);
+  });
+
+  test("no vote, acknowledgement or untraced message leaves", () => {
+    const acknowledging = persisting(follower());
+    give(acknowledging.core, { ...HEARTBEAT, entries: entries(1) });
+    acknowledging.persistence.flush(false);
+    for (const { happened, flush } of [voting(), acknowledging, proposing(true)]) {
+      flush();
+      expect(happened).toEqual(["write"]);
+    }
   });
 });
 

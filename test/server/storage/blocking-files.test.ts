@@ -34,6 +34,12 @@ test("each sync is one flush, on the main thread only for a few bytes on a fast 
   expect(await append(5, 200, 0.1)).toBe("thread thread thread thread own");
   expect(await append(3, 200, 5)).toBe("own thread thread");
   expect(await append(5, 200, 0.1)).toBe("thread thread thread thread own");
+  // After many quick flushes, one slow flush changes nothing, but a stall does.
+  await append(20, 200, 0.1);
+  expect(await append(1, 200, 5)).toBe("own");
+  expect(await append(1, 200, 0.1)).toBe("own");
+  expect(await append(2, 200, 50)).toBe("own thread");
+  await append(4, 200, 0.1);
   own.mockImplementation(() => {
     throw systemError("EIO", "fdatasync");
   });

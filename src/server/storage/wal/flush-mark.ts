@@ -138,7 +138,7 @@ export class FlushMark {
 }
 
 function encode(bytes: Buffer, record: FlushedRecord, revision: number): void {
-  MAGIC.copy(bytes);
+  bytes.set(MAGIC);
   writeNumber(bytes, record.segment, SEGMENT_AT);
   writeNumber(bytes, record.number, NUMBER_AT);
   bytes.writeUInt32LE(record.checksum, RECORD_CHECKSUM_AT);

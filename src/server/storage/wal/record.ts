@@ -30,7 +30,7 @@ export function beginRecord(writer: ByteWriter): number {
  */
 export function endRecord(writer: ByteWriter, at: number, number: number, salt: number): number {
   const bytes = writer.written();
-  MARKER.copy(bytes, at);
+  bytes.set(MARKER, at);
   bytes.writeUInt32LE(bytes.length - at - RECORD_HEADER_BYTES, at + LENGTH_AT);
   writeNumber(bytes, number, at + NUMBER_AT);
   const sum = checksum(bytes, at, bytes.length, salt);

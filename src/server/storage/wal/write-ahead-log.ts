@@ -174,12 +174,13 @@ export class WriteAheadLog {
   /**
    * Makes a batch durable. Wait for the result before the next call.
    *
+   * @param onFlushed may be called after the flush, before the file is checked and the mark moves
    * @throws the error of the system; the log is unusable from then on
    */
-  async append(batch: Batch): Promise<void> {
+  async append(batch: Batch, onFlushed?: () => void): Promise<void> {
     if (this.#failure !== null) throw this.#failure;
     try {
-      await this.#append(batch);
+      await this.#append(batch, onFlushed);
     } catch (error) {
       this.#failure = error instanceof Error ? error : new Error(String(error));
       throw this.#failure;
@@ -241,7 +242,7 @@ export class WriteAheadLog {
     }
   }
 
-  async #append(batch: Batch): Promise<void> {
+  async #append(batch: Batch, onFlushed?: () => void): Promise<void> {
     const after = stateAfter(this.#state, batch);
     const writer = this.#writer;
     writer.clear();
@@ -255,6 +256,9 @@ export class WriteAheadLog {
       await this.#rollWith(batch, hasMembers);
     } else {
       await this.#write(writer.written());
+      onFlushed?.();
+      // What it has sent reaches the sockets at the end of this tick.
+      if (onFlushed !== undefined) await new Promise((resolve) => process.nextTick(resolve));
       this.#prepareFirst();
     }
     this.#assertInPlace();
