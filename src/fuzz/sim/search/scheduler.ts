@@ -9,17 +9,14 @@ import type { MadeMove, Minority, ScheduledCluster } from "./cluster.ts";
 import type { Experience, Reached } from "./features.ts";
 import { flow } from "./flow.ts";
 import { hashOf } from "./hash.ts";
-import { releaseEarlierTerms, releaseLate } from "./late-messages.ts";
+import { releaseLate } from "./late-messages.ts";
 import { drawPlot } from "./plots.ts";
+import { Reactions } from "./reactions.ts";
 import { RunState } from "./run-state.ts";
 import { ACTION_HASHES } from "./style.ts";
 
 /** A cluster in which no move is possible must not keep a run from ending. */
 const MAX_ROUNDS_PER_MOVE = 10;
-/** In thousandths: the rewrites of a log that a restart follows. */
-const RESTART_RATE = 250;
-/** In thousandths: the leaders that get a read just after they have stepped down. */
-const FORMER_LEADER_RATE = 750;
 /** During a plot, other actions come only this much as often. */
 const CALM_IN_A_PLOT = 0.15;
 /** A stretch of faults may be so much longer, if its plot needs that. */
@@ -33,6 +30,7 @@ const MAX_HANDICAP = 80;
  * A run goes in rounds. In each, messages arrive and pending work is done. An action, such as a
  * timeout or a crash, comes when nothing else is left to do, and now and then earlier. When a server
  * enters a new state, the scheduler may aim: it picks an input that earlier runs rarely gave there.
+ * Actions are chosen one by one, or they follow a plot.
  *
  * The moves of a round do not depend on each other's results, so an adapter gets them in one write.
  */
@@ -40,12 +38,7 @@ export class Scheduler<Message extends Envelope> {
   readonly #run: RunState;
   /** The servers whose class changed in the last round. */
   #changed: number[] = [];
-  /** A server that cut its log, or replaced it by a snapshot, in the last round. */
-  #rewritten: number | null = null;
-  /** A server that stopped leading in the last round. */
-  #deposed: number | null = null;
-  /** The servers that were elected in the last round. */
-  #elected: number[] = [];
+  readonly #reactions: Reactions;
   #lastMove = 0;
   #roundsLeft = 0;
 
@@ -56,6 +49,7 @@ export class Scheduler<Message extends Envelope> {
     experience: Experience,
   ) {
     this.#run = new RunState(cluster, parameters, seed, experience);
+    this.#reactions = new Reactions(this.#run);
   }
 
   get faults(): FaultCounts {
@@ -90,11 +84,7 @@ export class Scheduler<Message extends Envelope> {
     for (const name of coverage) features.noteCoverage(name);
     const before = features.viewOf(server);
     if (features.noteState(made, this.#run.cluster.view(server))) this.#changed.push(server);
-    const after = features.viewOf(server);
-    if (after.role === "Leader" && before.role !== "Leader") this.#elected.push(server);
-    if (before.role === "Leader" && after.role !== "Leader") this.#deposed = server;
-    const hasLostLog = after.lastIndex < before.lastIndex || after.snapshotIndex > before.lastIndex;
-    if (tracked !== undefined && hasLostLog) this.#rewritten = server;
+    this.#reactions.note(server, before, tracked !== undefined);
   }
 
   /** Makes or queues the moves of one round, which may have none. @returns false once the run is long enough */
@@ -112,15 +102,13 @@ export class Scheduler<Message extends Envelope> {
     this.#run.busy.clear();
     for (const move of this.#run.agenda.splice(0)) this.#run.makeMove(move);
     if (this.#run.agenda.length > 0) return true;
-    this.#restartAfterRewrite();
-    this.#askFormerLeader();
+    this.#reactions.act();
     const hasAimed =
       changed.length > 0 && random.happens(aimRate) && aimAt(this.#run, random.pick(changed));
     const { chained } = this.#run;
     if (chained !== null && random.happens(500)) actAtRandom(this.#run, chained);
     else if (!hasAimed && random.happens(interruptRate)) actAtRandom(this.#run);
     for (const server of new Set(changed)) releaseLate(this.#run, server);
-    for (const leader of this.#elected.splice(0)) releaseEarlierTerms(this.#run, leader);
     const hasFlow = flow(this.#run);
     const isQuiet = !hasFlow && this.#run.busy.size === 0;
     if (random.happens(this.#run.style.loadRate)) {
@@ -153,26 +141,6 @@ export class Scheduler<Message extends Envelope> {
     return step !== undefined;
   }
 
-  /** Clients do not know at once that their leader has stepped down. */
-  #askFormerLeader(): void {
-    const run = this.#run;
-    const server = this.#deposed;
-    this.#deposed = null;
-    if (server === null) return;
-    if (run.style.allows("read") && run.random.happens(FORMER_LEADER_RATE))
-      act(run, "read", server);
-    if (run.style.allows("ask") && run.random.happens(FORMER_LEADER_RATE / 3)) ask(run, server);
-  }
-
-  /** Storage that only appends is easy. A restart shows whether a rewrite reached the disk too. */
-  #restartAfterRewrite(): void {
-    const run = this.#run;
-    const server = this.#rewritten;
-    this.#rewritten = null;
-    if (server !== null && run.parameters.crashEvery > 0 && run.random.happens(RESTART_RATE))
-      act(run, "restart", server);
-  }
-
   /**
    * Continues after a schedule or a phase without faults, in a new style. The next rounds add about
    * `count` moves.
@@ -180,7 +148,7 @@ export class Scheduler<Message extends Envelope> {
   addMoves(count: number): void {
     const wasInPlot = this.#run.plot.length > 0 || this.#run.ending !== null;
     this.#run.changeStyle();
-    const needsHealth = this.#run.style.plotRate === 1000;
+    const needsHealth = this.#run.style.isPlotted;
     if (wasInPlot || needsHealth) endPartition(this.#run);
     this.#lastMove = this.#run.features.moves + (needsHealth ? 2 * count : count);
     this.#roundsLeft = MAX_ROUNDS_PER_MOVE * count;
@@ -189,16 +157,15 @@ export class Scheduler<Message extends Envelope> {
     for (const tracked of mail.inFlight) if (!recent.includes(tracked)) mail.keep(tracked);
     mail.inFlight = recent;
     this.#changed = this.#changed.slice(-1);
-    this.#rewritten = null;
-    this.#deposed = null;
-    this.#elected = [];
+    this.#reactions.forget();
     this.#run.agenda.length = 0;
     for (const server of this.#run.servers) {
       const { isUp, pendingWrites, pendingApplies } = this.#run.view(server);
       const staysDown = !isUp && !needsHealth && this.#run.random.happens(500);
       this.#run.downtimeEnds[server] = staysDown ? this.#run.endOfFault() : 0;
       if (needsHealth) {
-        this.#run.writesResume[server] = this.#run.appliesResume[server] = 0;
+        this.#run.writesResume[server] = 0;
+        this.#run.appliesResume[server] = 0;
         continue;
       }
       if (pendingWrites > 0 && this.#run.random.happens(300))

@@ -75,6 +75,8 @@ export interface Style {
   readonly interruptRate: number;
   /** How often a server in a new state gets the input that is rarest there. */
   readonly aimRate: number;
+  /** Whether it consists of plots. It then begins without the faults of the style before. */
+  readonly isPlotted: boolean;
   /** How often a plot begins in place of an action. */
   readonly plotRate: number;
   /** How often a message, a write or an apply waits for the next round. */
@@ -114,6 +116,7 @@ const PLOTTED_RATE = 250;
 /** Changes of members make more plots possible. */
 const PLOTTED_RATE_WITH_CHANGES = 650;
 const PLOTS_ONLY = {
+  isPlotted: true,
   plotRate: 1000,
   interruptRate: 30,
   aimRate: 100,
@@ -175,6 +178,7 @@ export function drawStyle(
     ),
     interruptRate: random.pick([50, 150, 300, 600]),
     aimRate: random.pick([0, 400, 400, 800]),
+    isPlotted: false,
     plotRate: random.pick([0, 0, 200]),
     lagRate: random.pick([0, 0, 100, 400]),
     holdRate: random.pick([0, 0, 50, 200]),

@@ -1,0 +1,54 @@
+/** Some inputs are hardest just after a server has changed its role or rewritten its log. */
+import { act } from "./actions.ts";
+import type { ServerView } from "./cluster.ts";
+import { releaseEarlierTerms } from "./late-messages.ts";
+import type { RunState } from "./run-state.ts";
+import type { Action } from "./style.ts";
+
+type Change = "elected" | "deposed" | "rewritten";
+
+/** For each change: the actions that may follow it, each with its rate in thousandths. */
+const REACTIONS: Readonly<Record<Change, readonly (readonly [Action, number])[]>> = {
+  // A new leader does not know yet what is committed.
+  elected: [["read", 300]],
+  // Clients do not know at once that their leader has stepped down.
+  deposed: [
+    ["read", 750],
+    ["ask", 250],
+  ],
+  // Storage that only appends is easy. A restart shows whether a rewrite reached the disk too.
+  rewritten: [["restart", 250]],
+};
+
+/** Notes such changes, and reacts to them in the next round. */
+export class Reactions {
+  readonly #run: RunState;
+  #changes: (readonly [Change, server: number])[] = [];
+
+  constructor(run: RunState) {
+    this.#run = run;
+  }
+
+  /** Call it after each move, with the state that the server had before. */
+  note(server: number, before: ServerView, wasDelivery: boolean): void {
+    const after = this.#run.view(server);
+    if ((after.role === "Leader") !== (before.role === "Leader"))
+      this.#changes.push([after.role === "Leader" ? "elected" : "deposed", server]);
+    const hasLostLog = after.lastIndex < before.lastIndex || after.snapshotIndex > before.lastIndex;
+    if (wasDelivery && hasLostLog) this.#changes.push(["rewritten", server]);
+  }
+
+  act(): void {
+    const run = this.#run;
+    for (const [change, server] of this.#changes.splice(0)) {
+      for (const [action, rate] of REACTIONS[change])
+        if (run.style.allows(action) && run.random.happens(rate)) act(run, action, server);
+      if (change === "elected") releaseEarlierTerms(run, server);
+    }
+  }
+
+  /** Drops the changes of moves that the scheduler did not choose. */
+  forget(): void {
+    this.#changes = [];
+  }
+}
