@@ -299,7 +299,8 @@ describe("late verdicts", () => {
       return { violation: world.violation, schedule: scheduleOf(world), trace: world.trace.text() };
     };
     let failures = 0;
-    for (let seed = 1; seed <= 4; seed++) {
+    const maxSeed = flaw === undefined ? 4 : 200;
+    for (let seed = 1; seed <= maxSeed && failures === 0; seed++) {
       const atOnce = await resultOf(seed, false);
       expect(await resultOf(seed, true)).toEqual(atOnce);
       if (atOnce.violation !== null) failures++;
