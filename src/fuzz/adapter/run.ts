@@ -67,7 +67,7 @@ export async function runPlan(subject: Subject, plan: Plan): Promise<AdapterRun>
     plan.choices,
     plan.experience,
   );
-  // V8 takes `x.y = () => …` for long-lived, and would keep the whole run in memory with it.
+  // V8 treats a function in `x.y = () => …` as long-lived. The whole run would stay in memory with it.
   const observe = ({ host, move, received, sent, coverage, answered }: Turn) =>
     scheduler.observe({
       server: host.serverIndex,

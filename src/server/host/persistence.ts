@@ -159,8 +159,8 @@ export class Persistence {
   }
 
   /**
-   * Whether the messages acknowledge nothing of this batch. They then need the flush, but not the
-   * checks after it: the leader counts its own copy for no client before those have ended.
+   * Whether the messages acknowledge nothing of this batch. They must then wait for the flush, but
+   * not for the mark. Clients still wait for the mark, because `executable` does.
    */
   #onlyOffersEntries({ voteChanged, snapshot, messages }: Output): boolean {
     const { core, trace } = this.#options;

@@ -195,8 +195,8 @@ const QUICK_FLUSHES = 4;
 const QUICK_MILLISECONDS = 1;
 
 /**
- * A fast disk has a slower flush now and then. It cancels only this many quick ones, of which at
- * most MAX_QUICK_FLUSHES are counted. One that takes STALLED_MILLISECONDS cancels all.
+ * Even a fast disk has a slow flush now and then. So a slow flush only lowers the count of quick
+ * flushes by this much. A flush that takes STALLED_MILLISECONDS sets the count to 0.
  */
 const COST_OF_A_SLOW_FLUSH = 4;
 const MAX_QUICK_FLUSHES = 16;

@@ -3,11 +3,8 @@
  * things to happen to that server in one order, which independent choices rarely give.
  */
 import { act, changeOne, endPartition } from "./actions.ts";
-import type { RunState } from "./run-state.ts";
+import type { RunState, Step } from "./run-state.ts";
 import type { Action } from "./style.ts";
-
-/** One step of a plot. The next one comes when no message or work is left. */
-export type Step = () => void;
 
 /** In actions. A plot ends its own partition, so this only has to outlast it. */
 const WHOLE_PLOT = 1000;

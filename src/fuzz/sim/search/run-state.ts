@@ -13,6 +13,9 @@ import { drawStyle, type Style } from "./style.ts";
 
 export type ServerMove = Extract<Move, { readonly server: number }>;
 
+/** One step of a plot. The next one comes when no message or work is left. */
+export type Step = () => void;
+
 /** These moves do not depend on the server's state, so several can be in one round. */
 const INDEPENDENT: readonly Move["type"][] = ["ask", "read", "tick"];
 
@@ -45,7 +48,7 @@ export class RunState {
   /** The servers that have a move in this round. */
   readonly busy = new Set<number>();
   /** The steps that are left of the current plot. */
-  plot: (() => void)[] = [];
+  plot: Step[] = [];
   /** Set if a plot has ended this stretch of faults: how the cluster should then go on. */
   ending: "without the leader" | "with all servers" | null = null;
   #commandsAllowed = 0;

@@ -148,9 +148,9 @@ export class Scheduler<Message extends Envelope> {
   addMoves(count: number): void {
     const wasInPlot = this.#run.plot.length > 0 || this.#run.ending !== null;
     this.#run.changeStyle();
-    const needsHealth = this.#run.style.isPlotted;
-    if (wasInPlot || needsHealth) endPartition(this.#run);
-    this.#lastMove = this.#run.features.moves + (needsHealth ? 2 * count : count);
+    const { isPlotted } = this.#run.style;
+    if (wasInPlot || isPlotted) endPartition(this.#run);
+    this.#lastMove = this.#run.features.moves + (isPlotted ? 2 * count : count);
     this.#roundsLeft = MAX_ROUNDS_PER_MOVE * count;
     const mail = this.#run.mail;
     const recent = mail.inFlight.slice(-STILL_IN_FLIGHT).filter(({ hasArrived }) => !hasArrived);
@@ -161,9 +161,9 @@ export class Scheduler<Message extends Envelope> {
     this.#run.agenda.length = 0;
     for (const server of this.#run.servers) {
       const { isUp, pendingWrites, pendingApplies } = this.#run.view(server);
-      const staysDown = !isUp && !needsHealth && this.#run.random.happens(500);
+      const staysDown = !isUp && !isPlotted && this.#run.random.happens(500);
       this.#run.downtimeEnds[server] = staysDown ? this.#run.endOfFault() : 0;
-      if (needsHealth) {
+      if (isPlotted) {
         this.#run.writesResume[server] = 0;
         this.#run.appliesResume[server] = 0;
         continue;
