@@ -53,6 +53,8 @@ interface Connection {
   readonly pacing: SnapshotPacing;
   readonly reader: FrameReader;
   readonly timer: NodeJS.Timeout;
+  /** `Hello.servers`, as it was sent. */
+  servers: string;
   /** The peer has answered the hello. */
   isWelcome: boolean;
   /** The peer also has the same history, so messages may go. */
@@ -184,6 +186,13 @@ export class PeerLink implements PeerState {
     if (!connection.sender.isFull) this.introduce();
   }
 
+  /** Dials again if this server would now announce another address. Only a hello can do that. */
+  renewHello(): void {
+    const connection = this.#connection;
+    if (connection?.isOpen !== true || connection.servers === this.#options.servers()) return;
+    this.#end(connection, "this server connects again, to tell its address");
+  }
+
   /** Asks whether the peer would vote for this server, if it supports the question. */
   askForVote({ lastIndex, lastTerm }: LogEnd): void {
     const connection = this.#connection;
@@ -227,6 +236,7 @@ export class PeerLink implements PeerState {
         () => this.#end(connection, "the handshake took too long"),
         limits.handshakeMilliseconds,
       ),
+      servers: "",
       isWelcome: false,
       isOpen: false,
       heardAt: 0,
@@ -243,15 +253,17 @@ export class PeerLink implements PeerState {
     });
   }
 
-  #sayHello({ sender }: Connection): void {
+  #sayHello(connection: Connection): void {
     const { id, clusterId, peer, servers } = this.#options;
+    const { sender } = connection;
+    connection.servers = servers();
     writeHello(sender.begin(), {
       version: PROTOCOL_VERSION,
       role: "server",
       clusterId,
       from: id,
       to: peer,
-      servers: servers(),
+      servers: connection.servers,
     });
     sender.end();
   }

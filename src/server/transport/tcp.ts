@@ -245,7 +245,11 @@ class Connections {
   sweep(now: number): void {
     this.#endOutsiders();
     this.#dialAnnounced();
-    for (const link of this.links.values()) link.sweep(now);
+    for (const [peer, link] of this.links) {
+      // A peer that has not connected to this server may have missed its move.
+      if (!this.#incoming.has(peer)) link.renewHello();
+      link.sweep(now);
+    }
     for (const peer of [...this.#incoming.values(), ...this.#unadmitted]) peer.sweep(now);
   }
 

@@ -18,3 +18,16 @@ test("a server that has moved is still answered after news of the members with i
   }
   expect(moved.received.map(({ term }) => term)).toEqual([1, 2]);
 });
+
+test("a server that connected before its move was agreed tells its new address afterwards", async () => {
+  const [old, now] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`) as [string, string];
+  const stayed = await startNode({ id: "s2", servers: { s1: old } });
+  const { address } = stayed.transport;
+  const moved = await startNode({ id: "s1", listen: now, servers: { s2: address } });
+  await until(() => moved.transport.peer("s2")?.isConnected === true);
+  moved.transport.follow({ addresses: { s1: [now], s2: [address] }, announced: now });
+  await until(() => stayed.transport.peer("s1")?.isConnected === true);
+  stayed.transport.send(vote(1, "s2", "s1"));
+  await until(() => moved.received.length > 0);
+  expect(moved.received).toMatchObject([{ from: "s2", term: 1 }]);
+});
