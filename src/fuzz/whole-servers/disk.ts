@@ -87,9 +87,7 @@ export class Disk {
     return {
       ...file,
       write: async (bytes, position) => {
-        // The new owner of a folder has replaced this file, so nobody reads what is written here.
-        const isReplacedMark = isFlushMark(file.path) && file.isAt?.(file.path) === false;
-        if (!isReplacedMark) this.#noteWriter(file.path);
+        this.#noteWriter(file.path);
         if (this.stalls === "flushes and writes") await this.#stall();
         await this.#writeWhatFits(file, bytes, position);
       },

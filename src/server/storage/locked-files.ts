@@ -1,7 +1,5 @@
-import { basename } from "node:path";
 import type { Files, OpenFile } from "./files.ts";
 import type { FolderLock } from "./folder-lock.ts";
-import { FLUSH_MARK } from "./wal/flush-mark.ts";
 
 /** No other process can take the lock and read the log in less time than this. */
 const TAKEOVER_MILLISECONDS = 0.2;
@@ -33,9 +31,7 @@ export function lockedFiles(files: Files, lock: Pick<FolderLock, "assertHeld">):
   return {
     async open(path, mode) {
       if (mode === "new") lock.assertHeld();
-      const file = await files.open(path, mode);
-      // Each batch writes the mark. That needs no check: a new owner begins by replacing this file.
-      return basename(path) === FLUSH_MARK ? file : guardedFile(file);
+      return guardedFile(await files.open(path, mode));
     },
     list: (folder) => files.list(folder),
     makeFolder: guarded((path) => files.makeFolder(path)),

@@ -23,10 +23,12 @@ async function setUp() {
 
 test("without the lock, every change is refused and nothing changes", async () => {
   const { disk, lock, files, file } = await setUp();
+  const mark = await files.open("f/flushed", "new");
   const before = disk.contents();
   lock.isHeld = false;
   for (const change of [
     () => file.write(Buffer.from("other"), 0),
+    () => mark.write(Buffer.from("other"), 0),
     () => file.truncate(0),
     () => files.open("f/b", "new"),
     () => files.rename("f/a", "f/b"),
