@@ -120,23 +120,6 @@ export function readAnswer(line: string): Fields {
   return answer;
 }
 
-const MAX_REMEMBERED_ANSWERS = 1000;
-const MAX_REMEMBERED_LENGTH = 8000;
-
-/** Reads answers, each different one only once. Many calls change nothing, so answers repeat. */
-export class AnswerReader {
-  readonly #known = new Map<string, Fields>();
-
-  read(line: string): Fields {
-    if (line.length > MAX_REMEMBERED_LENGTH) return readAnswer(line);
-    const known = this.#known.get(line);
-    if (known !== undefined) return known;
-    const answer = readAnswer(line);
-    if (this.#known.size < MAX_REMEMBERED_ANSWERS) this.#known.set(line, answer);
-    return answer;
-  }
-}
-
 /**
  * Reads the number of pending writes or pending applies.
  *

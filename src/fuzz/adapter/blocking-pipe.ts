@@ -1,10 +1,11 @@
 /**
- * A pipe whose reader blocks. A short answer costs much less this way than through the event loop,
- * and a search waits for an answer after every few moves.
+ * The two pipes of an adapter, used without the event loop. A short request and its answer cost much
+ * less this way, and a search waits for an answer after every few moves.
  */
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync } from "node:fs";
+import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync, writeSync } from "node:fs";
+import { Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { StringDecoder } from "node:string_decoder";
@@ -30,8 +31,13 @@ const WAKER = `
  * at short intervals, and the reader then lets the event loop run.
  */
 export class BlockingPipe {
-  /** The file descriptor to give to the writing process. */
+  /** The file descriptor for the adapter's standard input. */
+  readonly readingEnd: number;
+  /** The file descriptor for the adapter's standard output. */
   readonly writingEnd: number;
+  /** Writes to the adapter through the event loop. */
+  readonly requests: Socket;
+  readonly #requestEnd: number;
   readonly #blockingEnd: number;
   readonly #pollingEnd: number;
   readonly #waker: Worker;
@@ -46,9 +52,9 @@ export class BlockingPipe {
     let pipe: BlockingPipe | undefined;
     try {
       folder = mkdtempSync(join(tmpdir(), "lockstep-pipe-"));
-      const path = join(folder, "answers");
-      if (spawnSync("mkfifo", [path]).status !== 0) return null;
-      pipe = new BlockingPipe(path);
+      const paths = [join(folder, "requests"), join(folder, "answers")] as const;
+      if (spawnSync("mkfifo", paths).status !== 0) return null;
+      pipe = new BlockingPipe(...paths);
       await once(pipe.#waker, "message");
       pipe.#waker.unref();
       return pipe;
@@ -60,12 +66,33 @@ export class BlockingPipe {
     }
   }
 
-  private constructor(path: string) {
+  private constructor(requests: string, answers: string) {
     // In this order, no end waits for another one to be opened.
-    this.#pollingEnd = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
-    this.writingEnd = openSync(path, constants.O_WRONLY);
-    this.#blockingEnd = openSync(path, constants.O_RDONLY);
-    this.#waker = new Worker(WAKER, { eval: true, workerData: path, execArgv: [] });
+    const firstReader = openSync(requests, constants.O_RDONLY | constants.O_NONBLOCK);
+    this.#requestEnd = openSync(requests, constants.O_WRONLY | constants.O_NONBLOCK);
+    this.readingEnd = openSync(requests, constants.O_RDONLY);
+    closeSync(firstReader);
+    this.requests = new Socket({ fd: this.#requestEnd, readable: false });
+    this.#pollingEnd = openSync(answers, constants.O_RDONLY | constants.O_NONBLOCK);
+    this.writingEnd = openSync(answers, constants.O_WRONLY);
+    this.#blockingEnd = openSync(answers, constants.O_RDONLY);
+    this.#waker = new Worker(WAKER, { eval: true, workerData: answers, execArgv: [] });
+  }
+
+  /**
+   * Never blocks, because the adapter may be waiting for us to read. What does not fit into the pipe
+   * is left to the event loop.
+   */
+  write(text: string): void {
+    const { requests } = this;
+    let written = 0;
+    try {
+      if (requests.writable && requests.writableLength === 0)
+        written = writeSync(this.#requestEnd, text);
+    } catch {
+      // The pipe is full.
+    }
+    if (written < Buffer.byteLength(text)) requests.write(Buffer.from(text).subarray(written));
   }
 
   /** Blocks until there is text, or until the event loop is due. The text may be empty. */
@@ -93,7 +120,9 @@ export class BlockingPipe {
 
   close(): void {
     void this.#waker.terminate();
-    for (const end of [this.writingEnd, this.#blockingEnd, this.#pollingEnd]) closeSync(end);
+    this.requests.destroy();
+    for (const end of [this.readingEnd, this.writingEnd, this.#blockingEnd, this.#pollingEnd])
+      closeSync(end);
   }
 
   #readFrom(end: number): string {

@@ -31,8 +31,8 @@ export interface ChildOptions {
 
 type Answers = (string | AdapterError)[];
 
-/** Its standard output is null if that is a blocking pipe. */
-type Child = ChildProcessByStdio<Writable, Readable | null, Readable>;
+/** Its standard input and output are null if it has a blocking pipe. */
+type Child = ChildProcessByStdio<Writable | null, Readable | null, Readable>;
 
 /** Requests that were written together. */
 interface Batch {
@@ -58,7 +58,7 @@ export class ChildAdapter implements Adapter {
   #isPrinting = false;
 
   /**
-   * @param pipe for the answers of the first process. It is faster, but this thread can do little
+   * @param pipe for the first process. It is faster, but this thread can do little
    * else during a call. `end` and `close` close it.
    */
   constructor(options: ChildOptions, pipe: BlockingPipe | null = null) {
@@ -102,7 +102,7 @@ export class ChildAdapter implements Adapter {
       this.#child ??= this.#start();
       this.#waiting = { size: requests.length, answers: [], resolve };
       this.#timer?.refresh();
-      this.#child.stdin.write(`${requests.join("\n")}\n`);
+      (this.#pipe ?? this.#child.stdin)?.write(`${requests.join("\n")}\n`);
       if (this.#pipe !== null) void this.#readBlocking(this.#pipe, this.#waiting);
     });
   }
@@ -134,7 +134,9 @@ export class ChildAdapter implements Adapter {
       // From now on, its output and its exit are not errors.
       child.stdout?.removeAllListeners("data").resume();
       child.removeAllListeners("close");
-      child.stdin.end();
+      // A named pipe cannot be shut down, only closed.
+      this.#pipe?.requests.destroy();
+      child.stdin?.end();
       const signal = AbortSignal.timeout(1000 * CLEAN_UP_SECONDS);
       await once(child, "exit", { signal }).catch(() => {});
     }
@@ -152,7 +154,7 @@ export class ChildAdapter implements Adapter {
     this.#pipe?.close();
     this.#pipe = null;
     if (child === null) return;
-    child.stdin.destroy();
+    child.stdin?.destroy();
     child.stdout?.destroy();
     // Its last output may still be in the pipe. A descendant that has escaped could keep the pipe open.
     setImmediate(() => setImmediate(() => child.stderr.destroy()));
@@ -167,7 +169,7 @@ export class ChildAdapter implements Adapter {
       detached: !IS_WINDOWS,
       cwd,
       env: { ...env },
-      stdio: ["pipe", this.#pipe?.writingEnd ?? "pipe", "pipe"],
+      stdio: [this.#pipe?.readingEnd ?? "pipe", this.#pipe?.writingEnd ?? "pipe", "pipe"],
     }) as Child;
     process.on("exit", this.close);
     this.#hasAnswered = false;
@@ -179,7 +181,7 @@ export class ChildAdapter implements Adapter {
       this.#isPrinting = true;
     });
     // A broken pipe is reported as the exit that caused it.
-    child.stdin.on("error", () => {});
+    child.stdin?.on("error", () => {});
     child.on("error", ({ message }) => this.#fail(`The adapter cannot be started: ${message}.`));
     // A descendant could hold the pipes open.
     child.on("exit", () => {

@@ -1,7 +1,7 @@
 import { serverIndexOf } from "../sim/cluster.ts";
 import type { Move } from "../sim/moves.ts";
 import type { SimulationParameters } from "../sim/parameters.ts";
-import { AnswerReader } from "./answer.ts";
+import { AnswerReader } from "./answer-reader.ts";
 import { type CallResult, Calls } from "./calls.ts";
 import { ClusterRecord } from "./cluster-record.ts";
 import type { AdapterHost } from "./host.ts";

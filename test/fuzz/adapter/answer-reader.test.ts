@@ -1,0 +1,57 @@
+import { describe, expect, test } from "vitest";
+import { readAnswer } from "../../../src/fuzz/adapter/answer.ts";
+import { AnswerReader } from "../../../src/fuzz/adapter/answer-reader.ts";
+import { Random } from "../../../src/fuzz/sim/random.ts";
+
+const LINES = [
+  '{"state":{"term":1,"log":[{"term":1,"command":"a,b"}]},"sent":[],"disk":"}\\",\\\\"}',
+  '{ "State": {"term": 2}, "pending_writes": 1, "applied": ["]", "{"] }',
+  '{"disk":{"big":12345678901234567890},"coverage":[1,"€"]}',
+  '{"disk":1,"disk":2}',
+  '{"disk":1,"Disk":2}',
+  '{"state":{"term":1,"term":2}}',
+  '{"sent":[],"snet":[]}',
+  '{"sent":[],}',
+  '{"disk":"\\}',
+  '{"__proto__":{"error":"x"}}',
+  "{}",
+  "[]",
+];
+
+function outcomeOf(read: () => unknown): unknown {
+  try {
+    return read();
+  } catch (error) {
+    return String(error);
+  }
+}
+
+describe("the reader of answers", () => {
+  test("parses a field once while its text stays the same", () => {
+    const reader = new AnswerReader();
+    const first = reader.read('{"disk":{"log":[1,2]},"state":{"term":1}}');
+    const second = reader.read('{"disk":{"log":[1,2]},"state":{"term":2}}');
+    expect(second.disk).toBe(first.disk);
+    expect(second.state).toEqual({ term: 2 });
+  });
+
+  test("gives the results and errors of a whole parse, also for damaged lines", () => {
+    const reader = new AnswerReader();
+    const random = new Random(1);
+    const characters = [...'{}[],:"\\ 1a', ""];
+    const damaged = (line: string) => {
+      const at = random.below(line.length);
+      return line.slice(0, at) + random.pick(characters) + line.slice(at + random.below(2));
+    };
+    const others = Array.from({ length: 10_000 }, () => damaged(random.pick(LINES)));
+    let errors = 0;
+    for (const line of [...LINES, ...others]) {
+      const expected = outcomeOf(() => readAnswer(line));
+      const actual = outcomeOf(() => reader.read(line));
+      expect(actual, line).toEqual(expected);
+      if (typeof expected === "string") errors++;
+    }
+    expect(errors).toBeGreaterThan(1000);
+    expect(errors).toBeLessThan(9500);
+  });
+});
