@@ -8,6 +8,8 @@ import { runInNewContext } from "node:vm";
 export function tuneV8(): void {
   // Nearly all objects die with their step, so a large young generation has little to copy.
   setFlagsFromString("--semi-space-growth-factor=16");
+  // Waking other threads for so little work costs more CPU time than the work does.
+  setFlagsFromString("--no-parallel-scavenge");
   // If a few objects happen to live long, V8 puts all later ones of their kind into the old
   // generation. There they keep their whole step alive, which costs a third more time.
   setFlagsFromString("--no-allocation-site-pretenuring");

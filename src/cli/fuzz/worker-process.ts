@@ -5,7 +5,6 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { join } from "node:path";
 import { AdapterError } from "../../fuzz/adapter/protocol.ts";
-import type { Experience } from "../../fuzz/sim/search/features.ts";
 import type { Runner } from "../../fuzz/sim/search/search.ts";
 import { packageFolder } from "../../support/environment.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
@@ -21,7 +20,6 @@ export class WorkerProcess<Result> {
   readonly #child: ChildProcess;
   #waiting: { resolve(result: Result): void; reject(error: Error): void } | null = null;
   #error: Error | null = null;
-  #experience: Experience | null = null;
   readonly #hasAdapter: boolean;
 
   constructor(job: Job) {
@@ -45,13 +43,10 @@ export class WorkerProcess<Result> {
     this.#send({ job });
   }
 
-  readonly run: Runner<Result> = ({ experience, ...plan }) =>
+  readonly run: Runner<Result> = (plan) =>
     new Promise((resolve, reject) => {
       if (this.#error !== null) return reject(this.#error);
       this.#waiting = { resolve, reject };
-      // It is large, and the same for a whole generation.
-      if (experience !== this.#experience) this.#send({ experience });
-      this.#experience = experience;
       this.#send({ plan });
     });
 

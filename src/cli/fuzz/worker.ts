@@ -8,7 +8,6 @@ import { AdapterError } from "../../fuzz/adapter/protocol.ts";
 import { adapterRunner, type RunnerOptions } from "../../fuzz/adapter/runner.ts";
 import type { Subject } from "../../fuzz/adapter/world.ts";
 import { type CoreRunSettings, coreRunner } from "../../fuzz/sim/core-runner.ts";
-import type { Experience } from "../../fuzz/sim/search/features.ts";
 import type { Plan, Runner } from "../../fuzz/sim/search/search.ts";
 import type { TraceHeader } from "../../trace/format.ts";
 import { collectYoungGarbage, tuneV8 } from "../tune-v8.ts";
@@ -24,11 +23,8 @@ export type Job =
       readonly runner: RunnerOptions;
     };
 
-/** A message to a worker. The job comes first. An experience applies to the plans after it. */
-export type WorkerMessage =
-  | { readonly job: Job }
-  | { readonly experience: Experience }
-  | { readonly plan: Omit<Plan, "experience"> };
+/** A message to a worker. The job comes first. */
+export type WorkerMessage = { readonly job: Job } | { readonly plan: Plan };
 
 export type Reply<Result> =
   | { readonly result: Result }
@@ -51,7 +47,6 @@ async function runnerOf(job: Job): Promise<Runner<unknown>> {
 
 let adapter: ChildAdapter | undefined;
 let job: Job;
-let experience: Experience;
 let runner: Runner<unknown> | undefined;
 
 async function replyTo(plan: Plan): Promise<Reply<unknown>> {
@@ -68,9 +63,8 @@ async function replyTo(plan: Plan): Promise<Reply<unknown>> {
 tuneV8();
 process.on("message", async (message: WorkerMessage) => {
   if ("job" in message) job = message.job;
-  else if ("experience" in message) experience = message.experience;
   // If the search has ended meanwhile, nobody needs the reply.
-  else process.send?.(await replyTo({ ...message.plan, experience }), () => {});
+  else process.send?.(await replyTo(message.plan), () => {});
 });
 process.on("disconnect", async () => {
   await adapter?.end();

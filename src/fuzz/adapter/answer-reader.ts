@@ -1,79 +1,71 @@
 /**
- * Reads the answers of one run. Most calls change few fields of an answer, so each field is parsed
- * only when its text is new.
+ * Reads the answers of one run. Most calls change few fields of an answer, so a field is parsed only
+ * when its text is new.
  */
 import { type Fields, readAnswer } from "./answer.ts";
 import { AdapterError } from "./protocol.ts";
 
-/** So many fields are remembered. It is a power of two. */
-const SLOTS = 512;
+/** Where a line is cut into parts. A wrong cut, inside a value, leaves a part that is not JSON. */
+const NEXT_FIELD = /, ?"(?:state|sent|disk|offers|coverage)":/g;
+/** So many parts are remembered for each position in a line. */
+const RECENT_PARTS = 8;
 /** A longer answer is parsed whole, so that the memory is bounded. */
 const MAX_LINE_LENGTH = 16_000;
 
-const QUOTE = 0x22;
-const COMMA = 0x2c;
-const BACKSLASH = 0x5c;
-const [OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE_OBJECT] = [0x5b, 0x5d, 0x7b, 0x7d];
-
-interface Field {
-  /** As the adapter wrote it, with the name. */
+/** One field, or several in a row. */
+interface Part {
   readonly text: string;
-  readonly name: string;
-  readonly value: unknown;
+  readonly fields: Fields;
 }
 
-/** Gives the same results and errors as `readAnswer`. Its results share parts, so change none. */
+/** Gives the same results and errors as `readAnswer`. Its results share values, so change none. */
 export class AnswerReader {
-  /** By a hash of the text. A later field replaces an earlier one. */
-  readonly #known = new Array<Field | undefined>(SLOTS).fill(undefined);
+  /** By position in the line. The part that was used last is first. */
+  readonly #recent: Part[][] = [];
+  /** False after a wrong cut, since the next answers would have it too. */
+  #cuts = true;
 
   read(line: string): Fields {
-    return this.#readByFields(line) ?? readAnswer(line);
+    const isObject = line.startsWith('{"') && line.endsWith("}");
+    if (!this.#cuts || !isObject || line.length > MAX_LINE_LENGTH) return readAnswer(line);
+    const answer = this.#readInParts(line);
+    this.#cuts = answer !== null;
+    return answer ?? readAnswer(line);
   }
 
-  /** Cuts the line at the commas of its outer object. Null if anything in it is unusual. */
-  #readByFields(line: string): Fields | null {
-    const last = line.length - 1;
-    if (last > MAX_LINE_LENGTH || line[0] !== "{" || line[last] !== "}") return null;
+  /** Null if a part cannot be read, or a field is there twice. */
+  #readInParts(line: string): Fields | null {
     const answer: Record<string, unknown> = {};
-    let start = 1;
-    let depth = 0;
-    let hash = 0;
-    let isInString = false;
-    for (let position = 1; position <= last; position++) {
-      const code = line.charCodeAt(position);
-      if (position === last || (code === COMMA && depth === 0 && !isInString)) {
-        const field = this.#fieldOf(line.slice(start, position), hash);
-        if (field === null || field.name in answer) return null;
-        answer[field.name] = field.value;
-        start = position + 1;
-        hash = 0;
-        continue;
+    for (let start = 1, position = 0; start < line.length; position++) {
+      NEXT_FIELD.lastIndex = start;
+      const end = NEXT_FIELD.exec(line)?.index ?? line.length - 1;
+      const fields = this.#fieldsOf(line.slice(start, end), position);
+      if (fields === null) return null;
+      for (const name in fields) {
+        if (answer[name] !== undefined) return null;
+        answer[name] = fields[name];
       }
-      hash = (Math.imul(hash, 31) + code) | 0;
-      if (code === QUOTE) isInString = !isInString;
-      else if (isInString) position += code === BACKSLASH ? 1 : 0;
-      else if (code === OPEN_OBJECT || code === OPEN_LIST) depth++;
-      else if (code === CLOSE_OBJECT || code === CLOSE_LIST) depth--;
+      start = end + 1;
     }
-    return start > last ? answer : null;
+    return answer;
   }
 
-  #fieldOf(text: string, hash: number): Field | null {
-    const slot = hash & (SLOTS - 1);
-    const known = this.#known[slot];
-    if (known?.text === text) return known;
-    const field = parseField(text);
-    if (field !== null) this.#known[slot] = field;
-    return field;
+  #fieldsOf(text: string, position: number): Fields | null {
+    this.#recent[position] ??= [];
+    const recent = this.#recent[position];
+    const known = recent.findIndex((each) => each.text === text);
+    const part = known < 0 ? parsePart(text) : (recent[known] as Part);
+    if (part === null) return null;
+    for (let at = known < 0 ? Math.min(recent.length, RECENT_PARTS - 1) : known; at > 0; at--)
+      recent[at] = recent[at - 1] as Part;
+    recent[0] = part;
+    return part.fields;
   }
 }
 
-function parseField(text: string): Field | null {
+function parsePart(text: string): Part | null {
   try {
-    const fields = readAnswer(`{${text}}`);
-    const [name] = Object.keys(fields);
-    return name === undefined ? null : { text, name, value: fields[name] };
+    return { text, fields: readAnswer(`{${text}}`) };
   } catch (error) {
     // The error about the whole line is the one to report.
     if (error instanceof AdapterError) return null;

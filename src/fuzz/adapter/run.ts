@@ -8,13 +8,18 @@ import type { Move } from "../sim/moves.ts";
 import { faultFreeParameters, type SimulationParameters } from "../sim/parameters.ts";
 import { Random, scatter } from "../sim/random.ts";
 import type { Schedule } from "../sim/schedule.ts";
-import { Corpus } from "../sim/search/corpus.ts";
 import { Scheduler } from "../sim/search/scheduler.ts";
 import type { Outcome, Plan } from "../sim/search/search.ts";
 import { judgeProgress, judgeProgressAsLeft } from "./progress.ts";
 import type { AdapterOffers } from "./protocol.ts";
 import { scheduledCluster } from "./scheduled-cluster.ts";
 import { AdapterWorld, type Subject, type Turn } from "./world.ts";
+
+/**
+ * One number is drawn for each run; 0 means no snapshots. That is rare, because many adapters show
+ * the whole log in each answer, and a long log then makes every call slow.
+ */
+const ENTRIES_BETWEEN_SNAPSHOTS = [0, 1, 1, 1, 2, 2, 2, 4, 4, 4, 4, 8, 8, 8, 12, 12];
 
 /** How many moves with faults come between two phases without faults. One number is drawn. */
 const MOVES_BETWEEN_PHASES = [20, 60, 120, 200];
@@ -38,7 +43,7 @@ export function adapterParameters(
       steps: random.pick([40, 100, 200, 300, 450]),
       crashEvery: 1,
       partitionEvery: 1,
-      compactEvery: offers.snapshots ? random.pick([0, 0, 1, 2, 4, 8]) : 0,
+      compactEvery: offers.snapshots ? random.pick(ENTRIES_BETWEEN_SNAPSHOTS) : 0,
       firstVoters: changesMembers ? firstVoters : 0,
       changeEvery: changesMembers ? 1 : 0,
       handoverEvery: offers.handover ? 1 : 0,
@@ -61,12 +66,7 @@ export interface AdapterRun extends Outcome {
 export async function runPlan(subject: Subject, plan: Plan): Promise<AdapterRun> {
   const { parameters, adapter, moves: prefix } = plan.start;
   const world = new AdapterWorld(subject, parameters, adapter?.seed ?? 0);
-  const scheduler = new Scheduler(
-    scheduledCluster(world),
-    parameters,
-    plan.choices,
-    plan.experience,
-  );
+  const scheduler = new Scheduler(scheduledCluster(world), parameters, plan.choices);
   // V8 treats a function in `x.y = () => …` as long-lived. The whole run would stay in memory with it.
   const observe = ({ host, move, received, sent, coverage, answered }: Turn) =>
     scheduler.observe({
@@ -83,7 +83,7 @@ export async function runPlan(subject: Subject, plan: Plan): Promise<AdapterRun>
     scheduler.addMoves(count);
     while (world.violation === null && scheduler.round()) {
       if (!world.isIdle) await world.flush();
-      if (scheduler.isRareEnding()) return;
+      if (scheduler.endsEarly()) return;
     }
   };
   const outcome = () => ({
@@ -109,20 +109,18 @@ export async function runPlan(subject: Subject, plan: Plan): Promise<AdapterRun>
   };
 }
 
-/** Makes one run from a seed alone, with an empty corpus. */
+/** Makes one run from a seed alone. */
 export function runSeed(
   subject: Subject,
   parameters: SimulationParameters,
   seed: number,
 ): Promise<AdapterRun> {
   const start = emptySchedule(parameters, seed);
-  const { experience } = new Corpus();
   return runPlan(subject, {
     seed,
     choices: scatter(seed, 1),
     start,
     newMoves: parameters.steps,
-    experience,
   });
 }
 

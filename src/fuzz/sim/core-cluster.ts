@@ -43,7 +43,7 @@ class CoreCluster implements ScheduledCluster<Message> {
   readonly #random: Random;
   readonly #record: (move: Move) => void;
 
-  constructor(world: World, { start, choices, experience }: Plan, record: (move: Move) => void) {
+  constructor(world: World, { start, choices }: Plan, record: (move: Move) => void) {
     const { parameters } = start;
     this.#world = world;
     this.#parameters = parameters;
@@ -51,7 +51,7 @@ class CoreCluster implements ScheduledCluster<Message> {
     this.#record = record;
     this.hasLateWrites = parameters.persistDelay > 0;
     this.hasLateApplies = parameters.executionDelay > 0;
-    this.scheduler = new Scheduler(this, parameters, choices, experience);
+    this.scheduler = new Scheduler(this, parameters, choices);
   }
 
   view(server: number): ServerView {

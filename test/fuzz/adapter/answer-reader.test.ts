@@ -7,6 +7,7 @@ const LINES = [
   '{"state":{"term":1,"log":[{"term":1,"command":"a,b"}]},"sent":[],"disk":"}\\",\\\\"}',
   '{ "State": {"term": 2}, "pending_writes": 1, "applied": ["]", "{"] }',
   '{"disk":{"big":12345678901234567890},"coverage":[1,"€"]}',
+  '{"disk":{"term":1,"state":2},"state":{"term":1,"sent":3}}',
   '{"disk":1,"disk":2}',
   '{"disk":1,"Disk":2}',
   '{"state":{"term":1,"term":2}}',
@@ -36,7 +37,6 @@ describe("the reader of answers", () => {
   });
 
   test("gives the results and errors of a whole parse, also for damaged lines", () => {
-    const reader = new AnswerReader();
     const random = new Random(1);
     const characters = [...'{}[],:"\\ 1a', ""];
     const damaged = (line: string) => {
@@ -47,6 +47,8 @@ describe("the reader of answers", () => {
     let errors = 0;
     for (const line of [...LINES, ...others]) {
       const expected = outcomeOf(() => readAnswer(line));
+      const reader = new AnswerReader();
+      reader.read(random.pick(LINES.slice(0, 3)));
       const actual = outcomeOf(() => reader.read(line));
       expect(actual, line).toEqual(expected);
       if (typeof expected === "string") errors++;

@@ -1,6 +1,6 @@
 /** Turns an action into moves and faults. */
 import type { RunState, ServerMove } from "./run-state.ts";
-import { ACTION_HASHES, type Action } from "./style.ts";
+import type { Action } from "./style.ts";
 
 const READERS = 3;
 /** In thousandths: the changes that promote a learner. The others remove it. */
@@ -10,7 +10,6 @@ const PROMOTION_RATE = 800;
 export function act(run: RunState, action: Action, server: number, length?: number): void {
   const random = run.random;
   const held = false;
-  run.features.noteAction(server, ACTION_HASHES[action]);
   run.countAction();
   if (run.actions === run.partitionEnds) endPartition(run);
   switch (action) {

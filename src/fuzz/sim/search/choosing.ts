@@ -1,8 +1,7 @@
-/** Chooses the next action: by the weights of the run's style, or by what is rare. */
+/** Chooses the next action by the weights of the run's style. */
 import { act, endOneFault } from "./actions.ts";
-import type { ServerView } from "./cluster.ts";
 import type { RunState } from "./run-state.ts";
-import { ACTION_HASHES, ACTIONS, type Action } from "./style.ts";
+import { ACTIONS, type Action } from "./style.ts";
 
 /** These make sense only at a leader, or need one. */
 const NEED_LEADER: readonly Action[] = ["handover", "toggle", "change"];
@@ -26,12 +25,6 @@ const MOSTLY_AT_LEADER = 500;
 const LIKELY_WINNER_RATE = 600;
 /** The weight of a timeout while no server leads the latest term. */
 const ELECTION_WEIGHT = 25;
-/** If the rarities of all inputs add up to this, the server certainly gets one of them. */
-const RARE_ENOUGH = 25;
-/** In a very rare state, a server gets up to so many inputs at once. */
-const MAX_AIMS = 3;
-/** In thousandths: how often an aim also stalls the pending work of its server. */
-const STALL_RATE = 400;
 
 /**
  * Takes any action that the style allows.
@@ -88,39 +81,4 @@ function canLead(run: RunState, leader: number): boolean {
     return isLinked && view.isUp && view.term <= term && voters.includes(`s${server + 1}`);
   });
   return 2 * followers.length > voters.length;
-}
-
-/** Aims at a server: gives it an input that is rare in its state. @returns whether there was one */
-export function aimAt(run: RunState, server: number): boolean {
-  const features = run.features;
-  const view = run.view(server);
-  if (!view.isUp || run.busy.has(server)) return false;
-  const choices = [
-    ...run.style.aims.filter((action) => isWorthAiming(action, view)),
-    ...run.mail.samplesFor(server),
-  ];
-  const rarities = choices.map((choice) =>
-    typeof choice === "string"
-      ? features.rarityOfAction(server, ACTION_HASHES[choice])
-      : features.rarity(server, run.mail.inputOf(choice, view.term)),
-  );
-  const total = rarities.reduce((sum, rarity) => sum + rarity, 0);
-  // The random fraction rounds the quotient up or down in proportion.
-  const count = Math.min(MAX_AIMS, Math.floor(total / RARE_ENOUGH + run.random.below(100) / 100));
-  for (let aim = 0; aim < count; aim++) {
-    const choice = run.random.pickWeighted(choices, (_, index) => rarities[index] ?? 0);
-    if (typeof choice === "string") act(run, choice, server);
-    else run.deliverLate(choice);
-  }
-  // Pending work would end the rare state before the input has had its effect.
-  if (count > 0 && view.pendingWrites > 0 && run.random.happens(STALL_RATE))
-    act(run, "stallWrites", server);
-  if (count > 0 && view.pendingApplies > 0 && run.random.happens(STALL_RATE))
-    act(run, "stallApplies", server);
-  return count > 0;
-}
-
-function isWorthAiming(action: Action, { role }: ServerView): boolean {
-  if (AT_LEADER[action] === 1000) return role === "Leader";
-  return action !== "late" && action !== "partition";
 }

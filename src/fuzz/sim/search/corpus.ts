@@ -1,7 +1,7 @@
 /** The schedules that reached something new. Later runs begin with a part of one. */
 import type { Random } from "../random.ts";
 import type { Schedule } from "../schedule.ts";
-import { type Experience, type Reached, SLOTS } from "./features.ts";
+import { type Reached, SLOTS } from "./features.ts";
 
 /** A run that was the first to reach some features. */
 interface Entry extends Reached {
@@ -26,11 +26,6 @@ export class Corpus {
   /** How many different features the runs have reached. */
   features = 0;
 
-  /** It shares memory with the corpus: add no run while another one uses it. */
-  get experience(): Experience {
-    return { counts: this.#counts, scale: Math.min(1000, 1 + this.runs / 100) };
-  }
-
   get schedules(): readonly Schedule[] {
     return this.#entries.map(({ schedule }) => schedule);
   }
@@ -45,7 +40,7 @@ export class Corpus {
       const count = counts[slot] ?? 0;
       const moves = reached.after[index] ?? 0;
       if (count < MAX_COUNT) counts[slot] = count + 1;
-      if (count > 0 || moves === 0) return;
+      if (count > 0) return;
       this.features++;
       if (moves > MAX_PREFIX) return;
       slots.push(slot);

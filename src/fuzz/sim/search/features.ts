@@ -4,26 +4,15 @@
  */
 import type { Envelope } from "../network.ts";
 import type { MadeMove, ServerView } from "./cluster.ts";
-import { endingClasses } from "./endings.ts";
 import { bits, combine, hashOf } from "./hash.ts";
 
 /** Features are hashed into this many slots. Two that share a slot count as one. */
 export const SLOTS = 1 << 18;
-/** The last slots count the actions of the scheduler. */
-const ACTION_SLOTS = 1 << 16;
-
-/** How often earlier runs reached each feature. It does not change during a run. */
-export interface Experience {
-  /** By slot: the number of runs. */
-  readonly counts: Uint16Array;
-  /** A feature with this count is half as rare as a new one. */
-  readonly scale: number;
-}
 
 /** The features of one run. */
 export interface Reached {
   readonly slots: readonly number[];
-  /** For each slot: after how many moves the run first reached it. 0 if no schedule leads to it. */
+  /** For each slot: after how many moves the run first reached it. */
   readonly after: readonly number[];
 }
 
@@ -33,10 +22,7 @@ const CHANGES = { none: 0, appended: 1, committed: 2, joint: 3 };
 const COVERAGE = hashOf("coverage");
 const CLUSTER = hashOf("cluster");
 
-/**
- * One server, as the features see it. Its coarse class is seldom rare, so a rare one has more
- * weight.
- */
+/** One server, as the features see it. Its fine class also compares it with the others. */
 interface Classified {
   readonly view: ServerView;
   readonly coarse: number;
@@ -47,17 +33,15 @@ interface Classified {
   readonly reads: number;
 }
 
-/** Collects the features of one run, and says how rare a next move would be. */
+/** Collects the features of one run. */
 export class Features {
-  readonly #experience: Experience;
   readonly #servers: Classified[];
   readonly #firstAfter = new Map<number, number>();
   readonly #coverage = new Map<number | string, number>();
   /** The moves so far. */
   moves = 0;
 
-  constructor(experience: Experience, views: readonly ServerView[]) {
-    this.#experience = experience;
+  constructor(views: readonly ServerView[]) {
     this.#servers = views.map((view) => ({
       view,
       coarse: 0,
@@ -76,43 +60,11 @@ export class Features {
     return this.#classOf(server).view;
   }
 
-  /** From 0 to 4: how rarely a server in this state got this input. */
-  rarity(server: number, input: number): number {
-    const { coarse, fine } = this.#classOf(server);
-    const rarityIn = (state: number) => this.#rarityOf(slotOf(combine(state, input)));
-    return 3 * rarityIn(coarse) + rarityIn(fine);
-  }
-
   /** Notes that a server got an input in its present state. */
   noteInput(server: number, input: number): void {
     const { coarse, fine } = this.#classOf(server);
     this.#note(combine(coarse, input));
     this.#note(combine(fine, input));
-  }
-
-  /** From 0 to 4: how rarely the scheduler chose this action for a server in this state. */
-  rarityOfAction(server: number, action: number): number {
-    const { coarse, fine } = this.#classOf(server);
-    const rarityIn = (state: number) => this.#rarityOf(actionSlot(state, action));
-    return 3 * rarityIn(coarse) + rarityIn(fine);
-  }
-
-  /**
-   * Counts an action without a position. Some actions, such as a partition, are not moves, so no
-   * schedule repeats them.
-   */
-  noteAction(server: number, action: number): void {
-    const { coarse, fine } = this.#classOf(server);
-    this.#firstAfter.set(actionSlot(coarse, action), 0).set(actionSlot(fine, action), 0);
-  }
-
-  /** From 0 to 1: how rarely the faults ended as they would now, with these servers down. */
-  rarityOfEnding(down: readonly number[]): number {
-    return Math.max(0, ...this.#endingSlots(down).map((slot) => this.#rarityOf(slot)));
-  }
-
-  noteEnding(down: readonly number[]): void {
-    for (const slot of this.#endingSlots(down)) this.#firstAfter.set(slot, 0);
   }
 
   /** Notes the state after a move. @returns whether the server's class has changed */
@@ -140,11 +92,6 @@ export class Features {
     if (isPowerOfTwo) this.#note(combine(COVERAGE + times, hashOf(String(name))));
   }
 
-  #endingSlots(down: readonly number[]): number[] {
-    const views = this.#servers.map(({ view }) => view);
-    return endingClasses(views, down).map((ending) => actionSlot(ending, 0));
-  }
-
   #fineClass(view: ServerView, coarse: number): number {
     let term = 0;
     let commitIndex = 0;
@@ -167,13 +114,6 @@ export class Features {
         view.pendingWrites > 1,
       ),
     );
-  }
-
-  #rarityOf(slot: number): number {
-    const { counts, scale } = this.#experience;
-    const count = (counts[slot] ?? 0) + (this.#firstAfter.has(slot) ? 2 * scale : 0);
-    const share = scale / (scale + count);
-    return share * share;
   }
 
   #note(feature: number): void {
@@ -214,11 +154,7 @@ function clusterClass(servers: readonly Classified[]): number {
 }
 
 function slotOf(feature: number): number {
-  return (feature >>> 8) % (SLOTS - ACTION_SLOTS);
-}
-
-function actionSlot(state: number, action: number): number {
-  return SLOTS - 1 - ((combine(state, action) >>> 8) % ACTION_SLOTS);
+  return (feature >>> 8) % SLOTS;
 }
 
 function coarseClass(view: ServerView, hasCommitted: boolean): number {

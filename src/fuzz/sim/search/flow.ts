@@ -5,8 +5,6 @@ import type { Envelope } from "../network.ts";
 import type { TrackedMessage } from "./mail.ts";
 import type { RunState } from "./run-state.ts";
 
-/** What a rarity of 1 adds to the chance that a message is held back, in a run that always aims. */
-const AIMED_HOLDS = 0.1;
 /** In rounds. */
 const MAX_DELAY = 10;
 
@@ -61,11 +59,7 @@ function work(run: RunState, server: number): boolean {
 }
 
 /** The rounds for which a message waits. Beyond `MAX_DELAY`, only an action delivers it. */
-function delayOf(run: RunState, { to, kind, orderInKind }: TrackedMessage<Envelope>): number {
-  const { holdRate, rareHoldRate, aimRate } = run.style;
-  const random = run.random;
-  const aimedRate = AIMED_HOLDS * aimRate * run.features.rarityOfAction(to, kind);
-  if (!random.happens(holdRate + aimedRate + rareHoldRate / Math.sqrt(orderInKind))) return 0;
-  run.features.noteAction(to, kind);
-  return random.between(1, 2 * MAX_DELAY);
+function delayOf({ random, style }: RunState, { orderInKind }: TrackedMessage<Envelope>): number {
+  const isHeld = random.happens(style.holdRate + style.rareHoldRate / Math.sqrt(orderInKind));
+  return isHeld ? random.between(1, 2 * MAX_DELAY) : 0;
 }

@@ -1,24 +1,18 @@
 /** Old messages matter most just after a change, so that is when they arrive. */
 import type { RunState } from "./run-state.ts";
 
-/** In thousandths: what a rarity of 1 adds to the chance that a held message arrives. */
-const RELEASE_RATE = 250;
+/** In thousandths: how often a held-back message of each kind arrives then. */
+const RELEASE_RATE = 60;
 
-/** Old messages reach a server that has entered a new state. One that was held back comes if it is rare there. */
+/** Old messages reach a server that has entered a new state. */
 export function releaseLate(run: RunState, server: number): void {
-  const { isUp, term } = run.view(server);
-  if (!isUp) return;
-  const { random, features, mail, style } = run;
-  const trackedMessages = mail.samplesFor(server);
-  const rarities = trackedMessages.map((tracked) =>
-    features.rarity(server, mail.inputOf(tracked, term)),
-  );
-  trackedMessages.forEach((tracked, index) => {
-    const rate = tracked.hasArrived ? 0 : RELEASE_RATE * (rarities[index] ?? 0);
-    if (random.happens(rate)) run.deliverLate(tracked);
-  });
-  if (trackedMessages.length > 0 && random.happens(style.lateRate))
-    run.deliver(random.pick(trackedMessages));
+  const { random, mail, style } = run;
+  if (!run.view(server).isUp) return;
+  for (const tracked of mail.samplesFor(server, RELEASE_RATE)) {
+    if (!tracked.hasArrived) run.deliverLate(tracked);
+  }
+  const samples = random.happens(style.lateRate) ? mail.samplesFor(server) : [];
+  if (samples.length > 0) run.deliver(random.pick(samples));
 }
 
 /** The messages that a server sent in earlier terms arrive, now that it leads. Their replies look current. */

@@ -135,13 +135,20 @@ export class Mail<Message extends Envelope> {
     }
   }
 
-  /** One kept message of each kind. So a rare kind is chosen as often as a common one. */
-  samplesFor(server: number): TrackedMessage<Message>[] {
+  /**
+   * One kept message of each kind. So a rare kind is chosen as often as a common one.
+   *
+   * @param rate in thousandths: the chance of each kind
+   */
+  samplesFor(server: number, rate = 1000): TrackedMessage<Message>[] {
     const random = this.#random;
-    return Array.from(this.#kept[server]?.values() ?? [], (kept) => {
+    const samples: TrackedMessage<Message>[] = [];
+    for (const kept of this.#kept[server]?.values() ?? []) {
+      if (!random.happens(rate)) continue;
       const tracked = random.pick(kept);
-      return tracked.hasArrived ? random.pick(kept) : tracked;
-    });
+      samples.push(tracked.hasArrived ? random.pick(kept) : tracked);
+    }
+    return samples;
   }
 
   /** The kept messages that are like this one, and go to the same server. */

@@ -7,7 +7,7 @@ import type { Envelope } from "../network.ts";
 import type { SimulationParameters } from "../parameters.ts";
 import { Random } from "../random.ts";
 import type { ScheduledCluster, ServerView } from "./cluster.ts";
-import { type Experience, Features } from "./features.ts";
+import { Features } from "./features.ts";
 import { Mail, type TrackedMessage } from "./mail.ts";
 import { drawStyle, type Style } from "./style.ts";
 
@@ -53,19 +53,14 @@ export class RunState {
   ending: "without the leader" | "with all servers" | null = null;
   #commandsAllowed = 0;
 
-  constructor(
-    cluster: ScheduledCluster<Envelope>,
-    parameters: SimulationParameters,
-    seed: number,
-    experience: Experience,
-  ) {
+  constructor(cluster: ScheduledCluster<Envelope>, parameters: SimulationParameters, seed: number) {
     this.cluster = cluster;
     this.parameters = parameters;
     this.random = new Random(seed);
     this.style = drawStyle(this.random, parameters, cluster);
     this.servers = Array.from({ length: parameters.servers }, (_, server) => server);
     const views = this.servers.map((server) => cluster.view(server));
-    this.features = new Features(experience, views);
+    this.features = new Features(views);
     this.mail = new Mail(parameters.servers, this.random, this.faults);
     this.links = new Links(parameters.servers);
     this.downtimeEnds = this.servers.map(() => 0);

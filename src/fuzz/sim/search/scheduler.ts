@@ -4,16 +4,15 @@ import type { FaultCounts } from "../faults.ts";
 import type { Envelope } from "../network.ts";
 import type { SimulationParameters } from "../parameters.ts";
 import { act, ask, endPartition } from "./actions.ts";
-import { actAtRandom, aimAt, workingLeader } from "./choosing.ts";
+import { actAtRandom, workingLeader } from "./choosing.ts";
 import type { MadeMove, Minority, ScheduledCluster } from "./cluster.ts";
-import type { Experience, Reached } from "./features.ts";
+import type { Reached } from "./features.ts";
 import { flow } from "./flow.ts";
 import { hashOf } from "./hash.ts";
 import { releaseLate } from "./late-messages.ts";
 import { drawPlot } from "./plots.ts";
 import { Reactions } from "./reactions.ts";
 import { RunState } from "./run-state.ts";
-import { ACTION_HASHES } from "./style.ts";
 
 /** A cluster in which no move is possible must not keep a run from ending. */
 const MAX_ROUNDS_PER_MOVE = 10;
@@ -28,8 +27,7 @@ const MAX_HANDICAP = 80;
 
 /**
  * A run goes in rounds. In each, messages arrive and pending work is done. An action, such as a
- * timeout or a crash, comes when nothing else is left to do, and now and then earlier. When a server
- * enters a new state, the scheduler may aim: it picks an input that earlier runs rarely gave there.
+ * timeout or a crash, comes when nothing else is left to do, and now and then earlier.
  * Actions are chosen one by one, or they follow a plot.
  *
  * The moves of a round do not depend on each other's results, so an adapter gets them in one write.
@@ -42,13 +40,8 @@ export class Scheduler<Message extends Envelope> {
   #lastMove = 0;
   #roundsLeft = 0;
 
-  constructor(
-    cluster: ScheduledCluster<Message>,
-    parameters: SimulationParameters,
-    seed: number,
-    experience: Experience,
-  ) {
-    this.#run = new RunState(cluster, parameters, seed, experience);
+  constructor(cluster: ScheduledCluster<Message>, parameters: SimulationParameters, seed: number) {
+    this.#run = new RunState(cluster, parameters, seed);
     this.#reactions = new Reactions(this.#run);
   }
 
@@ -70,10 +63,8 @@ export class Scheduler<Message extends Envelope> {
       features.noteInput(server, this.#run.mail.inputOf(tracked, features.viewOf(server).term));
       this.#run.mail.noteArrival(tracked);
     } else if (move !== null) {
-      features.noteInput(
-        server,
-        move.type === "read" && move.again ? ACTION_HASHES.readAgain : hashOf(move.type),
-      );
+      const isRepeatedRead = move.type === "read" && move.again;
+      features.noteInput(server, hashOf(isRepeatedRead ? "readAgain" : move.type));
       if (move.type === "change") this.#run.faults.memberChange++;
       if (move.type === "crash" || move.type === "restart" || move.type === "handover")
         this.#run.faults[move.type]++;
@@ -95,7 +86,6 @@ export class Scheduler<Message extends Envelope> {
       return false;
     const random = this.#run.random;
     const calm = isInPlot ? CALM_IN_A_PLOT : 1;
-    const aimRate = calm * this.#run.style.aimRate;
     const interruptRate = calm * this.#run.style.interruptRate;
     const changed = this.#changed;
     this.#changed = [];
@@ -103,11 +93,9 @@ export class Scheduler<Message extends Envelope> {
     for (const move of this.#run.agenda.splice(0)) this.#run.makeMove(move);
     if (this.#run.agenda.length > 0) return true;
     this.#reactions.act();
-    const hasAimed =
-      changed.length > 0 && random.happens(aimRate) && aimAt(this.#run, random.pick(changed));
     const { chained } = this.#run;
     if (chained !== null && random.happens(500)) actAtRandom(this.#run, chained);
-    else if (!hasAimed && random.happens(interruptRate)) actAtRandom(this.#run);
+    else if (random.happens(interruptRate)) actAtRandom(this.#run);
     for (const server of new Set(changed)) releaseLate(this.#run, server);
     const hasFlow = flow(this.#run);
     const isQuiet = !hasFlow && this.#run.busy.size === 0;
@@ -115,12 +103,6 @@ export class Scheduler<Message extends Envelope> {
       for (const leader of this.#run.leaders()) ask(this.#run, leader);
     }
     if (!isQuiet) return true;
-    // A stalled server may still be in a rare state.
-    for (const server of this.#run.servers) {
-      const { pendingWrites, pendingApplies } = this.#run.view(server);
-      if (pendingWrites + pendingApplies > 0 && random.happens(aimRate) && aimAt(this.#run, server))
-        return true;
-    }
     if (this.#followPlot()) return true;
     do actAtRandom(this.#run);
     while (random.happens(interruptRate));
@@ -177,29 +159,23 @@ export class Scheduler<Message extends Envelope> {
     if (handicap !== null && count > 0) act(this.#run, handicap, this.#run.focus, MAX_HANDICAP);
   }
 
-  /** Whether the faults should end now, because progress was rarely judged from such a state. */
-  isRareEnding(): boolean {
-    const run = this.#run;
-    if (this.#changed.length === 0 || !run.random.happens(run.style.endingRate)) return false;
-    const rarities = [[], run.leaders()].map((down) => run.features.rarityOfEnding(down));
-    return run.random.happens(1000 * Math.max(...rarities));
+  /** Whether the faults should end now, so that progress is judged from a state that does not last. */
+  endsEarly(): boolean {
+    return this.#changed.length > 0 && this.#run.random.happens(this.#run.style.endingRate);
   }
 
   /**
-   * Chooses which servers stay down when the faults end. It prefers those that leave a rare state.
-   * Only a plot chooses a minority that has had its turn.
+   * Chooses which servers stay down when the faults end. Only a plot chooses a minority that has had
+   * its turn.
    */
   chooseDown(untried: readonly Minority[], all: readonly Minority[]): Minority {
-    const { features, random, ending } = this.#run;
-    const rarityOf = (down: Minority) => features.rarityOfEnding(down.map(serverIndexOf));
+    const { random, ending } = this.#run;
     const fitsPlot = (down: Minority) => {
       if (ending === "with all servers") return down.length === 0;
       return ending !== null && down.some((id) => this.#run.leaders().includes(serverIndexOf(id)));
     };
     const preferred =
       [untried, all].find((each) => each.some(fitsPlot))?.filter(fitsPlot) ?? untried;
-    const down = random.pickWeighted(preferred, (each) => rarityOf(each) + Number.EPSILON);
-    features.noteEnding(down.map(serverIndexOf));
-    return down;
+    return random.pick(preferred);
   }
 }

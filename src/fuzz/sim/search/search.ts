@@ -3,7 +3,7 @@ import type { SimulationParameters } from "../parameters.ts";
 import { Random, scatter } from "../random.ts";
 import type { Schedule } from "../schedule.ts";
 import type { Corpus } from "./corpus.ts";
-import type { Experience, Reached } from "./features.ts";
+import type { Reached } from "./features.ts";
 
 /** All that one run depends on. It can be sent to another thread. */
 export interface Plan {
@@ -15,7 +15,6 @@ export interface Plan {
   readonly start: Schedule;
   /** How many moves the scheduler adds. */
   readonly newMoves: number;
-  readonly experience: Experience;
 }
 
 /** What the search needs to know of a run. */
@@ -62,9 +61,8 @@ export async function search<Result extends Outcome>(
   const total = earlier.length + options.runs;
   for (let done = 0; done < total; ) {
     const size = Math.min(MAX_GENERATION, MIN_GENERATION + Math.floor(done / 6));
-    const { experience } = corpus;
     const plans = Array.from({ length: Math.min(size, total - done) }, (_, offset) =>
-      planOf(options, done + offset, experience),
+      planOf(options, done + offset),
     );
     const finished: [Schedule, Reached][] = [];
     try {
@@ -81,16 +79,12 @@ export async function search<Result extends Outcome>(
   }
 }
 
-function planOf(
-  options: Omit<SearchOptions<Outcome>, "runners" | "onRun">,
-  number: number,
-  experience: Experience,
-): Plan {
+function planOf(options: Omit<SearchOptions<Outcome>, "runners" | "onRun">, number: number): Plan {
   const { corpus, earlier = [] } = options;
   const seed = options.seed + number;
   // With the features, a search that begins from another corpus makes other choices.
   const random = new Random(scatter(seed, corpus.features));
-  const common = { seed, choices: random.next(), experience };
+  const common = { seed, choices: random.next() };
   const repeated = earlier[number];
   if (repeated !== undefined) return { ...common, start: repeated, newMoves: 0 };
   const isVaried = number >= FIRST_VARIED && random.happens(VARIED_RATE);

@@ -4,7 +4,6 @@
  */
 import type { SimulationParameters } from "../parameters.ts";
 import type { Random } from "../random.ts";
-import { hashOf } from "./hash.ts";
 
 /** What can happen to one server, besides the messages and the work that flow by themselves. */
 const USUAL_WEIGHTS = {
@@ -40,11 +39,6 @@ const USUAL_WEIGHTS = {
 export type Action = keyof typeof USUAL_WEIGHTS;
 export const ACTIONS = Object.keys(USUAL_WEIGHTS) as readonly Action[];
 
-/** How features name the actions. */
-export const ACTION_HASHES = Object.fromEntries(
-  ACTIONS.map((action) => [action, hashOf(action)]),
-) as Readonly<Record<Action, number>>;
-
 /** Without these a run would stand still. */
 const ALWAYS: readonly Action[] = ["timeout", "heartbeat", "ask"];
 
@@ -69,12 +63,8 @@ export interface Style {
   readonly weights: Readonly<Record<Action, number>>;
   /** Whether the cluster and its parameters allow an action, whatever its weight. */
   allows(action: Action): boolean;
-  /** The actions that `aimAt` may choose. */
-  readonly aims: readonly Action[];
   /** How often an action comes while messages or work still wait. */
   readonly interruptRate: number;
-  /** How often a server in a new state gets the input that is rarest there. */
-  readonly aimRate: number;
   /** Whether it consists of plots. It then begins without the faults of the style before. */
   readonly isPlotted: boolean;
   /** How often a plot begins in place of an action. */
@@ -99,7 +89,7 @@ export interface Style {
   readonly chainRate: number;
   /** After so many actions without a working leader, the faults so far end. Little happens without one. */
   readonly longestOutage: number;
-  /** How often the faults end early, in a state from which progress was rarely checked. */
+  /** How often the faults end early, just after a server has entered a new state. */
   readonly endingRate: number;
   /** The most actions for which a fault lasts. */
   readonly faultLength: number;
@@ -119,7 +109,6 @@ const PLOTS_ONLY = {
   isPlotted: true,
   plotRate: 1000,
   interruptRate: 30,
-  aimRate: 100,
   holdRate: 0,
   rareHoldRate: 0,
   lateRate: 0,
@@ -173,11 +162,7 @@ export function drawStyle(
   const style: Style = {
     weights,
     allows: (action) => isAllowed[action] !== false,
-    aims: ACTIONS.filter((action) =>
-      DISRUPTIVE.includes(action) ? weights[action] > 0 : isAllowed[action] !== false,
-    ),
     interruptRate: random.pick([50, 150, 300, 600]),
-    aimRate: random.pick([0, 400, 400, 800]),
     isPlotted: false,
     plotRate: random.pick([0, 0, 200]),
     lagRate: random.pick([0, 0, 100, 400]),
@@ -190,7 +175,7 @@ export function drawStyle(
     burstRate: random.pick([0, 100, 300]),
     chainRate: random.pick([0, 300, 600]),
     longestOutage: random.pick([1, 2, 2, 6]),
-    endingRate: random.pick([0, 0, 300]),
+    endingRate: random.pick([0, 0, 30]),
     faultLength: random.pick([4, 10, 10, 25]),
     focusRate: random.pick([0, 500, 800]),
     handicap: handicap !== null && isAllowed[handicap] !== false ? handicap : null,
