@@ -208,7 +208,9 @@ impl Server {
 
     pub fn compact(&mut self) {
         let (applied, kept) = (self.node.raft.raft_log.applied, self.choices.pick("entries kept", &[0, 0, 2]));
-        if applied == self.node.store().machine.index {
+        // A snapshot shows that its entries are committed. So the term that committed them must be stored first.
+        let is_term_stored = self.node.raft.term <= self.node.store().disk.hard.term;
+        if is_term_stored && applied == self.node.store().machine.index {
             self.node.mut_store().compact(kept);
         }
     }

@@ -125,7 +125,7 @@ impl Store {
     /// Saves the state machine, and removes the entries that it has applied but for the last `kept`.
     pub fn compact(&mut self, kept: u64) {
         let Machine { index, term, .. } = self.machine;
-        if self.disk.log.term(index) == Ok(term) && term <= self.disk.hard.term {
+        if self.disk.log.term(index) == Ok(term) {
             self.disk.machine = self.machine.clone();
             self.disk.log.compact(index.saturating_sub(kept));
             self.log.compact(index.saturating_sub(kept));
