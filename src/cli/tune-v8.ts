@@ -35,5 +35,11 @@ export function collectYoungGarbage(): void {
  * runs each one rarely. By default it would stay slow for its first tens of thousands of commands.
  */
 export function optimiseSooner(): void {
-  if (process.versions.node.startsWith("20.")) setFlagsFromString("--interrupt-budget=10000");
+  if (!process.versions.node.startsWith("20.")) return;
+  setFlagsFromString("--interrupt-budget=5000");
+  // A command passes through many small functions, and after each wait the CPU's caches are cold.
+  // Then a call costs much more than V8 assumes.
+  setFlagsFromString("--max-inlined-bytecode-size=1000");
+  setFlagsFromString("--max-inlined-bytecode-size-cumulative=3000");
+  setFlagsFromString("--min-inlining-frequency=0.02");
 }
