@@ -122,7 +122,7 @@ function viewOf({ server, disk, pending, executed, isBehind }: Host): ServerView
     // One move persists all pending steps.
     pendingWrites: Math.min(1, pending.length),
     pendingApplies: isBehind ? 1 : 0,
-    voters: server?.configuration.voters ?? [],
+    voters: server === null ? [] : nextVotersOf(server),
     learners: server?.configuration.learners ?? [],
     membership: server === null ? "voter" : membershipOf(server),
     change: server === null ? "none" : changeOf(server),
@@ -131,9 +131,15 @@ function viewOf({ server, disk, pending, executed, isBehind }: Host): ServerView
   };
 }
 
-function membershipOf({ id, configuration }: Server): ServerView["membership"] {
-  const { voters, newVoters, learners } = configuration;
-  if ((newVoters.length > 0 ? newVoters : voters).includes(id)) return "voter";
+/** In a joint configuration, an old voter may be a learner already. */
+function nextVotersOf({ configuration: { voters, newVoters } }: Server): readonly string[] {
+  return newVoters.length > 0 ? newVoters : voters;
+}
+
+function membershipOf(server: Server): ServerView["membership"] {
+  const { id } = server;
+  const { voters, learners } = server.configuration;
+  if (nextVotersOf(server).includes(id)) return "voter";
   if (voters.includes(id)) return "leaving";
   return learners.includes(id) ? "learner" : "outside";
 }

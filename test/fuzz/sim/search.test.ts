@@ -82,6 +82,27 @@ describe("a search", () => {
   });
 });
 
+test("a change that is asked for during a joint one names no server as voter and learner", async () => {
+  const parameters = { ...faultFreeParameters, servers: 3, firstVoters: 3, changeEvery: 1 };
+  const deliver = (from: number, to: number, message: string) =>
+    ({ type: "deliver", from, to, message, age: 0, held: false }) as const;
+  // s1 leads, and begins to make itself a learner.
+  const moves: Schedule["moves"] = [
+    { type: "timeout", server: 0, held: false },
+    deliver(0, 1, "RequestVoteRequest"),
+    deliver(1, 0, "RequestVoteResponse"),
+    { type: "change", server: 0, voters: [1, 2], learners: [0], held: false },
+  ];
+  const start = { parameters, forgotten: null, moves };
+  let changes = 0;
+  for (let seed = 0; seed < 100; seed++) {
+    const run = await runner({ seed, choices: seed, start, newMoves: 5 });
+    expect(run.result?.violation).toBe(null);
+    changes += run.moves.slice(moves.length).filter(({ type }) => type === "change").length;
+  }
+  expect(changes).toBeGreaterThan(10);
+});
+
 test("the corpus is bounded, and prefers the moves that lead to a rare feature", () => {
   const corpus = new Corpus();
   const move = { type: "restart", server: 0 } as const;
@@ -100,11 +121,11 @@ test("the corpus is bounded, and prefers the moves that lead to a rare feature",
 test("a lack of progress in our core is shrunk to a schedule that shows it again", async () => {
   const forgotten = "TermIsLarger";
   // With this first seed, the scheduler makes the run of seed 1.
-  const aimed = coreRunner({ seed: 0, judgeEvery: 1, keepsEvents: false, isGuiding: true });
+  const scheduled = coreRunner({ seed: 0, judgeEvery: 1, keepsEvents: false, isGuiding: true });
   const { failure } = await runCampaign({
     ...{ seed: 1, runs: 1, sizes: [3], forgotten, judge: null, judgeEvery: 1 },
     parametersOf: () => ({ ...faultFreeParameters, steps: 10 }),
-    search: { seed: 1, runs: 1, runners: [aimed], corpus: new Corpus(), onRun: () => {} },
+    search: { seed: 1, runs: 1, runners: [scheduled], corpus: new Corpus(), onRun: () => {} },
   });
   if (!failure?.violation) throw new Error("it was not caught");
   const shrunk = await shrinkViolation(failure, forgotten, [3]);

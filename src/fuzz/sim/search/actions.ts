@@ -104,7 +104,9 @@ export function changeOne(run: RunState, target: number, learnerRate: number): v
     const now = run.view(server);
     const othersIn = (names: readonly string[]) =>
       run.servers.filter((each) => each !== target && names.includes(`s${each + 1}`));
-    const [voters, learners] = [othersIn(now.voters), othersIn(now.learners)];
+    const voters = othersIn(now.voters);
+    // A program may list a server as both. A request must not.
+    const learners = othersIn(now.learners).filter((each) => !voters.includes(each));
     const name = `s${target + 1}`;
     if (voters.length === 0) voters.push(target);
     else if (now.learners.includes(name)) {

@@ -13,7 +13,7 @@ export interface ServerView {
   readonly snapshotIndex: number;
   readonly pendingWrites: number;
   readonly pendingApplies: number;
-  /** The voters of the last configuration in its log. */
+  /** The voters of the last configuration in its log. If that is joint, the new ones. */
   readonly voters: readonly string[];
   /** The learners of that configuration. */
   readonly learners: readonly string[];
