@@ -1,7 +1,7 @@
 /** Other people's Rafts in the simulator. real-bugs/bugs.test.ts stands for these in `npm test`. */
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { afterAll, describe, expect } from "vitest";
 import { lockstep } from "../cli/program.ts";
 import { nightly } from "../nightly.ts";
@@ -53,24 +53,31 @@ async function expectFound(program: string, plants: readonly Plant[]) {
   }
 }
 
-/** Each file LIBRARY.NAME.json is a schedule that shows the fault which `-expose NAME` lets through. */
-async function expectKnownFaults(program: string, library: string) {
-  const folder = join(import.meta.dirname, "known-faults");
+/** The paths of a library's schedules in a folder. Their names begin with that of the library. */
+function schedulesOf(library: string, folderName: string): string[] {
+  const folder = join(import.meta.dirname, folderName);
   const names = readdirSync(folder).filter((name) => name.startsWith(`${library}.`));
   expect(names).not.toEqual([]);
-  for (const name of names) {
-    const replay = ["--replay", join(folder, name)];
+  return names.map((name) => join(folder, name));
+}
+
+/** Each file LIBRARY.NAME.json is a schedule that shows the fault which `-expose NAME` lets through. */
+async function expectKnownFaults(program: string, library: string) {
+  for (const schedule of schedulesOf(library, "known-faults")) {
+    const name = basename(schedule);
+    const replay = ["--replay", schedule];
     const exposed = await fuzz(program, replay, "", `-expose ${name.split(".")[1]}`);
     expect.soft(exposed.failures, name).toHaveLength(1);
     expect.soft((await fuzz(program, replay)).failures, name).toEqual([]);
   }
 }
 
-/** The schedule reaches a rare case in which the library is right, and is easily accused. */
+/** Each schedule reaches a rare case in which the library is right, and is easily accused. */
 async function expectNotAccused(program: string, library: string) {
-  const schedule = join(import.meta.dirname, "once-accused", `${library}.json`);
-  // A note would say that some moves are no longer possible, and the case is perhaps not reached.
-  expect(await fuzz(program, ["--replay", schedule])).toMatchObject({ failures: [], notes: [] });
+  for (const schedule of schedulesOf(library, "once-accused")) {
+    // A note would say that some moves are no longer possible, and the case is perhaps not reached.
+    expect(await fuzz(program, ["--replay", schedule])).toMatchObject({ failures: [], notes: [] });
+  }
 }
 
 describe("etcd's raft", LONG, () => {
@@ -114,6 +121,16 @@ describe("raft-rs", LONG, () => {
 
   nightly("fails by its known faults", async () => {
     await expectKnownFaults(await buildRaftRs(newFolder()), "raft-rs");
+  });
+
+  nightly("needs --allow if a pre-vote tells it a commit of a later term", async () => {
+    const program = await buildRaftRs(newFolder());
+    for (const schedule of schedulesOf("raft-rs", "still-accused")) {
+      const replay = ["--replay", schedule];
+      expect((await fuzz(program, replay)).failures).toMatchObject([{ property: "IsCommitted" }]);
+      const allowed = await fuzz(program, [...replay, "--allow", "IsCommitted"]);
+      expect(allowed).toMatchObject({ failures: [], coveredByProof: false });
+    }
   });
 
   nightly("fails with each planted bug", async () => {
