@@ -173,6 +173,9 @@ function searchAdapter(
           const replay = (file: string) =>
             execCommand(child.command, options, `--replay ${quoted(file)}`);
           saveUnshrunk(run.story.schedule, plan.seed, out ?? FAILURE_FOLDER, replay, io.stderr);
+          io.stderr(
+            `It fails by ${run.story.property}. A shorter failure may come from another seed.\n`,
+          );
         }
         search.onRun(run, plan);
         collectYoungGarbage();

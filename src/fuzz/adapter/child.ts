@@ -3,6 +3,7 @@ import { type ChildProcessByStdio, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import type { Readable, Writable } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { readAnswer } from "./answer.ts";
 import type { BlockingPipe } from "./blocking-pipe.ts";
 import { type Adapter, AdapterError, excerpt } from "./protocol.ts";
 
@@ -237,7 +238,7 @@ export class ChildAdapter implements Adapter {
         `The adapter wrote more than 16 MiB without a newline: ${excerpt(this.#partialLine)}`,
       );
     } else if (lines.length > missing) {
-      const extraLine = lines.find((each) => !each.startsWith('{"')) ?? lines.at(-1) ?? "";
+      const extraLine = lines.find((each) => !isAnswer(each)) ?? lines.at(-1) ?? "";
       this.#fail(
         `The adapter wrote more than one line for a request: ${excerpt(extraLine)}\nPrint all other text to standard error.`,
       );
@@ -273,6 +274,15 @@ export class ChildAdapter implements Adapter {
     if (this.#waiting === null) this.#pendingError = error;
     else this.#waiting.resolve([...this.#waiting.answers, error]);
     this.#waiting = null;
+  }
+}
+
+function isAnswer(line: string): boolean {
+  try {
+    readAnswer(line);
+    return true;
+  } catch {
+    return false;
   }
 }
 

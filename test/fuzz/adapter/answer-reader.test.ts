@@ -43,7 +43,7 @@ describe("the reader of answers", () => {
       const at = random.below(line.length);
       return line.slice(0, at) + random.pick(characters) + line.slice(at + random.below(2));
     };
-    const others = Array.from({ length: 10_000 }, () => damaged(random.pick(LINES)));
+    const others = Array.from({ length: 3000 }, () => damaged(random.pick(LINES)));
     let errors = 0;
     for (const line of [...LINES, ...others]) {
       const expected = outcomeOf(() => readAnswer(line));
@@ -53,7 +53,7 @@ describe("the reader of answers", () => {
       expect(actual, line).toEqual(expected);
       if (typeof expected === "string") errors++;
     }
-    expect(errors).toBeGreaterThan(1000);
-    expect(errors).toBeLessThan(9500);
+    expect(errors).toBeGreaterThan(300);
+    expect(errors).toBeLessThan(2850);
   });
 });

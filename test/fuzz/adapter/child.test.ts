@@ -67,6 +67,16 @@ test("a process that was closed leaves no error for the next one", async () => {
   expect(await child.call("two")).toBe("two");
 });
 
+test.skipIf(process.platform === "win32")(
+  "a log line in JSON is named as the extra line, and not the answer after it",
+  async () => {
+    const command = `read line; printf '{"level":"debug"}\\n{"state":{}}\\n'; read line`;
+    const child = new ChildAdapter({ command, env: process.env, seconds: 600 });
+    onTestFinished(child.close);
+    await expect(child.call("one")).rejects.toThrow('for a request: {"level":"debug"}');
+  },
+);
+
 test("several requests go in one write, and the answers before an exit are kept", async () => {
   const script = `require('node:readline').createInterface({ input: process.stdin }).on('line', (line) =>
     line === 'exit' ? process.exit(3) : require('node:fs').writeSync(1, line + require('node:os').EOL))`;

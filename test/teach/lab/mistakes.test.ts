@@ -34,7 +34,10 @@ describe.runIf(IS_HERE.python)("a usual mistake", LONG, () => {
     async ({ files, stage, property }) => {
       const stages = STAGES.filter(({ name }) => name === stage);
       const failure = await firstFailure(files, { stages, hasScenarios: false });
-      expect(failure).toEqual({ stage, test: "random runs", property });
+      expect(failure).toMatchObject({ stage, test: "random runs" });
+      // By chance, a request that is mistaken for a new one may first show in its reply.
+      const rules = property === "RequestsRunOnce" ? [property, "ReplyIsRight"] : [property];
+      expect(rules).toContain(failure?.property);
     },
   );
 });
