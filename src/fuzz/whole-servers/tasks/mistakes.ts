@@ -74,7 +74,11 @@ export const MISTAKES: readonly Task[] = [
     async run(operator) {
       const [dead, { id }] = pickTwo(operator);
       await lose(operator, dead);
-      await operator.tryChange({ type: "move", id, address: operator.newAddress() });
+      const address = operator.newAddress();
+      if (await operator.tryChange({ type: "move", id, address })) {
+        const what = `${id} is moved to ${address}, where no server runs`;
+        operator.world.fail("CommandsKeepTheirRules", what);
+      }
       await operator.replace(dead);
     },
   },
