@@ -8,7 +8,7 @@ import { runInNewContext } from "node:vm";
 export function tuneV8(): void {
   // Nearly all objects die with their step, so a large young generation has little to copy.
   setFlagsFromString("--semi-space-growth-factor=16");
-  // Waking other threads for so little work costs more CPU time than the work does.
+  // A young collection has little to copy. Waking other threads for it costs more than the copying.
   setFlagsFromString("--no-parallel-scavenge");
   // If a few objects happen to live long, V8 puts all later ones of their kind into the old
   // generation. There they keep their whole step alive, which costs a third more time.
@@ -37,8 +37,8 @@ export function collectYoungGarbage(): void {
 export function optimiseSooner(): void {
   if (!process.versions.node.startsWith("20.")) return;
   setFlagsFromString("--interrupt-budget=5000");
-  // A command passes through many small functions, and after each wait the CPU's caches are cold.
-  // Then a call costs much more than V8 assumes.
+  // A command passes through many small functions. With more of them inlined, one client gets its
+  // answers sooner.
   setFlagsFromString("--max-inlined-bytecode-size=1000");
   setFlagsFromString("--max-inlined-bytecode-size-cumulative=3000");
   setFlagsFromString("--min-inlining-frequency=0.02");

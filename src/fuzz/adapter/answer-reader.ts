@@ -23,13 +23,13 @@ export class AnswerReader {
   /** By position in the line. The part that was used last is first. */
   readonly #recent: Part[][] = [];
   /** False after a wrong cut, since the next answers would have it too. */
-  #cuts = true;
+  #cutsLines = true;
 
   read(line: string): Fields {
     const isObject = line.startsWith('{"') && line.endsWith("}");
-    if (!this.#cuts || !isObject || line.length > MAX_LINE_LENGTH) return readAnswer(line);
+    if (!this.#cutsLines || !isObject || line.length > MAX_LINE_LENGTH) return readAnswer(line);
     const answer = this.#readInParts(line);
-    this.#cuts = answer !== null;
+    this.#cutsLines = answer !== null;
     return answer ?? readAnswer(line);
   }
 
@@ -56,8 +56,9 @@ export class AnswerReader {
     const known = recent.findIndex((each) => each.text === text);
     const part = known < 0 ? parsePart(text) : (recent[known] as Part);
     if (part === null) return null;
-    for (let at = known < 0 ? Math.min(recent.length, RECENT_PARTS - 1) : known; at > 0; at--)
-      recent[at] = recent[at - 1] as Part;
+    // A new part replaces the one that was not used for the longest time.
+    const freed = known < 0 ? Math.min(recent.length, RECENT_PARTS - 1) : known;
+    for (let at = freed; at > 0; at--) recent[at] = recent[at - 1] as Part;
     recent[0] = part;
     return part.fields;
   }
