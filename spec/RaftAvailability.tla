@@ -5,8 +5,8 @@
 (* in proofs/AvailabilityProof.tla.                                        *)
 (*                                                                         *)
 (* At first, anything may happen that Raft.tla allows.  The hypotheses say *)
-(* that the cluster is stable from some moment on.  They do not use the    *)
-(* rules of Raft.tla, so a wrong rule cannot make them false.              *)
+(* that the cluster is stable from some moment on.  Even then, timeouts    *)
+(* may overlap, and votes may split any number of times.                   *)
 (***************************************************************************)
 EXTENDS RaftProperties
 
@@ -51,44 +51,23 @@ IsHeard(m) == m.from \in Working \/ m.term <= Bound
 
 -----------------------------------------------------------------------------
 (***************************************************************************)
-(* Hypothesis 2: an election timeout is longer than a round trip, and than *)
-(* the gap between two heartbeats.  So a working server times out only if  *)
-(* none of them leads, and each of their elections has had its answers.    *)
+(* Hypothesis 2: heartbeats come more often than timeouts.  So a working   *)
+(* follower does not time out while it follows a working leader.  At any   *)
+(* other moment it may, and a candidate always may.                        *)
+(*                                                                         *)
+(* Hypothesis 3 comes last, because it uses definitions of hypothesis 5.   *)
 (***************************************************************************)
 
-\* The log of c is at least as up-to-date as that of p (section 5.4.1).
-KnowsAsMuch(c, p) ==
-  \/ LastTerm(c) > LastTerm(p)
-  \/ LastTerm(c) = LastTerm(p) /\ LastIndex(c) >= LastIndex(p)
+\* p has answered a request of the leader c, with yes or no, in the term of c.
+HasAnsweredLeader(p, c) ==
+  \E m \in messages :
+    m.type = AppendEntriesResponse /\ m.from = p /\ m.to = c /\ m.term = currentTerm[c]
 
-\* p can vote for c, in a term from which no leader can be heard.
-OwesVote(p, c) ==
-  /\ votedFor[p] \in {Nil, c}
-  /\ KnowsAsMuch(c, p)
-  /\ \A m \in messages : m.type = AppendEntriesRequest /\ IsHeard(m) => m.term # currentTerm[c]
+Follows(p, c) ==
+  /\ role[c] = Leader /\ role[p] = Follower /\ currentTerm[p] = currentTerm[c]
+  /\ HasAnsweredLeader(p, c)
 
-\* The candidate c has had the answers of all working servers, and they are not enough.
-HasLost(c) ==
-  /\ ~IsTrueMajority(votesGranted[c])
-  /\ \A p \in Working \ {c} :
-       currentTerm[p] = currentTerm[c] /\ (OwesVote(p, c) => p \in votesGranted[c])
-
-MayTimeOut == \A c \in Working : role[c] # Leader /\ (role[c] = Candidate => HasLost(c))
-
------------------------------------------------------------------------------
-(***************************************************************************)
-(* Hypothesis 3: timeouts are random.  If they go on for ever, then a      *)
-(* server with the best log among the working ones times out again and     *)
-(* again.                                                                  *)
-(***************************************************************************)
-
-TimesOut(s) == role'[s] = Candidate /\ currentTerm'[s] > currentTerm[s]
-
-SomeoneTimesOut == \E s \in Working : TimesOut(s)
-
-BestTimesOut == \E s \in Working : TimesOut(s) /\ \A p \in Working : KnowsAsMuch(s, p)
-
-TimeoutsAreRandom == []<><<SomeoneTimesOut>>_allVars => []<><<BestTimesOut>>_allVars
+HearsHeartbeats(p) == \E c \in Working : Follows(p, c)
 
 -----------------------------------------------------------------------------
 (***************************************************************************)
@@ -113,7 +92,7 @@ StaysBack(c, p) ==
 -----------------------------------------------------------------------------
 (* The steps of a stable cluster: those of Next, with hypotheses 1, 2 and 4 as guards *)
 
-StableTimeout(s) == Timeout(s) /\ (s \in Working => MayTimeOut)
+StableTimeout(s) == Timeout(s) /\ (s \in Working => ~HearsHeartbeats(s))
 
 StableReceive(s, m) ==
   \/ HandleRequestVoteRequest(s, m)
@@ -148,6 +127,26 @@ BecomesStable == <>(TermsAreBounded /\ [][StableNext]_allVars)
 (* single message must arrive, only one of a kind.  Below, c is a          *)
 (* candidate or a leader, and p is another server.                         *)
 (***************************************************************************)
+
+\* The log of c is at least as up-to-date as that of p (section 5.4.1).
+KnowsAsMuch(c, p) ==
+  \/ LastTerm(c) > LastTerm(p)
+  \/ LastTerm(c) = LastTerm(p) /\ LastIndex(c) >= LastIndex(p)
+
+\* p can vote for c, in a term from which no leader can be heard.
+OwesVote(p, c) ==
+  /\ votedFor[p] \in {Nil, c}
+  /\ KnowsAsMuch(c, p)
+  /\ \A m \in messages : m.type = AppendEntriesRequest /\ IsHeard(m) => m.term # currentTerm[c]
+
+\* The candidate c has had the answers of all working servers, and they are not enough.
+HasLost(c) ==
+  /\ ~IsTrueMajority(votesGranted[c])
+  /\ \A p \in Working \ {c} :
+       currentTerm[p] = currentTerm[c] /\ (OwesVote(p, c) => p \in votesGranted[c])
+
+\* Only a timeout can help now, so fairness asks for one.  This forbids no earlier timeout.
+NeedsTimeout == \A c \in Working : role[c] # Leader /\ (role[c] = Candidate => HasLost(c))
 
 \* A request of the present role and term of c.
 IsRequest(c, p, m) ==
@@ -192,7 +191,7 @@ SendsNext(c, p) ==
   LET rest == LastIndex(c) + 1 - nextIndex[c][p]
   IN  \E count \in Min(1, rest) .. rest : StableSend(c, p, nextIndex[c][p] - 1, count)
 
-ElectionBegins == \E s \in Working : StableTimeout(s)
+ElectionBegins == \E s \in Working : Timeout(s) /\ NeedsTimeout
 Advances(s)    == \E index \in 1 .. LastIndex(s) : AdvanceCommitIndex(s, index)
 Applies(s)     == \E index \in (lastApplied[s] + 1) .. LastIndex(s) : Apply(s, index)
 
@@ -209,6 +208,50 @@ Fairness ==
        /\ Fair(SendsNext(c, p))
        /\ Fair(RequestArrives(c, p)) /\ Fair(LaterTermArrives(c, p)) /\ Fair(VoteArrives(c, p))
        /\ Fair(ProbeArrives(c, p)) /\ Fair(AnswerArrives(c, p)) /\ Fair(CommitNewsArrives(c, p))
+
+-----------------------------------------------------------------------------
+(***************************************************************************)
+(* Hypothesis 3: timeouts are random.  If they go on for ever, then again  *)
+(* and again a server with the best log is undisturbed: its election has   *)
+(* no rival, and runs to its end before the next timeout.  All other       *)
+(* elections may be split or cut short.                                    *)
+(*                                                                         *)
+(* This says when a timeout comes.  It does not say that a vote is         *)
+(* granted, or that the election is won.  That follows from the rules.     *)
+(***************************************************************************)
+
+TimesOut(s) == role'[s] = Candidate /\ currentTerm'[s] > currentTerm[s]
+
+SomeoneTimesOut == \E s \in Working : TimesOut(s)
+
+HasBestLog(c) == \A p \in Working : KnowsAsMuch(c, p)
+
+\* c has timed out into its present term.  No other working server has, nor into a later term.
+HasNoRival(c) ==
+  /\ votedFor[c] = c
+  /\ \A m \in messages :
+       m.type = RequestVoteRequest /\ m.from \in Working \ {c} => m.term < currentTerm[c]
+
+\* p has answered the candidate c, with yes or no: a repeat of the request would send nothing new.
+HasAnsweredCandidate(p, c) ==
+  \E m \in messages :
+    IsRequest(c, p, m) /\ ENABLED (HandleRequestVoteRequest(p, m) /\ messages' \subseteq messages)
+
+\* The requests of c have reached all working servers.  Any votes have come back, and c has acted
+\* on them.  If c leads, a first request of that role has reached them too.
+HasHadTime(c) ==
+  /\ ~ENABLED BecomeLeader(c)
+  /\ \A p \in Working \ {c} :
+       /\ role[c] = Candidate => HasAnsweredCandidate(p, c)
+       /\ \A m \in messages : IsVote(c, p, m) => p \in votesGranted[c]
+       /\ role[c] = Leader => HasAnsweredLeader(p, c)
+
+WasUndisturbed(c) == HasBestLog(c) /\ HasNoRival(c) /\ HasHadTime(c)
+
+\* A timeout that comes only after such an election.
+LateTimeout == SomeoneTimesOut /\ \E c \in Working : WasUndisturbed(c)
+
+TimeoutsAreRandom == []<><<SomeoneTimesOut>>_allVars => []<><<LateTimeout>>_allVars
 
 Hypotheses == TrackedSpec /\ BecomesStable /\ TimeoutsAreRandom /\ Fairness
 
@@ -238,8 +281,9 @@ CommittedIsApplied ==
 
 -----------------------------------------------------------------------------
 (***************************************************************************)
-(* One round: the steps that commit the entry at Index.  They need no      *)
-(* hypothesis.  Here Working is any majority that answers first.           *)
+(* The steps of the round that commits the entry at Index are enabled, one *)
+(* after the other.  This needs no hypothesis.  It does not say that the   *)
+(* steps are taken, or how long they take.  Working is any majority here.  *)
 (***************************************************************************)
 
 \* The action A is possible, and each way to take it makes the goal true.
@@ -271,8 +315,9 @@ TakesEntry(c, p) == \E m \in messages : CarriesEntry(c, p, m) /\ HandleAppendEnt
 TakesAcknowledgement(c, p) ==
   \E m \in messages : AcknowledgesEntry(c, p, m) /\ HandleAppendEntriesResponse(c, m)
 
-\* One request to a follower that is caught up, and its response, let the leader count that follower.
-OneRequestIsEnough ==
+\* For a follower that is caught up, three steps are enabled in turn: the leader sends one request,
+\* the follower acknowledges it, and the leader counts that follower.
+ReplicationIsEnabled ==
   \A c \in Server : \A p \in Peers(c) : HasOwnEntry(c) =>
     /\ IsCaughtUp(c, p) => Achieves(SendsRest(c, p), EntryIsSent(c, p))
     /\ EntryIsSent(c, p) /\ currentTerm[p] = currentTerm[c] => Achieves(TakesEntry(c, p), EntryIsAcknowledged(c, p))
@@ -286,9 +331,17 @@ RoundIsKept ==
     /\ EntryIsAcknowledged(c, p) => EntryIsAcknowledged(c, p)'
     /\ EntryIsCounted(c, p) => EntryIsCounted(c, p)'
 
-\* Once it has counted a majority, the leader can commit, whatever the other servers do.
-MajorityIsEnough ==
+\* Once it has counted a majority, the leader's step that commits is enabled, in any state of the others.
+CommitIsEnabled ==
   \A c \in Working :
     HasOwnEntry(c) /\ commitIndex[c] < Index /\ (\A p \in Working \ {c} : EntryIsCounted(c, p))
       => Achieves(AdvanceCommitIndex(c, Index), commitIndex[c] >= Index)
+
+-----------------------------------------------------------------------------
+(* Names of earlier releases, for modules that extend this one *)
+
+MayTimeOut         == NeedsTimeout
+BestTimesOut       == \E s \in Working : TimesOut(s) /\ HasBestLog(s)
+OneRequestIsEnough == ReplicationIsEnabled
+MajorityIsEnough   == CommitIsEnabled
 =============================================================================

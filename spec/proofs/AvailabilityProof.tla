@@ -15,9 +15,14 @@ THEOREM Availability == Hypotheses => <>[]IsAvailable
 
 THEOREM CommittedEntriesAreExecuted == Hypotheses => <>[]CommittedIsApplied
 
-THEOREM OneRound == TrackedSpec => [](OneRequestIsEnough /\ MajorityIsEnough) /\ [][RoundIsKept]_vars
+THEOREM RoundStepsAreEnabled ==
+  TrackedSpec => [](ReplicationIsEnabled /\ CommitIsEnabled) /\ [][RoundIsKept]_vars
 
-THEOREM SlowMinority == TrackedSpec => []MajorityIsEnough
+THEOREM MajorityEnablesCommit == TrackedSpec => []CommitIsEnabled
+
+\* Their names in earlier releases.
+OneRound     == RoundStepsAreEnabled
+SlowMinority == MajorityEnablesCommit
 
 \* What safety did not need: a candidate has asked everyone, and counts itself.
 CandidatesHaveAsked ==
@@ -37,16 +42,16 @@ ProofNext    == TrackedNext
 Shapes       == PlainShapes /\ wentBack \in [Server -> [Server -> BOOLEAN]]
 Types        == <<RaftTypes, OnlyRaftMessages>>
 Lemmas       == <<RaftInvariant, MajorityLemmas, CandidatesHaveAsked>>
-Consequences == <<RaftConsequences, AcknowledgedFits, OneRequestIsEnough, MajorityIsEnough>>
+Consequences == <<RaftConsequences, AcknowledgedFits, ReplicationIsEnabled, CommitIsEnabled>>
 Steps        == <<RoundIsKept>>
 StageServers == Working
 
-AcknowledgedFitsBy   == <<RequestsAreSlices, AcknowledgementsAreTrue, AcknowledgedIsHeld>>
-OneRequestIsEnoughBy == <<AcknowledgedFits, LeadersAreRecorded, AcknowledgementsAreTrue, LeaderHasTermLog>>
-MajorityIsEnoughBy   == <<LargerSetHasMore>>
+AcknowledgedFitsBy     == <<RequestsAreSlices, AcknowledgementsAreTrue, AcknowledgedIsHeld>>
+ReplicationIsEnabledBy == <<AcknowledgedFits, LeadersAreRecorded, AcknowledgementsAreTrue, LeaderHasTermLog>>
+CommitIsEnabledBy      == <<LargerSetHasMore>>
 
 -----------------------------------------------------------------------------
-(* A term above Bound has one candidate, and who wins it is never deposed *)
+(* A term above Bound belongs to the working servers *)
 
 IsFresh(s)  == currentTerm[s] > Bound
 IsActive(s) == role[s] # Follower
@@ -57,65 +62,23 @@ FreshlySent(type) == {m \in Sent(type) : m.from \in Working /\ m.term > Bound}
 \* The highest term, if it is above Bound, has a candidate or a leader.
 TopIsActive == (\E p \in Working : IsFresh(p)) => \E c \in Working : IsActive(c) /\ IsOnTop(c)
 
-\* Nobody votes for another server in its term, or asks for votes there.
-OneIsActive ==
-  \A c, p \in Working : IsActive(c) /\ IsFresh(c) /\ currentTerm[p] = currentTerm[c] =>
-    votedFor[p] \in {Nil, c}
-
-OneAsks ==
-  \A c \in Working, m \in FreshlySent(RequestVoteRequest) :
-    IsActive(c) /\ m.term = currentTerm[c] => m.from = c
-
-\* A leader of such a term is never deposed, and nobody has a later term.
+\* A leader of such a term leads for as long as it is in that term.
 SendersStillLead ==
-  \A m \in FreshlySent(AppendEntriesRequest) : role[m.from] = Leader /\ currentTerm[m.from] = m.term
+  \A m \in FreshlySent(AppendEntriesRequest) : currentTerm[m.from] = m.term => role[m.from] = Leader
 
-LeadersAreOnTop == \A c \in Working : role[c] = Leader /\ IsFresh(c) => IsOnTop(c)
+\* A vote in such a term that is not for c is for a working rival of c, which has asked for votes.
+OtherVotesAreForRivals ==
+  \A c, p \in Working : IsFresh(p) /\ votedFor[p] \notin {Nil, c} =>
+    \E m \in FreshlySent(RequestVoteRequest) : m.from = votedFor[p] /\ m.term = currentTerm[p]
 
-\* An election begins only after all have heard of the one before.
-NobodyLags ==
-  \A c, p \in Working : currentTerm[c] > Bound + 1 => currentTerm[p] + 1 >= currentTerm[c]
+Kept == <<TopIsActive, SendersStillLead, OtherVotesAreForRivals>>
 
-\* A voter's log does not overtake that of its candidate.
-VotesStayOwed ==
-  \A m \in FreshlySent(RequestVoteResponse) :
-    /\ m.voteGranted /\ m.to \in Working /\ role[m.to] = Candidate
-    /\ currentTerm[m.to] = m.term /\ currentTerm[m.from] = m.term
-    => KnowsAsMuch(m.to, m.from)
-
-\* A candidate whose term is over gets no more votes.
-IsOvertaken(c, d) == role[c] = Candidate /\ IsFresh(c) /\ currentTerm[d] > currentTerm[c]
-
-LosersGetNoVotes ==
-  \A c, d \in Working : IsOvertaken(c, d) =>
-    /\ \A p \in Working \ {c} :
-         currentTerm[p] = currentTerm[c] /\ votedFor[p] \in {Nil, c} /\ KnowsAsMuch(c, p)
-           => p \in votesGranted[c]
-    /\ \A m \in FreshlySent(RequestVoteResponse) :
-         m.to = c /\ m.term = currentTerm[c] /\ m.voteGranted => m.from \in votesGranted[c]
-
-LosersStayLosers == \A c, d \in Working : IsOvertaken(c, d) => ~IsTrueMajority(votesGranted[c])
-
-Kept ==
-  <<TopIsActive, OneIsActive, OneAsks, SendersStillLead, LeadersAreOnTop, NobodyLags, VotesStayOwed,
-    LosersGetNoVotes, LosersStayLosers>>
-
-Fresh == <<NoMessageIsAhead, LeaderVotedForItself, OneIsActive, SendersStillLead, LeadersAreOnTop>>
-
-TopIsActiveBy      == <<Fresh>>
-OneIsActiveBy      == <<NoMessageIsAhead, TopIsActive, OneAsks>>
-OneAsksBy          == <<NoMessageIsAhead, TopIsActive, OneIsActive, LeaderVotedForItself>>
-SendersStillLeadBy == <<Fresh>>
-LeadersAreOnTopBy  == <<NoMessageIsAhead, LosersStayLosers>>
-NobodyLagsBy       == <<NoMessageIsAhead, TopIsActive>>
-VotesStayOwedBy    == <<Fresh, VoteRequestsAreTrue, VotesAreTrue, VotesAreRecorded>>
-LosersGetNoVotesBy ==
-  <<Fresh, TopIsActive, NobodyLags, VotesStayOwed, VoteRequestsAreTrue, VotesAreTrue,
-    VotesAreRecorded>>
-LosersStayLosersBy == <<NoMessageIsAhead, TopIsActive, LosersGetNoVotes, LargerSetHasMore>>
+TopIsActiveBy            == <<NoMessageIsAhead, SendersStillLead>>
+SendersStillLeadBy       == <<NoMessageIsAhead>>
+OtherVotesAreForRivalsBy == <<NoMessageIsAhead>>
 
 -----------------------------------------------------------------------------
-(* Timeouts end.  Late entries can spoil the first election above Bound, but not the second. *)
+(* Timeouts end: an undisturbed server wins, and all follow it, so no timeout comes after that *)
 
 Flag(condition) == IF condition THEN 1 ELSE 0
 Below(n, limit) == limit - Min(n, limit)
@@ -123,29 +86,38 @@ Below(n, limit) == limit - Min(n, limit)
 OldTermsSettle(s)     == ~IsFresh(s) => currentTerm'[s] = currentTerm[s]
 OldTermsSettleRank(s) == Below(currentTerm[s], Bound + 1)
 
-WillWin(c) ==
-  /\ currentTerm[c] > Bound + 1 /\ IsActive(c) /\ IsOnTop(c)
-  /\ role[c] = Candidate => \A p \in Working : KnowsAsMuch(c, p)
+\* Rivals that do not work can still take the votes of a term up to Bound.
+IsAlone(c) == HasNoRival(c) /\ \E p \in Working : IsFresh(p)
 
-WinnerIsAwaited(c) == WillWin(c) => ~MayTimeOut
-WinnerIsAwaitedBy  == <<Fresh, CandidatesHaveAsked, LargerSetHasMore>>
+AloneIsOnTop(c) ==
+  IsAlone(c) =>
+    /\ IsFresh(c) /\ IsActive(c) /\ IsOnTop(c)
+    /\ \A p \in Working : currentTerm[p] = currentTerm[c] => votedFor[p] \in {Nil, c}
+AloneIsOnTopBy == <<TopIsActive, OtherVotesAreForRivals, LeaderVotedForItself>>
 
-WinnerRemains(c)     == WillWin(c) => WillWin(c)'
-WinnerRemainsRank(c) == 0
-WinnerRemainsBy      == <<Fresh, NobodyLags, "WinnerIsAwaited">>
+IsChosen(c) == IsAlone(c) /\ WasUndisturbed(c)
 
-BestWillWin(c)     == TimesOut(c) /\ (\A p \in Working : KnowsAsMuch(c, p)) => WillWin(c)'
-BestWillWinRank(c) == 0
-BestWillWinBy      == <<TopIsActive, "OldTermsSettle", "WinnerIsAwaited">>
+ChosenGetsVote(c, p) == IsChosen(c) /\ role[c] = Candidate /\ p # c => \E m \in messages : IsVote(c, p, m)
+ChosenGetsVoteBy     == <<"AloneIsOnTop", VoteRequestsAreTrue>>
 
-WinnersAreFinal(c, s)     == WillWin(c) => ~TimesOut(s)
-WinnersAreFinalRank(c, s) == 0
-WinnersAreFinalBy         == <<"WinnerIsAwaited">>
+ChosenCountsVote(c, p) == IsChosen(c) /\ role[c] = Candidate => p \in votesGranted[c]
+ChosenCountsVoteBy     == <<"ChosenGetsVote", CandidatesHaveAsked>>
+
+ChosenLeads(c) == IsChosen(c) => role[c] = Leader
+ChosenLeadsBy  == <<"AloneIsOnTop", "ChosenCountsVote", LargerSetHasMore>>
+
+ChosenIsFollowed(c, p) == IsChosen(c) /\ p # c => Follows(p, c)
+ChosenIsFollowedBy     == <<"AloneIsOnTop", "ChosenLeads", NoMessageIsAhead, LeaderVotedForItself>>
+
+NobodyMayTimeOut ==
+  (\E c \in Working : WasUndisturbed(c)) =>
+    \A s \in Working : IsFresh(s) => role[s] = Leader \/ HearsHeartbeats(s)
+NobodyMayTimeOutBy == <<"ChosenLeads", "ChosenIsFollowed">>
 
 TimeoutsEnd     == ~SomeoneTimesOut
 TimeoutsEndLuck == TimeoutsAreRandom
-TimeoutsEndRank == Flag(\A c \in Working : ~WillWin(c))
-TimeoutsEndBy   == <<"WinnerRemains", "BestWillWin", "WinnersAreFinal">>
+TimeoutsEndRank == 0
+TimeoutsEndBy   == <<"OldTermsSettle", NobodyMayTimeOut>>
 
 RolesSettle(s)     == role'[s] = role[s] /\ (IsActive(s) => currentTerm'[s] = currentTerm[s])
 RolesSettleRank(s) == Flag(IsActive(s)) + Flag(role[s] = Candidate)
@@ -337,8 +309,8 @@ LeaderHasCommittedBy  ==
 CommittedIsAppliedBy == <<HasLeader, "LeaderHasCommitted", "Applied", StateMachineSafety>>
 
 Stages ==
-  <<"OldTermsSettle", "WinnerIsAwaited", "WinnerRemains", "BestWillWin", "WinnersAreFinal",
-    TimeoutsEnd, "RolesSettle", "LowerTermsSettle", NoRoleChanges,
+  <<"OldTermsSettle", "AloneIsOnTop", "ChosenGetsVote", "ChosenCountsVote", "ChosenLeads", "ChosenIsFollowed",
+    NobodyMayTimeOut, TimeoutsEnd, "RolesSettle", "LowerTermsSettle", NoRoleChanges,
     "Asked", "Informed", "Agree", "Voted", "Counted", "CountSettles", "Beaten", SomeoneLeads, HasLeader, "Begun",
     "EntrySettles", "OldEndStays", "IndexesSettle", "EarlyEndStays",
     "WaitSettles", "LimitStays", "MatchSettles", "GoingBackEnds", "NextStopsFalling",

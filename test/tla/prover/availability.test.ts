@@ -88,7 +88,7 @@ test.each(BUGS.filter((_, k) => isLong || k === 0))(
 /** For each rule that liveness needs, an obligation that fails without it. */
 const LOST = {
   TermIsLarger: "Informed:reached",
-  VoteInLargerTerm: "OneIsActive:HandleRequestVoteRequest",
+  VoteInLargerTerm: "OtherVotesAreForRivals:HandleRequestVoteRequest",
 };
 
 test("every rule that costs liveness has its obligation here", () => {
@@ -120,11 +120,21 @@ nightly.each([
 });
 
 nightly(
-  "TLC replays why each hypothesis is needed, and that all can be met",
+  "TLC replays why each hypothesis is needed, and that all can be met with split votes",
   TEN_MINUTES,
   async () => {
     const config = readFileSync(specFile("MCHypotheses.cfg"), "utf8");
     const output = await outputOfTlc("EXTENDS MCHypotheses", config, { findsDeadlock: true });
-    expect(output).toContain("initial states: 8 distinct");
+    expect(output).toContain("initial states: 11 distinct");
   },
 );
+
+nightly("the hypotheses alone elect nobody if a rule is wrong", TEN_MINUTES, async () => {
+  const config = readFileSync(specFile("MCHypotheses.cfg"), "utf8").replace(
+    "CONSTANTS",
+    "CONSTANTS Stories <- OnlyWrongRule VoteInLargerTerm <- KeptVote",
+  );
+  const module = 'EXTENDS MCHypotheses\nOnlyWrongRule == {"WrongRule"}\nKeptVote(s) == votedFor[s]';
+  const output = await outputOfTlc(module, config, { findsDeadlock: true });
+  expect(output).toContain("initial states: 1 distinct");
+});
