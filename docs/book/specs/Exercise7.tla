@@ -1,5 +1,5 @@
 ---- MODULE Exercise7 ----
-EXTENDS OwnTerm
+EXTENDS Acks
 
 \* Your answer:
 Restart(s) ==
@@ -7,5 +7,5 @@ Restart(s) ==
   /\ log' = [log EXCEPT ![s] = <<>>]
   /\ UNCHANGED <<term, committed>>
 
-ExerciseNext == OwnTermNext \/ \E s \in Server : Restart(s)
+ExerciseNext == AcksNext \/ \E s \in Server : Restart(s)
 ====

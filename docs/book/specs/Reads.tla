@@ -1,5 +1,5 @@
 ---- MODULE Reads ----
-EXTENDS OwnTerm
+EXTENDS Acks
 VARIABLES commitIndex, reader, missed
 
 ReadsInit ==
@@ -13,7 +13,7 @@ NewLeader == Election /\ UNCHANGED <<commitIndex, reader, missed>>
 LogGrows == Spread /\ UNCHANGED <<commitIndex, reader, missed>>
 
 LeaderCommits(l, i) ==
-  /\ CommitOwnTerm(l, i)
+  /\ CommitAcknowledged(l, i)
   /\ commitIndex' = [commitIndex EXCEPT ![l] = i]
   /\ UNCHANGED <<reader, missed>>
 

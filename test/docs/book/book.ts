@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import { BOOK, readBook } from "../../../src/support/page.mjs";
 import { type Block, blocksOf } from "../../../src/teach/explorer/page/book/markdown.ts";
+import { consoleBlocks } from "../documents.ts";
 
 /** Every file of the book, by its path in docs/book/. */
 export const FILES: Readonly<Record<string, string>> = readBook();
@@ -30,7 +31,10 @@ export interface Answer {
   readonly exercise: string;
   /** What the reader writes into the exercise's module; undefined if the answer is in the command. */
   readonly definition: string | undefined;
+  /** The command of the exercise. */
   readonly command: string;
+  /** That command, and those that the answer adds. */
+  readonly commands: readonly string[];
 }
 
 export const ANSWERS: readonly Answer[] = (FILES["answers.md"] ?? "")
@@ -40,4 +44,34 @@ export const ANSWERS: readonly Answer[] = (FILES["answers.md"] ?? "")
     exercise: section.slice(0, section.indexOf("\n")),
     definition: codeIn(blocksOf(section), "tla")[0],
     command: /^\$ (.+)$/m.exec(section)?.[1] ?? "",
+    commands: consoleBlocks(section).map(({ command }) => command),
   }));
+
+/** The definition that a command of the page of answers runs with. */
+export function answerTo(command: string): string | undefined {
+  return ANSWERS.find(({ commands }) => commands.includes(command))?.definition;
+}
+
+/** The words of a command after `npx lockstep`. */
+export const argumentsOf = (command: string) => command.split(" ").slice(2);
+
+/** The text of each file that a command on a model reads, with a definition as the reader's answer. */
+export function filesOf(command: string, definition?: string): Readonly<Record<string, string>> {
+  const named = argumentsOf(command).filter((word) => /\.(tla|cfg)$/.test(word));
+  const names = new Set([
+    ...named,
+    ...named.slice(0, 1).map((name) => name.replace(".cfg", ".tla")),
+  ]);
+  const files: Record<string, string> = {};
+  for (const name of names) {
+    const text = FILES[`specs/${name}`];
+    if (text === undefined) continue;
+    files[name] = text.replace(
+      /(?<=Your answer:\n)[\s\S]*?(?=\n\n)/,
+      (given) => definition ?? given,
+    );
+    const extended = /^EXTENDS (.+)$/m.exec(text)?.[1]?.split(", ") ?? [];
+    for (const module of extended) names.add(`${module}.tla`);
+  }
+  return files;
+}

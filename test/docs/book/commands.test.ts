@@ -23,7 +23,16 @@ import {
   replaceOutput,
   withoutTimes,
 } from "../documents.ts";
-import { ANSWERS, blocksIn, CHAPTER_FILES, FILES, SPECS } from "./book.ts";
+import {
+  ANSWERS,
+  answerTo,
+  argumentsOf,
+  blocksIn,
+  CHAPTER_FILES,
+  FILES,
+  filesOf,
+  SPECS,
+} from "./book.ts";
 
 const IS_UPDATING = process.env.UPDATE_README === "1";
 
@@ -71,29 +80,6 @@ afterAll(async () => {
 });
 
 const hashOf = (value: unknown) => createHash("sha256").update(JSON.stringify(value)).digest("hex");
-
-const argumentsOf = (command: string) => command.split(" ").slice(2);
-
-/** The text of each file that a command on a model reads, with a definition as the reader's answer. */
-function filesOf(command: string, definition?: string): Readonly<Record<string, string>> {
-  const named = argumentsOf(command).filter((word) => /\.(tla|cfg)$/.test(word));
-  const names = new Set([
-    ...named,
-    ...named.slice(0, 1).map((name) => name.replace(".cfg", ".tla")),
-  ]);
-  const files: Record<string, string> = {};
-  for (const name of names) {
-    const text = FILES[`specs/${name}`];
-    if (text === undefined) continue;
-    files[name] = text.replace(
-      /(?<=Your answer:\n)[\s\S]*?(?=\n\n)/,
-      (given) => definition ?? given,
-    );
-    const extended = /^EXTENDS (.+)$/m.exec(text)?.[1]?.split(", ") ?? [];
-    for (const module of extended) names.add(`${module}.tla`);
-  }
-  return files;
-}
 
 const folders = new Map<string, string>();
 
@@ -152,15 +138,15 @@ describe.each([...CHAPTER_FILES, "answers.md"])("%s", (page) => {
   test.each(blocks.map((block) => [block.command, block] as const))(
     "%s",
     async (command, block) => {
-      const { definition } = ANSWERS.find((answer) => answer.command === command) ?? {};
+      const definition = answerTo(command);
       let shown = block.output;
       if (IS_UPDATING) {
-        shown = partOf((await run(command, definition)).stdout.trim().split("\n"), shown).map(
-          withoutTimes,
-        );
+        const printed = partOf((await run(command, definition)).stdout.trim().split("\n"), shown);
+        // A time alone is no reason to change a page.
+        if (printed.map(withoutTimes).join() !== shown.map(withoutTimes).join()) shown = printed;
         replaceOutput(`docs/book/${page}`, command, shown);
       }
-      await record(command, digestOf(command, definition, shown), async () => {
+      await record(command, digestOf(command, definition, shown.map(withoutTimes)), async () => {
         const { exitCode, stdout, stderr } = await run(command, definition);
         const fails = page !== "answers.md" && shown.some((line) => /^(✗|FAILED)/.test(line));
         expect(exitCode, stdout + stderr).toBe(fails ? 1 : 0);

@@ -66,6 +66,10 @@ function linesOf(block: ReturnType<typeof blocksIn>[number]): readonly string[] 
   return block.kind === "figure" || block.kind === "code" ? [] : [block.text];
 }
 
+test("outputs show real times, and no word in their place", () => {
+  expect(PAGE_FILES.filter((file) => /\b(TIME|RATE)\b/.test(textOf(file)))).toEqual([]);
+});
+
 test("each lesson is in the list of lessons, and its chapter links to it", () => {
   const listed = [...textOf("lessons.md").matchAll(/^### (.+)\n\n(.+)$/gm)];
   expect(listed.map(([, id, line]) => [id, line])).toEqual(
