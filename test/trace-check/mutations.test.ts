@@ -170,6 +170,25 @@ describe("damage to a valid trace", () => {
     TLC_MILLISECONDS,
   );
 
+  // These make a leader send to a server that is not a member, which the spec allows.
+  test("in the members of a change is rejected where the core diverges from it", async () => {
+    const some = cases
+      .filter(
+        ({ base, mutation }) =>
+          base.file === "members.ndjson" && mutation.path[0] === "configuration",
+      )
+      .map(({ base, mutation }) => caseOf(base, mutation))
+      .flatMap(({ read, ...rest }) =>
+        read instanceof TraceFormatError ? [] : [{ ...rest, read }],
+      );
+    expect(some.length).toBeGreaterThan(3);
+    const verdicts = await createCompiledEngine().check(asTraces(some));
+    for (const [number, each] of some.entries()) {
+      const byCore = reported(replay(each.read.header, each.read.events));
+      expect.soft(byCore, nameOf(each)).toBe(reported(verdicts[number]?.divergence ?? null));
+    }
+  });
+
   test(
     "is rejected by TLC where the core diverges from it",
     async () => {

@@ -43,6 +43,7 @@ export interface Recorded {
 
 /** Runs the core's servers through the steps of one execution. */
 export class ReplayCluster {
+  readonly #servers: readonly ServerId[];
   readonly #voters: readonly ServerId[];
   readonly #rules: Rules;
   readonly #running = new Map<ServerId, Server>();
@@ -59,6 +60,7 @@ export class ReplayCluster {
     rules: Rules = raftRules,
     voters: readonly ServerId[] = servers,
   ) {
+    this.#servers = servers;
     this.#voters = voters;
     this.#rules = rules;
     for (const id of servers) this.#keep(createServer(this.#optionsOf(id)));
@@ -96,7 +98,8 @@ export class ReplayCluster {
     const read = step.action === "ReadRequest" ? readDifference(server, step) : [];
     const after =
       step.action === "Restart" ? restart(this.#optionsOf(server.id), storedOf(server)) : server;
-    const refused = step.action === "Restart" ? null : takeStep(server, step, configuration);
+    const refused =
+      step.action === "Restart" ? null : takeStep(server, step, configuration, this.#servers);
     if (refused !== null) return notEnabled(step, refused);
     const choice = peer === null ? null : chooseNextIndex(after, peer, recorded);
     const { messages } = takeOutput(after);

@@ -54,18 +54,20 @@ const FUNCTIONS: Readonly<Record<FunctionName, TakesStep>> = core;
  * Takes a step other than Restart, by calling the core's function for its action.
  *
  * @param configuration the latest one in the snapshot that the step receives; null for none
+ * @param servers all servers of the cluster. The spec lets a leader send to each, member or not.
  * @returns null if the core takes the step; otherwise the reason why it does not
  */
 export function takeStep(
   server: core.Server,
   step: ReplayStep,
   configuration: core.Configuration | null = null,
+  servers: readonly core.ServerId[] = [],
 ): string | null {
   const { action } = step;
   if (action === "Restart") {
     throw new RangeError("a Restart makes a new server: the cluster takes it");
   }
-  const why = parameterFault(server, step);
+  const why = parameterFault(server, step, servers);
   if (why !== null) return why;
   const operands = ACTION[action].parameters.map((name) => {
     return operandOf(name, server, step, configuration);
@@ -111,7 +113,11 @@ function readOf({ reads }: core.Server, { round, index }: ReplayStep): core.Read
 }
 
 /** Why the step's parameters do not fit its action; null if they do. */
-function parameterFault(server: core.Server, step: ReplayStep): string | null {
+function parameterFault(
+  server: core.Server,
+  step: ReplayStep,
+  servers: readonly core.ServerId[],
+): string | null {
   const { action, received, command, slice, round, index } = step;
   const { parameters, receives } = ACTION[action];
   if (received === null && receives !== null)
@@ -129,8 +135,9 @@ function parameterFault(server: core.Server, step: ReplayStep): string | null {
     return "the core keeps such commands for changes of the members";
   }
   const peer = slice?.peer ?? step.peer;
-  if (parameters.includes("p") && (peer === null || !server.matchIndex.has(peer))) {
-    return `${peer} is not a peer of ${server.id}`;
+  if (parameters.includes("p")) {
+    const isKnown = peer !== null && (server.matchIndex.has(peer) || servers.includes(peer));
+    if (!isKnown || peer === server.id) return `${peer} is not a peer of ${server.id}`;
   }
   if (slice !== null && slice.prevLogIndex + slice.count > server.log.lastIndex) {
     return `its log ends at ${server.log.lastIndex}, before ${slice.prevLogIndex} + ${slice.count}`;
