@@ -38,6 +38,16 @@ function withoutParser(): ModelCompiler {
   return new ModelCompiler(() => Promise.reject(new Error("SANY was asked for")));
 }
 
+/** The engine refuses some models, such as those of liveness. Its reason names the place. */
+function codeOrRefusal(input: Parameters<typeof generate>[0]): string {
+  try {
+    return generate(input);
+  } catch (error) {
+    if (error instanceof RefusedError) return error.message;
+    throw error;
+  }
+}
+
 describe("the committed parse of the models", () => {
   test("matches the current modules: otherwise run `lockstep compile`", async () => {
     const parsed = await readParsed();
@@ -54,12 +64,16 @@ describe("the committed parse of the models", () => {
     const parser = { java: (await locateJava()).java, jar: await locateTlc() };
     const read = await parseModule(module, parser);
     const committed = await currentTree(await readParsed(), module);
-    const text = await readFile(specFile(`${module}.cfg`), "utf8");
-    const configuration = parseConfiguration(text);
     if (committed === null) throw new Error(`${module} is not committed`);
-    expect(generate({ spec: committed, configuration })).toBe(
-      generate({ spec: read, configuration }),
-    );
+    for (const { config } of models.filter((model) => model.module === module)) {
+      const configuration = parseConfiguration(await readFile(specFile(config), "utf8"));
+      // Without its properties, a model of liveness has code to compare too.
+      for (const each of [configuration, { ...configuration, properties: [] }]) {
+        expect(codeOrRefusal({ spec: committed, configuration: each }), config).toBe(
+          codeOrRefusal({ spec: read, configuration: each }),
+        );
+      }
+    }
     expect(unpack(pack([read, read]), module)).toEqual(unpack(pack([read]), module));
   });
 
