@@ -31,12 +31,18 @@ Make(name, s, a) ==
     [] name = "StoreLog" -> StoreLog(s)
     [] name = "RecoverLog" -> \E m \in StoredLogs : RecoverLog(s, m)
     [] name = "Resume" -> Resume(s)
+    [] name = "TellCommit" -> TellCommit(s, a[1], a[2])
 
 NextMove ==
   /\ messages = StoredLogs /\ moves < Len(Script) /\ moves' = moves + 1
   /\ \E move \in {Script[moves + 1]} : Make(move[1], move[2], move[3])
 
-HandleMessage == \E m \in messages \ StoredLogs : Handle(m.to, m) /\ UNCHANGED moves
+\* A pre-vote names a committed entry, and its receiver keeps its term.
+HandlePreVote(s, m) == IF commitIndex[s] < m.commit THEN MatchCommit(s, m) ELSE DiscardBesideLogs
+
+HandleMessage ==
+  \E m \in messages \ StoredLogs :
+    (IF m.type = "Commit" THEN HandlePreVote(m.to, m) ELSE Handle(m.to, m)) /\ UNCHANGED moves
 
 ScriptSpec == Init /\ moves = 0 /\ [][NextMove \/ HandleMessage]_<<vars, moves>>
 
@@ -47,9 +53,10 @@ Move(name, s)           == << <<name, s, 0>> >>
 MoveWith(name, s, a)    == << <<name, s, a>> >>
 ToEach(name, s, others) == [k \in 1 .. Len(others) |-> <<name, s, others[k]>>]
 
-Elect(s, t, voters) ==
-  MoveWith("RaiseTerm", s, t) \o Move("Campaign", s) \o Move("VoteForItself", s)
-    \o ToEach("Ask", s, voters) \o Move("Lead", s)
+RunFor(s, t, voters) ==
+  MoveWith("RaiseTerm", s, t) \o Move("Campaign", s) \o Move("VoteForItself", s) \o ToEach("Ask", s, voters)
+
+Elect(s, t, voters) == RunFor(s, t, voters) \o Move("Lead", s)
 
 Change(s, voters, newVoters) == MoveWith("Change", s, <<voters, newVoters>>)
 Spread(s, followers)   == ToEach("Replicate", s, followers) \o Move("CountItself", s)
@@ -108,6 +115,17 @@ RemoveDifferentVoters ==
   Elect(s1, 1, <<s3, s4>>) \o Change(s1, Three, {})
     \o Elect(s2, 2, <<s3, s4>>) \o Change(s2, {s2, s3, s4}, {}) \o CommitOn(s2, <<s4>>)
     \o Elect(s1, 3, <<s3>>)
+
+OnlyFirstByApply == [ByApply EXCEPT !.voters = {s1}]
+
+\* s1 adds s2 and then s3, and loses the second change in a restart.  It wins term 2 alone.  s3 learns
+\* from term 3 that the second change is committed, and wins term 2 with the vote of s2.
+OldTermWithNewVoters ==
+  Elect(s1, 1, <<>>) \o Change(s1, {s1, s2}, {}) \o CommitOn(s1, <<>>) \o Change(s1, Three, {})
+    \o ToEach("Replicate", s1, <<s2, s3>>) \o Move("StepDown", s1) \o MoveWith("Drop", s1, 1)
+    \o Elect(s1, 2, <<>>) \o RunFor(s3, 2, <<s2>>)
+    \o Elect(s2, 3, <<s1>>) \o MoveWith("Propose", s2, c1) \o CommitOn(s2, <<s1>>)
+    \o MoveWith("TellCommit", s2, <<s3, 2>>) \o Move("Lead", s3)
 
 -----------------------------------------------------------------------------
 (* Witnesses *)

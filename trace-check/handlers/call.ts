@@ -66,8 +66,8 @@ export interface LoggedMessage extends Logged<Record<MessageInteger, number>> {
   id?: string | undefined;
 }
 
-/** A message that says nothing about votes or logs. It may still carry the evidence for a read. */
-export interface OtherMessage {
+/** A message of an unknown type. It may carry the evidence for a read, and name a committed entry. */
+export interface OtherMessage extends Logged<Record<"commit" | "commitTerm", number>> {
   readonly isOther: true;
   /** As the line names it. */
   readonly type: string;

@@ -75,6 +75,8 @@ export class Indexing {
       ...call,
       received: call.received === null ? null : this.#message(call.received),
       sent: call.sent.map((message) => this.#message(message)),
+      otherReceived: call.otherReceived && this.#shifted(call.otherReceived),
+      otherSent: call.otherSent?.map((message) => this.#shifted(message)),
       state: this.#state(call.state),
       answered: call.answered?.map((answer) => this.#shifted(answer)),
     };

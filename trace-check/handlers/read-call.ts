@@ -327,7 +327,18 @@ function readOther(message: Fields): OtherMessage {
     names.reduce<string | undefined>((found, name) => found ?? text(name), undefined);
   const type = isPreVote(message) ? "PreVote" : (text("type") ?? "");
   const term = type === "PreVote" || text("term") === undefined ? undefined : Number(text("term"));
-  return { isOther: true, type, from: end(ENDS.from), to: end(ENDS.to), id: text("id"), term };
+  const ends = { from: end(ENDS.from), to: end(ENDS.to) };
+  return { isOther: true, type, ...ends, id: text("id"), term, ...namedCommit(message) };
+}
+
+/** The committed entry that such a message names. Fields that cannot name one mean something else. */
+function namedCommit(message: Fields): Pick<OtherMessage, "commit" | "commitTerm"> {
+  const isInRange = (value: unknown): value is number =>
+    typeof value === "number" && (value & MAX_INTEGER) === value;
+  const commitTerm = fieldNamed(message, "committerm");
+  if (!isInRange(commitTerm) || commitTerm === 0) return {};
+  const commit = fieldNamed(message, "commit");
+  return isInRange(commit) ? { commit, commitTerm } : {};
 }
 
 /** Reads a whole log, or `[from, entries]`, which replaces the log from that index on. */

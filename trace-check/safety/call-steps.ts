@@ -9,10 +9,11 @@ import { commitThrough, commitUpTo, reachCommit } from "./commits.ts";
 import { mismatch } from "./faults.ts";
 import { isTermUnknown, lowestTerm, passHiddenTerms, withoutVotes } from "./hidden-terms.ts";
 import { followLog, propose } from "./logs.ts";
+import { receiveOther, sendOthers } from "./other-messages.ts";
 import { notePossibleVote } from "./past-terms.ts";
 import { learnCommits, receive } from "./receiving.ts";
 import { restart } from "./restarts.ts";
-import { rollBack } from "./rollback.ts";
+import { loseTerm, rollBack } from "./rollback.ts";
 import { send } from "./sending.ts";
 import { type Message, NOBODY } from "./state.ts";
 import { campaign, lead, raiseTerm, recordVote, stepDown } from "./terms.ts";
@@ -29,10 +30,12 @@ export function takeSteps(s: Server, logged: Call, found: Sent | undefined): Mes
   const { state, received, sent } = call;
   if (call.isRestart) restart(s, call);
   else if (s.recovery !== null) rollBack(s, call);
+  if (state.currentTerm !== undefined && state.currentTerm < s.term) loseTerm(s, state.currentTerm);
   if (received !== null && received.to !== s.name) {
     mismatch({ name: "received", part: "to", expected: s.name, actual: received.to });
   }
   const request = received === null ? null : receive(s, call, found);
+  receiveOther(s, call);
   const term = state.currentTerm ?? lowestTerm(s, call);
 
   unapply(s, call);
@@ -72,6 +75,7 @@ export function takeSteps(s: Server, logged: Call, found: Sent | undefined): Mes
   for (const entry of ownEntries) propose(s, entry, call);
   claimCommit(s, call);
   for (const message of sent) send(s, message, call, request);
+  sendOthers(s, call);
   apply(s, call);
   compareEnds(s, state);
   if (s.role === "Leader" && (state.role ?? "Leader") !== "Leader") stepDown(s);

@@ -39,8 +39,8 @@ export interface PastTerm {
   owed?: ReadonlyMap<number, number>;
   heard?: ReceivedInTerm;
   asCandidate?: Moment;
-  /** Without `ask`, the vote is for itself. */
-  asVoter?: (Moment & { readonly vote: number; readonly ask: Message | undefined }) | undefined;
+  /** By candidate. Only an allowed rule leads to a second one. Without `ask`, the vote is for itself. */
+  asVoter?: Map<number, Moment & { readonly ask: Message | undefined }> | undefined;
   /** By candidate, while the lines show no vote: when the server may have voted for it. */
   asked?: Map<number, Moment & { readonly ask: Message }> | undefined;
   asLeader?: Moment | undefined;

@@ -1,7 +1,7 @@
 /** The ways in which a line can fail. */
 import type { Conjunct } from "../../src/tla/engine/spec.ts";
 import type { Value } from "../../src/tla/engine/values.ts";
-import type { LoggedMessage } from "../handlers/call.ts";
+import type { LoggedMessage, OtherMessage } from "../handlers/call.ts";
 import type { Violation } from "../outcome/violation.ts";
 import type { Message } from "./state.ts";
 
@@ -33,7 +33,7 @@ export interface Mismatch {
   readonly part: string;
   readonly expected: string | number | null;
   readonly actual: string | number | null;
-  readonly message?: LoggedMessage;
+  readonly message?: LoggedMessage | OtherMessage;
 }
 
 /** A safe difference from the paper, in a strict check. */

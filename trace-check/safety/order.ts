@@ -4,6 +4,7 @@ import type { Call, LoggedMessage } from "../handlers/call.ts";
 import type { Wait } from "../reading/causal-order.ts";
 import type { Cluster } from "./cluster.ts";
 import { shownEnd } from "./logs.ts";
+import { waitOfOther } from "./other-messages.ts";
 import { isBareAck, isUnloggedBallot, unloggedAck } from "./receiving.ts";
 import { unloggedReceipts } from "./restarts.ts";
 import type { Sent } from "./wire.ts";
@@ -35,7 +36,7 @@ export function waitOf(
   const { received } = call;
   if (call.isRestart && unloggedReceipts(s, call) === null)
     return { server: null, waitPriority: MESSAGE_REQUIRED - 1 };
-  if (received === null) return null;
+  if (received === null) return waitOfOther(s, call);
   const sender = cluster.server(received.from);
   let index = found?.message?.index ?? 0;
   if (found === undefined && isUnloggedBallot(cluster, received)) {

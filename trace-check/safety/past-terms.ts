@@ -30,7 +30,8 @@ export function recordHiddenVote(s: Server, vote: number, term: number): void {
   const moment = past?.asked?.get(vote);
   if (past === undefined || moment === undefined) return;
   past.asked = undefined;
-  past.asVoter = { ...s.cluster.spec.recordVoteAt(moment, s.id, vote), vote, ask: moment.ask };
+  const voted = s.cluster.spec.recordVoteAt(moment, s.id, vote);
+  past.asVoter = (past.asVoter ?? new Map()).set(vote, { ...voted, ask: moment.ask });
 }
 
 /** Sends a request for a vote, dated back to the moment when the server began that election. */
@@ -45,8 +46,8 @@ export function voteRequestOf(s: Server, to: Server, term: number): Message | un
 export function grantedVoteOf(s: Server, to: Server, term: number): Message | undefined {
   const route = to.inbox.route("RequestVoteResponse", s.id, term);
   recordHiddenVote(s, to.id, term);
-  const moment = s.past.get(term)?.asVoter;
-  if (route.ready !== undefined || moment?.vote !== to.id) return route.ready;
+  const moment = s.past.get(term)?.asVoter?.get(to.id);
+  if (route.ready !== undefined || moment === undefined) return route.ready;
   const ask = moment.ask ?? voteRequestOf(s, s, term);
   route.ready = (ask && s.cluster.spec.sendAt(moment, "GrantVote", s.id, [], ask)) ?? undefined;
   return route.ready;

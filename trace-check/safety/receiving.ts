@@ -50,7 +50,7 @@ export function isUnloggedBallot(cluster: Cluster, logged: LoggedMessage): boole
   if (commit !== undefined || !routeOf(cluster, logged).isEmpty) return false;
   const past = cluster.server(logged.from).past.get(term);
   if (type === "RequestVoteRequest") return past?.asCandidate !== undefined;
-  return type === "RequestVoteResponse" && past?.asVoter?.vote === cluster.idOf(logged.to);
+  return type === "RequestVoteResponse" && past?.asVoter?.has(cluster.idOf(logged.to)) === true;
 }
 
 /**

@@ -81,12 +81,31 @@ function rollBackTerm(s: Server, { state, sent }: Call, term: number): void {
     dropLaterEntries(s, stored);
   }
   revertToTerm(s, stored);
+  restoreReceived(s);
+  if (state.currentTerm !== undefined) s.cluster.notes.add("RecoveredCurrentTerm");
+}
+
+/**
+ * Lowers a term that no restart may take back. The spec refuses that, unless the rule is allowed.
+ * Later lines are then judged as after any other lost term.
+ *
+ * @throws LineFails
+ */
+export function loseTerm(s: Server, term: number): void {
+  if (s.role === "Leader") stepDown(s);
+  s.take("RaiseTerm", term);
+  forgetLostTerms(s);
+  restoreReceived(s);
+}
+
+/** Restores what the server had received when it left the term to which it has returned. */
+function restoreReceived(s: Server): void {
+  const past = s.past.get(s.term);
   s.heard = past?.heard ?? new ReceivedInTerm();
   s.heard.owed.clear();
   s.early = [];
-  if ((s.highestCommitRequest?.term ?? 0) > stored) s.highestCommitRequest = null;
+  if ((s.highestCommitRequest?.term ?? 0) > s.term) s.highestCommitRequest = null;
   if (past?.end !== undefined) restoreAgreed(s, new ServerView(past.end, s.id));
-  if (state.currentTerm !== undefined) s.cluster.notes.add("RecoveredCurrentTerm");
 }
 
 function hasRemovedEntries(s: Server, since: Moment): boolean {
@@ -106,10 +125,14 @@ function revertToTerm(s: Server, term: number): void {
   let commitIndex = s.commitIndex;
   while (!s.cluster.spec.holds("WasCommittedBy", commitIndex, term)) commitIndex--;
   s.take("TakeBack", term, commitIndex);
-  // Messages that the server could have sent in the lost terms must not be accepted later.
-  for (const [each, past] of s.past) {
-    if (each > term) s.past.delete(each);
-    else if (each === term) {
+  forgetLostTerms(s);
+}
+
+/** Messages that the server could have sent in the lost terms must not be accepted later. */
+function forgetLostTerms(s: Server): void {
+  for (const [term, past] of s.past) {
+    if (term > s.term) s.past.delete(term);
+    else if (term === s.term) {
       past.asVoter = undefined;
       past.asked = undefined;
     }

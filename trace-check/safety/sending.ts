@@ -1,7 +1,7 @@
 /**
  * Sends a logged message in the spec, and checks that the logged fields match the spec's message.
  */
-import type { Call, LoggedMessage } from "../handlers/call.ts";
+import type { Call, LoggedMessage, OtherMessage } from "../handlers/call.ts";
 import { entryJson } from "../handlers/entries.ts";
 import type { Cluster, Server } from "./cluster.ts";
 import { reachCommit } from "./commits.ts";
@@ -43,7 +43,7 @@ export function send(s: Server, logged: LoggedMessage, call: Call, request: Mess
     if ((answered?.last ?? message?.index ?? 0) >= (owed.get(to) ?? 0)) owed.delete(to);
   }
   requireNoMismatch(logged, message && firstMismatch(s.cluster, logged, message));
-  sending.route.add(logged, { message, commit: sendCommittedEntry(sending) });
+  sending.route.add(logged, { message, commit: sendCommittedEntry(s, logged, to) });
 }
 
 /** The first field in which a logged message differs from the spec's. Null if there is none. */
@@ -81,7 +81,10 @@ function differs(part: string, expected: FieldMismatch["expected"], actual?: str
   return actual === undefined || actual === expected ? null : { part, expected, actual };
 }
 
-function requireNoMismatch(message: LoggedMessage, difference: FieldMismatch | null): void {
+function requireNoMismatch(
+  message: LoggedMessage | OtherMessage,
+  difference: FieldMismatch | null,
+): void {
   if (difference !== null) mismatch({ name: "sent", message, ...difference });
 }
 
@@ -154,7 +157,8 @@ function sendSnapshot({ s, logged, to }: Sending): Message | null {
   return (logged.term < s.term ? s : inTerm(s, logged)).take("SendSnapshot", ...args);
 }
 
-function sendCommittedEntry({ s, logged, to }: Sending): Message | null {
+/** Sends the committed entry that a message names, if it names one. @throws LineFails */
+export function sendCommittedEntry(s: Server, logged: LoggedMessage | OtherMessage, to: number) {
   if (!logged.commit) return null;
   reachCommit(s, logged.commit);
   const message = s.take("SendSnapshot", to, logged.commit, false);

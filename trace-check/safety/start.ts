@@ -53,19 +53,16 @@ export class Start {
     for (const call of calls) {
       atLine(call.file, call.line, () => {
         this.#states.set(call.server, initialState(call));
-        checkInitialStates(Object.fromEntries(this.#states));
+        this.#checkStates();
         if (call.state.role === "Leader") this.#addLeader(call);
       });
     }
-    // A log without a snapshot shows what the snapshots of the others hide. A witness hides commands.
-    const isWitness = ({ server }: Call) => this.#header.witnesses?.includes(server) === true;
+    // A log without a snapshot shows what the snapshots of the others hide, also that of a witness.
     const hiddenIn = ({ state }: Call) => state.snapshotIndex ?? 0;
-    const order = (a: Call, b: Call) =>
-      Number(isWitness(a)) - Number(isWitness(b)) || hiddenIn(a) - hiddenIn(b);
-    for (const call of calls.toSorted(order)) {
+    for (const call of calls.toSorted((a, b) => hiddenIn(a) - hiddenIn(b))) {
       const hidden = this.#snapshot(hiddenIn(call), call.state.snapshotTerm ?? 0);
       const shown = (call.state.log?.entries ?? []).map((entry, position) =>
-        this.#entry(hidden.length + position, entry, isWitness(call)),
+        this.#entry(hidden.length + position, entry, this.#isWitness(call.server)),
       );
       const log = shown.length === 0 ? hidden : hidden.concat(shown);
       this.#logs.set(call.server, log);
@@ -87,6 +84,19 @@ export class Start {
     if (!this.#stillLeads(term, begun)) return;
     this.leader = this.#leaders.get(term) as string;
     this.#firstTerm = term;
+  }
+
+  #isWitness(server: string): boolean {
+    return this.#header.witnesses?.includes(server) === true;
+  }
+
+  /** Of a witness, only the terms are compared with the other logs. @throws FormatError */
+  #checkStates(): void {
+    const all = [...this.#states];
+    const withCommands = all.filter(([server]) => !this.#isWitness(server));
+    checkInitialStates(Object.fromEntries(withCommands));
+    if (withCommands.length === all.length) return;
+    checkInitialStates(Object.fromEntries(all.map(([name, state]) => [name, onlyTerms(state)])));
   }
 
   /** The whole log of a server's initial state. */
@@ -173,9 +183,22 @@ export class Start {
       if (isOfWitness ? termOf(known) === logged.term : this.#commands.shows(known, logged, true))
         return known;
     }
-    const command = this.#commands.add(isOfWitness ? {} : logged);
+    const command = this.#commands.add(isOfWitness ? this.#contentOf(position, logged) : logged);
     return record(ENTRY, [logged.term ?? 0, command, this.configuration]);
   }
+
+  /** A witness's entry as a server with commands shows it. Without such a server, it may be any. */
+  #contentOf(position: number, { term, configuration }: LoggedEntry): LoggedEntry {
+    const shown = this.calls
+      .filter(({ server }) => !this.#isWitness(server))
+      .map(({ state: { log } }) => log?.entries[position + 1 - log.from]);
+    return shown.find((entry) => entry !== undefined && entry.term === term) ?? { configuration };
+  }
+}
+
+function onlyTerms(state: InitialState): InitialState {
+  const [from, entries] = state.log;
+  return { ...state, log: [from, entries.map(({ term }) => ({ term, command: "" }))] };
 }
 
 /** A snapshot has many entries, so equal logs share their array. */

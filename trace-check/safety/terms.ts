@@ -41,9 +41,10 @@ export function recordVote(s: Server, vote: number): void {
   if (isNew && vote === s.id) campaign(s);
   const ask = s.heard.asks.get(vote);
   const isAsked = ask !== undefined || (vote === s.id && s.role === "Candidate");
-  if (!isAsked || pastOf(s).asVoter !== undefined) return;
+  if (!isAsked || pastOf(s).asVoter?.has(vote)) return;
   if (ask === undefined || s.holds("LogIsUpToDate", ask.value)) {
-    pastOf(s).asVoter = { ...s.cluster.spec.now, vote, ask };
+    const past = pastOf(s);
+    past.asVoter = (past.asVoter ?? new Map()).set(vote, { ...s.cluster.spec.now, ask });
   } else if (isNew) s.cluster.notes.add("LogIsUpToDate");
 }
 

@@ -153,7 +153,7 @@ export class Route {
 export class Inbox {
   readonly #terms = new Map<number, Map<string, Route[]>>();
 
-  route(type: LoggedMessage["type"], from: number, term: number): Route {
+  route(type: LoggedMessage["type"] | `other ${string}`, from: number, term: number): Route {
     const types = this.#terms.get(term) ?? new Map<string, Route[]>();
     if (types.size === 0) this.#terms.set(term, types);
     const routes = types.get(type) ?? [];

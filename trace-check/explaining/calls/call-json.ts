@@ -33,8 +33,8 @@ export function messageData(message: LoggedMessage): Record<string, unknown> {
   return JSON.parse(messageJson(message));
 }
 
-function otherJson({ type, from, to, id }: OtherMessage): string {
-  return JSON.stringify({ type, from, to, id });
+function otherJson({ type, from, to, id, commit, commitTerm }: OtherMessage): string {
+  return JSON.stringify({ type, from, to, id, commit, commitTerm });
 }
 
 function askedJson({ id, command }: Asked): string {

@@ -91,6 +91,10 @@ function diagnoseMismatch(
     const should = "store each entry as its leader made it, in the leader's term";
     return wronglyAccepted(context) ?? keptConflict(context) ?? [name, facts, should];
   }
+  if ("isOther" in message) {
+    const facts = `Its message of the type "${message.type}" names entry ${message.commit} with term ${wrong}. ${who} has term ${right} there.`;
+    return [name, facts, `send ${part} ${right}`];
+  }
   const { type, to, term, prevLogIndex = 0, entries = [] } = message;
   const unasked = `${who} has received no request of ${to} in term ${s.term}.`;
   if (expected === null) return [name, unasked, "send its vote to the candidate that asked"];
