@@ -1,5 +1,6 @@
 /** What `lockstep prove` prints. */
 import { claimOf } from "../tla/prover/kinds.ts";
+import type { Source } from "../tla/prover/modules.ts";
 import type { ProofResult } from "../tla/prover/prove.ts";
 import type { Quotation, Statement } from "../tla/prover/statement.ts";
 import type { CommandIo } from "./command.ts";
@@ -10,6 +11,8 @@ import { quoted } from "./quoted.ts";
 export interface NamedProof extends ProofResult {
   readonly name: string;
   readonly statement: Statement;
+  /** The axioms that are not ours, and that cvc5 has not proved in this run. */
+  readonly uncheckedAxioms: readonly string[];
   readonly seconds: number;
 }
 
@@ -28,21 +31,50 @@ export function proofReport(
     proofs.map((proof) => rowOf(proof, flags, io)),
     [2],
   );
+  const head = [table, "", ...proofs.flatMap((proof) => sourceLines(proof, flags))];
   const failures = proofs.flatMap((proof) => failuresOf(proof, flags, io));
   if (failures.length > 0) {
     const advice = proofs.some(({ notProved }) => notProved.length > 0)
       ? "z3 found no proof. The claim may still be true: lockstep model searches for a violation."
       : "cvc5 found no proof of these within its limit of steps. That does not make them false.";
-    return [table, "", ...failures, advice, ""].join("\n");
+    return [...head, ...failures, advice, ""].join("\n");
   }
   if (!isComplete) {
     const partly =
       "PASSED, but some obligations were left out: a proof is a run without --only and --cache.";
-    return [table, "", styled(io, "yellow", partly), ""].join("\n");
+    return [...head, styled(io, "yellow", partly), ""].join("\n");
   }
-  const verdict = "PROVED for all values of the constants that satisfy these assumptions.";
   const statements = proofs.flatMap((proof) => statementLines(proof, flags));
-  return [table, "", ...statements, styled(io, "green", verdict), ""].join("\n");
+  return [...head, ...statements, ...verdictLines(proofs, io), ""].join("\n");
+}
+
+/** The verdict is green only if it has no reservation. */
+function verdictLines(proofs: readonly NamedProof[], io: CommandIo): string[] {
+  const proved = "PROVED for all values of the constants that satisfy these assumptions";
+  const unchecked = [...new Set(proofs.flatMap(({ uncheckedAxioms }) => uncheckedAxioms))];
+  const live = proofs.filter(({ statement }) => statement.theorems.some((each) => each.isLiveness));
+  const lines = [
+    unchecked.length === 0
+      ? `${proved}.`
+      : `${proved}, but only if these unchecked axioms are true: ${unchecked.join(", ")}.`,
+    ...live.map(
+      ({ name }) =>
+        `This command has not shown a behaviour that meets the hypotheses for liveness in ${name}. Without one, those theorems say nothing.`,
+    ),
+  ];
+  const color = unchecked.length + live.length === 0 ? "green" : "yellow";
+  return lines.map((line) => styled(io, color, line));
+}
+
+/** The files that were read, also for a proof that failed. */
+function sourceLines({ name, statement }: NamedProof, flags: Flags): string[] {
+  const line = ({ sha256, path, isOurs }: Source) =>
+    `  ${sha256.slice(0, 16)}  ${path}${isOurs ? "" : "  (not ours)"}`;
+  return [
+    `${titleOf(name, flags)} is read from these files, each with the start of its SHA-256:`,
+    ...statement.modules.map(line),
+    "",
+  ];
 }
 
 function titleOf(name: string, { forget }: Flags): string {
@@ -82,28 +114,42 @@ function failuresOf({ name, notProved, recheck }: NamedProof, flags: Flags, io: 
   ];
 }
 
-function statementLines({ name, statement, theorems, recheck }: NamedProof, flags: Flags) {
-  const indented = (text: string) => text.replace(/^/gm, "    ");
-  const block = (word: string) => (each: Quotation) => [
-    `  ${word}${each.name === null ? "" : ` ${each.name} ==`}`,
-    indented(each.text),
-  ];
+function statementLines(proof: NamedProof, flags: Flags): string[] {
+  const { name, statement, theorems } = proof;
   const assumption = ({ module, line, text }: Quotation) =>
     `  ASSUME ${text.replaceAll("\n", "\n         ")}   \\* ${module}.tla, line ${line}`;
-  const provedBy = recheck === undefined ? "--recheck proves" : "cvc5 has proved";
-  const axioms =
-    statement.axioms.length === 0
-      ? []
-      : [`and uses these facts of Counting.tla, which ${provedBy}:`];
+  const theorem = (each: Statement["theorems"][number]) => [
+    ...block("THEOREM", each),
+    ...(each.isLiveness ? ["    \\* NOT SHOWN: that any behaviour meets its hypotheses"] : []),
+  ];
   return [
     `${titleOf(name, flags)} proves:`,
     ...(statement.theorems.length > 0
-      ? statement.theorems.flatMap(block("THEOREM"))
+      ? statement.theorems.flatMap(theorem)
       : [`  no THEOREM, but these claims about ProofInit and ProofNext: ${theorems.join(", ")}`]),
     statement.assumptions.length > 0 ? "It assumes:" : "It assumes nothing",
     ...statement.assumptions.map(assumption),
-    ...axioms,
-    ...statement.axioms.flatMap(block("AXIOM")),
+    ...axiomLines(proof),
     "",
+  ];
+}
+
+function block(word: string, { name, text }: Quotation): string[] {
+  return [`  ${word}${name === null ? "" : ` ${name} ==`}`, text.replace(/^/gm, "    ")];
+}
+
+/** All axioms of a proof are from one Counting.tla, so either all are ours or none is. */
+function axiomLines({ statement: { axioms }, uncheckedAxioms, recheck }: NamedProof): string[] {
+  if (axioms.length === 0) return [];
+  const whose = axioms.every(({ isOurs }) => isOurs)
+    ? "Counting.tla"
+    : "a Counting.tla that is not ours";
+  const provedBy = recheck === undefined ? "--recheck proves" : "cvc5 has proved";
+  const isUnchecked = uncheckedAxioms.length > 0;
+  return [
+    isUnchecked
+      ? `and uses these axioms of ${whose}. They may be false: check them with --recheck.`
+      : `and uses these facts of ${whose}, which ${provedBy}:`,
+    ...axioms.flatMap((axiom) => block(isUnchecked ? "UNCHECKED AXIOM" : "AXIOM", axiom)),
   ];
 }

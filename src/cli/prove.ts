@@ -1,19 +1,19 @@
 /** `lockstep prove`: runs the proofs of spec/proofs, or a user's proof. */
 import { appendFileSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { statsOf } from "../support/folders.ts";
 import { ParseError } from "../tla/compiler/sany.ts";
 import { RefusedError } from "../tla/engine/errors.ts";
 import { locateModelChecker } from "../tla/model-check/check-model.ts";
 import { DEFAULT_ATTEMPTS, type Outcome } from "../tla/prover/discharge.ts";
 import { claimOf } from "../tla/prover/kinds.ts";
-import { proofFile, proofNames, prove, readProof, rulesOf } from "../tla/prover/prove.ts";
+import { readProof } from "../tla/prover/modules.ts";
+import { proofFile, proofNames, prove, rulesOf } from "../tla/prover/prove.ts";
 import { fileOf as smtFileOf } from "../tla/prover/script.ts";
 import { locateZ3 } from "../tla/prover/solver.ts";
 import { statementOf } from "../tla/prover/statement.ts";
 import { digest } from "../tla/prover/terms.ts";
-import { specFolders } from "../tla/setup/spec-folders.ts";
 import { badInput, type Command, type CommandIo, EXIT, type ExitCode } from "./command.ts";
 import { jsonText } from "./io.ts";
 import { JSON_OPTION, type OptionValues, optionsHelp, parseWords } from "./option-table.ts";
@@ -51,7 +51,8 @@ const OPTIONS = { ...RUN_OPTIONS, ...WRITING_OPTIONS };
 
 const HELP = `Proves theorems about the spec, and prints them with all that they assume. It needs Java and z3.
 NAME is a proof of spec/proofs, such as Raft or Availability, or a .tla file. Without a name, all
-proofs run.
+proofs run. A name means the package's modules. The modules of a file are found beside it, and then
+in the package. The output has the path and the SHA-256 of each.
 
 Usage: lockstep prove [NAME...] [OPTIONS]
 
@@ -103,13 +104,17 @@ async function run(args: readonly string[], io: CommandIo): Promise<ExitCode> {
       for (const rule of rulesOf(tree)) rules.add(rule);
       continue;
     }
-    const statement = statementOf(tree, [dirname(file), ...specFolders()]);
+    const statement = statementOf(tree);
     io.stderr(`${name}: proving\n`);
     const result = await prove(tree, {
       ...options,
       onOutcome: observer(name, tree.rootModule, flags, io),
     });
-    proofs.push({ name, ...result, statement, seconds: (performance.now() - begin) / 1000 });
+    const seconds = (performance.now() - begin) / 1000;
+    const uncheckedAxioms = statement.axioms
+      .filter((axiom) => !axiom.isOurs && !result.recheck?.axioms.includes(axiom.name ?? ""))
+      .map((axiom) => axiom.name ?? "");
+    proofs.push({ name, ...result, statement, uncheckedAxioms, seconds });
     if (flags.forget !== undefined && result.notProved.length > 0) break;
   }
   if (proofs.length === 0) throw unknownRule(flags.forget ?? "", "the spec", [...rules]);
@@ -180,7 +185,7 @@ function optionsOf(flags: Flags, io: CommandIo) {
 function observer(name: string, module: string, flags: Flags, io: CommandIo) {
   const report = progressReporter(io, 5);
   let count = 0;
-  return (outcome: Outcome, script: string) => {
+  return (outcome: Outcome, script: string, index: number) => {
     const { lemma, action, provedBy, steps, goal } = outcome;
     count += 1;
     if (!flags.verbose)
@@ -189,7 +194,7 @@ function observer(name: string, module: string, flags: Flags, io: CommandIo) {
       io.stderr(`${steps} ${lemma}:${action}${goal ? ` NOT PROVED ${goal}` : ""}\n`);
     if (flags.cache && provedBy === "z3") appendFileSync(flags.cache, `${digest(script)}\n`);
     if (flags.dump && script !== "") {
-      const file = join(flags.dump, `${module}-${lemma}-${action}-${count}.smt2`);
+      const file = join(flags.dump, `${module}-${lemma}-${action}-${index + 1}.smt2`);
       writeOut(file, smtFileOf(script), "give --dump another folder");
     }
   };

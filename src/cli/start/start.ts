@@ -11,7 +11,8 @@ import { checkModel, type ModelChecker } from "../../tla/model-check/check-model
 import { exploreModel } from "../../tla/model-check/compiled/explore-model.ts";
 import { ModelCompiler } from "../../tla/model-check/compiled/spec-of-model.ts";
 import { readManifest } from "../../tla/model-check/manifest.ts";
-import { proofFile, prove, readProof } from "../../tla/prover/prove.ts";
+import { readProof } from "../../tla/prover/modules.ts";
+import { proofFile, prove } from "../../tla/prover/prove.ts";
 import { locateZ3 } from "../../tla/prover/solver.ts";
 import { type Command, type CommandIo, exitCodeOfVerdict } from "../command.ts";
 import { version } from "../dispatch.ts";

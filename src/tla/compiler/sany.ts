@@ -1,6 +1,6 @@
 /** SANY, TLA+'s parser, run from TLC's jar: it resolves a spec and writes it as XML. */
 import { execFile } from "node:child_process";
-import { delimiter, dirname, join, resolve } from "node:path";
+import { basename, delimiter, dirname, join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { packageFolder } from "../../support/environment.ts";
 import { makeScratchFolder } from "../../support/scratch.ts";
@@ -20,11 +20,14 @@ export interface SanyOptions {
   /** The folders of other modules, besides the root module's own. */
   readonly libraries: readonly string[];
   readonly java?: string;
+  /** If two modules have the same name for something, SANY only warns, and takes the first. */
+  readonly refusesConflicts?: boolean;
 }
 
 /**
  * Runs a class of the jar with its own temporary folder. SANY copies the standard modules there and
- * deletes them at its end, which would break another SANY that shared the folder.
+ * deletes them at its end, which would break another SANY that shared the folder. It is also the
+ * current folder, because SANY looks for each module there first.
  */
 async function run(
   options: SanyOptions,
@@ -32,10 +35,12 @@ async function run(
 ): Promise<{ readonly stdout: string; readonly stderr: string }> {
   const { folder, remove } = makeScratchFolder("lockstep-sany-");
   try {
+    const { java = "java", jar } = options;
+    const classPath = jar.split(delimiter).map((each) => resolve(each));
     return await execute(
-      options.java ?? "java",
-      [`-Djava.io.tmpdir=${folder}`, "-cp", options.jar, ...args],
-      { maxBuffer: 512 * 1024 * 1024 },
+      basename(java) === java ? java : resolve(java),
+      [`-Djava.io.tmpdir=${resolve(folder)}`, "-cp", classPath.join(delimiter), ...args],
+      { cwd: folder, maxBuffer: 512 * 1024 * 1024 },
     );
   } finally {
     await remove();
@@ -45,6 +50,12 @@ async function run(
 /** Lines of SANY's output that do not describe an error. */
 const NOISE =
   /^\s*at |^Semantic processing|^Parsing file|XMLExportingException|AbortException|^\*\*\*/;
+
+/** SANY's warnings for EXTENDS and for INSTANCE. Each has the name, and the place that counts. */
+const CONFLICTS = [
+  /the \w+ of '(.+)' conflicts with\s+its \w+ at (.+)\./,
+  /definitions for symbol (.+)\.\s+This duplicates the one at (.+)\./,
+];
 
 /** The output of a program that failed. */
 function outputOf(error: unknown, stream: string): string {
@@ -88,6 +99,13 @@ export async function exportXml(options: SanyOptions): Promise<string> {
     // The exporter also writes XML, and exits with 0, for a module with semantic errors.
     if (start < 0 || messages.includes("*** Errors:"))
       throw new ParseError(errorLines(messages).join("\n"));
+    const conflict = CONFLICTS.map((each) => each.exec(messages)).find((each) => each !== null);
+    if (options.refusesConflicts && conflict !== undefined) {
+      const [, name, first] = conflict;
+      throw new ParseError(
+        `Two modules have ${name}, and only the one at ${first} would count. Rename one of them.`,
+      );
+    }
     return written.slice(start, written.lastIndexOf(">") + 1);
   } catch (error) {
     if (error instanceof ParseError) throw error;
@@ -100,8 +118,8 @@ async function exportInNewJvm(options: SanyOptions, args: readonly string[]): Pr
   return stderr + stdout;
 }
 
-/** Flags for a fast start. */
-const FLAGS = ["-Xmx1g", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"];
+/** Flags for a fast start. Without the last, the locale would decide which text SANY reads. */
+const FLAGS = ["-Xmx1g", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dfile.encoding=UTF-8"];
 
 const PROGRAM = join(packageFolder(), "src", "tla", "compiler", "SanyLoop.java");
 

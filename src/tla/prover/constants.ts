@@ -11,7 +11,7 @@ import {
   type ScopedExpr,
   type Syntax,
 } from "./syntax.ts";
-import { and, call } from "./terms.ts";
+import { and, call, not, type Term } from "./terms.ts";
 import { COMMAND, NIL, NO_OP, SERVER, setOfSort, type Value } from "./values.ts";
 
 const SERVER_ASSUMPTIONS = ["IsFiniteSet(Server)", "Nil \\notin Server"];
@@ -34,6 +34,8 @@ export class Constants {
   readonly values = new Map<Id, Value>();
   /** The assumptions that the sorts do not already express. */
   readonly assumptions: ScopedExpr[] = [];
+  /** That each switch has the value of its definition. The theorems are about that value. */
+  readonly switchesAsDefined: Term[] = [];
   #commandShape: Shape | undefined;
 
   constructor(syntax: Syntax) {
@@ -70,7 +72,9 @@ export class Constants {
           e.place,
         );
       }
-      this.values.set(named.id, call(`c-${named.name}`, "Bool"));
+      const isOn = call(`c-${named.name}`, "Bool");
+      this.values.set(named.id, isOn);
+      this.switchesAsDefined.push(value === "TRUE" ? isOn : not(isOn));
     }
   }
 

@@ -17,7 +17,8 @@ export interface DischargeOptions {
   readonly cache?: ReadonlySet<string> | undefined;
   /** The program cvc5. It then gets every obligation that z3 has proved. */
   readonly cvc5?: string | undefined;
-  readonly onOutcome?: ((outcome: Outcome, script: string) => void) | undefined;
+  /** The calls come in any order. `index` is the place of the obligation, from 0. */
+  readonly onOutcome?: ((outcome: Outcome, script: string, index: number) => void) | undefined;
 }
 
 export interface Outcome extends Pick<Obligation, "lemma" | "action" | "arms"> {
@@ -53,7 +54,7 @@ export async function discharge(
         outcome = { ...outcome, isConfirmed: await confirms(options.cvc5, obligation) };
       }
       outcomes[index] = outcome;
-      options.onOutcome?.(outcome, script);
+      options.onOutcome?.(outcome, script, index);
       if (outcome.provedBy === null && options.stopsEarly) end = Math.min(end, index + 1);
     }
   };

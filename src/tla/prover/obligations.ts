@@ -116,6 +116,7 @@ export function* obligationsOf(
 /** That the spec has no initial state. If this can be proved, so can every claim. */
 export function vacuityOf(translator: Translator, { axioms }: Outline): Obligation {
   const given = [
+    ...translator.constants.switchesAsDefined,
     ...translator.constants.assumptions.map((each) => translator.truth(each, {})),
     ...axioms.map((name) => translator.formula(name, {})),
     or(...branchesOf(translator, "ProofInit").map(({ guard }) => guard)),

@@ -109,9 +109,10 @@ function refuseStrayNames(syntax: Syntax): void {
 
 /** A proof may replace its definitions, and its variables keep their values: the spec must use neither. */
 function refuseProofInSpec({ tree }: Syntax): void {
-  for (const definition of tree.definitions.values()) {
-    if (isInProof(definition)) continue;
-    for (const e of subexpressions(definition.body)) {
+  const definitions = [...tree.definitions.values()].filter((each) => !isInProof(each));
+  const assumptions = tree.assumptions.filter((each) => !isInProof(each));
+  for (const formula of [...definitions.map(({ body }) => body), ...assumptions]) {
+    for (const e of subexpressions(formula)) {
       if (e.kind !== "apply" || e.operator.kind === "builtin") continue;
       const used = tree.definitions.get(e.operator.id) ?? tree.declarations.get(e.operator.id);
       if (used === undefined || !isInProof(used)) continue;

@@ -7,10 +7,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { packageFolder } from "../../support/environment.ts";
-import { readSpecWithTheorems } from "../compiler/read.ts";
-import { exportXml } from "../compiler/sany.ts";
 import { definitionsByName, type SpecTree } from "../compiler/tree.ts";
-import { specFolders } from "../setup/spec-folders.ts";
 import { type DischargeOptions, discharge, type Outcome } from "./discharge.ts";
 import { scriptOfAxiom } from "./finite-sets.ts";
 import { AXIOM } from "./kinds.ts";
@@ -33,18 +30,6 @@ export function proofNames(): string[] {
 /** The file of a proof in spec/proofs. */
 export function proofFile(name: string): string {
   return join(SPEC, "proofs", `${name}Proof.tla`);
-}
-
-/**
- * Parses a proof module with SANY.
- *
- * @throws ParseError
- */
-export async function readProof(
-  file: string,
-  sany: { jar: string; java: string },
-): Promise<ProofTree> {
-  return readSpecWithTheorems(await exportXml({ ...sany, file, libraries: specFolders() }));
 }
 
 /** The rules that a proof can forget. */
@@ -135,7 +120,7 @@ async function refuseVacuous(syntax: Syntax, outline: Outline, { z3 }: ProveOpti
   const [outcome] = await discharge(vacuity.values(), { z3, workers: 1, attempts: 1 });
   if (outcome?.provedBy === null) return;
   refuse(
-    "There is no initial state, so every claim would hold. See the ASSUMEs, the axioms and ProofInit",
+    "There is no initial state, so every claim would hold. See the ASSUMEs, the switches, the axioms and ProofInit",
     syntax.definition("ProofInit").place,
   );
 }

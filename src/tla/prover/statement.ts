@@ -1,10 +1,10 @@
 /** What a proof states and assumes, in the words of its modules. */
-import { readFileSync } from "node:fs";
-import { endOf } from "../compiler/read.ts";
 import type { Argument } from "../compiler/tree.ts";
-import { specFile } from "../setup/spec-folders.ts";
+import { isOurs, type Source, sourcesOf } from "./modules.ts";
 import { outlineOf, usedAxioms } from "./outline.ts";
+import { quote } from "./quote.ts";
 import { bodyOf, type ProofTree, Syntax } from "./syntax.ts";
+import { isAboutLiveness, readTheorem } from "./theorems.ts";
 
 /** A formula, quoted from its module. */
 export interface Quotation {
@@ -15,38 +15,38 @@ export interface Quotation {
 }
 
 export interface Statement {
+  /** Every module that was parsed, except those in TLC's jar. */
+  readonly modules: readonly Source[];
   /** The THEOREMs of the proof module. They hold if every obligation is proved. */
-  readonly theorems: readonly Quotation[];
+  readonly theorems: readonly (Quotation & { readonly isLiveness: boolean })[];
   /** Every ASSUME of every module that the proof extends. Each obligation may use all of them. */
   readonly assumptions: readonly Quotation[];
-  /** The axioms that a hint names. */
-  readonly axioms: readonly Quotation[];
+  /** The axioms that a hint names. Ours are those of an unchanged Counting.tla. */
+  readonly axioms: readonly (Quotation & { readonly isOurs: boolean })[];
 }
 
-/** Quotes the modules, which are in these folders. @throws RefusedError for a wrong outline */
-export function statementOf(tree: ProofTree, folders: readonly string[]): Statement {
+/** Quotes the modules. @throws RefusedError for a wrong outline */
+export function statementOf(tree: ProofTree): Statement {
   const syntax = new Syntax(tree);
-  const quote = (name: string | null, { place }: Argument): Quotation => {
-    const { module, line, column } = place;
-    const end = endOf(place);
-    const whole = readFileSync(specFile(`${module}.tla`, folders), "utf8")
-      .split(/\r?\n/)
-      .slice(line - 1, end.line);
-    const lines = whole.map((text, k) => {
-      // SANY's columns do not count characters after a tab. Too much text is better than too little.
-      if (text.includes("\t")) return text;
-      const upToEnd = line + k === end.line ? text.slice(0, end.column) : text;
-      return k === 0 ? upToEnd.slice(column - 1).padStart(upToEnd.length) : upToEnd;
-    });
-    const indent = Math.min(...lines.map((text) => text.search(/\S/)).filter((at) => at >= 0));
-    return { name, module, line, text: lines.map((text) => text.slice(indent)).join("\n") };
+  const quotation = (name: string | null, e: Argument): Quotation => {
+    const { module, line } = e.place;
+    return { name, module, line, text: quote(tree, e) };
   };
-  const bodyOfAxiom = (name: string) => syntax.resolved(bodyOf(syntax.definition(name))).e;
+  const axioms = usedAxioms(outlineOf(syntax)).map((name) =>
+    quotation(name, syntax.resolved(bodyOf(syntax.definition(name))).e),
+  );
   // SANY lists an ASSUME once for each path by which its module is extended.
   const assumptions = new Map(tree.assumptions.map((each) => [JSON.stringify(each.place), each]));
   return {
-    theorems: tree.theorems.map(({ name, body }) => quote(name, body)),
-    assumptions: [...assumptions.values()].map((each) => quote(null, each)),
-    axioms: usedAxioms(outlineOf(syntax)).map((name) => quote(name, bodyOfAxiom(name))),
+    modules: sourcesOf(tree.modules),
+    theorems: tree.theorems.map((theorem) => ({
+      ...quotation(theorem.name, theorem.body),
+      isLiveness: isAboutLiveness(readTheorem(syntax, theorem)),
+    })),
+    assumptions: [...assumptions.values()].map((each) => quotation(null, each)),
+    axioms: axioms.map((axiom) => ({
+      ...axiom,
+      isOurs: isOurs(axiom.module, tree.modules.get(axiom.module)),
+    })),
   };
 }

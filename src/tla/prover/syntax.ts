@@ -1,5 +1,4 @@
 /** SANY's tree as the prover reads it: what a name stands for, and which operator is applied. */
-import { standardOperator } from "../compiler/operators.ts";
 import type { Theorem } from "../compiler/read.ts";
 import {
   type Argument,
@@ -8,8 +7,10 @@ import {
   definitionsByName,
   type Id,
   type SpecTree,
+  sourceOf,
 } from "../compiler/tree.ts";
 import { RefusedError, type SourceLocation, showLocation } from "../engine/errors.ts";
+import { type ModuleText, STANDARD_MODULES } from "../setup/read-modules.ts";
 import { Uncovered, uncovered } from "./terms.ts";
 import type { Value } from "./values.ts";
 
@@ -88,6 +89,8 @@ export function bodyOf(
 /** A proof module as SANY read it. */
 export interface ProofTree extends SpecTree {
   readonly theorems: readonly Theorem[];
+  /** The texts that SANY got, by name. */
+  readonly modules: ReadonlyMap<string, ModuleText>;
 }
 
 /** A proof module with all that it extends. */
@@ -141,7 +144,7 @@ export class Syntax {
     const definition = this.named(expr);
     if (definition === undefined) return undefined;
     // An INSTANCE gives a definition a new location, but its body keeps the original one.
-    const isStandard = standardOperator({ ...definition, place: definition.body.place }) !== null;
+    const isStandard = STANDARD_MODULES.has(sourceOf(definition.body).place.module);
     return isStandard ? definition.name.replace(/^.*!/, "") : undefined;
   }
 

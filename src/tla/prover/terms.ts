@@ -78,6 +78,8 @@ export function int(literal: number): Term {
 
 /** A string. Different strings get different names. */
 export function string(literal: string): Term {
+  // SANY reads all such bytes as the same character.
+  if (literal.includes("\uFFFD")) uncovered("a string that is not in UTF-8");
   const name = literal.replace(/[^A-Za-z0-9]/g, (each) => `_${each.charCodeAt(0)}_`);
   return { ...call(`text-${name}`, "Str"), literal };
 }

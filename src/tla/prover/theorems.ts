@@ -97,11 +97,14 @@ function conclusionOf(syntax: Syntax, formula: ScopedExpr): ReadTheorem["conclus
   return { form: later ? "finallyEveryStep" : "everyStep", claim: action };
 }
 
+/** Whether a conclusion begins with `<>`. */
+export function isAboutLiveness({ conclusions }: ReadTheorem): boolean {
+  return conclusions.some(({ form }) => form.startsWith("finally"));
+}
+
 /** The stages are proved once, so all theorems about liveness must have the same hypotheses. */
 export function commonPremise(syntax: Syntax, all: readonly ReadTheorem[]): Premise | undefined {
-  const [first, ...others] = all
-    .filter(({ conclusions }) => conclusions.some(({ form }) => form.startsWith("finally")))
-    .map(({ hypotheses }) => hypotheses);
+  const [first, ...others] = all.filter(isAboutLiveness).map(({ hypotheses }) => hypotheses);
   if (first === undefined) return undefined;
   const different = others.find((each) => !syntax.isSame(each, first));
   if (different !== undefined) {

@@ -1,5 +1,5 @@
 /** Where the modules of the specification are. A file's name is unique in all of `spec/`. */
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import { packageFolder } from "../../support/environment.ts";
 
@@ -8,6 +8,18 @@ const FOLDERS = ["", "traces", "generated", "proofs", "models", "models/forgotte
 /** The folders with modules: the library path for SANY and TLC. */
 export function specFolders(root = join(packageFolder(), "spec")): readonly string[] {
   return FOLDERS.map((folder) => join(root, folder)).filter((folder) => existsSync(folder));
+}
+
+/**
+ * The other folders of a copy of `spec/`, if this is its folder of proofs or of models. Their
+ * modules count as beside a file, so an edit of the copy is not ignored.
+ */
+export function foldersAround(folder: string): readonly string[] {
+  const real = realpathSync(folder);
+  const inner = ["proofs", "models", join("models", "forgotten")].find((each) =>
+    real.endsWith(`${sep}${each}`),
+  );
+  return inner === undefined ? [] : specFolders(real.slice(0, -inner.length));
 }
 
 /** The path of a file in the first of the folders that has it. */

@@ -10,7 +10,6 @@ import { statementOf } from "../../../src/tla/prover/statement.ts";
 import { Syntax } from "../../../src/tla/prover/syntax.ts";
 import { FALSE, or, type Term } from "../../../src/tla/prover/terms.ts";
 import { Translator } from "../../../src/tla/prover/translator.ts";
-import { specFolders } from "../../../src/tla/setup/spec-folders.ts";
 import { readClaims } from "../../docs/claims/claims.ts";
 import { isLong, nightly } from "../../nightly.ts";
 import { CVC5, outputOfTlc, treeOf, Z3 } from "./tools.ts";
@@ -69,7 +68,7 @@ const ASSUMPTIONS: Readonly<Record<string, readonly string[]>> = {
 const READ = proofNames().filter((name) => isLong || !/^Re(finement|placements)$/.test(name));
 
 test.each(READ)("%s states theorems, and assumes only what is listed here", async (name) => {
-  const { theorems, assumptions } = statementOf(await treeOf(name), specFolders());
+  const { theorems, assumptions } = statementOf(await treeOf(name));
   expect(theorems).not.toEqual([]);
   expect(assumptions.map(({ text }) => text).sort()).toEqual([...(ASSUMPTIONS[name] ?? [])].sort());
 });

@@ -11,9 +11,9 @@ import { type PackedSpecs, pack, unpack } from "../../compiler/packed.ts";
 import { readSpec } from "../../compiler/read.ts";
 import { exportXml } from "../../compiler/sany.ts";
 import type { SpecTree } from "../../compiler/tree.ts";
+import { readModules } from "../../setup/read-modules.ts";
 import { specFile, specFolders } from "../../setup/spec-folders.ts";
 import type { ModelChecker } from "../check-model.ts";
-import { readModules } from "../custom/definitions.ts";
 
 export interface ParsedModels extends PackedSpecs {
   /**

@@ -1,8 +1,7 @@
 /**
  * Finds the definitions in the text of a model's modules, to show which variables a property reads.
  */
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { readModules } from "../../setup/read-modules.ts";
 import type { CustomModel } from "./types.ts";
 
 export interface Definition {
@@ -12,26 +11,9 @@ export interface Definition {
   readonly text: string;
 }
 
-const IMPORTS = /\b(?:EXTENDS|INSTANCE)\s+(\w+(?:\s*,\s*\w+)*)/g;
 const DEFINITION_START = /^(?:LOCAL\s+)?(\w+)(?:\([^)]*\)|\[[^\]]*\])?\s*==/;
 const DEFINITION_END =
   /^(?:\s*$|-{4}|={4}|\(\*|\\\*|(?:VARIABLE|CONSTANT|ASSUME|THEOREM|INSTANCE|RECURSIVE)S?\b)/;
-
-/** A root module and its dependencies, by name. The standard modules are left out. */
-export function readModules(root: string, folders: readonly string[]) {
-  const modules = new Map<string, { readonly file: string; readonly text: string }>();
-  const visit = (module: string): void => {
-    const file = folders.map((each) => join(each, `${module}.tla`)).find(existsSync);
-    if (file === undefined || modules.has(module)) return;
-    const text = readFileSync(file, "utf8").replaceAll("\r\n", "\n");
-    modules.set(module, { file, text });
-    for (const [, names = ""] of text.matchAll(IMPORTS)) {
-      for (const name of names.split(",")) visit(name.trim());
-    }
-  };
-  visit(root);
-  return modules;
-}
 
 /**
  * The top-level definitions of a model's modules, by name. If two have one name, the first wins.

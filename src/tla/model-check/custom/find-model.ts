@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { type Configuration, parseConfiguration } from "../../compiler/configuration.ts";
-import { specFolders } from "../../setup/spec-folders.ts";
+import { foldersAround, specFolders } from "../../setup/spec-folders.ts";
 import { ignoredText } from "./ignored-text.ts";
 import type { CustomModel } from "./types.ts";
 
@@ -46,7 +46,13 @@ export function findCustomModel(
   const custom: CustomModel = {
     files,
     folder,
-    libraries: [...given.filter((path) => !isJar(path)), ...specFolders()],
+    libraries: [
+      ...new Set([
+        ...given.filter((path) => !isJar(path)),
+        ...copyAround(folder),
+        ...specFolders(),
+      ]),
+    ],
     jars: given.filter(isJar),
     flags: paths.flatMap((path) => ["--library", path]),
     configuration,
@@ -61,6 +67,12 @@ export function findCustomModel(
   const ignored = ignoredText(custom);
   if (ignored !== null) throw new NoModelError(`${config}: ${ignored}`);
   return custom;
+}
+
+/** The folders of a whole copy of `spec/`. Another project may also have a folder `models`. */
+function copyAround(folder: string): readonly string[] {
+  const around = foldersAround(folder);
+  return around.length >= specFolders().length ? around : [];
 }
 
 function isJar(path: string): boolean {

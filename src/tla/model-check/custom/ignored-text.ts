@@ -1,5 +1,5 @@
 /** Finds the parts of a valid configuration that TLC would silently ignore. */
-import { readModules } from "./definitions.ts";
+import { readModules } from "../../setup/read-modules.ts";
 import type { CustomModel } from "./types.ts";
 
 /** What would be ignored, and what to do; null if nothing would. */

@@ -1,0 +1,58 @@
+/** Finds and reads the modules that a root module needs, without Java. */
+import { readFileSync } from "node:fs";
+import { findFile } from "./spec-folders.ts";
+
+/** A module as it was read. */
+export interface ModuleText {
+  readonly file: string;
+  readonly bytes: Buffer;
+  /** Each line ends with `\n`, so it is the same on every system. */
+  readonly text: string;
+}
+
+/** The modules in TLC's jar. TLC and the prover give their operators a fixed meaning. */
+export const STANDARD_MODULES: ReadonlySet<string> = new Set([
+  ...["Naturals", "Integers", "Reals", "Sequences", "FiniteSets", "Bags"],
+  ...["TLC", "RealTime", "Randomization", "Toolbox"],
+]);
+
+const IMPORTS = /\b(?:EXTENDS|INSTANCE)\s+(\w+(?:\s*,\s*\w+)*)/g;
+
+/**
+ * A root module and its dependencies, by name. Each is from the first folder that has it. A module
+ * that no folder has is left out, such as a standard module.
+ */
+export function readModules(root: string, folders: readonly string[]): Map<string, ModuleText> {
+  const modules = new Map<string, ModuleText>();
+  const visit = (module: string): void => {
+    const file = findFile(`${module}.tla`, folders);
+    if (file === undefined || modules.has(module)) return;
+    const bytes = readFileSync(file);
+    const text = bytes.toString("utf8").replace(/\r\n?/g, "\n");
+    modules.set(module, { file, bytes, text });
+    for (const [, names = ""] of codeOf(text).matchAll(IMPORTS)) {
+      for (const name of names.split(",")) visit(name.trim());
+    }
+  };
+  visit(root);
+  return modules;
+}
+
+/** A module without its strings, its comments, and any text before its first line. */
+function codeOf(whole: string): string {
+  const text = whole.slice(Math.max(0, whole.search(/-{4}\s*MODULE/)));
+  const inCode = /"(?:\\.|[^"\\\n])*"|\\\*.*|\(\*|[\s\S][^"\\(]*/y;
+  const inComment = /\(\*|\*\)|[\s\S][^(*]*/y;
+  let code = "";
+  let depth = 0;
+  for (let at = 0; at < text.length; ) {
+    const pattern = depth === 0 ? inCode : inComment;
+    pattern.lastIndex = at;
+    const token = pattern.exec(text)?.[0] ?? text.slice(at);
+    at += token.length;
+    if (token === "(*") depth += 1;
+    else if (depth > 0 && token === "*)") depth -= 1;
+    code += depth > 0 || /^(?:"|\\\*|\*\))/.test(token) ? " " : token;
+  }
+  return code;
+}
