@@ -13,9 +13,9 @@
 // Call it at the end of each handler, under the lock that guards the server's state, and before the
 // messages leave. Messages and entries may be structs or maps, with fields named as in the
 // paper's Figure 2. If the servers do not begin with an empty log, call Initial before the first Call.
-// Protobuf messages are structs like any other. A value that cannot be written whole is an error; the
-// tag `json:"-"` leaves a field out. A call does not compare the whole log: see loggedLog. When the
-// servers have stopped, call Close, and then Check.
+// Protobuf messages are structs like any other. A value that cannot be written whole is an error
+// that names its field; the tag `json:"-"` leaves a field out. A call does not compare the whole log:
+// see loggedLog and BeforeCompaction. When the servers have stopped, call Close, and then Check.
 // Copy this file; it needs nothing but Go 1.15.
 package rafttrace
 
@@ -53,6 +53,9 @@ type State struct {
 	VotesGranted  interface{} `json:"votesGranted,omitempty"` // a slice of servers, or a map to bool
 	NextIndex     interface{} `json:"nextIndex,omitempty"`    // of a leader: a map by peer, or a slice in the order of the servers
 	MatchIndex    interface{} `json:"matchIndex,omitempty"`
+	// The end of the log, for a server that does not give its Log.
+	LastLogIndex interface{} `json:"lastLogIndex,omitempty"`
+	LastLogTerm  interface{} `json:"lastLogTerm,omitempty"`
 }
 
 // Message is one that a handler received or sends, what it applied, or what it did for a client.
@@ -94,7 +97,8 @@ type Trace struct {
 	servers   []string
 	logs      map[string]*loggedLog
 	restarted map[string]bool
-	leftOut   []string
+	leftOut   map[string]bool
+	encoder   encoder
 }
 
 // Header has more fields for the first line, such as "voters".
@@ -109,6 +113,8 @@ func Open(path string, servers []string, execution string, more ...Header) (*Tra
 		return nil, err
 	}
 	trace := &Trace{file: file, servers: servers, logs: map[string]*loggedLog{}, restarted: map[string]bool{}}
+	trace.leftOut = map[string]bool{}
+	trace.encoder = encoder{typeByName: map[string]reflect.Type{}, commandTypes: map[reflect.Type]bool{}}
 	header := map[string]interface{}{"format": "lockstep-raft-handlers", "version": 1, "servers": servers}
 	if execution != "" {
 		header["execution"] = execution
@@ -145,6 +151,7 @@ func (t *Trace) Initial(server interface{}, state State) error {
 	if t.restarted[name] {
 		return nil
 	}
+	t.encoder.learnFrom(state.Log)
 	fields, err := t.stateOf(name, state, nil)
 	if err != nil {
 		return t.refuse(name, err)
@@ -166,26 +173,21 @@ func (t *Trace) Call(server interface{}, state State, messages ...Message) error
 	var sent []interface{}
 	var received map[string]interface{}
 	var err error
+	t.encoder.learnFrom(state.Log)
 	for _, message := range messages {
 		if message.end == "applied" {
-			if line["applied"], err = plain(reflect.ValueOf(message.content), 0); err != nil {
-				return t.refuse(name, err)
-			}
-			if line["applied"] == nil {
-				line["applied"] = []interface{}{}
-			}
 			continue
 		}
-		content, err := fieldsOf(message.content)
+		content, err := t.encoder.fieldsOf(message.content)
 		if err != nil {
-			return t.refuse(name, err)
+			return t.refuse(name, inField(message.end, err))
 		}
 		if message.end == "asked" || message.end == "answered" {
 			earlier, _ := line[message.end].([]interface{})
 			line[message.end] = append(earlier, content)
 			continue
 		}
-		completeMessage(content, reflect.ValueOf(message.content))
+		t.encoder.completeMessage(content, reflect.ValueOf(message.content))
 		content[message.end] = message.peer
 		if message.end == "from" {
 			line["received"], received = content, content
@@ -199,7 +201,46 @@ func (t *Trace) Call(server interface{}, state State, messages ...Message) error
 	if line["state"], err = t.stateOf(name, state, received); err != nil {
 		return t.refuse(name, err)
 	}
+	// Last, because the log shows which types are commands.
+	for _, message := range messages {
+		if message.end == "applied" {
+			applied, err := t.encoder.appliedList(message.content)
+			if err != nil {
+				return t.refuse(name, inField("applied", err))
+			}
+			earlier, _ := line["applied"].([]interface{})
+			line["applied"] = append(append([]interface{}{}, earlier...), applied...)
+		}
+	}
 	return t.write(line)
+}
+
+// BeforeCompaction compares the whole log of the server's last call. Call it, under the server's lock,
+// before you move, clear or reuse the entries that a snapshot replaces.
+func (t *Trace) BeforeCompaction(server interface{}) error {
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	name := fmt.Sprint(server)
+	logged := t.logs[name]
+	if logged == nil || logged.isCompared {
+		return nil
+	}
+	logged.isCompared = true
+	return t.writeChange(name, logged.lateChange(len(logged.entries), func(position int, entry []byte, _ bool) bool {
+		// The call that compacts may have removed entries that are not committed.
+		return logged.first+position <= logged.committed || logged.isOverwritten(position, entry) && !isCleared(entry, logged.entries[position])
+	}))
+}
+
+// writeChange logs a change that no call has shown, if there is one.
+func (t *Trace) writeChange(server string, late *lateChange) error {
+	if late == nil {
+		return nil
+	}
+	if late.err != nil {
+		return t.refuse(server, late.err)
+	}
+	return t.write(map[string]interface{}{"server": server, "state": map[string]interface{}{"log": late.log}})
 }
 
 // Restarted says that a server restarts from its storage within the same process, as in a test.
@@ -214,7 +255,10 @@ func (t *Trace) Restarted(server interface{}) {
 func (t *Trace) LeaveOut(field string) {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
-	t.leftOut = append(t.leftOut, field)
+	t.leftOut[plainName(field)] = true
+	if t.leftOut["log"] {
+		t.logs = map[string]*loggedLog{}
+	}
 }
 
 // Close compares the whole of each server's last log, and ends the file. The servers must have stopped.
@@ -223,10 +267,8 @@ func (t *Trace) Close() error {
 	defer t.mutex.Unlock()
 	var failure error
 	for server, logged := range t.logs {
-		if log, err := logged.lateChange(); err != nil {
-			failure = t.refuse(server, err)
-		} else if log != nil {
-			failure = t.write(map[string]interface{}{"server": server, "state": map[string]interface{}{"log": log}})
+		if err := t.writeChange(server, logged.changeAtClose()); err != nil {
+			failure = err
 		}
 	}
 	if err := t.file.Close(); err != nil {
@@ -298,22 +340,31 @@ func (t *Trace) stateOf(server string, state State, received map[string]interfac
 		state.VotesGranted = t.byServer(votes)
 	}
 	state.NextIndex, state.MatchIndex = t.byServer(state.NextIndex), t.byServer(state.MatchIndex)
-	fields, err := fieldsOf(state)
-	for _, name := range t.leftOut {
-		delete(fields, name)
+	fields, err := t.encoder.fieldsOf(state)
+	for name := range fields {
+		if t.leftOut[plainName(name)] {
+			delete(fields, name)
+		}
 	}
-	if err != nil || state.Log == nil {
+	if err != nil || state.Log == nil || t.leftOut["log"] {
 		return fields, err
 	}
 	log, logged := reflect.ValueOf(state.Log), t.logs[server]
 	if log.Kind() != reflect.Slice && log.Kind() != reflect.Array {
 		return nil, fmt.Errorf("the log is a %s: give a slice", log.Type())
 	}
+	if logged != nil && logged.first <= state.SnapshotIndex {
+		if err := t.writeChange(server, logged.changeAtCompaction(state.SnapshotIndex+1, log)); err != nil {
+			return nil, err
+		}
+	}
 	if logged == nil || logged.first != state.SnapshotIndex+1 || logged.copies.Type().Elem() != log.Type().Elem() {
 		logged = &loggedLog{first: state.SnapshotIndex + 1, copies: reflect.Zero(reflect.SliceOf(log.Type().Elem()))}
+		logged.encoder = &t.encoder
 		logged.isWhole = os.Getenv("LOCKSTEP_WHOLE_LOG") == "1"
 		t.logs[server] = logged
 	}
+	logged.committed, _ = strconv.Atoi(fmt.Sprint(fields["commitIndex"]))
 	fields["log"], err = logged.change(log, received)
 	return fields, err
 }
@@ -323,19 +374,21 @@ const byMemory, byValue = 200, 8
 
 // loggedLog is a server's log as the trace has it. A call compares the end of the log, the entries that
 // the received message names, and some older ones in turn. So its time does not grow with the log, and a
-// change of an old entry of a long log may show some calls late. Close compares all. With
+// change of an old entry of a long log may show some calls late. A compaction and Close compare all. With
 // LOCKSTEP_WHOLE_LOG=1, each call compares all.
 type loggedLog struct {
-	first                 int
+	encoder               *encoder
+	first, committed      int
 	log, copies           reflect.Value
 	entries               []json.RawMessage
 	memoryTurn, valueTurn int
 	isWhole               bool
+	isCompared            bool // by BeforeCompaction, since the last call
 }
 
 // change gives the index of the first changed entry, and the entries from there on.
 func (l *loggedLog) change(log reflect.Value, received map[string]interface{}) (interface{}, error) {
-	l.log = log
+	l.log, l.isCompared = log, false
 	same := smaller(log.Len(), len(l.entries))
 	for same > 0 && l.differs(same-1) {
 		same--
@@ -348,20 +401,127 @@ func (l *loggedLog) change(log reflect.Value, received map[string]interface{}) (
 	return l.replace(same)
 }
 
-// lateChange gives a change before an unchanged last entry, or nil. Any other may belong to a call that
-// has not ended. So may a change of the first entries: a compaction in place moves or clears them, and
-// leaves the old last entry in the array.
-func (l *loggedLog) lateChange() (interface{}, error) {
-	known := len(l.entries)
-	if known < 3 || l.differs(known-1) || l.differs(0) || l.differs(1) {
-		return nil, nil
+// lateChange is a change of an old entry that no call has shown.
+type lateChange struct {
+	log interface{}
+	err error
+}
+
+// lateChange gives the first change among so many entries, or nil. An entry may have been changed through
+// a pointer, or replaced in the server's array. The caller says which changes count.
+func (l *loggedLog) lateChange(count int, counts func(position int, entry []byte, isInArray bool) bool) *lateChange {
+	for position := 0; position < smaller(count, len(l.entries)); position++ {
+		known := l.entries[position]
+		entry, err := l.jsonAt(l.copies, position)
+		mayCount := err == nil && !bytes.Equal(entry, known) && counts(position, entry, false)
+		if err == nil && !mayCount {
+			entry, err = l.jsonAt(l.log, position)
+			if err == nil && (bytes.Equal(entry, known) || !counts(position, entry, true)) {
+				continue
+			}
+		}
+		if err != nil {
+			return &lateChange{err: err}
+		}
+		l.entries[position] = entry
+		return &lateChange{log: []interface{}{l.first + position, l.entries[position:]}}
 	}
-	for position := 0; position < known; position++ {
-		if l.differs(position) {
-			return l.replace(position)
+	return nil
+}
+
+// isOverwritten is false for a change that a call may make before it is logged: a follower replaces an
+// entry that is not committed with one of another term.
+func (l *loggedLog) isOverwritten(position int, entry []byte) bool {
+	return l.first+position <= l.committed ||
+		fieldOf(parsed(entry), "term") == fieldOf(parsed(l.entries[position]), "term")
+}
+
+// changeAtCompaction compares the entries that a snapshot has replaced. The new log begins at the index first.
+func (l *loggedLog) changeAtCompaction(first int, log reflect.Value) *lateChange {
+	if l.isCompared {
+		return nil
+	}
+	removed := first - l.first
+	isInPlace := log.Kind() == reflect.Slice && l.log.Kind() == reflect.Slice && log.Pointer() == l.log.Pointer()
+	return l.lateChange(removed, func(position int, entry []byte, isInArray bool) bool {
+		// Many programs make a placeholder of the snapshot's last entry.
+		if isInArray && (isInPlace || position == removed-1) || isCleared(entry, l.entries[position]) {
+			return false
+		}
+		if !isInArray {
+			return l.isOverwritten(position, entry)
+		}
+		if position < log.Len() {
+			moved, _ := l.jsonAt(log, position)
+			isInPlace = bytes.Equal(entry, moved)
+		}
+		isInPlace = isInPlace || l.hasMoved(position, entry)
+		return !isInPlace && l.isOverwritten(position, entry)
+	})
+}
+
+// changeAtClose gives a change before an unchanged last entry, or nil. Any other may belong to a call that
+// has not ended. That call may also have moved or cleared the first entries, in a compaction in place.
+func (l *loggedLog) changeAtClose() *lateChange {
+	last := len(l.entries) - 1
+	if last < 0 || l.isCompared || l.differs(last) {
+		return nil
+	}
+	isCompacted := false
+	return l.lateChange(last, func(position int, entry []byte, isInArray bool) bool {
+		isCompacted = isCompacted || position < 2 && (isCleared(entry, l.entries[position]) || isInArray && l.hasMoved(position, entry))
+		return !isCompacted && (position >= 2 || l.isOverwritten(position, entry))
+	})
+}
+
+// hasMoved says whether this entry and all behind it have moved forward in the server's array.
+func (l *loggedLog) hasMoved(position int, entry []byte) bool {
+	for source := position + 1; source < len(l.entries); source++ {
+		isSame := bytes.Equal(entry, l.entries[source])
+		for behind := 1; isSame && source+behind < len(l.entries); behind++ {
+			next, _ := l.jsonAt(l.log, position+behind)
+			isSame = bytes.Equal(next, l.entries[source+behind])
+		}
+		if isSame {
+			return true
 		}
 	}
-	return nil, nil
+	return false
+}
+
+var zeroJSON = regexp.MustCompile(`^(null|0|false|""|\[\]|\{\})$`)
+
+// isCleared says whether an entry has only lost its content, as when a compaction frees its memory.
+func isCleared(entry, before []byte) bool {
+	old := parsed(before)
+	var isZero func(text string) bool
+	isZero = func(text string) bool {
+		fields := parsed([]byte(text))
+		for name, each := range fields {
+			if name != "$type" && !isZero(each.(string)) {
+				return false
+			}
+		}
+		return len(fields) > 0 || zeroJSON.MatchString(text) || text == `"0001-01-01T00:00:00Z"`
+	}
+	fields := parsed(entry)
+	for name, each := range fields {
+		if key := plainName(name); key != "term" && key != "index" && each != old[name] && !isZero(each.(string)) {
+			return false
+		}
+	}
+	return len(fields) > 0 || isZero(string(entry))
+}
+
+// parsed gives the JSON text of each field of an object.
+func parsed(object []byte) map[string]interface{} {
+	var texts map[string]json.RawMessage
+	_ = json.Unmarshal(object, &texts) // Any other value has no fields.
+	fields := map[string]interface{}{}
+	for name, text := range texts {
+		fields[name] = string(text)
+	}
+	return fields
 }
 
 func (l *loggedLog) suspects(count int, received map[string]interface{}) (positions []int) {
@@ -406,14 +566,14 @@ func (l *loggedLog) hasSameMemory(start, end int) bool {
 // differs counts an entry that cannot be written as changed, so that replace reports it.
 func (l *loggedLog) differs(position int) bool {
 	l.copies.Index(position).Set(l.log.Index(position))
-	entry, err := jsonOf(l.log.Index(position))
+	entry, err := l.jsonAt(l.log, position)
 	return err != nil || !bytes.Equal(entry, l.entries[position])
 }
 
 func (l *loggedLog) replace(start int) (interface{}, error) {
 	l.entries, l.copies = l.entries[:start], l.copies.Slice(0, start)
 	for position := start; position < l.log.Len(); position++ {
-		entry, err := jsonOf(l.log.Index(position))
+		entry, err := l.jsonAt(l.log, position)
 		if err != nil {
 			l.entries, l.copies = nil, l.copies.Slice(0, 0)
 			return nil, err
@@ -430,10 +590,10 @@ func smaller(a, b int) int {
 	return b
 }
 
-func jsonOf(value reflect.Value) ([]byte, error) {
-	whole, err := plain(value, 0)
+func (l *loggedLog) jsonAt(log reflect.Value, position int) ([]byte, error) {
+	whole, err := l.encoder.entry(log.Index(position), 0)
 	if err != nil {
-		return nil, err
+		return nil, inField("log", inField(strconv.Itoa(l.first+position), err))
 	}
 	return json.Marshal(whole)
 }
@@ -450,6 +610,15 @@ func fieldOf(fields map[string]interface{}, name string) interface{} {
 	return nil
 }
 
+func hasField(fields map[string]interface{}, name string) bool {
+	for key := range fields {
+		if plainName(key) == name {
+			return true
+		}
+	}
+	return false
+}
+
 var (
 	knownType = regexp.MustCompile(`^((requestvote|appendentries|installsnapshot)(request|response|reply)?|(vote|append)(request|response|reply)|heartbeat(response)?)$`)
 	// Names that the check may not know, of replies that it reads by their fields.
@@ -457,12 +626,12 @@ var (
 )
 
 // completeMessage adds to a message the name of its struct, and the zeros that omitempty has left out.
-func completeMessage(fields map[string]interface{}, message reflect.Value) {
+func (e *encoder) completeMessage(fields map[string]interface{}, message reflect.Value) {
 	message = reflect.Indirect(message)
 	if message.Kind() != reflect.Struct {
 		return
 	}
-	if _, writesItself := reflect.New(message.Type()).Interface().(json.Marshaler); writesItself {
+	if own, err := ownForm(addressable(message)); own != nil || err != nil {
 		return
 	}
 	zeros := map[string]interface{}{}
@@ -476,7 +645,7 @@ func completeMessage(fields map[string]interface{}, message reflect.Value) {
 		if field.Tag.Get("protobuf") != "" && plainName(name) == "type" && value.IsValid() {
 			fields[name] = fmt.Sprint(value.Interface())
 		} else if _, isThere := fields[name]; !isThere && kind != reflect.Ptr && kind != reflect.Interface {
-			zeros[name], _ = plain(message.Field(i), 0)
+			zeros[name], _ = e.plain(message.Field(i), 0)
 		}
 	}
 	// One struct for all messages has the fields of the other types too. Then only a known type tells them apart.
@@ -509,13 +678,12 @@ func (t *Trace) write(line interface{}) error {
 	return err
 }
 
-func fieldsOf(value interface{}) (map[string]interface{}, error) {
-	whole, err := plain(reflect.ValueOf(value), 0)
+func (e *encoder) fieldsOf(value interface{}) (map[string]interface{}, error) {
+	whole, err := e.plain(reflect.ValueOf(value), 0)
 	if err != nil {
 		return nil, err
 	}
 	if fields, isObject := whole.(map[string]interface{}); isObject {
-		delete(fields, "$type")
 		return fields, nil
 	}
 	if whole == nil {
@@ -531,83 +699,467 @@ func fieldsOf(value interface{}) (map[string]interface{}, error) {
 	return fields, decoder.Decode(&fields)
 }
 
-// plain gives a value of which encoding/json loses nothing.
-func plain(value reflect.Value, depth int) (whole interface{}, err error) {
+// fieldError is a value that cannot be logged whole, with the fields that lead to it.
+type fieldError struct {
+	path  []string
+	cause error
+}
+
+func (f fieldError) Error() string {
+	return strings.Join(f.path[:smaller(len(f.path), 8)], ".") + ": " + f.cause.Error()
+}
+
+func (f fieldError) Unwrap() error { return f.cause }
+
+func inField(name string, err error) error {
+	if inner, hasPath := err.(fieldError); hasPath {
+		return fieldError{append([]string{name}, inner.path...), inner.cause}
+	}
+	if err == nil {
+		return nil
+	}
+	return fieldError{[]string{name}, err}
+}
+
+// encoder makes values of which encoding/json loses nothing. The types in a command are part of it:
+// Put("k") is not Delete("k"). Those of messages and entries are not: a log and a message may use others.
+type encoder struct {
+	// Whether the entries declare the type of their command. Then a conversion to it changes nothing.
+	hasTypedCommands bool
+	typeByName       map[string]reflect.Type
+	commandTypes     map[reflect.Type]bool
+}
+
+// writer writes one value, such as an item of a list. namedWriter writes the value of a field.
+type writer func(value reflect.Value, depth int) (interface{}, error)
+type namedWriter func(name string, value reflect.Value, depth int) (interface{}, error)
+
+func (e *encoder) learnFrom(log interface{}) {
+	if log == nil {
+		return
+	}
+	entry := innermost(reflect.TypeOf(log))
+	isTyped := map[string]bool{}
+	e.hasTypedCommands = entry.Kind() == reflect.Struct && hasNoInterface(entry, isTyped)
+	if typed, hasCommand := isTyped["command"]; hasCommand {
+		e.hasTypedCommands = typed
+	}
+}
+
+// hasNoInterface says so for a whole struct, and for each of its fields.
+func hasNoInterface(entry reflect.Type, isTyped map[string]bool) bool {
+	all := true
+	for i := 0; i < entry.NumField(); i++ {
+		field := entry.Field(i)
+		name, inner := plainName(nameOf(field)), innermost(field.Type)
+		earlier, isSeen := isTyped[name]
+		isTyped[name] = (earlier || !isSeen) && (inner.Kind() != reflect.Interface || field.Tag.Get("json") == "-")
+		all = all && isTyped[name]
+		if field.Anonymous && !isSeen && inner.Kind() == reflect.Struct {
+			all = hasNoInterface(inner, isTyped) && all
+		}
+	}
+	return all
+}
+
+// innermost gives the type behind pointers and in lists. The bound is for a type that is a list of itself.
+func innermost(outer reflect.Type) reflect.Type {
+	for i := 0; i < 4 && (outer.Kind() == reflect.Ptr || outer.Kind() == reflect.Slice || outer.Kind() == reflect.Array); i++ {
+		outer = outer.Elem()
+	}
+	return outer
+}
+
+// plain writes a value of Raft itself, such as a message, a term or a configuration.
+func (e *encoder) plain(value reflect.Value, depth int) (interface{}, error) {
+	return content(value, depth, e.plain, textOfKey, func(name string, each reflect.Value, depth int) (interface{}, error) {
+		switch plainName(name) {
+		case "entries":
+			if kind := target(each).Kind(); kind == reflect.Slice || kind == reflect.Array {
+				return content(each, depth, e.entry, nil, nil)
+			}
+		case "command":
+			return e.command(each, depth)
+		}
+		return e.plain(each, depth)
+	})
+}
+
+func textOfKey(key reflect.Value, _ int) (interface{}, error) { return fmt.Sprint(key), nil }
+
+// entry writes an entry of a log or of a message.
+func (e *encoder) entry(value reflect.Value, depth int) (interface{}, error) {
+	isMap := target(value).Kind() == reflect.Map
+	hasTerm, hasContent, hasCommand := false, false, false
+	whole, err := content(value, depth, e.command, textOfKey, func(name string, each reflect.Value, depth int) (interface{}, error) {
+		key := plainName(name)
+		if key == "term" || key == "index" {
+			hasTerm = hasTerm || key == "term"
+			return e.plain(each, depth)
+		}
+		if strings.HasPrefix(key, "conf") {
+			members, err := e.plain(each, depth)
+			if fields, _ := members.(map[string]interface{}); err != nil || fieldOf(fields, "voters") != nil {
+				return members, err
+			}
+		}
+		hasContent = true
+		hasCommand = hasCommand || key == "command"
+		switch {
+		case key == "command":
+			return e.command(each, depth)
+		case key == "type" && isMap:
+			return e.declared(each, depth)
+		}
+		e.noteCommand(each)
+		return e.part(each, depth)
+	})
+	fields, isObject := whole.(map[string]interface{})
+	_, writesItself := whole.(json.RawMessage)
+	if err == nil && !hasTerm && !isMap && !writesItself && (isObject || value.Kind() == reflect.Interface) {
+		return e.command(value, depth)
+	}
+	// In a list of an interface, PutEntry{1, "k"} and DeleteEntry{1, "k"} are different entries.
+	isOneOfSeveral := value.Kind() == reflect.Interface && (!hasCommand || value.NumMethod() > 0)
+	if err == nil && isObject && !isMap && hasContent && isOneOfSeveral {
+		fields["$type"], err = e.fullName(target(value).Type())
+	}
+	return whole, err
+}
+
+// appliedList writes entries, or their commands. A command may have a field Term too.
+func (e *encoder) appliedList(list interface{}) ([]interface{}, error) {
+	whole, err := content(reflect.ValueOf(list), 0, func(value reflect.Value, depth int) (interface{}, error) {
+		if inner := target(value); inner.IsValid() && (inner.Kind() == reflect.Map || !e.commandTypes[inner.Type()]) {
+			entry, err := e.entry(inner, depth)
+			fields, _ := entry.(map[string]interface{})
+			if own, writesItself := entry.(json.RawMessage); writesItself {
+				fields = parsed(own)
+			}
+			isCommand := e.commandTypes[inner.Type()] && !hasField(fields, "command")
+			if err != nil || fieldOf(fields, "term") != nil && !isCommand {
+				return entry, err
+			}
+		}
+		return e.command(value, depth)
+	}, textOfKey, func(string, reflect.Value, int) (interface{}, error) { return nil, nil })
+	items, isList := whole.([]interface{})
+	if own, writesItself := whole.(json.RawMessage); writesItself {
+		decoder := json.NewDecoder(bytes.NewReader(own))
+		decoder.UseNumber()
+		isList = decoder.Decode(&items) == nil
+	}
+	if err == nil && whole != nil && !isList {
+		err = fmt.Errorf("it is a %T: give a slice of entries or of commands", list)
+	}
+	return items, err
+}
+
+func (e *encoder) noteCommand(value reflect.Value) {
+	if inner := target(value); inner.IsValid() {
+		e.commandTypes[inner.Type()] = true
+	}
+}
+
+// command writes a whole command, alike in an entry, in Asked and in Applied.
+func (e *encoder) command(value reflect.Value, depth int) (interface{}, error) {
+	e.noteCommand(value)
+	if e.hasTypedCommands {
+		return e.declared(value, depth)
+	}
+	return e.named(value, depth)
+}
+
+// part writes a part of a command. Only in an interface can its type be another one each time.
+func (e *encoder) part(value reflect.Value, depth int) (interface{}, error) {
+	if value.Kind() == reflect.Interface || value.Kind() == reflect.Ptr && value.Type().Elem().Kind() == reflect.Interface {
+		return e.named(value, depth)
+	}
+	return e.declared(value, depth)
+}
+
+func (e *encoder) field(_ string, value reflect.Value, depth int) (interface{}, error) {
+	return e.part(value, depth)
+}
+
+// declared writes a value whose type is known from its place.
+func (e *encoder) declared(value reflect.Value, depth int) (interface{}, error) {
+	whole, err := content(value, depth, e.part, e.key, e.field)
+	if fields, isObject := whole.(map[string]interface{}); err == nil && isObject && target(value).Kind() == reflect.Struct {
+		fields["$type"], err = e.fullName(target(value).Type())
+	}
+	return whole, err
+}
+
+var (
+	// The check knows a leader's empty entry by this word.
+	noOp = regexp.MustCompile(`(?i)^no.?op$`)
+	// Their values are alike before and after a trip through JSON.
+	plainPackages = map[string]bool{"": true, "encoding/json": true, "encoding/json/jsontext": true, "math/big": true, "net": true, "net/netip": true, "time": true}
+)
+
+// named writes a value with the name of its type. The items of a list may be the commands of a batch.
+func (e *encoder) named(value reflect.Value, depth int) (interface{}, error) {
+	whole, err := content(value, depth, e.named, e.key, e.field)
+	inner := target(value)
+	if err != nil || !inner.IsValid() || plainPackages[inner.Type().PkgPath()] && inner.Type().Name() != "" {
+		return whole, err
+	}
+	isStruct := inner.Kind() == reflect.Struct
+	text, _ := whole.(string)
+	if !isStruct && (inner.Type().Name() == "" || noOp.MatchString(text) || noOp.MatchString(inner.Type().Name()) && inner.IsZero()) {
+		return whole, nil
+	}
+	name, err := e.fullName(inner.Type())
+	if fields, isObject := whole.(map[string]interface{}); isObject && fields["$type"] == nil {
+		fields["$type"] = name
+		return fields, err
+	}
+	if items, isList := whole.([]interface{}); isList {
+		// It stays a list, so that the check finds the commands of a batch in it.
+		return append(items, map[string]interface{}{"$list": name}), err
+	}
+	return map[string]interface{}{"$type": name, "$value": whole}, err
+}
+
+func (e *encoder) fullName(of reflect.Type) (string, error) {
+	if of.Name() == "" {
+		return "", nil
+	}
+	name := of.PkgPath() + "." + of.Name()
+	if other, isKnown := e.typeByName[name]; !isKnown {
+		e.typeByName[name] = of
+	} else if other != of {
+		return "", fmt.Errorf("two types have the name %s: rename one", name)
+	}
+	return name, nil
+}
+
+// key writes a key of a command's map as text. Names that the logger makes begin with one "$".
+func (e *encoder) key(key reflect.Value, depth int) (interface{}, error) {
+	whole, err := e.part(key, depth)
+	if err != nil {
+		return nil, err
+	}
+	if text, isText := whole.(string); isText {
+		if strings.HasPrefix(text, "$") {
+			return "$" + text, nil
+		}
+		return text, nil
+	}
+	text, err := json.Marshal(whole)
+	if kind := key.Kind(); kind >= reflect.Bool && kind <= reflect.Uintptr {
+		return string(text), err
+	}
+	return "$" + string(text), err
+}
+
+// target gives the value behind pointers and interfaces. It is not valid if one of them is nil.
+func target(value reflect.Value) reflect.Value {
+	for i := 0; i < 100 && (value.Kind() == reflect.Ptr || value.Kind() == reflect.Interface); i++ {
+		value = value.Elem()
+	}
+	return value
+}
+
+// addressable copies only if it must: a copy would read what protobuf writes while another goroutine
+// encodes the message.
+func addressable(value reflect.Value) reflect.Value {
+	if value.CanAddr() {
+		return value
+	}
+	copied := reflect.New(value.Type()).Elem()
+	copied.Set(value)
+	return copied
+}
+
+// fieldAt gives a field of an addressable struct, also an unexported one.
+func fieldAt(value reflect.Value, i int) reflect.Value {
+	return reflect.NewAt(value.Field(i).Type(), unsafe.Pointer(value.Field(i).UnsafeAddr())).Elem()
+}
+
+// content writes what a value holds, without its type. The writers are for what is inside it.
+func content(value reflect.Value, depth int, item, key writer, field namedWriter) (whole interface{}, err error) {
+	value = target(value)
 	kind := value.Kind()
-	mayBeNil := kind == reflect.Ptr || kind == reflect.Interface || kind == reflect.Slice || kind == reflect.Map
-	if kind == reflect.Invalid || mayBeNil && value.IsNil() {
+	if kind == reflect.Invalid || (kind == reflect.Slice || kind == reflect.Map) && value.IsNil() {
 		return nil, nil
 	}
-	if depth > 100 || kind == reflect.Chan || kind == reflect.Func || kind == reflect.UnsafePointer {
+	if depth > 100 || kind == reflect.Ptr || kind == reflect.Interface {
+		return nil, fmt.Errorf("a %s contains itself, or is nested too deeply: give the logger text or bytes, or tag the field `json:\"-\"`", value.Type())
+	}
+	if kind == reflect.Chan || kind == reflect.Func || kind == reflect.UnsafePointer {
 		return nil, fmt.Errorf("a %s cannot be logged whole: give the logger text or bytes, or tag the field `json:\"-\"`", value.Type())
 	}
-	// A copy would read what protobuf writes while another goroutine encodes the message.
-	if !value.CanAddr() {
-		copied := reflect.New(value.Type()).Elem()
-		copied.Set(value)
-		value = copied
-	}
-	switch own := value.Addr().Interface().(type) {
-	case json.Marshaler, encoding.TextMarshaler, *[]byte:
-		return own, nil
+	value = addressable(value)
+	if own, err := ownForm(value); own != nil || err != nil {
+		return own, err
 	}
 	switch kind {
-	case reflect.Ptr, reflect.Interface:
-		return plain(value.Elem(), depth+1)
 	case reflect.String:
-		if !utf8.ValidString(value.String()) {
-			return []byte(value.String()), nil
+		if number, isNumber := value.Interface().(json.Number); isNumber {
+			text, err := json.Marshal(number)
+			return json.RawMessage(text), err
 		}
+		return wholeText(value.String()), nil
 	case reflect.Float32, reflect.Float64:
 		if math.IsInf(value.Float(), 0) || math.IsNaN(value.Float()) {
-			return fmt.Sprint(value.Float()), nil
+			return map[string]interface{}{"$float": fmt.Sprint(value.Float())}, nil
 		}
+	case reflect.Complex64, reflect.Complex128:
+		return map[string]interface{}{"$complex": fmt.Sprint(value.Complex())}, nil
 	case reflect.Slice, reflect.Array:
-		items := make([]interface{}, value.Len())
-		for i := 0; i < len(items) && err == nil; i++ {
-			items[i], err = plain(value.Index(i), depth+1)
+		if data, isBytes := value.Addr().Interface().(*[]byte); isBytes {
+			return *data, nil
 		}
-		return items, err
+		items := make([]interface{}, value.Len())
+		for i := range items {
+			if items[i], err = item(value.Index(i), depth+1); err != nil {
+				return nil, inField(strconv.Itoa(i), err)
+			}
+		}
+		return items, nil
 	case reflect.Map:
 		fields := map[string]interface{}{}
-		for each := value.MapRange(); err == nil && each.Next(); {
-			fields[fmt.Sprint(each.Key())], err = plain(each.Value(), depth+1)
+		for each := value.MapRange(); each.Next(); {
+			text, err := key(each.Key(), depth+1)
+			if err != nil {
+				return nil, err
+			}
+			name := text.(string)
+			if fields[name], err = field(name, each.Value(), depth+1); err != nil {
+				return nil, inField(name, err)
+			}
 		}
-		if err == nil && len(fields) < value.Len() {
+		if len(fields) < value.Len() {
 			err = fmt.Errorf("two keys of a %s have the same text: use keys of one type", value.Type())
 		}
 		return fields, err
 	case reflect.Struct:
-		// Put{"k"} and Delete{"k"} are different commands.
-		fields := map[string]interface{}{"$type": value.Type().Name()}
-		return fields, addFields(fields, value, depth)
+		fields := map[string]interface{}{}
+		return fields, addFields(fields, map[string]bool{"$type": true}, value, depth, field)
 	}
 	return value.Interface(), nil
 }
 
-// addFields adds the fields of a struct, unexported ones too, under the names of their json tags.
-func addFields(fields map[string]interface{}, value reflect.Value, depth int) (err error) {
-	isProtobuf := value.Addr().MethodByName("ProtoReflect").IsValid()
-	for i := 0; i < value.NumField() && err == nil; i++ {
-		field := value.Type().Field(i)
-		each := reflect.NewAt(field.Type, unsafe.Pointer(value.Field(i).UnsafeAddr())).Elem()
-		tag, name := field.Tag.Get("json"), nameOf(field)
-		if tag == "-" || isProtobuf && field.PkgPath != "" {
-			continue
-		}
-		if strings.EqualFold(name, "term") || strings.EqualFold(name, "voters") {
-			delete(fields, "$type")
-		}
-		isEmpty := each.IsZero() || (each.Kind() == reflect.Slice || each.Kind() == reflect.Map) && each.Len() == 0
-		switch {
-		case isEmpty && strings.Contains(tag, ",omit") && !strings.EqualFold(name, "term"):
-		case field.Anonymous && tag == "" && reflect.Indirect(each).Kind() == reflect.Struct:
-			err = addFields(fields, reflect.Indirect(each), depth+1)
-		default:
-			fields[name], err = plain(each, depth+1)
+// wholeText keeps the bytes that encoding/json would replace.
+func wholeText(text string) interface{} {
+	if utf8.ValidString(text) {
+		return text
+	}
+	return map[string]interface{}{"$text": []byte(text)}
+}
+
+// ownForm gives what an addressable value writes for itself, or nil. A method that a struct only has from
+// an embedded field, such as a time.Time, does not count: it would hide the other fields.
+func ownForm(value reflect.Value) (interface{}, error) {
+	if !hasOwnForm(value.Type()) {
+		return nil, nil
+	}
+	var embedded []reflect.Value
+	for i := 0; value.Kind() == reflect.Struct && i < value.NumField(); i++ {
+		if field := value.Type().Field(i); field.Anonymous && hasOwnForm(field.Type) {
+			inner := target(fieldAt(value, i))
+			if !inner.IsValid() {
+				return nil, nil
+			}
+			if own, err := ownForm(addressable(inner)); own == nil && err == nil {
+				return nil, nil
+			}
+			embedded = append(embedded, addressable(inner))
 		}
 	}
-	return err
+	own, err := marshalled(value)
+	for _, inner := range embedded {
+		if inherited, _ := marshalled(inner); err == nil && value.NumField() > 1 && reflect.DeepEqual(own, inherited) {
+			return nil, nil
+		}
+	}
+	return own, err
+}
+
+var (
+	jsonMarshaler = reflect.TypeOf((*json.Marshaler)(nil)).Elem()
+	textMarshaler = reflect.TypeOf((*encoding.TextMarshaler)(nil)).Elem()
+)
+
+func hasOwnForm(of reflect.Type) bool {
+	if of.Kind() != reflect.Ptr && of.Kind() != reflect.Interface {
+		of = reflect.PtrTo(of)
+	}
+	return of.Implements(jsonMarshaler) || of.Implements(textMarshaler)
+}
+
+func marshalled(value reflect.Value) (interface{}, error) {
+	switch own := value.Addr().Interface().(type) {
+	case json.Marshaler:
+		text, err := json.Marshal(own)
+		return json.RawMessage(text), err
+	case encoding.TextMarshaler:
+		text, err := own.MarshalText()
+		return wholeText(string(text)), err
+	}
+	return nil, nil
+}
+
+// addFields adds the fields of a struct, unexported ones too, under the names of their json tags. Those of
+// embedded structs come last. A name that is taken gets a mark.
+func addFields(fields map[string]interface{}, taken map[string]bool, value reflect.Value, depth int, write namedWriter) (err error) {
+	if depth > 100 {
+		return fmt.Errorf("a %s contains itself: tag the field `json:\"-\"`", value.Type())
+	}
+	hasCaches := isProtobuf(value)
+	var embedded []reflect.Value
+	for i := 0; i < value.NumField(); i++ {
+		field, each := value.Type().Field(i), fieldAt(value, i)
+		tag, name := field.Tag.Get("json"), nameOf(field)
+		isEmpty := func() bool {
+			return each.IsZero() || (each.Kind() == reflect.Slice || each.Kind() == reflect.Map) && each.Len() == 0
+		}
+		if tag == "-" || hasCaches && field.PkgPath != "" {
+			if (name == "unknownFields" || field.Name == "XXX_unrecognized") && !isEmpty() {
+				fields["$unknown"] = each.Interface()
+			} else if name == "extensionFields" && !isEmpty() {
+				fields["$extensions"] = fmt.Sprint(value.Addr().Interface())
+			}
+			continue
+		}
+		if inner := reflect.Indirect(each); field.Anonymous && tag == "" && inner.Kind() == reflect.Struct {
+			if own, err := ownForm(inner); own == nil && err == nil {
+				embedded = append(embedded, inner)
+				continue
+			}
+		}
+		for taken[name] {
+			name += "'"
+		}
+		taken[name] = true
+		if strings.Contains(tag, ",omit") && !strings.EqualFold(name, "term") && isEmpty() {
+			continue
+		}
+		if fields[name], err = write(name, each, depth+1); err != nil {
+			return inField(name, err)
+		}
+	}
+	for _, inner := range embedded {
+		if err := addFields(fields, taken, inner, depth+1, write); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// isProtobuf is false for a struct that only embeds a message of protobuf: its own fields are no caches.
+func isProtobuf(value reflect.Value) bool {
+	if !value.Addr().MethodByName("ProtoReflect").IsValid() {
+		return false
+	}
+	for i := 0; i < value.NumField(); i++ {
+		if value.Type().Field(i).Anonymous {
+			return false
+		}
+	}
+	return true
 }
 
 // wholeLines gives what is in a file, without a last line that a killed process did not finish: that
