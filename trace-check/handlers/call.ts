@@ -34,6 +34,8 @@ export type LoggedEntry = Logged<{
   command: string;
   /** Its other fields, by normalized name. */
   fields: ReadonlyMap<string, string>;
+  /** The types that JSON does not show: see entry-types.ts. */
+  types: ReadonlyMap<string, string>;
   /** The members from here on, in an entry that changes them. */
   configuration: TraceConfiguration;
 }>;

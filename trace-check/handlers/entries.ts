@@ -1,6 +1,7 @@
 /** Compares logged entries. Programs log an entry in full, in part, or by its command alone. */
 import { canonicalJson, parseJson } from "../reading/json.ts";
 import type { AppliedValue, LoggedEntry } from "./call.ts";
+import { typesAgree, typesJson } from "./entry-types.ts";
 
 /** Commands that programs put into a leader's first entry. */
 const EMPTY = /^(null|\{\}|\[\]|""|"no.?op")$/i;
@@ -34,6 +35,7 @@ export function agrees(a: LoggedEntry, b: LoggedEntry): boolean {
     for (const [name, value] of b.fields)
       if ((a.fields?.get(name) ?? value) !== value) return false;
   }
+  if (!typesAgree(a.types, b.types)) return false;
   if (a.configuration === undefined || b.configuration === undefined) return true;
   return JSON.stringify(a.configuration) === JSON.stringify(b.configuration);
 }
@@ -70,11 +72,12 @@ export function isInBatch({ command }: LoggedEntry, json: string): boolean {
 }
 
 /** An entry as JSON. */
-export function entryJson({ term, command, fields, configuration }: LoggedEntry): string {
+export function entryJson({ term, command, fields, types, configuration }: LoggedEntry): string {
   const all = [
     ["term", term],
     ["command", command],
     ...(fields ?? []),
+    ["$types", types && typesJson(types)],
     ["configuration", JSON.stringify(configuration)],
   ];
   const present = all.filter(([, value]) => value !== undefined);

@@ -5,6 +5,7 @@ import { fieldNamed, normalizeName, Spelling } from "../lenient-decoding/spellin
 import { inField, integer, listOf, numberOf, serverName } from "../lenient-decoding/values.ts";
 import { canonicalJson } from "../reading/json.ts";
 import type { AppliedValue, LoggedEntry } from "./call.ts";
+import { type EntryTypes, hasTypes, readTypes } from "./entry-types.ts";
 
 /** The first of these that an entry has is its command. */
 const COMMAND_NAMES = ["command", "data", "value", "op", "cmd"];
@@ -48,6 +49,7 @@ function readWithOtherFields(object: Record<string, unknown>, termOf: TermReader
   let command: string | undefined;
   let fields = undefined as Map<string, string> | undefined;
   let configuration: TraceConfiguration | undefined;
+  let types: EntryTypes | undefined;
   const keep = (name: string, value: unknown) => {
     fields ??= new Map();
     fields.set(name, canonicalJson(value));
@@ -56,7 +58,8 @@ function readWithOtherFields(object: Record<string, unknown>, termOf: TermReader
     const value = object[key];
     if (value === undefined) continue;
     const name = normalizeName(key);
-    if (name === "term" && term === undefined) term = value;
+    if (hasTypes(key, value)) types = readTypes(value);
+    else if (name === "term" && term === undefined) term = value;
     else if (name === "command" && command === undefined) command = canonicalJson(value);
     else if (
       name === "configuration" &&
@@ -70,7 +73,7 @@ function readWithOtherFields(object: Record<string, unknown>, termOf: TermReader
     command = fields.get(name);
     if (fields.delete(name) && fields.size === 0) fields = undefined;
   }
-  return { term: termOf(term), command, fields, configuration };
+  return { term: termOf(term), command, fields, configuration, ...(types && { types }) };
 }
 
 /**

@@ -10,6 +10,7 @@ import {
   isInBatch,
   maySkip,
 } from "../handlers/entries.ts";
+import { joinedTypes } from "../handlers/entry-types.ts";
 import { lineText, type Origin, originOf, Violation, valueText } from "./violation.ts";
 
 /** A command that an answer, or a list of applied commands, claims to be at an index. */
@@ -90,7 +91,9 @@ export class Committed {
     }
     if (isInLog) slot.inLog ??= entry;
     const addsConfiguration = entry.configuration !== undefined && !known.configuration;
-    if (known.term !== undefined && !addsConfiguration && !hasMore(entry, known)) return;
+    const addsTypes = joinedTypes(known.types, entry.types) !== known.types;
+    if (known.term !== undefined && !addsConfiguration && !addsTypes && !hasMore(entry, known))
+      return;
     slot.entry = joined(known, entry);
     if (hasNoContent(entry)) return;
     if (slot.claimed !== undefined && !holds(slot.entry, slot.claimed))
@@ -157,6 +160,7 @@ function joined(a: LoggedEntry, b: LoggedEntry): LoggedEntry {
     term: a.term ?? b.term,
     command: a.command ?? b.command,
     fields: a.fields && b.fields ? new Map([...a.fields, ...b.fields]) : (a.fields ?? b.fields),
+    types: joinedTypes(a.types, b.types),
     configuration: a.configuration ?? b.configuration,
   };
 }

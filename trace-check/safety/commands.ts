@@ -5,6 +5,7 @@
 import type { Value } from "../../src/tla/engine/values.ts";
 import type { LoggedEntry } from "../handlers/call.ts";
 import { agrees, hasMore, hasNoContent, isEmptyCommand, maySkip } from "../handlers/entries.ts";
+import { joinedTypes } from "../handlers/entry-types.ts";
 import { commandOf, termOf } from "./state.ts";
 
 /**
@@ -16,6 +17,7 @@ export const IN_SNAPSHOT = 0;
 interface Content {
   command: string | undefined;
   fields: ReadonlyMap<string, string> | undefined;
+  types: LoggedEntry["types"];
   configuration: LoggedEntry["configuration"];
   /** How many fields it has in a log. A message may have other fields than a log. */
   fieldsInLog: number;
@@ -29,9 +31,10 @@ export class Commands {
   readonly #contents: (Content | undefined)[] = [undefined];
 
   /** The number for a new entry. */
-  add({ term, command, fields, configuration }: LoggedEntry): number {
+  add({ term, command, fields, types, configuration }: LoggedEntry): number {
     const isSeen = term !== undefined || configuration !== undefined;
-    return this.#contents.push({ command, fields, configuration, fieldsInLog: 0, isSeen }) - 1;
+    const content = { command, fields, types, configuration, fieldsInLog: 0, isSeen };
+    return this.#contents.push(content) - 1;
   }
 
   /** How many entries have a command that no line has shown. */
@@ -65,6 +68,7 @@ export class Commands {
     if (!agrees(content, logged) || addsMembers(logged, content)) return false;
     content.fieldsInLog ||= count;
     content.command ??= logged.command;
+    content.types = joinedTypes(content.types, logged.types);
     if (hasMore(logged, content)) {
       content.fields = new Map([...(content.fields ?? []), ...(logged.fields ?? [])]);
     }
