@@ -11,13 +11,14 @@
 // Call it at the end of each handler, in the same turn, and before the messages leave. The state may
 // be any object with these fields, however they are spelled: currentTerm, votedFor, role, log,
 // commitIndex, lastApplied; and, if there are any, votesGranted, nextIndex, matchIndex,
-// snapshotIndex. A message has type, from, to and the fields of the paper's Figure 2. A log is an
-// array of entries with term and command.
+// snapshotIndex, snapshotTerm, lastLogIndex, lastLogTerm. A message has type, from, to and the fields
+// of the paper's Figure 2. A log is an array of entries with term and command.
 //
 // If the servers do not begin with an empty log, call trace.initial("n1", this) before the first call.
 //
-// A value that cannot be written whole throws a TypeError. An instance of a class equals a plain object
-// with the same fields, so give each kind of command a field that names it.
+// A value that cannot be written whole throws a TypeError with the name of its field. To leave out a
+// field that differs between servers, give its object a toJSON. Types that JSON lacks are logged too:
+// see entryOfLog.
 //
 // A protobuf message is logged with all fields of its schema. If a message does not name its other end,
 // wrap it: { received: cameFrom("n2", request), sent: [sentTo("n2", reply)] }.
@@ -26,10 +27,13 @@
 //
 // Copy this file; it needs nothing but Node.js.
 import { closeSync, existsSync, openSync, readFileSync, truncateSync, writeSync } from "node:fs";
+import { isDeepStrictEqual } from "node:util";
 
+const END_OF_LOG = ["lastLogIndex", "lastLogTerm"];
 const STATE = new Map(
   ["currentTerm", "votedFor", "role", "log", "commitIndex", "lastApplied"]
     .concat(["votesGranted", "nextIndex", "matchIndex", "snapshotIndex", "snapshotTerm"])
+    .concat(END_OF_LOG)
     .map((name) => [plainName(name), name]),
 );
 /** What many programs call them. */
@@ -41,6 +45,11 @@ const OTHERS = new Map([
 
 /** How many old entries a call compares by identity, and how many by value. */
 const [BY_IDENTITY, BY_VALUE] = [200, 8];
+/** How deeply a value may be nested. */
+const DEEPEST = 500;
+
+/** @typedef {readonly (string | number)[]} Path */
+/** @typedef {Map<string, unknown> | null} Kinds */
 
 /** A received message that does not name its sender. */
 export function cameFrom(/** @type {string | number} */ peer, /** @type {object} */ message) {
@@ -93,7 +102,9 @@ export class RaftTrace {
   /** Logs a server's first state. After a restart of the process it logs nothing. */
   initial(/** @type {string | number} */ server, /** @type {object} */ state) {
     if (this.#restarted.has(String(server))) return;
-    this.#write({ server, initial: true, state: this.#stateOf(String(server), state, {}) });
+    this.#refusing(server, () =>
+      this.#write({ server, initial: true, state: this.#stateOf(String(server), state, {}) }),
+    );
   }
 
   /**
@@ -114,12 +125,20 @@ export class RaftTrace {
       received: received ? typed(received) : undefined,
       sent: sent.length > 0 ? sent.map(typed) : undefined,
     };
-    const its = this.#stateOf(String(server), state, messages.received ?? {});
-    this.#write({ server, restarted, ...messages, applied, ...clients, state: its });
+    this.#refusing(server, () => {
+      const its = this.#stateOf(String(server), state, messages.received ?? {});
+      this.#write({ server, restarted, ...messages, applied, ...clients, state: its });
+    });
+  }
+
+  /** Compares the whole log. Call it before you remove entries from the array in place. */
+  beforeCompaction(/** @type {string | number} */ server) {
+    this.#logLateChange(String(server));
   }
 
   /** Says that a server restarts from its storage within the same process, as in a test. */
   restarted(/** @type {string | number} */ server) {
+    this.#logLateChange(String(server));
     this.#restarted.add(String(server));
     this.#logs.delete(String(server));
   }
@@ -132,9 +151,26 @@ export class RaftTrace {
   }
 
   #logLateChanges() {
-    for (const [server, logged] of this.#logs) {
-      const log = logged.lateChange();
-      if (log !== null) this.#write({ server, state: { log } });
+    for (const server of this.#logs.keys()) this.#logLateChange(server);
+  }
+
+  #logLateChange(/** @type {string} */ server) {
+    this.#refusing(server, () => {
+      const log = this.#logs.get(server)?.lateChange();
+      if (log) this.#write({ server, state: { log } });
+    });
+  }
+
+  /** Writes a line that the check rejects, so that a caught error cannot end in a pass. */
+  #refusing(/** @type {string | number} */ server, /** @type {() => void} */ write) {
+    try {
+      write();
+    } catch (error) {
+      if (error instanceof NotWhole) {
+        this.#logs.delete(String(server));
+        this.#write({ server, state: error.message });
+      }
+      throw error;
     }
   }
 
@@ -147,8 +183,12 @@ export class RaftTrace {
     const keys = [...Object.keys(state), ...gettersOf(state)];
     for (const key of keys) {
       const name = STATE.get(plainName(key));
-      if (name !== undefined) found.set(name, Reflect.get(state, key));
+      if (name !== undefined && !END_OF_LOG.includes(name))
+        found.set(name, Reflect.get(state, key));
     }
+    // Beside its log, an instance of a server may keep old values under these names.
+    if ((found.get("log") ?? null) === null || prototypesOf(state).length === 0)
+      for (const [name, value] of endOfLog(state, keys)) found.set(name, value);
     for (const key of keys) {
       const name = OTHERS.get(plainName(key));
       if (name === undefined || found.has(name)) continue;
@@ -163,12 +203,16 @@ export class RaftTrace {
       if (!Array.isArray(indexes) || ![0, this.#servers.length].includes(indexes.length)) continue;
       found.set(name, new Map(Array.from(indexes, (index, at) => [this.#servers[at], index])));
     }
-    if (found.get("log") !== undefined) {
+    if ((found.get("log") ?? null) !== null) {
       const first = Number(found.get("snapshotIndex") ?? 0) + 1;
+      const entries = Array.isArray(found.get("log")) ? found.get("log") : [...found.get("log")];
       const before = this.#logs.get(server);
+      const log = before?.changeBeforeCompaction(first, entries);
+      if (log) this.#write({ server, state: { log } });
       const logged = before?.first === first ? before : new LoggedLog(first);
       this.#logs.set(server, logged);
-      found.set("log", logged.change(found.get("log"), received));
+      logged.note(found);
+      found.set("log", logged.change(entries, received));
     }
     return found;
   }
@@ -181,8 +225,8 @@ export class RaftTrace {
 /**
  * A server's log as the trace has it. A call compares the end of the log, the entries that the received
  * message names, and some older ones in turn. So its time does not grow with the log, and a change of
- * an old entry of a long log may show some calls late. Closing compares all. With
- * LOCKSTEP_WHOLE_LOG=1, each call compares all.
+ * an old entry of a long log may show some calls late. A compaction, a restart and closing compare
+ * all. With LOCKSTEP_WHOLE_LOG=1, each call compares all.
  */
 class LoggedLog {
   first;
@@ -195,14 +239,33 @@ class LoggedLog {
   #identityTurn = 0;
   #valueTurn = 0;
   #byValue = process.env.LOCKSTEP_WHOLE_LOG === "1" ? Infinity : BY_VALUE;
+  #types = process.env.LOCKSTEP_TYPES ?? "";
+  #commitIndex = 0;
+  /** @type {unknown} */
+  #leadsIn;
+  #stillLeads = false;
 
   constructor(/** @type {number} */ first) {
     this.first = first;
+    if (!["", "exact", "ignore"].includes(this.#types))
+      throw new Error(
+        `LOCKSTEP_TYPES is "${this.#types}". Set it to exact or ignore, or leave it out.`,
+      );
+  }
+
+  /** Remembers what says which changes of the log a correct server can make. */
+  note(/** @type {Map<string, unknown>} */ state) {
+    const leadsIn = /leader"$/i.test(jsonOf(state.get("role") ?? null))
+      ? state.get("currentTerm")
+      : undefined;
+    this.#stillLeads = leadsIn !== undefined && leadsIn === this.#leadsIn;
+    this.#leadsIn = leadsIn;
+    this.#commitIndex = Number(state.get("commitIndex") ?? this.#commitIndex);
   }
 
   /** The index of the first changed entry, and the entries from there on. */
-  change(/** @type {Iterable<unknown>} */ log, /** @type {object} */ received) {
-    this.#log = Array.isArray(log) ? log : [...log];
+  change(/** @type {readonly unknown[]} */ log, /** @type {object} */ received) {
+    this.#log = log;
     let same = Math.min(this.#log.length, this.#entries.length);
     while (same > 0 && this.#differs(same - 1)) same--;
     for (const position of this.#suspects(same, received))
@@ -216,6 +279,27 @@ class LoggedLog {
     if (known === 0 || known > this.#log.length || this.#differs(known - 1)) return null;
     const changed = this.#entries.findIndex((_, position) => this.#differs(position));
     return changed < 0 ? null : this.#replace(changed, known);
+  }
+
+  /** A change of an entry that the snapshot has replaced, or null. `log` begins at the index `first`. */
+  changeBeforeCompaction(/** @type {number} */ first, /** @type {readonly unknown[]} */ log) {
+    const removed = first - this.first;
+    for (let position = 0; position < Math.min(removed, this.#entries.length); position++) {
+      const known = this.#entries[position] ?? "";
+      for (const source of [this.#objects, this.#log]) {
+        const text = this.#textAt(source, position);
+        // A compaction in place moves the later entries forward, and may clear the others.
+        if (text === known || text === this.#textAt(log, position)) continue;
+        const [entry, before] = [JSON.parse(text), JSON.parse(known)];
+        if (text === this.#entries[position + removed] || isCleared(entry, before)) continue;
+        // The same call may have rightly replaced an uncommitted entry by one of another term.
+        if (this.first + position > this.#commitIndex && termOf(entry) !== termOf(before)) continue;
+        this.#refuseOtherType(position, text);
+        const later = this.#entries.slice(position + 1).map((each) => JSON.parse(each));
+        return [this.first + position, [entry, ...later]];
+      }
+    }
+    return null;
   }
 
   #suspects(/** @type {number} */ count, /** @type {object} */ received) {
@@ -243,18 +327,72 @@ class LoggedLog {
 
   #differs(/** @type {number} */ position) {
     this.#objects[position] = this.#log[position];
-    return jsonOf(this.#log[position]) !== this.#entries[position];
+    const text = this.#textAt(this.#log, position);
+    if (text !== this.#entries[position]) this.#refuseOtherType(position, text);
+    return text !== this.#entries[position];
+  }
+
+  #textAt(/** @type {readonly unknown[]} */ log, /** @type {number} */ position) {
+    return JSON.stringify(entryOfLog(log[position], this.first + position, this.#types) ?? null);
+  }
+
+  /** The check takes an array for the Set that came over the wire. But a leader receives no entries. */
+  #refuseOtherType(/** @type {number} */ position, /** @type {string} */ text) {
+    if (!this.#stillLeads) return;
+    const { $types: now = {}, ...entry } = Object(JSON.parse(text));
+    const { $types: old = {}, ...before } = Object(JSON.parse(this.#entries[position] ?? "null"));
+    const others = Object.keys({ ...now, ...old }).filter(
+      (at) => !isDeepStrictEqual(now[at], old[at]),
+    );
+    const isSeen = others.some((at) => at in now && at in old) || !isDeepStrictEqual(entry, before);
+    if (others[0] === undefined || isSeen) return;
+    throw new NotWhole(
+      ["log", this.first + position, others[0]],
+      "Its type changed in a leader's log. If that is right, set LOCKSTEP_TYPES=ignore.",
+    );
   }
 
   #replace(/** @type {number} */ start, /** @type {number} */ end) {
     const objects = this.#log.slice(start, end);
-    const entries = objects.map(jsonOf);
+    const entries = Array.from(objects, (_, at) => this.#textAt(this.#log, start + at));
     this.#objects.length = start;
     this.#entries.length = start;
     for (const each of objects) this.#objects.push(each);
     for (const each of entries) this.#entries.push(each);
-    return [this.first + start, objects];
+    return [this.first + start, entries.map((each) => JSON.parse(each))];
   }
+}
+
+function termOf(/** @type {unknown} */ entry) {
+  return Object.entries(Object(entry)).find(([name]) => plainName(name) === "term")?.[1];
+}
+
+/** Whether an entry has only lost its content, as when a compaction frees its memory. */
+function isCleared(/** @type {unknown} */ entry, /** @type {unknown} */ before) {
+  const fieldsIn = (/** @type {unknown} */ it) =>
+    Object.entries(Object(it)).filter(([name]) => !/^(term|index|\$types)$/i.test(name));
+  const [content, old] = [new Map(fieldsIn(entry)), new Map(fieldsIn(before))];
+  const isEmpty = (/** @type {unknown} */ each) =>
+    !each || /^(\{\}|\[\]|\{"type":"Buffer","data":\[\]\})$/.test(JSON.stringify(each));
+  const isLeft = [...content].every(
+    ([name, each]) => isEmpty(each) || isDeepStrictEqual(each, old.get(name)),
+  );
+  return entry === null || (isLeft && !isDeepStrictEqual(content, old));
+}
+
+/** The fields lastLogIndex and lastLogTerm of a state, where they are numbers. */
+function endOfLog(/** @type {object} */ state, /** @type {string[]} */ keys) {
+  const found = new Map();
+  for (const key of keys) {
+    const name = STATE.get(plainName(key)) ?? "";
+    try {
+      const value = END_OF_LOG.includes(name) ? Reflect.get(state, key) : null;
+      if (Number.isInteger(value) || typeof value === "bigint") found.set(name, value);
+    } catch {
+      // Such a getter often fails on an empty log.
+    }
+  }
+  return found;
 }
 
 /** The fields of a message of protobuf.js, zeros too. Null for any other value. */
@@ -295,47 +433,184 @@ function gettersOf(/** @type {object} */ value) {
 }
 
 function jsonOf(/** @type {unknown} */ value) {
-  return JSON.stringify(value, function (key, each) {
-    // `each` is what toJSON gave, and that of protobuf.js tells a zero from a field that was not set.
-    const given = this[key];
-    const fields = given === each ? null : protobufFields(given);
-    if (fields === null) return whole(each);
-    return "term" in fields || "voters" in fields
-      ? fields
-      : { class: given.constructor.name, ...fields };
-  });
+  return JSON.stringify(plain(value, [], null));
 }
 
-/** A value of which JSON loses nothing. */
-function whole(/** @type {unknown} */ value) {
-  if (typeof value === "bigint")
+/**
+ * An entry with the types that JSON does not show, such as `"$types": { "command.tags": "class Set" }`. The
+ * check compares a type where both entries have one. So a Put differs from a Delete, but equals the plain
+ * object that a wire format has made of it. With LOCKSTEP_TYPES=exact, it differs from that object too.
+ */
+function entryOfLog(
+  /** @type {any} */ entry,
+  /** @type {number} */ index,
+  /** @type {string} */ types,
+) {
+  const kinds = new Map();
+  const logged = plain(entry, ["log", index], types === "ignore" ? null : kinds);
+  if (logged !== Object(logged) || Array.isArray(logged)) return logged;
+  if (kinds.size === 0 && types !== "exact") return logged;
+  const isOfRaft = (/** @type {string} */ name) =>
+    /^(term|index)$/i.test(name) ||
+    (/^configuration$/i.test(name) && logged[name]?.voters !== undefined);
+  const content = Object.keys(logged).filter(
+    (name) => !isOfRaft(name) && logged[name] !== undefined,
+  );
+  // The class of an entry may say what it does, as in PutEntry(term, key) and DeleteEntry(term, key).
+  const hasCommand = content.some((name) => /^(command|cmd|data|payload)$/i.test(name));
+  if (hasCommand && prototypesOf(entry).length < 2) kinds.delete("");
+  const own = Object.fromEntries(
+    [...kinds].filter(([path]) => !isOfRaft(path.split(/[. ]/)[0] ?? "")),
+  );
+  if (content.length === 0) return logged;
+  if (types === "exact") return { ...logged, $types: { "(all)": own } };
+  return Object.keys(own).length === 0 ? logged : { ...logged, $types: own };
+}
+
+/** The whole value as JSON has it. `path` leads to it. `kinds` gets the types that JSON does not show. */
+function plain(/** @type {any} */ value, /** @type {Path} */ path, /** @type {Kinds} */ kinds) {
+  if (typeof value !== "object" || value === null) return primitive(value, path, kinds);
+  if (path.length > DEEPEST)
+    throw new NotWhole(
+      path,
+      "It contains itself, or is nested too deeply. Give the logger text or bytes.",
+    );
+  const content = contentOf(value, path, kinds);
+  if (typeof content !== "object" || content === null) return primitive(content, path, null);
+  const logged = Array.isArray(content) ? new Array(content.length) : Object.create(null);
+  for (const key of Array.isArray(content) ? content.keys() : Object.keys(content))
+    logged[key] = isSimple(content[key])
+      ? content[key]
+      : plain(content[key], [...path, key], kinds);
+  return logged;
+}
+
+/** Whether JSON has a value as it is. It spares a path for each byte of a Buffer. */
+function isSimple(/** @type {unknown} */ value) {
+  return typeof value === "string" || (Number.isFinite(value) && !Object.is(value, -0));
+}
+
+function primitive(
+  /** @type {unknown} */ value,
+  /** @type {Path} */ path,
+  /** @type {Kinds} */ kinds,
+) {
+  if (typeof value === "function" || typeof value === "symbol") throw notWhole(path, typeof value);
+  if (typeof value === "bigint") {
+    note(kinds, path, "bigint");
     return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
-  if (typeof value === "number" && !Number.isFinite(value)) return String(value);
-  if (typeof value === "function" || typeof value === "symbol") throw notWhole(typeof value);
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
+  }
+  if (value === undefined && path.length > 3) note(kinds, path, "undefined");
+  if (Object.is(value, -0)) note(kinds, path, "-0");
+  if (typeof value !== "number" || Number.isFinite(value)) return value;
+  note(kinds, path, "number");
+  return String(value);
+}
+
+/** What an object holds: an array, a plain object or a text. Its parts are not yet converted. */
+function contentOf(/** @type {any} */ value, /** @type {Path} */ path, /** @type {Kinds} */ kinds) {
+  const name = value.constructor?.name;
+  if (value instanceof ArrayBuffer || ArrayBuffer.isView(value)) {
+    note(
+      kinds,
+      path,
+      /^(Buffer|Uint8Array|ArrayBuffer|DataView)$/.test(name) ? "bytes" : `class ${name}`,
+    );
+    return bytesOf(value);
+  }
+  const depth = prototypesOf(value).length;
+  const isPlain = depth === (Array.isArray(value) ? 1 : 0);
+  if (typeof value.toJSON === "function") {
+    const fields = protobufFields(value);
+    if (!isPlain) note(kinds, path, `class ${name}`, fields === null ? "" : "schema");
+    // The toJSON of protobuf.js tells a zero from a field that was not set.
+    if (fields !== null)
+      return "term" in fields || "voters" in fields ? fields : { class: name, ...fields };
+    const json = value.toJSON(String(path.at(-1) ?? ""));
+    return json === Object(json) ? withoutToJson(json, path, kinds) : json;
+  }
+  if (!isPlain) note(kinds, path, `class ${name}`);
+  return withoutToJson(value, path, kinds);
+}
+
+function withoutToJson(
+  /** @type {any} */ value,
+  /** @type {Path} */ path,
+  /** @type {Kinds} */ kinds,
+) {
+  if (value instanceof ArrayBuffer || ArrayBuffer.isView(value)) return bytesOf(value);
+  const isContainer =
+    [Set, Map, RegExp].some((kind) => value instanceof kind) || Array.isArray(value);
+  if (kinds !== null && path.length > 2) noteUnlisted(value, isContainer, path, kinds);
   if (value instanceof Set) return [...value];
   if (value instanceof RegExp) return String(value);
-  if (value instanceof ArrayBuffer) return Buffer.from(value).toJSON();
-  if (ArrayBuffer.isView(value))
-    return Buffer.from(value.buffer, value.byteOffset, value.byteLength).toJSON();
   if (value instanceof Map) {
-    const fields = Object.fromEntries(value);
-    const hasNames = [...value.keys()].every((key) => key !== Object(key));
-    return hasNames && Object.keys(fields).length === value.size ? fields : [...value];
+    const keys = [...value.keys()];
+    const hasNames = keys.every((key) => key !== Object(key) && typeof key !== "symbol");
+    if (!hasNames || new Set(keys.map(String)).size < keys.length) return [...value];
+    for (const key of keys)
+      if (typeof key !== "string") note(kinds, [...path, String(key)], typeof key, "key");
+    return Object.fromEntries(value);
   }
-  return prototypesOf(value).length === 0 ? value : fieldsOf(value);
+  return isContainer || prototypesOf(value).length === 0 ? value : fieldsOf(value, path);
+}
+
+function bytesOf(/** @type {ArrayBuffer | ArrayBufferView} */ value) {
+  const view = ArrayBuffer.isView(value) ? value : new Uint8Array(value);
+  return Buffer.from(view.buffer, view.byteOffset, view.byteLength).toJSON();
+}
+
+/** Notes the fields that JSON leaves out: symbols, those that are not enumerable, and those of a container. */
+function noteUnlisted(
+  /** @type {any} */ value,
+  /** @type {boolean} */ isContainer,
+  /** @type {Path} */ path,
+  /** @type {Kinds} */ kinds,
+) {
+  for (const key of Reflect.ownKeys(value)) {
+    const isListed = Object.prototype.propertyIsEnumerable.call(value, key);
+    if (
+      typeof key === "string" &&
+      isListed &&
+      (!isContainer || (Array.isArray(value) && /^\d+$/.test(key)))
+    )
+      continue;
+    // Libraries keep their own data in hidden symbols, and in names such as __ob__.
+    const isOfLibrary = typeof key === "symbol" || key.startsWith("__") || isContainer;
+    if (!isListed && (isOfLibrary || typeof value[key] === "function")) continue;
+    const to = [...path, String(key)];
+    note(kinds, to, [plain(value[key], to, kinds)], "field");
+  }
+}
+
+/** Notes a type. `what` names another fact about the same part. */
+function note(
+  /** @type {Kinds} */ kinds,
+  /** @type {Path} */ path,
+  /** @type {unknown} */ type,
+  what = "",
+) {
+  if (kinds === null) return;
+  // The path begins with "log" and the index.
+  const names = path
+    .slice(2)
+    .map((name) => (/^\w+$/.test(`${name}`) ? name : JSON.stringify(name)));
+  kinds.set(names.join(".") + (what && ` (${what})`), type);
 }
 
 /** The fields of an instance of a class. Each private field needs a getter of its name. */
-function fieldsOf(/** @type {object} */ value) {
+function fieldsOf(/** @type {object} */ value, /** @type {Path} */ path) {
   const { name } = value.constructor;
   const source = prototypesOf(value)
     .map((each) => String(each.constructor))
     .join();
-  const hidden = source.match(/(?<=this\.#)\w+\b(?!\()/g) ?? [];
+  // The second form is what TypeScript makes of a private field for an older target.
+  const hidden =
+    source.match(/(?<=this\.#)\w+\b(?!\()|(?<=__classPrivateFieldSet\(this, _[^\W_]+_)\w+/g) ?? [];
   const getters = gettersOf(value);
-  if (source.includes("[native code]") || hidden.some((key) => !getters.includes(key)))
-    throw notWhole(name);
+  if (source.includes("[native code]")) throw notWhole(path, name);
+  const unseen = hidden.find((key) => !getters.includes(key));
+  if (unseen !== undefined) throw notWhole([...path, `#${unseen}`], name);
   const own = Object.keys(value);
   const keys = own.length === 0 ? getters : [...own, ...hidden];
   return keys.length === 0
@@ -343,10 +618,16 @@ function fieldsOf(/** @type {object} */ value) {
     : Object.fromEntries(keys.map((key) => [key, Reflect.get(value, key)]));
 }
 
-function notWhole(/** @type {string} */ kind) {
-  return new TypeError(
-    `A ${kind} cannot be logged whole. Give the logger text, bytes or an object with toJSON.`,
-  );
+/** A value that cannot be logged whole. */
+class NotWhole extends TypeError {
+  constructor(/** @type {Path} */ path, /** @type {string} */ reason) {
+    super(path.length === 0 ? reason : `${path.slice(0, 8).join(".")}: ${reason}`);
+  }
+}
+
+function notWhole(/** @type {Path} */ path, /** @type {string} */ kind) {
+  const advice = "Give the logger text, bytes or an object with toJSON.";
+  return new NotWhole(path, `A ${kind} cannot be logged whole. ${advice}`);
 }
 
 /** What is in a file, without a last line that a killed process did not finish: that is removed. */

@@ -11,14 +11,15 @@
 Call it at the end of each handler, under the lock that guards the server's state, and before the
 messages leave. The state may be any object or dict with these fields, however they are spelled:
 current_term, voted_for, role, log, commit_index, last_applied; and, if there are any, votes_granted,
-next_index, match_index, snapshot_index. A message has type, from, to and the fields of the paper's
-Figure 2. A log is a list of entries with term and command.
+next_index, match_index, snapshot_index, snapshot_term, last_log_index, last_log_term. A message has
+type, from, to and the fields of the paper's Figure 2. A log is a list of entries with term and command.
 
 If the servers do not begin with an empty log, call trace.initial("n1", self) before the first call.
 
 A protobuf message is logged with all fields of its schema. If a message does not name its other end,
 wrap it: received=came_from("n2", request), sent=[sent_to("n2", reply)]. A value that cannot be written
-whole raises a TypeError.
+whole raises a TypeError with the name of its field. To leave out a field that differs between servers,
+name it in its class: not_logged = ("_future",). Types that JSON lacks are logged too: see _entry_of_log.
 
 A call does not compare the whole log: see _LoggedLog. End a test with check("n1.ndjson").
 
@@ -26,6 +27,7 @@ Copy this file; it needs nothing but Python 3.8.
 """
 
 import collections.abc
+import contextlib
 import datetime
 import enum
 import functools
@@ -36,7 +38,9 @@ import numbers
 import operator
 import os
 import pathlib
+import re
 import subprocess
+import sys
 import threading
 import types
 import uuid
@@ -46,14 +50,26 @@ STATE = (
     "currentTerm votedFor role log commitIndex lastApplied "
     "votesGranted nextIndex matchIndex snapshotIndex snapshotTerm"
 ).split()
+END_OF_LOG = ["lastLogIndex", "lastLogTerm"]
 # What many programs call them.
 OTHERS = {"currentTerm": "term", "votedFor": "vote", "role": "state"}
 # Values whose text is all of them.
 AS_TEXT = (numbers.Number, uuid.UUID, datetime.date, datetime.time, datetime.timedelta, pathlib.PurePath)
 # How many old entries a call compares by identity, and how many by value.
 BY_IDENTITY, BY_VALUE = 200, 8
+# How deeply a value may be nested.
+DEEPEST = 150
+# Their containers add nothing to the content.
+LIBRARIES = ("builtins", "collections", "types", "array", "numpy", "google")
+BUILT_IN = (str, bytes, bytearray, int, float, tuple, list, set, frozenset, dict, collections.deque)
+# The usual names of the field of an entry that has the command.
+COMMAND = ("command", "cmd", "data", "payload")
+# Private fields of an entry that are logged also beside a public command.
+OF_COMMANDS = re.compile("command|cmd|data|payload|args|params|key|value|^op$|config")
 
 _traces = weakref.WeakSet()
+# The classes of commands that have a field `term`, as entries do.
+_commands_with_term = set()
 
 
 def came_from(peer, message):
@@ -114,7 +130,7 @@ class RaftTrace:
 
     def initial(self, server, state):
         """Logs a server's first state. After a restart of the process it logs nothing."""
-        with self._lock:
+        with self._lock, self._refusing(server):
             if str(server) not in self._restarted:
                 self._write({"server": _plain(server), "initial": True, "state": self._state(server, state, {})})
 
@@ -127,7 +143,7 @@ class RaftTrace:
          "answered": [{"id": "c5", "index": 4}, {"id": "c6", "refused": True}]}.
         The index of a read is how much the state machine had applied.
         """
-        with self._lock:
+        with self._lock, self._refusing(server):
             line = {"server": _plain(server)}
             if str(server) in self._restarted:
                 self._restarted.discard(str(server))
@@ -136,15 +152,24 @@ class RaftTrace:
                 line["received"] = _message(received)
             if sent:
                 line["sent"] = [_message(message) for message in sent]
+            logged_state = self._state(server, state, line.get("received", {}))
             if applied is not None:
-                line["applied"] = _plain(applied)
-            line.update(_plain(clients or {}))
-            line["state"] = self._state(server, state, line.get("received", {}))
+                line["applied"] = [_entry_or_other(each, ("applied", at)) for at, each in enumerate(applied)]
+            line.update(_plain(clients or {}, ("clients",)))
+            line["state"] = logged_state
             self._write(line)
+
+    def before_compaction(self, server):
+        """Compares the whole log. Call it before you remove entries from a list in place, or from a storage."""
+        with self._lock, self._refusing(server):
+            self._log_late_change(server)
 
     def restarted(self, server):
         """Says that a server restarts from its storage within the same process, as in a test."""
-        with self._lock:
+        with self._lock, self._refusing(server):
+            # The stopped server's storage may be closed by now.
+            if isinstance(getattr(self._logs.get(str(server)), "log", None), (list, collections.deque)):
+                self._log_late_change(server)
             self._restarted.add(str(server))
             self._logs.pop(str(server), None)
 
@@ -154,20 +179,45 @@ class RaftTrace:
         _traces.discard(self)
         self._file.close()
 
+    @contextlib.contextmanager
+    def _refusing(self, server):
+        """Writes a line that the check rejects, so that a caught error cannot end in a pass."""
+        try:
+            yield
+        except _NotWhole as error:
+            self._logs.pop(str(server), None)
+            self._write({"server": _plain(server), "state": str(error)})
+            raise
+
+    def _log_late_change(self, server):
+        if str(server) in self._logs:
+            _write_change(self._file, server, self._logs[str(server)].late_change())
+
     def _state(self, server, state, received):
         fields = _state_fields(state)
         for name, other in OTHERS.items():
             if isinstance(fields.get(other), (int, str, enum.Enum)):
                 fields.setdefault(_key(name), fields[other])
-        found = {name: _plain(fields[_key(name)]) for name in STATE if _key(name) in fields and name != "log"}
+        names = [name for name in STATE if _key(name) in fields and name != "log"]
+        # Beside its log, a server's object may keep old values under these names.
+        if fields.get("log") is None or isinstance(state, collections.abc.Mapping):
+            names += [name for name in END_OF_LOG if isinstance(fields.get(_key(name)), numbers.Integral)]
+        found = {name: _plain(fields[_key(name)], (name,)) for name in names}
         for name in ("nextIndex", "matchIndex"):
             if isinstance(found.get(name), list) and len(found[name]) in (0, len(self._servers)):
                 found[name] = dict(zip(map(str, self._servers), found[name]))
-        if "log" in fields:
-            first = found.get("snapshotIndex", 0) + 1
-            if str(server) not in self._logs or self._logs[str(server)].first != first:
+        if fields.get("log") is not None:
+            log, first = fields["log"], (found.get("snapshotIndex") or 0) + 1
+            log = log if hasattr(log, "__getitem__") else list(log)
+            if hasattr(log, "keys"):
+                raise _NotWhole(("log",), "It is a dict. Give the logger a list of its entries.")
+            before = self._logs.get(str(server))
+            if before is not None and before.first < first:
+                _write_change(self._file, server, before.change_before_compaction(first, log))
+            if before is None or before.first != first:
                 self._logs[str(server)] = _LoggedLog(_plain(server), first)
-            found["log"] = self._logs[str(server)].change(fields["log"], received)
+            self._logs[str(server)].note(found)
+            found["log"] = self._logs[str(server)].change(log, received)
         return found
 
     def _write(self, line):
@@ -179,7 +229,8 @@ class _LoggedLog:
 
     A call compares the end of the log, the entries that the received message names, and some older
     ones in turn. So its time does not grow with the log, and a change of an old entry of a long log
-    may show some calls late. Closing compares all. With LOCKSTEP_WHOLE_LOG=1, each call compares all.
+    may show some calls late. A compaction, a restart and closing compare all. With
+    LOCKSTEP_WHOLE_LOG=1, each call compares all.
     """
 
     def __init__(self, server, first):
@@ -187,10 +238,21 @@ class _LoggedLog:
         self.log, self.objects, self.entries = [], [], []
         self.identity_turn = self.value_turn = 0
         self.is_whole = os.environ.get("LOCKSTEP_WHOLE_LOG") == "1"
+        self.types = os.environ.get("LOCKSTEP_TYPES", "")
+        if self.types not in ("", "exact", "ignore"):
+            raise ValueError(f"LOCKSTEP_TYPES is {self.types!r}. Set it to exact or ignore, or leave it out.")
+        self.commit_index, self.leads_in, self.still_leads = 0, None, False
+
+    def note(self, state):
+        """Remembers what says which changes of the log a correct server can make."""
+        leads_in = state.get("currentTerm") if str(state.get("role")).lower().endswith("leader") else None
+        self.still_leads, self.leads_in = leads_in is not None and leads_in == self.leads_in, leads_in
+        if isinstance(state.get("commitIndex"), int):
+            self.commit_index = state["commitIndex"]
 
     def change(self, log, received):
         """The index of the first changed entry, and the entries from there on."""
-        self.log = log if hasattr(log, "__getitem__") and not hasattr(log, "keys") else _plain(log)
+        self.log = log
         same = min(len(self.log), len(self.entries))
         while same > 0 and self._differs(same - 1):
             same -= 1
@@ -205,6 +267,32 @@ class _LoggedLog:
         changed = next(filter(self._differs, range(known)), None)
         return None if changed is None else self._replace_from(changed, known)
 
+    def change_before_compaction(self, first, log):
+        """A change of an entry that the snapshot has replaced, or None. `log` begins at the index `first`."""
+        removed = first - self.first
+        for position in range(min(removed, len(self.entries))):
+            known = self.entries[position]
+            for source in (self.objects, self.log):
+                text = self._text_or_none(source, position)
+                if text in (None, known):
+                    continue
+                # A compaction in place moves the later entries forward, and may clear the others.
+                moved = [self._text_or_none(log, position), *self.entries[position + removed :][:1]]
+                entry, before = json.loads(text), json.loads(known)
+                # The same call may have rightly replaced an uncommitted entry by one of another term.
+                is_fixed = self.first + position <= self.commit_index or _term_of(entry) == _term_of(before)
+                if is_fixed and text not in moved and not _is_cleared(entry, before):
+                    self._refuse_other_type(position, text)
+                    return [self.first + position, [entry, *map(json.loads, self.entries[position + 1 :])]]
+        return None
+
+    def _text_or_none(self, log, position):
+        try:
+            entry = log[position]
+        except Exception:
+            return None  # The log is shorter now, or is a view of a storage that has removed the entry.
+        return _text(_entry_of_log(entry, self.first + position, self.types))
+
     def _suspects(self, count, received):
         fields = {_key(name): each for name, each in received.items()}
         previous, entries = str(fields.get("prevlogindex")), fields.get("entries")
@@ -212,32 +300,79 @@ class _LoggedLog:
             # With room for indexes that count from 0.
             start = int(previous) - self.first
             yield from range(max(start, 0), min(start + len(entries) + 3, count))
-        if isinstance(self.log, list):
-            end = self.identity_turn if count > BY_IDENTITY and 0 < self.identity_turn <= count else count
-            start = self.identity_turn = max(end - BY_IDENTITY, 0)
-            are_others = map(operator.is_not, self.log[start:end], self.objects[start:end])
-            yield from itertools.compress(range(start, end), are_others)
+        end = self.identity_turn if count > BY_IDENTITY and 0 < self.identity_turn <= count else count
+        start = self.identity_turn = max(end - BY_IDENTITY, 0)
+        window = self.log[start:end] if type(self.log) is list else [self.log[at] for at in range(start, end)]
+        yield from itertools.compress(range(start, end), map(operator.is_not, window, self.objects[start:end]))
         for _ in range(min(BY_VALUE, count)):
             self.value_turn = self.value_turn - 1 if 0 < self.value_turn <= count else count - 1
             yield self.value_turn
 
     def _differs(self, position):
         entry = self.objects[position] = self.log[position]
-        return _plain(entry) != self.entries[position]
+        # As text, because 1 == True.
+        text = _text(_entry_of_log(entry, self.first + position, self.types))
+        if text != self.entries[position]:
+            self._refuse_other_type(position, text)
+        return text != self.entries[position]
+
+    def _refuse_other_type(self, position, text):
+        """The check takes a list for the set that came over the wire. But a leader receives no entries."""
+        if not self.still_leads:
+            return
+        entry, before = (json.loads(each, parse_float=_number) for each in (text, self.entries[position]))
+        if isinstance(entry, dict) and isinstance(before, dict):
+            new, old = entry.pop("$types", {}), before.pop("$types", {})
+            if _text(entry) == _text(before) and all(new[name] == old[name] for name in new.keys() & old.keys()):
+                path = ("log", self.first + position, min(new.keys() ^ old.keys()))
+                advice = "If that is right, set LOCKSTEP_TYPES=ignore."
+                raise _NotWhole(path, f"Its type changed in a leader's log. {advice}")
 
     def _replace_from(self, start, end=None):
         objects = [self.log[position] for position in range(start, end or len(self.log))]
-        entries = _plain(objects)
-        self.objects[start:], self.entries[start:] = objects, entries
+        entries = [_entry_of_log(entry, index, self.types) for index, entry in enumerate(objects, self.first + start)]
+        self.objects[start:], self.entries[start:] = objects, map(_text, entries)
         return [self.first + start, entries]
+
+
+def _number(text):
+    """To the check, 1.0 is 1."""
+    return int(float(text)) if float(text).is_integer() else float(text)
+
+
+def _term_of(entry):
+    return [each for name, each in entry.items() if _key(name) == "term"] if isinstance(entry, dict) else None
+
+
+def _is_cleared(entry, before):
+    """Whether an entry has only lost its content, as when a compaction frees its memory."""
+    if not isinstance(entry, dict) or not isinstance(before, dict):
+        return not entry
+    content, old = _content_of(entry), _content_of(before)
+    return content != old and all(not each or each == old.get(name) for name, each in content.items())
+
+
+def _content_of(entry):
+    return {name: each for name, each in entry.items() if _key(name) not in ("term", "index") and name[:1] != "$"}
 
 
 def _log_late_changes(lock, file, logs):
     with lock:
         for logged in logs.values():
-            change = logged.late_change()
-            if change is not None:
-                file.write(_json_line({"server": logged.server, "state": {"log": change}}))
+            try:
+                _write_change(file, logged.server, logged.late_change())
+            except _NotWhole as error:
+                file.write(_json_line({"server": logged.server, "state": str(error)}))
+                raise
+
+
+def _write_change(file, server, change):
+    if change is not None:
+        file.write(_json_line({"server": _plain(server), "state": {"log": change}}))
+
+
+# Equal values have the same text.
+_text = json.JSONEncoder(separators=(",", ":"), sort_keys=True).encode
 
 
 def _json_line(value):
@@ -259,37 +394,230 @@ def _state_fields(state):
     if _is_protobuf(state):
         return _state_fields(_protobuf_fields(state))
     names = [name for name in dir(state) if _key(name) in _WANTED and hasattr(state, name)]
-    return {_key(name): getattr(state, name) for name in names if not callable(getattr(state, name))}
+    fields = {_key(name): getattr(state, name) for name in names}
+    for name in dir(state):
+        if _key(name) in ("lastlogindex", "lastlogterm"):
+            # Such a property often fails on an empty log.
+            with contextlib.suppress(Exception):
+                fields[_key(name)] = getattr(state, name)
+    return {name: each for name, each in fields.items() if not callable(each)}
 
 
-def _plain(value):
-    """The whole value as JSON has it."""
-    if type(value) in (int, str):
+class _NotWhole(TypeError):
+    """A value that cannot be logged whole. Its arguments are the fields that lead to it, and the reason."""
+
+    def __str__(self):
+        path, reason = self.args
+        return ".".join(map(str, path[:8])) + ": " * bool(path) + reason
+
+
+def _plain(value, path=(), kinds=None):
+    """The whole value as JSON has it. `path` leads to it. `kinds` gets the types that JSON does not show."""
+    kind = type(value)
+    if value is None or kind in (int, str, bool):
         return value
+    if len(path) > DEEPEST:
+        raise _NotWhole(path, "It contains itself, or is nested too deeply. Give the logger text or bytes.")
     if isinstance(value, enum.Enum):
-        return value.name or value.value
-    if value is None or isinstance(value, (int, str)) or isinstance(value, float) and math.isfinite(value):
-        return value
+        _note_class(kinds, path, kind)
+        return value.name or _plain(value.value, path)
+    if _has_fields(value) and not isinstance(value, collections.abc.Mapping):
+        return _object(value, path, kinds)
+    content = _content(value, path, kinds)
+    if _is_of_library(kind) or isinstance(value, AS_TEXT) and not isinstance(value, (int, float)):
+        return content
+    # Put("k") and Delete("k") are different commands, also as subclasses of str.
+    _note_class(kinds, path, kind)
+    if kinds is not None and isinstance(value, (*BUILT_IN, collections.UserList, collections.UserDict)):
+        # A wire format leaves such attributes out. Any other container has its content in them.
+        for name, each in _own_attributes(value).items():
+            if name != "data" or isinstance(value, BUILT_IN):
+                _note(kinds, "field", (*path, name), [_plain(each, (*path, name), kinds)])
+    return content
+
+
+def _content(value, path, kinds):
+    """What a number, a text or a container holds."""
+    if isinstance(value, str):
+        return str.__str__(value)
+    if isinstance(value, collections.UserString):
+        return value.data
+    if isinstance(value, numbers.Integral):
+        return int(value)
+    if isinstance(value, float):
+        if value.is_integer() or not math.isfinite(value):
+            _note(kinds, "type", path, f"float {float(value)}")
+        return float(value) if math.isfinite(value) else str(float(value))
     if isinstance(value, AS_TEXT):
+        # PosixPath and PurePosixPath are one type here.
+        _note(kinds, "type", path, "path" if isinstance(value, pathlib.PurePath) else f"class {type(value).__name__}")
         return str(value)
     if isinstance(value, (bytes, bytearray, memoryview)):
+        _note(kinds, "type", path, "bytes")
         return value.hex()
     if isinstance(value, collections.abc.Mapping):
-        plain = {str(_plain(name)): _plain(each) for name, each in value.items()}
-        if len(plain) < len(value):
-            raise TypeError(f"Two keys of {value!r} have the same text. Use keys of one type.")
-        return plain
+        return _mapping(value, path, kinds)
     if isinstance(value, collections.abc.Set):
-        return sorted(map(_plain, value), key=str)
-    if isinstance(value, (collections.abc.Sequence, collections.abc.ValuesView)) and not hasattr(value, "_asdict"):
-        return [_plain(each) for each in value]
-    fields = _attributes(value)
+        _note(kinds, "type", path, "set")
+        value = sorted(value, key=lambda each: _with_types(each, path))
+    elif isinstance(value, tuple):
+        _note(kinds, "type", path, "tuple")
+    return [_plain(each, (*path, at), kinds) for at, each in enumerate(value)]
+
+
+def _mapping(value, path, kinds):
+    fields = {}
+    for key, each in value.items():
+        name = key if type(key) is str else str(_plain(key, path))
+        if name in fields:
+            raise _NotWhole((*path, name), "Two keys have this text. Use keys of one type.")
+        if type(key) is not str and kinds is not None:
+            _note(kinds, "key", (*path, name), f"{type(key).__name__} {_with_types(key, path)[1]}")
+        fields[name] = _plain(each, (*path, name), kinds)
+    return fields
+
+
+def _object(value, path, kinds):
+    """Put("k") and Delete("k") are different commands."""
+    _note_class(kinds, path, type(value))
+    # A field of the object may itself be called "class".
+    named = {"$" * (name.lstrip("$") == "class") + name: each for name, each in _fields(value, path).items()}
+    fields = _mapping(named, path, kinds)
     if not {"term", "voters"} & set(map(_key, fields)):
-        # Put("k") and Delete("k") are different commands.
-        return {"class": type(value).__name__, **_plain(fields)}
-    # A private field of an entry or a message is local, unless a property shows it or it is the only content.
-    shown = {name: each for name, each in fields.items() if name[0] != "_" or hasattr(value, name.lstrip("_"))}
-    return _plain(shown if set(map(_key, shown)) - {"term", "index"} else fields)
+        return {"class": type(value).__name__, **fields}
+    if kinds is not None:
+        _commands_with_term.add(type(value))
+    # It may be an entry or a configuration, which is often a dict in a message. Only `kinds` has its class.
+    return fields
+
+
+def _with_types(value, path):
+    """The text of a value, and that of its types."""
+    kinds = {}
+    return str(_plain(value, path, kinds)), _text(kinds)
+
+
+def _note(kinds, what, path, text):
+    if kinds is not None:
+        # The path begins with "log" and the index.
+        names = (str(name) if re.fullmatch(r"\w+", str(name)) else _text(name) for name in path[2:])
+        kinds[".".join(names) + ("" if what == "type" else f" ({what})")] = text
+
+
+def _note_class(kinds, path, kind):
+    if hasattr(kind, "DESCRIPTOR"):
+        return _note(kinds, "schema", path, getattr(kind.DESCRIPTOR, "full_name", kind.__name__))
+    _note(kinds, "type", path, f"class {kind.__qualname__}")
+    # Another process may import the script under its own name.
+    if kind.__module__ not in ("__main__", "__mp_main__"):
+        _note(kinds, "module", path, kind.__module__)
+
+
+def _is_of_library(kind):
+    return kind.__module__.partition(".")[0] in LIBRARIES
+
+
+def _entry_of_log(entry, index, types):
+    """An entry with the types that JSON does not show, such as "$types": {"command.tags": "set"}.
+
+    The check compares a type where both entries have one. So a set differs from a tuple, but equals the
+    list that a wire format has made of it. With LOCKSTEP_TYPES=exact, it differs from that list too.
+    """
+    kinds = {}
+    logged = _entry(entry, ("log", index), kinds)
+    if not _has_fields(entry) or types == "ignore":
+        return logged
+    content = set(map(_key, logged)) - {"term", "index", "configuration"}
+    if content and _class_is_content(type(entry), bool(content.intersection(COMMAND))):
+        _note_class(kinds, ("log", index), type(entry))
+    if types == "exact" and content:
+        kinds = {"(all)": kinds}
+    return {**logged, "$types": kinds} if kinds else logged
+
+
+def _entry(entry, path, kinds=None):
+    """An entry without its class, because a log and a message may have different ones."""
+    if not _has_fields(entry):
+        return _plain(entry, path)
+    fields = _fields(entry, path)
+    if not isinstance(entry, collections.abc.Mapping):
+        fields = _without_local(entry, fields)
+    logged = {}
+    for name, each in fields.items():
+        key = _key(str(name))
+        is_of_raft = key in ("term", "index") or key == "configuration" and _has_voters(each, path)
+        logged[str(name)] = _plain(each, (*path, name), None if is_of_raft else kinds)
+    return logged
+
+
+def _has_voters(value, path):
+    return _has_fields(value) and "voters" in (_key(str(name)) for name in _fields(value, (*path, "configuration")))
+
+
+@functools.lru_cache(maxsize=4096)
+def _class_is_content(kind, has_command):
+    """Whether the class of an entry may say what it does, as in PutEntry(term, key) and DeleteEntry(term, key)."""
+    if issubclass(kind, collections.abc.Mapping) or hasattr(kind, "DESCRIPTOR") or kind is types.SimpleNamespace:
+        return False
+    return not has_command or any(base.__module__ == kind.__module__ for base in kind.__bases__)
+
+
+def _without_local(entry, fields):
+    """Beside a public command, a private field is the server's own, unless a property shows it."""
+    local = [name for name in fields if name[0] == "_" and not hasattr(entry, name.lstrip("_"))]
+    commands = (name in fields or isinstance(getattr(type(entry), name, None), property) for name in COMMAND)
+    if not local or not any(commands):
+        return fields
+    local = [name for name in local if not OF_COMMANDS.search(_key(name))]
+    for name in local:
+        _say_once(f"{type(entry).__name__}.{name}")
+    return {name: each for name, each in fields.items() if name not in local}
+
+
+@functools.lru_cache(maxsize=None)
+def _say_once(field):
+    advice = "If it is part of the command, make it public. If not, name it in the class's not_logged."
+    print(f"raft_trace: {field} is not logged. {advice}", file=sys.stderr)
+
+
+def _entry_or_other(value, path):
+    """A value that may be an entry, such as an applied one."""
+    is_object = _has_fields(value) and not isinstance(value, collections.abc.Mapping)
+    is_entry = is_object and type(value) not in _commands_with_term and "term" in map(_key, _fields(value, path))
+    return _entry(value, path) if is_entry else _plain(value, path)
+
+
+def _message(message, path=("message",)):
+    """A message; one without a type has that of its class. Its private fields are local."""
+    fields, logged = _fields(message, path), {}
+    if not isinstance(message, collections.abc.Mapping):
+        shown = {name: each for name, each in fields.items() if name[0] != "_" or hasattr(message, name.lstrip("_"))}
+        fields = shown if set(map(_key, shown)) - {"term", "index"} else fields
+    for name, each in fields.items():
+        if _is_list(each):
+            write = _entry if _key(str(name)) == "entries" else _entry_or_other
+            logged[str(name)] = [write(item, (*path, name, at)) for at, item in enumerate(each)]
+        else:
+            logged[str(name)] = _entry_or_other(each, (*path, name))
+    return logged if "type" in logged or isinstance(message, dict) else {"type": type(message).__name__, **logged}
+
+
+def _is_list(value):
+    is_sequence = isinstance(value, (collections.abc.Sequence, collections.abc.ValuesView))
+    is_text = isinstance(value, (str, bytes, bytearray, memoryview, collections.UserString))
+    return is_sequence and not is_text and not hasattr(value, "_asdict")
+
+
+def _has_fields(value):
+    return _is_record(type(value))
+
+
+@functools.lru_cache(maxsize=4096)
+def _is_record(kind):
+    if issubclass(kind, collections.abc.Mapping) or hasattr(kind, "_asdict"):
+        return True
+    containers = (collections.abc.Sequence, collections.abc.Set, collections.abc.ValuesView)
+    return not issubclass(kind, (type(None), enum.Enum, *containers, *AS_TEXT))
 
 
 def _is_protobuf(value):
@@ -308,6 +636,17 @@ def _protobuf_fields(message):
         value = getattr(message, field.name)
         known = field.enum_type.values_by_number if field.enum_type and isinstance(value, int) else {}
         fields[field.name] = known[value].name if known and value in known else value
+    fields.update((f"[{field.full_name}]", each) for field, each in message.ListFields() if field.is_extension)
+    try:
+        from google.protobuf.unknown_fields import UnknownFieldSet
+    except ImportError:
+        UnknownFieldSet = type(message).UnknownFields  # Before protobuf 4.
+    if len(UnknownFieldSet(message)):
+        unknown = type(message)()
+        unknown.CopyFrom(message)
+        for field, _ in unknown.ListFields():
+            unknown.ClearExtension(field) if field.is_extension else unknown.ClearField(field.name)
+        fields["unknown fields"] = unknown.SerializePartialToString()
     return fields
 
 
@@ -320,23 +659,36 @@ def _layout(of_class):
     return is_hidden, slots
 
 
-def _attributes(value):
+def _fields(value, path):
+    """The items of a dict, or the fields of an object."""
+    if isinstance(value, collections.abc.Mapping):
+        return value
     if _is_protobuf(value):
         return _protobuf_fields(value)
     if hasattr(value, "_asdict"):
-        return value._asdict()
-    is_hidden, slots = _layout(type(value))
-    has_fields = hasattr(value, "__dict__") or hasattr(value, "__slots__")
-    if not has_fields or is_hidden and not isinstance(value, types.SimpleNamespace):
-        raise TypeError(f"A {type(value).__name__} cannot be logged whole. Give the logger text, bytes or a dict.")
-    filled = {name: getattr(value, name) for name in slots if not name.endswith("__") and hasattr(value, name)}
-    return {**filled, **getattr(value, "__dict__", {})}
+        return {**value._asdict(), **_own_attributes(value)}
+    is_hidden = _layout(type(value))[0] and not isinstance(value, types.SimpleNamespace)
+    if is_hidden or not hasattr(value, "__dict__") and not hasattr(value, "__slots__"):
+        advice = "Give the logger text, bytes or a dict, or name the field in its class's not_logged."
+        raise _NotWhole(path, f"A {type(value).__name__} cannot be logged whole. {advice}")
+    return _own_attributes(value)
 
 
-def _message(message):
-    """A message; one without a type has that of its class."""
-    plain = _plain(message)
-    return plain if "type" in plain or isinstance(message, dict) else {"type": type(message).__name__, **plain}
+def _own_attributes(value):
+    kind = type(value)
+    fields = {name: getattr(value, name) for name in _layout(kind)[1] if hasattr(value, name)}
+    fields.update(getattr(value, "__dict__", {}))
+    for of_pydantic in ("__pydantic_extra__", "__pydantic_private__"):
+        fields.update(fields.get(of_pydantic) or {})
+    return {name: each for name, each in fields.items() if _is_logged(kind, name)}
+
+
+@functools.lru_cache(maxsize=4096)
+def _is_logged(kind, name):
+    """A cached property is there only on the servers that have read it."""
+    is_cache = isinstance(getattr(kind, name, None), functools.cached_property)
+    is_of_python = name.startswith("__") and name.endswith("__")
+    return not (is_cache or is_of_python or name in getattr(kind, "not_logged", ()))
 
 
 def _whole_lines(file):
