@@ -48,6 +48,15 @@ const TWINS: readonly (readonly [string, string, (isSafe: boolean) => readonly o
     ],
   ],
   [
+    "types that only later logs show",
+    "OneEntryPerIndex",
+    (isSafe) =>
+      [undefined, { command: "set" }, { command: isSafe ? "set" : "tuple" }].map(($types, at) => ({
+        server: `n${at + 1}`,
+        state: { currentTerm: 1, log: [{ term: 1, command: [1], $types }], commitIndex: 1 },
+      })),
+  ],
+  [
     "a log that a later line commits",
     "OneEntryPerIndex",
     (isSafe) => [
