@@ -5,6 +5,7 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.math.BigDecimal;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +28,10 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
  * Writes what a Raft server does, for {@code lockstep check}: one line for each call of a handler.
@@ -44,14 +49,15 @@ import java.util.concurrent.atomic.AtomicReference;
  * Call it at the end of each handler, under the lock that guards the server's state, and before the
  * messages leave. The state may be any object or map with these fields, however they are spelled:
  * currentTerm, votedFor, role, log, commitIndex, lastApplied; and, if there are any, votesGranted,
- * nextIndex, matchIndex, snapshotIndex. A message has from, to and the fields of the paper's Figure 2;
+ * nextIndex, matchIndex, snapshotIndex, snapshotTerm; and lastLogIndex and lastLogTerm instead of log.
+ * A message has from, to and the fields of the paper's Figure 2;
  * if it has no type, that is the name of its class. A log is a list of entries with term and
  * command. If the servers do not begin with an empty log, call {@link
  * #initial} before the first call. A value that cannot be written whole throws an
- * IllegalArgumentException; transient fields of messages and entries are left out.
+ * IllegalArgumentException that names its field; transient fields of messages and entries are left out.
  * A protobuf message is logged with all fields of its schema. If a message does not name its other
- * end, wrap it with {@link #from} or {@link #to}. A call does not compare the whole log: see LoggedLog.
- * Call {@link #close} when the servers have stopped.
+ * end, wrap it with {@link #from} or {@link #to}. A call does not compare the whole log: see LoggedLog
+ * and {@link #beforeCompaction}. Call {@link #close} when the servers have stopped.
  * Copy this file; it needs nothing but Java 11.
  */
 public final class RaftTrace implements AutoCloseable {
@@ -64,10 +70,16 @@ public final class RaftTrace implements AutoCloseable {
   private static final Map<String, String> OTHERS =
       Map.of("currentTerm", "term", "votedFor", "vote", "role", "state");
 
+  /** How many old entries a call compares by identity, and how many by value. */
+  private static final int BY_IDENTITY = 200;
+  private static final int BY_VALUE = "1".equals(System.getenv("LOCKSTEP_WHOLE_LOG")) ? Integer.MAX_VALUE : 8;
+
   private final FileOutputStream file;
   private final List<?> servers;
   private final Map<String, LoggedLog> logs = new HashMap<>();
   private final Set<String> restarted = new HashSet<>();
+  /** The classes of commands that have a field `term`, and so look like entries. */
+  private final Set<Class<?>> commandsWithTerm = new HashSet<>();
 
   /**
    * Opens a file. In one that is there a new run begins, or the same execution continues.
@@ -106,8 +118,12 @@ public final class RaftTrace implements AutoCloseable {
     Map<String, Object> line = new LinkedHashMap<>();
     line.put("server", name);
     line.put("initial", true);
-    line.put("state", stateOf(name, fieldsOf(state, false), Map.of()));
-    write(line);
+    try {
+      line.put("state", stateOf(name, state, Map.of()));
+      write(line);
+    } catch (NotWhole error) {
+      throw refused(name, error);
+    }
   }
 
   /** A received message that does not name its sender. */
@@ -180,15 +196,45 @@ public final class RaftTrace implements AutoCloseable {
     Map<String, Object> line = new LinkedHashMap<>();
     line.put("server", name);
     if (restarted.remove(name)) line.put("restarted", true);
-    Map<String, Object> cameIn = received == null ? Map.of() : message(received);
-    if (received != null) line.put("received", cameIn);
-    List<Object> messages = new ArrayList<>();
-    for (Object each : sent) messages.add(message(each));
-    if (!messages.isEmpty()) line.put("sent", messages);
-    if (applied != null) line.put("applied", applied);
-    line.putAll(clients.lists);
-    line.put("state", stateOf(name, fieldsOf(state, false), cameIn));
-    write(line);
+    try {
+      Map<String, Object> cameIn = received == null ? Map.of() : message(received);
+      if (received != null) line.put("received", new Json(inField("received", () -> json(cameIn))));
+      List<Object> messages = new ArrayList<>();
+      for (Object each : sent) messages.add(message(each));
+      if (!messages.isEmpty()) line.put("sent", new Json(inField("sent", () -> json(messages))));
+      clients.lists.forEach((list, items) -> line.put(list, new Json(inField(list, () -> json(items)))));
+      line.put("state", stateOf(name, state, cameIn));
+      // Last, because the log shows which classes are commands.
+      if (applied != null) line.put("applied", new Json(inField("applied", () -> list(items(applied, 0, this::applied)))));
+      write(line);
+    } catch (NotWhole error) {
+      throw refused(name, error);
+    }
+  }
+
+  /**
+   * Compares the whole log of the server's last call. Call it, under the server's lock, before you remove
+   * entries from the list in place, or reuse them.
+   */
+  public synchronized void beforeCompaction(Object server) throws IOException {
+    LoggedLog logged = logs.get(String.valueOf(server));
+    if (logged != null) writeChange(String.valueOf(server), logged::changeBeforeCompaction);
+  }
+
+  /** Logs a change that no call has shown, if there is one. */
+  private void writeChange(String server, Supplier<Json> change) throws IOException {
+    try {
+      Json log = change.get();
+      if (log != null) write(Map.of("server", server, "state", Map.of("log", log)));
+    } catch (NotWhole error) {
+      throw refused(server, error);
+    }
+  }
+
+  /** Writes a line that the check rejects, so that a caught exception cannot end in a pass. */
+  private IllegalArgumentException refused(String server, NotWhole error) throws IOException {
+    write(Map.of("server", server, "state", error.getMessage()));
+    return new IllegalArgumentException(error.getMessage(), error.getCause());
   }
 
   /** Says that a server restarts from its storage within the same process, as in a test. */
@@ -201,15 +247,12 @@ public final class RaftTrace implements AutoCloseable {
   @Override
   public synchronized void close() throws IOException {
     try (file) {
-      for (Map.Entry<String, LoggedLog> each : logs.entrySet()) {
-        Json log = each.getValue().lateChange();
-        if (log != null) write(Map.of("server", each.getKey(), "state", Map.of("log", log)));
-      }
+      for (Map.Entry<String, LoggedLog> each : logs.entrySet()) writeChange(each.getKey(), each.getValue()::lateChange);
     }
   }
 
-  private Map<String, Object> stateOf(String server, Map<String, Object> fields, Map<String, Object> received) {
-    Map<String, Object> plain = byPlainName(fields);
+  private Map<String, Object> stateOf(String server, Object state, Map<String, Object> received) throws IOException {
+    Map<String, Object> plain = byPlainName(fieldsOf(state, false));
     Map<String, Object> found = new LinkedHashMap<>();
     for (String name : STATE) {
       Object value = plain.getOrDefault(plainName(name), plain.get(OTHERS.get(name)));
@@ -218,12 +261,24 @@ public final class RaftTrace implements AutoCloseable {
     }
     found.computeIfPresent("nextIndex", (name, indexes) -> byServer(indexes));
     found.computeIfPresent("matchIndex", (name, indexes) -> byServer(indexes));
-    if (!found.containsKey("log")) return found;
-    Object snapshotIndex = found.getOrDefault("snapshotIndex", 0);
-    int first = ((Number) snapshotIndex).intValue() + 1;
-    if (!logs.containsKey(server) || logs.get(server).first != first) logs.put(server, new LoggedLog(first));
-    found.put("log", logs.get(server).change((Iterable<?>) found.get("log"), byPlainName(received)));
+    // Beside its log, a server's own field of this name may be a cache that it updates late.
+    for (String name : List.of("lastLogIndex", "lastLogTerm")) {
+      Object value = unwrapped(plain.get(plainName(name)));
+      if (value instanceof Number && (state instanceof Map || found.get("log") == null)) found.put(name, value);
+    }
+    Object log = found.remove("log");
+    if (log == null) return found;
+    int first = numberOf(found.get("snapshotIndex")) + 1;
+    LoggedLog before = logs.get(server);
+    if (before != null && before.first < first) writeChange(server, () -> before.changeAtCompaction(first, log));
+    if (before == null || before.first != first) logs.put(server, new LoggedLog(first));
+    logs.get(server).committed = numberOf(found.get("commitIndex"));
+    found.put("log", logs.get(server).change((Iterable<?>) log, byPlainName(received)));
     return found;
+  }
+
+  private static int numberOf(Object value) {
+    return value instanceof Number ? ((Number) value).intValue() : 0;
   }
 
   private static Map<String, Object> byPlainName(Map<String, Object> fields) {
@@ -235,15 +290,14 @@ public final class RaftTrace implements AutoCloseable {
   /**
    * A server's log as the trace has it. A call compares the end of the log, the entries that the received
    * message names, and some older ones in turn. So its time does not grow with the log, and a change of
-   * an old entry of a long log may show some calls late. Closing compares all. With
+   * an old entry of a long log may show some calls late. A compaction and closing compare all. With
    * LOCKSTEP_WHOLE_LOG=1, each call compares all.
    */
-  private static final class LoggedLog {
-    /** How many old entries a call compares by identity, and how many by value. */
-    private static final int BY_IDENTITY = 200;
-    private static final int BY_VALUE = "1".equals(System.getenv("LOCKSTEP_WHOLE_LOG")) ? Integer.MAX_VALUE : 8;
-
+  private final class LoggedLog {
     final int first;
+    int committed;
+    /** By beforeCompaction, since the last call. */
+    private boolean isCompared;
     private final List<Object> objects = new ArrayList<>();
     private final List<String> entries = new ArrayList<>();
     private List<?> log = List.of();
@@ -257,6 +311,7 @@ public final class RaftTrace implements AutoCloseable {
     /** The index of the first changed entry, and the entries from there on. */
     Json change(Iterable<?> given, Map<String, Object> received) {
       log = given instanceof List && given instanceof RandomAccess ? (List<?>) given : listOf(given);
+      isCompared = false;
       int same = Math.min(log.size(), entries.size());
       while (same > 0 && differs(same - 1)) same--;
       for (int position : suspects(same, received)) if (position < same && differs(position)) same = position;
@@ -267,13 +322,83 @@ public final class RaftTrace implements AutoCloseable {
     Json lateChange() {
       int known = entries.size();
       try {
-        if (known == 0 || known > log.size() || differs(known - 1)) return null;
+        if (isCompared || known == 0 || known > log.size() || differs(known - 1)) return null;
         for (int position = 0; position < known; position++) if (differs(position)) return replace(position, known);
         return null;
       } catch (ConcurrentModificationException outdated) {
         // The log was a view, such as a subList, of a list that has changed since the last call.
         return null;
       }
+    }
+
+    /** The call that compacts may already have replaced entries that are not committed. */
+    Json changeBeforeCompaction() {
+      if (isCompared) return null;
+      isCompared = true;
+      return firstChange(entries.size(), log, this::isOverwritten, this::isOverwritten);
+    }
+
+    /** A change of an entry that a snapshot has replaced, or null. The new log begins at the index `next`. */
+    Json changeAtCompaction(int next, Object newLog) {
+      if (isCompared || entries.isEmpty()) return null;
+      int last = entries.size() - 1;
+      Object end = entryOrNull(log, last);
+      // A compaction in place has moved the entries. Then only those that the last call saw are left.
+      boolean isIntact = log != newLog && end != null && textOf(end, last).equals(entries.get(last));
+      BiPredicate<Integer, Object> counts = (position, entry) -> isOverwritten(position, entry) && !isCleared(position, entry);
+      // Many programs make a placeholder of the snapshot's last entry.
+      return firstChange(next - first, isIntact ? log : List.of(), counts, counts.and((position, entry) -> first + position < next - 1));
+    }
+
+    /** The first change that counts, in an entry that the last call saw or in one that has its place now. */
+    private Json firstChange(int count, List<?> now, BiPredicate<Integer, Object> ofSeen, BiPredicate<Integer, Object> ofOther) {
+      for (int position = 0; position < Math.min(count, entries.size()); position++) {
+        Object seen = objects.get(position);
+        Object other = entryOrNull(now, position);
+        String known = entries.get(position);
+        String text = textOf(seen, position);
+        if (text.equals(known) || !ofSeen.test(position, seen)) {
+          if (other == null || other == seen) continue;
+          text = textOf(other, position);
+          if (text.equals(known) || !ofOther.test(position, other)) continue;
+        }
+        entries.set(position, text);
+        return new Json("[" + (first + position) + "," + list(entries.subList(position, entries.size())) + "]");
+      }
+      return null;
+    }
+
+    private Object entryOrNull(List<?> list, int position) {
+      try {
+        return position < list.size() ? list.get(position) : null;
+      } catch (RuntimeException outdated) {
+        // The list is a view of a list or a storage that has changed since the last call.
+        return null;
+      }
+    }
+
+    /** False if the entry was not committed, and one of another term has replaced it, as a follower may do. */
+    private boolean isOverwritten(int position, Object entry) {
+      if (first + position <= committed || !hasFields(entry)) return true;
+      Map<String, String> fields = entryFields(unwrapped(entry), 0, true);
+      return fields.keySet().stream().allMatch(name -> !plainName(name).equals("term") || had(position, name, fields.get(name)));
+    }
+
+    /** Whether an entry has only lost its content, as when a compaction frees its memory. */
+    private boolean isCleared(int position, Object entry) {
+      if (!hasFields(entry)) return ZEROS.contains(textOf(entry, position));
+      Map<String, String> fields = entryFields(unwrapped(entry), 0, true);
+      fields.keySet().removeIf(name -> Set.of("term", "index").contains(plainName(name)));
+      return fields.keySet().stream().allMatch(name -> ZEROS.contains(fields.get(name)) || had(position, name, fields.get(name)));
+    }
+
+    private boolean had(int position, String name, String value) {
+      String field = text(name) + ":" + value;
+      return entries.get(position).contains(field + ",") || entries.get(position).endsWith(field + "}");
+    }
+
+    private String textOf(Object entry, int position) {
+      return inField("log." + (first + position), () -> entry(entry, 0, true));
     }
 
     private List<Integer> suspects(int count, Map<String, Object> received) {
@@ -298,12 +423,12 @@ public final class RaftTrace implements AutoCloseable {
 
     private boolean differs(int position) {
       objects.set(position, log.get(position));
-      return !json(log.get(position)).equals(entries.get(position));
+      return !textOf(log.get(position), position).equals(entries.get(position));
     }
 
     private Json replace(int start, int end) {
       List<String> changed = new ArrayList<>();
-      for (Object entry : log.subList(start, end)) changed.add(json(entry));
+      for (Object entry : log.subList(start, end)) changed.add(textOf(entry, start + changed.size()));
       objects.subList(start, objects.size()).clear();
       entries.subList(start, entries.size()).clear();
       objects.addAll(log.subList(start, end));
@@ -311,7 +436,7 @@ public final class RaftTrace implements AutoCloseable {
       return new Json("[" + (first + start) + ",[" + String.join(",", changed) + "]]");
     }
 
-    private static List<Object> listOf(Iterable<?> items) {
+    private List<Object> listOf(Iterable<?> items) {
       List<Object> list = new ArrayList<>();
       items.forEach(list::add);
       return list;
@@ -353,7 +478,11 @@ public final class RaftTrace implements AutoCloseable {
     if (value instanceof OptionalLong) return unwrapped(((OptionalLong) value).stream().boxed().findAny());
     if (value instanceof AtomicReference) return unwrapped(((AtomicReference<?>) value).get());
     if (value instanceof AtomicBoolean) return ((AtomicBoolean) value).get();
-    if (value instanceof Date) return ((Date) value).getTime();
+    if (value instanceof Date) {
+      // A Timestamp of JDBC has nanoseconds too.
+      boolean isFiner = value.getClass().getName().equals("java.sql.Timestamp") && ((Date) value).toInstant().getNano() % 1_000_000 != 0;
+      return isFiner ? ((Date) value).toInstant() : (Object) ((Date) value).getTime();
+    }
     List<Object> items = new ArrayList<>();
     if (value instanceof ByteBuffer) {
       // From 0, because a state machine that reads the command moves the position.
@@ -369,28 +498,216 @@ public final class RaftTrace implements AutoCloseable {
         || value instanceof Path || value instanceof URI || value.getClass().getName().startsWith("java.time.");
   }
 
-  private static String json(Object wrapped) {
+  private static final Set<String> ZEROS = Set.of("null", "0", "false", "\"\"", "[]", "{}");
+  /** The check knows a leader's empty entry by this word. */
+  private static final Pattern NO_OP = Pattern.compile("no.?op", Pattern.CASE_INSENSITIVE);
+  /** The containers of these packages add nothing to their content. */
+  private static final Pattern LIBRARY =
+      Pattern.compile(
+          "^(javax?|jakarta|jdk|sun|kotlinx?|scala|clojure|groovy|io\\.(vavr|netty)|it\\.unimi|com\\.(google\\.(common|gson)|fasterxml)"
+              + "|tools\\.jackson|org\\.(apache\\.commons|eclipse\\.collections|json|agrona|pcollections))\\.|com\\.google\\.protobuf\\.");
+
+  private static final ClassValue<Boolean> IS_OF_LIBRARY =
+      new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+          return LIBRARY.matcher(type.getName()).find();
+        }
+      };
+
+  /** Whether a value is written as its fields. A map's are its entries. */
+  private static boolean hasFields(Object wrapped) {
     Object value = unwrapped(wrapped);
+    return !(value == null || value instanceof Boolean || value instanceof Number || value instanceof Json
+        || value instanceof Enum || value instanceof Iterable || isText(value) || isOfProtobuf(value, "EnumValueDescriptor"));
+  }
+
+  private String json(Object value) {
+    return plain(value, 0);
+  }
+
+  /** A value of Raft itself, such as a message, a role or a configuration. Its class does not matter. */
+  private String plain(Object wrapped, int depth) {
+    Object value = unwrapped(wrapped);
+    if (isJsonTree(value)) return value.toString();
+    if (value instanceof Iterable && !isText(value)) return list(items((Iterable<?>) value, depth, this::plain));
+    if (!hasFields(value)) return scalar(value);
+    Map<String, String> fields = new TreeMap<>();
+    fieldsOf(value, true).forEach((name, each) -> fields.put(name, inField(name, () -> plainField(name, each, deeper(value, depth)))));
+    return object(fields);
+  }
+
+  private String plainField(String name, Object value, int depth) {
+    if (plainName(name).equals("command")) return command(value, depth);
+    Object entries = plainName(name).equals("entries") ? unwrapped(value) : null;
+    if (!(entries instanceof Iterable) || isJsonTree(entries)) return plain(value, depth);
+    return list(items((Iterable<?>) entries, depth, (entry, inner) -> entry(entry, inner, false)));
+  }
+
+  /** An entry of a log or of a message. */
+  private String entry(Object wrapped, int depth, boolean isInLog) {
+    Object value = unwrapped(wrapped);
+    return hasTerm(value) || value instanceof Map ? object(entryFields(value, depth, isInLog)) : command(value, depth);
+  }
+
+  private static boolean hasTerm(Object value) {
+    return hasFields(value) && byPlainName(fieldsOf(value, true)).containsKey("term");
+  }
+
+  private Map<String, String> entryFields(Object entry, int depth, boolean isInLog) {
+    Map<String, String> fields = new TreeMap<>();
+    Set<String> content = new HashSet<>();
+    fieldsOf(entry, true).forEach((name, each) -> {
+      String key = plainName(name);
+      boolean isOfRaft = key.equals("term") || key.equals("index") || key.startsWith("conf") && hasVoters(unwrapped(each));
+      boolean isKind = each instanceof Enum && (key.endsWith("type") || key.endsWith("kind"));
+      if (!isOfRaft) content.add(key);
+      fields.put(name, inField(name, () -> isOfRaft || isKind ? plain(each, depth + 1) : command(each, depth + 1)));
+    });
+    // PutEntry(1, "k") and DeleteEntry(1, "k") are different entries. But a message may have other classes than the log.
+    if (entry instanceof Map || isOfProtobuf(entry, "MessageOrBuilder") || content.isEmpty() || content.contains("command")) return fields;
+    boolean holdsCommand = content.contains("cmd") || content.contains("data") || content.contains("payload");
+    if (isInLog && !holdsCommand || hasOwnSupertype(entry.getClass())) fields.put("class", text(entry.getClass().getName()));
+    return fields;
+  }
+
+  private static boolean hasVoters(Object value) {
+    return hasFields(value) && byPlainName(fieldsOf(value, true)).containsKey("voters");
+  }
+
+  private static boolean hasOwnSupertype(Class<?> type) {
+    for (Class<?> each : type.getInterfaces()) if (!IS_OF_LIBRARY.get(each)) return true;
+    return !IS_OF_LIBRARY.get(type.getSuperclass());
+  }
+
+  /** An entry, or its command. A command may have a field `term` too. */
+  private String applied(Object wrapped, int depth) {
+    Object value = unwrapped(wrapped);
+    if (!hasTerm(value)) return command(value, depth);
+    boolean isMap = value instanceof Map;
+    boolean isCommand = commandsWithTerm.contains(isMap ? Map.class : value.getClass())
+        && !(isMap && byPlainName(fieldsOf(value, true)).containsKey("command"));
+    return isCommand ? command(value, depth) : entry(value, depth, false);
+  }
+
+  /** A command, or a part of one. Its classes belong to it: Put("k") and Delete("k") are different commands. */
+  private String command(Object wrapped, int depth) {
+    Object value = unwrapped(wrapped);
+    if (value == null || isJsonTree(value)) return String.valueOf(value);
+    Class<?> type = value instanceof Enum ? ((Enum<?>) value).getDeclaringClass() : value.getClass();
+    boolean isObject = hasFields(value) && !(value instanceof Map);
+    boolean isOwn = !IS_OF_LIBRARY.get(type) && !type.isAnonymousClass() && !type.isSynthetic();
+    int inner = deeper(value, depth);
+    Map<String, String> fields = new TreeMap<>();
+    if (value instanceof Enum) {
+      if (NO_OP.matcher(((Enum<?>) value).name()).matches()) return scalar(value);
+    } else if (isObject || isOwn) {
+      Map<String, Object> own = isObject ? fieldsOf(value, true) : declaredFields(value, true, true);
+      own.forEach((name, each) -> fields.put(key(name, inner), inField(name, () -> command(each, inner))));
+      if (byPlainName(own).containsKey("term")) commandsWithTerm.add(type);
+    }
+    boolean isProtobuf = isOfProtobuf(value, "MessageOrBuilder");
+    fields.put("class", text(isProtobuf ? (String) ask(ask(value, "getDescriptorForType"), "getFullName") : type.getName()));
+    if (isObject) return object(fields);
+    if (value instanceof Iterable && !isText(value)) {
+      List<String> items = items((Iterable<?>) value, depth, this::command);
+      // It stays a list, so that the check finds the commands of a batch in it.
+      if (isOwn) items.add(object(Map.of("$list", object(fields))));
+      return list(items);
+    }
+    String content = value instanceof Map ? commandMap((Map<?, ?>) value, inner) : scalar(value);
+    if (!isOwn && !(value instanceof Enum)) return content;
+    fields.put("$value", value instanceof Number ? text(String.valueOf(((Number) value).doubleValue())) : content);
+    return object(fields);
+  }
+
+  private String commandMap(Map<?, ?> map, int depth) {
+    Map<String, String> fields = new TreeMap<>();
+    map.forEach((key, each) -> {
+      String name = key(key, depth);
+      if (plainName(name).equals("term")) commandsWithTerm.add(Map.class);
+      if (fields.put(name, inField(name, () -> command(each, depth))) != null) {
+        throw new NotWhole("Two keys of a map have the text " + name + ". Use keys of one class.", null);
+      }
+    });
+    return object(fields);
+  }
+
+  /** A key of a command's map as text. Names that the logger makes are "class", or begin with one "$". */
+  private String key(Object key, int depth) {
+    if (key instanceof String) return key.equals("class") || ((String) key).startsWith("$") ? "$$" + key : (String) key;
+    String json = command(key, depth);
+    if (json.startsWith("\"")) return key(String.valueOf(unwrapped(key)), depth);
+    return json.matches("-?\\d+|true|false") ? json : "$" + json;
+  }
+
+  /** A tree of Jackson is iterable, but shows neither its names nor its texts that way. Its own text is JSON. */
+  private static boolean isJsonTree(Object value) {
+    if (!(value instanceof Iterable)) return false;
+    for (Class<?> type = value.getClass(); type != null; type = type.getSuperclass()) {
+      if (type.getName().endsWith("jackson.databind.JsonNode")) return true;
+    }
+    return false;
+  }
+
+  private static String scalar(Object value) {
     if (value == null || value instanceof Boolean) return String.valueOf(value);
     if (value instanceof Number) {
-      return Double.isFinite(((Number) value).doubleValue()) ? value.toString() : text(value.toString());
+      double near = ((Number) value).doubleValue();
+      // The check would round it.
+      boolean isTooFine = value instanceof BigDecimal && ((BigDecimal) value).scale() != 0 && Double.isFinite(near)
+          && BigDecimal.valueOf(near).compareTo((BigDecimal) value) != 0;
+      return Double.isFinite(near) && !isTooFine ? value.toString() : object(Map.of("$number", text(value.toString())));
     }
     if (value instanceof Json) return ((Json) value).text;
     if (value instanceof Enum) return text(((Enum<?>) value).name());
-    if (isText(value)) return text(value.toString());
-    if (isOfProtobuf(value, "EnumValueDescriptor")) return text((String) ask(value, "getName"));
+    return text(isText(value) ? value.toString() : (String) ask(value, "getName"));
+  }
+
+  private static List<String> items(Iterable<?> values, int depth, BiFunction<Object, Integer, String> write) {
+    List<String> items = new ArrayList<>();
+    for (Object each : values) items.add(inField(String.valueOf(items.size()), () -> write.apply(each, deeper(values, depth))));
+    if (values instanceof Set) items.sort(null);
+    return items;
+  }
+
+  private static String list(List<String> items) {
+    return "[" + String.join(",", items) + "]";
+  }
+
+  private static String object(Map<String, String> fields) {
     List<String> parts = new ArrayList<>();
-    if (value instanceof Iterable) {
-      for (Object each : (Iterable<?>) value) parts.add(json(each));
-      if (value instanceof Set) parts.sort(null);
-      return "[" + String.join(",", parts) + "]";
-    }
-    Map<String, Object> fields = fieldsOf(value, true);
-    boolean isOfRaft = fields.keySet().stream().map(RaftTrace::plainName).anyMatch(Set.of("term", "voters")::contains);
-    // Put("k") and Delete("k") are different commands.
-    if (!isOfRaft && !(value instanceof Map)) fields.put("class", value.getClass().getSimpleName());
-    fields.forEach((name, each) -> parts.add(text(name) + ":" + json(each)));
+    fields.forEach((name, each) -> parts.add(text(name) + ":" + each));
     return "{" + String.join(",", parts) + "}";
+  }
+
+  private static int deeper(Object value, int depth) {
+    if (depth < 100) return depth + 1;
+    throw new NotWhole("A " + value.getClass().getName() + " contains itself, or is nested too deeply. Make the field transient.", null);
+  }
+
+  /** A value that cannot be logged whole, with the fields that lead to it. */
+  private static final class NotWhole extends IllegalArgumentException {
+    private static final long serialVersionUID = 1;
+    private final ArrayList<String> path = new ArrayList<>();
+
+    NotWhole(String problem, Exception cause) {
+      super(problem, cause);
+    }
+
+    @Override
+    public String getMessage() {
+      return (path.isEmpty() ? "" : String.join(".", path.subList(0, Math.min(path.size(), 8))) + ": ") + super.getMessage();
+    }
+  }
+
+  private static String inField(String name, Supplier<String> write) {
+    try {
+      return write.get();
+    } catch (NotWhole error) {
+      error.path.add(0, name);
+      throw error;
+    }
   }
 
   /**
@@ -411,13 +728,23 @@ public final class RaftTrace implements AutoCloseable {
     if (isWhole && (value.getClass().isSynthetic() || value.getClass().getName().startsWith("java."))) {
       throw notWhole(value, null);
     }
+    return declaredFields(value, isWhole, false);
+  }
+
+  /** @param isContainer whether the value extends a container of a library, whose fields are only its content */
+  private static Map<String, Object> declaredFields(Object value, boolean isWhole, boolean isContainer) {
+    Map<String, Object> fields = new TreeMap<>();
     for (Class<?> type = value.getClass(); type != Object.class; type = type.getSuperclass()) {
+      if (isContainer && IS_OF_LIBRARY.get(type)) break;
       for (Field field : type.getDeclaredFields()) {
-        if (Modifier.isStatic(field.getModifiers()) || field.isSynthetic()) continue;
+        // The compiler's fields "val$…" hold what a local or an anonymous class has captured.
+        boolean isCaptured = isWhole && field.getName().startsWith("val$");
+        if (Modifier.isStatic(field.getModifiers()) || field.isSynthetic() && !isCaptured) continue;
         try {
           field.setAccessible(true);
           if (isWhole && Modifier.isTransient(field.getModifiers())) continue;
-          fields.putIfAbsent(field.getName(), field.get(value));
+          boolean isShadowed = fields.containsKey(field.getName());
+          fields.put(isShadowed ? type.getName() + "." + field.getName() : field.getName(), field.get(value));
         } catch (IllegalAccessException | RuntimeException hidden) {
           if (isWhole) throw notWhole(value, hidden);
         }
@@ -455,6 +782,11 @@ public final class RaftTrace implements AutoCloseable {
       if ((Boolean) ask(field, "isMapField")) value = new HashSet<>((List<?>) value);
       fields.put((String) ask(field, "getName"), value);
     }
+    present.forEach((field, value) -> {
+      if ((Boolean) ask(field, "isExtension")) fields.put("[" + ask(field, "getFullName") + "]", value);
+    });
+    byte[] unknown = (byte[]) ask(ask(message, "getUnknownFields"), "toByteArray");
+    if (unknown.length > 0) fields.put("[unknown]", unknown);
     return fields;
   }
 
@@ -469,9 +801,9 @@ public final class RaftTrace implements AutoCloseable {
     }
   }
 
-  private static IllegalArgumentException notWhole(Object value, Exception cause) {
+  private static NotWhole notWhole(Object value, Exception cause) {
     String advice = " cannot be logged whole. Give the logger text, bytes or a map.";
-    return new IllegalArgumentException("A " + value.getClass().getName() + advice, cause);
+    return new NotWhole("A " + value.getClass().getName() + advice, cause);
   }
 
   private static String plainName(String name) {

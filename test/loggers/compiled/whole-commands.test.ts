@@ -15,6 +15,7 @@ import { canonicalJson, parseJson } from "../../../trace-check/reading/json.ts";
 import { lockstepAgain } from "../../cli/program.ts";
 
 const LOGGERS = resolve(import.meta.dirname, "../../../loggers");
+const QUICK_START = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
 
 interface Language {
   /** A command that succeeds if the compiler is installed. */
@@ -31,6 +32,15 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
     commands: ["go run -trimpath whole.go"],
     traces: 29,
     refusedField: "log.3.Command.Key",
+  },
+  java: {
+    probe: "javac -version",
+    commands: [
+      `javac ${QUICK_START.replace(/-X/g, "-J-X")} Whole.java RaftTrace.java`,
+      `java ${QUICK_START} Whole`,
+    ],
+    traces: 29,
+    refusedField: "log.2.command.key",
   },
 };
 

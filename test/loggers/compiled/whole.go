@@ -1,4 +1,4 @@
-// Writes pairs of commands, and runs in which an old entry changes. See whole-commands.ts.
+// Writes pairs of commands, and runs in which an old entry changes. See whole-commands.test.ts.
 package main
 
 import (
