@@ -12,7 +12,9 @@
 //!
 //! Call it at the end of each handler, under the lock that guards the server's state, and before the
 //! messages leave. If the servers do not begin with an empty log, call `initial` before the first call.
-//! A call does not compare the whole log: see `LoggedLog`. When a server stops, call `finish`.
+//! A call does not compare the whole log: see `LoggedLog`. So call `before_compaction` before you remove
+//! entries for a snapshot, and `finish` when a server stops.
+//! A command is text, so give each one a text of its own: all its fields, and the name of its variant.
 //! Copy this file; it needs nothing but Rust's library.
 
 use std::collections::{HashMap, HashSet};
@@ -93,7 +95,9 @@ pub struct RaftTrace {
     file: File,
     logs: HashMap<String, LoggedLog>,
     restarted: HashSet<String>,
-    left_out: Vec<String>,
+    left_out: HashSet<String>,
+    /// Of the servers that give the end of their log: the index and the term for the next line.
+    ends: HashMap<String, Option<(u64, u64)>>,
 }
 
 impl RaftTrace {
@@ -107,7 +111,8 @@ impl RaftTrace {
         let header = format!("{{\"format\":\"lockstep-raft-handlers\",\"version\":1,\"servers\":{names}{run}}}\n");
         let lines = whole_lines(&mut file, path)?;
         let lines = String::from_utf8_lossy(&lines);
-        let mut trace = RaftTrace { file, logs: HashMap::new(), restarted: HashSet::new(), left_out: Vec::new() };
+        let mut trace =
+            RaftTrace { file, logs: HashMap::new(), restarted: HashSet::new(), left_out: HashSet::new(), ends: HashMap::new() };
         if let Some((_, calls)) = execution.and(lines.split_once(&header)) {
             let has_calls = |server: &String| calls.contains(&format!("{{\"server\":{},", text(server)));
             trace.restarted = servers.iter().map(|server| server.to_string()).filter(has_calls).collect();
@@ -122,7 +127,7 @@ impl RaftTrace {
         if self.restarted.contains(server) {
             return Ok(());
         }
-        let state = self.state_json(server, state, None);
+        let state = self.state_json(server, state, None, true);
         let line = format!("{{\"server\":{},\"initial\":true,\"state\":{state}}}\n", text(server));
         self.file.write_all(line.as_bytes())
     }
@@ -160,7 +165,7 @@ impl RaftTrace {
                 line += &format!(",\"{name}\":{}", list(items.into_iter()));
             }
         }
-        line += &format!(",\"state\":{}}}\n", self.state_json(server, state, received));
+        line += &format!(",\"state\":{}}}\n", self.state_json(server, state, received, false));
         self.file.write_all(line.as_bytes())
     }
 
@@ -170,56 +175,104 @@ impl RaftTrace {
         self.logs.remove(server);
     }
 
+    /// Compares the whole log with the trace. Call it before you remove entries from `state.log` and raise
+    /// `state.snapshot_index`: the logger cannot see them afterwards.
+    pub fn before_compaction(&mut self, server: &str, state: &State) -> io::Result<()> {
+        let logged = match self.logs.get_mut(server) {
+            Some(logged) => logged,
+            None => return Ok(()),
+        };
+        if logged.first != state.snapshot_index + 1 {
+            let problem = "snapshot_index has changed since the last call: call before_compaction before you change it";
+            // The check rejects this line, so that an ignored error cannot end in a pass.
+            self.file.write_all(format!("{{\"server\":{},\"state\":{}}}\n", text(server), text(problem)).as_bytes())?;
+            return Err(io::Error::new(io::ErrorKind::InvalidInput, problem));
+        }
+        let position = match logged.late_change(&state.log) {
+            Some(position) => position,
+            None => return Ok(()),
+        };
+        let log = log_json(logged.first, &logged.entries, position);
+        self.file.write_all(format!("{{\"server\":{},\"state\":{{\"log\":{log}}}}}\n", text(server)).as_bytes())
+    }
+
+    /// Gives `lastLogIndex` and `lastLogTerm` for the server's next line. If the log is too long to log,
+    /// leave `state.log` empty, and call this before each call.
+    pub fn end_of_log(&mut self, server: &str, last_log_index: u64, last_log_term: u64) {
+        self.ends.insert(server.to_string(), Some((last_log_index, last_log_term)));
+    }
+
     /// Compares the whole log with the trace. `state` is that of the server's last call.
     pub fn finish(&mut self, server: &str, state: &State) -> io::Result<()> {
         if self.logs.get(server).map_or(true, |logged| logged.entries == state.log) {
             return Ok(());
         }
         self.logs.remove(server);
-        let line = format!("{{\"server\":{},\"state\":{}}}\n", text(server), self.state_json(server, state, None));
+        let line = format!("{{\"server\":{},\"state\":{}}}\n", text(server), self.state_json(server, state, None, false));
         self.file.write_all(line.as_bytes())
     }
 
     /// Leaves a field of the state out of all later lines, such as "votedFor" if you cannot read it.
     pub fn leave_out(&mut self, field: &str) {
-        self.left_out.push(format!("{}:", text(field)));
+        self.left_out.insert(plain_name(field));
+        if self.left_out.contains("log") {
+            self.logs.clear();
+        }
     }
 
-    fn state_json(&mut self, server: &str, state: &State, received: Option<&Message>) -> String {
-        let first = state.snapshot_index + 1;
-        if self.logs.get(server).map_or(true, |logged| logged.first != first) {
-            self.logs.insert(server.to_string(), LoggedLog::new(first));
-        }
-        let same = self.logs.get_mut(server).map_or(0, |logged| logged.change(&state.log, received));
+    fn state_json(&mut self, server: &str, state: &State, received: Option<&Message>, is_initial: bool) -> String {
         let mut fields = vec![
-            format!("\"currentTerm\":{}", state.current_term),
-            format!("\"votedFor\":{}", state.voted_for.as_deref().map_or("null".into(), text)),
-            format!("\"role\":{}", text(state.role)),
-            format!("\"log\":[{},{}]", first + same as u64, list(state.log[same..].iter().map(entry_json))),
-            format!("\"commitIndex\":{}", state.commit_index),
-            format!("\"lastApplied\":{}", state.last_applied),
-            format!("\"snapshotIndex\":{},\"snapshotTerm\":{}", state.snapshot_index, state.snapshot_term),
+            ("currentTerm", state.current_term.to_string()),
+            ("votedFor", state.voted_for.as_deref().map_or("null".into(), text)),
+            ("role", text(state.role)),
         ];
+        let shows_only_end = self.ends.contains_key(server) && state.log.is_empty() && !is_initial;
+        if shows_only_end || self.left_out.contains("log") {
+            self.logs.remove(server);
+        } else {
+            let first = state.snapshot_index + 1;
+            let logged = self.logs.entry(server.to_string()).or_insert_with(|| LoggedLog::new(first));
+            if logged.first != first {
+                *logged = LoggedLog::new(first);
+            }
+            logged.committed = state.commit_index;
+            fields.push(("log", log_json(first, &state.log, logged.change(&state.log, received))));
+        }
+        if let Some((index, term)) = self.ends.get_mut(server).and_then(Option::take) {
+            fields.extend([("lastLogIndex", index.to_string()), ("lastLogTerm", term.to_string())]);
+        }
+        fields.extend([
+            ("commitIndex", state.commit_index.to_string()),
+            ("lastApplied", state.last_applied.to_string()),
+            ("snapshotIndex", state.snapshot_index.to_string()),
+            ("snapshotTerm", state.snapshot_term.to_string()),
+        ]);
         if let Some(votes) = &state.votes_granted {
-            fields.push(format!("\"votesGranted\":{}", list(votes.iter().map(|voter| text(voter)))));
+            fields.push(("votesGranted", list(votes.iter().map(|voter| text(voter)))));
         }
         for (name, indexes) in [("nextIndex", &state.next_index), ("matchIndex", &state.match_index)] {
             if let Some(indexes) = indexes {
                 let pairs: Vec<String> = indexes.iter().map(|(peer, index)| format!("{}:{index}", text(peer))).collect();
-                fields.push(format!("\"{name}\":{{{}}}", pairs.join(",")));
+                fields.push((name, format!("{{{}}}", pairs.join(","))));
             }
         }
-        fields.retain(|field| !self.left_out.iter().any(|name| field.starts_with(name)));
-        format!("{{{}}}", fields.join(","))
+        // A snapshot's term means nothing without its index.
+        let is_left_out = |name: &str| {
+            self.left_out.contains(&plain_name(name)) || name == "snapshotTerm" && self.left_out.contains("snapshotindex")
+        };
+        fields.retain(|(name, _)| self.left_out.is_empty() || !is_left_out(name));
+        let pairs: Vec<String> = fields.iter().map(|(name, value)| format!("\"{name}\":{value}")).collect();
+        format!("{{{}}}", pairs.join(","))
     }
 }
 
 /// A server's log as the trace has it. A call compares the end of the log, the entries that the received
 /// message names, and 8 older ones in turn. So its time does not grow with the log, and a change of an
-/// old entry of a long log may show some calls late. `finish` compares all. With LOCKSTEP_WHOLE_LOG=1,
-/// each call compares all.
+/// old entry of a long log may show some calls late. `before_compaction` and `finish` compare all.
+/// With LOCKSTEP_WHOLE_LOG=1, each call compares all.
 struct LoggedLog {
     first: u64,
+    committed: u64,
     entries: Vec<Entry>,
     turn: usize,
     per_call: usize,
@@ -228,7 +281,18 @@ struct LoggedLog {
 impl LoggedLog {
     fn new(first: u64) -> LoggedLog {
         let is_whole = std::env::var("LOCKSTEP_WHOLE_LOG").as_deref() == Ok("1");
-        LoggedLog { first, entries: Vec::new(), turn: 0, per_call: if is_whole { usize::MAX } else { 8 } }
+        LoggedLog { first, committed: 0, entries: Vec::new(), turn: 0, per_call: if is_whole { usize::MAX } else { 8 } }
+    }
+
+    /// Takes over the first overwritten entry, and gives its position. The call that compacts may already have
+    /// replaced entries that were not committed with those of another term: its own line shows that.
+    fn late_change(&mut self, log: &[Entry]) -> Option<usize> {
+        let position = self.entries.iter().zip(log).position(|(known, entry)| known != entry)?;
+        if self.first + position as u64 > self.committed && self.entries[position].term != log[position].term {
+            return None;
+        }
+        self.entries[position] = log[position].clone();
+        Some(position)
     }
 
     /// Takes over the log, and gives the position of its first changed entry.
@@ -293,6 +357,15 @@ fn client_json(client: &Client) -> (&'static str, String) {
         Client::Refused { id } => ("answered", id, "\"refused\":true".to_string()),
     };
     (name, format!("{{\"id\":{},{field}}}", text(id)))
+}
+
+/// The index of the entry at this position, and the entries from there on.
+fn log_json(first: u64, log: &[Entry], position: usize) -> String {
+    format!("[{},{}]", first + position as u64, list(log[position..].iter().map(entry_json)))
+}
+
+fn plain_name(name: &str) -> String {
+    name.replace('_', "").to_lowercase()
 }
 
 fn entry_json(entry: &Entry) -> String {

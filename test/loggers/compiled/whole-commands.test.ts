@@ -22,8 +22,8 @@ interface Language {
   readonly probe: string;
   readonly commands: readonly string[];
   readonly traces: number;
-  /** The field that the trace of a refused command names. */
-  readonly refusedField?: string;
+  /** What the trace of a refused call says. */
+  readonly refusal: string;
 }
 
 const LANGUAGES: Readonly<Record<string, Language>> = {
@@ -31,7 +31,7 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
     probe: "go version",
     commands: ["go run -trimpath whole.go"],
     traces: 29,
-    refusedField: "log.3.Command.Key",
+    refusal: "log.3.Command.Key: a chan int",
   },
   java: {
     probe: "javac -version",
@@ -40,7 +40,13 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
       `java ${QUICK_START} Whole`,
     ],
     traces: 29,
-    refusedField: "log.2.command.key",
+    refusal: "log.2.command.key: A java.util.Random",
+  },
+  rust: {
+    probe: "rustc --version",
+    commands: ["rustc --edition 2021 whole.rs", "./whole"],
+    traces: 6,
+    refusal: "snapshot_index has changed",
   },
 };
 
@@ -103,7 +109,7 @@ describe.for(Object.entries(LANGUAGES))("the logger for %s", ([, language]) => {
       const { exitCode, stdout } = await lockstepAgain(["check", "--engine", "compiled", file]);
       const expected = trace.includes("corrupt") ? 1 : trace.includes("refused") ? 2 : 0;
       expect.soft(exitCode, `${trace}: ${stdout}`).toBe(expected);
-      if (expected === 2) expect(readFileSync(file, "utf8")).toContain(`${language.refusedField}:`);
+      if (expected === 2) expect(readFileSync(file, "utf8")).toContain(language.refusal);
     }
   });
 
