@@ -69,7 +69,9 @@ function questionsAbout(evaluators: Evaluators, text: string, each: number): rea
   // The engine knows that a set is equal to itself, also where TLC cannot list it.
   const pool = PRIMING.includes(text) ? STORABLE : OPERANDS;
   const unstored = fillings(pool, holes, each === Infinity ? 400 : each);
-  const constants = each === Infinity ? unstored : [...ofState.map(({ now }) => now), ...unstored];
+  // Random operands seldom fit each other, so some are taken from those that give a value.
+  const fitting = each === Infinity ? balanced(evaluators, ofState, 40) : ofState;
+  const constants = [...fitting.map(({ now }) => now), ...unstored];
   // Some operators, such as :>, take operands of every kind. Then only an ill-typed operand makes them fail.
   const illTyped = (leaf: string): Question => {
     const operands = Array.from({ length: holes }, (): Term => ["Len($1)", [leaf]]);
