@@ -120,7 +120,9 @@ export class Sampler {
       if (typeof data !== "object" || this.#random(3) > 0) return data;
       // A waiting read becomes due, and one of the terms in a message changes.
       if ("committedBefore" in data && "round" in data) return { ...data, round: 0, index: 0 };
+      if ("earlierTermsEnd" in data) return asSoleVoter(data);
       if (!("type" in data)) return data;
+      if (data.type === "Commit" && this.#random(2) === 0) return withOtherTerms(data);
       const terms = Object.keys(data).filter((key) => /term$/i.test(key));
       return {
         ...data,
@@ -163,6 +165,22 @@ export class Sampler {
     );
     this.samples.push({ state, isReachable, successors, verdicts: { ...known, ...verdicts } });
   }
+}
+
+/** A status of SafeClients, as that of the first leader and only voter. It confirms its own read. */
+function asSoleVoter(status: Fields): Fields {
+  const voters = new Set([status.server as Data]);
+  const latest = { ...(status.latest as Fields), voters, newVoters: new Set<Data>() };
+  return { ...status, leads: true, term: 1, lastIndex: 0, commitIndex: 0, latest };
+}
+
+/** A snapshot whose entries conflict with the log that they came from. */
+function withOtherTerms(message: Fields): Fields {
+  const entries = (message.entries as Fields[]).map((entry) => ({
+    ...entry,
+    term: entry.term === 1 ? 2 : 1,
+  }));
+  return { ...message, entries };
 }
 
 /** One more step leaves every number and length within NUMBERS. */
