@@ -16,7 +16,7 @@ import { CVC5, outputOfTlc, treeOf, Z3 } from "./tools.ts";
 
 const AN_HOUR = { timeout: 3_600_000 };
 
-// `npm start` proves all of it, and so does the nightly run.
+// `npm test` proves all of a proof only if it has changed: on-record.test.ts.
 test("two majorities of Raft.tla meet, so a term has one leader", async () => {
   const only = /^(WinnerIsFirst|ElectionSafety|ElectorsAreMajority):/;
   const result = await prove(await treeOf("Raft"), { ...Z3, only });

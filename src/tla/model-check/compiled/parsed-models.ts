@@ -103,7 +103,7 @@ function textOf({ specs, digests, ...tables }: ParsedModels): string {
 }
 
 /** The digest of a root module and its dependencies, except the standard modules. */
-function digestOf(module: string, folders: readonly string[]): string {
+export function digestOf(module: string, folders: readonly string[]): string {
   const modules = readModules(module, folders);
   const hash = createHash("sha256");
   for (const [name, { text }] of [...modules].sort(([a], [b]) => (a < b ? -1 : 1))) {

@@ -1,0 +1,71 @@
+/** A record spares only the work that a change cannot have made wrong. */
+import { appendFileSync, cpSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { packageFolder } from "../../../src/support/environment.ts";
+import { digestOf } from "../../../src/tla/model-check/compiled/parsed-models.ts";
+import { digestsOfTools, type Inputs, type ProofRecord, proveWhatChanged } from "./proof-record.ts";
+import { treeOf, writeModules } from "./tools.ts";
+
+const SPEC = String.raw`EXTENDS Naturals, FiniteSets
+CONSTANTS Server, Nil
+ASSUME IsFiniteSet(Server) /\ Nil \notin Server
+VARIABLE n
+Init == n = 0
+Next == n < 3 /\ n' = n + 1
+IsBounded == n <= 3`;
+
+const PROOF = String.raw`EXTENDS Counter
+ProofInit == Init
+ProofNext == Next
+Shapes == n \in Nat
+Types == <<>>
+Lemmas == <<IsBounded>>
+Consequences == <<>>
+Steps == <<>>`;
+
+/** Gives a function that proves the counter with this spec. */
+function counter(spec: string) {
+  const folder = writeModules({ Counter: spec, CounterProof: PROOF });
+  const inputs = { modules: digestOf("CounterProof", [folder]), prover: "1", solver: "1" };
+  return (known?: ProofRecord, changed: Partial<Inputs> = {}) =>
+    proveWhatChanged(known, { ...inputs, ...changed }, () =>
+      treeOf(join(folder, "CounterProof.tla")),
+    );
+}
+
+test("what has changed is proved again, and a broken module fails", async () => {
+  const run = counter(SPEC);
+  const { record, work } = await run();
+  expect(work).toBe("proved");
+  expect(await run(record)).toEqual({ record, work: "nothing" });
+  expect(await run(record, { prover: "2" })).toEqual({
+    record: { ...record, prover: "2" },
+    work: "translated",
+  });
+  // The prover of this record made other obligations.
+  const older = { ...record, prover: "0", obligations: "0" };
+  expect(await run(older)).toEqual({ record, work: "proved" });
+  expect((await run(record, { solver: "2" })).work).toBe("proved");
+  await expect(counter(SPEC.replace("n < 3", "n < 4"))(record)).rejects.toThrow(
+    "CounterProof is not proved: IsBounded in Next.",
+  );
+});
+
+test("the digests notice a change of the prover, of its parser and of its solver", () => {
+  const copy = writeModules({});
+  for (const folder of ["prover", "compiler"]) {
+    cpSync(join(packageFolder(), "src", "tla", folder), join(copy, folder), { recursive: true });
+  }
+  expect(digestsOfTools(copy)).toEqual(digestsOfTools());
+  const changedBy = (file: string) => {
+    const before = digestsOfTools(copy);
+    appendFileSync(join(copy, file), "// changed\n");
+    const after = digestsOfTools(copy);
+    return (["prover", "solver"] as const).filter((name) => before[name] !== after[name]);
+  };
+  expect(changedBy("prover/translator.ts")).toEqual(["prover"]);
+  expect(changedBy("compiler/xml.ts")).toEqual(["prover"]);
+  expect(changedBy("prover/solver.ts")).toEqual(["prover", "solver"]);
+  expect(changedBy("compiler/packed.ts")).toEqual([]);
+});

@@ -1,0 +1,108 @@
+/**
+ * Spares z3 what it has proved before. A proof's record has the digests of all that its result rests
+ * on. Only a run that has proved every obligation makes a record.
+ */
+import { readdirSync, readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { basename, dirname, join, relative, sep } from "node:path";
+import { packageFolder } from "../../../src/support/environment.ts";
+import { type ProveOptions, prove } from "../../../src/tla/prover/prove.ts";
+import { locateZ3 } from "../../../src/tla/prover/solver.ts";
+import type { ProofTree } from "../../../src/tla/prover/syntax.ts";
+import { digest } from "../../../src/tla/prover/terms.ts";
+import { TLC } from "../../../src/tla/setup/tlc.ts";
+
+/** The digests of what goes into a proof. */
+export interface Inputs {
+  readonly modules: string;
+  /** SANY, and the code that makes obligations of what it has parsed. */
+  readonly prover: string;
+  /** z3, and the code that asks it. */
+  readonly solver: string;
+}
+
+export interface ProofRecord extends Inputs {
+  /** The digest of the scripts that z3 has proved. */
+  readonly obligations: string;
+}
+
+/** What was done again: nothing, the translation, or also the work of z3. */
+export type Work = "nothing" | "translated" | "proved";
+
+/** The record of a proof as it is now. @throws Error if the proof does not hold */
+export async function proveWhatChanged(
+  known: ProofRecord | undefined,
+  inputs: Inputs,
+  read: () => Promise<ProofTree>,
+): Promise<{ record: ProofRecord; work: Work }> {
+  const isSameSolver = known?.solver === inputs.solver;
+  if (isSameSolver && known.modules === inputs.modules && known.prover === inputs.prover) {
+    return { record: known, work: "nothing" };
+  }
+  const tree = await read();
+  if (isSameSolver && known.obligations === (await digestOfRun(tree, new EveryScript()))) {
+    return { record: { ...inputs, obligations: known.obligations }, work: "translated" };
+  }
+  return { record: { ...inputs, obligations: await digestOfRun(tree) }, work: "proved" };
+}
+
+/** With this cache the prover lists its scripts, and still refuses what it would refuse. */
+class EveryScript extends Set<string> {
+  override has(): boolean {
+    return true;
+  }
+}
+
+async function digestOfRun(tree: ProofTree, cache?: ProveOptions["cache"]): Promise<string> {
+  const scripts = new Set<string>();
+  const { notProved } = await prove(tree, {
+    // The record names the z3 of the package, whatever LOCKSTEP_Z3 says.
+    z3: locateZ3(),
+    workers: 1,
+    stopsEarly: true,
+    cache,
+    onOutcome: (_, script) => scripts.add(digest(script)),
+  });
+  const [first] = notProved;
+  if (first === undefined) return digest([...scripts].sort().join());
+  throw new Error(
+    `${tree.rootModule} is not proved: ${first.lemma} in ${first.action}. ` +
+      'See "Write a proof" in docs/proof.md.',
+  );
+}
+
+const IMPORT = /\bfrom "(\.[^"]+)"/g;
+
+/** The digests of the prover and the solver, with the sources in this copy of `src/tla`. */
+export function digestsOfTools(tla = join(packageFolder(), "src", "tla")): Omit<Inputs, "modules"> {
+  const inProver = (name: string) => join(tla, "prover", name);
+  const names = readdirSync(inProver(".")).filter((name) => name.endsWith(".ts"));
+  const files = new Set(names.map(inProver));
+  // The files of the compiler that read SANY's output join the set, and the loop reaches them too.
+  for (const file of files) {
+    for (const [, path = ""] of textOf(file).matchAll(IMPORT)) {
+      const imported = join(dirname(file), path);
+      if (relative(tla, imported).startsWith(`compiler${sep}`)) files.add(imported);
+    }
+  }
+  const asking = ["discharge.ts", "solver.ts", "z3-process.ts"].map(inProver);
+  const { version } = createRequire(import.meta.url)("z3-solver/package.json");
+  return {
+    prover: digest(TLC.sha256 + digestOfFiles([...files])),
+    solver: digest(version + digestOfFiles(asking)),
+  };
+}
+
+function digestOfFiles(files: readonly string[]): string {
+  return digest(
+    files
+      .map((file) => `${basename(file)} ${digest(textOf(file))}`)
+      .sort()
+      .join(),
+  );
+}
+
+/** The same on every system. */
+function textOf(file: string): string {
+  return readFileSync(file, "utf8").replace(/\r\n?/g, "\n");
+}
