@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { packageFolder } from "../../../src/support/environment.ts";
 import { digestOf } from "../../../src/tla/model-check/compiled/parsed-models.ts";
+import { nightly } from "../../nightly.ts";
 import { digestsOfTools, type Inputs, type ProofRecord, proveWhatChanged } from "./proof-record.ts";
 import { treeOf, writeModules } from "./tools.ts";
 
@@ -34,22 +35,36 @@ function counter(spec: string) {
     );
 }
 
-test("what has changed is proved again, and a broken module fails", async () => {
-  const run = counter(SPEC);
-  const { record, work } = await run();
+test("a broken module fails, although its proof is on record", async () => {
+  const { record, work } = await counter(SPEC)();
   expect(work).toBe("proved");
-  expect(await run(record)).toEqual({ record, work: "nothing" });
+  await expect(counter(SPEC.replace("n < 3", "n < 4"))(record)).rejects.toThrow(
+    "CounterProof is not proved: IsBounded in Next.",
+  );
+});
+
+test("a proof is read again only if its modules, the prover or the solver have changed", async () => {
+  const inputs = { modules: "1", prover: "1", solver: "1" };
+  const record = { ...inputs, obligations: "1" };
+  const run = (changed: Partial<Inputs>) =>
+    proveWhatChanged(record, { ...inputs, ...changed }, () => Promise.reject(new Error("read")));
+  expect(await run({})).toEqual({ record, work: "nothing" });
+  for (const name of Object.keys(inputs)) {
+    await expect(run({ [name]: "2" })).rejects.toThrow("read");
+  }
+});
+
+// `npm test` has the two tests above. Each run here starts z3.
+nightly("z3 proves again only if the obligations or the solver have changed", async () => {
+  const run = counter(SPEC);
+  const { record } = await run();
   expect(await run(record, { prover: "2" })).toEqual({
     record: { ...record, prover: "2" },
     work: "translated",
   });
-  // The prover of this record made other obligations.
-  const older = { ...record, prover: "0", obligations: "0" };
-  expect(await run(older)).toEqual({ record, work: "proved" });
+  const ofOlderProver = { ...record, prover: "0", obligations: "0" };
+  expect(await run(ofOlderProver)).toEqual({ record, work: "proved" });
   expect((await run(record, { solver: "2" })).work).toBe("proved");
-  await expect(counter(SPEC.replace("n < 3", "n < 4"))(record)).rejects.toThrow(
-    "CounterProof is not proved: IsBounded in Next.",
-  );
 });
 
 test("the digests notice a change of the prover, of its parser and of its solver", () => {

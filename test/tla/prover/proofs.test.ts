@@ -16,8 +16,8 @@ import { CVC5, outputOfTlc, treeOf, Z3 } from "./tools.ts";
 
 const AN_HOUR = { timeout: 3_600_000 };
 
-// `npm test` proves all of a proof only if it has changed: on-record.test.ts.
-test("two majorities of Raft.tla meet, so a term has one leader", async () => {
+// `npm test` proves all of each proof that has changed: on-record.test.ts.
+nightly("two majorities of Raft.tla meet, so a term has one leader", async () => {
   const only = /^(WinnerIsFirst|ElectionSafety|ElectorsAreMajority):/;
   const result = await prove(await treeOf("Raft"), { ...Z3, only });
   expect(result.notProved).toEqual([]);
