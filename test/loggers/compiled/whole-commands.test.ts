@@ -30,7 +30,7 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
   go: {
     probe: "go version",
     commands: ["go run -trimpath whole.go"],
-    traces: 29,
+    traces: 31,
     refusal: "log.3.Command.Key: a chan int",
   },
   java: {

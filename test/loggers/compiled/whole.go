@@ -234,7 +234,44 @@ func states() {
 	must(trace.Call("a", rafttrace.State{Log: []Entry{{1, "x"}}, LastLogIndex: 1, LastLogTerm: 0}))
 }
 
+// follow lets a new leader replace entries that are not committed, in the call that also compacts.
+func follow(name string, isAnnounced bool) {
+	trace, _ := rafttrace.Open(name+".ndjson", []string{"a", "b", "c"}, "")
+	defer trace.Close()
+	from, to := rafttrace.From, rafttrace.To
+	type fields = map[string]any
+	old, fresh := []Entry{{1, "a"}, {1, "b"}, {1, "c"}, {1, "d"}}, []Entry{{2, "x"}, {2, "y"}, {2, "z"}}
+	state := func(term int, vote, role string, commit int, log []Entry) rafttrace.State {
+		return rafttrace.State{CurrentTerm: term, VotedFor: vote, Role: role, CommitIndex: commit, Log: log}
+	}
+	elect := func(leader string, term int, log []Entry) {
+		ask, yes := fields{"type": "RequestVote", "term": term, "lastLogIndex": 0, "lastLogTerm": 0}, fields{"term": term, "voteGranted": true}
+		must(trace.Call(leader, state(term, leader, "Candidate", 0, nil), to("c", ask)))
+		must(trace.Call("c", state(term, leader, "Follower", 0, nil), from(leader, ask), to(leader, yes)))
+		must(trace.Call(leader, state(term, leader, "Leader", 0, log), from("c", yes)))
+	}
+	request := func(commit int) fields {
+		return fields{"term": 2, "prevLogIndex": 0, "prevLogTerm": 0, "entries": fresh, "leaderCommit": commit}
+	}
+	ok := fields{"term": 2, "success": true, "matchIndex": 3}
+	elect("a", 1, old)
+	must(trace.Call("b", state(1, "b", "Candidate", 0, nil)))
+	elect("b", 2, fresh)
+	must(trace.Call("b", state(2, "b", "Leader", 0, fresh), to("c", request(0))))
+	must(trace.Call("c", state(2, "b", "Follower", 0, fresh), from("b", request(0)), to("b", ok)))
+	must(trace.Call("b", state(2, "b", "Leader", 3, fresh), from("c", ok), to("a", request(3))))
+	old = append(old[:0], fresh...)
+	if isAnnounced {
+		must(trace.BeforeCompaction("a"))
+	}
+	compacted := state(2, "", "Follower", 3, old[2:])
+	compacted.SnapshotIndex, compacted.SnapshotTerm = 2, 2
+	must(trace.Call("a", compacted, from("b", request(3)), to("b", ok)))
+}
+
 func main() {
+	follow("follows", false)
+	follow("follows-announced", true)
 	commands()
 	compactions()
 	states()
