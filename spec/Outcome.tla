@@ -8,10 +8,14 @@
 (* A trace t is a sequence of lines in the order of time.  Here each line  *)
 (* has every field, and its log begins at index 1:                         *)
 (*                                                                         *)
-(*   server, term, isLeader, isRestart, commitIndex, lastApplied           *)
-(*   log       a sequence of [term, command]                               *)
-(*   applied   the sequence of the commands that the call applied          *)
-(*   asked     a set of [id, command]; a read has the command Empty        *)
+(*   server, term, isLeader, isRestart, isWitness                          *)
+(*   commitIndex, lastApplied                                              *)
+(*   log       a sequence of [term, commands].  A batch has several        *)
+(*             commands.  An empty entry has none, and so has a change of  *)
+(*             the members.                                                *)
+(*   applied   the `commands` of the entries that the call applied         *)
+(*   asked     a set of [id, command, hasSerial]; a read has the command   *)
+(*             Empty.  A command with a serial number names its client.    *)
 (*   answered  a set of [id, index, isRefused]                             *)
 (*                                                                         *)
 (* trace-check/outcome checks the same line by line.  Where a real trace   *)
@@ -19,25 +23,27 @@
 (***************************************************************************)
 EXTENDS Naturals, Sequences, FiniteSets
 
-\* The command of an entry that changes no state machine.
+\* The command of a read.
 Empty == ""
 
 Lines(t) == 1 .. Len(t)
 
-\* Every [index, entry] that a line shows as committed or as applied.
+\* Every [index, entry] that a line shows as committed or as applied.  Of a witness only the term counts.
 Committed(t) ==
-  UNION {{[index |-> i, entry |-> t[k].log[i]] :
+  UNION {{[index |-> i, entry |-> t[k].log[i], isWhole |-> ~t[k].isWitness] :
             i \in {j \in 1 .. Len(t[k].log) : j <= t[k].commitIndex \/ j <= t[k].lastApplied}} : k \in Lines(t)}
 
 OneLeaderPerTerm(t) ==
   \A j, k \in Lines(t) : t[j].isLeader /\ t[k].isLeader /\ t[j].term = t[k].term => t[j].server = t[k].server
 
-OneEntryPerIndex(t) == \A a, b \in Committed(t) : a.index = b.index => a.entry = b.entry
+OneEntryPerIndex(t) ==
+  \A a, b \in Committed(t) :
+    a.index = b.index => a.entry.term = b.entry.term /\ (a.isWhole /\ b.isWhole => a.entry = b.entry)
 
 -----------------------------------------------------------------------------
 (* State machines *)
 
-Commands(entries) == SelectSeq([i \in 1 .. Len(entries) |-> entries[i].command], LAMBDA c : c # Empty)
+Commands(entries) == SelectSeq([i \in 1 .. Len(entries) |-> entries[i].commands], LAMBDA c : c # <<>>)
 
 \* The lastApplied of the server's line before line k.
 AppliedBefore(t, k) ==
@@ -46,48 +52,84 @@ AppliedBefore(t, k) ==
 
 \* No command is skipped, repeated or reordered.  A restart may take a state machine back, never ahead.
 AppliedInOrder(t) ==
-  \A k \in Lines(t) :
+  \A k \in {j \in Lines(t) : ~t[j].isWitness} :
     \E from \in (IF t[k].isRestart THEN 0 ELSE AppliedBefore(t, k)) .. AppliedBefore(t, k) :
       t[k].applied = Commands(SubSeq(t[k].log, from + 1, t[k].lastApplied))
 
 -----------------------------------------------------------------------------
-(* Clients.  An id that is asked again is a retry of the same request. *)
+(* Clients.  An id that is asked again is a retry of the same request.  So is a command that has *)
+(* a serial number, under any id (section 8 of the paper).                                       *)
 
-Asks(t) == UNION {{[line |-> k, id |-> a.id, command |-> a.command] : a \in t[k].asked} : k \in Lines(t)}
+Asks(t) ==
+  UNION {{[line |-> k, id |-> a.id, command |-> a.command, request |-> IF a.hasSerial THEN a.command ELSE a.id] :
+            a \in t[k].asked} : k \in Lines(t)}
 
-\* Each answer, with the command of its request and the line on which that began.
+\* Each answer, with its request, the command of that, and the line on which it began.
 Answers(t) ==
-  LET firsts == {a \in Asks(t) : \A b \in Asks(t) : b.id = a.id => a.line <= b.line}
+  LET asks == Asks(t)
+      Began(request) == LET lines == {a.line : a \in {b \in asks : b.request = request}}
+                        IN  CHOOSE k \in lines : \A other \in lines : k <= other
   IN  UNION {{[line |-> k, id |-> p[1].id, index |-> p[1].index, isRefused |-> p[1].isRefused,
-               command |-> p[2].command, began |-> p[2].line] :
-                p \in {q \in t[k].answered \X firsts : q[1].id = q[2].id}} : k \in Lines(t)}
+               request |-> p[2].request, command |-> p[2].command, began |-> Began(p[2].request)] :
+                p \in {q \in t[k].answered \X asks : q[1].id = q[2].id}} : k \in Lines(t)}
 
 Served(t)       == {a \in Answers(t) : ~a.isRefused}
 Acknowledged(t) == {a \in Served(t) : a.command # Empty}
 Reads(t)        == Served(t) \ Acknowledged(t)
 
-\* Every [index, command] that a line shows as committed, or tells a client.
-Decided(t) == {[index |-> c.index, command |-> c.entry.command] : c \in Committed(t)}
-                \cup {[index |-> a.index, command |-> a.command] : a \in Acknowledged(t)}
+Copies(commands, command) == Cardinality({i \in 1 .. Len(commands) : commands[i] = command})
 
-\* The entry is the request's own, and comes after all that was answered before the request began.
+\* Every [index, commands] that a line shows as committed.
+Shown(t) == {[index |-> c.index, commands |-> c.entry.commands] : c \in {w \in Committed(t) : w.isWhole}}
+
+\* With the commands that clients were told of, where no line shows the entry.
+Decided(t) ==
+  LET shown == Shown(t)
+  IN  shown \cup {[index |-> a.index, commands |-> <<a.command>>] :
+                    a \in {b \in Acknowledged(t) : \A d \in shown : d.index # b.index}}
+
+\* The entry has a copy of the command for each request, and comes after all that was answered before
+\* the request began.
 AcknowledgedIsCommitted(t) ==
-  \A a \in Acknowledged(t) :
-    /\ \A d \in Decided(t) : d.index = a.index => d.command = a.command
-    /\ \A b \in Acknowledged(t) : b.index = a.index => b.id = a.id
-    /\ \A b \in Served(t) : b.line < a.began => b.index < a.index
+  LET acknowledged == Acknowledged(t)
+      decided      == Decided(t)
+      served       == Served(t)
+  IN  \A a \in acknowledged :
+        LET requests == {b.request : b \in {c \in acknowledged : c.index = a.index /\ c.command = a.command}}
+        IN  /\ \A d \in decided : d.index = a.index => Cardinality(requests) <= Copies(d.commands, a.command)
+            /\ \A b \in served : b.line < a.began => b.index < a.index
 
 \* A refusal is about one attempt.  A command may run as long as another attempt is not refused.
 RefusedNeverRuns(t) ==
-  \A d \in Decided(t) :
-    LET attempts == {a \in Asks(t) : a.command = d.command}
-        refusals == {a \in Answers(t) : a.command = d.command /\ a.isRefused}
-    IN  d.command # Empty /\ refusals # {} => Cardinality(refusals) < Cardinality(attempts)
+  \A d \in Decided(t) : \A i \in 1 .. Len(d.commands) :
+    LET attempts == {a \in Asks(t) : a.command = d.commands[i]}
+        refusals == {a \in Answers(t) : a.command = d.commands[i] /\ a.isRefused}
+    IN  refusals # {} => Cardinality(refusals) < Cardinality(attempts)
+
+HasNoCommand(decided, indexes) == \A d \in decided : d.index \in indexes => d.commands = <<>>
 
 \* A read may be behind an earlier answer only by entries without a command.
 ReadsAreFresh(t) ==
-  \A r \in Reads(t), b \in Served(t) :
-    b.line < r.began => \A d \in Decided(t) : d.index \in (r.index + 1) .. b.index => d.command = Empty
+  LET decided == Decided(t)
+  IN  \A r \in Reads(t), b \in Served(t) : b.line < r.began => HasNoCommand(decided, (r.index + 1) .. b.index)
+
+\* So may its state machine be behind the read.  A witness has applied no command.
+ReadsAreApplied(t) ==
+  \A r \in Reads(t) :
+    LET applied == IF t[r.line].isWitness THEN 0 ELSE t[r.line].lastApplied
+    IN  HasNoCommand(Decided(t), (applied + 1) .. r.index)
+
+\* A message may still bring a lost entry back, so this is required only of a whole trace.  A server
+\* that has the last acknowledged entry has the earlier ones too, or OneEntryPerIndex is soon false.
+AcknowledgedIsKept(t) ==
+  LET acknowledged == Acknowledged(t)
+      lasts        == {k \in Lines(t) : \A j \in (k + 1) .. Len(t) : t[j].server # t[k].server}
+      IsAsShown(entry, i) ==
+        /\ \A c \in Committed(t) : c.index = i => c.entry.term = entry.term
+        /\ \A d \in Decided(t) : d.index = i => d.commands = entry.commands
+  IN  \A a \in acknowledged :
+        (\A b \in acknowledged : b.index <= a.index) =>
+          \E k \in lasts : ~t[k].isWitness /\ a.index <= Len(t[k].log) /\ IsAsShown(t[k].log[a.index], a.index)
 
 -----------------------------------------------------------------------------
 \* The properties that are false.  The check fails at the first line after which there is one.
@@ -96,4 +138,8 @@ Violated(t) ==
   IN  If(OneLeaderPerTerm(t), "OneLeaderPerTerm") \cup If(OneEntryPerIndex(t), "OneEntryPerIndex")
         \cup If(AppliedInOrder(t), "AppliedInOrder") \cup If(AcknowledgedIsCommitted(t), "AcknowledgedIsCommitted")
         \cup If(RefusedNeverRuns(t), "RefusedNeverRuns") \cup If(ReadsAreFresh(t), "ReadsAreFresh")
+        \cup If(ReadsAreApplied(t), "ReadsAreApplied")
+
+\* If no line has failed, these are the properties that are false at the end of the trace.
+ViolatedAtEnd(t) == IF AcknowledgedIsKept(t) THEN {} ELSE {"AcknowledgedIsKept"}
 =============================================================================

@@ -34,7 +34,7 @@ export async function* handlerCalls(section: Section, indexing: Indexing): Async
 export async function judgeCalls(
   sections: readonly Section[],
   options: Omit<JudgeOptions, "name"> & { readonly from?: "etcd-raft" | undefined },
-) {
+): Promise<{ readonly judge: CallJudge; readonly notes: string[] }> {
   const first = sections[0] as Section;
   const etcd = options.from && (await decodeEtcd(sections));
   const headers = etcd ? [] : sections.map(withHeader);
@@ -66,6 +66,12 @@ export async function judgeCalls(
     memory.beforeCall();
     return judge.take(call);
   });
+  const { suspects } = judge.clients;
+  // A report needs the state at the failing line, and that is gone when the line is known to fail.
+  if (judge.failure === null && suspects.length > 0) {
+    const convicted = new Set([...(options.convicted ?? []), ...suspects]);
+    return await judgeCalls(sections, { ...options, convicted });
+  }
   const notices = sections.flatMap((section) => [...section.notices]);
   return { judge, notes: notesAtEnd(first.file, judge, notices) };
 }

@@ -3,16 +3,19 @@
  * spec.
  */
 import type { Answered, Call } from "../handlers/call.ts";
+import type { Undecided } from "../handlers/undecided.ts";
 import type { Wait } from "../reading/causal-order.ts";
 import type { Cluster, Server } from "../safety/cluster.ts";
 import { commitUpTo } from "../safety/commits.ts";
 import type { ServerView } from "../safety/state.ts";
 import { Deliveries } from "./deliveries.ts";
+import { answerAt, appendedBy } from "./entries.ts";
 import { Evidence, type Read } from "./evidence.ts";
 import { type Basis, nearestBasis, readStep, tryAnswer } from "./reads.ts";
-import { type Request, Requests } from "./requests.ts";
+import { Reordering } from "./reordering.ts";
+import { REMEMBERED_REQUESTS, type Request, Requests } from "./requests.ts";
 import { ClientSpec } from "./spec.ts";
-import { acknowledge, answerAt, appendedBy, carry, commandsAt, refuse } from "./writes.ts";
+import { type Line, Writes } from "./writes.ts";
 
 /** What a report lists as not compared. */
 const GAPS = {
@@ -20,19 +23,12 @@ const GAPS = {
   reads: "reads",
   commands: "answers to commands",
   lease: "the evidence for reads under a lease (only their outcome is judged)",
-  leaseInFiles: "whether a read under a lease is stale (for that, let all servers write one file)",
-  alike:
-    "which message confirmed a read, where messages have no id (the latest one counts; give each an id)",
-  order:
-    "the evidence for some reads (the lines are not in the order of time, and messages lack ids)",
   retry: "whether a read that is asked again is fresher than its first attempt",
   unasked: "answers whose request no line has asked",
   unshown: "acknowledged commands that the log does not show",
   equal: "refusals of commands that several requests have",
+  forgotten: `whether a leader appends a refused command after ${REMEMBERED_REQUESTS} later answers`,
 };
-
-/** In merged files, a receipt may appear up to this many calls earlier than it really happened. */
-const MAX_REORDERED_CALLS = 10_000;
 
 /** The request that the last step was about. It is used to explain a failure. */
 export interface Subject {
@@ -43,51 +39,76 @@ export interface Subject {
   readonly basis?: Basis;
 }
 
+export interface ClientOptions {
+  /** Whether the calls come from several files. */
+  readonly isMerged?: boolean | undefined;
+  /** The `suspects` that were left when the same trace was judged before. They now fail. */
+  readonly convicted?: ReadonlySet<string> | undefined;
+}
+
 export class Clients {
   readonly spec: ClientSpec;
-  subject: Subject | null = null;
+  #subject: Subject | null = null;
   readonly #cluster: Cluster;
+  readonly #undecided: Undecided;
   readonly #evidence: Evidence;
   readonly #requests: Requests;
-  /** Null until a line has a read that needs evidence. */
+  readonly #writes: Writes;
+  readonly #reordering: Reordering;
+  /** Null while the lines are in the order of time, and none has a read that needs evidence. */
   #deliveries: Deliveries | null = null;
   readonly #gaps = new Set<keyof typeof GAPS>(["reads", "commands"]);
-  readonly #isMerged: boolean;
-  #isInOrder: boolean;
+  #isInOrder = true;
   #calls = 0;
   #line = 0;
-  /** The number of the last call that received a message which no id identifies. */
-  #lastInexact = Number.NEGATIVE_INFINITY;
-  /** By server, the number of its last call that received a message. */
-  readonly #lastReceipts: number[] = [];
+  #hasSent = false;
+  #answers = 0;
 
-  /** @param isMerged whether the calls come from several files */
-  constructor(cluster: Cluster, isMerged: boolean) {
+  constructor(cluster: Cluster, undecided: Undecided, options: ClientOptions) {
+    const { isMerged, convicted = new Set<string>() } = options;
     this.#cluster = cluster;
-    this.#isMerged = isMerged;
-    this.#isInOrder = !isMerged;
+    this.#undecided = undecided;
     this.spec = new ClientSpec(cluster);
     this.#evidence = new Evidence(this.spec);
     this.#requests = new Requests((read) => this.#evidence.release(read));
+    this.#writes = new Writes(this.spec, this.#requests, undecided, convicted);
+    this.#reordering = new Reordering(this.spec, undecided, convicted);
+    if (isMerged === true) this.leaveOrder();
+  }
+
+  get subject(): Subject | null {
+    const { carried } = this.#writes;
+    return carried === null ? this.#subject : { id: carried.request.id, ...carried };
   }
 
   get notCompared(): readonly string[] {
     const gaps = this.#gaps;
+    if (this.#writes.hasEqualRefusals) gaps.add("equal");
+    if (this.#requests.hasForgottenRefusal) gaps.add("forgotten");
     const hasNoAnswer = gaps.has("reads") && gaps.has("commands");
     const names = [...gaps].filter((it) => !hasNoAnswer || (it !== "reads" && it !== "commands"));
     return [...(hasNoAnswer ? [GAPS.clients] : []), ...names.map((name) => GAPS[name])];
   }
 
+  /** The lines that fail in every order of the files, unless a later line clears them. */
+  get suspects(): readonly string[] {
+    return [...this.#writes.suspects.places, ...this.#reordering.suspects.places];
+  }
+
+  /** Says that the lines are not in the order of time. From now on only messages show an order. */
+  leaveOrder(): void {
+    this.#isInOrder = false;
+    this.#trackMessages().isInOrder = false;
+  }
+
   /** Is called when a line is read. The first read request starts the tracking of messages. */
   admit({ asked }: Call): void {
     if (this.#deliveries !== null || this.#cluster.header.reads === "lease") return;
-    if (asked?.some(({ command }) => command === null) !== true) return;
-    this.#deliveries = new Deliveries(this.#cluster, (server) => this.spec.clockOf(server));
-    if (this.#calls > 0) this.#lastInexact = this.#calls;
+    if (asked?.some(({ command }) => command === null) === true) this.#trackMessages();
   }
 
   waitOf(call: Call): Wait | null {
-    return this.#isMerged ? (this.#deliveries?.waitOf(call) ?? null) : null;
+    return this.#isInOrder ? null : this.#trackMessages().waitOf(call);
   }
 
   /**
@@ -97,89 +118,88 @@ export class Clients {
    */
   beginCall(s: Server, call: Call): void {
     this.#calls++;
-    this.#isInOrder &&= call.line > this.#line;
+    if (this.#isInOrder && call.line <= this.#line) this.leaveOrder();
     this.#line = call.line;
     if (call.asked !== undefined) this.admit(call);
-    if (this.#deliveries !== null) this.#receive(this.#deliveries, s, call);
-    if (call.asked !== undefined) this.#ask(s, call);
+    const deliveries = this.#deliveries;
+    if (deliveries !== null && (call.received ?? call.otherReceived) !== undefined) {
+      deliveries.receive(s, call, this.#calls, (clock) => this.#evidence.hear(s, call, clock));
+      this.#reordering.receive(deliveries, s, call);
+    }
+    if (call.asked !== undefined) this.#ask(this.#lineOf(s, call));
   }
 
   /** The steps after those of SafeRaft: clients are answered, and messages leave. @throws LineFails */
   endCall(s: Server, call: Call, before: ServerView): void {
-    if (this.#requests.hasCommands && s.lastIndex > before.lastIndex)
-      for (const index of appendedBy(s, before)) this.#appended(s, call, index);
+    if (s.lastIndex > before.lastIndex && (this.#requests.hasCommands || !this.#isInOrder)) {
+      const line = this.#lineOf(s, call);
+      for (const index of appendedBy(s, before)) this.#writes.append(line, index);
+    }
     if (this.#deliveries !== null) this.#evidence.noteChange(s, call, before);
-    if (call.answered !== undefined) for (const each of call.answered) this.#answer(s, call, each);
+    if (call.answered !== undefined) {
+      const line = this.#lineOf(s, call);
+      for (const each of call.answered) this.#answer(line, each);
+    }
+    this.#hasSent ||= call.sent.length > 0 || call.otherSent !== undefined;
     this.#deliveries?.send(s, call);
   }
 
-  #receive(deliveries: Deliveries, s: Server, call: Call): void {
-    for (const { clock, isExact } of deliveries.receive(s, call)) {
-      const isNewer = this.#evidence.hear(s, call, clock);
-      this.#lastReceipts[s.id] = this.#calls;
-      if (isExact) continue;
-      this.#lastInexact = this.#calls;
-      if (isNewer) this.#gaps.add("alike");
-    }
+  /** Call it after the last line. Behind a false rule, only the order in time shows all harm. */
+  end(): void {
+    const isWaived = this.#cluster.allowed.all.some(({ count }) => count > 0);
+    if (isWaived && !this.#isInOrder) this.#undecided.addAll(this.#answers, "allowed");
   }
 
-  #ask(s: Server, call: Call): void {
+  #trackMessages(): Deliveries {
+    this.#deliveries ??= new Deliveries(this.#cluster, (server) => this.spec.clockOf(server), {
+      isComplete: !this.#hasSent,
+      isInOrder: this.#isInOrder,
+    });
+    return this.#deliveries;
+  }
+
+  #lineOf(s: Server, call: Call): Line {
+    return { s, call, moment: this.#isInOrder ? null : this.#trackMessages().momentOf(s, call) };
+  }
+
+  #ask(line: Line): void {
+    const { s, call, moment } = line;
     let read: Read | undefined;
     for (const asked of call.asked ?? []) {
-      const { reads, command } = this.#requests.ask(asked, call);
-      if (command !== null || this.#deliveries === null) continue;
+      const request = this.#requests.ask(asked, call);
+      const { reads, command } = request;
+      this.#writes.ask(line, request);
+      if (command !== null || this.#cluster.header.reads === "lease") continue;
       if (reads.length > 0) this.#gaps.add("retry");
       if (reads.some(({ start }) => start.server === s.id)) continue;
-      read ??= this.#evidence.begin(s, call, this.#calls);
+      read ??= this.#evidence.begin(s, call, this.#calls, moment);
       read.requests++;
       reads.push(read);
     }
   }
 
-  #appended(s: Server, call: Call, index: number): void {
-    if (s.cluster.commands.maySkip(s.entryAt(index))) return;
-    const [whole, ...parts] = commandsAt(s, index);
-    if (whole === undefined) return;
-    // If a client requested the whole list, it is one command and not a batch.
-    const commands = this.#requests.withCommand(whole).size > 0 ? [whole] : parts;
-    for (const command of commands) this.#carry(s, call, index, command);
-  }
-
-  /** Assigns an entry to a request, but only if no other request has the same command. */
-  #carry(s: Server, call: Call, index: number, command: string): void {
-    const sameCommand = this.#requests.withCommand(command);
-    // If several requests have this command, only those of this call are candidates.
-    const [request, other] = sameCommand.size <= 1 ? sameCommand : this.#askedIn(call, command);
-    if (request === undefined || other !== undefined) return;
-    // A later line of another file may have requested the same command.
-    if (!this.#isInOrder && request.asked.server !== s.name) return;
-    this.subject = { id: request.id, request, index };
-    carry(this.spec, s, request, index);
-  }
-
-  /** The requests for a command that this call accepted. */
-  #askedIn({ asked = [] }: Call, command: string): readonly Request[] {
-    return asked
-      .filter((each) => each.command === command)
-      .flatMap(({ id }) => this.#requests.get(id) ?? []);
-  }
-
-  #answer(s: Server, call: Call, { id, index }: Answered): void {
+  #answer(line: Line, { id, index }: Answered): void {
+    const { s } = line;
     const request = this.#requests.get(id);
+    this.#writes.carried = null;
     if (request === undefined) {
+      this.#answers++;
       this.#gaps.add("unasked");
+      // The request may be in a line of another file that is still to come.
+      if (!this.#isInOrder) this.#undecided.add(id, "unasked");
       if (index !== null) this.#answerUnasked(s, id, index);
       return;
     }
-    this.subject = { id, request, index: index ?? 0 };
-    if (index === null) this.#refuse(s, call, request);
-    else {
+    this.#subject = { id, request, index: index ?? 0 };
+    if (request.command !== null) this.#gaps.delete("commands");
+    if (index === null) {
+      if (!this.#writes.refuse(line, request)) return;
+    } else {
       commitFor(s, index);
-      this.#gaps.delete(request.command === null ? "reads" : "commands");
-      if (request.command === null) this.#serve(s, request, index);
-      else if (!acknowledge(this.spec, s, request, index)) this.#gaps.add("unshown");
-      this.#requests.close(request);
+      if (request.command === null) this.#serve(line, request, index);
+      else if (!this.#writes.acknowledge(line, request, index)) this.#gaps.add("unshown");
     }
+    if (this.#requests.close(request)) this.#answers++;
   }
 
   /**
@@ -188,47 +208,30 @@ export class Clients {
    */
   #answerUnasked(s: Server, id: string, index: number): void {
     if (index === 0) return;
-    this.subject = { id, index };
+    this.#subject = { id, index };
     commitFor(s, index);
     answerAt(this.spec, s, index, true);
   }
 
-  /** A refusal is about one attempt. Another attempt may still run. */
-  #refuse(s: Server, { server, file, line }: Call, request: Request): void {
-    if (--request.attempts > 0) return;
-    request.attempts = 0;
-    if (request.command !== null) {
-      this.#gaps.delete("commands");
-      if (this.#requests.withCommand(request.command).size > 1) this.#gaps.add("equal");
-      refuse(this.spec, s, request);
-      request.refusal = { server, file, line };
-    }
-    this.#requests.close(request);
-  }
-
-  #serve(s: Server, request: Request, index: number): void {
-    const { reads } = request;
-    if (this.#deliveries === null) {
+  #serve({ s, call }: Line, request: Request, index: number): void {
+    const { id, reads } = request;
+    this.#gaps.delete("reads");
+    if (this.#cluster.header.reads === "lease") {
       this.#gaps.add("lease");
-      if (this.#isMerged) this.#gaps.add("leaseInFiles");
+      if (!this.#isInOrder) this.#undecided.add(id, "lease");
       // Even with a lease, the index of the answer must be committed.
       if (index > s.commitIndex) answerAt(this.spec, s, index, true);
-    } else if (tryAnswer(this.spec, s, reads, index)) return;
-    else if (this.#mayBeReordered(s, reads, index)) this.#gaps.add("order");
-    else {
+      return;
+    }
+    const deliveries = this.#trackMessages();
+    if (tryAnswer(this.spec, s, reads, index)) {
+      const guess = deliveries.guessSince(s, (reads[0] as Read).call);
+      if (guess !== null) this.#undecided.add(id, guess);
+    } else if (this.#isInOrder || !this.#reordering.excuses(deliveries, s, call, request, index)) {
       const basis = nearestBasis(this.spec, s, reads);
-      this.subject = { id: request.id, request, index, basis };
+      this.#subject = { id, request, index, basis };
       this.spec.requireStep(readStep("AnswerRead", s, basis, index));
     }
-  }
-
-  /** Whether a different order of the lines could give the read its evidence. */
-  #mayBeReordered(s: Server, reads: readonly Read[], index: number): boolean {
-    const { start, call } = reads[0] as Read;
-    if (this.#isInOrder || this.#lastInexact < call - MAX_REORDERED_CALLS) return false;
-    if (index > s.commitIndex) return false;
-    if (reads.length > 1 || start.server !== s.id) return true;
-    return index >= start.commitIndex && (this.#lastReceipts[s.id] ?? 0) > call;
   }
 }
 

@@ -1,132 +1,199 @@
 /**
- * Finds the vector clock that a received message carries. Messages of every type count, even if
- * they are not about votes or logs. If several sent messages look the same, the latest one is used.
+ * Follows what each server knows of the others. Messages of every type count, even if they are not
+ * about votes or logs. If several sent messages look the same, the spec gets the clock of the latest
+ * one. This class also keeps what is certain, so that a verdict never rests on that guess in silence.
  */
-import type { Call, LoggedMessage, OtherMessage } from "../handlers/call.ts";
+import type { Call } from "../handlers/call.ts";
+import { type AnyMessage, Channels, namedOrAll, type Sources } from "../handlers/channel.ts";
+import type { Reason } from "../handlers/undecided.ts";
 import type { Wait } from "../reading/causal-order.ts";
 import type { Cluster, Server } from "../safety/cluster.ts";
 import { isRefusal, sentAs } from "../safety/receiving.ts";
-import { isSameMessage } from "../safety/wire.ts";
 import type { Clock } from "./spec.ts";
 
-type AnyMessage = LoggedMessage | OtherMessage;
+/** By the id of a server, the number of one of its lines. A missing number is 0. */
+type Lines = readonly number[];
 
-/** At least this many recent messages are kept for each sender and receiver. */
-const MESSAGES_KEPT = 256;
+/** A line, and the lines of other servers that certainly came before it. */
+export interface Moment {
+  readonly server: number;
+  readonly line: number;
+  readonly earlier: Lines;
+}
 
-interface Sending {
-  readonly message: AnyMessage;
+/** The last line of a server that certainly came before a moment, or is that moment. */
+export function lastLineOf(server: number, moment: Moment): number {
+  return server === moment.server ? moment.line : (moment.earlier[server] ?? 0);
+}
+
+/** Whether a chain of messages shows that `first` came before `second`, or is the same line. */
+export function precedes(first: Pick<Moment, "server" | "line">, second: Moment): boolean {
+  return first.line <= lastLineOf(first.server, second);
+}
+
+/** A receipt at which the spec's clock may have become later than the true one. */
+interface Guess {
+  /** The number of the call. */
+  readonly call: number;
+  readonly reason: Reason;
+}
+
+/** What a server knows. Its messages carry that on. */
+interface Knowledge {
+  earlier: Lines;
+  /** The last receipts that a later line of their sender's file may have sent. */
+  inexact: Lines;
+  guess: Guess | null;
+}
+
+interface Stamp extends Moment, Readonly<Knowledge> {
+  readonly earlier: Lines;
   readonly clock: Clock;
-  isReceived: boolean;
 }
 
-/** The messages from one server to another. */
-interface Channel {
-  sendings: Sending[];
-  /** The clock of the latest message that is no longer remembered. */
-  forgotten: Clock | null;
-  /** The types that the sender has logged. */
-  readonly types: Set<string>;
-}
+const NO_LINES: Lines = [];
 
-export interface Delivery {
-  readonly clock: Clock;
-  /** Whether an id shows which message it was. Otherwise the clock may be later than the true one. */
-  readonly isExact: boolean;
-}
-
-const EMPTY_CLOCK: Clock = [];
+/** A message may be a duplicate, or not be logged. So these waits are the first to be given up. */
+const WAIT_PRIORITIES = { received: -2, unsent: -1 };
 
 export class Deliveries {
+  /** Whether the lines so far came in the order of time. */
+  isInOrder: boolean;
   readonly #cluster: Cluster;
   readonly #clockOf: (server: number) => Clock;
-  /** By receiver, and then by sender. */
-  readonly #channels: Channel[][] = [];
+  readonly #channels: Channels<Stamp>;
+  readonly #known: Knowledge[] = [];
+  /** By receiver, and then by sender: the line of the last receipt. */
+  readonly #receipts: number[][] = [];
+  #names = new Set<string>();
 
-  constructor(cluster: Cluster, clockOf: (server: number) => Clock) {
+  /** @param isComplete false if messages may have been sent before */
+  constructor(
+    cluster: Cluster,
+    clockOf: (server: number) => Clock,
+    { isComplete, isInOrder }: { isComplete: boolean; isInOrder: boolean },
+  ) {
     this.#cluster = cluster;
     this.#clockOf = clockOf;
+    this.#channels = new Channels(isComplete);
+    this.isInOrder = isInOrder;
   }
 
-  /** Gives the messages of a call the clock that its server has after it. */
-  send(s: Server, { sent, otherSent = [] }: Call): void {
-    const clock = this.#clockOf(s.id);
-    for (const message of [...sent, ...otherSent]) {
-      for (const receiver of this.#serversNamed(message.to)) {
-        const channel = this.#channel(s, receiver);
-        if (channel.types.size < MESSAGES_KEPT) channel.types.add(message.type);
-        channel.sendings.push({ message, clock, isReceived: false });
-        if (channel.sendings.length < 2 * MESSAGES_KEPT) continue;
-        channel.forgotten = channel.sendings[MESSAGES_KEPT - 1]?.clock ?? null;
-        channel.sendings = channel.sendings.slice(MESSAGES_KEPT);
+  momentOf(s: Server, { line }: Call): Moment {
+    return { server: s.id, line, earlier: this.#knownBy(s.id).earlier };
+  }
+
+  /** Why a server's clock may be later than the true one, by a receipt after this call. */
+  guessSince(s: Server, call: number): Reason | null {
+    const { guess } = this.#knownBy(s.id);
+    return guess !== null && guess.call > call ? guess.reason : null;
+  }
+
+  /** Whether another order of the files could have told a server more of what followed a moment. */
+  mayKnowMore(s: Server, since: Moment): boolean {
+    return this.#knownBy(s.id).inexact.some((line, server) => line > lastLineOf(server, since));
+  }
+
+  /** The servers whose messages a server has received in lines that may follow a moment. */
+  sendersSince(server: number, since: Moment): readonly number[] {
+    const first = lastLineOf(server, since);
+    return (this.#receipts[server] ?? []).flatMap((line, sender) => (line > first ? sender : []));
+  }
+
+  /** Gives the messages of a call what its server knows after it. */
+  send(s: Server, call: Call): void {
+    if (call.sent.length === 0 && call.otherSent === undefined) return;
+    this.#channels.send(call, this.#stampOf(s.id, call.line), this.#servers);
+  }
+
+  /**
+   * @param number the number of the call
+   * @param hear merges a clock into the server's, and returns false if it has nothing new
+   */
+  receive(s: Server, call: Call, number: number, hear: (clock: Clock) => boolean): void {
+    const message = call.received ?? call.otherReceived;
+    if (message === undefined) return;
+    const all = namedOrAll(message.from, this.#servers).map((from) => ({
+      sender: this.#cluster.server(from),
+      sources: this.#channels.between(from, s.name).receive(message),
+    }));
+    // Without a named sender every server counts, unless the id shows which one it was.
+    const exact = all.length > 1 ? all.filter(({ sources }) => sources?.isExact) : [];
+    const senders = exact.length === 1 ? exact : all;
+    const known = this.#knownBy(s.id);
+    for (const { sender, sources } of senders) {
+      const {
+        first,
+        last,
+        isExact,
+        reason = "alike",
+      } = sources ? { ...sources, reason: undefined } : this.#unknownSources(sender, s, message);
+      const certain = senders.length === 1 ? first : undefined;
+      if (last !== undefined) {
+        if (hear(last.clock) && certain?.clock !== last.clock)
+          known.guess = { call: number, reason };
+        else if ((last.guess?.call ?? 0) > (known.guess?.call ?? 0)) known.guess = last.guess;
       }
+      if (this.isInOrder) continue;
+      this.#receipts[s.id] ??= [];
+      (this.#receipts[s.id] as number[])[sender.id] = call.line;
+      if (certain) known.earlier = joined(known.earlier, certain.earlier, certain);
+      const own = isExact ? undefined : { server: s.id, line: call.line };
+      if (own || last?.inexact.length)
+        known.inexact = joined(known.inexact, last?.inexact ?? NO_LINES, own);
     }
   }
 
-  /**
-   * The clocks that the received message may carry. Without a named sender, every server counts.
-   */
-  receive(s: Server, call: Call): readonly Delivery[] {
-    const message = call.received ?? call.otherReceived;
-    if (message === undefined) return [];
-    return this.#serversNamed(message.from).map((sender) => this.#deliver(sender, s, message));
-  }
-
-  /**
-   * In merged files, a call waits until a matching message is sent that no other call has received.
-   */
+  /** In merged files, a call waits until a matching message is sent that no other call has received. */
   waitOf(call: Call): Wait | null {
     const message = call.received ?? call.otherReceived;
-    if (message?.from === undefined || message.from === call.server) return null;
-    const [sender] = this.#serversNamed(message.from);
-    if (sender === undefined) return null;
-    const { sendings } = this.#channel(sender, this.#cluster.server(call.server));
-    const isUnused = (each: Sending) => message.id !== undefined || !each.isReceived;
-    const sending = sendings.findLast((each) => isUnused(each) && looksSame(each.message, message));
-    // The message may be a duplicate, so this wait is the first to be given up.
-    return sending === undefined ? { server: sender.name, waitPriority: -1 } : null;
+    const server = message?.from;
+    if (message === undefined || server === undefined || server === call.server) return null;
+    const state = this.#channels.between(server, call.server).stateOf(message);
+    return state === "underWay" ? null : { server, waitPriority: WAIT_PRIORITIES[state] };
   }
 
-  #deliver(sender: Server, s: Server, message: AnyMessage): Delivery {
-    const { sendings, forgotten, types } = this.#channel(sender, s);
-    const latest = sendings.findLast((each) => looksSame(each.message, message));
-    if (latest !== undefined) {
-      const isExact = message.id !== undefined && latest.message.id !== undefined;
-      const first = isExact
-        ? latest
-        : sendings.find((each) => !each.isReceived && looksSame(each.message, message));
-      if (first !== undefined) first.isReceived = true;
-      return { clock: latest.clock, isExact };
-    }
-    if (this.#isUnlogged(message, types))
-      return { clock: this.#clockOf(sender.id), isExact: false };
-    // The message is no longer remembered, or it was sent before the first read.
-    return { clock: forgotten ?? EMPTY_CLOCK, isExact: false };
+  /** A message that no remembered line has sent. */
+  #unknownSources(
+    sender: Server,
+    s: Server,
+    message: AnyMessage,
+  ): Partial<Sources<Stamp>> & { readonly reason?: Reason } {
+    const { types, forgotten, forgottenById } = this.#channels.between(sender.name, s.name);
+    const isClaim = !("isOther" in message || isRefusal(message));
+    const isSent = isClaim && sentAs(this.#cluster, message) !== undefined;
+    const mayBeUnlogged = !types.has(message.type) && !(isSent && message.id !== undefined);
+    if (mayBeUnlogged || (isClaim && !isSent)) return { last: this.#stampOf(sender.id, 0) };
+    // It is no longer remembered, or it was sent before the first read.
+    const last = message.id === undefined ? forgotten : forgottenById;
+    const isExact = isSent && message.id !== undefined;
+    return { ...(last && { last }), isExact, reason: message.id === undefined ? "alike" : "old" };
   }
 
-  /** Whether its sender may have sent it without a line that shows it. */
-  #isUnlogged(message: AnyMessage, loggedTypes: ReadonlySet<string>): boolean {
-    if ("isOther" in message || isRefusal(message)) return !loggedTypes.has(message.type);
-    if (sentAs(this.#cluster, message) === undefined) return true;
-    return message.id === undefined && !loggedTypes.has(message.type);
+  #stampOf(server: number, line: number): Stamp {
+    const { earlier, inexact, guess } = this.#knownBy(server);
+    return { server, line, earlier, inexact, guess, clock: this.#clockOf(server) };
   }
 
-  /** The server with this name. All servers if the message names none. */
-  #serversNamed(name: string | undefined): readonly Server[] {
+  #knownBy(server: number): Knowledge {
+    this.#known[server] ??= { earlier: NO_LINES, inexact: NO_LINES, guess: null };
+    return this.#known[server];
+  }
+
+  get #servers(): ReadonlySet<string> {
     const { servers } = this.#cluster;
-    return name === undefined ? servers : servers.filter((each) => each.name === name);
-  }
-
-  #channel(sender: Server, receiver: Server): Channel {
-    this.#channels[receiver.id] ??= [];
-    const channels = this.#channels[receiver.id] as Channel[];
-    channels[sender.id] ??= { sendings: [], forgotten: null, types: new Set() };
-    return channels[sender.id] as Channel;
+    if (this.#names.size < servers.length) this.#names = new Set(servers.map(({ name }) => name));
+    return this.#names;
   }
 }
 
-function looksSame(a: AnyMessage, b: AnyMessage): boolean {
-  if (a.type !== b.type) return false;
-  if (a.id !== undefined && b.id !== undefined && a.id !== b.id) return false;
-  return "isOther" in a || "isOther" in b || isSameMessage(a, b);
+/** For each server, the latest of these lines. */
+function joined(a: Lines, b: Lines, more: Pick<Moment, "server" | "line"> | undefined): Lines {
+  const lines: number[] = [];
+  const length = Math.max(a.length, b.length, (more?.server ?? 0) + 1);
+  for (let server = 0; server < length; server++) {
+    const own = server === more?.server ? more.line : 0;
+    lines.push(Math.max(a[server] ?? 0, b[server] ?? 0, own));
+  }
+  return lines;
 }

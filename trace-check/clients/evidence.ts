@@ -8,6 +8,7 @@ import type { SetValue, Value } from "../../src/tla/engine/values.ts";
 import type { Call } from "../handlers/call.ts";
 import type { Server } from "../safety/cluster.ts";
 import { indexOf, type ServerView } from "../safety/state.ts";
+import type { Moment } from "./deliveries.ts";
 import type { ClientSpec, Clock } from "./spec.ts";
 
 /** A status of SafeClients, and the call that took it. */
@@ -17,6 +18,7 @@ export interface Status {
   readonly time: number;
   readonly term: number;
   readonly leads: boolean;
+  readonly lastIndex: number;
   readonly commitIndex: number;
   readonly earlierTermsEnd: number;
   readonly file: string;
@@ -37,6 +39,8 @@ export interface Read {
   readonly heard: { readonly first: Status; readonly later: Changes }[];
   /** The number of the call that took it. */
   readonly call: number;
+  /** Null if the lines were in the order of time. */
+  readonly moment: Moment | null;
   /** How many remembered requests it stands for. */
   requests: number;
 }
@@ -81,7 +85,7 @@ export class Evidence {
   }
 
   /** @param number the number of the call */
-  begin(s: Server, call: Call, number: number): Read {
+  begin(s: Server, call: Call, number: number, moment: Moment | null): Read {
     const { status, after } = this.#take("BeginRead", s, call);
     const heard = [{ first: status, later: this.#changesOf(s) }];
     const read = {
@@ -89,6 +93,7 @@ export class Evidence {
       start: status,
       heard,
       call: number,
+      moment,
       requests: 0,
     };
     this.#reads[s.id] ??= new Map();
@@ -125,6 +130,7 @@ export class Evidence {
       time: this.#spec.clockOf(s.id)[s.id - 1] as number,
       term: s.term,
       leads,
+      lastIndex: s.lastIndex,
       commitIndex: s.commitIndex,
       earlierTermsEnd,
       file,
@@ -145,8 +151,8 @@ export function statusesOf({ heard }: Read): readonly Status[] {
 }
 
 /** The configuration that defines the leader's quorum. */
-export function configurationIn({ value }: Status): Value {
-  return field(value, fieldName("latest"));
+export function configurationIn({ value }: Status, which: "latest" | "previous" = "latest"): Value {
+  return field(value, fieldName(which));
 }
 
 function onlyMember(set: Value | undefined): Value {

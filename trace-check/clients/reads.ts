@@ -2,7 +2,7 @@
 import { setOf } from "../../src/tla/engine/runtime.ts";
 import { hasNoContent } from "../handlers/entries.ts";
 import type { Server } from "../safety/cluster.ts";
-import { type Read, type Status, statusesOf } from "./evidence.ts";
+import { configurationIn, type Read, type Status, statusesOf } from "./evidence.ts";
 import type { ClientSpec, ClientStep } from "./spec.ts";
 
 /** A read, and the status of the leader that its answer rests on. */
@@ -51,7 +51,7 @@ export function tryAnswer(spec: ClientSpec, s: Server, reads: readonly Read[], i
 }
 
 /** Entries without a command leave the state machine as it is, and many never reach it. */
-function lastOfSameState(s: Server, index: number): number {
+export function lastOfSameState(s: Server, index: number): number {
   const { commands } = s.cluster;
   let last = index;
   for (; last < s.commitIndex; last++) {
@@ -60,6 +60,14 @@ function lastOfSameState(s: Server, index: number): number {
     if (!isShown || !commands.maySkip(entry)) break;
   }
   return last;
+}
+
+/** Whether these servers are a quorum by a configuration in a leader's status. */
+export function hasQuorum(spec: ClientSpec, s: Server, leader: Status, servers: readonly number[]) {
+  const size = s.cluster.header.commitQuorum ?? 0;
+  return (["latest", "previous"] as const).some((which) =>
+    spec.isQuorum(setOf([...servers]), configurationIn(leader, which), size),
+  );
 }
 
 /**

@@ -1,9 +1,9 @@
 /** The requests of clients that are open, and the last ones that were answered. */
-import type { Value } from "../../src/tla/engine/values.ts";
 import { FormatError } from "../../src/trace/error.ts";
 import { describeValue } from "../../src/trace/shape.ts";
 import type { Asked, Call } from "../handlers/call.ts";
 import type { Read } from "./evidence.ts";
+import type { Attempts, Carrier } from "./writes.ts";
 
 /**
  * An answered request is remembered until this many others were answered. Until then it may be
@@ -11,28 +11,30 @@ import type { Read } from "./evidence.ts";
  */
 export const REMEMBERED_REQUESTS = 1000;
 
-/** An entry that holds the command of a request. */
-export interface Carrier {
-  readonly value: Value;
-  readonly index: number;
-  readonly term: number;
-}
-
 export interface Request extends Asked {
-  /** Its name in SafeClients. */
-  readonly number: number;
+  /** In SafeClients, the name of its next entry. Each entry has its own, so each is refused alone. */
+  number: number;
   /** Where it was first asked. */
   readonly asked: Pick<Call, "server" | "file" | "line">;
-  /** How often it was asked and not refused. */
-  attempts: number;
+  /** One for each server that was asked. */
+  readonly attempts: Attempts[];
   /** Where its last attempt was refused; null unless all were. */
   refusal: Pick<Call, "server" | "file" | "line"> | null;
-  readonly carriers: Carrier[];
+  /** Whether any attempt was refused. */
+  wasRefused: boolean;
+  /** The entries with its command, but for those that a refusal has shown to be lost. */
+  carriers: Carrier[];
+  /** Whether an entry has its command, and the lines do not show that it is this request's. */
+  mayBeCarried: boolean;
   /** For a read: one for each server that was asked. */
   readonly reads: Read[];
 }
 
+const NONE: ReadonlySet<Request> = new Set();
+
 export class Requests {
+  /** Whether a refused command is no longer remembered. */
+  hasForgottenRefusal = false;
   readonly #open = new Map<string, Request>();
   readonly #answered = new Map<string, Request>();
   readonly #byCommand = new Map<string, Set<Request>>();
@@ -48,51 +50,60 @@ export class Requests {
     return this.#byCommand.size > 0;
   }
 
+  nextNumber(): number {
+    return ++this.#count;
+  }
+
   get(id: string): Request | undefined {
     return this.#open.get(id) ?? this.#answered.get(id);
   }
 
   withCommand(command: string): ReadonlySet<Request> {
-    return this.#byCommand.get(command) ?? new Set();
+    return this.#byCommand.get(command) ?? NONE;
   }
 
   /** Records a request, and returns it. A retry returns the earlier request. @throws FormatError */
   ask(asked: Asked, { server, file, line }: Call): Request {
     const { id, command } = asked;
     let request = this.get(id);
-    if (request !== undefined && request.command !== command && this.#open.has(id)) {
-      const problem = `the id ${describeValue(id)} names another request on ${request.asked.file}:${request.asked.line}, which is not answered`;
-      throw new FormatError("asked", problem, "Give each request of a run an id of its own");
-    }
-    // A command that was refused may be sent again, and may then run.
-    if (request !== undefined && (request.command !== command || request.refusal !== null)) {
+    if (request !== undefined && request.command !== command) {
+      if (this.#open.has(id)) {
+        const problem = `the id ${describeValue(id)} names another request on ${request.asked.file}:${request.asked.line}, which is not answered`;
+        throw new FormatError("asked", problem, "Give each request of a run an id of its own");
+      }
       this.#forget(request);
       request = undefined;
     }
     request ??= this.#add(asked, { server, file, line });
-    request.attempts++;
+    // A command that was refused may be sent again, and may then run.
+    if (request.refusal !== null) request.number = this.nextNumber();
+    request.refusal = null;
     this.#answered.delete(id);
     this.#open.set(id, request);
     return request;
   }
 
-  close(request: Request): void {
-    if (!this.#open.delete(request.id)) return;
+  /** Returns false if it was closed already. */
+  close(request: Request): boolean {
+    if (!this.#open.delete(request.id)) return false;
     this.#answered.set(request.id, request);
     if (this.#answered.size > REMEMBERED_REQUESTS)
       this.#forget(this.#answered.values().next().value as Request);
+    return true;
   }
 
-  #add({ id, command }: Asked, asked: Request["asked"]): Request {
-    const number = ++this.#count;
-    const request = {
+  #add({ id, command, hasSerial = false }: Asked, asked: Request["asked"]): Request {
+    const request: Request = {
       id,
       command,
-      number,
+      hasSerial,
+      number: this.nextNumber(),
       asked,
-      attempts: 0,
+      attempts: [],
       refusal: null,
+      wasRefused: false,
       carriers: [],
+      mayBeCarried: false,
       reads: [],
     };
     if (command !== null)
@@ -104,8 +115,9 @@ export class Requests {
   }
 
   #forget(request: Request): void {
-    const { id, command, reads } = request;
+    const { id, command, reads, refusal } = request;
     this.#answered.delete(id);
+    this.hasForgottenRefusal ||= refusal !== null;
     for (const read of reads) this.#release(read);
     if (command === null) return;
     const equals = this.#byCommand.get(command);

@@ -96,6 +96,11 @@ export class ClientSpec {
     return this.#operator(rule.action)(now, rule.server, ...rule.operands) === true;
   }
 
+  /** Call it only after a step. @param size 0 for a majority */
+  isQuorum(servers: Value, configuration: Value, size: number): boolean {
+    return this.#operator("IsQuorum")(servers, configuration, size) === true;
+  }
+
   #moveTo(after: State, step: ClientStep, waived: readonly string[] = []): State {
     const { spec } = this.#cluster;
     this.#clock = after.clock as FunctionValue;

@@ -1,80 +1,245 @@
-/** The commands of clients: which entries hold them, and their acknowledgements and refusals. */
+/**
+ * The commands of clients: which entries hold them, and their acknowledgements and refusals. If the
+ * lines are not in the order of time, a verdict rests only on the order that messages show.
+ */
 import { setOf } from "../../src/tla/engine/runtime.ts";
 import type { SetValue, Value } from "../../src/tla/engine/values.ts";
-import { canonicalJson, parseJson } from "../reading/json.ts";
+import type { Call } from "../handlers/call.ts";
+import { hasNoContent, isInBatch } from "../handlers/entries.ts";
+import type { Undecided } from "../handlers/undecided.ts";
 import type { Server } from "../safety/cluster.ts";
-import { commandOf, type ServerView } from "../safety/state.ts";
-import type { Request } from "./requests.ts";
-import type { ClientSpec } from "./spec.ts";
+import { type Moment, precedes } from "./deliveries.ts";
+import { answerAt, commandAt, numberAt, partsOf } from "./entries.ts";
+import type { Request, Requests } from "./requests.ts";
+import type { ClientSpec, ClientStep } from "./spec.ts";
+import { Suspects } from "./suspects.ts";
 
-/** The indexes of the entries that a server has appended as a leader in one call. */
-export function appendedBy(s: Server, before: ServerView): readonly number[] {
-  const isLed = (view: ServerView, index: number) =>
-    view.role === "Leader" && s.termAt(index) === view.term;
-  const indexes: number[] = [];
-  for (let index = before.lastIndex + 1; index <= s.lastIndex; index++)
-    if (isLed(s, index) || isLed(before, index)) indexes.push(index);
-  return indexes;
+/** An entry that holds the command of a request. */
+export interface Carrier {
+  readonly value: Value;
+  /** Its request in SafeClients. */
+  readonly number: number;
+  readonly index: number;
+  readonly term: number;
+  readonly appended: Moment | null;
 }
 
-/** The command of an entry as JSON; undefined if no line has shown it. */
-export function commandAt(s: Server, index: number): string | undefined {
-  if (index < 1 || index > s.lastIndex) return undefined;
-  return s.cluster.commands.logged(s.entryAt(index)).command;
+/** The attempts of one request at one server. */
+export interface Attempts {
+  readonly server: number;
+  /** The line of the first one, and of the first since none was open. */
+  readonly line: number;
+  openSince: number;
+  /** How many are not refused. */
+  open: number;
 }
 
-/** The commands of clients that an entry may hold: its own, and its parts if it is a list. */
-export function commandsAt(s: Server, index: number): readonly string[] {
-  const command = commandAt(s, index);
-  if (command === undefined) return [];
-  const parts = command.startsWith("[") ? (parseJson(command) as unknown[]) : [];
-  return [command, ...parts.map((part) => canonicalJson(part))];
+/** A line that is being judged. */
+export interface Line {
+  readonly s: Server;
+  readonly call: Call;
+  /** Null while the lines are in the order of time. */
+  readonly moment: Moment | null;
 }
 
-/** Records that an entry holds the command of a request. @throws LineFails */
-export function carry(spec: ClientSpec, s: Server, request: Request, index: number): void {
-  const term = s.termAt(index) as number;
-  if (request.carriers.some((each) => each.index === index && each.term === term)) return;
-  const members = { refused: setOf(request.refusal === null ? [] : [request.number]) };
-  const operands = [request.number, index];
-  const { carriers } = spec.requireStep({ action: "Carry", server: s.id, operands, members });
-  request.carriers.push({ value: (carriers as SetValue).list()[0] as Value, index, term });
+export class Writes {
+  /** A clue is the moment at which the same command is asked. */
+  readonly suspects: Suspects<Moment>;
+  /** Whether a refused command equals that of an entry which may be another request's. */
+  hasEqualRefusals = false;
+  /** The request of the last step about an entry, and that entry's index. */
+  carried: { readonly request: Request; readonly index: number } | null = null;
+  readonly #spec: ClientSpec;
+  readonly #requests: Requests;
+  readonly #undecided: Undecided;
+  /** By the number of an entry's command. Like the next two, it is empty in the order of time. */
+  readonly #appended: Moment[] = [];
+  /** By command, when it was appended for no known request. Null if that happened again. */
+  readonly #unassigned = new Map<string, Moment | null>();
+  #hasHiddenCommands = false;
+
+  constructor(
+    spec: ClientSpec,
+    requests: Requests,
+    undecided: Undecided,
+    convicted: ReadonlySet<string>,
+  ) {
+    this.#spec = spec;
+    this.#requests = requests;
+    this.#undecided = undecided;
+    this.suspects = new Suspects(convicted, undecided, "retry");
+  }
+
+  /** Records one more attempt of a request. */
+  ask({ s, call: { line }, moment }: Line, request: Request): void {
+    const own = request.attempts.find(({ server }) => server === s.id);
+    if (own === undefined) request.attempts.push({ server: s.id, line, openSince: line, open: 1 });
+    else if (own.open++ === 0) own.openSince = line;
+    if (moment === null || request.command === null) return;
+    this.suspects.clear(request.command, moment);
+    const appended = this.#unassigned.get(request.command);
+    if (appended !== undefined && (appended === null || !precedes(appended, moment)))
+      request.mayBeCarried = true;
+  }
+
+  /** A leader has appended an entry. @throws LineFails */
+  append(line: Line, index: number): void {
+    const { s, moment } = line;
+    const { commands } = s.cluster;
+    const entry = s.entryAt(index);
+    const { command } = commands.logged(entry);
+    if (moment !== null) this.#appended[numberAt(s, index)] = moment;
+    if (command === undefined) {
+      const isEmpty = commands.maySkip(entry) && !hasNoContent(commands.logged(entry));
+      this.#hasHiddenCommands ||= moment !== null && !isEmpty;
+      return;
+    }
+    if (commands.maySkip(entry)) return;
+    // If a client requested the whole list, it is one command and not a batch.
+    const isWhole = this.#requests.withCommand(command).size > 0;
+    for (const each of isWhole ? [command] : [command, ...partsOf(command)])
+      this.#assign(line, index, each);
+  }
+
+  /**
+   * The client is told that its command is committed at an index.
+   *
+   * @claim AnswersAreTrue
+   * @returns whether the command could be compared with the entry
+   * @throws LineFails
+   */
+  acknowledge(line: Line, request: Request, index: number): boolean {
+    const { s, moment } = line;
+    const command = request.command as string;
+    const shown = commandAt(s, index);
+    const isOwn =
+      shown === undefined
+        ? request.carriers.every((each) => each.index !== index || each.term === s.termAt(index))
+        : shown === command || isInBatch({ command: shown }, command);
+    answerAt(this.#spec, s, index, isOwn);
+    if (index < 1 || index > s.lastIndex) return shown !== undefined;
+    this.#carry(line, request, index);
+    if (moment !== null && !this.#isNewEntry(request, this.#appended[numberAt(s, index)]))
+      this.#undecided.add(request.id, "append");
+    return shown !== undefined;
+  }
+
+  /**
+   * The client is told that one attempt will never run. Another attempt may still run.
+   *
+   * @claim AnswersAreTrue
+   * @returns whether it was the last one
+   * @throws LineFails
+   */
+  refuse(line: Line, request: Request): boolean {
+    const { s, call, moment } = line;
+    const isOpen = ({ open }: Attempts) => open > 0;
+    const open = request.attempts.filter(isOpen);
+    const refused = open.find(({ server }) => server === s.id) ?? open[0];
+    if (refused !== undefined) refused.open--;
+    const isLast = !open.some(isOpen);
+    const { id, command } = request;
+    if (command === null) return isLast;
+    request.wasRefused = true;
+    // A server that refuses a later attempt need not know that these entries are lost.
+    request.carriers = request.carriers.filter((each) => !this.#spec.tryStep(refusal(s, each)));
+    if (moment !== null && (request.mayBeCarried || this.#hasHiddenCommands))
+      this.#undecided.add(id, "retry");
+    if (!isLast) {
+      if (moment !== null && !request.carriers.every((it) => hasOpenAttempt(request, it.appended)))
+        this.#undecided.add(id, "retry");
+      return false;
+    }
+    this.hasEqualRefusals ||= this.#requests.withCommand(command).size > 1;
+    const moments = [moment, ...request.carriers.map(({ appended }) => appended)];
+    if (request.carriers.length > 0 && this.#suspect(line, request, moments)) return true;
+    for (const each of request.carriers) this.#spec.requireStep(refusal(s, each));
+    this.#spec.requireStep(refusal(s, request));
+    request.carriers = [];
+    request.refusal = { server: call.server, file: call.file, line: call.line };
+    return true;
+  }
+
+  /** Gives an entry to a request, but only if no other request can be meant. */
+  #assign(line: Line, index: number, command: string): void {
+    const { call, moment } = line;
+    const all = this.#requests.withCommand(command);
+    // If several requests have this command, only those of this call are candidates.
+    const [request, other] = all.size <= 1 ? all : this.#askedIn(call, command);
+    if (request !== undefined && other === undefined && wasAsked(request, moment)) {
+      if (request.wasRefused && request.refusal === null && !hasOpenAttempt(request, moment))
+        this.#undecided.add(request.id, "retry");
+      this.#carry(line, request, index);
+      return;
+    }
+    if (moment !== null)
+      this.#unassigned.set(command, this.#unassigned.has(command) ? null : moment);
+    for (const each of all) {
+      if (each.mayBeCarried) continue;
+      each.mayBeCarried = true;
+      this.hasEqualRefusals ||= each.wasRefused && all.size > 1;
+      if (each.wasRefused && moment !== null) this.#undecided.add(each.id, "retry");
+    }
+  }
+
+  /** The requests for a command that this call accepted. */
+  #askedIn({ asked = [] }: Call, command: string): readonly Request[] {
+    return asked
+      .filter((each) => each.command === command)
+      .flatMap(({ id }) => this.#requests.get(id) ?? []);
+  }
+
+  /** Records that an entry holds the command of a request. @throws LineFails */
+  #carry(line: Line, request: Request, index: number): void {
+    const { s, moment } = line;
+    const term = s.termAt(index) as number;
+    if (request.carriers.some((each) => each.index === index && each.term === term)) return;
+    const { number, refusal: refused } = request;
+    if (refused !== null && moment !== null) {
+      const at = { server: s.cluster.idOf(refused.server), line: refused.line };
+      if (this.#suspect(line, request, [moment, at])) return;
+    }
+    this.carried = { request, index };
+    const members = { refused: setOf(refused === null ? [] : [number]) };
+    const step = { action: "Carry", server: s.id, operands: [number, index], members };
+    const value = (this.#spec.requireStep(step).carriers as SetValue).list()[0] as Value;
+    const appended = this.#appended[numberAt(s, index)] ?? null;
+    request.carriers.push({ value, number, index, term, appended });
+    if (refused === null) request.number = this.#requests.nextNumber();
+  }
+
+  /** Another attempt clears a line, unless it certainly came after all of these moments. */
+  #suspect(
+    { call, moment }: Line,
+    { id, command }: Request,
+    moments: readonly (Pick<Moment, "server" | "line"> | null)[],
+  ): boolean {
+    const isClearedBy = (asked: Moment) => moments.some((it) => it && !precedes(it, asked));
+    return moment !== null && this.suspects.add(call, id, command as string, isClearedBy);
+  }
+
+  /** An entry that follows its request is behind every answer from before the request. */
+  #isNewEntry(request: Request, appended: Moment | undefined): boolean {
+    if (appended === undefined) return false;
+    if (!request.hasSerial) return wasAsked(request, appended);
+    const retries = this.#requests.withCommand(request.command as string);
+    return [...retries].some((each) => wasAsked(each, appended));
+  }
 }
 
-/**
- * The client is told that its command will never run.
- *
- * @claim AnswersAreTrue
- * @throws LineFails
- */
-export function refuse(spec: ClientSpec, s: Server, request: Request): void {
-  const members = { carriers: setOf(request.carriers.map(({ value }) => value)) };
-  spec.requireStep({ action: "Refuse", server: s.id, operands: [request.number], members });
+function refusal(s: Server, { number, value }: { number: number; value?: Value }): ClientStep {
+  const members = { carriers: setOf(value === undefined ? [] : [value]) };
+  return { action: "Refuse", server: s.id, operands: [number], members };
 }
 
-/** @param isOfEntry whether the client's command is that of the entry at the index @throws LineFails */
-export function answerAt(spec: ClientSpec, s: Server, index: number, isOfEntry: boolean): void {
-  // In the spec, the command of each entry has a number of its own.
-  const own = index < 1 || index > s.lastIndex ? 0 : commandOf(s.entryAt(index));
-  const command = isOfEntry ? own : own + 1;
-  spec.requireStep({ action: "AnswerCommand", server: s.id, operands: [command, index] });
+function wasAsked({ attempts }: Request, moment: Moment | null): boolean {
+  return moment === null || attempts.some((each) => precedes(each, moment));
 }
 
-/**
- * The client is told that its command is committed at an index.
- *
- * @claim AnswersAreTrue
- * @returns whether the command could be compared with the entry
- * @throws LineFails
- */
-export function acknowledge(spec: ClientSpec, s: Server, request: Request, index: number): boolean {
-  const shown = commandAt(s, index);
-  const isReplaced = request.carriers.some(
-    (each) => each.index === index && each.term !== s.termAt(index),
+/** Whether an attempt that is not refused certainly came before a moment. */
+function hasOpenAttempt({ attempts }: Request, moment: Moment | null): boolean {
+  if (moment === null) return true;
+  return attempts.some(
+    ({ server, open, openSince: line }) => open > 0 && precedes({ server, line }, moment),
   );
-  const isOther =
-    shown === undefined ? isReplaced : !commandsAt(s, index).includes(request.command ?? "");
-  answerAt(spec, s, index, !isOther);
-  if (index >= 1 && index <= s.lastIndex) carry(spec, s, request, index);
-  return shown !== undefined;
 }

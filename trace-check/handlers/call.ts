@@ -108,6 +108,8 @@ export interface Asked {
   readonly id: string;
   /** The command as canonical JSON; null for a read. */
   readonly command: string | null;
+  /** Whether the command names its client and a serial number. An equal command is then a retry. */
+  readonly hasSerial?: boolean;
 }
 
 /** A call's answer to a client. */

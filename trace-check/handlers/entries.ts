@@ -1,16 +1,10 @@
 /** Compares logged entries. Programs log an entry in full, in part, or by its command alone. */
 import { canonicalJson, parseJson } from "../reading/json.ts";
 import type { AppliedValue, LoggedEntry } from "./call.ts";
+import { hasAnyContent, hasKnownContent, isCalledNoOp, isEmptyCommand } from "./empty-entries.ts";
 import { typesAgree, typesJson } from "./entry-types.ts";
 
-/** Commands that programs put into a leader's first entry. */
-const EMPTY = /^(null|\{\}|\[\]|""|"no.?op")$/i;
-const NO_OP = /^"no.?op"$/i;
-
-/** Whether a command is one that does nothing. */
-export function isEmptyCommand(json: string | undefined): boolean {
-  return json !== undefined && json.length <= 7 && EMPTY.test(json);
-}
+export { isEmptyCommand };
 
 /** Whether an entry shows nothing but its term and its index. */
 export function hasNoContent({ command, fields, configuration }: LoggedEntry): boolean {
@@ -20,12 +14,15 @@ export function hasNoContent({ command, fields, configuration }: LoggedEntry): b
 
 /** Whether a program may skip this entry, and not give it to its state machine. */
 export function maySkip(entry: LoggedEntry): boolean {
-  const { command, fields, configuration } = entry;
-  if (configuration !== undefined || isEmptyCommand(command) || hasNoContent(entry)) return true;
-  for (const value of fields?.values() ?? []) {
-    if (command === undefined ? isEmptyCommand(value) : NO_OP.test(value)) return true;
-  }
-  return false;
+  return entry.configuration !== undefined || hasNoContent(entry) || isEmptyEntry(entry);
+}
+
+/** Whether an entry shows that it has no command. One empty field among others does not show that. */
+export function isEmptyEntry({ command, fields }: LoggedEntry): boolean {
+  if (fields === undefined) return isEmptyCommand(command);
+  if (isCalledNoOp(fields)) return true;
+  if (command !== undefined) return isEmptyCommand(command) && !hasKnownContent(fields);
+  return [...fields.values()].some(isEmptyCommand) && !hasAnyContent(fields);
 }
 
 /** Whether two entries have the same values in the fields that both show, apart from the term. */
@@ -53,22 +50,49 @@ export function hasMore({ command, fields }: LoggedEntry, other: LoggedEntry): b
 export function carries(entry: LoggedEntry, { json, entry: whole }: AppliedValue): boolean {
   if (json === entry.command || hasNoContent(entry)) return true;
   if (entry.command !== undefined && whole === undefined) return false;
-  const fields = [...(entry.fields ?? [])].filter(([name]) => name !== "index");
+  // An empty field stands for the entry only if the entry is empty.
+  const isEmpty = maySkip(entry);
+  const fields = [...(entry.fields ?? [])].filter(
+    ([name, value]) => name !== "index" && (isEmpty || !isEmptyCommand(value)),
+  );
   if (entry.command === undefined && fields.some(([, value]) => value === json)) return true;
   if (whole === undefined || (whole.term ?? entry.term) !== (entry.term ?? whole.term))
     return false;
-  const isCompared =
-    entry.command === undefined
-      ? fields.length === 0 || fields.some(([name]) => whole.fields?.has(name))
-      : whole.command !== undefined;
   const addsMembers = whole.configuration !== undefined && entry.configuration === undefined;
-  return isCompared && !addsMembers && agrees(entry, whole);
+  if (addsMembers || !agrees(entry, whole)) return false;
+  if (entry.command !== undefined) return whole.command !== undefined;
+  if (entry.configuration !== undefined) return isChange(entry, whole);
+  return fields.some(([name]) => whole.fields?.has(name));
+}
+
+/** Whether an applied object stands for an entry that has a change of the members, and no command. */
+function isChange({ configuration, fields }: LoggedEntry, applied: LoggedEntry): boolean {
+  if (applied.command !== undefined && !isEmptyEntry(applied)) return false;
+  if (maySkip(applied)) return true;
+  const voters = parseJson(applied.fields?.get("voters") ?? "null");
+  if (Array.isArray(voters)) return `${voters.map(String).sort()}` === `${configuration?.voters}`;
+  return [...(applied.fields?.keys() ?? [])].every((name) => name === "index" || fields?.has(name));
+}
+
+/** A cache: the requests of one batch are answered one after the other. */
+let lastBatch = { command: "[]", copies: new Map<string, number>() };
+
+/** The commands in an entry whose own command is a list, each with the number of its copies. */
+export function batchOf({ command }: LoggedEntry): ReadonlyMap<string, number> | undefined {
+  if (!command?.startsWith("[")) return undefined;
+  if (command === lastBatch.command) return lastBatch.copies;
+  const copies = new Map<string, number>();
+  for (const part of parseJson(command) as unknown[]) {
+    const json = canonicalJson(part);
+    copies.set(json, (copies.get(json) ?? 0) + 1);
+  }
+  lastBatch = { command, copies };
+  return copies;
 }
 
 /** Whether a command is in an entry whose own command is a list of several clients' commands. */
-export function isInBatch({ command }: LoggedEntry, json: string): boolean {
-  if (!command?.startsWith("[") || !command.includes(json)) return false;
-  return (parseJson(command) as unknown[]).some((each) => canonicalJson(each) === json);
+export function isInBatch(entry: LoggedEntry, json: string): boolean {
+  return batchOf(entry)?.has(json) === true;
 }
 
 /** An entry as JSON. */

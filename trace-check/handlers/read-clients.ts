@@ -1,7 +1,7 @@
 /** Reads the requests of clients in a call, and the call's answers. */
 import { FormatError } from "../../src/trace/error.ts";
 import { boolean, describeValue } from "../../src/trace/shape.ts";
-import { Spelling } from "../lenient-decoding/spelling.ts";
+import { normalizeName, Spelling } from "../lenient-decoding/spelling.ts";
 import { readOptional } from "../lenient-decoding/values.ts";
 import { canonicalJson, largeInteger } from "../reading/json.ts";
 import type { Answered, Asked } from "./call.ts";
@@ -15,12 +15,27 @@ export const ANSWERED = new Spelling("an answer to a client", "id index refused"
 export function readAsked(fields: Fields): Asked {
   const id = readId(fields.id);
   if (readOptional(fields.read, "read", boolean) === true) return { id, command: null };
-  if (fields.command !== undefined) return { id, command: canonicalJson(fields.command) };
+  const { command } = fields;
+  if (command !== undefined)
+    return { id, command: canonicalJson(command), hasSerial: hasSerial(command) };
   throw new FormatError(
     "",
     "the request is neither a command nor a read",
     'Write its "command", or "read":true',
   );
+}
+
+const CLIENT = /^(client|clerk|session)(id)?$/;
+const SERIAL =
+  /^((seq|sequence|serial)(id|no|num|number)?|(request|req|command)(id|no|num|number))$/;
+
+/** Section 8 of the paper: a client numbers its commands, so that a server knows a retry. */
+function hasSerial(command: unknown): boolean {
+  if (typeof command !== "object" || command === null) return false;
+  const names = Object.entries(command)
+    .filter(([, value]) => value !== null && value !== "")
+    .map(([name]) => normalizeName(name));
+  return names.some((name) => CLIENT.test(name)) && names.some((name) => SERIAL.test(name));
 }
 
 /** Throws a FormatError. @param readIndex reads an index as the program counts it */

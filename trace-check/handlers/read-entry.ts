@@ -5,6 +5,7 @@ import { fieldNamed, normalizeName, Spelling } from "../lenient-decoding/spellin
 import { inField, integer, listOf, numberOf, serverName } from "../lenient-decoding/values.ts";
 import { canonicalJson } from "../reading/json.ts";
 import type { AppliedValue, LoggedEntry } from "./call.ts";
+import { hasAnyContent, isCalledNoOp, isEmptyCommand } from "./empty-entries.ts";
 import { type EntryTypes, hasTypes, readTypes } from "./entry-types.ts";
 
 /** The first of these that an entry has is its command. */
@@ -72,6 +73,9 @@ function readWithOtherFields(object: Record<string, unknown>, termOf: TermReader
     const name = COMMAND_NAMES.find((each) => fields?.has(each)) ?? "";
     command = fields.get(name);
     if (fields.delete(name) && fields.size === 0) fields = undefined;
+    // The null of {op:"delete",key:"x",value:null} is a part of a command, and no empty command.
+    if (isEmptyCommand(command) && hasAnyContent(fields) && !isCalledNoOp(fields))
+      command = `{"${name}":${command}}`;
   }
   return { term: termOf(term), command, fields, configuration, ...(types && { types }) };
 }

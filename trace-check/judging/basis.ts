@@ -13,6 +13,8 @@ export interface Basis {
   restarts: number;
   /** What at least one trace does not show. */
   notCompared: string[];
+  /** How many requests of clients pass only because their traces cannot decide them, if any do. */
+  undecided?: number;
 }
 
 /** The variables that every Raft has. A wrong step shows in them. */
@@ -35,6 +37,7 @@ export function addEvent(basis: Basis, { server, action, index, changed, sent }:
 
 /** The basis of two sets of traces together. */
 export function joinBases(a: Basis, b: Basis): Basis {
+  const undecided = (a.undecided ?? 0) + (b.undecided ?? 0);
   return {
     servers: [...new Set([...a.servers, ...b.servers])].sort(),
     highestTerm: Math.max(a.highestTerm, b.highestTerm),
@@ -42,5 +45,6 @@ export function joinBases(a: Basis, b: Basis): Basis {
     committed: a.committed + b.committed,
     restarts: a.restarts + b.restarts,
     notCompared: [...new Set([...a.notCompared, ...b.notCompared])],
+    ...(undecided > 0 && { undecided }),
   };
 }

@@ -3,83 +3,64 @@
  * files of several servers have no common clock. There, an answer is earlier only if a chain of
  * messages leads from it to the line.
  */
-import type { Call, LoggedMessage } from "../handlers/call.ts";
-import type { Origin } from "./violation.ts";
+import type { Call } from "../handlers/call.ts";
+import { Channels, namedOrAll } from "../handlers/channel.ts";
+import { lineText, type Origin } from "./violation.ts";
 
-/** The answer with the highest index so far. */
 export interface Answer extends Origin {
   readonly id: string;
   readonly index: number;
-  readonly isRead: boolean;
+  /** Null if no line has asked. */
+  readonly isRead: boolean | null;
 }
 
-/**
- * The highest values in a server's messages so far. A message with a higher value was sent later.
- */
-interface Progress {
-  readonly term: number;
-  readonly leaderCommit: number;
-}
-
-/**
- * A message is matched against this many of its sender's last answers. Older ones are known by
- * then.
- */
-const MAX_KEPT = 64;
-
-class Knowledge implements Progress {
-  term = 0;
-  leaderCommit = 0;
-  answer: Answer | null = null;
-  /** Each answer that the server learned of, with the server's progress before that. */
-  readonly history: (Progress & { answer: Answer })[] = [];
-
-  learn(answer: Answer): void {
-    if (answer.index <= (this.answer?.index ?? 0)) return;
-    this.answer = answer;
-    const { term, leaderCommit, history } = this;
-    const last = history.at(-1);
-    if (last?.term === term && last.leaderCommit === leaderCommit) {
-      last.answer = answer;
-      return;
-    }
-    history.push({ term, leaderCommit, answer });
-    if (history.length > MAX_KEPT) history.shift();
-  }
-
-  /** The last answer that the server certainly knew when it sent this message. */
-  before({ term, leaderCommit = 0 }: LoggedMessage): Answer | undefined {
-    return this.history.findLast((it) => term > it.term || leaderCommit > it.leaderCommit)?.answer;
-  }
+export function answerText(answer: Answer, call: Call): string {
+  const { server, id, index, isRead } = answer;
+  const what = isRead ? "served the read" : "acknowledged the command of";
+  const did = isRead === null ? "answered" : what;
+  return `${server} ${did} ${id} at index ${index} (${lineText(answer, call)}).`;
 }
 
 export class AnsweredBefore {
-  readonly #servers = new Map<string, Knowledge>();
+  readonly #servers: Set<string>;
+  /** By server, the highest answer that it has given or certainly heard of. */
+  readonly #known = new Map<string, Answer>();
+  /** Null while the lines are in the order of time. */
+  #channels: Channels<Answer | null> | null = null;
+  #hasSent = false;
   #highest: Answer | null = null;
 
-  /** Call it before the requests and answers of a line are processed. */
-  receive({ server, received }: Call): void {
-    if (this.#highest === null || received === null) return;
-    const answer = this.#servers.get(received.from)?.before(received);
-    if (answer !== undefined) this.#knowledgeOf(server).learn(answer);
+  constructor(servers: readonly string[]) {
+    this.#servers = new Set(servers);
   }
 
-  /**
-   * Call it after the requests and answers of a line. The server's own term counts too, because it
-   * may log a message late, or not log a vote.
-   */
-  send({ server, state, received, sent }: Call): void {
-    const own = this.#knowledgeOf(server);
-    own.term = Math.max(own.term, state.currentTerm ?? 0, received?.term ?? 0);
-    for (const { type, term, leaderCommit } of sent) {
-      if (term > own.term) own.term = term;
-      if (type !== "AppendEntriesRequest") continue;
-      own.leaderCommit = Math.max(own.leaderCommit, leaderCommit ?? Number.POSITIVE_INFINITY);
+  /** Call it before the requests and answers of a line are processed. */
+  receive(call: Call, isInTimeOrder: boolean): void {
+    if (isInTimeOrder) return;
+    const { server } = call;
+    this.#channels ??= new Channels(!this.#hasSent);
+    this.#servers.add(server);
+    const message = call.received ?? call.otherReceived;
+    if (message === undefined || this.#highest === null) return;
+    // If the message names no sender, only the least that any sender knew is certain.
+    let least: Answer | undefined;
+    for (const from of namedOrAll(message.from, this.#servers)) {
+      const sources = this.#channels.between(from, server).receive(message);
+      if (sources === undefined) continue;
+      if (!sources.first || (message.from === undefined && !sources.isExact)) return;
+      if (sources.first.index < (least?.index ?? Infinity)) least = sources.first;
     }
+    if (least !== undefined) this.#learn(server, least);
+  }
+
+  /** Call it after the requests and answers of a line. */
+  send(call: Call): void {
+    this.#hasSent ||= call.sent.length > 0 || call.otherSent !== undefined;
+    this.#channels?.send(call, this.#known.get(call.server) ?? null, this.#servers);
   }
 
   add(answer: Answer): void {
-    this.#knowledgeOf(answer.server).learn(answer);
+    this.#learn(answer.server, answer);
     if (answer.index > (this.#highest?.index ?? 0)) this.#highest = answer;
   }
 
@@ -87,14 +68,10 @@ export class AnsweredBefore {
   highest({ server, file, line }: Call, isInTimeOrder: boolean): Answer | null {
     const highest = this.#highest;
     const isEarlier = isInTimeOrder && highest?.file === file && highest.line < line;
-    return isEarlier ? highest : this.#knowledgeOf(server).answer;
+    return isEarlier ? highest : (this.#known.get(server) ?? null);
   }
 
-  #knowledgeOf(server: string): Knowledge {
-    const known = this.#servers.get(server);
-    if (known !== undefined) return known;
-    const added = new Knowledge();
-    this.#servers.set(server, added);
-    return added;
+  #learn(server: string, answer: Answer): void {
+    if (answer.index > (this.#known.get(server)?.index ?? 0)) this.#known.set(server, answer);
   }
 }

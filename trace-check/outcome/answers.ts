@@ -1,14 +1,17 @@
 /**
- * Checks that the answers to clients fit one order: AcknowledgedIsCommitted, RefusedNeverRuns and
- * ReadsAreFresh.
+ * Checks that the answers to clients fit one order: AcknowledgedIsCommitted and RefusedNeverRuns.
+ * It gives reads to `Reads`.
  */
-import type { Answered, AppliedValue, Asked, Call } from "../handlers/call.ts";
-import { entryJson, hasNoContent, isInBatch, maySkip } from "../handlers/entries.ts";
+import type { Answered, AppliedValue, Asked, Call, HandlerHeader } from "../handlers/call.ts";
+import { batchOf } from "../handlers/entries.ts";
 import { readApplied } from "../handlers/read-entry.ts";
+import type { Undecided } from "../handlers/undecided.ts";
 import { parseJson } from "../reading/json.ts";
-import { type Answer, AnsweredBefore } from "./answered-before.ts";
+import { type Answer, AnsweredBefore, answerText } from "./answered-before.ts";
 import type { Committed } from "./committed.ts";
+import { Reads } from "./reads.ts";
 import { Recent } from "./recent.ts";
+import type { StateMachine } from "./state-machine.ts";
 import { lineText, type Origin, originOf, Violation, valueText } from "./violation.ts";
 
 /** One command. Requests with different ids may ask for the same one. */
@@ -22,96 +25,130 @@ interface Command {
   isAcknowledged: boolean;
 }
 
-/** All attempts with one id. */
+/** All attempts with one id, or with one command that has a serial number. */
 interface Request {
   /** Null for a read. */
   readonly command: Command | null;
   readonly line: Origin;
   /** The highest answer before it began. */
   before: Answer | null;
+  /** An earlier attempt may have been acknowledged up to this index, and be forgotten. */
+  readonly forgottenUpTo: number;
   attempts: number;
+  /** The indexes at which it was acknowledged. */
+  readonly indexes: number[];
   isAnswered: boolean;
 }
 
-/** A read whose index is lower than that of an answer given before the read began. */
-interface LaggingRead {
-  readonly answer: Answer;
-  readonly before: Answer;
-  readonly began: Origin;
+/** A violation that an attempt in a line of another file may still clear. */
+interface Pending {
+  readonly violation: Violation;
+  readonly id: string;
 }
 
-/** At most this many entries that a read lacks are tracked until a line shows their commands. */
-const MAX_MISSED = 100;
+const HOW_TO_LOG_RETRIES = "If it is the retry of an earlier request, log it with that one's id.";
 
 export class Answers {
-  /** Whether a request was compared only with answers from which messages lead to it. */
-  usedCausalOrder = false;
   /** Whether refusals were forgotten, to bound the memory. */
   forgotRefusals = false;
-  /** By command: it was refused and it ran. A line of another file may still request it again. */
-  readonly pendingViolations = new Map<string, Violation>();
+  /** The acknowledgement with the highest index. */
+  lastWrite: Answer | null = null;
+  /** By command: it was refused and it ran. */
+  readonly #ranRefused = new Map<string, Pending>();
+  /** By id: its answer is behind one that was given before its known attempts. */
+  readonly #behind = new Map<string, Pending>();
   readonly #onPending: (violation: Violation) => void;
+  readonly #undecided: Undecided;
+  /** Whether the line numbers are the order of time, and whether the lines also came in that order. */
+  #hasTime = true;
   #isInTimeOrder = true;
+  #line = 0;
   readonly #committed: Committed;
-  readonly #order = new AnsweredBefore();
+  readonly #order: AnsweredBefore;
+  readonly #reads: Reads;
   readonly #commands = new Recent<string, Command>(() => {
     this.forgotRefusals = true;
   });
   readonly #requests = new Recent<string, Request>(({ command }) => {
     this.#forgottenUpTo = Math.max(this.#forgottenUpTo, command?.index ?? 0);
   });
-  /** By index, the request that was acknowledged there. */
-  readonly #acknowledged = new Recent<number, Answer>();
-  /** By index, a read that lacks an entry whose command no line has shown yet. */
-  readonly #missed = new Recent<number, LaggingRead>();
-  /** A request at this index or below may be the retry of one that is forgotten. */
+  /** By command, the requests that have a serial number. */
+  readonly #numbered = new Recent<string, Request>(({ command }) => {
+    this.#forgottenUpTo = Math.max(this.#forgottenUpTo, command?.index ?? 0);
+  });
   #forgottenUpTo = 0;
 
-  constructor(committed: Committed, onPending: (violation: Violation) => void) {
+  constructor(
+    { servers }: HandlerHeader,
+    committed: Committed,
+    undecided: Undecided,
+    onPending: (violation: Violation) => void,
+  ) {
     this.#committed = committed;
+    this.#undecided = undecided;
     this.#onPending = onPending;
+    this.#order = new AnsweredBefore(servers);
+    this.#reads = new Reads(committed);
   }
 
   /** How many requests, commands and indexes it remembers. */
   get size(): number {
-    return this.#requests.size + this.#commands.size + this.#acknowledged.size + this.#missed.size;
+    return this.#requests.size + this.#numbered.size + this.#commands.size + this.#reads.size;
+  }
+
+  /** The violations that no line has cleared so far. */
+  get pendingViolations(): Violation[] {
+    return [...this.#ranRefused.values(), ...this.#behind.values()].map((it) => it.violation);
   }
 
   /**
    * Call it before the line's entries are processed: one call may accept a command and commit it.
    */
-  takeRequests(call: Call, isInTimeOrder: boolean): void {
-    this.#isInTimeOrder = isInTimeOrder;
-    this.#order.receive(call);
+  takeRequests(call: Call, hasTime: boolean): void {
+    if (call.isInitial) return;
+    this.#hasTime = hasTime;
+    this.#isInTimeOrder &&= hasTime && call.line > this.#line;
+    this.#line = call.line;
+    this.#order.receive(call, this.#isInTimeOrder);
     if (call.asked === undefined) return;
     this.#committed.onCommand ??= this.#onCommandShown.bind(this);
     for (const asked of call.asked) this.#ask(asked, call);
   }
 
-  /** @throws Violation */
-  takeAnswers(call: Call): void {
-    if (call.answered !== undefined) for (const each of call.answered) this.#answer(each, call);
+  /** @param machine that of the line's server; null for a witness @throws Violation */
+  takeAnswers(call: Call, machine: StateMachine | null): void {
+    this.#reads.takeLine(call, machine);
+    if (call.answered !== undefined)
+      for (const each of call.answered) this.#answer(each, call, machine);
     this.#order.send(call);
   }
 
-  #ask({ id, command: json }: Asked, call: Call): void {
-    const before = this.#order.highest(call, this.#isInTimeOrder);
-    this.usedCausalOrder ||= !this.#isInTimeOrder;
-    const known = this.#requests.get(id);
+  #ask({ id, command: json, hasSerial }: Asked, call: Call): void {
+    const before = this.#order.highest(call, this.#hasTime);
+    const serial = hasSerial === true ? json : null;
+    const known = serial === null ? this.#requests.get(id) : this.#numbered.get(serial);
     const isRetry = known !== undefined && (known.command?.json ?? null) === json;
     const command = json === null ? null : this.#commandOf(json, isRetry ? known : undefined);
-    const request = isRetry
-      ? known
-      : { command, line: originOf(call), before, attempts: 0, isAnswered: false };
+    const request = isRetry ? known : this.#newRequest(command, before, call);
     // In several files, the attempt that is read first need not be the first one.
-    if ((before?.index ?? 0) < (request.before?.index ?? 0)) request.before = before;
+    if ((before?.index ?? 0) < (request.before?.index ?? 0)) {
+      request.before = before;
+      this.#clear(this.#behind, id);
+    }
     request.attempts++;
-    if (!request.isAnswered) this.#requests.open(id, request);
+    if (serial !== null) this.#numbered.close(serial, request);
+    if (!request.isAnswered || serial !== null) this.#requests.open(id, request);
     if (command === null) return;
     command.attempts++;
     command.refusal = null;
-    this.pendingViolations.delete(command.json);
+    this.#clear(this.#ranRefused, command.json);
     if (!command.isAcknowledged) this.#commands.open(command.json, command);
+  }
+
+  #newRequest(command: Command | null, before: Answer | null, call: Call): Request {
+    const forgottenUpTo = this.#forgottenUpTo;
+    const line = originOf(call);
+    return { command, line, before, forgottenUpTo, attempts: 0, indexes: [], isAnswered: false };
   }
 
   #commandOf(json: string, retried: Request | undefined): Command {
@@ -119,64 +156,81 @@ export class Answers {
     return known ?? { json, attempts: 0, refusal: null, index: null, isAcknowledged: false };
   }
 
-  /** Ignores an answer to an unknown request: the first judge handles that. */
-  #answer({ id, index }: Answered, call: Call): void {
+  /** An attempt may have come before the violation, but the files do not show that it did. */
+  #clear(all: Map<string, Pending>, key: string): void {
+    const pending = all.size === 0 ? undefined : all.get(key);
+    if (pending === undefined) return;
+    all.delete(key);
+    this.#undecided.add(pending.id, "retry");
+  }
+
+  /** @throws Violation if the lines are in the order of time */
+  #report(all: Map<string, Pending>, key: string, pending: Pending): void {
+    if (this.#hasTime) throw pending.violation;
+    if (all.has(key)) return;
+    all.set(key, pending);
+    this.#onPending(pending.violation);
+  }
+
+  /** An answer to an unknown request only counts as earlier than later requests. */
+  #answer({ id, index }: Answered, call: Call, machine: StateMachine | null): void {
     const request = this.#requests.get(id);
-    if (request === undefined) return;
-    const { command } = request;
+    const command = request?.command ?? null;
     if (index === null) {
-      if (request.attempts === 0) return;
-      if (--request.attempts === 0) this.#requests.close(id, request);
+      if (request === undefined || request.attempts === 0) return;
+      if (--request.attempts === 0 || request.isAnswered) this.#requests.close(id, request);
       if (command !== null) this.#refuse(command, id, call);
       return;
     }
-    const answer = { ...originOf(call), id, index, isRead: command === null };
-    if (command === null) this.#requireFresh(request, answer, call);
-    else this.#acknowledge(request, command, answer, call);
-    request.isAnswered = true;
-    this.#requests.close(id, request);
+    const { file, line, server } = call;
+    const isRead = request === undefined ? null : command === null;
+    const answer = { file, line, server, id, index, isRead };
+    if (request !== undefined) {
+      if (command === null) this.#serve(request, answer, call, machine);
+      else this.#acknowledge(request, command, answer, call);
+      request.isAnswered = true;
+      this.#requests.close(id, request);
+    }
     this.#order.add(answer);
+  }
+
+  #serve({ before, line }: Request, answer: Answer, call: Call, machine: StateMachine | null) {
+    const { id } = answer;
+    if (before !== null && before.index > answer.index) {
+      this.#reads.requireFresh(answer, before, line, call, (violation) =>
+        this.#report(this.#behind, id, { violation, id }),
+      );
+    }
+    this.#reads.requireApplied(answer, machine, call);
   }
 
   #acknowledge(request: Request, command: Command, answer: Answer, call: Call): void {
     const { id, index } = answer;
-    const claim = `${call.server} tells the client of ${id} that ${valueText(command.json)} is committed at index ${index}.`;
-    const fail = (facts: string, expected: number | null) =>
-      new Violation("AcknowledgedIsCommitted", call, `${claim} ${facts}`, [expected, index]);
+    const fail = (facts: string, expected: number | null) => {
+      const claim = `${call.server} tells the client of ${id} that ${valueText(command.json)} is committed at index ${index}.`;
+      return new Violation("AcknowledgedIsCommitted", call, `${claim} ${facts}`, [expected, index]);
+    };
     if (index < 1) throw fail("The first entry of a log has index 1.", null);
     command.index = index;
     command.isAcknowledged = true;
     this.#requireNotRefused(command, call);
     this.#commands.delete(command.json);
     this.#committed.recordCommand(index, asValue(command.json), true, call);
-    const other = this.#acknowledged.get(index);
-    const isShared = other !== undefined && other.id !== id;
-    if (isShared && !isInBatch(this.#committed.at(index), command.json))
-      throw fail(`${answerText(other, call)} One entry cannot hold both requests.`, null);
-    this.#acknowledged.close(index, answer);
-    const { before, line } = request;
-    // It may be a retry whose first attempt is forgotten, or is in a line of another file.
-    if (!this.#isInTimeOrder || index <= this.#forgottenUpTo) return;
-    if (before === null || index > before.index) return;
-    const began = `The request began after that, on ${lineText(line, call)}, so its index must be higher.`;
-    throw fail(`${answerText(before, call)} ${began}`, before.index + 1);
-  }
-
-  /** A read may be behind by entries without a command: they change no state machine. */
-  #requireFresh({ before, line }: Request, answer: Answer, call: Call): void {
-    if (before === null || before.index <= answer.index) return;
-    const read = { answer, before, began: line };
-    for (let at = Math.min(before.index, this.#committed.lastCommand); at > answer.index; at--)
-      this.#requireEmpty(at, read, call);
-    for (let at = before.index; at > Math.max(answer.index, before.index - MAX_MISSED); at--)
-      if (hasNoContent(this.#committed.at(at))) this.#missed.close(at, read);
-  }
-
-  #requireEmpty(index: number, { answer, before, began }: LaggingRead, call: Call): void {
-    const entry = this.#committed.at(index);
-    if (maySkip(entry)) return;
-    const facts = `${answerText(before, call)} The read ${answer.id} began after that, on ${lineText(began, call)}. ${answerText(answer, call)} It lacks entry ${index}, ${valueText(entryJson(entry))}.`;
-    throw new Violation("ReadsAreFresh", call, facts, [index, answer.index]);
+    if (index > (this.lastWrite?.index ?? 0)) this.lastWrite = answer;
+    if (request.indexes.includes(index)) return;
+    request.indexes.push(index);
+    const { before, line, forgottenUpTo } = request;
+    const hasCopy = this.#committed.takeCopy(index, command.json);
+    if (hasCopy && (before === null || index > before.index)) return;
+    if (index <= forgottenUpTo) this.#undecided.add(id, "forgotten");
+    else if (!hasCopy) {
+      const taken = "Each copy of that command in the entry has answered another request.";
+      throw fail(`${taken} ${HOW_TO_LOG_RETRIES}`, null);
+    } else if (before !== null) {
+      const began = `The request began after that, on ${lineText(line, call)}, so its index must be higher.`;
+      const facts = `${answerText(before, call)} ${began} ${HOW_TO_LOG_RETRIES}`;
+      this.#report(this.#behind, id, { violation: fail(facts, before.index + 1), id });
+    }
   }
 
   /** A refusal is about one attempt. The command may run as long as another one is not refused. */
@@ -189,15 +243,23 @@ export class Answers {
 
   /** Is called when the command at an index is shown for the first time. */
   #onCommandShown(index: number, call: Call): void {
-    const read = this.#missed.get(index);
-    if (read !== undefined) this.#requireEmpty(index, read, call);
-    const { command: json, fields } = this.#committed.at(index);
-    for (const value of json === undefined ? (fields?.values() ?? []) : [json]) {
-      const command = this.#commands.get(value);
-      if (command === undefined) continue;
-      command.index = index;
-      this.#requireNotRefused(command, call);
-    }
+    this.#reads.onCommandShown(index, call);
+    const entry = this.#committed.at(index);
+    const { command: json, fields } = entry;
+    if (json === undefined)
+      for (const value of fields?.values() ?? []) this.#ran(value, index, call);
+    // If a client asked for the whole list, it is one command and not a batch.
+    else if (!this.#ran(json, index, call))
+      for (const part of batchOf(entry)?.keys() ?? []) this.#ran(part, index, call);
+  }
+
+  /** Returns false if no client waits for this command, and none was refused. */
+  #ran(json: string, index: number, call: Call): boolean {
+    const command = this.#commands.get(json);
+    if (command === undefined) return false;
+    command.index = index;
+    this.#requireNotRefused(command, call);
+    return true;
   }
 
   #requireNotRefused(command: Command, call: Call): void {
@@ -210,19 +272,11 @@ export class Answers {
     }
     const facts = `${refusal.server} told the client of ${refusal.id} that ${valueText(json)} will never run (${lineText(refusal, call)}). That command is committed at index ${index}.`;
     const violation = new Violation("RefusedNeverRuns", call, facts, [null, json]);
-    if (this.#isInTimeOrder) throw violation;
-    this.pendingViolations.set(json, violation);
-    this.#onPending(violation);
+    this.#report(this.#ranRefused, json, { violation, id: refusal.id });
   }
 }
 
 function asValue(json: string): AppliedValue {
   if (!json.startsWith("{")) return { json, entry: undefined };
   return { json, entry: readApplied([parseJson(json)])[0]?.entry };
-}
-
-function answerText(answer: Answer, call: Call): string {
-  const { server, id, index, isRead } = answer;
-  const did = isRead ? `served the read ${id}` : `acknowledged the command of ${id}`;
-  return `${server} ${did} at index ${index} (${lineText(answer, call)}).`;
 }

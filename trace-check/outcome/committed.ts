@@ -1,7 +1,13 @@
 /** OneEntryPerIndex and AcknowledgedIsCommitted: what the lines show at each committed index. */
-import type { AppliedValue, Call, LoggedEntry } from "../handlers/call.ts";
+import {
+  type AppliedValue,
+  type Call,
+  type LoggedEntry,
+  MAX_UNSHOWN_ENTRIES,
+} from "../handlers/call.ts";
 import {
   agrees,
+  batchOf,
   carries,
   entryJson,
   hasMore,
@@ -30,7 +36,8 @@ interface Slot {
   inLog: LoggedEntry | undefined;
   /** Is used only while no log or message has shown the entry's content. */
   claimed: ClaimedCommand | undefined;
-  isAcknowledged: boolean;
+  /** How many requests were acknowledged here. For a batch, by their commands. */
+  acknowledged: number | Map<string, number>;
 }
 
 const UNKNOWN: LoggedEntry = {};
@@ -44,6 +51,11 @@ export class Committed {
   /** Is called when the command at an index is first shown. */
   onCommand: ((index: number, call: Call) => void) | null = null;
   readonly #slots: (Slot | undefined)[] = [undefined];
+
+  /** An answer with a higher index is far past every log. This bounds the search below it. */
+  get lastPossible(): number {
+    return this.#slots.length + MAX_UNSHOWN_ENTRIES;
+  }
 
   /** What is known about the entry at an index. It has no content if no line has shown any. */
   at(index: number): LoggedEntry {
@@ -65,11 +77,30 @@ export class Committed {
 
   /** Whether a command is also at another index, or a client was told that it is at this one. */
   isExplained(value: AppliedValue, index: number): boolean {
-    if (this.#slots[index]?.isAcknowledged === true) return true;
+    const told = this.#slots[index]?.acknowledged ?? 0;
+    if (typeof told === "number" ? told > 0 : told.has(value.json)) return true;
     return this.#slots.some((_, other) => {
       const entry = this.at(other);
-      return other !== index && !maySkip(entry) && carries(entry, value);
+      if (other === index || maySkip(entry)) return false;
+      return carries(entry, value) || isInBatch(entry, value.json);
     });
+  }
+
+  /** Gives one copy of a command in an entry to a request. False if other requests have them all. */
+  takeCopy(index: number, json: string): boolean {
+    const slot = this.#slots[index];
+    if (slot === undefined) return true;
+    const copies = batchOf(this.at(index))?.get(json);
+    const before = slot.acknowledged;
+    if (copies === undefined) {
+      slot.acknowledged = 1;
+      return before === 0;
+    }
+    if (typeof before === "number" && before > 0) return false;
+    const taken = typeof before === "number" ? new Map<string, number>() : before;
+    const count = (taken.get(json) ?? 0) + 1;
+    slot.acknowledged = taken.set(json, count);
+    return count <= copies;
   }
 
   /** A line shows this entry as committed. @throws Violation */
@@ -116,7 +147,6 @@ export class Committed {
     const origin = this.originAt(index) as Origin;
     if (!holds(known, claimed) && slot.claimed?.value.json !== value.json)
       throw wrongCommandAt(index, claimed, entryJson(known), origin, call);
-    slot.isAcknowledged ||= isAnswer;
     if (hasNoContent(slot.entry) && slot.claimed?.isAnswer !== true) slot.claimed = claimed;
     if (hasNoContent(known)) this.#sawCommand(index, call);
   }
@@ -130,7 +160,7 @@ export class Committed {
       entry,
       inLog: undefined,
       claimed: undefined,
-      isAcknowledged: false,
+      acknowledged: 0,
     };
     this.#slots[index] = slot;
     return slot;

@@ -5,9 +5,11 @@
  */
 import type { Call, HandlerHeader, LoggedEntry, LoggedMessage } from "../handlers/call.ts";
 import type { Indexing } from "../handlers/indexing.ts";
+import { Undecided } from "../handlers/undecided.ts";
 import { Answers } from "./answers.ts";
 import type { Log } from "./applied-list.ts";
 import { Committed } from "./committed.ts";
+import { Kept } from "./kept.ts";
 import { MAX_CLOSED } from "./recent.ts";
 import { Sequences } from "./sequences.ts";
 import { ShownLog } from "./shown-log.ts";
@@ -54,9 +56,8 @@ export class OutcomeJudge {
   readonly #witnesses: ReadonlySet<string>;
   readonly #indexing: Indexing;
   readonly #committed = new Committed();
-  readonly #answers = new Answers(this.#committed, (violation) =>
-    this.pendingViolations.push(violation),
-  );
+  readonly #answers: Answers;
+  readonly #kept = new Kept();
   readonly #servers = new Map<string, Server>();
   /** By term, the first line that showed a leader. */
   readonly #leaders = new Map<number, Origin>();
@@ -69,7 +70,10 @@ export class OutcomeJudge {
     hasExtras: false,
   };
 
-  constructor(header: HandlerHeader, indexing: Indexing) {
+  /** @param undecided gets the requests that the order of the lines cannot decide */
+  constructor(header: HandlerHeader, indexing: Indexing, undecided = new Undecided()) {
+    const onPending = (violation: Violation) => this.pendingViolations.push(violation);
+    this.#answers = new Answers(header, this.#committed, undecided, onPending);
     this.#witnesses = new Set(header.witnesses);
     this.#indexing = indexing;
   }
@@ -92,7 +96,8 @@ export class OutcomeJudge {
 
   /** The first pending violation that no later line has cleared. */
   end(): Violation | null {
-    const all = [...this.#answers.pendingViolations.values()];
+    const all = this.#answers.pendingViolations;
+    if (this.#kept.violation !== null) all.push(this.#kept.violation);
     // If lists are logged later than lastApplied, the trace may have ended between the two.
     if (this.#shared.hasListed && !this.#shared.listsLate) {
       for (const { machine } of this.#servers.values())
@@ -114,14 +119,13 @@ export class OutcomeJudge {
   /** @param hasLists whether any line had the field `applied` */
   notCompared(hasLists: boolean): readonly string[] {
     const { hasUnlisted, hasExtras } = this.#shared;
-    const { usedCausalOrder, forgotRefusals } = this.#answers;
+    const { forgotRefusals } = this.#answers;
     const servers = [...this.#servers.values()];
     const isUnlisted = () => hasUnlisted || servers.some(({ machine }) => machine?.hasUnlisted);
     return [
       !hasLists && "applied commands",
       hasLists && isUnlisted() && "commands that lastApplied passed and no applied list has",
       hasExtras && "fields of applied entries that the log lacks",
-      usedCausalOrder && "the order in time of answers that no message connects",
       forgotRefusals && `whether a refused command runs after ${MAX_CLOSED} later refusals`,
     ].filter((what) => what !== false);
   }
@@ -148,7 +152,9 @@ export class OutcomeJudge {
       this.pendingViolations.push(machine.skipped.violation);
     if (machine !== null && call.applied?.length && !call.isInitial)
       log.decide(machine.listedUpTo, call);
-    this.#answers.takeAnswers(call);
+    this.#answers.takeAnswers(call, machine);
+    const lost = this.#kept.take(call, this.#answers.lastWrite);
+    if (lost !== null) this.pendingViolations.push(lost);
   }
 
   #add(name: string): Server {
@@ -157,6 +163,7 @@ export class OutcomeJudge {
     const machine = this.#witnesses.has(name) ? null : new StateMachine(view, this.#shared);
     const server = { log, machine, showsRole: false, term: undefined };
     this.#servers.set(name, server);
+    this.#kept.add(name, log);
     return server;
   }
 

@@ -3,7 +3,7 @@
  * log shows the commands, or if it is unknown which entries were empty.
  */
 import type { AppliedValue } from "../handlers/call.ts";
-import { hasNoContent } from "../handlers/entries.ts";
+import { hasNoContent, isEmptyEntry } from "../handlers/entries.ts";
 
 /** A point in a sequence, after `count` of its commands. */
 export interface Point {
@@ -19,9 +19,8 @@ export interface Disagreement {
 
 /** Whether a value stands for a leader's empty entry. Some servers may apply it and others not. */
 export function isNoOp({ json, entry }: AppliedValue): boolean {
-  return (
-    json === "null" || (entry !== undefined && (entry.command === "null" || hasNoContent(entry)))
-  );
+  if (entry === undefined) return json === "null";
+  return hasNoContent(entry) || (entry.command === "null" && isEmptyEntry(entry));
 }
 
 /** The point after `more` further commands. */

@@ -3,7 +3,7 @@
  * committed.
  */
 import type { Call, LoggedEntry, LoggedMessage } from "../handlers/call.ts";
-import { hasNoContent } from "../handlers/entries.ts";
+import { agrees, hasNoContent } from "../handlers/entries.ts";
 import type { Committed } from "./committed.ts";
 
 /** Entries by index, with gaps. */
@@ -57,6 +57,11 @@ export class ShownLog {
   /** The index of the last snapshot that it received. */
   #received = 0;
 
+  /** The end of its log; undefined if no line has shown it since the log may have changed. */
+  #shownEnd: number | undefined;
+  /** Its snapshot, or its state machine, has the entries up to this index. */
+  #absorbed = 0;
+
   /** @param hasContents false for a witness, of whose entries only the terms count */
   constructor(committed: Committed, hasContents: boolean) {
     this.#committed = committed;
@@ -78,8 +83,19 @@ export class ShownLog {
     return this.#sent.get(index) ?? this.#stored.get(index) ?? committed;
   }
 
+  /** Whether its lines leave it possible that it has the committed entry at an index. */
+  mayHave(index: number): boolean {
+    if (!this.#hasContents) return false;
+    if (this.#shownEnd === undefined || index <= this.#absorbed) return true;
+    const own = this.#stored.get(index);
+    if (own === undefined) return index <= this.#shownEnd;
+    const committed = this.#committed.at(index);
+    return (own.term ?? committed.term) === (committed.term ?? own.term) && agrees(committed, own);
+  }
+
   /** @throws Violation */
   take(call: Call): void {
+    this.#noteEnd(call);
     const { log, commitIndex = 0, lastApplied = 0, snapshotIndex = 0, role } = call.state;
     this.#forgetStale(call);
     if (snapshotIndex > this.#snapshotIndex) this.#compact(snapshotIndex, call);
@@ -124,6 +140,14 @@ export class ShownLog {
     const committed = this.#committed;
     this.#stored.remove(first, index, (at, entry) => this.#showStored(at, entry, call));
     this.#sent.remove(first, index, (at, entry) => committed.show(at, entry, false, call));
+  }
+
+  #noteEnd({ state, received, isRestart }: Call): void {
+    const { log, lastLogIndex, lastApplied = 0, snapshotIndex = 0, role } = state;
+    const end = log === undefined ? lastLogIndex : log.from + log.entries.length - 1;
+    const mayHaveGrown = isRestart || received !== null || role !== "Follower";
+    if (end !== undefined || mayHaveGrown) this.#shownEnd = end;
+    this.#absorbed = Math.max(isRestart ? 0 : this.#absorbed, lastApplied, snapshotIndex);
   }
 
   #showStored(index: number, entry: LoggedEntry, call: Call): void {

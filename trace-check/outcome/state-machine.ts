@@ -45,6 +45,8 @@ export class StateMachine {
    * lastApplied passed a command, but that line's list was empty. A later list may still have it.
    */
   skipped: { readonly index: number; readonly violation: Violation } | null = null;
+  /** The highest index after which its last list may have begun. */
+  listedFrom = 0;
   readonly #log: Log;
   readonly #shared: Shared;
   readonly #snapshots = new Snapshots();
@@ -69,6 +71,16 @@ export class StateMachine {
   /** The lowest index at which its lists may end. */
   get listedUpTo(): number {
     return (this.#positions[0] as Position).index;
+  }
+
+  /**
+   * The highest index that it may have applied after this line. A line without lastApplied may have
+   * loaded any snapshot.
+   */
+  reachAfter({ state }: Call): number {
+    if (state.lastApplied !== undefined)
+      return Math.max(state.lastApplied, this.#keptOnDisk === null ? this.#highest : 0);
+    return Math.max(this.#reach, this.#snapshots.own, ...this.#snapshots.received);
   }
 
   /** Whether lastApplied is past commands that no list of this server has. */
@@ -215,6 +227,7 @@ export class StateMachine {
     if (fits.length > 1 && reached === undefined && fits.some(hasEvidence))
       fits = fits.filter(hasEvidence);
     const start = fits.reduce((least, fit) => Math.min(least, fit.start.index), Infinity);
+    this.listedFrom = fits.reduce((most, fit) => Math.max(most, fit.start.index), 0);
     this.#noteGaps(start);
     this.#advance(fits, reached);
     this.#recordCommands(call, values, start, reached);

@@ -7,8 +7,13 @@ export const OUTCOME_PROPERTIES = {
   OneEntryPerIndex: ["5.4.3", "All lines that show an index as committed show the same entry."],
   AppliedInOrder: ["5.3", "A state machine gets the committed commands in order, each once."],
   AcknowledgedIsCommitted: ["8", "A command that a client was told is committed is at its index."],
+  AcknowledgedIsKept: [
+    "8",
+    "Some server still has the last command that a client was told is committed.",
+  ],
   RefusedNeverRuns: ["8", "A command that a client was told will never run is not committed."],
   ReadsAreFresh: ["8", "A read sees every write and read that was answered before it began."],
+  ReadsAreApplied: ["8", "A read is served from a state machine that has applied its index."],
 } as const;
 
 export type OutcomeProperty = keyof typeof OUTCOME_PROPERTIES;

@@ -172,8 +172,15 @@ export function basisLines(result: CheckResult): readonly string[] {
     `seen: ${seen.join(", ")}`,
     ...(notCompared.length === 0 ? [] : [printable(`not compared: ${notCompared.join("; ")}`)]),
     ...allowedLines(result.allowed).map(printable),
-    ...littleSeen(result),
+    ...warningsOf(result),
   ];
+}
+
+/** The lines that a text report ends with, so that nobody reads a bare PASSED. */
+export function warningsOf(result: CheckResult): readonly string[] {
+  const { undecided = 0 } = result.basis;
+  const open = `not decided: ${counted(undecided, "request")} of clients; "not compared" says why`;
+  return [...littleSeen(result), ...(undecided > 0 ? [open] : [])];
 }
 
 /** The warning for a pass that shows little, because the traces lack an election or a commit. */

@@ -11,6 +11,7 @@ import {
   littleSeen,
   notesOf,
   printable,
+  warningsOf,
 } from "./result.ts";
 import { paragraphsOf, reportSections } from "./sections.ts";
 
@@ -184,8 +185,7 @@ export function summary(result: CheckResult, style: Style = PLAIN): string {
   const answers = rules.map(([rule, it]) =>
     row(rule, withCommas(it.granted), withCommas(it.refused)),
   );
-  // The warning comes last, so that nobody reads a bare PASSED.
-  const warning = littleSeen(result);
+  const warning = warningsOf(result);
   return [
     ...actions.map(([action, count]) => row(action, withCommas(count))),
     ...(result.rules === null ? [] : ["", row("rule", "granted", "refused"), ...answers]),

@@ -3,9 +3,11 @@
 import type { State } from "../../src/tla/engine/spec.ts";
 import { FormatError } from "../../src/trace/error.ts";
 import { noActions, type TraceAction } from "../../src/trace/format.ts";
-import { Clients } from "../clients/clients.ts";
+import { type ClientOptions, Clients } from "../clients/clients.ts";
 import type { Call, HandlerHeader, LoggedMessage, LoggedState } from "../handlers/call.ts";
 import type { Indexing } from "../handlers/indexing.ts";
+import { isSameMessage } from "../handlers/same-message.ts";
+import { Undecided } from "../handlers/undecided.ts";
 import { addAnswers, emptyRuleCounts, type RuleCounts } from "../judging/coverage.ts";
 import { OutcomeJudge } from "../outcome/judge.ts";
 import type { Violation } from "../outcome/violation.ts";
@@ -22,9 +24,9 @@ import { waitOf } from "./order.ts";
 import { sentAs } from "./receiving.ts";
 import { continueLeadership } from "./start-leader.ts";
 import type { ServerView } from "./state.ts";
-import { isSameMessage, type Sent } from "./wire.ts";
+import type { Sent } from "./wire.ts";
 
-export interface JudgeOptions {
+export interface JudgeOptions extends ClientOptions {
   /** What reports call the execution. */
   readonly name: string;
   /** Whether a safe difference from the paper fails. */
@@ -35,8 +37,6 @@ export interface JudgeOptions {
    * The first string of its result is the rule that a report names. A user may allow that name too.
    */
   readonly diagnose?: (judge: CallJudge, failure: Failure) => readonly string[];
-  /** Whether the calls come from several files, whose lines have no common order. */
-  readonly isMerged?: boolean;
   /** Whether to keep the steps, for TLC. */
   readonly recordsSteps?: boolean;
   /** Whether to keep all calls, and not only the last ones. */
@@ -79,6 +79,7 @@ export class CallJudge {
   readonly clients: Clients;
   /** The second judge. */
   readonly outcome: OutcomeJudge;
+  readonly undecided = new Undecided();
   readonly indexing: Indexing;
   readonly order: CausalOrder<Call>;
   readonly coverage = noActions();
@@ -93,6 +94,8 @@ export class CallJudge {
   #recent: JudgedCall[] = [];
   /** By server, the last call that changed its term or vote. */
   readonly #lastVoteChanges = new Map<Server, JudgedCall>();
+  /** By server, how many of its calls had a message or a client. Only separate files count them. */
+  readonly #busyCalls = new Map<string, number>();
   readonly #firstCalls = new Map<string, Call>();
   /** The calls that fail at the end, unless a later one clears them. */
   readonly #pendingFailures = new WeakMap<Violation, Failure & { readonly judged: JudgedCall }>();
@@ -114,11 +117,11 @@ export class CallJudge {
     if (fault !== null) throw new FormatError("allow", ...fault);
     this.cluster = new Cluster({ ...header, allow }, options.recordsSteps === true);
     this.cluster.allowed.reportedName = this.#reportedName.bind(this);
-    this.clients = new Clients(this.cluster, options.isMerged === true);
+    this.clients = new Clients(this.cluster, this.undecided, options);
     this.indexing = this.cluster.indexing;
-    this.outcome = new OutcomeJudge(header, this.indexing);
+    this.outcome = new OutcomeJudge(header, this.indexing, this.undecided);
     this.order = new CausalOrder({
-      rankOf: ({ line }) => line,
+      rankOf: options.isMerged === true ? (call) => this.#rankOf(call) : ({ line }) => line,
       waitOf: (call) => atLine(call.file, call.line, () => this.#waitOf(call)),
     });
   }
@@ -184,6 +187,7 @@ export class CallJudge {
 
   /** Call it after the last call. An earlier call fails now if no later one has cleared it. */
   end(): void {
+    this.clients.end();
     const violation = this.failure === null ? this.outcome.end() : null;
     const pending = violation && this.#pendingFailures.get(violation);
     if (!pending) return;
@@ -202,6 +206,16 @@ export class CallJudge {
     return this.#options.diagnose?.(this, failure)[0] ?? fault.guard.name;
   }
 
+  /**
+   * Of separate files, the one goes first that has had the fewest lines with messages or clients. So
+   * idle lines, and the names of the files, do not change the order of the other lines.
+   */
+  #rankOf({ server }: Call): number {
+    const { servers } = this.cluster.header;
+    const position = servers.indexOf(server) + 1;
+    return (this.#busyCalls.get(server) ?? 0) * (servers.length + 1) + position;
+  }
+
   #waitOf(read: Call): Wait | null {
     this.begin();
     const call = this.indexing.fromOne(read);
@@ -209,7 +223,10 @@ export class CallJudge {
     this.#found = call.received === null ? undefined : sentAs(this.cluster, call.received);
     const wait = waitOf(this.cluster, call, this.#found, this.#isInOrder);
     if (wait !== null && this.#found === undefined) this.#isInOrder = false;
-    return wait ?? this.clients.waitOf(call);
+    if (wait !== null) return wait;
+    const other = this.clients.waitOf(call);
+    // A message may come from a client, or from a server that has no file.
+    return other !== null && this.#firstCalls.has(other.server as string) ? other : null;
   }
 
   #take(call: Call, found: Sent | undefined): boolean {
@@ -219,6 +236,9 @@ export class CallJudge {
     s.calls++;
     this.calls++;
     this.events++;
+    if (this.#options.isMerged === true && !isIdle(call))
+      this.#busyCalls.set(s.name, (this.#busyCalls.get(s.name) ?? 0) + 1);
+    if (!this.#isInOrder) this.clients.leaveOrder();
     s.showsLog ||= call.state.log !== undefined || call.state.lastLogIndex !== undefined;
     // The first judge names the rule that leads to harm, so its failure comes first.
     const violation = this.outcome.take(call, this.#isInOrder);
@@ -348,4 +368,9 @@ export class CallJudge {
       nextIndex: state.nextIndex,
     };
   }
+}
+
+function isIdle({ received, sent, otherReceived, otherSent, asked, answered }: Call): boolean {
+  const hasMessage = received !== null || sent.length > 0 || Boolean(otherReceived ?? otherSent);
+  return !hasMessage && !asked?.length && !answered?.length;
 }

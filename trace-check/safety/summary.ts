@@ -23,7 +23,8 @@ export function countsOf(judge: CallJudge) {
   return { events, coverage, rules, basis: basisOf(judge), differences, allowed };
 }
 
-export function basisOf({ cluster, clients, outcome, coverage, seen, failure }: CallJudge): Basis {
+export function basisOf(judge: CallJudge): Basis {
+  const { cluster, clients, outcome, undecided, coverage, seen, failure } = judge;
   const active = cluster.servers.filter(({ calls }) => calls > 0);
   const hasSnapshots = coverage.SendInstallSnapshot + coverage.CompactLog > 0;
   const { commands, header } = cluster;
@@ -37,6 +38,7 @@ export function basisOf({ cluster, clients, outcome, coverage, seen, failure }: 
     hasSnapshots && "the contents of snapshots",
     seen.bareReplies > 0 && "which request a reply without matchIndex or id answers",
     ...clients.notCompared,
+    ...undecided.reasons,
   ].filter((what) => what !== false);
   return {
     servers: active.map(({ name }) => name),
@@ -45,6 +47,7 @@ export function basisOf({ cluster, clients, outcome, coverage, seen, failure }: 
     committed: Len(cluster.spec.state.committed as Value),
     restarts: coverage.Restart,
     notCompared: failure === null ? notCompared : [],
+    ...(failure === null && undecided.count > 0 && { undecided: undecided.count }),
   };
 }
 

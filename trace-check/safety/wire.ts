@@ -3,6 +3,7 @@
  * distinct one is kept. A receipt finds its message by one look-up, whatever fields it leaves out.
  */
 import type { LoggedMessage } from "../handlers/call.ts";
+import { type Part, partsOf } from "../handlers/same-message.ts";
 import type { Message } from "./state.ts";
 
 /** What a logged message is in the spec. */
@@ -11,33 +12,6 @@ export interface Sent {
   readonly message: Message | null;
   /** The committed entry that the message also names, if any. */
   readonly commit: Message | null;
-}
-
-type Part = string | number | boolean | undefined;
-
-/**
- * The fields that distinguish the messages of a route. The id is last, because it may have commas.
- */
-function partsOf(m: LoggedMessage): readonly Part[] {
-  switch (m.type) {
-    case "AppendEntriesRequest":
-      return [m.prevLogIndex, m.prevLogTerm, m.entries?.length, m.leaderCommit, m.id];
-    case "AppendEntriesResponse":
-      return [m.success, m.matchIndex, m.commit, m.commitTerm, m.id];
-    case "InstallSnapshotRequest":
-      return [m.lastIncludedIndex, m.lastIncludedTerm, m.done, m.id];
-    default:
-      return [m.voteGranted, m.lastLogIndex, m.lastLogTerm, m.commit, m.commitTerm, m.id];
-  }
-}
-
-/** Whether two logged messages agree in the fields that both have. Entries are only counted. */
-export function isSameMessage(a: LoggedMessage, b: LoggedMessage): boolean {
-  if (a.type !== b.type || a.from !== b.from || a.to !== b.to || a.term !== b.term) return false;
-  const others = partsOf(b);
-  return partsOf(a).every(
-    (part, position) => part === undefined || (others[position] ?? part) === part,
-  );
 }
 
 /** A bit mask of the fields that are present. */

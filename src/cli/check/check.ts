@@ -13,6 +13,7 @@ import {
   stoppedResult,
   verdictLine,
   verdictOf,
+  warningsOf,
 } from "../../../trace-check/index.ts";
 import { statsOf } from "../../support/folders.ts";
 import type { LintReport } from "../../trace/lint.ts";
@@ -143,7 +144,9 @@ function stderrLines(format: Format, result: CheckResult): readonly string[] {
   if (format === "github") lines.push(...notes);
   if (format === "shiviz" || format === "itf") {
     const faults = result.malformed.map(({ message }) => `malformed  ${message}`);
-    lines.push(...faults, ...notes, ...basisLines(result), verdictLine(result));
+    const warnings = warningsOf(result);
+    const basis = basisLines(result).filter((line) => !warnings.includes(line));
+    lines.push(...faults, ...notes, ...basis, verdictLine(result), ...warnings);
   }
   if (format === "text" && result.eventsPerSecond > 0)
     lines.push(`${withCommas(result.eventsPerSecond)} events a second`);

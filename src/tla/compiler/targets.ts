@@ -111,7 +111,7 @@ const SAFE_CLIENTS: EngineModule = {
     ...["TakeStatus", "Hear", "BeginRead", "AnswerRead", "AnswerReadByEntry"],
     ...["AnswerCommand", "Carry", "Refuse"],
   ],
-  values: ["ReadHasLeader", "LeaderIsConfirmed"],
+  values: ["ReadHasLeader", "LeaderIsConfirmed", "IsQuorum"],
   notOverridden: [],
   hasShapes: false,
   hasWholeRules: true,

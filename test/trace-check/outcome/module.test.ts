@@ -10,7 +10,7 @@ import { OUTCOME_PROPERTIES } from "../../../trace-check/outcome/violation.ts";
 import { runProgram } from "../../cli/program.ts";
 import { isLong } from "../../nightly.ts";
 import { TLC_MILLISECONDS } from "../tlc.ts";
-import { type ModuleLine, randomTrace } from "./random-traces.ts";
+import { type ModuleLine, randomTrace, WITNESS } from "./random-traces.ts";
 import { secondJudge } from "./second-judge.ts";
 
 const TRACES = isLong ? 3000 : 200;
@@ -36,7 +36,7 @@ async function byTlc(traces: readonly (readonly ModuleLine[])[]) {
       "---- MODULE Check ----",
       "EXTENDS Outcome, TLC",
       "RECURSIVE First(_, _)",
-      "First(t, n) == IF n > Len(t) THEN <<0, {}>> ELSE",
+      "First(t, n) == IF n > Len(t) THEN <<0, ViolatedAtEnd(t)>> ELSE",
       "  LET found == Violated(SubSeq(t, 1, n)) IN IF found = {} THEN First(t, n + 1) ELSE <<n, found>>",
       ...traces.map((trace) => `ASSUME \\A t \\in {${tla(trace)}} : PrintT(First(t, 1))`),
       "====",
@@ -55,24 +55,29 @@ async function byTlc(traces: readonly (readonly ModuleLine[])[]) {
   }));
 }
 
-function asCall({
-  server,
-  term,
-  isLeader,
-  isRestart,
-  applied,
-  asked,
-  answered,
-  ...state
-}: ModuleLine) {
-  return {
+/** A batch is logged as the list of its commands, and an empty entry with the command "". */
+const commandOf = (commands: readonly string[]) =>
+  commands.length > 1 ? commands : (commands[0] ?? "");
+
+/** Only an object can have a serial number. */
+const withSerials = (value: unknown) =>
+  JSON.parse(JSON.stringify(value).replace(/"serial (\w+)"/g, '{"client":1,"seq":"$1"}'));
+
+function asCall(line: ModuleLine) {
+  const { server, term, isLeader, isRestart, log, commitIndex, lastApplied } = line;
+  return withSerials({
     server,
     restarted: isRestart,
-    state: { ...state, currentTerm: term, role: isLeader ? "Leader" : "Follower" },
-    applied,
-    asked: asked.map(({ id, command }) => (command === "" ? { id, read: true } : { id, command })),
-    answered: answered.map(({ isRefused, ...answer }) => ({ ...answer, refused: isRefused })),
-  };
+    state: {
+      ...{ commitIndex, lastApplied, currentTerm: term, role: isLeader ? "Leader" : "Follower" },
+      log: log.map((entry) => ({ term: entry.term, command: commandOf(entry.commands) })),
+    },
+    applied: line.applied.map(commandOf),
+    asked: line.asked.map(({ id, command }) =>
+      command === "" ? { id, read: true } : { id, command },
+    ),
+    answered: line.answered.map(({ isRefused, ...answer }) => ({ ...answer, refused: isRefused })),
+  });
 }
 
 test("the second judge gives the verdicts of spec/Outcome.tla", {
@@ -81,7 +86,7 @@ test("the second judge gives the verdicts of spec/Outcome.tla", {
   const traces = Array.from({ length: TRACES }, (_, seed) => randomTrace(seed + 1));
   const found = new Set<string | null>();
   for (const [position, { line, names }] of (await byTlc(traces)).entries()) {
-    const { judge, take } = secondJudge();
+    const { judge, take } = secondJudge({ header: { witnesses: [WITNESS] } });
     let property: string | null = null;
     const first =
       1 +
@@ -92,7 +97,8 @@ test("the second judge gives the verdicts of spec/Outcome.tla", {
     expect
       .soft(first, `seed ${position + 1}: ${names} by TLC, ${property} by the judge`)
       .toBe(line);
-    if (property === null) expect(judge.end()).toBeNull();
+    property ??= judge.end()?.property ?? null;
+    if (property === null) expect.soft(names, `seed ${position + 1}`).toEqual([]);
     else expect.soft(names, `seed ${position + 1}`).toContain(property);
     found.add(property);
   }

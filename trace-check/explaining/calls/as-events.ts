@@ -9,10 +9,10 @@ import {
   VARIABLES,
 } from "../../../src/trace/format.ts";
 import type { LoggedEntry, LoggedMessage } from "../../handlers/call.ts";
+import { isSameMessage } from "../../handlers/same-message.ts";
 import type { LoadedTrace } from "../../reading/traces.ts";
 import type { CallJudge, Failure, JudgedCall } from "../../safety/judge.ts";
 import { shownEnd } from "../../safety/logs.ts";
-import { isSameMessage } from "../../safety/wire.ts";
 import { messageData } from "./call-json.ts";
 import { callText } from "./call-text.ts";
 import { causesOfAnswer } from "./client-causes.ts";

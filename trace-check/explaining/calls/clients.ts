@@ -1,10 +1,10 @@
 /** Diagnoses a rejected answer to a client, by the name of the false guard. */
 import { describeValue } from "../../../src/trace/shape.ts";
 import type { Subject } from "../../clients/clients.ts";
+import { commandAt } from "../../clients/entries.ts";
 import { configurationIn, type Status } from "../../clients/evidence.ts";
 import type { Basis } from "../../clients/reads.ts";
 import type { Request } from "../../clients/requests.ts";
-import { commandAt } from "../../clients/writes.ts";
 import { voterSets } from "../../safety/state.ts";
 import { truncate } from "../text.ts";
 import { type CallContext, type Diagnosers, type Diagnosis, namesOf } from "./context.ts";

@@ -49,6 +49,10 @@ const REMEDIES: Readonly<Record<OutcomeProperty, string>> = {
   AppliedInOrder: "It should apply the committed entries of its log in order, each once.",
   AcknowledgedIsCommitted:
     "A server should acknowledge a command only when the entry that it made for this request is committed.",
+  AcknowledgedIsKept:
+    "A server should store an entry on disk before it acknowledges it, and load it after a restart.",
+  ReadsAreApplied:
+    "It should wait until its state machine has applied the read's index. A witness should pass the read on.",
   RefusedNeverRuns:
     "A server should refuse a command only if no entry with it can be committed. Otherwise it should not answer.",
   ReadsAreFresh:

@@ -1,0 +1,37 @@
+/** The commands of clients in a server's log. */
+import { batchOf } from "../handlers/entries.ts";
+import type { Server } from "../safety/cluster.ts";
+import { commandOf, type ServerView } from "../safety/state.ts";
+import type { ClientSpec } from "./spec.ts";
+
+/** The indexes of the entries that a server has appended as a leader in one call. */
+export function appendedBy(s: Server, before: ServerView): readonly number[] {
+  const isLed = (view: ServerView, index: number) =>
+    view.role === "Leader" && s.termAt(index) === view.term;
+  const indexes: number[] = [];
+  for (let index = before.lastIndex + 1; index <= s.lastIndex; index++)
+    if (isLed(s, index) || isLed(before, index)) indexes.push(index);
+  return indexes;
+}
+
+/** The command of an entry as JSON; undefined if no line has shown it. */
+export function commandAt(s: Server, index: number): string | undefined {
+  if (index < 1 || index > s.lastIndex) return undefined;
+  return s.cluster.commands.logged(s.entryAt(index)).command;
+}
+
+/** The commands of several clients that an entry may have, if its command is a list. */
+export function partsOf(command: string): readonly string[] {
+  return [...(batchOf({ command })?.keys() ?? [])];
+}
+
+/** In the spec, the command of each entry has a number of its own. It is 0 if there is no entry. */
+export function numberAt(s: Server, index: number): number {
+  return index < 1 || index > s.lastIndex ? 0 : commandOf(s.entryAt(index));
+}
+
+/** @param isOfEntry whether the client's command is that of the entry at the index @throws LineFails */
+export function answerAt(spec: ClientSpec, s: Server, index: number, isOfEntry: boolean): void {
+  const command = numberAt(s, index) + (isOfEntry ? 0 : 1);
+  spec.requireStep({ action: "AnswerCommand", server: s.id, operands: [command, index] });
+}

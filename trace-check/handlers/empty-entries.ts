@@ -1,0 +1,54 @@
+/**
+ * Which entries change no state machine. Programs log a leader's empty entry with all their usual
+ * fields, and many commands have an empty field too. So the other fields decide.
+ */
+
+/** Commands that programs put into a leader's first entry. */
+const EMPTY = /^(null|\{\}|\[\]|""|"no.?op")$/i;
+const NO_OP = /^"(entry|log)?_?no.?op"$/i;
+const ZERO = /^(0|false)$/;
+
+/** Fields that say which kind of entry it is, and their values that name no operation. */
+const KIND = /^((entry|log|record|value)?(type|kind)|op|operation)$/;
+const PLAIN_KIND =
+  /^"(entry|log)?_?(normal|blank|empty|barrier|command|data|application|metadata|none|nop|dummy|conf\w*)_?(entry)?"$/i;
+
+/** Fields that a log adds to any entry. */
+const BOOKKEEPING =
+  /^((entry|log)?(index|idx|id|term)|time|timestamp|ts|(appended|created)(at|time)?|checksum|crc\d*|hash|synclog|committed|leader(id)?|(client|session|series|request)(id)?|(seq|sequence|serial)(no|num|number)?|respondedto)$/;
+
+/** Fields that have a command, even beside a field `command`. */
+const CONTENT = /^(op|operation|action|key|value|data|payload|args|cmd)$/;
+
+type Fields = ReadonlyMap<string, string> | undefined;
+
+/** Whether a command is one that does nothing. */
+export function isEmptyCommand(json: string | undefined): boolean {
+  return json !== undefined && json.length <= 7 && EMPTY.test(json);
+}
+
+/** Whether a field that names the entry's kind calls it a no-op. */
+export function isCalledNoOp(fields: Fields): boolean {
+  for (const [name, json] of fields ?? []) if (NO_OP.test(json) && KIND.test(name)) return true;
+  return false;
+}
+
+/** Whether a field, by its usual name, has a part of a command. */
+export function hasKnownContent(fields: Fields): boolean {
+  for (const [name, json] of fields ?? [])
+    if (CONTENT.test(name) && !isEmptyCommand(json) && !ZERO.test(json)) return true;
+  return false;
+}
+
+/** Whether any field has a value that may be a part of a command. */
+export function hasAnyContent(fields: Fields): boolean {
+  if (fields === undefined) return false;
+  // A struct with a kind has zeros in the fields that this kind does not use.
+  const hasKind = [...fields.keys()].some((name) => KIND.test(name));
+  for (const [name, json] of fields) {
+    if (isEmptyCommand(json) || BOOKKEEPING.test(name) || (hasKind && ZERO.test(json))) continue;
+    const isNumberedKind = !CONTENT.test(name) && /^\d+$/.test(json);
+    if (!KIND.test(name) || !(isNumberedKind || PLAIN_KIND.test(json))) return true;
+  }
+  return false;
+}

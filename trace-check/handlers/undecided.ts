@@ -1,0 +1,51 @@
+/** The requests of clients that pass only because the trace does not show enough to decide. */
+
+/** Each reason, as a report lists it under `not compared`. */
+const REASONS = {
+  alike:
+    "which message confirmed a read, where messages have no id or their senders do not log them (give each an id)",
+  old: "which message confirmed a read, where a message came after thousands of later ones",
+  order:
+    "the evidence for some reads (the lines are not in the order of time, and messages lack ids)",
+  lease: "whether a read under a lease is stale (for that, let all servers write one file)",
+  retry:
+    "whether a refusal, a retry or an entry came first (log the messages that forward commands, or write one file)",
+  append:
+    "whether a command was asked before its entry was appended (log the messages that forward commands, or write one file)",
+  allowed:
+    "the order in time of answers that no message connects, behind an allowed rule (for that, let all servers write one file)",
+  unasked: "whether an answer came before its request, which no message leads to",
+  forgotten: "whether a command at an old index is the retry of a request that is forgotten",
+} as const;
+
+export type Reason = keyof typeof REASONS;
+
+/** A request is counted once, unless this many others are counted between its two reasons. */
+const RECENT_IDS = 10_000;
+
+export class Undecided {
+  count = 0;
+  readonly #reasons = new Set<Reason>();
+  #ids = new Set<string>();
+  #olderIds = new Set<string>();
+
+  get reasons(): readonly string[] {
+    return [...this.#reasons].map((reason) => REASONS[reason]);
+  }
+
+  add(id: string, reason: Reason): void {
+    this.#reasons.add(reason);
+    if (this.#ids.has(id) || this.#olderIds.has(id)) return;
+    this.count++;
+    if (this.#ids.add(id).size < RECENT_IDS) return;
+    this.#olderIds = this.#ids;
+    this.#ids = new Set();
+  }
+
+  /** Says that this reason holds for all of `count` requests. */
+  addAll(count: number, reason: Reason): void {
+    if (count === 0) return;
+    this.#reasons.add(reason);
+    this.count = Math.max(this.count, count);
+  }
+}

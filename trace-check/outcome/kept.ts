@@ -1,0 +1,36 @@
+/**
+ * Checks AcknowledgedIsKept. A message may still bring the entry back, and another file may not be
+ * read yet. So a loss fails only if it lasts until the end of the trace.
+ */
+import type { Call } from "../handlers/call.ts";
+import { type Answer, answerText } from "./answered-before.ts";
+import type { ShownLog } from "./shown-log.ts";
+import { Violation } from "./violation.ts";
+
+export class Kept {
+  /** Null while some server may have the entry. */
+  violation: Violation | null = null;
+  readonly #logs = new Map<string, ShownLog>();
+
+  add(server: string, log: ShownLog): void {
+    this.#logs.set(server, log);
+  }
+
+  /**
+   * Returns a violation if the entry is lost with this line.
+   *
+   * @param write the acknowledgement with the highest index
+   */
+  take(call: Call, write: Answer | null): Violation | null {
+    if (write === null) return null;
+    for (const log of this.#logs.values()) {
+      if (!log.mayHave(write.index)) continue;
+      this.violation = null;
+      return null;
+    }
+    if (this.violation !== null) return null;
+    const facts = `${answerText(write, call)} After this line no server has that entry, and none gets it back.`;
+    this.violation = new Violation("AcknowledgedIsKept", call, facts, [write.index, null]);
+    return this.violation;
+  }
+}

@@ -1,0 +1,125 @@
+/** Checks what a read has seen: ReadsAreFresh and ReadsAreApplied. */
+import type { Call } from "../handlers/call.ts";
+import { entryJson, hasNoContent, maySkip } from "../handlers/entries.ts";
+import { type Answer, answerText } from "./answered-before.ts";
+import type { Committed } from "./committed.ts";
+import type { StateMachine } from "./state-machine.ts";
+import { lineText, type Origin, Violation, valueText } from "./violation.ts";
+
+/** What happens if a read lacks the command at an index. `call` is the line that shows this. */
+type OnMissed = (index: number, call: Call) => void;
+
+/** A read at an index that no line has shown its state machine to have reached. */
+interface EarlyRead {
+  readonly answer: Answer;
+  /** The first command that the state machine may lack. */
+  readonly index: number;
+}
+
+export class Reads {
+  readonly #committed: Committed;
+  /** By index, a read that lacks an entry whose command no line has shown yet. */
+  readonly #missed = new Map<number, OnMissed>();
+  /** By server. */
+  readonly #early = new Map<string, EarlyRead>();
+
+  constructor(committed: Committed) {
+    this.#committed = committed;
+  }
+
+  get size(): number {
+    return this.#missed.size + this.#early.size;
+  }
+
+  /** Is called when the command at an index is shown for the first time. @throws Violation */
+  onCommandShown(index: number, call: Call): void {
+    const onMissed = this.#missed.get(index);
+    if (onMissed === undefined) return;
+    this.#missed.delete(index);
+    if (!maySkip(this.#committed.at(index))) onMissed(index, call);
+  }
+
+  /**
+   * A read may be behind an earlier answer only by entries without a command.
+   *
+   * @param began the line that took the read
+   * @param report gets the violation, which may come with a later line
+   */
+  requireFresh(
+    answer: Answer,
+    before: Answer,
+    began: Origin,
+    call: Call,
+    report: (violation: Violation) => void,
+  ): void {
+    this.#requireEmpty(answer.index, before.index, call, (index, shown) => {
+      const facts = `${answerText(before, shown)} The read ${answer.id} began after that, on ${lineText(began, shown)}. ${answerText(answer, shown)} It lacks ${this.#entryText(index)}.`;
+      report(new Violation("ReadsAreFresh", shown, facts, [index, answer.index]));
+    });
+  }
+
+  /** @param machine null for a witness @throws Violation */
+  requireApplied(answer: Answer, machine: StateMachine | null, call: Call): void {
+    const reach = machine?.reachAfter(call) ?? 0;
+    if (reach >= answer.index) return;
+    const { server, state } = call;
+    if (machine === null || state.lastApplied !== undefined) {
+      const why =
+        machine === null
+          ? `${server} is a witness, and has no commands.`
+          : `Its lastApplied there is ${state.lastApplied}.`;
+      this.#requireEmpty(reach, answer.index, call, (index, shown) => {
+        throw this.#notApplied({ answer, index }, why, shown);
+      });
+      return;
+    }
+    // The line does not say how far its state machine is. The server's next lines may say so.
+    const last = Math.min(answer.index, this.#committed.lastCommand);
+    for (let index = last; index > reach; index--) {
+      if (maySkip(this.#committed.at(index))) continue;
+      if (index > (this.#early.get(server)?.index ?? 0)) this.#early.set(server, { answer, index });
+      return;
+    }
+  }
+
+  /** Compares a line with a read that its server has served before. @throws Violation */
+  takeLine(call: Call, machine: StateMachine | null): void {
+    const early = this.#early.size === 0 ? undefined : this.#early.get(call.server);
+    if (early === undefined || machine === null) return;
+    const { lastApplied } = call.state;
+    const reach = machine.reachAfter(call);
+    const isListed = Boolean(call.applied?.length);
+    // A restart or a snapshot may take the state machine back.
+    const isReset = call.isRestart || call.received?.type === "InstallSnapshotRequest";
+    if (!isReset && lastApplied === undefined && !isListed) return;
+    this.#early.delete(call.server);
+    if (isReset) return;
+    if (isListed && machine.listedFrom < early.index)
+      throw this.#notApplied(early, "This line shows that it had not applied that far.", call);
+    if (lastApplied !== undefined && reach < early.index)
+      throw this.#notApplied(early, `Its lastApplied is still ${lastApplied}.`, call);
+  }
+
+  #notApplied({ answer, index }: EarlyRead, why: string, call: Call): Violation {
+    const facts = `${answerText(answer, call)} ${why} The read lacks ${this.#entryText(index)}.`;
+    return new Violation("ReadsAreApplied", call, facts, [index - 1, answer.index]);
+  }
+
+  #entryText(index: number): string {
+    return `entry ${index}, ${valueText(entryJson(this.#committed.at(index)))}`;
+  }
+
+  /** The entries in (after, last] must have no command, also when a later line shows them. */
+  #requireEmpty(after: number, last: number, call: Call, onMissed: OnMissed): void {
+    const end = Math.min(last, this.#committed.lastPossible);
+    for (let index = end; index > after; index--) {
+      const entry = this.#committed.at(index);
+      if (hasNoContent(entry)) {
+        if (!this.#missed.has(index)) this.#missed.set(index, onMissed);
+      } else if (!maySkip(entry)) {
+        onMissed(index, call);
+        return;
+      }
+    }
+  }
+}
