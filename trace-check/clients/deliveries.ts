@@ -113,26 +113,22 @@ export class Deliveries {
   receive(s: Server, call: Call, number: number, hear: (clock: Clock) => boolean): void {
     const message = call.received ?? call.otherReceived;
     if (message === undefined) return;
-    const all = namedOrAll(message.from, this.#servers).map((from) => ({
-      sender: this.#cluster.server(from),
-      sources: this.#channels.between(from, s.name).receive(message),
-    }));
+    const names = namedOrAll(message.from, this.#servers);
+    const all = names.map((from) => this.#channels.of(from, s.name, message).receive(message));
     // Without a named sender every server counts, unless the id shows which one it was.
-    const exact = all.length > 1 ? all.filter(({ sources }) => sources?.isExact) : [];
-    const senders = exact.length === 1 ? exact : all;
+    const isNamed = all.length === 1 || all.filter((each) => each?.isExact).length === 1;
     const known = this.#knownBy(s.id);
-    for (const { sender, sources } of senders) {
-      const {
-        first,
-        last,
-        isExact,
-        reason = "alike",
-      } = sources ? { ...sources, reason: undefined } : this.#unknownSources(sender, s, message);
-      const certain = senders.length === 1 ? first : undefined;
+    for (let position = 0; position < all.length; position++) {
+      const found = all[position];
+      if (isNamed && all.length > 1 && !found?.isExact) continue;
+      const sender = this.#cluster.server(names[position] as string);
+      const { first, last, isExact } = found ?? this.#unknownSources(sender, s, message);
+      const certain = isNamed ? first : undefined;
       if (last !== undefined) {
-        if (hear(last.clock) && certain?.clock !== last.clock)
-          known.guess = { call: number, reason };
-        else if ((last.guess?.call ?? 0) > (known.guess?.call ?? 0)) known.guess = last.guess;
+        if (hear(last.clock) && certain?.clock !== last.clock) {
+          const isOld = found === undefined && message.id !== undefined && last.line > 0;
+          known.guess = { call: number, reason: isOld ? "old" : "alike" };
+        } else if ((last.guess?.call ?? 0) > (known.guess?.call ?? 0)) known.guess = last.guess;
       }
       if (this.isInOrder) continue;
       this.#receipts[s.id] ??= [];
@@ -149,25 +145,21 @@ export class Deliveries {
     const message = call.received ?? call.otherReceived;
     const server = message?.from;
     if (message === undefined || server === undefined || server === call.server) return null;
-    const state = this.#channels.between(server, call.server).stateOf(message);
+    const state = this.#channels.of(server, call.server, message).stateOf(message);
     return state === "underWay" ? null : { server, waitPriority: WAIT_PRIORITIES[state] };
   }
 
-  /** A message that no remembered line has sent. */
-  #unknownSources(
-    sender: Server,
-    s: Server,
-    message: AnyMessage,
-  ): Partial<Sources<Stamp>> & { readonly reason?: Reason } {
-    const { types, forgotten, forgottenById } = this.#channels.between(sender.name, s.name);
+  /** A message that no remembered line has sent. The stamp of one that is not logged has line 0. */
+  #unknownSources(sender: Server, s: Server, message: AnyMessage): Partial<Sources<Stamp>> {
+    const { isEmpty, forgotten, forgottenById } = this.#channels.of(sender.name, s.name, message);
     const isClaim = !("isOther" in message || isRefusal(message));
     const isSent = isClaim && sentAs(this.#cluster, message) !== undefined;
-    const mayBeUnlogged = !types.has(message.type) && !(isSent && message.id !== undefined);
+    const mayBeUnlogged = isEmpty && !(isSent && message.id !== undefined);
     if (mayBeUnlogged || (isClaim && !isSent)) return { last: this.#stampOf(sender.id, 0) };
     // It is no longer remembered, or it was sent before the first read.
     const last = message.id === undefined ? forgotten : forgottenById;
     const isExact = isSent && message.id !== undefined;
-    return { ...(last && { last }), isExact, reason: message.id === undefined ? "alike" : "old" };
+    return { ...(last && { last }), isExact };
   }
 
   #stampOf(server: number, line: number): Stamp {

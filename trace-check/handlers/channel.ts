@@ -8,35 +8,14 @@ import { haveSameParts, type Part, partsOf } from "./same-message.ts";
 
 export type AnyMessage = LoggedMessage | OtherMessage;
 
-/** At least this many recent messages can be found by their fields. */
+/** At least this many recent messages of a type can be found by their fields. */
 const KEPT_BY_FIELDS = 256;
 
-/** At least this many recent messages can be found by their ids. */
+/** At least this many recent messages of a type can be found by their ids. */
 export const KEPT_BY_ID = 2000;
 
-/** What is compared of a message. It has no entries, so that it needs little memory. */
-interface Looks {
-  readonly type: string;
-  readonly term: number | undefined;
-  readonly parts: readonly Part[];
-}
-
-/** How far the messages of a channel have come. A message that is further is none of them. */
-interface Progress {
-  readonly term: number;
-  readonly index: number;
-  readonly leaderCommit: number;
-}
-
-interface Sending<Stamp> extends Omit<Looks, "term">, Progress {
-  readonly stamp: Stamp;
-  /** The stamp of the first message with these looks and this id. */
-  readonly first: Stamp;
-  readonly isRepeated: boolean;
-  /** The message before it that has the same id and other looks. */
-  readonly sameId: Sending<Stamp> | undefined;
-  isReceived: boolean;
-}
+/** A channel tells this many types apart. A program may put a number into the name of each. */
+const MAX_TYPES = 256;
 
 /** The lines that may have sent a message. A stamp is what the user of a channel noted of a line. */
 export interface Sources<Stamp> {
@@ -47,53 +26,89 @@ export interface Sources<Stamp> {
   readonly isExact: boolean;
 }
 
-const UNKNOWN: Progress = { term: Infinity, index: Infinity, leaderCommit: Infinity };
-const NONE: Progress = { term: -1, index: -1, leaderCommit: -1 };
+/** The sent messages that look the same. It has no entries, so that it needs little memory. */
+interface Sendings<Stamp> {
+  readonly term: number;
+  readonly parts: readonly Part[];
+  first: Stamp | undefined;
+  last: Stamp;
+  isExact: boolean;
+  unreceived: number;
+  /** The highest term of the messages up to these, and the highest indexes in that term. */
+  readonly maxTerm: number;
+  readonly maxIndex: number;
+  readonly maxCommit: number;
+}
 
-/** Messages that share an id are told apart by their looks, up to this many. */
-const MAX_SAME_ID = 16;
+type Reach = Pick<Sendings<unknown>, "maxTerm" | "maxIndex" | "maxCommit">;
 
+const ANYTHING: Reach = { maxTerm: Infinity, maxIndex: Infinity, maxCommit: Infinity };
+const NOTHING: Reach = { maxTerm: -1, maxIndex: -1, maxCommit: -1 };
+
+/** The messages of one type from one server to another. */
 export class Channel<Stamp> {
   /** The stamp of the last message that can no longer be found by its fields. */
   forgotten: Stamp | undefined;
   /** The same for a message that has an id. */
   forgottenById: Stamp | undefined;
-  /** The types that the sender has logged. */
-  readonly types = new Set<string>();
-  #recent: Sending<Stamp>[] = [];
-  #byId = new Map<string, Sending<Stamp>>();
-  #olderById = new Map<string, Sending<Stamp>>();
+  /** In the order of their last lines. */
+  readonly #recent: Sendings<Stamp>[] = [];
+  #byId = new Map<string, Sendings<Stamp>>();
+  #olderById = new Map<string, Sendings<Stamp>>();
   #lastOlder: Stamp | undefined;
-  #forgottenProgress: Progress;
-  #hasBareMessages = false;
+  #forgottenReach: Reach;
+  /** Whether each message has had an id, and no two different ones the same. */
+  #hasOwnIds = true;
+  /** A cache: a message is looked up when its line may wait, and again when the line is taken. */
+  #lookedUp: AnyMessage | undefined;
+  #found: Sendings<Stamp> | undefined;
 
   /** @param isComplete false if messages may have been sent before the channel was made */
   constructor(isComplete: boolean) {
-    this.#forgottenProgress = isComplete ? NONE : UNKNOWN;
+    this.#forgottenReach = isComplete ? NOTHING : ANYTHING;
+  }
+
+  /** Whether the sender has logged no message of this type. */
+  get isEmpty(): boolean {
+    return this.#recent.length === 0;
   }
 
   add(message: AnyMessage, stamp: Stamp): void {
-    const { id, type } = message;
-    const looks = looksOf(message);
-    const sameId = id === undefined ? undefined : this.#withId(id);
-    const earlier = alike(sameId, looks);
-    const { term, index, leaderCommit } = progressOf(message);
-    const sending: Sending<Stamp> = {
-      type,
+    const { id } = message;
+    const parts = partsOfAny(message);
+    const earlier = this.#find(message, parts);
+    const before = this.#recent.at(-1) ?? NOTHING;
+    const isSame = earlier?.parts.every((part, position) => part === parts[position]) === true;
+    this.#lookedUp = undefined;
+    if (isSame && earlier === before) {
+      earlier.last = stamp;
+      earlier.isExact = false;
+      earlier.unreceived++;
+      return;
+    }
+    const isFirst = id !== undefined || isBeyond(message, this.#forgottenReach);
+    const term = termOf(message);
+    const isOwnTerm = term === before.maxTerm;
+    const reach = (own: number, others: number) =>
+      term > before.maxTerm ? own : isOwnTerm ? Math.max(own, others) : others;
+    const sendings = {
       term,
-      parts: looks.parts,
-      index,
-      leaderCommit,
-      stamp,
-      first: earlier === undefined ? stamp : earlier.first,
-      isRepeated: earlier !== undefined,
-      sameId: chainLength(sameId) < MAX_SAME_ID ? sameId : undefined,
-      isReceived: false,
+      parts,
+      first: earlier ? earlier.first : isFirst ? stamp : undefined,
+      last: stamp,
+      isExact: id !== undefined && earlier === undefined,
+      unreceived: (earlier?.unreceived ?? 0) + 1,
+      maxTerm: Math.max(term, before.maxTerm),
+      maxIndex: reach(indexOf(message, Infinity), before.maxIndex),
+      maxCommit: reach(commitOf(message, Infinity), before.maxCommit),
     };
-    if (this.types.size < KEPT_BY_FIELDS) this.types.add(type);
-    if (this.#recent.push(sending) >= 2 * KEPT_BY_FIELDS) this.#forgetOldest();
-    if (id === undefined) this.#hasBareMessages = true;
-    else if (this.#byId.set(id, sending).size >= KEPT_BY_ID) {
+    if (this.#recent.push(sendings) >= 2 * KEPT_BY_FIELDS) {
+      const last = this.#recent.splice(0, KEPT_BY_FIELDS).at(-1) as Sendings<Stamp>;
+      this.forgotten = last.last;
+      if (this.#forgottenReach !== ANYTHING) this.#forgottenReach = last;
+    }
+    this.#hasOwnIds &&= id !== undefined && this.#withId(id) === earlier;
+    if (id !== undefined && this.#byId.set(id, sendings).size >= KEPT_BY_ID) {
       this.forgottenById = this.#lastOlder;
       this.#lastOlder = stamp;
       this.#olderById = this.#byId;
@@ -103,85 +118,77 @@ export class Channel<Stamp> {
 
   /** Finds the sources of a received message. Undefined if no remembered line has sent it. */
   receive(message: AnyMessage): Sources<Stamp> | undefined {
-    const looks = looksOf(message);
-    const named = this.#named(message, looks);
-    if (named !== undefined) {
-      named.isReceived = true;
-      return { first: named.first, last: named.stamp, isExact: !named.isRepeated };
-    }
-    const all = this.#alikeByFields(message, looks);
-    const last = all.at(-1);
-    if (last === undefined) return undefined;
-    (all.find(({ isReceived }) => !isReceived) ?? last).isReceived = true;
-    const isNew = isBeyond(progressOf(message), this.#forgottenProgress);
-    return { first: isNew ? all[0]?.stamp : undefined, last: last.stamp, isExact: false };
+    const parts = partsOfAny(message);
+    const found = this.#lookedUp === message ? this.#found : this.#find(message, parts);
+    if (found === undefined) return undefined;
+    if (found.unreceived > 0) found.unreceived--;
+    if (message.id !== undefined && found.isExact) return found;
+    // A receiver that logs fewer fields than the sender may mean an earlier, different message.
+    const isVague = found.parts.some((it, at) => it !== undefined && parts[at] === undefined);
+    if (!isVague) return found;
+    const oldest = this.#recent.find((each) => looksLike(each, message, parts));
+    const first = isBeyond(message, this.#forgottenReach) ? oldest?.first : undefined;
+    return { first, last: found.last, isExact: false };
   }
 
   /** Whether a message like this one was sent, and whether each such message has arrived. */
   stateOf(message: AnyMessage): "unsent" | "underWay" | "received" {
-    const looks = looksOf(message);
-    const named = this.#named(message, looks);
-    const all = named === undefined ? this.#alikeByFields(message, looks) : [named];
-    if (all.length === 0) return "unsent";
-    return all.every(({ isReceived }) => isReceived) ? "received" : "underWay";
+    if (this.#lookedUp !== message) this.#found = this.#find(message, partsOfAny(message));
+    this.#lookedUp = message;
+    if (this.#found === undefined) return "unsent";
+    return this.#found.unreceived > 0 ? "underWay" : "received";
   }
 
-  #withId(id: string): Sending<Stamp> | undefined {
+  #withId(id: string): Sendings<Stamp> | undefined {
     return this.#byId.get(id) ?? this.#olderById.get(id);
   }
 
-  #named({ id }: AnyMessage, looks: Looks): Sending<Stamp> | undefined {
-    return id === undefined ? undefined : alike(this.#withId(id), looks);
-  }
-
-  #alikeByFields({ id }: AnyMessage, looks: Looks): readonly Sending<Stamp>[] {
-    if (id !== undefined && !this.#hasBareMessages) return [];
-    return this.#recent.filter((each) => looksSame(each, looks));
-  }
-
-  #forgetOldest(): void {
-    let { term, index, leaderCommit } = this.#forgottenProgress;
-    for (const each of this.#recent.splice(0, KEPT_BY_FIELDS)) {
-      term = Math.max(term, each.term);
-      index = Math.max(index, each.index);
-      leaderCommit = Math.max(leaderCommit, each.leaderCommit);
-      this.forgotten = each.stamp;
+  /** The last messages that look like this one. */
+  #find(message: AnyMessage, parts: readonly Part[]): Sendings<Stamp> | undefined {
+    if (message.id !== undefined) {
+      const named = this.#withId(message.id);
+      if (named !== undefined && looksLike(named, message, parts)) return named;
+      if (this.#hasOwnIds) return undefined;
     }
-    this.#forgottenProgress = { term, index, leaderCommit };
+    for (let position = this.#recent.length - 1; position >= 0; position--) {
+      const sendings = this.#recent[position] as Sendings<Stamp>;
+      if (looksLike(sendings, message, parts)) return sendings;
+      if (isBeyond(message, sendings)) break;
+    }
+    return undefined;
   }
 }
 
 /** The channels between all servers. */
 export class Channels<Stamp> {
   readonly #isComplete: boolean;
-  /** By sender, and then by receiver. */
-  readonly #channels = new Map<string, Map<string, Channel<Stamp>>>();
+  /** By sender, receiver and type. */
+  readonly #channels = new Map<string, Map<string, Map<string, Channel<Stamp>>>>();
 
   /** @param isComplete false if messages may have been sent before */
   constructor(isComplete: boolean) {
     this.#isComplete = isComplete;
   }
 
-  between(from: string, to: string): Channel<Stamp> {
-    let channels = this.#channels.get(from);
-    if (channels === undefined) {
-      channels = new Map();
-      this.#channels.set(from, channels);
-    }
-    let channel = channels.get(to);
-    if (channel === undefined) {
-      channel = new Channel(this.#isComplete);
-      channels.set(to, channel);
-    }
+  of(from: string, to: string, { type }: AnyMessage): Channel<Stamp> {
+    const known = this.#channels.get(from)?.get(to)?.get(type);
+    if (known !== undefined) return known;
+    const receivers = this.#channels.get(from) ?? new Map();
+    const types = receivers.get(to) ?? new Map();
+    const channel = new Channel<Stamp>(this.#isComplete);
+    // Messages of further types count as not logged by their sender.
+    if (types.size < MAX_TYPES) types.set(type, channel);
+    this.#channels.set(from, receivers.set(to, types));
     return channel;
   }
 
   /** Adds the messages of a call. One that names no receiver goes to all of `servers`. */
   send({ server, sent, otherSent }: Call, stamp: Stamp, servers: ReadonlySet<string>): void {
-    for (const message of sent) this.between(server, message.to).add(message, stamp);
-    for (const message of otherSent ?? []) {
+    for (const message of sent) this.of(server, message.to, message).add(message, stamp);
+    if (otherSent === undefined) return;
+    for (const message of otherSent) {
       for (const to of namedOrAll(message.to, servers))
-        this.between(server, to).add(message, stamp);
+        this.of(server, to, message).add(message, stamp);
     }
   }
 }
@@ -192,40 +199,38 @@ export function namedOrAll(name: string | undefined, servers: ReadonlySet<string
   return servers.has(name) ? [name] : [];
 }
 
-function looksOf(message: AnyMessage): Looks {
-  const { type, term, id } = message;
-  // An unknown type may have any field under the name `term`, so that is not compared.
-  if ("isOther" in message) return { type, term: undefined, parts: [id] };
-  return { type, term, parts: partsOf(message) };
+function partsOfAny(message: AnyMessage): readonly Part[] {
+  return "isOther" in message ? [message.id] : partsOf(message);
 }
 
-/** A field that is left out counts as -1, so it never makes a message new. */
-function progressOf(message: AnyMessage): Progress {
-  if ("isOther" in message) return NONE;
-  const { term, prevLogIndex, entries, matchIndex = -1, leaderCommit = -1 } = message;
-  const index = prevLogIndex === undefined ? matchIndex : prevLogIndex + (entries?.length ?? 0);
-  return { term, index, leaderCommit };
+/** An unknown type may have anything under the name `term`, so that is not compared. */
+function termOf(message: AnyMessage): number {
+  return "isOther" in message ? 0 : message.term;
 }
 
-function isBeyond(own: Progress, others: Progress): boolean {
-  if (others === NONE || own.term > others.term) return true;
-  return own.index > others.index || own.leaderCommit > others.leaderCommit;
+/** The last index that a message names. @param otherwise the result if it leaves that out */
+function indexOf(message: AnyMessage, otherwise: number): number {
+  if ("isOther" in message) return otherwise;
+  const { prevLogIndex, entries, matchIndex, success } = message;
+  if (success === false) return -1;
+  if (prevLogIndex === undefined || entries === undefined) return matchIndex ?? otherwise;
+  return prevLogIndex + entries.length;
 }
 
-function looksSame(sent: Looks, received: Looks): boolean {
-  if (sent.type !== received.type) return false;
+function commitOf(message: AnyMessage, otherwise: number): number {
+  return "isOther" in message ? otherwise : (message.leaderCommit ?? otherwise);
+}
+
+/** Whether a message has come further than some others, so that it is none of them. */
+function isBeyond(message: AnyMessage, { maxTerm, maxIndex, maxCommit }: Reach): boolean {
+  const term = termOf(message);
+  if (term !== maxTerm) return term > maxTerm;
+  return indexOf(message, -1) > maxIndex || commitOf(message, -1) > maxCommit;
+}
+
+function looksLike(sent: Sendings<unknown>, message: AnyMessage, parts: readonly Part[]): boolean {
   // A pre-vote may be read as a known message in one line, and as an unknown one in the other.
-  if (sent.parts.length !== received.parts.length)
-    return haveSameParts(sent.parts.slice(-1), received.parts.slice(-1));
-  return sent.term === (received.term ?? sent.term) && haveSameParts(sent.parts, received.parts);
-}
-
-function alike<Stamp>(first: Sending<Stamp> | undefined, looks: Looks) {
-  let sending = first;
-  while (sending !== undefined && !looksSame(sending, looks)) sending = sending.sameId;
-  return sending;
-}
-
-function chainLength(sending: Sending<unknown> | undefined): number {
-  return sending === undefined ? 0 : 1 + chainLength(sending.sameId);
+  if (sent.parts.length !== parts.length)
+    return haveSameParts(sent.parts.slice(-1), parts.slice(-1));
+  return sent.term === termOf(message) && haveSameParts(sent.parts, parts);
 }

@@ -45,7 +45,7 @@ export class AnsweredBefore {
     // If the message names no sender, only the least that any sender knew is certain.
     let least: Answer | undefined;
     for (const from of namedOrAll(message.from, this.#servers)) {
-      const sources = this.#channels.between(from, server).receive(message);
+      const sources = this.#channels.of(from, server, message).receive(message);
       if (sources === undefined) continue;
       if (!sources.first || (message.from === undefined && !sources.isExact)) return;
       if (sources.first.index < (least?.index ?? Infinity)) least = sources.first;

@@ -91,6 +91,9 @@ export class CausalOrder<Line extends { readonly server: string }> {
    */
   #findStuck(mayContinue: (server: string | null) => boolean): Queue<Line> | undefined {
     const waiting = [...this.#queues.values()].filter(({ wait }) => wait !== null);
+    // The order of the files must not decide between equal waits.
+    const rankOf = ({ lines, next }: Queue<Line>) => this.#ordering.rankOf(lines[next] as Line);
+    waiting.sort((a, b) => rankOf(a) - rankOf(b));
     const stuck: Queue<Line>[] = [];
     for (const first of waiting) {
       const { server } = first.wait as Wait;

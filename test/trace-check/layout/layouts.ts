@@ -18,14 +18,19 @@ export function withIdleLines(lines: readonly Line[], count: number, random: Ran
 }
 
 /**
- * Another order of one file. It keeps the order of each server's lines, and of the lines with
- * clients. A receipt stays behind every earlier line that sends from its sender to its server.
+ * Another order of one file. It keeps the order of each server's lines. A receipt stays behind every
+ * earlier line that sends from its sender to its server. One file is the order of time, so requests,
+ * answers and the new entries of leaders keep their order too.
  */
 export function reordered([header = {}, ...calls]: readonly Line[], random: Random): Line[] {
   const last = new Map<string, number>();
+  const logs = new Map<string, string>();
   const needs = calls.map((call, position) => {
-    const { server, received, sent = [] } = call;
-    const own = [`server ${server}`, ...(isClientLine(call) ? ["clients"] : [])];
+    const { server, received, sent = [], state } = call;
+    const log = JSON.stringify(state?.log);
+    const appends = state?.role === "Leader" && log !== logs.get(server);
+    logs.set(server, log);
+    const own = [`server ${server}`, ...(appends || isClientLine(call) ? ["clients"] : [])];
     const heard = received ? [`${received.from} to ${server}`] : [];
     const earlier = [...own, ...heard].flatMap((key) => last.get(key) ?? []);
     for (const key of [...own, ...sent.map(({ to }: Line) => `${server} to ${to}`)])

@@ -185,3 +185,27 @@ test("in several files, a later line may be the retry of a refused command that 
   expect(outcomeOf(ran, { isInTimeOrder: false })).toBe("RefusedNeverRuns");
   expect(outcomeOf([...ran, asks("n3", "w", "a")], { isInTimeOrder: false })).toBeNull();
 });
+
+test("a read must not be ahead of its state machine, also if only a later line shows that", () => {
+  const served = [commits("n1", "a"), asks("n1", "r"), answers("n1", "r", 1)];
+  const then = (line: object) => outcomeOf([...served, { server: "n1", ...line }]);
+  expect(then({ state: { lastApplied: 1 } })).toBeNull();
+  expect(then({ restarted: true, applied: ["a"] })).toBeNull();
+  expect(then({ state: { lastApplied: 0 } })).toBe("ReadsAreApplied");
+  expect(then({ applied: ["a"] })).toBe("ReadsAreApplied");
+});
+
+test("a read that lacks a command far behind the earlier answer is stale", () => {
+  const reads = [asks("n1", "q"), answers("n1", "q", 500), asks("n2", "r"), answers("n2", "r", 0)];
+  expect(outcomeOf([...reads, commits("n1", null)])).toBeNull();
+  expect(outcomeOf([...reads, commits("n1", "a")])).toBe("ReadsAreFresh");
+});
+
+test("an acknowledged write must be on some server when the trace ends", () => {
+  const wiped = { server: "n1", restarted: true, state: { log: [], commitIndex: 0 } };
+  const copy = { server: "n2", state: { log: entries(null, "a") } };
+  expect(outcomeOf([...written, wiped])).toBe("AcknowledgedIsKept");
+  expect(outcomeOf([...written, wiped, copy])).toBeNull();
+  const header = { witnesses: ["n2"] };
+  expect(outcomeOf([...written, wiped, copy], { header })).toBe("AcknowledgedIsKept");
+});

@@ -1,0 +1,82 @@
+/** A request that passes only for want of an order is counted, and no window excuses one in silence. */
+
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { checkTraces } from "../../../src/check.ts";
+import { withScratchFolder } from "../../../src/support/scratch.ts";
+import { KEPT_BY_ID } from "../../../trace-check/handlers/channel.ts";
+import { oldReply, written } from "../clients/cases.ts";
+import { ScriptedRun, withoutIds } from "../clients/scripted-run.ts";
+import { filesOf, verdictOf } from "../handlers/lines.ts";
+import { check } from "../reports/run-check.ts";
+
+/** The verdict, and the count if there is one. */
+async function outcomeOf(traces: Parameters<typeof checkTraces>[0]): Promise<string> {
+  const report = await checkTraces(traces);
+  const { undecided } = report.basis;
+  return undecided === undefined ? verdictOf(report) : `${undecided} not decided`;
+}
+
+const asks = (id: string) => ({ asked: [{ id, command: id }] });
+
+/** n1 takes a heartbeat's reply from before the read, after so many later ones were lost. */
+function lateReply(lost: number): ScriptedRun {
+  const run = written();
+  const reply = run.reply(run.send("n1", "n2"));
+  run.read("n1", "r");
+  for (let count = 0; count < lost; count++) run.reply(run.send("n1", "n2"));
+  return run.receive(reply).answer("n1", "r", 1);
+}
+
+/** Only n2 confirms a read of n1, of five servers. */
+const minority = () => {
+  const run = new ScriptedRun({ servers: ["n1", "n2", "n3", "n4", "n5"] }).elect("n1", "n2", "n3");
+  return run.round("n1", "n2").read("n1", "r").round("n1", "n2");
+};
+
+type Case = readonly [name: string, lines: () => readonly object[], one: string, files: string];
+
+// biome-ignore format: one run a line
+const CASES: readonly Case[] = [
+  ["a reply without an id", () => withoutIds(oldReply().lines), "1 not decided", "1 not decided"],
+  ["an old reply behind many others", () => lateReply(600).lines, "LeaderIsConfirmed", "LeaderIsConfirmed"],
+  ["an old reply that is forgotten", () => lateReply(2 * KEPT_BY_ID).lines, "1 not decided", "1 not decided"],
+  ["a minority without ids", () => withoutIds(minority().answer("n1", "r", 0).lines), "LeaderIsConfirmed", "LeaderIsConfirmed"],
+  ["a minority that may have relayed", () => withoutIds(minority().answer("n1", "r", 0).tell("Gossip", "n3", "n2").lines), "LeaderIsConfirmed", "1 not decided"],
+  ["a fresh read under a lease", () => written({ reads: "lease" }).read("n1", "r").answer("n1", "r", 1).lines, "passes", "1 not decided"],
+  ["a command that is forwarded in a logged message", () => written().call("n3", asks("c2")).tell("Forward", "n3", "n1").append("n1", "c2").commit("n1", "n2").answer("n1", "c2", 2).lines, "passes", "passes"],
+  ["a command that is forwarded in secret", () => written().call("n3", asks("c2")).append("n1", "c2").commit("n1", "n2").answer("n1", "c2", 2).lines, "passes", "1 not decided"],
+  ["the same, and refused", () => written().call("n3", asks("c2")).append("n1", "c2").refuse("n3", "c2").lines, "RefusedCannotCommit", "1 not decided"],
+  ["a refusal, and a retry that may have come before it", () => written().write("n1", "c2").refuse("n1", "c2").call("n3", asks("c2")).lines, "RefusedCannotCommit", "1 not decided"],
+  ["a refusal, and a retry that came after it", () => written().write("n1", "c2").refuse("n1", "c2").tell("Hint", "n1", "n3").call("n3", asks("c2")).lines, "RefusedCannotCommit", "RefusedCannotCommit"],
+  ["a refusal by a follower, and a retry at the leader", () => written().call("n3", asks("c2")).refuse("n3", "c2").write("n1", "c2").commit("n1", "n2").answer("n1", "c2", 2).lines, "passes", "passes"],
+  ["a read behind an allowed rule", () => written({ allow: ["LeaderIsConfirmed"] }).read("n1", "r").answer("n1", "r", 1).lines, "passes", "2 not decided"],
+];
+
+test.each(CASES)("%s", async (_, run, one, files) => {
+  const lines = run();
+  expect(await outcomeOf({ lines })).toBe(one);
+  expect(await outcomeOf(filesOf(lines))).toBe(files);
+});
+
+test("a server may refuse the last attempt without knowing that another one's entry is lost", async () => {
+  const run = (commit: (run: ScriptedRun) => ScriptedRun) => {
+    const retried = written().write("n1", "c2").call("n3", asks("c2"));
+    const replaced = commit(retried.elect("n2", "n3").append("n2", "other"));
+    return { lines: replaced.round("n2", "n1").refuse("n1", "c2").refuse("n3", "c2").lines };
+  };
+  const safe = run((each) => each.commit("n2", "n1"));
+  expect(verdictOf(await checkTraces(safe, { engine: "tlc" }))).toBe("passes");
+  expect(verdictOf(await checkTraces(run((each) => each)))).toBe("RefusedCannotCommit");
+});
+
+test("the count is the last line of a report", async () => {
+  const text = withoutIds(oldReply().lines).map((line) => JSON.stringify(line));
+  const { exitCode, stdout } = await withScratchFolder("lockstep-undecided-", async (folder) => {
+    await writeFile(join(folder, "run.ndjson"), text.join("\n"));
+    return await check(folder);
+  });
+  expect(exitCode).toBe(0);
+  expect(stdout.trimEnd().split("\n").at(-1)).toMatch(/^not decided: 1 request of clients/);
+});
