@@ -17,8 +17,13 @@ export interface AllowedRule {
 /** This guard selects the message that a step may use. A program cannot break it. */
 const RECEIVES = "Receives";
 
-/** In these rules only IsMajority can be false, whichever mistake a report names. */
-const QUORUM_RULES = ["MayElect", "MayCommit"];
+/** By guard, the rules that are the only reason why it can be false. To allow one allows the guard. */
+const CAUSES: Readonly<Record<string, readonly string[]>> = {
+  MayElect: ["IsMajority"],
+  MayCommit: ["IsMajority"],
+  // The mapping takes a second campaign only in a term that the server has lost.
+  CampaignsOnce: ["RecoveredCurrentTerm", "TermGrows"],
+};
 
 /** The names of the rules that guard the steps of a compiled module. */
 export function rulesOf({ conjuncts }: CompiledSpec): readonly string[] {
@@ -96,7 +101,8 @@ export class Allowed {
     const { name } = fault.guard;
     if (this.#rules.size === 0 || !isRule(name)) return null;
     if (this.has(name)) return name;
-    if (QUORUM_RULES.includes(name) && this.has("IsMajority")) return "IsMajority";
+    const cause = CAUSES[name]?.find((each) => this.has(each));
+    if (cause !== undefined) return cause;
     const rule = this.reportedName(fault);
     return this.has(rule) ? rule : null;
   }

@@ -74,6 +74,8 @@ export class Server extends ServerView {
   hidesTerm = false;
   /** Whether the server may also have begun an election in such a later term. */
   mayHaveCampaigned = false;
+  /** An allowed loss of a term has undone its campaigns after this term. The spec still has them. */
+  keepsCampaignsUpTo = Number.POSITIVE_INFINITY;
   heard = new ReceivedInTerm();
   readonly past = new Map<number, PastTerm>();
   /** Messages of a term that the server has not reached yet. */

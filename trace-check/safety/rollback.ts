@@ -94,6 +94,8 @@ function rollBackTerm(s: Server, { state, sent }: Call, term: number): void {
 export function loseTerm(s: Server, term: number): void {
   if (s.role === "Leader") stepDown(s);
   s.take("RaiseTerm", term);
+  const kept = s.past.get(term)?.asCandidate === undefined ? Math.max(0, term - 1) : term;
+  s.keepsCampaignsUpTo = Math.min(s.keepsCampaignsUpTo, kept);
   forgetLostTerms(s);
   restoreReceived(s);
 }

@@ -191,6 +191,8 @@ export class SafeSpec {
       return Object.assign(this.#spec.copy(state), { promised });
     };
     for (const { state, step } of truncations.filter(({ time }) => time >= since)) {
+      // This Drop has broken a promise already, which was allowed. It lowers no promise.
+      if (step.waived?.includes("KeepsPromise")) continue;
       const after = this.#after(withPromise(state), step);
       if (after === null) return false;
       index = Math.min(index, promiseIn(after, server));

@@ -50,8 +50,9 @@ export function recordVote(s: Server, vote: number): void {
 
 /** Begins the election of this term, unless the server has done so. */
 export function campaign(s: Server): void {
-  if (s.campaigned >= s.term) return;
+  if (Math.min(s.campaigned, s.keepsCampaignsUpTo) >= s.term) return;
   s.take("Campaign");
+  s.keepsCampaignsUpTo = Number.POSITIVE_INFINITY;
   pastOf(s).asCandidate = s.cluster.spec.now;
 }
 
