@@ -3,7 +3,7 @@
  * spec.
  */
 import type { Answered, Call } from "../handlers/call.ts";
-import type { Undecided } from "../handlers/undecided.ts";
+import { REPEATED_READ, type Undecided } from "../handlers/undecided.ts";
 import type { Wait } from "../reading/causal-order.ts";
 import type { Cluster, Server } from "../safety/cluster.ts";
 import { commitUpTo } from "../safety/commits.ts";
@@ -23,10 +23,11 @@ const GAPS = {
   reads: "reads",
   commands: "answers to commands",
   lease: "the evidence for reads under a lease (only their outcome is judged)",
-  retry: "whether a read that is asked again is fresher than its first attempt",
+  retry: REPEATED_READ,
   unasked: "answers whose request no line has asked",
   unshown: "acknowledged commands that the log does not show",
   equal: "refusals of commands that several requests have",
+  flat: "refusals of commands, where the fields of an entry are not exactly those of a request",
   forgotten: `whether a leader appends a refused command after ${REMEMBERED_REQUESTS} later answers`,
 };
 
@@ -84,6 +85,7 @@ export class Clients {
   get notCompared(): readonly string[] {
     const gaps = this.#gaps;
     if (this.#writes.hasEqualRefusals) gaps.add("equal");
+    if (this.#writes.mayHaveMissedRefusal) gaps.add("flat");
     if (this.#requests.hasForgottenRefusal) gaps.add("forgotten");
     const hasNoAnswer = gaps.has("reads") && gaps.has("commands");
     const names = [...gaps].filter((it) => !hasNoAnswer || (it !== "reads" && it !== "commands"));
@@ -97,7 +99,9 @@ export class Clients {
 
   /** Says that the lines are not in the order of time. From now on only messages show an order. */
   leaveOrder(): void {
+    if (!this.#isInOrder) return;
     this.#isInOrder = false;
+    this.#undecided.addAll(this.#answers, "disorder");
     this.#trackMessages().isInOrder = false;
   }
 

@@ -1,5 +1,6 @@
 /** The commands of clients in a server's log. */
-import { batchOf } from "../handlers/entries.ts";
+import { batchOf, carries, hasMore, isInBatch } from "../handlers/entries.ts";
+import { commandAsValue } from "../handlers/read-entry.ts";
 import type { Server } from "../safety/cluster.ts";
 import { commandOf, type ServerView } from "../safety/state.ts";
 import type { ClientSpec } from "./spec.ts";
@@ -18,6 +19,14 @@ export function appendedBy(s: Server, before: ServerView): readonly number[] {
 export function commandAt(s: Server, index: number): string | undefined {
   if (index < 1 || index > s.lastIndex) return undefined;
   return s.cluster.commands.logged(s.entryAt(index)).command;
+}
+
+/** Whether an entry has a client's command: as its own, in its batch, or as fields beside its term. */
+export function hasCommand(s: Server, index: number, command: string): boolean {
+  const entry = s.cluster.commands.logged(s.entryAt(index));
+  if (entry.command === command || isInBatch(entry, command)) return true;
+  const value = commandAsValue(command);
+  return value.entry !== undefined && carries(entry, value) && !hasMore(value.entry, entry);
 }
 
 /** The commands of several clients that an entry may have, if its command is a list. */

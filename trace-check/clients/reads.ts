@@ -50,15 +50,21 @@ export function tryAnswer(spec: ClientSpec, s: Server, reads: readonly Read[], i
   return same > index && tryAt(same);
 }
 
+/** A cache: by server, the last run of committed entries that were found to have no command. */
+const emptyRuns = new WeakMap<Server, readonly [after: number, last: number]>();
+
 /** Entries without a command leave the state machine as it is, and many never reach it. */
 export function lastOfSameState(s: Server, index: number): number {
   const { commands } = s.cluster;
-  let last = index;
+  const [after = 0, end = 0] = emptyRuns.get(s) ?? [];
+  const isInRun = after <= index && index <= end && end <= s.commitIndex;
+  let last = isInRun ? end : index;
   for (; last < s.commitIndex; last++) {
     const entry = s.entryAt(last + 1);
     const isShown = !hasNoContent(commands.logged(entry));
     if (!isShown || !commands.maySkip(entry)) break;
   }
+  emptyRuns.set(s, [isInRun ? after : index, last]);
   return last;
 }
 

@@ -1,7 +1,8 @@
 /** The requests of clients that are open, and the last ones that were answered. */
 import { FormatError } from "../../src/trace/error.ts";
 import { describeValue } from "../../src/trace/shape.ts";
-import type { Asked, Call } from "../handlers/call.ts";
+import type { Asked, Call, LoggedEntry } from "../handlers/call.ts";
+import { flatNameOf } from "../handlers/entries.ts";
 import type { Read } from "./evidence.ts";
 import type { Attempts, Carrier } from "./writes.ts";
 
@@ -38,6 +39,10 @@ export class Requests {
   readonly #open = new Map<string, Request>();
   readonly #answered = new Map<string, Request>();
   readonly #byCommand = new Map<string, Set<Request>>();
+  /** By command, the requests that `takeFresh` has not returned. */
+  readonly #fresh = new Map<string, Set<Request>>();
+  /** By the name of a flat entry, the command that has its fields. */
+  readonly #flat = new Map<string, string>();
   readonly #release: (read: Read) => void;
   #count = 0;
 
@@ -60,6 +65,18 @@ export class Requests {
 
   withCommand(command: string): ReadonlySet<Request> {
     return this.#byCommand.get(command) ?? NONE;
+  }
+
+  /** The command that a client has asked for, if an entry has exactly its fields. */
+  flatCommand(entry: LoggedEntry): string | undefined {
+    return this.#flat.size === 0 ? undefined : this.#flat.get(flatNameOf(entry));
+  }
+
+  /** The requests with a command that no earlier call of this method has returned. */
+  takeFresh(command: string): ReadonlySet<Request> {
+    const fresh = this.#fresh.get(command) ?? NONE;
+    this.#fresh.delete(command);
+    return fresh;
   }
 
   /** Records a request, and returns it. A retry returns the earlier request. @throws FormatError */
@@ -92,11 +109,12 @@ export class Requests {
     return true;
   }
 
-  #add({ id, command, hasSerial = false }: Asked, asked: Request["asked"]): Request {
+  #add({ id, command, hasSerial = false, flatName }: Asked, asked: Request["asked"]): Request {
     const request: Request = {
       id,
       command,
       hasSerial,
+      flatName,
       number: this.nextNumber(),
       asked,
       attempts: [],
@@ -106,21 +124,23 @@ export class Requests {
       mayBeCarried: false,
       reads: [],
     };
-    if (command !== null)
-      this.#byCommand.set(
-        command,
-        (this.#byCommand.get(command) ?? new Set<Request>()).add(request),
-      );
+    if (command === null) return request;
+    for (const all of [this.#byCommand, this.#fresh])
+      all.set(command, (all.get(command) ?? new Set<Request>()).add(request));
+    if (flatName !== undefined) this.#flat.set(flatName, command);
     return request;
   }
 
   #forget(request: Request): void {
-    const { id, command, reads, refusal } = request;
+    const { id, command, reads, refusal, flatName } = request;
     this.#answered.delete(id);
     this.hasForgottenRefusal ||= refusal !== null;
     for (const read of reads) this.#release(read);
     if (command === null) return;
-    const equals = this.#byCommand.get(command);
-    if (equals?.delete(request) && equals.size === 0) this.#byCommand.delete(command);
+    for (const all of [this.#byCommand, this.#fresh]) {
+      const equals = all.get(command);
+      if (equals?.delete(request) && equals.size === 0) all.delete(command);
+    }
+    if (flatName !== undefined && !this.#byCommand.has(command)) this.#flat.delete(flatName);
   }
 }

@@ -5,11 +5,12 @@
 import { setOf } from "../../src/tla/engine/runtime.ts";
 import type { SetValue, Value } from "../../src/tla/engine/values.ts";
 import type { Call } from "../handlers/call.ts";
-import { hasNoContent, isInBatch } from "../handlers/entries.ts";
+import { hasKnownContent } from "../handlers/empty-entries.ts";
+import { hasNoContent, isEmptyEntry } from "../handlers/entries.ts";
 import type { Undecided } from "../handlers/undecided.ts";
 import type { Server } from "../safety/cluster.ts";
 import { type Moment, precedes } from "./deliveries.ts";
-import { answerAt, commandAt, numberAt, partsOf } from "./entries.ts";
+import { answerAt, commandAt, hasCommand, numberAt, partsOf } from "./entries.ts";
 import type { Request, Requests } from "./requests.ts";
 import type { ClientSpec, ClientStep } from "./spec.ts";
 import { Suspects } from "./suspects.ts";
@@ -22,6 +23,8 @@ export interface Carrier {
   readonly index: number;
   readonly term: number;
   readonly appended: Moment | null;
+  /** Whether it counts as the request's only because no other known request had its command. */
+  readonly isInferred: boolean;
 }
 
 /** The attempts of one request at one server. */
@@ -47,6 +50,9 @@ export class Writes {
   readonly suspects: Suspects<Moment>;
   /** Whether a refused command equals that of an entry which may be another request's. */
   hasEqualRefusals = false;
+  /** Whether a command was refused, and whether an entry had fields that matched no request. */
+  #hasRefusals = false;
+  #hasUnmatchedFields = false;
   /** The request of the last step about an entry, and that entry's index. */
   carried: { readonly request: Request; readonly index: number } | null = null;
   readonly #spec: ClientSpec;
@@ -70,6 +76,11 @@ export class Writes {
     this.suspects = new Suspects(convicted, undecided, "retry");
   }
 
+  /** Whether an entry may have a refused command in a form that was not recognised. */
+  get mayHaveMissedRefusal(): boolean {
+    return this.#hasRefusals && this.#hasUnmatchedFields;
+  }
+
   /** Records one more attempt of a request. */
   ask({ s, call: { line }, moment }: Line, request: Request): void {
     const own = request.attempts.find(({ server }) => server === s.id);
@@ -80,25 +91,38 @@ export class Writes {
     const appended = this.#unassigned.get(request.command);
     if (appended !== undefined && (appended === null || !precedes(appended, moment)))
       request.mayBeCarried = true;
+    const equals = this.#requests.withCommand(request.command);
+    if (equals.size !== 2) return;
+    // An entry that was given to the only known request may be this one's.
+    const isOpenToDoubt = ({ isInferred, appended: at }: Carrier) =>
+      isInferred && at !== null && !precedes(at, moment);
+    for (const other of equals) {
+      if (other === request || !other.carriers.some(isOpenToDoubt)) continue;
+      other.carriers = other.carriers.filter((each) => !isOpenToDoubt(each));
+      other.mayBeCarried = true;
+      request.mayBeCarried = true;
+    }
   }
 
   /** A leader has appended an entry. @throws LineFails */
   append(line: Line, index: number): void {
     const { s, moment } = line;
-    const { commands } = s.cluster;
-    const entry = s.entryAt(index);
-    const { command } = commands.logged(entry);
+    const entry = s.cluster.commands.logged(s.entryAt(index));
     if (moment !== null) this.#appended[numberAt(s, index)] = moment;
-    if (command === undefined) {
-      const isEmpty = commands.maySkip(entry) && !hasNoContent(commands.logged(entry));
-      this.#hasHiddenCommands ||= moment !== null && !isEmpty;
-      return;
-    }
-    if (commands.maySkip(entry)) return;
-    // If a client requested the whole list, it is one command and not a batch.
-    const isWhole = this.#requests.withCommand(command).size > 0;
-    for (const each of isWhole ? [command] : [command, ...partsOf(command)])
-      this.#assign(line, index, each);
+    if (isEmptyEntry(entry)) return;
+    const { command, fields } = entry;
+    const flat = this.#requests.flatCommand(entry);
+    const isAsked = command !== undefined && this.#requests.withCommand(command).size > 0;
+    const isFlat = flat !== undefined && flat !== command;
+    if (isFlat) this.#assign(line, index, flat, !isAsked);
+    const hasFields = fields !== undefined && (hasKnownContent(fields) || command === undefined);
+    const isUnmatched = !isFlat && !isAsked && (hasFields || command === undefined);
+    this.#hasUnmatchedFields ||= isUnmatched && hasFields && !hasNoContent(entry);
+    this.#hasHiddenCommands ||= isUnmatched && moment !== null && !entry.configuration;
+    if (command === undefined) return;
+    this.#assign(line, index, command, !isFlat);
+    // If a client requested the whole list, it may be one command and not a batch.
+    for (const part of partsOf(command)) this.#assign(line, index, part, !isAsked);
   }
 
   /**
@@ -115,10 +139,10 @@ export class Writes {
     const isOwn =
       shown === undefined
         ? request.carriers.every((each) => each.index !== index || each.term === s.termAt(index))
-        : shown === command || isInBatch({ command: shown }, command);
+        : hasCommand(s, index, command);
     answerAt(this.#spec, s, index, isOwn);
     if (index < 1 || index > s.lastIndex) return shown !== undefined;
-    this.#carry(line, request, index);
+    this.#carry(line, request, index, false);
     if (moment !== null && !this.#isNewEntry(request, this.#appended[numberAt(s, index)]))
       this.#undecided.add(request.id, "append");
     return shown !== undefined;
@@ -141,6 +165,7 @@ export class Writes {
     const { id, command } = request;
     if (command === null) return isLast;
     request.wasRefused = true;
+    this.#hasRefusals = true;
     // A server that refuses a later attempt need not know that these entries are lost.
     request.carriers = request.carriers.filter((each) => !this.#spec.tryStep(refusal(s, each)));
     if (moment !== null && (request.mayBeCarried || this.#hasHiddenCommands))
@@ -151,6 +176,7 @@ export class Writes {
       return false;
     }
     this.hasEqualRefusals ||= this.#requests.withCommand(command).size > 1;
+    this.hasEqualRefusals ||= request.mayBeCarried && moment === null;
     const moments = [moment, ...request.carriers.map(({ appended }) => appended)];
     if (request.carriers.length > 0 && this.#suspect(line, request, moments)) return true;
     for (const each of request.carriers) this.#spec.requireStep(refusal(s, each));
@@ -160,24 +186,33 @@ export class Writes {
     return true;
   }
 
-  /** Gives an entry to a request, but only if no other request can be meant. */
-  #assign(line: Line, index: number, command: string): void {
+  /**
+   * Gives an entry to a request, but only if no other request can be meant.
+   *
+   * @param isOnlyReading false if the entry also fits a request with another command
+   */
+  #assign(line: Line, index: number, command: string, isOnlyReading: boolean): void {
     const { call, moment } = line;
     const all = this.#requests.withCommand(command);
     // If several requests have this command, only those of this call are candidates.
     const [request, other] = all.size <= 1 ? all : this.#askedIn(call, command);
-    if (request !== undefined && other === undefined && wasAsked(request, moment)) {
+    if (
+      isOnlyReading &&
+      request !== undefined &&
+      other === undefined &&
+      wasAsked(request, moment)
+    ) {
       if (request.wasRefused && request.refusal === null && !hasOpenAttempt(request, moment))
         this.#undecided.add(request.id, "retry");
-      this.#carry(line, request, index);
+      const isInferred = call.asked?.some(({ id }) => id === request.id) !== true;
+      this.#carry(line, request, index, isInferred);
       return;
     }
     if (moment !== null)
       this.#unassigned.set(command, this.#unassigned.has(command) ? null : moment);
-    for (const each of all) {
-      if (each.mayBeCarried) continue;
+    for (const each of this.#requests.takeFresh(command)) {
       each.mayBeCarried = true;
-      this.hasEqualRefusals ||= each.wasRefused && all.size > 1;
+      this.hasEqualRefusals ||= each.wasRefused && (all.size > 1 || !isOnlyReading);
       if (each.wasRefused && moment !== null) this.#undecided.add(each.id, "retry");
     }
   }
@@ -190,7 +225,7 @@ export class Writes {
   }
 
   /** Records that an entry holds the command of a request. @throws LineFails */
-  #carry(line: Line, request: Request, index: number): void {
+  #carry(line: Line, request: Request, index: number, isInferred: boolean): void {
     const { s, moment } = line;
     const term = s.termAt(index) as number;
     if (request.carriers.some((each) => each.index === index && each.term === term)) return;
@@ -204,7 +239,7 @@ export class Writes {
     const step = { action: "Carry", server: s.id, operands: [number, index], members };
     const value = (this.#spec.requireStep(step).carriers as SetValue).list()[0] as Value;
     const appended = this.#appended[numberAt(s, index)] ?? null;
-    request.carriers.push({ value, number, index, term, appended });
+    request.carriers.push({ value, number, index, term, appended, isInferred });
     if (refused === null) request.number = this.#requests.nextNumber();
   }
 

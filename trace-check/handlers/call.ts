@@ -110,6 +110,8 @@ export interface Asked {
   readonly command: string | null;
   /** Whether the command names its client and a serial number. An equal command is then a retry. */
   readonly hasSerial?: boolean;
+  /** If the command is an object: the `flatNameOf` an entry that has its fields. */
+  readonly flatName?: string | undefined;
 }
 
 /** A call's answer to a client. */

@@ -11,11 +11,15 @@ const ZERO = /^(0|false)$/;
 /** Fields that say which kind of entry it is, and their values that name no operation. */
 const KIND = /^((entry|log|record|value)?(type|kind)|op|operation)$/;
 const PLAIN_KIND =
-  /^"(entry|log)?_?(normal|blank|empty|barrier|command|data|application|metadata|none|nop|dummy|conf\w*)_?(entry)?"$/i;
+  /^"(entry|log)?_?(normal|blank|empty|barrier|command|data|application|metadata|none|nop|dummy|conf(ig|iguration)?_?(change)?(v2)?)_?(entry)?"$/i;
 
 /** Fields that a log adds to any entry. */
 const BOOKKEEPING =
-  /^((entry|log)?(index|idx|id|term)|time|timestamp|ts|(appended|created)(at|time)?|checksum|crc\d*|hash|synclog|committed|leader(id)?|(client|session|series|request)(id)?|(seq|sequence|serial)(no|num|number)?|respondedto)$/;
+  /^((entry|log)?(index|idx|term)|(entry|log)id|time|timestamp|ts|(appended|created)(at|time)?|checksum|crc\d*|synclog|committed|leader(id)?)$/;
+
+/** Fields that name a client's request. An empty entry has zeros there. */
+const REQUEST =
+  /^((client|session|series|request)(id)?|(seq|sequence|serial)(no|num|number)?|respondedto)$/;
 
 /** Fields that have a command, even beside a field `command`. */
 const CONTENT = /^(op|operation|action|key|value|data|payload|args|cmd)$/;
@@ -43,10 +47,11 @@ export function hasKnownContent(fields: Fields): boolean {
 /** Whether any field has a value that may be a part of a command. */
 export function hasAnyContent(fields: Fields): boolean {
   if (fields === undefined) return false;
-  // A struct with a kind has zeros in the fields that this kind does not use.
-  const hasKind = [...fields.keys()].some((name) => KIND.test(name));
+  // A struct whose kind is 0 has zeros in all fields that it does not use.
+  const isZeroed = [...fields].some(([name, json]) => KIND.test(name) && json === "0");
   for (const [name, json] of fields) {
-    if (isEmptyCommand(json) || BOOKKEEPING.test(name) || (hasKind && ZERO.test(json))) continue;
+    if (isEmptyCommand(json) || BOOKKEEPING.test(name)) continue;
+    if (ZERO.test(json) && (isZeroed || REQUEST.test(name))) continue;
     const isNumberedKind = !CONTENT.test(name) && /^\d+$/.test(json);
     if (!KIND.test(name) || !(isNumberedKind || PLAIN_KIND.test(json))) return true;
   }

@@ -95,6 +95,17 @@ export function isInBatch(entry: LoggedEntry, json: string): boolean {
   return batchOf(entry)?.has(json) === true;
 }
 
+/**
+ * Names an entry by all that it has but its term and its index. A program may put the fields of a
+ * command beside the term, and that command then has the same name.
+ */
+export function flatNameOf({ command = "", fields, configuration }: LoggedEntry): string {
+  if (fields === undefined && configuration === undefined) return command;
+  const own = [...(fields ?? [])].filter(([name]) => name !== "index");
+  if (own.length === 0 && configuration === undefined) return command;
+  return `${command} ${own.map((field) => field.join(":")).sort()} ${JSON.stringify(configuration)}`;
+}
+
 /** An entry as JSON. */
 export function entryJson({ term, command, fields, types, configuration }: LoggedEntry): string {
   const all = [

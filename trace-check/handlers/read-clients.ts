@@ -5,6 +5,8 @@ import { normalizeName, Spelling } from "../lenient-decoding/spelling.ts";
 import { readOptional } from "../lenient-decoding/values.ts";
 import { canonicalJson, largeInteger } from "../reading/json.ts";
 import type { Answered, Asked } from "./call.ts";
+import { flatNameOf } from "./entries.ts";
+import { readApplied } from "./read-entry.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -16,13 +18,26 @@ export function readAsked(fields: Fields): Asked {
   const id = readId(fields.id);
   if (readOptional(fields.read, "read", boolean) === true) return { id, command: null };
   const { command } = fields;
-  if (command !== undefined)
-    return { id, command: canonicalJson(command), hasSerial: hasSerial(command) };
+  if (command !== undefined) {
+    const flatName = flatNameOfCommand(command);
+    return { id, command: canonicalJson(command), hasSerial: hasSerial(command), flatName };
+  }
   throw new FormatError(
     "",
     "the request is neither a command nor a read",
     'Write its "command", or "read":true',
   );
+}
+
+function flatNameOfCommand(command: unknown): string | undefined {
+  if (typeof command !== "object" || command === null || Array.isArray(command)) return undefined;
+  try {
+    return flatNameOf(readApplied([command])[0]?.entry ?? {});
+  } catch (error) {
+    // A command may have any field. If it cannot be read as an entry, no entry has its fields.
+    if (error instanceof FormatError) return undefined;
+    throw error;
+  }
 }
 
 const CLIENT = /^(client|clerk|session)(id)?$/;

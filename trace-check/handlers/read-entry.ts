@@ -3,7 +3,7 @@ import type { TraceConfiguration } from "../../src/trace/format.ts";
 import { asObject } from "../../src/trace/shape.ts";
 import { fieldNamed, normalizeName, Spelling } from "../lenient-decoding/spelling.ts";
 import { inField, integer, listOf, numberOf, serverName } from "../lenient-decoding/values.ts";
-import { canonicalJson } from "../reading/json.ts";
+import { canonicalJson, parseJson } from "../reading/json.ts";
 import type { AppliedValue, LoggedEntry } from "./call.ts";
 import { hasAnyContent, isCalledNoOp, isEmptyCommand } from "./empty-entries.ts";
 import { type EntryTypes, hasTypes, readTypes } from "./entry-types.ts";
@@ -95,4 +95,10 @@ function readConfiguration(value: unknown, keep: (name: string, value: unknown) 
   if (newVoters.length + learners.length > 0)
     keep("configuration", { voters, newVoters, learners });
   return undefined;
+}
+
+/** A client's command, as a value that `carries` can compare with an entry. */
+export function commandAsValue(json: string): AppliedValue {
+  if (!json.startsWith("{")) return { json, entry: undefined };
+  return { json, entry: readApplied([parseJson(json)])[0]?.entry };
 }

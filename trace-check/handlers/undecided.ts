@@ -14,9 +14,13 @@ const REASONS = {
     "whether a command was asked before its entry was appended (log the messages that forward commands, or write one file)",
   allowed:
     "the order in time of answers that no message connects, behind an allowed rule (for that, let all servers write one file)",
+  disorder: "the order in time of the answers before the first line that is out of order",
   unasked: "whether an answer came before its request, which no message leads to",
   forgotten: "whether a command at an old index is the retry of a request that is forgotten",
 } as const;
+
+/** Both judges may list this under `not compared`. A retry is decided by its first attempt. */
+export const REPEATED_READ = "whether a read that is asked again is fresher than its first attempt";
 
 export type Reason = keyof typeof REASONS;
 

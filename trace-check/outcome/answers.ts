@@ -2,11 +2,10 @@
  * Checks that the answers to clients fit one order: AcknowledgedIsCommitted and RefusedNeverRuns.
  * It gives reads to `Reads`.
  */
-import type { Answered, AppliedValue, Asked, Call, HandlerHeader } from "../handlers/call.ts";
-import { batchOf } from "../handlers/entries.ts";
-import { readApplied } from "../handlers/read-entry.ts";
+import type { Answered, Asked, Call, HandlerHeader } from "../handlers/call.ts";
+import { batchOf, flatNameOf, isEmptyEntry } from "../handlers/entries.ts";
+import { commandAsValue } from "../handlers/read-entry.ts";
 import type { Undecided } from "../handlers/undecided.ts";
-import { parseJson } from "../reading/json.ts";
 import { type Answer, AnsweredBefore, answerText } from "./answered-before.ts";
 import type { Committed } from "./committed.ts";
 import { Reads } from "./reads.ts";
@@ -51,6 +50,8 @@ const HOW_TO_LOG_RETRIES = "If it is the retry of an earlier request, log it wit
 export class Answers {
   /** Whether refusals were forgotten, to bound the memory. */
   forgotRefusals = false;
+  /** Whether a read was asked again after it had been served. */
+  hasRepeatedRead = false;
   /** The acknowledgement with the highest index. */
   lastWrite: Answer | null = null;
   /** By command: it was refused and it ran. */
@@ -76,6 +77,8 @@ export class Answers {
   readonly #numbered = new Recent<string, Request>(({ command }) => {
     this.#forgottenUpTo = Math.max(this.#forgottenUpTo, command?.index ?? 0);
   });
+  /** By the name of a flat entry, the command that has its fields. */
+  readonly #flat = new Recent<string, string>();
   #forgottenUpTo = 0;
 
   constructor(
@@ -94,6 +97,11 @@ export class Answers {
   /** How many requests, commands and indexes it remembers. */
   get size(): number {
     return this.#requests.size + this.#numbered.size + this.#commands.size + this.#reads.size;
+  }
+
+  /** Whether a read was served at an index that no line shows its state machine to have reached. */
+  get hasEarlyRead(): boolean {
+    return this.#reads.hasEarlyRead;
   }
 
   /** The violations that no line has cleared so far. */
@@ -123,7 +131,7 @@ export class Answers {
     this.#order.send(call);
   }
 
-  #ask({ id, command: json, hasSerial }: Asked, call: Call): void {
+  #ask({ id, command: json, hasSerial, flatName }: Asked, call: Call): void {
     const before = this.#order.highest(call, this.#hasTime);
     const serial = hasSerial === true ? json : null;
     const known = serial === null ? this.#requests.get(id) : this.#numbered.get(serial);
@@ -136,9 +144,11 @@ export class Answers {
       this.#clear(this.#behind, id);
     }
     request.attempts++;
+    this.hasRepeatedRead ||= command === null && request.isAnswered;
     if (serial !== null) this.#numbered.close(serial, request);
     if (!request.isAnswered || serial !== null) this.#requests.open(id, request);
     if (command === null) return;
+    if (flatName !== undefined) this.#flat.close(flatName, command.json);
     command.attempts++;
     command.refusal = null;
     this.#clear(this.#ranRefused, command.json);
@@ -215,7 +225,7 @@ export class Answers {
     command.isAcknowledged = true;
     this.#requireNotRefused(command, call);
     this.#commands.delete(command.json);
-    this.#committed.recordCommand(index, asValue(command.json), true, call);
+    this.#committed.recordCommand(index, commandAsValue(command.json), true, call);
     if (index > (this.lastWrite?.index ?? 0)) this.lastWrite = answer;
     if (request.indexes.includes(index)) return;
     request.indexes.push(index);
@@ -245,6 +255,10 @@ export class Answers {
   #onCommandShown(index: number, call: Call): void {
     this.#reads.onCommandShown(index, call);
     const entry = this.#committed.at(index);
+    // A leader's own empty entry is not a client's empty command.
+    if (isEmptyEntry(entry)) return;
+    const flat = this.#flat.size === 0 ? undefined : this.#flat.get(flatNameOf(entry));
+    if (flat !== undefined && entry.command !== flat) this.#ran(flat, index, call);
     const { command: json, fields } = entry;
     if (json === undefined)
       for (const value of fields?.values() ?? []) this.#ran(value, index, call);
@@ -266,7 +280,7 @@ export class Answers {
     const { refusal, index, json } = command;
     if (refusal === null || index === null) return;
     // Where equal commands are committed, nothing shows which request an entry came from.
-    if (!command.isAcknowledged && this.#committed.isExplained(asValue(json), index)) {
+    if (!command.isAcknowledged && this.#committed.isExplained(commandAsValue(json), index)) {
       this.#commands.delete(json);
       return;
     }
@@ -274,9 +288,4 @@ export class Answers {
     const violation = new Violation("RefusedNeverRuns", call, facts, [null, json]);
     this.#report(this.#ranRefused, json, { violation, id: refusal.id });
   }
-}
-
-function asValue(json: string): AppliedValue {
-  if (!json.startsWith("{")) return { json, entry: undefined };
-  return { json, entry: readApplied([parseJson(json)])[0]?.entry };
 }

@@ -5,7 +5,7 @@
  */
 import type { Call, HandlerHeader, LoggedEntry, LoggedMessage } from "../handlers/call.ts";
 import type { Indexing } from "../handlers/indexing.ts";
-import { Undecided } from "../handlers/undecided.ts";
+import { REPEATED_READ, Undecided } from "../handlers/undecided.ts";
 import { Answers } from "./answers.ts";
 import type { Log } from "./applied-list.ts";
 import { Committed } from "./committed.ts";
@@ -119,13 +119,15 @@ export class OutcomeJudge {
   /** @param hasLists whether any line had the field `applied` */
   notCompared(hasLists: boolean): readonly string[] {
     const { hasUnlisted, hasExtras } = this.#shared;
-    const { forgotRefusals } = this.#answers;
+    const { forgotRefusals, hasRepeatedRead, hasEarlyRead } = this.#answers;
     const servers = [...this.#servers.values()];
     const isUnlisted = () => hasUnlisted || servers.some(({ machine }) => machine?.hasUnlisted);
     return [
       !hasLists && "applied commands",
       hasLists && isUnlisted() && "commands that lastApplied passed and no applied list has",
       hasExtras && "fields of applied entries that the log lacks",
+      hasLists && hasEarlyRead && "whether the server of a read had applied its index",
+      hasRepeatedRead && REPEATED_READ,
       forgotRefusals && `whether a refused command runs after ${MAX_CLOSED} later refusals`,
     ].filter((what) => what !== false);
   }

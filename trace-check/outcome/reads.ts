@@ -20,6 +20,8 @@ export class Reads {
   readonly #committed: Committed;
   /** By index, a read that lacks an entry whose command no line has shown yet. */
   readonly #missed = new Map<number, OnMissed>();
+  /** A cache: the last run of entries that were all shown to have no command. */
+  #emptyRun = { after: 0, last: 0 };
   /** By server. */
   readonly #early = new Map<string, EarlyRead>();
 
@@ -29,6 +31,10 @@ export class Reads {
 
   get size(): number {
     return this.#missed.size + this.#early.size;
+  }
+
+  get hasEarlyRead(): boolean {
+    return this.#early.size > 0;
   }
 
   /** Is called when the command at an index is shown for the first time. @throws Violation */
@@ -112,14 +118,19 @@ export class Reads {
   /** The entries in (after, last] must have no command, also when a later line shows them. */
   #requireEmpty(after: number, last: number, call: Call, onMissed: OnMissed): void {
     const end = Math.min(last, this.#committed.lastPossible);
-    for (let index = end; index > after; index--) {
+    const run = this.#emptyRun;
+    const isInRun = run.after <= after && after <= run.last;
+    let isShown = true;
+    for (let index = end; index > (isInRun ? run.last : after); index--) {
       const entry = this.#committed.at(index);
       if (hasNoContent(entry)) {
+        isShown = false;
         if (!this.#missed.has(index)) this.#missed.set(index, onMissed);
       } else if (!maySkip(entry)) {
         onMissed(index, call);
         return;
       }
     }
+    if (isShown) this.#emptyRun = { after, last: isInRun ? Math.max(end, run.last) : end };
   }
 }

@@ -95,6 +95,7 @@ export class ShownLog {
 
   /** @throws Violation */
   take(call: Call): void {
+    if (this.#saysNothingNew(call)) return;
     this.#noteEnd(call);
     const { log, commitIndex = 0, lastApplied = 0, snapshotIndex = 0, role } = call.state;
     this.#forgetStale(call);
@@ -142,11 +143,19 @@ export class ShownLog {
     this.#sent.remove(first, index, (at, entry) => committed.show(at, entry, false, call));
   }
 
-  #noteEnd({ state, received, isRestart }: Call): void {
-    const { log, lastLogIndex, lastApplied = 0, snapshotIndex = 0, role } = state;
-    const end = log === undefined ? lastLogIndex : log.from + log.entries.length - 1;
-    const mayHaveGrown = isRestart || received !== null || role !== "Follower";
-    if (end !== undefined || mayHaveGrown) this.#shownEnd = end;
+  /** An idle line that leaves out the log does not make the log unknown. */
+  #saysNothingNew({ state, received, sent, applied, answered, isRestart }: Call): boolean {
+    if (state.log !== undefined || state.lastLogIndex !== undefined || isRestart) return false;
+    if (received !== null || sent.length > 0 || applied?.length || answered?.length) return false;
+    const { currentTerm = this.#term, commitIndex = 0, lastApplied = 0, snapshotIndex = 0 } = state;
+    const isSameTerm = currentTerm === this.#term;
+    const isDecided = Math.max(commitIndex, lastApplied) <= this.#decided;
+    return isSameTerm && isDecided && snapshotIndex <= this.#snapshotIndex;
+  }
+
+  #noteEnd({ state, isRestart }: Call): void {
+    const { log, lastLogIndex, lastApplied = 0, snapshotIndex = 0 } = state;
+    this.#shownEnd = log === undefined ? lastLogIndex : log.from + log.entries.length - 1;
     this.#absorbed = Math.max(isRestart ? 0 : this.#absorbed, lastApplied, snapshotIndex);
   }
 

@@ -46,7 +46,7 @@ export function basisOf(judge: CallJudge): Basis {
     leaders: cluster.leaders,
     committed: Len(cluster.spec.state.committed as Value),
     restarts: coverage.Restart,
-    notCompared: failure === null ? notCompared : [],
+    notCompared: failure === null ? [...new Set(notCompared)] : [],
     ...(failure === null && undecided.count > 0 && { undecided: undecided.count }),
   };
 }

@@ -35,6 +35,12 @@ const minority = () => {
   return run.round("n1", "n2").read("n1", "r").round("n1", "n2");
 };
 
+const put = () => written().write("n1", "c2", { op: "put", key: "x" });
+
+/** The same lines, where an entry has the fields of that command beside its term. */
+const flat = ({ lines }: ScriptedRun): object[] =>
+  JSON.parse(JSON.stringify(lines).replaceAll(/("term":1),"command":\{(.*?)\}/g, "$1,$2"));
+
 type Case = readonly [name: string, lines: () => readonly object[], one: string, files: string];
 
 // biome-ignore format: one run a line
@@ -51,6 +57,11 @@ const CASES: readonly Case[] = [
   ["a refusal, and a retry that may have come before it", () => written().write("n1", "c2").refuse("n1", "c2").call("n3", asks("c2")).lines, "RefusedCannotCommit", "1 not decided"],
   ["a refusal, and a retry that came after it", () => written().write("n1", "c2").refuse("n1", "c2").tell("Hint", "n1", "n3").call("n3", asks("c2")).lines, "RefusedCannotCommit", "RefusedCannotCommit"],
   ["a refusal by a follower, and a retry at the leader", () => written().call("n3", asks("c2")).refuse("n3", "c2").write("n1", "c2").commit("n1", "n2").answer("n1", "c2", 2).lines, "passes", "passes"],
+  ["a refusal, where the entry may be that of an equal request", () => written().call("n1", asks("c2")).call("n3", { asked: [{ id: "c3", command: "c2" }] }).append("n1", "c2").refuse("n1", "c2").lines, "passes", "1 not decided"],
+  ["an answer about an entry with the fields of its command", () => flat(put().commit("n1", "n2").answer("n1", "c2", 2)), "passes", "passes"],
+  ["a refusal of such a command", () => flat(put().refuse("n1", "c2")), "RefusedCannotCommit", "RefusedCannotCommit"],
+  ["a refusal of a change of the members", () => written().append("n1", "c2", asks("c2"), ["n1", "n2"]).refuse("n1", "c2").lines, "RefusedCannotCommit", "RefusedCannotCommit"],
+  ["a refusal of a command that equals a leader's empty entry", () => written().call("n3", asks("noop")).refuse("n3", "noop").append("n1", "noop").commit("n1", "n2").lines, "passes", "passes"],
   ["a read behind an allowed rule", () => written({ allow: ["LeaderIsConfirmed"] }).read("n1", "r").answer("n1", "r", 1).lines, "passes", "2 not decided"],
 ];
 

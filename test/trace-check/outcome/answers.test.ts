@@ -205,7 +205,16 @@ test("an acknowledged write must be on some server when the trace ends", () => {
   const wiped = { server: "n1", restarted: true, state: { log: [], commitIndex: 0 } };
   const copy = { server: "n2", state: { log: entries(null, "a") } };
   expect(outcomeOf([...written, wiped])).toBe("AcknowledgedIsKept");
+  expect(outcomeOf([...written, wiped, { server: "n1", state: {} }])).toBe("AcknowledgedIsKept");
   expect(outcomeOf([...written, wiped, copy])).toBeNull();
   const header = { witnesses: ["n2"] };
   expect(outcomeOf([...written, wiped, copy], { header })).toBe("AcknowledgedIsKept");
+});
+
+test("a pass names the reads that it could not compare", () => {
+  const { judge, take } = secondJudge();
+  for (const call of [commits("n1", "a"), asks("n1", "r"), answers("n1", "r", 1)]) take(call);
+  expect(judge.notCompared(true)).toEqual([expect.stringContaining("had applied its index")]);
+  take(asks("n1", "r"));
+  expect(judge.notCompared(true)).toContainEqual(expect.stringContaining("asked again"));
 });

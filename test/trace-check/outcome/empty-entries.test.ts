@@ -29,6 +29,9 @@ test.each([
   { command: null, op: "delete", key: "x" },
   { key: 0, value: null },
   { type: "clear", data: null },
+  { type: "confirm", id: "order7", note: null },
+  { type: 2, key: 0, value: null },
+  { session: 7, data: null },
   { payload: "x=1", context: null },
   { payload: 0, context: null },
 ])("%j must be applied", (entry) => {
