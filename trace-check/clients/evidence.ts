@@ -169,6 +169,11 @@ function hasNewQuorum(s: Server, before: ServerView): boolean {
 /** The last entry of an earlier term that a leader has not committed, or 0. */
 function endOfEarlierTerms(s: Server): number {
   let index = s.commitIndex;
-  while (index < s.lastIndex && s.termAt(index + 1) !== s.term) index++;
+  // The entries of a leader's own term are the last ones, so a binary search finds the first.
+  for (let last = s.lastIndex; index < last; ) {
+    const middle = Math.ceil((index + last) / 2);
+    if (s.termAt(middle) === s.term) last = middle - 1;
+    else index = middle;
+  }
   return index === s.commitIndex ? 0 : index;
 }

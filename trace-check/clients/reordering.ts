@@ -12,19 +12,13 @@ import type { Request } from "./requests.ts";
 import type { ClientSpec } from "./spec.ts";
 import { Suspects } from "./suspects.ts";
 
-/** A later line that receives a message. */
-interface Receipt {
-  readonly s: Server;
-  readonly moment: Moment;
-  readonly senders: readonly number[];
-}
-
 export class Reordering {
-  readonly suspects: Suspects<Receipt>;
+  /** A clue is the moment at which a replier hears from a further server. */
+  readonly suspects: Suspects<Moment>;
   readonly #spec: ClientSpec;
   readonly #undecided: Undecided;
-  /** The suspects that have the same repliers in the same term are cleared together. */
-  readonly #groups = new Set<string>();
+  /** By the key of their suspects: whether a server's receipt from these senders may be a relay. */
+  readonly #relays = new Map<string, (s: Server, senders: readonly number[]) => boolean>();
 
   constructor(spec: ClientSpec, undecided: Undecided, convicted: ReadonlySet<string>) {
     this.#spec = spec;
@@ -50,15 +44,14 @@ export class Reordering {
       if (!hasRelay && this.#needsMoreServers(s, read, group)) {
         const answered = deliveries.momentOf(s, call);
         const { term } = s;
-        // A replier may have passed on what others told it, before the reply that it really was.
-        const isRelay = ({ s: replier, moment, senders }: Receipt) =>
-          repliers.includes(replier.id) &&
-          replier.term <= term &&
-          senders.some(isOutside) &&
-          !precedes(answered, moment);
         const key = `${term} ${group}`;
-        this.#groups.add(key);
-        return this.suspects.add(call, id, key, isRelay);
+        // A replier may have passed on what others told it, before the reply that it really was.
+        this.#relays.set(
+          key,
+          (other, senders) =>
+            repliers.includes(other.id) && other.term <= term && senders.some(isOutside),
+        );
+        return this.suspects.add(call, id, key, (receipt) => !precedes(answered, receipt));
       }
     }
     this.#undecided.add(id, "order");
@@ -70,7 +63,8 @@ export class Reordering {
     if (this.suspects.isEmpty) return;
     const moment = deliveries.momentOf(s, call);
     const senders = deliveries.sendersSince(s.id, { ...moment, line: call.line - 1 });
-    for (const key of this.#groups) this.suspects.clear(key, { s, moment, senders });
+    for (const [key, isRelay] of this.#relays)
+      if (isRelay(s, senders)) this.suspects.clear(key, moment);
   }
 
   /** Whether a leader's own read has no evidence, even if all these servers have confirmed it. */

@@ -58,7 +58,7 @@ export class ShownLog {
   #received = 0;
 
   /** The end of its log; undefined if no line has shown it since the log may have changed. */
-  #shownEnd: number | undefined;
+  #shownEnd: number | undefined = 0;
   /** Its snapshot, or its state machine, has the entries up to this index. */
   #absorbed = 0;
 

@@ -206,6 +206,7 @@ test("an acknowledged write must be on some server when the trace ends", () => {
   const copy = { server: "n2", state: { log: entries(null, "a") } };
   expect(outcomeOf([...written, wiped])).toBe("AcknowledgedIsKept");
   expect(outcomeOf([...written, wiped, { server: "n1", state: {} }])).toBe("AcknowledgedIsKept");
+  expect(outcomeOf([{ server: "n3", state: {} }, ...written, wiped])).toBe("AcknowledgedIsKept");
   expect(outcomeOf([...written, wiped, copy])).toBeNull();
   const header = { witnesses: ["n2"] };
   expect(outcomeOf([...written, wiped, copy], { header })).toBe("AcknowledgedIsKept");
