@@ -69,7 +69,7 @@ function verdictLines(proofs: readonly NamedProof[], io: CommandIo): string[] {
 /** The files that were read, also for a proof that failed. */
 function sourceLines({ name, statement }: NamedProof, flags: Flags): string[] {
   const line = ({ sha256, path, isOurs }: Source) =>
-    `  ${sha256.slice(0, 16)}  ${path}${isOurs ? "" : "  (not ours)"}`;
+    `  ${sha256.slice(0, 16)}  ${visible(path)}${isOurs ? "" : "  (not ours)"}`;
   return [
     `${titleOf(name, flags)} is read from these files, each with the start of its SHA-256:`,
     ...statement.modules.map(line),
@@ -117,7 +117,7 @@ function failuresOf({ name, notProved, recheck }: NamedProof, flags: Flags, io: 
 function statementLines(proof: NamedProof, flags: Flags): string[] {
   const { name, statement, theorems } = proof;
   const assumption = ({ module, line, text }: Quotation) =>
-    `  ASSUME ${text.replaceAll("\n", "\n         ")}   \\* ${module}.tla, line ${line}`;
+    `  ASSUME ${visible(text).replaceAll("\n", "\n         ")}   \\* ${module}.tla, line ${line}`;
   const theorem = (each: Statement["theorems"][number]) => [
     ...block("THEOREM", each),
     ...(each.isLiveness ? ["    \\* NOT SHOWN: that any behaviour meets its hypotheses"] : []),
@@ -135,7 +135,13 @@ function statementLines(proof: NamedProof, flags: Flags): string[] {
 }
 
 function block(word: string, { name, text }: Quotation): string[] {
-  return [`  ${word}${name === null ? "" : ` ${name} ==`}`, text.replace(/^/gm, "    ")];
+  return [`  ${word}${name === null ? "" : ` ${name} ==`}`, visible(text).replace(/^/gm, "    ")];
+}
+
+/** A terminal would obey a control character, which can erase or reverse a part of a formula. */
+function visible(text: string): string {
+  const codeOf = (character: string) => `<U+${character.codePointAt(0)?.toString(16)}>`;
+  return text.replace(/(?![\n\t])[\p{Cc}\p{Cf}]/gu, codeOf);
 }
 
 /** All axioms of a proof are from one Counting.tla, so either all are ours or none is. */

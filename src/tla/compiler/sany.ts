@@ -20,8 +20,8 @@ export interface SanyOptions {
   /** The folders of other modules, besides the root module's own. */
   readonly libraries: readonly string[];
   readonly java?: string;
-  /** If two modules have the same name for something, SANY only warns, and takes the first. */
-  readonly refusesConflicts?: boolean;
+  /** Gets what SANY printed for a spec without errors. It may throw a ParseError. */
+  readonly checkWarnings?: (warnings: string) => void;
 }
 
 /**
@@ -50,12 +50,6 @@ async function run(
 /** Lines of SANY's output that do not describe an error. */
 const NOISE =
   /^\s*at |^Semantic processing|^Parsing file|XMLExportingException|AbortException|^\*\*\*/;
-
-/** SANY's warnings for EXTENDS and for INSTANCE. Each has the name, and the place that counts. */
-const CONFLICTS = [
-  /the \w+ of '(.+)' conflicts with\s+its \w+ at (.+)\./,
-  /definitions for symbol (.+)\.\s+This duplicates the one at (.+)\./,
-];
 
 /** The output of a program that failed. */
 function outputOf(error: unknown, stream: string): string {
@@ -99,13 +93,7 @@ export async function exportXml(options: SanyOptions): Promise<string> {
     // The exporter also writes XML, and exits with 0, for a module with semantic errors.
     if (start < 0 || messages.includes("*** Errors:"))
       throw new ParseError(errorLines(messages).join("\n"));
-    const conflict = CONFLICTS.map((each) => each.exec(messages)).find((each) => each !== null);
-    if (options.refusesConflicts && conflict !== undefined) {
-      const [, name, first] = conflict;
-      throw new ParseError(
-        `Two modules have ${name}, and only the one at ${first} would count. Rename one of them.`,
-      );
-    }
+    options.checkWarnings?.(messages);
     return written.slice(start, written.lastIndexOf(">") + 1);
   } catch (error) {
     if (error instanceof ParseError) throw error;

@@ -7,10 +7,11 @@ import { writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { withScratchFolder } from "../../support/scratch.ts";
 import { readSpecWithTheorems } from "../compiler/read.ts";
-import { exportXml, type SanyOptions } from "../compiler/sany.ts";
+import { exportXml, ParseError, type SanyOptions } from "../compiler/sany.ts";
 import { RefusedError } from "../engine/errors.ts";
 import { type ModuleText, readModules, STANDARD_MODULES } from "../setup/read-modules.ts";
 import { foldersAround, specFolders } from "../setup/spec-folders.ts";
+import { refuseConflicts } from "./conflicts.ts";
 import type { ProofTree } from "./syntax.ts";
 
 type Modules = ReadonlyMap<string, ModuleText>;
@@ -54,10 +55,17 @@ export async function readProof(
   sany: Pick<SanyOptions, "java" | "jar">,
 ): Promise<ProofTree> {
   const modules = modulesOf(file);
-  const xml = await withScratchFolder("lockstep-proof-", (folder) => {
+  const xml = await withScratchFolder("lockstep-proof-", async (folder) => {
     for (const [name, { bytes }] of modules) writeFileSync(join(folder, `${name}.tla`), bytes);
     const copy = join(folder, basename(file));
-    return exportXml({ ...sany, file: copy, libraries: [], refusesConflicts: true });
+    const checkWarnings = (warnings: string) => refuseConflicts(warnings, modules);
+    try {
+      return await exportXml({ ...sany, file: copy, libraries: [], checkWarnings });
+    } catch (error) {
+      if (!(error instanceof ParseError)) throw error;
+      // The copy is gone when the user reads this.
+      throw new ParseError(error.message.replaceAll(resolve(copy), () => resolve(file)));
+    }
   });
   return { ...readSpecWithTheorems(xml), modules };
 }

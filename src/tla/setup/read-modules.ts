@@ -38,7 +38,7 @@ export function readModules(root: string, folders: readonly string[]): Map<strin
   return modules;
 }
 
-/** A module without its strings, its comments, and any text before its first line. */
+/** A module without its strings, its comments, and any text before its first line or after its last. */
 function codeOf(whole: string): string {
   const text = whole.slice(Math.max(0, whole.search(/-{4}\s*MODULE/)));
   const inCode = /"(?:\\.|[^"\\\n])*"|\\\*.*|\(\*|[\s\S][^"\\(]*/y;
@@ -54,5 +54,15 @@ function codeOf(whole: string): string {
     else if (depth > 0 && token === "*)") depth -= 1;
     code += depth > 0 || /^(?:"|\\\*|\*\))/.test(token) ? " " : token;
   }
-  return code;
+  return code.slice(0, endOfModule(code));
+}
+
+/** Where the first module of a text ends. It may have other modules inside. */
+function endOfModule(code: string): number {
+  let open = 0;
+  for (const { 0: line, index } of code.matchAll(/-{4}\s*MODULE\b|={4,}/g)) {
+    open += line.startsWith("=") ? -1 : 1;
+    if (open === 0) return index;
+  }
+  return code.length;
 }

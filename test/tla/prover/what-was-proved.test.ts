@@ -9,6 +9,7 @@ import { proveCommand } from "../../../src/cli/prove.ts";
 import { packageFolder } from "../../../src/support/environment.ts";
 import { findCustomModel } from "../../../src/tla/model-check/custom/find-model.ts";
 import { readModules } from "../../../src/tla/setup/read-modules.ts";
+import { nightly } from "../../nightly.ts";
 import { writeModules } from "./tools.ts";
 
 const OUR_SPEC = join(packageFolder(), "spec");
@@ -34,16 +35,15 @@ function lineOf(file: string): string {
 
 describe("the modules of a proof", () => {
   test("a name means the package's, whatever the current folder has", async () => {
-    // This text cannot be parsed. The third proof of a run is parsed in a warm JVM.
-    const cwd = writeModules({ Raft: "not TLA+", Naturals: "not TLA+" });
-    const files = [writeProof({ rest: SAFE }), writeProof({ rest: SAFE })];
-    const args = ["prove", ...files, "Raft", "--only", "^ElectionSafety:", "--workers", "1"];
-    const { stdout } = await promisify(execFile)(process.execPath, [MAIN, ...args], { cwd });
-    expect(stdout).toContain(`${lineOf(join(OUR_SPEC, "Raft.tla"))}\n`);
-    expect(stdout).not.toContain(cwd);
+    await expectOurRaftAfter([]);
   });
 
-  test("an edited copy of spec/ is proved as edited", async () => {
+  nightly("that also holds for the third proof of a run, which a warm JVM parses", async () => {
+    await expectOurRaftAfter([writeProof({ rest: SAFE }), writeProof({ rest: SAFE })]);
+  });
+
+  // `npm test` has the choice of the modules in the next test.
+  nightly("an edited copy of spec/ is proved as edited", async () => {
     const copy = copyOfSpec();
     const raft = join(copy, "Raft.tla");
     const text = readFileSync(raft, "utf8");
@@ -83,21 +83,52 @@ INSTANCE (* the last *) C`,
     expect([...readModules("Root", [folder]).keys()]).toEqual(["Root", "A", "B", "C"]);
   });
 
+  test("a module ends at its own last line, and not at that of a module inside it", () => {
+    const folder = writeModules({
+      Root: "---- MODULE Inner ----\n========\nINSTANCE A\n====\nOnce this had INSTANCE Unused",
+      ...{ A: "", Unused: "" },
+    });
+    expect([...readModules("Root", [folder]).keys()]).toEqual(["Root", "A"]);
+  });
+
+  nightly("an error of the parser names the user's file, and not its copy", async () => {
+    const file = writeProof({ rest: ", Missing" });
+    await expect(prove(file)).rejects.toThrow(`in file ${file}`);
+  });
+
   test("a file that hides a standard module is refused", async () => {
     const file = writeProof({ rest: SAFE }, { FiniteSets: "IsFiniteSet(S) == TRUE" });
     await expect(prove(file)).rejects.toThrow(/FiniteSets.tla hides the standard module/);
   });
 
-  test.each([", Other", "INSTANCE Other"])("a second definition is refused: %s", async (other) => {
-    const file = writeProof({ rest: `${other}\n${SAFE}` }, { Other: "Safe == TRUE" });
+  test("a second definition is refused", async () => {
+    const file = writeProof({ rest: `, Other\n${SAFE}` }, { Other: "Safe == TRUE" });
     await expect(prove(file)).rejects.toThrow(/Two modules have Safe/);
+  });
+
+  // `npm test` has the test above.
+  nightly.each([
+    { name: "Safe", rest: "INSTANCE A", A: "Safe == TRUE", B: "" },
+    { name: "z", rest: ", A, B", A: "VARIABLE z", B: "VARIABLE z" },
+    { name: "K", rest: ", A, B", A: "K == 1\nL == K", B: "K == 2\nL == K" },
+    { name: "L", rest: ", A, B", A: "LOCAL K == 1\nL == K", B: "LOCAL K == 2\nL == K" },
+  ])("two meanings of $name are refused", async ({ name, rest, A, B }) => {
+    await expect(prove(writeProof({ rest }, { A, B }))).rejects.toThrow(`modules have ${name},`);
+  });
+
+  nightly("a definition or an INSTANCE may be repeated word for word", async () => {
+    const both = "EXTENDS S\nINSTANCE Counting\nOne == 1";
+    const rest = `, ALemmas, BLemmas\nINSTANCE Counting\n${SAFE}`;
+    expect((await prove(writeProof({ rest }, { ALemmas: both, BLemmas: both }))).exitCode).toBe(0);
   });
 });
 
 describe("the verdict", () => {
-  test("has no reservation for a safety proof with our axioms", async () => {
+  test("has no reservation for a safety proof with our axioms, and shows control characters", async () => {
     const rest = `INSTANCE Counting\n${SAFE}\nSafeBy == <<LargeSetsMeet>>`;
-    const { stdout } = await prove(writeProof({ rest }));
+    const next = "ASSUME 1 = 1 (* \u001b[2K *) /\\ TRUE\nNext == UNCHANGED vars";
+    const { stdout } = await prove(writeProof({ next, rest }));
+    expect(stdout).toContain("ASSUME 1 = 1 (* <U+1b>[2K *)");
     expect(stdout).toContain("  AXIOM LargeSetsMeet ==");
     expect(stdout).not.toMatch(/UNCHECKED|NOT SHOWN/);
     expect(stdout.endsWith(`${PROVED}.\n`)).toBe(true);
@@ -119,7 +150,8 @@ Axioms == <<HalvesMeet>>`;
     expect(stdout).not.toContain("--recheck proves");
   });
 
-  test("is refused under an ASSUME that a switch makes false", async () => {
+  // `npm test` refuses other false assumptions.
+  nightly("is refused under an ASSUME that a switch makes false", async () => {
     const withSwitch = (value: string) =>
       writeProof({
         next: String.raw`Careful == ${value}
@@ -131,18 +163,16 @@ Next == IF Careful THEN UNCHANGED vars ELSE x' = 1 /\ y' = y`,
     expect((await prove(withSwitch("TRUE"))).exitCode).toBe(0);
   });
 
-  test.each([
-    {
-      flaw: "the spec never becomes stable",
-      hypothesis: String.raw`<>(y = 7 /\ y = 8 /\ [][Next]_vars)`,
-      lists: "K == FALSE\nKept == <<K>>\nDoneBy == <<K>>",
-    },
-    {
-      flaw: "a fair action is not in Next",
-      hypothesis: "WF_vars(Go)",
-      lists: "DoneHelp == Go",
-    },
-  ])("says that no behaviour was shown when $flaw", async ({ hypothesis, lists }) => {
+  test("says that no behaviour was shown when a fair action is not in Next", async () => {
+    await expectNotShown("WF_vars(Go)", "DoneHelp == Go");
+  });
+
+  nightly("says so too when the spec never becomes stable", async () => {
+    const hypothesis = String.raw`<>(y = 7 /\ y = 8 /\ [][Next]_vars)`;
+    await expectNotShown(hypothesis, "K == FALSE\nKept == <<K>>\nDoneBy == <<K>>");
+  });
+
+  async function expectNotShown(hypothesis: string, lists: string): Promise<void> {
     const rest = String.raw`THEOREM Spec /\ ${hypothesis} => <>[]Done
 ${SAFE}
 Stages == <<Done>>
@@ -152,8 +182,17 @@ ${lists}`;
     expect(stdout).toMatch(/=> <>\[\]Done\n.*NOT SHOWN: that any behaviour meets its hypotheses/);
     expect(stdout).toContain("Spec => []Safe\nIt assumes:");
     expect(stdout).toMatch(/PROVED .*\nThis command has not shown a behaviour/);
-  });
+  }
 });
+
+/** Proves these files and then a part of `Raft`, in a folder with a Raft.tla that cannot be parsed. */
+async function expectOurRaftAfter(files: readonly string[]): Promise<void> {
+  const cwd = writeModules({ Raft: "not TLA+", Naturals: "not TLA+" });
+  const args = ["prove", ...files, "Raft", "--only", "^ElectionSafety:", "--workers", "1"];
+  const { stdout } = await promisify(execFile)(process.execPath, [MAIN, ...args], { cwd });
+  expect(stdout).toContain(`${lineOf(join(OUR_SPEC, "Raft.tla"))}\n`);
+  expect(stdout).not.toContain(cwd);
+}
 
 function copyOfSpec(): string {
   const copy = realpathSync(writeModules({}));
