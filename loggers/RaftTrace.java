@@ -74,6 +74,8 @@ public final class RaftTrace implements AutoCloseable {
   private static final int BY_IDENTITY = 200;
   private static final int BY_VALUE = "1".equals(System.getenv("LOCKSTEP_WHOLE_LOG")) ? Integer.MAX_VALUE : 8;
 
+  private static final boolean IGNORES_TYPES = "ignore".equals(System.getenv("LOCKSTEP_TYPES"));
+
   private final FileOutputStream file;
   private final List<?> servers;
   private final Map<String, LoggedLog> logs = new HashMap<>();
@@ -335,7 +337,7 @@ public final class RaftTrace implements AutoCloseable {
     Json changeBeforeCompaction() {
       if (isCompared) return null;
       isCompared = true;
-      return firstChange(entries.size(), log, this::isOverwritten, this::isOverwritten);
+      return firstChange(entries.size(), log, this::isOverwritten);
     }
 
     /** A change of an entry that a snapshot has replaced, or null. The new log begins at the index `next`. */
@@ -347,20 +349,20 @@ public final class RaftTrace implements AutoCloseable {
       boolean isIntact = log != newLog && end != null && textOf(end, last).equals(entries.get(last));
       BiPredicate<Integer, Object> counts = (position, entry) -> isOverwritten(position, entry) && !isCleared(position, entry);
       // Many programs make a placeholder of the snapshot's last entry.
-      return firstChange(next - first, isIntact ? log : List.of(), counts, counts.and((position, entry) -> first + position < next - 1));
+      return firstChange(next - first - 1, isIntact ? log : List.of(), counts);
     }
 
     /** The first change that counts, in an entry that the last call saw or in one that has its place now. */
-    private Json firstChange(int count, List<?> now, BiPredicate<Integer, Object> ofSeen, BiPredicate<Integer, Object> ofOther) {
+    private Json firstChange(int count, List<?> now, BiPredicate<Integer, Object> counts) {
       for (int position = 0; position < Math.min(count, entries.size()); position++) {
         Object seen = objects.get(position);
         Object other = entryOrNull(now, position);
         String known = entries.get(position);
         String text = textOf(seen, position);
-        if (text.equals(known) || !ofSeen.test(position, seen)) {
+        if (text.equals(known) || !counts.test(position, seen)) {
           if (other == null || other == seen) continue;
           text = textOf(other, position);
-          if (text.equals(known) || !ofOther.test(position, other)) continue;
+          if (text.equals(known) || !counts.test(position, other)) continue;
         }
         entries.set(position, text);
         return new Json("[" + (first + position) + "," + list(entries.subList(position, entries.size())) + "]");
@@ -566,6 +568,7 @@ public final class RaftTrace implements AutoCloseable {
     });
     // PutEntry(1, "k") and DeleteEntry(1, "k") are different entries. But a message may have other classes than the log.
     if (entry instanceof Map || isOfProtobuf(entry, "MessageOrBuilder") || content.isEmpty() || content.contains("command")) return fields;
+    if (IGNORES_TYPES) return fields;
     boolean holdsCommand = content.contains("cmd") || content.contains("data") || content.contains("payload");
     if (isInLog && !holdsCommand || hasOwnSupertype(entry.getClass())) fields.put("class", text(entry.getClass().getName()));
     return fields;
@@ -596,18 +599,19 @@ public final class RaftTrace implements AutoCloseable {
     if (value == null || isJsonTree(value)) return String.valueOf(value);
     Class<?> type = value instanceof Enum ? ((Enum<?>) value).getDeclaringClass() : value.getClass();
     boolean isObject = hasFields(value) && !(value instanceof Map);
-    boolean isOwn = !IS_OF_LIBRARY.get(type) && !type.isAnonymousClass() && !type.isSynthetic();
+    boolean isOwn = !IGNORES_TYPES && !IS_OF_LIBRARY.get(type) && !type.isAnonymousClass() && !type.isSynthetic();
     int inner = deeper(value, depth);
     Map<String, String> fields = new TreeMap<>();
     if (value instanceof Enum) {
-      if (NO_OP.matcher(((Enum<?>) value).name()).matches()) return scalar(value);
+      if (IGNORES_TYPES || NO_OP.matcher(((Enum<?>) value).name()).matches()) return scalar(value);
     } else if (isObject || isOwn) {
       Map<String, Object> own = isObject ? fieldsOf(value, true) : declaredFields(value, true, true);
       own.forEach((name, each) -> fields.put(key(name, inner), inField(name, () -> command(each, inner))));
       if (byPlainName(own).containsKey("term")) commandsWithTerm.add(type);
     }
     boolean isProtobuf = isOfProtobuf(value, "MessageOrBuilder");
-    fields.put("class", text(isProtobuf ? (String) ask(ask(value, "getDescriptorForType"), "getFullName") : type.getName()));
+    String fullName = isProtobuf ? (String) ask(ask(value, "getDescriptorForType"), "getFullName") : type.getName();
+    if (!IGNORES_TYPES) fields.put("class", text(fullName));
     if (isObject) return object(fields);
     if (value instanceof Iterable && !isText(value)) {
       List<String> items = items((Iterable<?>) value, depth, this::command);
@@ -743,6 +747,8 @@ public final class RaftTrace implements AutoCloseable {
         try {
           field.setAccessible(true);
           if (isWhole && Modifier.isTransient(field.getModifiers())) continue;
+          // In a container, a bare Object is a lock.
+          if (isContainer && field.get(value) != null && field.get(value).getClass() == Object.class) continue;
           boolean isShadowed = fields.containsKey(field.getName());
           fields.put(isShadowed ? type.getName() + "." + field.getName() : field.getName(), field.get(value));
         } catch (IllegalAccessException | RuntimeException hidden) {

@@ -284,7 +284,8 @@ class LoggedLog {
   /** A change of an entry that the snapshot has replaced, or null. `log` begins at the index `first`. */
   changeBeforeCompaction(/** @type {number} */ first, /** @type {readonly unknown[]} */ log) {
     const removed = first - this.first;
-    for (let position = 0; position < Math.min(removed, this.#entries.length); position++) {
+    // Many programs make a placeholder of the snapshot's last entry.
+    for (let position = 0; position < Math.min(removed - 1, this.#entries.length); position++) {
       const known = this.#entries[position] ?? "";
       for (const source of [this.#objects, this.#log]) {
         const text = this.#textAt(source, position);
@@ -579,7 +580,27 @@ function noteUnlisted(
     const isOfLibrary = typeof key === "symbol" || key.startsWith("__") || isContainer;
     if (!isListed && (isOfLibrary || typeof value[key] === "function")) continue;
     const to = [...path, String(key)];
-    note(kinds, to, [plain(value[key], to, kinds)], "field");
+    if (canBeLogged(value[key], to)) note(kinds, to, [plain(value[key], to, kinds)], "field");
+  }
+}
+
+/** The fields that were reported as not logged. */
+const reported = new Set();
+
+/** A program hides a callback or a promise from JSON because only this server has it. */
+function canBeLogged(/** @type {unknown} */ hidden, /** @type {Path} */ path) {
+  try {
+    plain(hidden, path, null);
+    return true;
+  } catch (error) {
+    if (!(error instanceof NotWhole)) throw error;
+    const name = path.at(-1);
+    if (!reported.has(name))
+      console.error(
+        `raft-trace: ${name} is not logged. If it is part of the command, add a toJSON.`,
+      );
+    reported.add(name);
+    return false;
   }
 }
 

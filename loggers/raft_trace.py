@@ -65,7 +65,7 @@ BUILT_IN = (str, bytes, bytearray, int, float, tuple, list, set, frozenset, dict
 # The usual names of the field of an entry that has the command.
 COMMAND = ("command", "cmd", "data", "payload")
 # Private fields of an entry that are logged also beside a public command.
-OF_COMMANDS = re.compile("command|cmd|data|payload|args|params|key|value|^op$|config")
+OF_COMMANDS = re.compile("command|cmd|(?<!meta)data|payload|args|params|key|value|^op$|config")
 
 _traces = weakref.WeakSet()
 # The classes of commands that have a field `term`, as entries do.
@@ -270,7 +270,8 @@ class _LoggedLog:
     def change_before_compaction(self, first, log):
         """A change of an entry that the snapshot has replaced, or None. `log` begins at the index `first`."""
         removed = first - self.first
-        for position in range(min(removed, len(self.entries))):
+        # Many programs make a placeholder of the snapshot's last entry.
+        for position in range(min(removed - 1, len(self.entries))):
             known = self.entries[position]
             for source in (self.objects, self.log):
                 text = self._text_or_none(source, position)
@@ -428,12 +429,24 @@ def _plain(value, path=(), kinds=None):
         return content
     # Put("k") and Delete("k") are different commands, also as subclasses of str.
     _note_class(kinds, path, kind)
-    if kinds is not None and isinstance(value, (*BUILT_IN, collections.UserList, collections.UserDict)):
-        # A wire format leaves such attributes out. Any other container has its content in them.
+    if kinds is not None:
+        # A wire format leaves such attributes out.
         for name, each in _own_attributes(value).items():
-            if name != "data" or isinstance(value, BUILT_IN):
+            if _is_beside_content(value, name, each):
                 _note(kinds, "field", (*path, name), [_plain(each, (*path, name), kinds)])
     return content
+
+
+def _is_beside_content(container, name, attribute):
+    """Whether an attribute of a container says more than its items. Libraries keep methods and a hash there."""
+    if isinstance(attribute, (types.MethodType, types.BuiltinMethodType)) or re.fullmatch("_.*hash", name):
+        return False
+    if isinstance(container, BUILT_IN):
+        return True
+    if isinstance(container, (collections.UserList, collections.UserDict, collections.UserString)):
+        return name != "data"
+    # Any other container keeps its items in attributes, in a form of its own.
+    return name[0] != "_" and isinstance(attribute, (str, bytes, enum.Enum, type(None), *AS_TEXT))
 
 
 def _content(value, path, kinds):
@@ -544,6 +557,8 @@ def _entry(entry, path, kinds=None):
         fields = _without_local(entry, fields)
     logged = {}
     for name, each in fields.items():
+        if str(name) in logged:
+            raise _NotWhole((*path, name), "Two keys have this text. Use keys of one type.")
         key = _key(str(name))
         is_of_raft = key in ("term", "index") or key == "configuration" and _has_voters(each, path)
         logged[str(name)] = _plain(each, (*path, name), None if is_of_raft else kinds)
@@ -688,7 +703,9 @@ def _is_logged(kind, name):
     """A cached property is there only on the servers that have read it."""
     is_cache = isinstance(getattr(kind, name, None), functools.cached_property)
     is_of_python = name.startswith("__") and name.endswith("__")
-    return not (is_cache or is_of_python or name in getattr(kind, "not_logged", ()))
+    left_out = getattr(kind, "not_logged", ())
+    # ("_key_cache") lacks its comma, and "key" is in that text.
+    return not (is_cache or is_of_python or name in ([left_out] if isinstance(left_out, str) else left_out))
 
 
 def _whole_lines(file):

@@ -53,9 +53,6 @@ type State struct {
 	VotesGranted  interface{} `json:"votesGranted,omitempty"` // a slice of servers, or a map to bool
 	NextIndex     interface{} `json:"nextIndex,omitempty"`    // of a leader: a map by peer, or a slice in the order of the servers
 	MatchIndex    interface{} `json:"matchIndex,omitempty"`
-	// The end of the log, for a server that does not give its Log.
-	LastLogIndex interface{} `json:"lastLogIndex,omitempty"`
-	LastLogTerm  interface{} `json:"lastLogTerm,omitempty"`
 }
 
 // Message is one that a handler received or sends, what it applied, or what it did for a client.
@@ -98,6 +95,7 @@ type Trace struct {
 	logs      map[string]*loggedLog
 	restarted map[string]bool
 	leftOut   map[string]bool
+	ends      map[string]map[string]interface{} // of logs, for the next line of each server
 	encoder   encoder
 }
 
@@ -113,8 +111,9 @@ func Open(path string, servers []string, execution string, more ...Header) (*Tra
 		return nil, err
 	}
 	trace := &Trace{file: file, servers: servers, logs: map[string]*loggedLog{}, restarted: map[string]bool{}}
-	trace.leftOut = map[string]bool{}
-	trace.encoder = encoder{typeByName: map[string]reflect.Type{}, commandTypes: map[reflect.Type]bool{}}
+	trace.leftOut, trace.ends = map[string]bool{}, map[string]map[string]interface{}{}
+	trace.encoder = encoder{typesByName: map[string][]reflect.Type{}, commandTypes: map[reflect.Type]bool{}}
+	trace.encoder.ignoresTypes = os.Getenv("LOCKSTEP_TYPES") == "ignore"
 	header := map[string]interface{}{"format": "lockstep-raft-handlers", "version": 1, "servers": servers}
 	if execution != "" {
 		header["execution"] = execution
@@ -215,6 +214,14 @@ func (t *Trace) Call(server interface{}, state State, messages ...Message) error
 	return t.write(line)
 }
 
+// EndOfLog gives lastLogIndex and lastLogTerm for the server's next line. If the log is too long to log,
+// leave the Log of the State nil, and call this before each Call, under the same lock.
+func (t *Trace) EndOfLog(server, lastLogIndex, lastLogTerm interface{}) {
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	t.ends[fmt.Sprint(server)] = map[string]interface{}{"lastLogIndex": lastLogIndex, "lastLogTerm": lastLogTerm}
+}
+
 // BeforeCompaction compares the whole log of the server's last call. Call it, under the server's lock,
 // before you move, clear or reuse the entries that a snapshot replaces.
 func (t *Trace) BeforeCompaction(server interface{}) error {
@@ -249,6 +256,7 @@ func (t *Trace) Restarted(server interface{}) {
 	defer t.mutex.Unlock()
 	t.restarted[fmt.Sprint(server)] = true
 	delete(t.logs, fmt.Sprint(server))
+	delete(t.ends, fmt.Sprint(server))
 }
 
 // LeaveOut leaves a field of the state out of all later lines, such as "votedFor" if you cannot read it.
@@ -341,13 +349,20 @@ func (t *Trace) stateOf(server string, state State, received map[string]interfac
 	}
 	state.NextIndex, state.MatchIndex = t.byServer(state.NextIndex), t.byServer(state.MatchIndex)
 	fields, err := t.encoder.fieldsOf(state)
+	if err != nil {
+		return nil, err
+	}
+	for name, value := range t.ends[server] {
+		fields[name] = value
+	}
+	delete(t.ends, server)
 	for name := range fields {
 		if t.leftOut[plainName(name)] {
 			delete(fields, name)
 		}
 	}
-	if err != nil || state.Log == nil || t.leftOut["log"] {
-		return fields, err
+	if state.Log == nil || t.leftOut["log"] {
+		return fields, nil
 	}
 	log, logged := reflect.ValueOf(state.Log), t.logs[server]
 	if log.Kind() != reflect.Slice && log.Kind() != reflect.Array {
@@ -441,11 +456,10 @@ func (l *loggedLog) changeAtCompaction(first int, log reflect.Value) *lateChange
 	if l.isCompared {
 		return nil
 	}
-	removed := first - l.first
 	isInPlace := log.Kind() == reflect.Slice && l.log.Kind() == reflect.Slice && log.Pointer() == l.log.Pointer()
-	return l.lateChange(removed, func(position int, entry []byte, isInArray bool) bool {
-		// Many programs make a placeholder of the snapshot's last entry.
-		if isInArray && (isInPlace || position == removed-1) || isCleared(entry, l.entries[position]) {
+	// Many programs make a placeholder of the snapshot's last entry.
+	return l.lateChange(first-l.first-1, func(position int, entry []byte, isInArray bool) bool {
+		if isInArray && isInPlace || isCleared(entry, l.entries[position]) {
 			return false
 		}
 		if !isInArray {
@@ -726,8 +740,11 @@ func inField(name string, err error) error {
 type encoder struct {
 	// Whether the entries declare the type of their command. Then a conversion to it changes nothing.
 	hasTypedCommands bool
-	typeByName       map[string]reflect.Type
-	commandTypes     map[reflect.Type]bool
+	// If the entries have no field Command, each type that they declare may be that of the command.
+	declaredTypes map[reflect.Type]bool
+	typesByName   map[string][]reflect.Type
+	commandTypes  map[reflect.Type]bool
+	ignoresTypes  bool // with LOCKSTEP_TYPES=ignore
 }
 
 // writer writes one value, such as an item of a list. namedWriter writes the value of a field.
@@ -743,6 +760,11 @@ func (e *encoder) learnFrom(log interface{}) {
 	e.hasTypedCommands = entry.Kind() == reflect.Struct && hasNoInterface(entry, isTyped)
 	if typed, hasCommand := isTyped["command"]; hasCommand {
 		e.hasTypedCommands = typed
+	} else if entry.Kind() == reflect.Struct && !e.hasTypedCommands {
+		e.declaredTypes = map[reflect.Type]bool{}
+		for i := 0; i < entry.NumField(); i++ {
+			e.declaredTypes[entry.Field(i).Type], e.declaredTypes[innermost(entry.Field(i).Type)] = true, true
+		}
 	}
 }
 
@@ -821,7 +843,7 @@ func (e *encoder) entry(value reflect.Value, depth int) (interface{}, error) {
 	}
 	// In a list of an interface, PutEntry{1, "k"} and DeleteEntry{1, "k"} are different entries.
 	isOneOfSeveral := value.Kind() == reflect.Interface && (!hasCommand || value.NumMethod() > 0)
-	if err == nil && isObject && !isMap && hasContent && isOneOfSeveral {
+	if err == nil && isObject && !isMap && hasContent && isOneOfSeveral && !e.ignoresTypes {
 		fields["$type"], err = e.fullName(target(value).Type())
 	}
 	return whole, err
@@ -864,7 +886,7 @@ func (e *encoder) noteCommand(value reflect.Value) {
 // command writes a whole command, alike in an entry, in Asked and in Applied.
 func (e *encoder) command(value reflect.Value, depth int) (interface{}, error) {
 	e.noteCommand(value)
-	if e.hasTypedCommands {
+	if inner := target(value); e.hasTypedCommands || inner.IsValid() && inner.Type().Name() != "" && e.declaredTypes[inner.Type()] {
 		return e.declared(value, depth)
 	}
 	return e.named(value, depth)
@@ -885,7 +907,7 @@ func (e *encoder) field(_ string, value reflect.Value, depth int) (interface{}, 
 // declared writes a value whose type is known from its place.
 func (e *encoder) declared(value reflect.Value, depth int) (interface{}, error) {
 	whole, err := content(value, depth, e.part, e.key, e.field)
-	if fields, isObject := whole.(map[string]interface{}); err == nil && isObject && target(value).Kind() == reflect.Struct {
+	if fields, isObject := whole.(map[string]interface{}); err == nil && isObject && target(value).Kind() == reflect.Struct && !e.ignoresTypes {
 		fields["$type"], err = e.fullName(target(value).Type())
 	}
 	return whole, err
@@ -902,7 +924,7 @@ var (
 func (e *encoder) named(value reflect.Value, depth int) (interface{}, error) {
 	whole, err := content(value, depth, e.named, e.key, e.field)
 	inner := target(value)
-	if err != nil || !inner.IsValid() || plainPackages[inner.Type().PkgPath()] && inner.Type().Name() != "" {
+	if err != nil || e.ignoresTypes || !inner.IsValid() || plainPackages[inner.Type().PkgPath()] && inner.Type().Name() != "" {
 		return whole, err
 	}
 	isStruct := inner.Kind() == reflect.Struct
@@ -927,12 +949,38 @@ func (e *encoder) fullName(of reflect.Type) (string, error) {
 		return "", nil
 	}
 	name := of.PkgPath() + "." + of.Name()
-	if other, isKnown := e.typeByName[name]; !isKnown {
-		e.typeByName[name] = of
-	} else if other != of {
-		return "", fmt.Errorf("two types have the name %s: rename one", name)
+	// Two functions may each declare a type of this name. Then only their fields can tell them apart.
+	for _, other := range e.typesByName[name] {
+		if other == of {
+			return name, nil
+		}
+		if !hasOwnField(of, other) && !hasOwnField(other, of) {
+			return "", fmt.Errorf("two types have the name %s, and their fields do not tell them apart: rename one", name)
+		}
 	}
+	e.typesByName[name] = append(e.typesByName[name], of)
 	return name, nil
+}
+
+// hasOwnField says whether a struct is always written with a field that the other one lacks.
+func hasOwnField(of, other reflect.Type) bool {
+	if of.Kind() != reflect.Struct || other.Kind() != reflect.Struct || hasOwnForm(of) || hasOwnForm(other) {
+		return false
+	}
+	names := map[string]bool{}
+	for i := 0; i < other.NumField(); i++ {
+		if other.Field(i).Anonymous {
+			return false
+		}
+		names[nameOf(other.Field(i))] = true
+	}
+	for i := 0; i < of.NumField(); i++ {
+		field := of.Field(i)
+		if tag := field.Tag.Get("json"); !field.Anonymous && tag != "-" && !strings.Contains(tag, ",omit") && !names[nameOf(field)] {
+			return true
+		}
+	}
+	return false
 }
 
 // key writes a key of a command's map as text. Names that the logger makes begin with one "$".

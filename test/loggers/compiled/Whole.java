@@ -24,6 +24,7 @@ public class Whole {
   record Scan(Object table, Object key) implements Iterable<Object> {
     public Iterator<Object> iterator() { return Collections.singleton(key).iterator(); }
   }
+  static class Guarded extends ArrayList<Object> { final Object lock = new Object(); }
   record Name(String text) { public String toString() { return "a name"; } }
 
   static final List<Object> LEAVES = Arrays.asList(
@@ -143,6 +144,8 @@ public class Whole {
       if (!way.equals("clear")) run("corrupt-field-" + way, 300, text, change, Server::call, ways.get(way), end);
       run("corrupt-announced-" + way, 300, text, replace, announce, ways.get(way), end);
     }
+    run("placeholder-in-place", 300, text, s -> s.log.get(99).command = "snapshot", copy, end);
+    run("batch-with-lock", 1, i -> new Guarded());
     run("corrupt-copy", 300, text, replace, copy, end);
     run("corrupt-view", 300, text, replace, ways.get("view"), end);
     run("announced-reuse", 300, text, announce, change, remove, end);
@@ -205,6 +208,12 @@ public class Whole {
   }
 
   public static void main(String[] none) throws Exception {
+    if (System.getenv("LOCKSTEP_TYPES") != null) {
+      Entry typed = new Entry(1, new Put(Light.ON));
+      leader("types-ignored", typed, Map.of("key", "ON"), typed);
+      leader("corrupt-types-ignored", typed, Map.of("key", "OFF"), typed);
+      return;
+    }
     commands();
     compactions();
     states();

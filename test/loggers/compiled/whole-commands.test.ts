@@ -30,7 +30,7 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
   go: {
     probe: "go version",
     commands: ["go run -trimpath whole.go"],
-    traces: 31,
+    traces: 37,
     refusal: "log.3.Command.Key: a chan int",
   },
   java: {
@@ -38,8 +38,9 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
     commands: [
       `javac ${QUICK_START.replace(/-X/g, "-J-X")} Whole.java RaftTrace.java`,
       `java ${QUICK_START} Whole`,
+      `env LOCKSTEP_TYPES=ignore java ${QUICK_START} Whole`,
     ],
-    traces: 29,
+    traces: 33,
     refusal: "log.2.command.key: A java.util.Random",
   },
   rust: {

@@ -7,6 +7,7 @@ import (
 	"math"
 	"math/big"
 	"math/rand"
+	"os"
 	"time"
 
 	"cases/other"
@@ -231,7 +232,42 @@ func states() {
 
 	trace, _ := rafttrace.Open("end-of-log.txt", []string{"a"}, "")
 	trace.LeaveOut("log")
-	must(trace.Call("a", rafttrace.State{Log: []Entry{{1, "x"}}, LastLogIndex: 1, LastLogTerm: 0}))
+	trace.EndOfLog("a", 1, 0)
+	// Without the names of its fields, so that a new field of State breaks this test before a user's program.
+	must(trace.Call("a", rafttrace.State{1, "a", "Leader", 0, 0, []Entry{{1, "x"}}, 0, 0, nil, nil, nil}))
+}
+
+// ordinary has correct programs that were written for the first release.
+func ordinary() {
+	put := func() any { type op struct{ Key, Value string }; return op{"k", "v"} }
+	drop := func() any { type op struct{ Key string }; return op{"k"} }
+	get := func() any { type op struct{ Key string }; return op{"k"} }
+	leader("local-types", []any{[]Entry{{1, put()}, {1, drop()}, {1, put()}}})
+	trace, _ := rafttrace.Open("twins.txt", []string{"a"}, "")
+	if trace.Call("a", rafttrace.State{Log: []Entry{{1, put()}, {1, drop()}, {1, get()}}}) == nil {
+		panic("two types with the same name and fields were logged alike")
+	}
+
+	type WithMeta struct {
+		Term int
+		Data Put
+		Meta any `json:",omitempty"`
+	}
+	leader("typed-data", []any{[]WithMeta{{1, "k", nil}}}, rafttrace.Applied([]Put{"k"}))
+	leader("corrupt-typed-data", []any{[]WithMeta{{1, "k", nil}}}, rafttrace.Applied([]Put{"l"}))
+
+	run("placeholder-in-place", 3, func(i int) any { return []any{i} }, func(s *server) {
+		s.log[1].Command.([]any)[0] = "snapshot"
+		s.log, s.snapshot = s.log[2:], 2
+		must(s.call())
+	})
+}
+
+// withoutTypes applies what a wire format has made of a command.
+func withoutTypes() {
+	log := []any{[]Entry{{1, Set{Put("k")}}}}
+	leader("types-ignored", log, rafttrace.Applied([]any{map[string]any{"Key": "k"}}))
+	leader("corrupt-types-ignored", log, rafttrace.Applied([]any{map[string]any{"Key": "l"}}))
 }
 
 // follow lets a new leader replace entries that are not committed, in the call that also compacts.
@@ -275,4 +311,7 @@ func main() {
 	commands()
 	compactions()
 	states()
+	ordinary()
+	must(os.Setenv("LOCKSTEP_TYPES", "ignore"))
+	withoutTypes()
 }

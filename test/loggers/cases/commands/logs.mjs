@@ -42,6 +42,13 @@ const circle = {};
 circle.self = circle;
 overwrite("refused-circle", "x", circle);
 
+const waiting = (key) =>
+  Object.defineProperty({ key, [Symbol("resolve")]: () => {} }, "done", {
+    value: Promise.resolve(),
+  });
+overwrite("passes-hidden-callback", waiting("k"), waiting("k"));
+overwrite("fails-beside-hidden-callback", waiting("k"), waiting("l"));
+
 const SNAPSHOT = { snapshotIndex: 100, snapshotTerm: 1 };
 const THEN = {
   compact: (server) => Object.assign(server, SNAPSHOT, { log: server.log.slice(100) }),
@@ -49,6 +56,10 @@ const THEN = {
   announced(server, trace) {
     trace.beforeCompaction("a");
     THEN.inPlace(server);
+  },
+  marked(server) {
+    server.log[99] = entry("snapshot");
+    THEN.compact(server);
   },
   cleared(server) {
     for (const each of server.log.slice(0, 100)) each.command = null;

@@ -1,5 +1,5 @@
 """Correct programs that must pass, and changes of a log that must not."""
-import collections, dataclasses, enum, json, pathlib, threading, types, uuid
+import collections.abc, dataclasses, enum, json, pathlib, threading, types, uuid
 from raft_trace import RaftTrace
 from traces import leader, overwrite, replicate
 
@@ -54,6 +54,34 @@ overwrite("passes-not-logged", Named(), Named())
 overwrite("refused-lock", "x", {"lock": threading.Lock()})
 assert "log.1.command.lock: " in pathlib.Path("refused-lock.ndjson").read_text()
 
+class Indexed(dict):
+    """As a sorted or a frozen dict of a library."""
+    def __init__(self, cached):
+        super().__init__(key=1)
+        self._add, self._hash = [].append, cached
+
+class Described(Waiting):
+    def __init__(self, command):
+        self.term, self.command, self._metadata = 1, command, threading.Event()
+
+class WithoutComma:
+    not_logged = ("_key_cache")
+    def __init__(self, key):
+        self.key, self._key_cache = key, threading.Event()
+
+class Batch(collections.abc.Sequence):
+    def __init__(self, client):
+        self.client, self._items, self._lock = client, ["x"], threading.Lock()
+    def __len__(self): return len(self._items)
+    def __getitem__(self, at): return self._items[at]
+
+overwrite("passes-methods-and-hash", Indexed(None), Indexed(7))
+overwrite("passes-private-metadata", "x", "x", Described)
+overwrite("fails-not-logged-as-text", WithoutComma(1), WithoutComma(2))
+overwrite("passes-own-sequence", Batch(1), Batch(1))
+overwrite("fails-attribute-of-own-sequence", Batch(1), Batch(2))
+overwrite("refused-keys-of-entry", "x", "y", lambda command: {"term": 1, pathlib.PurePath("command"): command, "command": "z"})
+
 def compact(server, trace):
     server.log, server.snapshot_index, server.snapshot_term = server.log[100:], 100, 1
 
@@ -70,6 +98,10 @@ def clear_and_compact(server, trace):
         entry.command = None
     compact(server, trace)
 
+def mark_and_compact(server, trace):
+    server.log[99] = Entry(1, "snapshot")
+    compact(server, trace)
+
 def replace(log): log[4] = Entry(1, "other")
 def change(log): log[4].command = "other"
 def keep(log): pass
@@ -83,6 +115,7 @@ for verdict, kind, count, harm, then in [
     ("fails", list, 300, change, compact_in_place),
     ("fails", list, 800, replace, compact_announced),
     *(("passes", list, 300, keep, then) for then in (compact, compact_in_place, compact_announced, clear_and_compact)),
+    ("passes", list, 300, keep, mark_and_compact),
 ]:
     trace = RaftTrace(f"{verdict}-{kind.__name__}-{harm.__name__}-{then.__name__}.ndjson", ["a"])
     server = leader(kind(Entry(1, f"x={number}") for number in range(count)), snapshot_index=0, snapshot_term=0)
