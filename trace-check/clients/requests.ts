@@ -1,16 +1,40 @@
 /** The requests of clients that are open, and the last ones that were answered. */
+
+import type { Value } from "../../src/tla/engine/values.ts";
 import { FormatError } from "../../src/trace/error.ts";
 import { describeValue } from "../../src/trace/shape.ts";
 import type { Asked, Call, LoggedEntry } from "../handlers/call.ts";
 import { flatNameOf } from "../handlers/entries.ts";
+import type { Moment } from "./deliveries.ts";
 import type { Read } from "./evidence.ts";
-import type { Attempts, Carrier } from "./writes.ts";
 
 /**
  * An answered request is remembered until this many others were answered. Until then it may be
  * repeated.
  */
 export const REMEMBERED_REQUESTS = 1000;
+
+/** An entry that holds the command of a request. */
+export interface Carrier {
+  readonly value: Value;
+  /** Its request in SafeClients. */
+  readonly number: number;
+  readonly index: number;
+  readonly term: number;
+  readonly appended: Moment | null;
+  /** Whether it counts as the request's only because no other known request had its command. */
+  readonly isInferred: boolean;
+}
+
+/** The attempts of one request at one server. */
+export interface Attempts {
+  readonly server: number;
+  /** The line of the first one, and of the first since none was open. */
+  readonly line: number;
+  openSince: number;
+  /** How many are not refused. */
+  open: number;
+}
 
 export interface Request extends Asked {
   /** In SafeClients, the name of its next entry. Each entry has its own, so each is refused alone. */

@@ -11,31 +11,9 @@ import type { Undecided } from "../handlers/undecided.ts";
 import type { Server } from "../safety/cluster.ts";
 import { type Moment, precedes } from "./deliveries.ts";
 import { answerAt, commandAt, hasCommand, numberAt, partsOf } from "./entries.ts";
-import type { Request, Requests } from "./requests.ts";
+import type { Attempts, Carrier, Request, Requests } from "./requests.ts";
 import type { ClientSpec, ClientStep } from "./spec.ts";
 import { Suspects } from "./suspects.ts";
-
-/** An entry that holds the command of a request. */
-export interface Carrier {
-  readonly value: Value;
-  /** Its request in SafeClients. */
-  readonly number: number;
-  readonly index: number;
-  readonly term: number;
-  readonly appended: Moment | null;
-  /** Whether it counts as the request's only because no other known request had its command. */
-  readonly isInferred: boolean;
-}
-
-/** The attempts of one request at one server. */
-export interface Attempts {
-  readonly server: number;
-  /** The line of the first one, and of the first since none was open. */
-  readonly line: number;
-  openSince: number;
-  /** How many are not refused. */
-  open: number;
-}
 
 /** A line that is being judged. */
 export interface Line {

@@ -99,9 +99,13 @@ export class Answers {
     return this.#requests.size + this.#numbered.size + this.#commands.size + this.#reads.size;
   }
 
-  /** Whether a read was served at an index that no line shows its state machine to have reached. */
-  get hasEarlyRead(): boolean {
-    return this.#reads.hasEarlyRead;
+  /**
+   * Whether a read was served at an index that the lines say its state machine has not reached.
+   *
+   * @param hasLists whether any line had the field `applied`
+   */
+  hasEarlyRead(hasLists: boolean): boolean {
+    return this.#reads.hasReadAtZero || (hasLists && this.#reads.hasEarlyRead);
   }
 
   /** The violations that no line has cleared so far. */

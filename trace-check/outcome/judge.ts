@@ -119,14 +119,14 @@ export class OutcomeJudge {
   /** @param hasLists whether any line had the field `applied` */
   notCompared(hasLists: boolean): readonly string[] {
     const { hasUnlisted, hasExtras } = this.#shared;
-    const { forgotRefusals, hasRepeatedRead, hasEarlyRead } = this.#answers;
+    const { forgotRefusals, hasRepeatedRead } = this.#answers;
     const servers = [...this.#servers.values()];
     const isUnlisted = () => hasUnlisted || servers.some(({ machine }) => machine?.hasUnlisted);
     return [
       !hasLists && "applied commands",
       hasLists && isUnlisted() && "commands that lastApplied passed and no applied list has",
       hasExtras && "fields of applied entries that the log lacks",
-      hasLists && hasEarlyRead && "whether the server of a read had applied its index",
+      this.#answers.hasEarlyRead(hasLists) && "whether the server of a read had applied its index",
       hasRepeatedRead && REPEATED_READ,
       forgotRefusals && `whether a refused command runs after ${MAX_CLOSED} later refusals`,
     ].filter((what) => what !== false);

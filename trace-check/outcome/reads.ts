@@ -24,6 +24,10 @@ export class Reads {
   #emptyRun = { after: 0, last: 0 };
   /** By server. */
   readonly #early = new Map<string, EarlyRead>();
+  /** Whether a line has had a list of applied commands, or a lastApplied above 0. */
+  #showsApplying = false;
+  /** Until then a lastApplied of 0 may be a field that the program never sets. This read waits. */
+  #readAtZero: EarlyRead | null = null;
 
   constructor(committed: Committed) {
     this.#committed = committed;
@@ -31,6 +35,10 @@ export class Reads {
 
   get size(): number {
     return this.#missed.size + this.#early.size;
+  }
+
+  get hasReadAtZero(): boolean {
+    return this.#readAtZero !== null;
   }
 
   get hasEarlyRead(): boolean {
@@ -75,7 +83,9 @@ export class Reads {
           ? `${server} is a witness, and has no commands.`
           : `Its lastApplied there is ${state.lastApplied}.`;
       this.#requireEmpty(reach, answer.index, call, (index, shown) => {
-        throw this.#notApplied({ answer, index }, why, shown);
+        if (machine === null || this.#showsApplying)
+          throw this.#notApplied({ answer, index }, why, shown);
+        this.#readAtZero ??= { answer, index };
       });
       return;
     }
@@ -90,6 +100,9 @@ export class Reads {
 
   /** Compares a line with a read that its server has served before. @throws Violation */
   takeLine(call: Call, machine: StateMachine | null): void {
+    this.#showsApplying ||= call.applied !== undefined || (call.state.lastApplied ?? 0) > 0;
+    if (this.#showsApplying && this.#readAtZero !== null)
+      throw this.#notApplied(this.#readAtZero, "Its lastApplied there is 0.", call);
     const early = this.#early.size === 0 ? undefined : this.#early.get(call.server);
     if (early === undefined || machine === null) return;
     const { lastApplied } = call.state;

@@ -219,3 +219,11 @@ test("a pass names the reads that it could not compare", () => {
   take(asks("n1", "r"));
   expect(judge.notCompared(true)).toContainEqual(expect.stringContaining("asked again"));
 });
+
+test("a lastApplied that never leaves 0 may be a field that the program does not set", () => {
+  const read = { ...answers("n1", "r", 1), state: { lastApplied: 0 } };
+  const { judge, take } = secondJudge();
+  for (const call of [commits("n1", "a"), asks("n1", "r"), read]) expect(take(call)).toBeNull();
+  expect(judge.notCompared(false)).toContainEqual(expect.stringContaining("had applied its index"));
+  expect(take({ server: "n1", state: { lastApplied: 1 } })).toBe("ReadsAreApplied");
+});
