@@ -40,7 +40,7 @@ const STOP_TIMEOUT_MS = 1000;
 
 /** A server that runs in this process: see `startServer`. */
 export class NodeServer implements RunningServer {
-  /** Resolves when the server has stopped: to null after `stop()`, otherwise to the fatal error. */
+  /** Resolves when the server has stopped: to null after a clean `stop()`, otherwise to the error. */
   readonly stopped: Promise<Error | null>;
   readonly #parts: Parts;
   readonly #heap = new HeapWatch();
@@ -188,7 +188,7 @@ export class NodeServer implements RunningServer {
 
   /**
    * Transfers its leadership, accepts no more commands, answers the accepted ones, and stops. May be
-   * called again.
+   * called again. A lost snapshot is written again first. If that fails, `stopped` has the error.
    */
   async stop(): Promise<void> {
     await this.#end(null, STOP_TIMEOUT_MS);
@@ -206,24 +206,27 @@ export class NodeServer implements RunningServer {
   }
 
   #end(error: Error | null, timeoutMs: number): Promise<void> {
-    if (this.#ending === null) this.#stopReason = error;
+    // The first error counts, also if it comes during a stop.
+    this.#stopReason ??= error;
     this.#ending ??= this.#close(error, timeoutMs);
     return this.#ending;
   }
 
   async #close(error: Error | null, timeoutMs: number): Promise<void> {
     const { host, transport, endpoints, storage, trace, lock, log } = this.#parts;
-    await host.stop(timeoutMs);
+    const { folderWatch } = this.#parts;
+    await host.stop(timeoutMs, error === null ? () => folderWatch.checkNow() : undefined);
     await ignoreErrors(() => endpoints.close());
     await ignoreErrors(() => transport.close());
-    await this.#parts.folderWatch.close();
+    await folderWatch.close();
     await ignoreErrors(() => storage.close());
     await ignoreErrors(async () => trace?.close());
     await ignoreErrors(() => lock.release());
     this.#heap.close();
     this.#expiry?.close();
-    if (error === null) log("info", "stopped");
-    this.#resolveStopped(error);
+    const failure = this.#stopReason ?? null;
+    if (failure === null) log("info", "stopped");
+    this.#resolveStopped(failure);
   }
 }
 

@@ -60,9 +60,10 @@ export const serveCommand: Command = {
       const { address, httpAddress } = server;
       io.stdout(jsonText({ ...server.status(), address, httpAddress }));
     }
-    const failure = await Promise.race([server.stopped, signalled]);
+    await Promise.race([server.stopped, signalled]);
     renewals?.end();
     await server.stop();
+    const failure = await server.stopped;
     if (failure === null) return EXIT.holds;
     throw new CommandError(exitCodeOf(failure), failureText(failure));
   },

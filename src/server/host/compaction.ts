@@ -88,6 +88,10 @@ export class Compaction {
   #notBefore = 0;
   /** The last index of a snapshot whose file was found damaged; 0 for none. */
   #damaged: Index = 0;
+  /** Whether a stopping server waits for the repair. */
+  #isUrgent = false;
+  /** Why the last snapshot could not be saved; null if none has failed since `hurry`. */
+  #failure: string | null = null;
   #isClosed = false;
 
   constructor(options: CompactionOptions) {
@@ -110,7 +114,7 @@ export class Compaction {
 
   /** Takes a snapshot if one is due. The state machine has all entries up to `executed`. */
   begin(executed: number): void {
-    if (this.#phase !== "idle" || (this.#bytesSince < this.#bound && !this.#needsRepair)) return;
+    if (this.#phase !== "idle" || (this.#bytesSince < this.#bound && !this.needsRepair)) return;
     const { core, machine, turns } = this.#options;
     if (turns.isBusy || !this.#isUseful(executed)) return;
     if (performance.now() < this.#notBefore) return;
@@ -134,8 +138,8 @@ export class Compaction {
     const { core } = this.#options;
     const index = this.#saved;
     const wanted = this.#isNeededByFollower(index) ? this.#bound : this.#bound / 4;
-    if (index === 0 || (this.#bytesSince < wanted && !this.#needsRepair)) return;
-    if (this.#needsRepair) this.#options.log("info", "replaced the damaged snapshot", { index });
+    if (index === 0 || (this.#bytesSince < wanted && !this.needsRepair)) return;
+    if (this.needsRepair) this.#options.log("info", "replaced the damaged snapshot", { index });
     this.#damaged = 0;
     this.#saved = 0;
     this.#phase = "idle";
@@ -147,7 +151,7 @@ export class Compaction {
 
   #noteDamage({ index }: LogBase, { file, reason }: SnapshotDamage): void {
     const { core, log, onProgress } = this.#options;
-    if (index !== core.snapshotIndex || this.#needsRepair) return;
+    if (index !== core.snapshotIndex || this.needsRepair) return;
     this.#damaged = index;
     const remedy = "this server writes a new snapshot from its state in memory; check its disk";
     log("error", "the snapshot is damaged or missing", { file, reason, remedy });
@@ -155,14 +159,26 @@ export class Compaction {
   }
 
   /** Whether the snapshot that the log begins after is damaged. */
-  get #needsRepair(): boolean {
+  get needsRepair(): boolean {
     return this.#damaged > 0 && this.#damaged === this.#options.core.snapshotIndex;
+  }
+
+  /** A stopping server waits for the repair: it is tried at once, and at full speed. */
+  hurry(): void {
+    this.#isUrgent = true;
+    this.#notBefore = 0;
+    this.#failure = null;
+  }
+
+  /** Why a snapshot could not be saved since `hurry`; null if none has failed. */
+  get failure(): string | null {
+    return this.#failure;
   }
 
   /** Whether a snapshot up to `index` is newer than the log's, or replaces a damaged one. */
   #isUseful(index: Index): boolean {
     const { snapshotIndex } = this.#options.core;
-    return index > snapshotIndex || (index === snapshotIndex && this.#needsRepair);
+    return index > snapshotIndex || (index === snapshotIndex && this.needsRepair);
   }
 
   /** Whether a follower is about to get the entries up to `index`: without them it needs a snapshot again. */
@@ -224,7 +240,8 @@ export class Compaction {
       else if (error instanceof SnapshotDamage)
         this.#postpone("a new snapshot was not read back as written: check the disk", error);
       else throw error;
-      if (this.#needsRepair && !this.#isClosed) this.#options.onRepairFailed?.();
+      if (!(error instanceof Abandoned)) this.#failure = (error as Error).message;
+      if (this.needsRepair && !this.#isClosed) this.#options.onRepairFailed?.();
       return;
     }
     if (this.#isClosed) return;
@@ -237,7 +254,7 @@ export class Compaction {
   async *#paced(pieces: Iterable<string>, index: Index): AsyncGenerator<string> {
     const pace = new Pace();
     for (const piece of pieces) {
-      await pace.spend(piece.length);
+      if (!this.#isUrgent) await pace.spend(piece.length);
       if (this.#isClosed || !this.#isUseful(index)) throw new Abandoned();
       yield piece;
     }
@@ -257,7 +274,7 @@ export class Compaction {
   #giveUp({ message: reason }: Error): void {
     this.#phase = "idle";
     // A repair does not wait for the log to grow.
-    if (this.#needsRepair) this.#notBefore = performance.now() + RETRY_MILLISECONDS;
+    if (this.needsRepair) this.#notBefore = performance.now() + RETRY_MILLISECONDS;
     const what = "the state is too large for a snapshot: the log grows until it shrinks";
     this.#options.log("error", what, { reason });
   }

@@ -17,6 +17,7 @@ import type { Backup } from "./backup.ts";
 import { assertKeepsCommitted } from "./committed-entries.ts";
 import { FollowerPace } from "./follower-pace.ts";
 import type { HostOptions } from "./host-options.ts";
+import { repairBeforeStop } from "./last-repair.ts";
 import { TurnBudget } from "./machine-calls.ts";
 import { Outbox } from "./outbox.ts";
 import { createParts, type HostParts } from "./parts.ts";
@@ -204,8 +205,10 @@ export class Host implements RunningServer {
   /**
    * Transfers leadership if this server leads, and accepts no more commands. Resolves when all
    * accepted commands are answered, or after `timeoutMs`. Afterwards nothing is persisted or sent.
+   *
+   * @param checkFolder if given, a lost snapshot is written again first, however long that takes
    */
-  async stop(timeoutMs: number): Promise<void> {
+  async stop(timeoutMs: number, checkFolder?: () => Promise<void>): Promise<void> {
     const end = performance.now() + timeoutMs;
     if (timeoutMs > 0) await this.#handOverBeforeStop(end);
     if (this.#state === "running") this.#state = "stopping";
@@ -215,6 +218,17 @@ export class Host implements RunningServer {
       performance.now() < end
     ) {
       await new Promise((resolve) => setTimeout(resolve, 5));
+    }
+    if (checkFolder !== undefined) {
+      // Reads must not wait for a long repair: another server can answer them.
+      this.#parts.reads.abandon("the server was stopped");
+      const error = await repairBeforeStop({
+        parts: this.#parts,
+        checkFolder,
+        schedule: () => this.#schedule(),
+        hasFailed: () => this.#state !== "stopping",
+      });
+      if (error !== null) this.#fail(error);
     }
     if (this.#state === "stopping") await this.#parts.persistence.traceTheRest();
     this.#halt("the server was stopped");

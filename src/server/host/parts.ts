@@ -100,7 +100,9 @@ export function createParts(options: HostOptions, host: HostCalls) {
     if (core.role === "Leader") host.step(() => leaderTimeout(core));
     else {
       host.guarded(() => {
-        if (members.isLeftOut || history?.mayLead === false) core.knownLeader = null;
+        // A stopping server would refuse all commands as a leader, and its last repair may be long.
+        const mayLead = host.isOpen() && !members.isLeftOut && history?.mayLead !== false;
+        if (!mayLead) core.knownLeader = null;
         else preVote.begin();
         leadership.follow();
       });

@@ -6,7 +6,7 @@ import {
   type SnapshotEncoding,
   type SnapshotText,
 } from "../codec/index.ts";
-import { codeOf, type Files } from "./files.ts";
+import { codeOf, type Files, type OpenFile } from "./files.ts";
 import { readSnapshotFile, SnapshotWriter, trailerOf } from "./snapshot-file.ts";
 import type { ArrivingText, SnapshotInfo, Snapshots } from "./snapshots.ts";
 import { baseOf, SnapshotDamage } from "./snapshots.ts";
@@ -170,12 +170,26 @@ export class SnapshotStore implements Snapshots {
   }
 
   async #remove(isOld: (name: string) => boolean): Promise<void> {
-    const names = await this.#files.list(this.#folder);
+    const names = await this.#files.list(this.#folder).catch((error: unknown) => {
+      if (codeOf(error) !== "ENOENT") throw error;
+      return [];
+    });
     for (const name of [...this.#texts.keys()].filter(isOld)) this.#texts.delete(name);
     for (const name of names.filter(isOld)) {
       await this.#files.remove(`${this.#folder}/${name}`).catch((error: unknown) => {
         if (codeOf(error) !== "ENOENT") throw error;
       });
+    }
+  }
+
+  /** Creates a file. If the folder of the snapshots was removed, it is made again. */
+  async #create(path: string): Promise<OpenFile> {
+    try {
+      return await this.#files.open(path, "new");
+    } catch (error) {
+      if (codeOf(error) !== "ENOENT") throw error;
+      await this.#files.makeFolder(this.#folder);
+      return await this.#files.open(path, "new");
     }
   }
 
@@ -188,7 +202,7 @@ export class SnapshotStore implements Snapshots {
     const name = nameOf(baseOf(info));
     const path = `${this.#folder}/${name}`;
     const draft = `${path}.${++this.#drafts}${DRAFT_ENDING}`;
-    const file = await this.#files.open(draft, "new");
+    const file = await this.#create(draft);
     const writer = new SnapshotWriter(file, info);
     let isOpen = true;
     const close = async (): Promise<void> => {
@@ -203,11 +217,13 @@ export class SnapshotStore implements Snapshots {
         await writer.end(isInParts);
         await file.sync();
         await close();
-        await this.#files.rename(draft, path);
-        await this.#files.syncFolder(this.#folder);
-        await this.#verify(baseOf(info)).catch((error: unknown) => {
+        try {
+          await this.#files.rename(draft, path);
+          await this.#files.syncFolder(this.#folder);
+          await this.#verify(baseOf(info));
+        } catch (error) {
           throw asDamage(path, error);
-        });
+        }
       },
       /** Removes the draft: on a full disk it occupies space that is needed. */
       abandon: async (): Promise<void> => {

@@ -1,0 +1,50 @@
+import type { HostParts } from "./parts.ts";
+
+/** How long a stopping server waits for one call of its state machine, if it needs a snapshot. */
+const CALL_MILLISECONDS = 10_000;
+
+/** A repair may fail once, as when its draft is removed too. A stop does not try for ever. */
+const MAX_REPAIRS = 3;
+
+const POLL_MILLISECONDS = 5;
+
+interface LastRepairOptions {
+  readonly parts: Pick<HostParts, "compaction" | "persistence" | "turns">;
+  /** Looks for lost files. A lost snapshot is reported to the compaction. */
+  checkFolder(): Promise<void>;
+  schedule(): void;
+  hasFailed(): boolean;
+}
+
+/**
+ * Replaces a lost snapshot before a stop, because memory may have the only copy of the state.
+ *
+ * @returns an error if the folder stays without its snapshot, otherwise null
+ */
+export async function repairBeforeStop(options: LastRepairOptions): Promise<Error | null> {
+  const { compaction, persistence, turns } = options.parts;
+  for (let repairs = 0; !options.hasFailed(); repairs++) {
+    await options.checkFolder();
+    if (!compaction.needsRepair) break;
+    if (repairs === MAX_REPAIRS) {
+      return notRepaired(compaction.failure ?? "each new snapshot was lost too");
+    }
+    compaction.hurry();
+    while (compaction.needsRepair && compaction.failure === null && !options.hasFailed()) {
+      const reason = turns.overdue(CALL_MILLISECONDS);
+      if (reason !== null) return notRepaired(reason);
+      options.schedule();
+      await new Promise((resolve) => setTimeout(resolve, POLL_MILLISECONDS));
+    }
+    // The new snapshot counts only when the log names it.
+    await persistence.idle();
+  }
+  return null;
+}
+
+function notRepaired(reason: string): Error {
+  return new Error(
+    `the snapshot is damaged or missing, and no new one could be written before the stop: ${reason}. ` +
+      "This server cannot start from its folder. Replace it, or restore a backup if it was the only server.",
+  );
+}
