@@ -1,6 +1,7 @@
 import type { Index } from "../core/index.ts";
 import type { Outcome } from "./running-server.ts";
 import type { AsyncStateMachine, CommandContext } from "./state-machine.ts";
+import { mapResult } from "./thenable.ts";
 
 /** A command or a query: text, or bytes for a `BytesMachine`. */
 export type Data = string | Uint8Array;
@@ -42,7 +43,7 @@ export class BytesMachine implements AsyncStateMachine {
 
   apply(command: string, index: Index, isAwaited: boolean, context: CommandContext) {
     const answer = this.#machine.apply(bytesOf(command), index, isAwaited, context);
-    return answer instanceof Promise ? answer.then(textOf) : textOf(answer);
+    return mapResult(answer, textOf);
   }
 
   query(query: string): string {
@@ -51,7 +52,7 @@ export class BytesMachine implements AsyncStateMachine {
 
   snapshot(): Iterable<string> | Promise<Iterable<string>> {
     const pieces = this.#machine.snapshot();
-    return pieces instanceof Promise ? pieces.then(textsOf) : textsOf(pieces);
+    return mapResult(pieces, textsOf);
   }
 
   restore(snapshot: string): unknown {

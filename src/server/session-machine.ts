@@ -9,6 +9,7 @@ import { type AnsweredKey, AnsweredKeys } from "./state-machine/answered-keys.ts
 import { DEFAULT_MAX_SESSIONS, type StoreOptions } from "./state-machine/index.ts";
 import { type Session, Sessions } from "./state-machine/sessions.ts";
 import type { AnyStateMachine, CommandContext } from "./state-machine.ts";
+import { mapResult } from "./thenable.ts";
 
 /** A stored answer, which is returned again if its command is repeated. */
 interface Remembered {
@@ -71,7 +72,7 @@ export class SessionMachine implements AnyStateMachine {
       fresh.answer = result;
       return reply();
     };
-    return answer instanceof Promise ? answer.then(remember) : remember(answer);
+    return mapResult(answer, remember);
   }
 
   query(query: string): string {
@@ -85,9 +86,7 @@ export class SessionMachine implements AnyStateMachine {
     };
     const head = `${MARK}${JSON.stringify(state)}\n`;
     const pieces = this.#machine.snapshot();
-    return pieces instanceof Promise
-      ? pieces.then((result) => withHead(head, result))
-      : withHead(head, pieces);
+    return mapResult(pieces, (result) => withHead(head, result));
   }
 
   restore(snapshot: string): unknown {

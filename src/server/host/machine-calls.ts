@@ -5,6 +5,7 @@ import { quoteValue } from "../settings/settings.ts";
 import type { AnyStateMachine, CommandContext } from "../state-machine.ts";
 import { SnapshotDamage } from "../storage/snapshots.ts";
 import { LogDamage } from "../storage/storage.ts";
+import { isThenable } from "../thenable.ts";
 
 /**
  * A state machine broke the rules of its interface. The message names the method, the fault and the
@@ -165,7 +166,7 @@ function checkResult<Value>(
   result: unknown,
   check: (result: unknown) => Value,
 ): MaybePromise<Value> {
-  if (!isPromise(result)) return check(result);
+  if (!isThenable(result)) return check(result);
   return Promise.resolve(result).then(check, (error) => {
     throw threwFault(method, where(), error);
   });
@@ -204,20 +205,16 @@ function wrongResult(method: string, what: string, result: unknown, expected = "
 }
 
 function hintFor(result: unknown): string {
-  return isPromise(result) ? " (it cannot be async)" : "";
+  return isThenable(result) ? " (it cannot be async)" : "";
 }
 
 /** Avoids an unhandled rejection, which would end the process, for a promise that we reject. */
 function ignoreRejection(result: unknown): void {
-  if (isPromise(result)) Promise.resolve(result).catch(() => {});
+  if (isThenable(result)) Promise.resolve(result).catch(() => {});
 }
 
 function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : quoteValue(error);
-}
-
-function isPromise(result: unknown): boolean {
-  return typeof result === "object" && result !== null && "then" in result;
 }
 
 function isIterable(result: unknown): result is Iterable<unknown> {
