@@ -1,4 +1,4 @@
-import { dirname, relative, sep } from "node:path";
+import { dirname, isAbsolute, relative, resolve, sep } from "node:path";
 import {
   createServer,
   type Message,
@@ -67,7 +67,12 @@ export async function startServer(given: NodeServerOptions): Promise<NodeServer>
   checkOptions(given);
   const tls =
     (given.tls ?? null) === null ? null : new RenewableTls(given.id, given.tls as TlsOptions);
-  const options = { ...given, tls };
+  const options = {
+    ...given,
+    tls,
+    folder: absolute(given.folder),
+    traceFile: given.traceFile ? absolute(given.traceFile) : (given.traceFile ?? null),
+  };
   const files = options.files ?? nodeFiles;
   await assertPathsUsable(files, options);
   await assertAddressesFree(files, options);
@@ -94,6 +99,12 @@ export async function startServer(given: NodeServerOptions): Promise<NodeServer>
     await lock.release();
     throw error;
   }
+}
+
+/** The program may change its directory later. A final separator stays: it names a folder. */
+function absolute(path: string): string {
+  if (isAbsolute(path)) return path;
+  return resolve(path) + (path.endsWith("/") || path.endsWith(sep) ? sep : "");
 }
 
 /** The trace file may be inside the folder. */
