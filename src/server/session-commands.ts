@@ -24,6 +24,8 @@ export type SessionAnswer =
   /** The session is unknown or has expired. The command was not run. */
   | { readonly status: "noSession" }
   | { readonly status: "superseded" }
+  /** The command has run before, and its answer was dropped. It was not run again. */
+  | { readonly status: "answerForgotten" }
   | { readonly status: "tooManyUnderWay" }
   /** The key was used for another command before. This one was not run. */
   | { readonly status: "otherCommand" };

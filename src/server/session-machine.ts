@@ -1,4 +1,5 @@
 import type { Command, Index } from "../core/index.ts";
+import { AnswerLimit, type Answers, FORGOTTEN, type Remembered } from "./remembered-answers.ts";
 import {
   decodeSessionCommand,
   type SessionAnswer,
@@ -10,11 +11,6 @@ import { DEFAULT_MAX_SESSIONS, type StoreOptions } from "./state-machine/index.t
 import { type Session, Sessions } from "./state-machine/sessions.ts";
 import type { AnyStateMachine, CommandContext } from "./state-machine.ts";
 import { mapResult } from "./thenable.ts";
-
-/** A stored answer, which is returned again if its command is repeated. */
-interface Remembered {
-  answer: string;
-}
 
 interface SessionState {
   readonly sessions: ReturnType<Sessions<Remembered>["list"]>;
@@ -34,7 +30,9 @@ const MARK = "§sessions ";
 export class SessionMachine implements AnyStateMachine {
   readonly #machine: AnyStateMachine;
   readonly #sessions: Sessions<Remembered>;
+  /** A long answer must not push out a key, or that command could run again. */
   readonly #answered = new AnsweredKeys<Remembered>(() => 0);
+  readonly #limits: Readonly<Record<"keyed" | "numbered", AnswerLimit>>;
   readonly snapshotIsCopy: boolean;
   readonly timestamps: boolean;
   readonly restoreParts?: (parts: AsyncIterable<string>) => Promise<void>;
@@ -44,6 +42,10 @@ export class SessionMachine implements AnyStateMachine {
     checkSettings(SETTINGS, options);
     this.#machine = machine;
     this.#sessions = new Sessions(options.maxSessions ?? DEFAULT_MAX_SESSIONS);
+    this.#limits = {
+      keyed: new AnswerLimit(answersOfKeys(this.#answered)),
+      numbered: new AnswerLimit(answersOfSessions(this.#sessions)),
+    };
     this.snapshotIsCopy = machine.snapshotIsCopy === true;
     this.timestamps = machine.timestamps === true;
     if (machine.restoreParts === undefined) return;
@@ -62,7 +64,7 @@ export class SessionMachine implements AnyStateMachine {
       this.#sessions.open(index, command.secret);
       return answerText({ status: "registered", session: index });
     }
-    const fresh: Remembered = { answer: "" };
+    const fresh = { answer: "" };
     const known = this.#find(command, fresh);
     if (typeof known === "string") return answerText({ status: known });
     const reply = () => answerText({ status: "done", answer: known.answer });
@@ -70,6 +72,7 @@ export class SessionMachine implements AnyStateMachine {
     const answer = this.#machine.apply(command.command, index, true, context);
     const remember = (result: string): string => {
       fresh.answer = result;
+      this.#limits[command.type].noteAdded(fresh);
       return reply();
     };
     return mapResult(answer, remember);
@@ -102,6 +105,7 @@ export class SessionMachine implements AnyStateMachine {
       : { sessions: [], answered: [] };
     this.#sessions.restore(sessions);
     this.#answered.restore(answered);
+    for (const limit of Object.values(this.#limits)) limit.noteRestored();
     return snapshot.slice(end + 1);
   }
 
@@ -131,6 +135,38 @@ export class SessionMachine implements AnyStateMachine {
     const session: Session<Remembered> | null = this.#sessions.use(number, secret);
     return session?.runOnce(sequence, lowestUnanswered, () => fresh) ?? "noSession";
   }
+}
+
+function answersOfKeys(keys: AnsweredKeys<Remembered>): Answers {
+  return {
+    list: () => keys.list().map(([, , answer]) => answer),
+    forget: (dropped) =>
+      keys.restore(
+        keys
+          .list()
+          .map(([key, digest, answer]) => [key, digest, dropped.has(answer) ? FORGOTTEN : answer]),
+      ),
+  };
+}
+
+function answersOfSessions(sessions: Sessions<Remembered>): Answers {
+  return {
+    list: () =>
+      sessions.list().flatMap(([, , , ...answers]) => answers.map(([, answer]) => answer)),
+    forget: (dropped) =>
+      sessions.restore(
+        sessions
+          .list()
+          .map(([number, secret, lowestUnanswered, ...answers]) => [
+            number,
+            secret,
+            lowestUnanswered,
+            ...answers.map(
+              ([sequence, answer]) => [sequence, dropped.has(answer) ? FORGOTTEN : answer] as const,
+            ),
+          ]),
+      ),
+  };
 }
 
 function answerText(answer: SessionAnswer): string {

@@ -115,6 +115,10 @@ function answerOf(text: string, wasCommand: boolean): SessionAnswer {
 }
 
 function refusal({ status }: SessionAnswer): ClientError {
+  if (status === "answerForgotten") {
+    const fault = "the command was executed before, and the servers no longer have its answer";
+    return new ClientError("unknown", fault, true);
+  }
   const reason =
     status === "otherCommand"
       ? "the key came with another command before"

@@ -1,0 +1,81 @@
+/** The answers of a SessionMachine have a limit, and a command still runs once. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { SessionClient, SessionMachine, startServer } from "../../src/index.ts";
+import { encodeSessionCommand, type SessionCommand } from "../../src/server/session-commands.ts";
+import { MAX_ANSWERED_CHARACTERS } from "../../src/server/state-machine/answered-keys.ts";
+
+const LONG = "a".repeat(MAX_ANSWERED_CHARACTERS / 2);
+
+function replica() {
+  let runs = 0;
+  const machine = new SessionMachine({
+    apply(command) {
+      runs++;
+      return command === "long" ? LONG : "short";
+    },
+    query: () => String(runs),
+    snapshot: () => [String(runs)],
+    restore: (state) => (runs = Number(state)),
+  });
+  const context = { time: 0, isReplayed: false };
+  return {
+    machine,
+    send: async (command: SessionCommand) =>
+      JSON.parse(await machine.apply(encodeSessionCommand(command), 1, true, context)).status,
+    snapshot: async () => [...(await machine.snapshot())].join(""),
+  };
+}
+
+const keyed = (n: number, command: string): SessionCommand => ({
+  type: "keyed",
+  key: `k${n}`,
+  command,
+});
+const numbered = (sequence: number, command: string): SessionCommand => ({
+  type: "numbered",
+  ...{ session: 1, secret: "s", sequence, lowestUnanswered: 1, command },
+});
+
+test.each([
+  ["keys", keyed],
+  ["sessions", numbered],
+])("with %s, replicas drop the same answers, and run nothing twice", async (_, commandOf) => {
+  const [first, second, third] = [replica(), replica(), replica()];
+  await first.send({ type: "register", secret: "s" });
+  await first.send(commandOf(2, "long"));
+  await first.send(commandOf(1, "short"));
+  second.machine.restore(await first.snapshot());
+  for (const each of [first, second]) expect(await each.send(commandOf(3, "long"))).toBe("done");
+  const snapshot = await first.snapshot();
+  expect(snapshot.length).toBeLessThan(MAX_ANSWERED_CHARACTERS);
+  expect(snapshot === (await second.snapshot())).toBe(true);
+  third.machine.restore(snapshot);
+  for (const each of [first, third]) {
+    expect(await each.send(commandOf(2, "long"))).toBe("answerForgotten");
+    expect(each.machine.query("")).toBe("3");
+  }
+  expect(await third.send(commandOf(3, "long"))).toBe("done");
+  expect(third.machine.query("")).toBe("3");
+});
+
+test("a client learns that a command without an answer was executed", async () => {
+  const { machine, send } = replica();
+  for (const n of [1, 2, 3]) await send(keyed(n, "long"));
+  const folder = mkdtempSync(join(tmpdir(), "lockstep-answers-"));
+  const server = await startServer({
+    ...{ id: "s1", clusterId: "c", servers: { s1: "127.0.0.1:0" }, folder, machine },
+    timing: { heartbeatMs: 20, electionTimeoutMs: 50 },
+  });
+  const client = new SessionClient({ servers: { s1: server.address ?? "" } });
+  onTestFinished(async () => {
+    client.close();
+    await server.stop();
+    rmSync(folder, { recursive: true, force: true });
+  });
+  const repeated = client.propose("long", { key: "k1" });
+  await expect(repeated).rejects.toMatchObject({ code: "unknown", mayHaveBeenExecuted: true });
+  expect(machine.query("")).toBe("3");
+});
