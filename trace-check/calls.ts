@@ -50,7 +50,11 @@ export async function judgeCalls(
   const allow = [...headers.flatMap((each) => each.header.allow ?? []), ...(options.allow ?? [])];
   const name = nameOf(first, header);
   const files = [...new Set(sections.map(({ file }) => file))];
-  const all = { ...options, allow, diagnose: diagnosisOf, name, isMerged: files.length > 1 };
+  const layout = {
+    isMerged: files.length > 1,
+    mayHaveReads: sections.some((it) => it.mayHaveReads),
+  };
+  const all = { ...options, ...layout, allow, diagnose: diagnosisOf, name };
   const judge = atLine(first.file, first.header.line, () => new CallJudge(header, all));
   const memory = new MemoryCheck(judge);
   const callsOf = async function* (file: string) {

@@ -27,7 +27,7 @@ const GAPS = {
   unasked: "answers whose request no line has asked",
   unshown: "acknowledged commands that the log does not show",
   equal: "refusals of commands that several requests have",
-  flat: "refusals of commands, where the fields of an entry are not exactly those of a request",
+  flat: "refusals of commands, where a leader does not log a new entry exactly as it was asked",
   forgotten: `whether a leader appends a refused command after ${REMEMBERED_REQUESTS} later answers`,
 };
 
@@ -43,6 +43,8 @@ export interface Subject {
 export interface ClientOptions {
   /** Whether the calls come from several files. */
   readonly isMerged?: boolean | undefined;
+  /** Whether a read may come. Messages are then tracked from the first line, however late it comes. */
+  readonly mayHaveReads?: boolean | undefined;
   /** The `suspects` that were left when the same trace was judged before. They now fail. */
   readonly convicted?: ReadonlySet<string> | undefined;
 }
@@ -66,7 +68,7 @@ export class Clients {
   #answers = 0;
 
   constructor(cluster: Cluster, undecided: Undecided, options: ClientOptions) {
-    const { isMerged, convicted = new Set<string>() } = options;
+    const { isMerged, mayHaveReads, convicted = new Set<string>() } = options;
     this.#cluster = cluster;
     this.#undecided = undecided;
     this.spec = new ClientSpec(cluster);
@@ -75,6 +77,7 @@ export class Clients {
     this.#writes = new Writes(this.spec, this.#requests, undecided, convicted);
     this.#reordering = new Reordering(this.spec, undecided, convicted);
     if (isMerged === true) this.leaveOrder();
+    else if (mayHaveReads === true && cluster.header.reads !== "lease") this.#trackMessages();
   }
 
   get subject(): Subject | null {

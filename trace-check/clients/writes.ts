@@ -5,8 +5,7 @@
 import { setOf } from "../../src/tla/engine/runtime.ts";
 import type { SetValue, Value } from "../../src/tla/engine/values.ts";
 import type { Call } from "../handlers/call.ts";
-import { hasKnownContent } from "../handlers/empty-entries.ts";
-import { hasNoContent, isEmptyEntry } from "../handlers/entries.ts";
+import { flatNameOf, isEmptyEntry } from "../handlers/entries.ts";
 import type { Undecided } from "../handlers/undecided.ts";
 import type { Server } from "../safety/cluster.ts";
 import { type Moment, precedes } from "./deliveries.ts";
@@ -28,9 +27,9 @@ export class Writes {
   readonly suspects: Suspects<Moment>;
   /** Whether a refused command equals that of an entry which may be another request's. */
   hasEqualRefusals = false;
-  /** Whether a command was refused, and whether an entry had fields that matched no request. */
+  /** Whether a command was refused, and whether a new entry could not be matched with requests. */
   #hasRefusals = false;
-  #hasUnmatchedFields = false;
+  #hasUnmatchedEntries = false;
   /** The request of the last step about an entry, and that entry's index. */
   carried: { readonly request: Request; readonly index: number } | null = null;
   readonly #spec: ClientSpec;
@@ -56,7 +55,7 @@ export class Writes {
 
   /** Whether an entry may have a refused command in a form that was not recognised. */
   get mayHaveMissedRefusal(): boolean {
-    return this.#hasRefusals && this.#hasUnmatchedFields;
+    return this.#hasRefusals && this.#hasUnmatchedEntries;
   }
 
   /** Records one more attempt of a request. */
@@ -87,16 +86,20 @@ export class Writes {
     const { s, moment } = line;
     const entry = s.cluster.commands.logged(s.entryAt(index));
     if (moment !== null) this.#appended[numberAt(s, index)] = moment;
-    if (isEmptyEntry(entry)) return;
-    const { command, fields } = entry;
+    const { command } = entry;
+    // A leader's own empty entry is not a client's empty command.
+    if (isEmptyEntry(entry) && !line.call.asked?.some((each) => each.command === command)) {
+      this.#hasUnmatchedEntries ||= this.#requests.withCommand(command ?? "").size > 0;
+      return;
+    }
     const flat = this.#requests.flatCommand(entry);
     const isAsked = command !== undefined && this.#requests.withCommand(command).size > 0;
     const isFlat = flat !== undefined && flat !== command;
     if (isFlat) this.#assign(line, index, flat, !isAsked);
-    const hasFields = fields !== undefined && (hasKnownContent(fields) || command === undefined);
-    const isUnmatched = !isFlat && !isAsked && (hasFields || command === undefined);
-    this.#hasUnmatchedFields ||= isUnmatched && hasFields && !hasNoContent(entry);
-    this.#hasHiddenCommands ||= isUnmatched && moment !== null && !entry.configuration;
+    const isPlain = command !== undefined && flatNameOf(entry) === command;
+    const isUnmatched = !isFlat && !isAsked && !isPlain && entry.configuration === undefined;
+    this.#hasUnmatchedEntries ||= isUnmatched;
+    this.#hasHiddenCommands ||= isUnmatched && moment !== null;
     if (command === undefined) return;
     this.#assign(line, index, command, !isFlat);
     // If a client requested the whole list, it may be one command and not a batch.

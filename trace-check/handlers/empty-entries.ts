@@ -13,9 +13,11 @@ const KIND = /^((entry|log|record|value)?(type|kind)|op|operation)$/;
 const PLAIN_KIND =
   /^"(entry|log)?_?(normal|blank|empty|barrier|command|data|application|metadata|none|nop|dummy|conf(ig|iguration)?_?(change)?(v2)?)_?(entry)?"$/i;
 
+const EMPTY_KIND = /^"(entry|log)?_?(blank|empty|barrier|dummy)_?(entry)?"$/i;
+
 /** Fields that a log adds to any entry. */
 const BOOKKEEPING =
-  /^((entry|log)?(index|idx|term)|(entry|log)id|time|timestamp|ts|(appended|created)(at|time)?|checksum|crc\d*|synclog|committed|leader(id)?)$/;
+  /^((entry|log)?(index|idx|term)|(entry|log)id|time|timestamp|ts|(appended|created)(at|time)?|checksum|crc\d*|synclog|committed|leader(id)?|origin|proposer)$/;
 
 /** Fields that name a client's request. An empty entry has zeros there. */
 const REQUEST =
@@ -47,6 +49,9 @@ export function hasKnownContent(fields: Fields): boolean {
 /** Whether any field has a value that may be a part of a command. */
 export function hasAnyContent(fields: Fields): boolean {
   if (fields === undefined) return false;
+  const isCalledEmpty = ([name, json]: readonly [string, string]) =>
+    KIND.test(name) && !CONTENT.test(name) && EMPTY_KIND.test(json);
+  if ([...fields].some(isCalledEmpty)) return hasKnownContent(fields);
   // A struct whose kind is 0 has zeros in all fields that it does not use.
   const isZeroed = [...fields].some(([name, json]) => KIND.test(name) && json === "0");
   for (const [name, json] of fields) {

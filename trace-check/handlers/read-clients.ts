@@ -47,10 +47,12 @@ const SERIAL =
 /** Section 8 of the paper: a client numbers its commands, so that a server knows a retry. */
 function hasSerial(command: unknown): boolean {
   if (typeof command !== "object" || command === null) return false;
-  const names = Object.entries(command)
-    .filter(([, value]) => value !== null && value !== "")
-    .map(([name]) => normalizeName(name));
-  return names.some((name) => CLIENT.test(name)) && names.some((name) => SERIAL.test(name));
+  const fields = Object.entries(command).filter(([, value]) => value !== null && value !== "");
+  const [client, serial] = [CLIENT, SERIAL].map(
+    (pattern) => fields.find(([name]) => pattern.test(normalizeName(name)))?.[1],
+  );
+  // A struct whose fields were never set has 0 in both.
+  return client !== undefined && serial !== undefined && (client !== 0 || serial !== 0);
 }
 
 /** Throws a FormatError. @param readIndex reads an index as the program counts it */

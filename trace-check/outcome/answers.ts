@@ -264,11 +264,13 @@ export class Answers {
     const flat = this.#flat.size === 0 ? undefined : this.#flat.get(flatNameOf(entry));
     if (flat !== undefined && entry.command !== flat) this.#ran(flat, index, call);
     const { command: json, fields } = entry;
-    if (json === undefined)
-      for (const value of fields?.values() ?? []) this.#ran(value, index, call);
+    if (json === undefined) {
+      for (const [name, value] of fields ?? []) if (name !== "index") this.#ran(value, index, call);
+      return;
+    }
     // If a client asked for the whole list, it is one command and not a batch.
-    else if (!this.#ran(json, index, call))
-      for (const part of batchOf(entry)?.keys() ?? []) this.#ran(part, index, call);
+    if (this.#ran(json, index, call)) return;
+    for (const part of batchOf(entry)?.keys() ?? []) this.#ran(part, index, call);
   }
 
   /** Returns false if no client waits for this command, and none was refused. */

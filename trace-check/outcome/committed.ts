@@ -38,6 +38,8 @@ interface Slot {
   claimed: ClaimedCommand | undefined;
   /** How many requests were acknowledged here. For a batch, by their commands. */
   acknowledged: number | Map<string, number>;
+  /** Whether a command that is not empty was acknowledged here. */
+  isWrite: boolean;
 }
 
 const UNKNOWN: LoggedEntry = {};
@@ -84,6 +86,15 @@ export class Committed {
       if (other === index || maySkip(entry)) return false;
       return carries(entry, value) || isInBatch(entry, value.json);
     });
+  }
+
+  /**
+   * Whether a read must see the entry at an index. A client's write counts, even if it looks empty.
+   */
+  hasCommand(index: number): boolean {
+    const entry = this.at(index);
+    if (!maySkip(entry)) return true;
+    return this.#slots[index]?.isWrite === true && entry.configuration === undefined;
   }
 
   /** Gives one copy of a command in an entry to a request. False if other requests have them all. */
@@ -147,6 +158,7 @@ export class Committed {
     const origin = this.originAt(index) as Origin;
     if (!holds(known, claimed) && slot.claimed?.value.json !== value.json)
       throw wrongCommandAt(index, claimed, entryJson(known), origin, call);
+    slot.isWrite ||= isAnswer && !isEmptyCommand(value.json) && !isCalledNoOp(value.entry);
     if (hasNoContent(slot.entry) && slot.claimed?.isAnswer !== true) slot.claimed = claimed;
     if (hasNoContent(known)) this.#sawCommand(index, call);
   }
@@ -161,6 +173,7 @@ export class Committed {
       inLog: undefined,
       claimed: undefined,
       acknowledged: 0,
+      isWrite: false,
     };
     this.#slots[index] = slot;
     return slot;
@@ -170,6 +183,10 @@ export class Committed {
     this.lastCommand = Math.max(this.lastCommand, index);
     this.onCommand?.(index, call);
   }
+}
+
+function isCalledNoOp(command: LoggedEntry | undefined): boolean {
+  return command !== undefined && /"no.?op"/i.test(entryJson(command));
 }
 
 function holds(entry: LoggedEntry, { value, isAnswer }: ClaimedCommand): boolean {

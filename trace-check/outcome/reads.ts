@@ -24,6 +24,8 @@ export class Reads {
   #emptyRun = { after: 0, last: 0 };
   /** By server. */
   readonly #early = new Map<string, EarlyRead>();
+  /** Whether a state machine was reset before any line showed that it had reached such a read. */
+  #hasUnconfirmed = false;
   /** Whether a line has had a list of applied commands, or a lastApplied above 0. */
   #showsApplying = false;
   /** Until then a lastApplied of 0 may be a field that the program never sets. This read waits. */
@@ -42,7 +44,7 @@ export class Reads {
   }
 
   get hasEarlyRead(): boolean {
-    return this.#early.size > 0;
+    return this.#early.size > 0 || this.#hasUnconfirmed;
   }
 
   /** Is called when the command at an index is shown for the first time. @throws Violation */
@@ -112,6 +114,7 @@ export class Reads {
     const isReset = call.isRestart || call.received?.type === "InstallSnapshotRequest";
     if (!isReset && lastApplied === undefined && !isListed) return;
     this.#early.delete(call.server);
+    this.#hasUnconfirmed ||= isReset;
     if (isReset) return;
     if (isListed && machine.listedFrom < early.index)
       throw this.#notApplied(early, "This line shows that it had not applied that far.", call);
@@ -139,7 +142,7 @@ export class Reads {
       if (hasNoContent(entry)) {
         isShown = false;
         if (!this.#missed.has(index)) this.#missed.set(index, onMissed);
-      } else if (!maySkip(entry)) {
+      } else if (this.#committed.hasCommand(index)) {
         onMissed(index, call);
         return;
       }

@@ -153,9 +153,11 @@ export class ShownLog {
     return isSameTerm && isDecided && snapshotIndex <= this.#snapshotIndex;
   }
 
-  #noteEnd({ state, isRestart }: Call): void {
+  #noteEnd(call: Call): void {
+    const { state, isRestart } = call;
     const { log, lastLogIndex, lastApplied = 0, snapshotIndex = 0 } = state;
-    this.#shownEnd = log === undefined ? lastLogIndex : log.from + log.entries.length - 1;
+    const end = log === undefined ? lastLogIndex : log.from + log.entries.length - 1;
+    if (end !== undefined || mayAddEntries(call, this.#shownEnd ?? 0)) this.#shownEnd = end;
     this.#absorbed = Math.max(isRestart ? 0 : this.#absorbed, lastApplied, snapshotIndex);
   }
 
@@ -193,4 +195,17 @@ export class ShownLog {
     this.decide(index, call);
     if (snapshotTerm) this.#committed.show(index, { term: snapshotTerm }, false, call);
   }
+}
+
+/** Whether a line that leaves out the log may have added entries after this end. */
+function mayAddEntries(
+  { state, received, sent, answered, isRestart, isInitial }: Call,
+  end: number,
+) {
+  if (isRestart || isInitial || state.role === "Leader" || answered?.length) return true;
+  if ((state.commitIndex ?? 0) > end) return true;
+  const isAboutEntries = ({ type, success }: LoggedMessage) =>
+    !type.includes("Vote") && success !== false;
+  if (sent.some(isAboutEntries)) return true;
+  return received !== null && isAboutEntries(received) && !sent.some((it) => it.success === false);
 }

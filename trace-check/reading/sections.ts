@@ -27,6 +27,8 @@ export interface Section {
   readonly initial: ParsedLine[];
   /** Whether a line of the file may have the field `group`. */
   readonly mayHaveGroups: boolean;
+  /** Whether a line of the file may have a read of a client. */
+  readonly mayHaveReads: boolean;
   /** Notices about how the file was saved. Reading adds more. */
   readonly notices: Set<string>;
   /** The lines after the header, in batches. @throws TraceFormatError */
@@ -37,6 +39,8 @@ export interface Section {
 
 /** Finds the keys `format`, `initial` and `group` in one pass. Most lines have none of them. */
 const RARE_KEYS = /(?:rmat|tial|roup)"/;
+
+const READ_KEY = /read"/i;
 
 /** A cheap test, so that most lines need not be parsed to find headers and initial states. */
 const mayBeHeaderOrInitial = (text: string) =>
@@ -75,6 +79,7 @@ export async function sectionsOf(input: Source): Promise<readonly Section[]> {
   let first: TextLine | undefined;
   let banner = 0;
   let mayHaveGroups = false;
+  let mayHaveReads = false;
   let kept: TextLine[][] | null = [];
   for await (const lines of linesOf(source, notices)) {
     kept?.push(lines);
@@ -82,6 +87,7 @@ export async function sectionsOf(input: Source): Promise<readonly Section[]> {
     for (const each of lines) {
       const { text, line } = each;
       first ??= each;
+      mayHaveReads ||= READ_KEY.test(text);
       if (begun.length > 0 && !RARE_KEYS.test(text)) continue;
       mayHaveGroups ||= text.includes('roup"');
       if (begun.length > 0 && !mayBeHeaderOrInitial(text)) continue;
@@ -113,7 +119,7 @@ export async function sectionsOf(input: Source): Promise<readonly Section[]> {
     const name = position === 0 ? file : `${file}:${header.line}`;
     const lines = () => between(header.line, begun[position + 1]?.header.line);
     const read = (onError?: OnLineError) => valuesIn(lines(), kind, own, onError);
-    return { file, name, header, initial, mayHaveGroups, notices: own, lines, read };
+    return { file, name, header, initial, mayHaveGroups, mayHaveReads, notices: own, lines, read };
   });
 }
 

@@ -29,6 +29,17 @@ function lateReply(lost: number): ScriptedRun {
   return run.receive(reply).answer("n1", "r", 1);
 }
 
+function resentReply(): ScriptedRun {
+  const run = written();
+  const reply = run.reply(run.send("n1", "n2"));
+  for (let count = 0; count < 5000; count++) run.call("n3");
+  run
+    .read("n1", "r")
+    .tell("Ping", "n1", "n2")
+    .call("n2", { sent: [reply] });
+  return run.receive(reply).answer("n1", "r", 1);
+}
+
 /** Only n2 confirms a read of n1, of five servers. */
 const minority = () => {
   const run = new ScriptedRun({ servers: ["n1", "n2", "n3", "n4", "n5"] }).elect("n1", "n2", "n3");
@@ -62,6 +73,8 @@ const CASES: readonly Case[] = [
   ["a refusal of such a command", () => flat(put().refuse("n1", "c2")), "RefusedCannotCommit", "RefusedCannotCommit"],
   ["a refusal of a change of the members", () => written().append("n1", "c2", asks("c2"), ["n1", "n2"]).refuse("n1", "c2").lines, "RefusedCannotCommit", "RefusedCannotCommit"],
   ["a refusal of a command that equals a leader's empty entry", () => written().call("n3", asks("noop")).refuse("n3", "noop").append("n1", "noop").commit("n1", "n2").lines, "passes", "passes"],
+  ["a refusal of an empty command that its call appended", () => written().write("n1", "c2", {}).refuse("n1", "c2").lines, "RefusedCannotCommit", "RefusedCannotCommit"],
+  ["a reply that is sent again with its id, long before and after the read", () => resentReply().lines, "1 not decided", "1 not decided"],
   ["a read behind an allowed rule", () => written({ allow: ["LeaderIsConfirmed"] }).read("n1", "r").answer("n1", "r", 1).lines, "passes", "2 not decided"],
 ];
 
@@ -90,4 +103,11 @@ test("the count is the last line of a report", async () => {
   });
   expect(exitCode).toBe(0);
   expect(stdout.trimEnd().split("\n").at(-1)).toMatch(/^not decided: 1 request of clients/);
+});
+
+test("a pass says if a refusal could not be compared with a new entry", async () => {
+  const text = JSON.stringify(put().refuse("n1", "c2").lines);
+  const lines = JSON.parse(text.replaceAll(/("term":1),"command":\{(.*?)\}/g, '$1,$2,"ts":5'));
+  const { basis } = await checkTraces({ lines });
+  expect(basis.notCompared).toContainEqual(expect.stringContaining("exactly as it was asked"));
 });

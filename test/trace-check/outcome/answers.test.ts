@@ -207,6 +207,8 @@ test("an acknowledged write must be on some server when the trace ends", () => {
   expect(outcomeOf([...written, wiped])).toBe("AcknowledgedIsKept");
   expect(outcomeOf([...written, wiped, { server: "n1", state: {} }])).toBe("AcknowledgedIsKept");
   expect(outcomeOf([{ server: "n3", state: {} }, ...written, wiped])).toBe("AcknowledgedIsKept");
+  const vote = { server: "n1", received: { type: "RequestVoteRequest", from: "n2", term: 2 } };
+  expect(outcomeOf([...written, wiped, vote])).toBe("AcknowledgedIsKept");
   expect(outcomeOf([...written, wiped, copy])).toBeNull();
   const header = { witnesses: ["n2"] };
   expect(outcomeOf([...written, wiped, copy], { header })).toBe("AcknowledgedIsKept");

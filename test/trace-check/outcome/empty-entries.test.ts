@@ -18,6 +18,8 @@ test.each([
   { Type: 0, Key: 0, ClientID: 0, SeriesID: 0, RespondedTo: 0, Cmd: null },
   { op: "noop", key: "", value: null },
   { payload: null, context: null },
+  { type: "blank", node: 1, data: null },
+  { origin: "n1", data: null },
 ])("%j may be skipped", (entry) => {
   expect(applying(entry)).toBeNull();
 });
@@ -51,4 +53,14 @@ test("for a change of the members, a state machine may get that change and no co
     expect(applying({ configuration }, value)).toBeNull();
   for (const value of [{ voters: ["n1"] }, { op: "delete", key: "x" }, { remove: "x" }])
     expect(applying({ configuration }, value)).toBe("AppliedInOrder");
+});
+
+test("a read must see an acknowledged write, even if its entry looks empty", () => {
+  const command = { op: 0, key: 0, value: null };
+  const state = { log: [{ term: 1, ...command }], commitIndex: 1 };
+  const calls = [
+    { server: "n1", asked: [{ id: "w", command }], state, answered: [{ id: "w", index: 1 }] },
+    { server: "n2", asked: [{ id: "r", read: true }], answered: [{ id: "r", index: 0 }] },
+  ];
+  expect(outcomeOf(calls)).toBe("ReadsAreFresh");
 });
