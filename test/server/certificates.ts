@@ -7,11 +7,15 @@ export interface Authority {
   readonly key: string;
 }
 
-/** An authority, whose certificate signs itself. */
-export async function makeAuthority(name = "lockstep test"): Promise<Authority> {
+/** An authority, whose certificate signs itself. With a `parent` it is an intermediate. */
+export async function makeAuthority(
+  name = "lockstep test",
+  parent?: Authority,
+): Promise<Authority> {
   const { cert, private: key } = await generate([{ name: "commonName", value: name }], {
     keyType: "ec",
     algorithm: "sha256",
+    ...(parent === undefined ? {} : { ca: { key: parent.key, cert: parent.certificate } }),
     extensions: [
       { name: "basicConstraints", cA: true, critical: true },
       { name: "keyUsage", keyCertSign: true, cRLSign: true, critical: true },

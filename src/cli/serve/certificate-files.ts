@@ -16,12 +16,16 @@ export function watchCertificates(
   files: TlsOptions,
   log: Log,
 ): { end(): void } {
+  let retry: NodeJS.Timeout | undefined;
   const renew = (): void => {
+    clearTimeout(retry);
     try {
       server.renewCertificate(readTls(files));
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
       log("warn", "the new certificate is not valid: the old one stays in use", { reason });
+      // A certificate that is not valid yet becomes valid without a change of its file.
+      retry = setTimeout(renew, POLL_MILLISECONDS).unref();
     }
   };
   const paths = [files.authority, files.certificate, files.key];
@@ -33,6 +37,7 @@ export function watchCertificates(
   process.on("SIGHUP", renew);
   return {
     end(): void {
+      clearTimeout(retry);
       for (const path of paths) unwatchFile(path, renew);
       process.off("SIGHUP", renew);
     },

@@ -1,6 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import type { ServerId } from "../../core/index.ts";
 import type { TlsOptions } from "../settings/options.ts";
+import { checkChain } from "./certificate-chain.ts";
 import { certificatesIn, checkOwnCertificate, serverTlsOf } from "./tls.ts";
 
 /** The method by which a server of `node:tls` or `node:https` gets a new certificate. */
@@ -49,6 +50,7 @@ export class RenewableTls implements TlsOptions {
    */
   renew(options: TlsOptions): void {
     checkOwnCertificate(options, this.#id);
+    checkChain(options);
     this.#current = options;
     for (const server of this.#accepting) server.setSecureContext(serverTlsOf(options, 0));
   }
