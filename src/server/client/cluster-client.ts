@@ -347,6 +347,7 @@ export class ClusterClient {
       name: this.#options.name ?? "client",
       tls: this.#options.tls ?? null,
       connectMilliseconds: milliseconds,
+      probeMilliseconds: this.#attempt,
     });
     this.#connections.set(server, opening);
     opening.catch(() => {

@@ -35,6 +35,8 @@ export interface ServerConnectionOptions {
   readonly tls: TlsOptions | null;
   /** The time limit for connecting. */
   readonly connectMilliseconds: number;
+  /** The time limit of the probe that follows a timeout. By default that for connecting. */
+  readonly probeMilliseconds?: number;
 }
 
 /** The peer is not the intended server, so a retry would not help. */
@@ -54,12 +56,18 @@ export class ServerConnection {
   readonly #sender: FrameSender;
   readonly #reader = new FrameReader(MAX_HANDSHAKE_BYTES);
   readonly #waiting = new Map<number, (answer: Answer) => void>();
+  readonly #probeMilliseconds: number;
   #lastNumber = 0;
+  #piecesReceived = 0;
+  /** The latest time at which a request times out. */
+  #lastDeadline = 0;
+  #isProbing = false;
   #isOpen = false;
   #isRefused = false;
   #endReason: string | null = null;
 
-  private constructor(socket: Socket) {
+  private constructor(socket: Socket, probeMilliseconds: number) {
+    this.#probeMilliseconds = probeMilliseconds;
     this.#socket = socket;
     this.#sender = new FrameSender(socket, Number.POSITIVE_INFINITY);
   }
@@ -67,7 +75,8 @@ export class ServerConnection {
   /** Connects. Rejects with a Refusal or another Error, whose message gives the reason. */
   static async open(options: ServerConnectionOptions): Promise<ServerConnection> {
     const socket = dial(parseAddress(options.address), options.id, options.tls);
-    const connection = new ServerConnection(socket);
+    const { probeMilliseconds = options.connectMilliseconds } = options;
+    const connection = new ServerConnection(socket, probeMilliseconds);
     await new Promise<void>((resolve, reject) => {
       const timer = setTimeout(
         () => connection.end("it does not answer"),
@@ -99,11 +108,14 @@ export class ServerConnection {
       return Promise.resolve({ status: "lost", reason: this.#endReason });
     }
     const number = ++this.#lastNumber;
+    const piecesBefore = this.#piecesReceived;
+    this.#lastDeadline = Math.max(this.#lastDeadline, performance.now() + milliseconds);
     return new Promise((resolve) => {
       const onTimeout = (): void => {
         if (!this.#waiting.delete(number)) return;
         const reason = `no answer within ${Math.round(milliseconds)} ms`;
         resolve({ status: "lost", reason });
+        if (this.#piecesReceived === piecesBefore) this.#probe();
       };
       // An answer still counts if it arrived in time but this process was too busy to read it.
       const timer = setTimeout(() => setImmediate(onTimeout), milliseconds);
@@ -127,6 +139,22 @@ export class ServerConnection {
 
   #onOpen: () => void = () => {};
 
+  /**
+   * Ends the connection if it is silent. A server gives its status at once, also while a request is
+   * slow, so any byte shows that the connection works.
+   */
+  #probe(): void {
+    if (this.#isProbing) return;
+    this.#isProbing = true;
+    const piecesBefore = this.#piecesReceived;
+    // Requests in flight keep their whole time limits.
+    const limit = Math.max(this.#probeMilliseconds, this.#lastDeadline - performance.now());
+    this.request("status", "", limit).then(() => {
+      this.#isProbing = false;
+      if (this.#piecesReceived === piecesBefore) this.end("the connection has gone silent");
+    });
+  }
+
   /** A likely cause, if the server closed the connection during the handshake. */
   #hint({ tls }: ServerConnectionOptions): string {
     if (this.#isOpen) return "";
@@ -146,6 +174,7 @@ export class ServerConnection {
   }
 
   #receive(piece: Buffer, onOpen: () => void): void {
+    this.#piecesReceived++;
     try {
       this.#reader.push(piece);
       while (this.#endReason === null) {
