@@ -63,7 +63,7 @@ export class Requests {
   readonly #open = new Map<string, Request>();
   readonly #answered = new Map<string, Request>();
   readonly #byCommand = new Map<string, Set<Request>>();
-  /** By command, the requests that `takeFresh` has not returned. */
+  /** By command, the requests since the last call of `takeFresh`, if there was one. */
   readonly #fresh = new Map<string, Set<Request>>();
   /** By the name of a flat entry, the command that has its fields. */
   readonly #flat = new Map<string, string>();
@@ -98,8 +98,10 @@ export class Requests {
 
   /** The requests with a command that no earlier call of this method has returned. */
   takeFresh(command: string): ReadonlySet<Request> {
-    const fresh = this.#fresh.get(command) ?? NONE;
-    this.#fresh.delete(command);
+    const all = this.#byCommand.get(command);
+    if (all === undefined) return NONE;
+    const fresh = this.#fresh.get(command) ?? all;
+    this.#fresh.set(command, new Set());
     return fresh;
   }
 
@@ -149,8 +151,10 @@ export class Requests {
       reads: [],
     };
     if (command === null) return request;
-    for (const all of [this.#byCommand, this.#fresh])
-      all.set(command, (all.get(command) ?? new Set<Request>()).add(request));
+    const equals = this.#byCommand.get(command);
+    if (equals === undefined) this.#byCommand.set(command, new Set([request]));
+    else equals.add(request);
+    this.#fresh.get(command)?.add(request);
     if (flatName !== undefined) this.#flat.set(flatName, command);
     return request;
   }
@@ -161,10 +165,11 @@ export class Requests {
     this.hasForgottenRefusal ||= refusal !== null;
     for (const read of reads) this.#release(read);
     if (command === null) return;
-    for (const all of [this.#byCommand, this.#fresh]) {
-      const equals = all.get(command);
-      if (equals?.delete(request) && equals.size === 0) all.delete(command);
-    }
-    if (flatName !== undefined && !this.#byCommand.has(command)) this.#flat.delete(flatName);
+    this.#fresh.get(command)?.delete(request);
+    const equals = this.#byCommand.get(command);
+    if (!equals?.delete(request) || equals.size > 0) return;
+    this.#byCommand.delete(command);
+    this.#fresh.delete(command);
+    if (flatName !== undefined) this.#flat.delete(flatName);
   }
 }

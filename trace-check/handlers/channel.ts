@@ -57,6 +57,7 @@ export class Channel<Stamp> {
   #olderById = new Map<string, Sendings<Stamp>>();
   #lastOlder: Stamp | undefined;
   #forgottenReach: Reach;
+  readonly #keptById: number;
   /** Whether each message has had an id, and no two different ones the same. */
   #hasOwnIds = true;
   /** A cache: a message is looked up when its line may wait, and again when the line is taken. */
@@ -64,7 +65,8 @@ export class Channel<Stamp> {
   #found: Sendings<Stamp> | undefined;
 
   /** @param isComplete false if messages may have been sent before the channel was made */
-  constructor(isComplete: boolean) {
+  constructor(isComplete: boolean, keptById: number) {
+    this.#keptById = keptById;
     this.#forgottenReach = isComplete ? NOTHING : ANYTHING;
   }
 
@@ -76,7 +78,9 @@ export class Channel<Stamp> {
   add(message: AnyMessage, stamp: Stamp): void {
     const { id } = message;
     const parts = partsOfAny(message);
-    const earlier = this.#find(message, parts);
+    const named = id === undefined ? undefined : this.#withId(id);
+    const isNewId = id !== undefined && named === undefined && this.#hasOwnIds;
+    const earlier = isNewId ? undefined : this.#find(message, parts);
     const before = this.#recent.at(-1) ?? NOTHING;
     const isSame = earlier?.parts.every((part, position) => part === parts[position]) === true;
     this.#lookedUp = undefined;
@@ -107,8 +111,8 @@ export class Channel<Stamp> {
       this.forgotten = last.last;
       if (this.#forgottenReach !== ANYTHING) this.#forgottenReach = last;
     }
-    this.#hasOwnIds &&= id !== undefined && this.#withId(id) === earlier;
-    if (id !== undefined && this.#byId.set(id, sendings).size >= KEPT_BY_ID) {
+    this.#hasOwnIds &&= id !== undefined && named === earlier;
+    if (id !== undefined && this.#byId.set(id, sendings).size >= this.#keptById) {
       this.forgottenById = this.#lastOlder;
       this.#lastOlder = stamp;
       this.#olderById = this.#byId;
@@ -162,11 +166,16 @@ export class Channel<Stamp> {
 /** The channels between all servers. */
 export class Channels<Stamp> {
   readonly #isComplete: boolean;
+  readonly #keptById: number;
   /** By sender, receiver and type. */
   readonly #channels = new Map<string, Map<string, Map<string, Channel<Stamp>>>>();
 
-  /** @param isComplete false if messages may have been sent before */
-  constructor(isComplete: boolean) {
+  /**
+   * @param isComplete false if messages may have been sent before
+   * @param keptById how many recent messages of a channel can at least be found by their ids
+   */
+  constructor(isComplete: boolean, keptById = KEPT_BY_ID) {
+    this.#keptById = keptById;
     this.#isComplete = isComplete;
   }
 
@@ -175,7 +184,7 @@ export class Channels<Stamp> {
     if (known !== undefined) return known;
     const receivers = this.#channels.get(from) ?? new Map();
     const types = receivers.get(to) ?? new Map();
-    const channel = new Channel<Stamp>(this.#isComplete);
+    const channel = new Channel<Stamp>(this.#isComplete, this.#keptById);
     // Messages of further types count as not logged by their sender.
     if (types.size < MAX_TYPES) types.set(type, channel);
     this.#channels.set(from, receivers.set(to, types));

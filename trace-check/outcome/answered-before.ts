@@ -21,6 +21,12 @@ export function answerText(answer: Answer, call: Call): string {
   return `${server} ${did} ${id} at index ${index} (${lineText(answer, call)}).`;
 }
 
+/**
+ * A message that comes after this many later ones shows no order here. That hides nothing: a
+ * request whose verdict needs this order is counted as not decided.
+ */
+const KEPT_MESSAGES = 256;
+
 export class AnsweredBefore {
   readonly #servers: Set<string>;
   /** By server, the highest answer that it has given or certainly heard of. */
@@ -38,10 +44,11 @@ export class AnsweredBefore {
   receive(call: Call, isInTimeOrder: boolean): void {
     if (isInTimeOrder) return;
     const { server } = call;
-    this.#channels ??= new Channels(!this.#hasSent);
+    this.#channels ??= new Channels(!this.#hasSent, KEPT_MESSAGES);
     this.#servers.add(server);
     const message = call.received ?? call.otherReceived;
-    if (message === undefined || this.#highest === null) return;
+    // A server that knows the highest answer can learn nothing.
+    if (message === undefined || (this.#known.get(server) ?? null) === this.#highest) return;
     // If the message names no sender, only the least that any sender knew is certain.
     let least: Answer | undefined;
     for (const from of namedOrAll(message.from, this.#servers)) {
