@@ -156,7 +156,10 @@ export class Writes {
         this.#undecided.add(id, "retry");
       return false;
     }
-    this.hasEqualRefusals ||= this.#requests.withCommand(command).size > 1;
+    const equals = this.#requests.withCommand(command);
+    this.hasEqualRefusals ||= equals.size > 1;
+    // Under another id, a command with a serial number is one more attempt of the same request.
+    if (request.hasSerial && [...equals].some(({ attempts }) => attempts.some(isOpen))) return true;
     this.hasEqualRefusals ||= request.mayBeCarried && moment === null;
     const moments = [moment, ...request.carriers.map(({ appended }) => appended)];
     if (request.carriers.length > 0 && this.#suspect(line, request, moments)) return true;

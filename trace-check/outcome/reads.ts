@@ -9,10 +9,10 @@ import { lineText, type Origin, Violation, valueText } from "./violation.ts";
 /** What happens if a read lacks the command at an index. `call` is the line that shows this. */
 type OnMissed = (index: number, call: Call) => void;
 
-/** A read at an index that no line has shown its state machine to have reached. */
+/** A read at an index that its state machine had not reached. */
 interface EarlyRead {
   readonly answer: Answer;
-  /** The first command that the state machine may lack. */
+  /** A command that the state machine lacked. */
   readonly index: number;
 }
 
@@ -22,9 +22,9 @@ export class Reads {
   readonly #missed = new Map<number, OnMissed>();
   /** A cache: the last run of entries that were all shown to have no command. */
   #emptyRun = { after: 0, last: 0 };
-  /** By server. */
-  readonly #early = new Map<string, EarlyRead>();
-  /** Whether a state machine was reset before any line showed that it had reached such a read. */
+  /** By server, the highest read at an index that no line has shown its state machine to have. */
+  readonly #early = new Map<string, Answer>();
+  /** Whether a state machine was reset before such a read was decided, or its entries are unknown. */
   #hasUnconfirmed = false;
   /** Whether a line has had a list of applied commands, or a lastApplied above 0. */
   #showsApplying = false;
@@ -92,12 +92,8 @@ export class Reads {
       return;
     }
     // The line does not say how far its state machine is. The server's next lines may say so.
-    const last = Math.min(answer.index, this.#committed.lastCommand);
-    for (let index = last; index > reach; index--) {
-      if (maySkip(this.#committed.at(index))) continue;
-      if (index > (this.#early.get(server)?.index ?? 0)) this.#early.set(server, { answer, index });
-      return;
-    }
+    if (answer.index <= (this.#early.get(server)?.index ?? 0)) return;
+    if (this.#lastPossibleCommand(reach, answer.index) !== null) this.#early.set(server, answer);
   }
 
   /** Compares a line with a read that its server has served before. @throws Violation */
@@ -116,10 +112,28 @@ export class Reads {
     this.#early.delete(call.server);
     this.#hasUnconfirmed ||= isReset;
     if (isReset) return;
-    if (isListed && machine.listedFrom < early.index)
-      throw this.#notApplied(early, "This line shows that it had not applied that far.", call);
-    if (lastApplied !== undefined && reach < early.index)
-      throw this.#notApplied(early, `Its lastApplied is still ${lastApplied}.`, call);
+    const before = isListed ? Math.min(machine.listedFrom, reach) : reach;
+    const index = this.#lastPossibleCommand(before, early.index);
+    if (index === null) return;
+    if (hasNoContent(this.#committed.at(index))) {
+      this.#hasUnconfirmed = true;
+      return;
+    }
+    const why = isListed
+      ? "This line shows that it had not applied that far."
+      : `Its lastApplied is still ${lastApplied}.`;
+    throw this.#notApplied({ answer: early, index }, why, call);
+  }
+
+  /** The last index in (after, last] that is not shown to be empty; null if there is none. */
+  #lastPossibleCommand(after: number, last: number): number | null {
+    const run = this.#emptyRun;
+    for (let index = last; index > after; index--) {
+      if (index <= run.last && run.after <= after) break;
+      const entry = this.#committed.at(index);
+      if (hasNoContent(entry) || !maySkip(entry)) return index;
+    }
+    return null;
   }
 
   #notApplied({ answer, index }: EarlyRead, why: string, call: Call): Violation {

@@ -74,13 +74,15 @@ export class StateMachine {
   }
 
   /**
-   * The highest index that it may have applied after this line. A line without lastApplied may have
-   * loaded any snapshot.
+   * How far its lines show it to be after this line. Without lastApplied it may have loaded any
+   * snapshot, and after a start only its next list shows whether it has kept more.
    */
   reachAfter({ state }: Call): number {
+    const isStarting = this.#keptOnDisk !== null;
     if (state.lastApplied !== undefined)
-      return Math.max(state.lastApplied, this.#keptOnDisk === null ? this.#highest : 0);
-    return Math.max(this.#reach, this.#snapshots.own, ...this.#snapshots.received);
+      return Math.max(state.lastApplied, isStarting ? 0 : this.#highest);
+    const applied = isStarting ? this.#lastApplied : this.#reach;
+    return Math.max(applied, this.#snapshots.own, ...this.#snapshots.received);
   }
 
   /** Whether lastApplied is past commands that no list of this server has. */

@@ -46,6 +46,8 @@ const minority = () => {
   return run.round("n1", "n2").read("n1", "r").round("n1", "n2");
 };
 
+const NUMBERED = { client: 7, seq: 1, op: "incr" };
+
 const put = () => written().write("n1", "c2", { op: "put", key: "x" });
 
 /** The same lines, where an entry has the fields of that command beside its term. */
@@ -75,6 +77,8 @@ const CASES: readonly Case[] = [
   ["a refusal of a command that equals a leader's empty entry", () => written().call("n3", asks("noop")).refuse("n3", "noop").append("n1", "noop").commit("n1", "n2").lines, "passes", "passes"],
   ["a refusal of an empty command that its call appended", () => written().write("n1", "c2", {}).refuse("n1", "c2").lines, "RefusedCannotCommit", "RefusedCannotCommit"],
   ["a reply that is sent again with its id, long before and after the read", () => resentReply().lines, "1 not decided", "1 not decided"],
+  ["a session that refuses the second copy of a command", () => written().write("n1", "a", NUMBERED).write("n1", "b", NUMBERED).commit("n1", "n2").answer("n1", "a", 2).refuse("n1", "b").lines, "passes", "passes"],
+  ["a session that refuses both copies", () => written().write("n1", "a", NUMBERED).write("n1", "b", NUMBERED).commit("n1", "n2").refuse("n1", "a").refuse("n1", "b").lines, "RefusedCannotCommit", "RefusedCannotCommit"],
   ["a read behind an allowed rule", () => written({ allow: ["LeaderIsConfirmed"] }).read("n1", "r").answer("n1", "r", 1).lines, "passes", "2 not decided"],
 ];
 

@@ -229,3 +229,16 @@ test("a lastApplied that never leaves 0 may be a field that the program does not
   expect(judge.notCompared(false)).toContainEqual(expect.stringContaining("had applied its index"));
   expect(take({ server: "n1", state: { lastApplied: 1 } })).toBe("ReadsAreApplied");
 });
+
+test("a read fails if its entry is applied only later: after a restart, or after its commit", () => {
+  const applies = (...applied: string[]) => ({ server: "n1", applied });
+  const read = (index: number) => [asks("n1", "r"), answers("n1", "r", index)];
+  const restarted = [commits("n1", "a", "b"), applies("a"), { server: "n1", restarted: true }];
+  expect(outcomeOf([...restarted, ...read(1), applies("a", "b")])).toBe("ReadsAreApplied");
+  // A state machine on disk has kept the first command.
+  expect(outcomeOf([...restarted, ...read(1), applies("b")])).toBeNull();
+  const appended = { server: "n1", state: { currentTerm: 1, log: entries("a") } };
+  const late = { ...commits("n1", "a"), ...applies("a") };
+  expect(outcomeOf([appended, ...read(1), late])).toBe("ReadsAreApplied");
+  expect(outcomeOf([appended, late, ...read(1)])).toBeNull();
+});
