@@ -100,11 +100,15 @@ AcknowledgedIsCommitted(t) ==
             /\ \A b \in served : b.line < a.began => b.index < a.index
 
 \* A refusal is about one attempt.  A command may run as long as another attempt is not refused.
+\* An acknowledged request has run, even if another request has an equal command.
 RefusedNeverRuns(t) ==
-  \A d \in Decided(t) : \A i \in 1 .. Len(d.commands) :
-    LET attempts == {a \in Asks(t) : a.command = d.commands[i]}
-        refusals == {a \in Answers(t) : a.command = d.commands[i] /\ a.isRefused}
-    IN  refusals # {} => Cardinality(refusals) < Cardinality(attempts)
+  LET asks     == Asks(t)
+      refusals == {a \in Answers(t) : a.isRefused}
+      MayRun(attempts, refused) == refused # {} => Cardinality(refused) < Cardinality(attempts)
+  IN  /\ \A d \in Decided(t) : \A i \in 1 .. Len(d.commands) :
+           MayRun({a \in asks : a.command = d.commands[i]}, {a \in refusals : a.command = d.commands[i]})
+      /\ \A b \in Acknowledged(t) :
+           MayRun({a \in asks : a.request = b.request}, {a \in refusals : a.request = b.request})
 
 HasNoCommand(decided, indexes) == \A d \in decided : d.index \in indexes => d.commands = <<>>
 

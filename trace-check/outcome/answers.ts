@@ -194,6 +194,7 @@ export class Answers {
       if (request === undefined || request.attempts === 0) return;
       if (--request.attempts === 0 || request.isAnswered) this.#requests.close(id, request);
       if (command !== null) this.#refuse(command, id, call);
+      this.#requireOneAnswer(request, id, call);
       return;
     }
     const { file, line, server } = call;
@@ -202,6 +203,7 @@ export class Answers {
     if (request !== undefined) {
       if (command === null) this.#serve(request, answer, call, machine);
       else this.#acknowledge(request, command, answer, call);
+      this.#requireOneAnswer(request, id, call);
       request.isAnswered = true;
       this.#requests.close(id, request);
     }
@@ -245,6 +247,14 @@ export class Answers {
       const facts = `${answerText(before, call)} ${began} ${HOW_TO_LOG_RETRIES}`;
       this.#report(this.#behind, id, { violation: fail(facts, before.index + 1), id });
     }
+  }
+
+  /** An acknowledged request has run, even if another request has an equal command. */
+  #requireOneAnswer({ command, attempts, indexes }: Request, id: string, call: Call): void {
+    if (command === null || attempts > 0 || indexes.length === 0) return;
+    const facts = `Every attempt of ${id} was refused, and its client was also told that ${valueText(command.json)} is committed at index ${indexes[0]}.`;
+    const violation = new Violation("RefusedNeverRuns", call, facts, [null, command.json]);
+    this.#report(this.#ranRefused, command.json, { violation, id });
   }
 
   /** A refusal is about one attempt. The command may run as long as another one is not refused. */

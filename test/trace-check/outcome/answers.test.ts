@@ -126,6 +126,11 @@ test.each([
     null,
   ],
   [
+    "a request that is acknowledged and refused, beside one with an equal command",
+    [asks("n2", "v", "a"), ...written, answers("n1", "w", "refused")],
+    "RefusedNeverRuns",
+  ],
+  [
     "a refused command that equals an earlier one",
     [...written, asks("n2", "v", "a"), answers("n2", "v", "refused"), commits("n2", null, "a")],
     null,
