@@ -232,6 +232,7 @@ export class Answers {
     this.#requireNotRefused(command, call);
     this.#commands.delete(command.json);
     this.#committed.recordCommand(index, commandAsValue(command.json), true, call);
+    this.#reads.onAcknowledged(index);
     if (index > (this.lastWrite?.index ?? 0)) this.lastWrite = answer;
     if (request.indexes.includes(index)) return;
     request.indexes.push(index);

@@ -47,6 +47,12 @@ export class Reads {
     return this.#early.size > 0 || this.#hasUnconfirmed;
   }
 
+  /** An entry that looked empty may turn out to be a client's write. */
+  onAcknowledged(index: number): void {
+    const { after, last } = this.#emptyRun;
+    if (after < index && index <= last) this.#emptyRun = { after: index, last };
+  }
+
   /** Is called when the command at an index is shown for the first time. @throws Violation */
   onCommandShown(index: number, call: Call): void {
     const onMissed = this.#missed.get(index);
@@ -131,7 +137,7 @@ export class Reads {
     for (let index = last; index > after; index--) {
       if (index <= run.last && run.after <= after) break;
       const entry = this.#committed.at(index);
-      if (hasNoContent(entry) || !maySkip(entry)) return index;
+      if (hasNoContent(entry) || this.#committed.hasCommand(index)) return index;
     }
     return null;
   }

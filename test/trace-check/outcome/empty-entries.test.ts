@@ -63,4 +63,13 @@ test("a read must see an acknowledged write, even if its entry looks empty", () 
     { server: "n2", asked: [{ id: "r", read: true }], answered: [{ id: "r", index: 0 }] },
   ];
   expect(outcomeOf(calls)).toBe("ReadsAreFresh");
+  const read = (id: string, index: number) => ({
+    ...{ server: "n1", state },
+    ...{ asked: [{ id, read: true }], answered: [{ id, index }] },
+  });
+  // The entry looks empty to the reads before its acknowledgement.
+  const before = [{ server: "n1", asked: [{ id: "w", command }] }, read("p", 1), read("q", 0)];
+  const acknowledged = { server: "n1", answered: [{ id: "w", index: 1 }] };
+  expect(outcomeOf([...before, acknowledged])).toBeNull();
+  expect(outcomeOf([...before, acknowledged, read("r", 0)])).toBe("ReadsAreFresh");
 });
