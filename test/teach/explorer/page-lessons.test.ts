@@ -137,7 +137,13 @@ describe.skipIf(CHROMIUM === null)(`the lessons in Chromium${WITHOUT_CHROMIUM}`,
           };
           if (begin === 0 || id !== first || i > 0) await page.keyboard.press("n");
           await page.clock.runFor(LONG_WAIT_MS);
-          const seen = await page.evaluate(look);
+          let seen = await page.evaluate(look);
+          // On a busy machine, the page may start its timer only after the clock has run.
+          const hasSteps = i > 0 && (positions[i] ?? 0) > step;
+          for (let tries = 0; hasSteps && seen.steps.length === 0 && tries < 20; tries++) {
+            await page.clock.runFor(LONG_WAIT_MS);
+            seen = await page.evaluate(look);
+          }
           expect(seen.text, where).toBe(text);
           expected = violated ?? expected;
           expect([...seen.violated].sort(), where).toEqual([...expected].sort());
