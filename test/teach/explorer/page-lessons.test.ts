@@ -85,6 +85,11 @@ function look(): Seen {
 
 /** From here on, time passes only where a test says so, and the page notes each step that it shows. */
 async function prepare(page: Page): Promise<void> {
+  // The first lesson plays when the page loads. The installed clock cannot cancel that real timer,
+  // which would later stop another lesson. With reduced motion, nothing plays at first.
+  await page.emulateMedia({ reducedMotion: "reduce" });
+  await page.reload();
+  await page.locator(".app").waitFor();
   await page.clock.install({ time: 0 });
   await page.clock.pauseAt(LONG_WAIT_MS);
   await page.evaluate(noteSteps);
@@ -137,13 +142,7 @@ describe.skipIf(CHROMIUM === null)(`the lessons in Chromium${WITHOUT_CHROMIUM}`,
           };
           if (begin === 0 || id !== first || i > 0) await page.keyboard.press("n");
           await page.clock.runFor(LONG_WAIT_MS);
-          let seen = await page.evaluate(look);
-          // On a busy machine, the page may start its timer only after the clock has run.
-          const hasSteps = i > 0 && (positions[i] ?? 0) > step;
-          for (let tries = 0; hasSteps && seen.steps.length === 0 && tries < 20; tries++) {
-            await page.clock.runFor(LONG_WAIT_MS);
-            seen = await page.evaluate(look);
-          }
+          const seen = await page.evaluate(look);
           expect(seen.text, where).toBe(text);
           expected = violated ?? expected;
           expect([...seen.violated].sort(), where).toEqual([...expected].sort());
