@@ -1,30 +1,22 @@
 /**
- * Checks that the answers to clients fit one order: AcknowledgedIsCommitted and RefusedNeverRuns.
- * It gives reads to `Reads`.
+ * Checks that the answers to clients fit one order: AcknowledgedIsCommitted. It gives reads to
+ * `Reads`, and commands to `Refusals`.
  */
 import type { Answered, Asked, Call, HandlerHeader } from "../handlers/call.ts";
-import { batchOf, flatNameOf, isEmptyEntry } from "../handlers/entries.ts";
+import { flatNameOf, isEmptyEntry } from "../handlers/entries.ts";
+import type { Indexing } from "../handlers/indexing.ts";
 import { commandAsValue } from "../handlers/read-entry.ts";
 import type { Undecided } from "../handlers/undecided.ts";
 import { type Answer, AnsweredBefore, answerText } from "./answered-before.ts";
 import type { Committed } from "./committed.ts";
 import { Copies } from "./copies.ts";
 import type { Inferences } from "./inferences.ts";
+import { PendingViolations } from "./pending-violations.ts";
 import { Reads } from "./reads.ts";
 import { Recent } from "./recent.ts";
+import { type Command, Refusals } from "./refusals.ts";
 import type { StateMachine } from "./state-machine.ts";
 import { lineText, type Origin, originOf, Violation, valueText } from "./violation.ts";
-
-/** One command. Requests with different ids may ask for the same one. */
-interface Command {
-  readonly json: string;
-  /** How many times it was asked for and not refused. */
-  attempts: number;
-  refusal: (Origin & { readonly id: string }) | null;
-  /** Where it was committed after it was asked for. */
-  index: number | null;
-  isAcknowledged: boolean;
-}
 
 /** All attempts with one id, or with one command that has a serial number. */
 interface Request {
@@ -49,12 +41,6 @@ interface Request {
   isAnswered: boolean;
 }
 
-/** A violation that an attempt in a line of another file may still clear. */
-interface Pending {
-  readonly violation: Violation;
-  readonly id: string;
-}
-
 const HOW_TO_LOG_RETRIES = "If it is the retry of an earlier request, log it with that one's id.";
 
 export class Answers {
@@ -64,11 +50,11 @@ export class Answers {
   /** The acknowledgement with the highest index. */
   lastWrite: Answer | null = null;
   /** By command: it was refused and it ran. */
-  readonly #ranRefused = new Map<string, Pending>();
+  readonly #ranRefused: PendingViolations;
   /** By id: its answer is behind one that was given before its known attempts. */
-  readonly #behind = new Map<string, Pending>();
+  readonly #behind: PendingViolations;
   /** By id: it is acknowledged at more indexes than it has known attempts. */
-  readonly #doubled = new Map<string, Pending>();
+  readonly #doubled: PendingViolations;
   /** By index: answers that are right only if a later line shows the entry as a batch. */
   readonly #awaitingBatch = new Map<number, { violation: Violation; repeat: () => void }[]>();
   readonly #onPending: (violation: Violation) => void;
@@ -82,7 +68,7 @@ export class Answers {
   readonly #reads: Reads;
   readonly #copies: Copies;
   readonly #inferences: Inferences;
-  readonly #commands = new Recent<string, Command>();
+  readonly #refusals: Refusals;
   readonly #requests = new Recent<string, Request>(({ command }) => {
     this.#forgottenUpTo = Math.max(this.#forgottenUpTo, command?.index ?? 0);
   });
@@ -96,6 +82,7 @@ export class Answers {
 
   constructor(
     { servers }: HandlerHeader,
+    indexing: Indexing,
     committed: Committed,
     undecided: Undecided,
     inferences: Inferences,
@@ -106,27 +93,36 @@ export class Answers {
     this.#onPending = onPending;
     this.#order = new AnsweredBefore(servers);
     this.#reads = new Reads(committed, undecided);
-    this.#copies = new Copies(committed, undecided, inferences);
+    this.#copies = new Copies(committed, indexing, undecided, inferences);
     this.#inferences = inferences;
+    const onViolation = (violation: Violation) => {
+      // In the order of time, no later line can show an earlier attempt.
+      if (this.#hasTime) throw violation;
+      onPending(violation);
+    };
+    this.#ranRefused = new PendingViolations(undecided, onViolation);
+    this.#behind = new PendingViolations(undecided, onViolation);
+    this.#doubled = new PendingViolations(undecided, onViolation);
+    this.#refusals = new Refusals(committed, undecided, this.#ranRefused);
   }
 
   /** How many requests, commands and indexes it remembers. */
   get size(): number {
-    return this.#requests.size + this.#numbered.size + this.#commands.size + this.#reads.size;
+    return this.#requests.size + this.#numbered.size + this.#refusals.size + this.#reads.size;
   }
 
   /** The violations that no line has cleared so far. */
   get pendingViolations(): Violation[] {
-    const awaiting = [...this.#awaitingBatch.values()].flat();
-    const all = [this.#ranRefused, this.#behind, this.#doubled].flatMap((it) => [...it.values()]);
-    return [...all, ...awaiting].map((it) => it.violation);
+    const awaiting = [...this.#awaitingBatch.values()].flat().map((it) => it.violation);
+    const others = [this.#ranRefused, this.#behind, this.#doubled].flatMap((it) => it.violations);
+    return [...others, ...awaiting];
   }
 
   /** Call it after the last line. */
   end(): void {
     this.#reads.end();
     this.#copies.end();
-    const memories = [this.#commands, this.#requests, this.#numbered, this.#flat, this.#copies];
+    const memories = [this.#refusals, this.#requests, this.#numbered, this.#flat, this.#copies];
     if (memories.some((each) => each.hasForgotten)) this.#undecided.note("window");
   }
 
@@ -159,19 +155,19 @@ export class Answers {
     const serial = asked.serial === undefined ? null : json;
     const known = serial === null ? this.#requests.get(id) : this.#numbered.get(serial);
     const isRetry = known !== undefined && (known.command?.json ?? null) === json;
-    const command = json === null ? null : this.#commandOf(json, isRetry ? known : undefined);
+    const retried = isRetry ? known.command : null;
+    const command = json === null ? null : (retried ?? this.#refusals.commandOf(json));
     const request = isRetry ? known : this.#newRequest(command, serial !== null, before, call);
     if (isRetry) request.beforeRetry = before;
     else if (known !== undefined) this.#undecided.add(id, "again");
     // In several files, the attempt that is read first need not be the first one.
     if ((before?.index ?? 0) < (request.before?.index ?? 0)) {
       request.before = before;
-      this.#clear(this.#behind, id);
+      this.#behind.clear(id);
     }
     request.attempts++;
     request.mayBeForwarded ||= call.state.role !== "Leader";
-    if (++request.asks >= request.indexes.length || request.mayBeForwarded)
-      this.#clear(this.#doubled, id);
+    if (++request.asks >= request.indexes.length || request.mayBeForwarded) this.#doubled.clear(id);
     this.hasRepeatedRead ||= command === null && request.isAnswered;
     if (serial !== null) this.#numbered.close(serial, request);
     if (!request.isAnswered || serial !== null) this.#requests.open(id, request);
@@ -183,10 +179,7 @@ export class Answers {
       this.#flat.close(flatName, command.json);
     }
     this.#copies.ask(command.json, asked, call);
-    command.attempts++;
-    command.refusal = null;
-    this.#clear(this.#ranRefused, command.json);
-    if (!command.isAcknowledged) this.#commands.open(command.json, command);
+    this.#refusals.ask(command);
   }
 
   #newRequest(
@@ -212,27 +205,6 @@ export class Answers {
     };
   }
 
-  #commandOf(json: string, retried: Request | undefined): Command {
-    const known = retried?.command ?? this.#commands.get(json);
-    return known ?? { json, attempts: 0, refusal: null, index: null, isAcknowledged: false };
-  }
-
-  /** An attempt may have come before the violation, but the files do not show that it did. */
-  #clear(all: Map<string, Pending>, key: string): void {
-    const pending = all.size === 0 ? undefined : all.get(key);
-    if (pending === undefined) return;
-    all.delete(key);
-    this.#undecided.add(pending.id, "retry");
-  }
-
-  /** @throws Violation if the lines are in the order of time */
-  #report(all: Map<string, Pending>, key: string, pending: Pending): void {
-    if (this.#hasTime) throw pending.violation;
-    if (all.has(key)) return;
-    all.set(key, pending);
-    this.#onPending(pending.violation);
-  }
-
   /** An answer to an unknown request only counts as earlier than later requests. */
   #answer({ id, index }: Answered, call: Call, machine: StateMachine | null): void {
     const request = this.#requests.get(id);
@@ -240,7 +212,10 @@ export class Answers {
     if (index === null) {
       if (request === undefined || request.attempts === 0) return;
       if (--request.attempts === 0 || request.isAnswered) this.#requests.close(id, request);
-      if (command !== null) this.#refuse(command, id, call);
+      if (command !== null) {
+        this.#copies.refuse(command.json);
+        this.#refusals.refuse(command, id, call);
+      }
       this.#requireOneAnswer(request, id, call);
       return;
     }
@@ -263,7 +238,7 @@ export class Answers {
     const { id } = answer;
     if (before !== null && before.index > answer.index) {
       this.#reads.requireFresh(answer, before, line, call, (violation) =>
-        this.#report(this.#behind, id, { violation, id }),
+        this.#behind.report(id, id, violation),
       );
     }
     if (beforeRetry && this.#reads.mayBeBehind(answer, beforeRetry))
@@ -301,10 +276,7 @@ export class Answers {
       return new Violation("AcknowledgedIsCommitted", call, `${claim} ${facts}`, [expected, index]);
     };
     if (index < 1) throw fail("The first entry of a log has index 1.", null);
-    command.index = index;
-    command.isAcknowledged = true;
-    this.#requireNotRefused(command, call);
-    this.#commands.delete(command.json);
+    this.#refusals.acknowledge(command, index, call);
     this.#committed.recordCommand(index, commandAsValue(command.json), true, call);
     this.#reads.onAcknowledged(index);
     if (index > (this.lastWrite?.index ?? 0)) this.lastWrite = answer;
@@ -321,7 +293,7 @@ export class Answers {
     ) {
       const facts = `It was also acknowledged at index ${indexes[0]}, so it is in more entries than it has attempts. Log each attempt of a client.`;
       if (request.mayBeForwarded) this.#undecided.add(id, "doubled");
-      else this.#report(this.#doubled, id, { violation: fail(facts, indexes[0] as number), id });
+      else this.#doubled.report(id, id, fail(facts, indexes[0] as number));
     }
     const hasCopy = this.#committed.takeCopy(index, command.json);
     if (hasCopy && (before === null || index > before.index)) return;
@@ -332,25 +304,13 @@ export class Answers {
     } else if (before !== null) {
       const began = `The request began after that, on ${lineText(line, call)}, so its index must be higher.`;
       const facts = `${answerText(before, call)} ${began} ${HOW_TO_LOG_RETRIES}`;
-      this.#report(this.#behind, id, { violation: fail(facts, before.index + 1), id });
+      this.#behind.report(id, id, fail(facts, before.index + 1));
     }
   }
 
-  /** An acknowledged request has run, even if another request has an equal command. */
   #requireOneAnswer({ command, attempts, indexes }: Request, id: string, call: Call): void {
-    if (command === null || attempts > 0 || indexes.length === 0) return;
-    const facts = `Every attempt of ${id} was refused, and its client was also told that ${valueText(command.json)} is committed at index ${indexes[0]}.`;
-    const violation = new Violation("RefusedNeverRuns", call, facts, [null, command.json]);
-    this.#report(this.#ranRefused, command.json, { violation, id });
-  }
-
-  /** A refusal is about one attempt. The command may run as long as another one is not refused. */
-  #refuse(command: Command, id: string, call: Call): void {
-    this.#copies.refuse(command.json);
-    if (--command.attempts > 0) return;
-    command.refusal = { ...originOf(call), id };
-    if (!command.isAcknowledged) this.#commands.close(command.json, command);
-    this.#requireNotRefused(command, call);
+    if (command === null || attempts > 0 || indexes[0] === undefined) return;
+    this.#refusals.reportBothAnswers(command, id, indexes[0], call);
   }
 
   /** Is called when the command at an index is shown for the first time. */
@@ -360,49 +320,13 @@ export class Answers {
     if (answered !== undefined) this.#copies.retract(answered);
     this.#copies.commit(entry, flat);
     const isEmpty = isEmptyEntry(entry);
-    if (isEmpty && this.#commands.get(flat ?? entry.command ?? "")?.attempts)
+    if (isEmpty && this.#refusals.isAwaited(flat ?? entry.command ?? ""))
       this.#committed.markAsked(index);
     this.#reads.onCommandShown(index, call);
     const awaiting = this.#awaitingBatch.get(index) ?? [];
     this.#awaitingBatch.delete(index);
     for (const { repeat } of awaiting) repeat();
     // A leader's own empty entry need not be a client's empty command.
-    if (isEmpty) return;
-    // If a client asked for all of the fields, no single field is a command.
-    if (flat !== undefined && entry.command !== flat) {
-      this.#ran(flat, index, call);
-      return;
-    }
-    const { command: json, fields } = entry;
-    if (json === undefined) {
-      for (const [name, value] of fields ?? []) if (name !== "index") this.#ran(value, index, call);
-      return;
-    }
-    // If a client asked for the whole list, it is one command and not a batch.
-    if (this.#ran(json, index, call)) return;
-    for (const part of batchOf(entry)?.keys() ?? []) this.#ran(part, index, call);
-  }
-
-  /** Returns false if no client waits for this command, and none was refused. */
-  #ran(json: string, index: number, call: Call): boolean {
-    const command = this.#commands.get(json);
-    if (command === undefined) return false;
-    command.index = index;
-    this.#requireNotRefused(command, call);
-    return true;
-  }
-
-  #requireNotRefused(command: Command, call: Call): void {
-    const { refusal, index, json } = command;
-    if (refusal === null || index === null) return;
-    // Where equal commands are committed, nothing shows which request an entry came from.
-    if (!command.isAcknowledged && this.#committed.isExplained(commandAsValue(json), index)) {
-      this.#commands.delete(json);
-      this.#undecided.add(refusal.id, "equal");
-      return;
-    }
-    const facts = `${refusal.server} told the client of ${refusal.id} that ${valueText(json)} will never run (${lineText(refusal, call)}). That command is committed at index ${index}.`;
-    const violation = new Violation("RefusedNeverRuns", call, facts, [null, json]);
-    this.#report(this.#ranRefused, json, { violation, id: refusal.id });
+    if (!isEmpty) this.#refusals.commit(entry, flat, index, call);
   }
 }

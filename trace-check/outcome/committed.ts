@@ -93,10 +93,9 @@ export class Committed {
     return this.#slots.flatMap((_, index) => this.at(index));
   }
 
-  /** Whether the field `index` of an entry from `at` is its position, in any way to count. */
-  isAtNamedIndex(entry: LoggedEntry): boolean {
-    const named = namedIndexOf(entry);
-    return [named, named + 1, named - 1].some((index) => this.at(index).fields === entry.fields);
+  /** Whether the field `index` of an entry from `at` is its position. */
+  isAtNamedIndex(entry: LoggedEntry, shift: number): boolean {
+    return this.at(namedIndexOf(entry) + shift).fields === entry.fields;
   }
 
   /** Whether a log or a message has shown the content of an index. */

@@ -5,6 +5,7 @@
 import type { Asked, Call, LoggedEntry } from "../handlers/call.ts";
 import { batchOf, flatNameOf, hasNoContent, mayHideCommand, maySkip } from "../handlers/entries.ts";
 import { haveSameTypes } from "../handlers/entry-types.ts";
+import type { Indexing } from "../handlers/indexing.ts";
 import { commandAsValue } from "../handlers/read-entry.ts";
 import type { Undecided } from "../handlers/undecided.ts";
 import type { Committed } from "./committed.ts";
@@ -24,6 +25,7 @@ interface Tally {
 
 export class Copies {
   readonly #committed: Committed;
+  readonly #indexing: Indexing;
   readonly #undecided: Undecided;
   readonly #inferences: Inferences;
   readonly #tallies = new Recent<string, Tally>((tally) => this.#settle(tally));
@@ -31,8 +33,14 @@ export class Copies {
   /** A trace that logs no command of a client says that once, and not for each entry. */
   #isCounting = false;
 
-  constructor(committed: Committed, undecided: Undecided, inferences: Inferences) {
+  constructor(
+    committed: Committed,
+    indexing: Indexing,
+    undecided: Undecided,
+    inferences: Inferences,
+  ) {
     this.#committed = committed;
+    this.#indexing = indexing;
     this.#undecided = undecided;
     this.#inferences = inferences;
   }
@@ -95,11 +103,13 @@ export class Copies {
     const asked = isWhole ? commandAsValue(flat).entry : undefined;
     if (flat === undefined && !hasNoContent({ fields })) this.#inferences.add("wider");
     if (!haveSameTypes(asked?.types, types)) this.#inferences.add("types");
-    if (asked?.term !== undefined && asked.term !== entry.term) this.#inferences.add("unasked");
+    // A client does not know the term of its entry. So its `term` is data, and the entry lacks it.
+    if (asked?.term !== undefined) this.#inferences.add("unasked");
     const askedIndex = asked?.fields?.get("index");
     if (askedIndex === fields?.get("index")) return;
     if (askedIndex !== undefined) this.#inferences.add("unasked");
-    else if (!this.#committed.isAtNamedIndex(entry)) this.#inferences.add("wider");
+    else if (!this.#committed.isAtNamedIndex(entry, this.#indexing.shift))
+      this.#inferences.add("wider");
   }
 
   /** Call it after the last line. */

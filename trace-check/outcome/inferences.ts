@@ -29,7 +29,8 @@ const LINES = {
   jumped:
     "whether a state machine has the effect of every entry that a snapshot or a restart stands for",
   types: "the types in a command that only some logs, requests or applied values show",
-  quiet: "what a server applied that logs neither applied nor lastApplied",
+  quiet: "what a server applied whose last commits have neither applied nor lastApplied",
+  initial: "the values of applied in an initial line (log only lastApplied there)",
   restarted: "what a state machine really holds after a restart",
   values: "the values that answers return",
 } as const;

@@ -22,9 +22,10 @@ interface Server {
   /** Null for a witness, which has no commands. */
   readonly machine: StateMachine | null;
   showsRole: boolean;
-  /** Whether any of its lines has had `applied` or `lastApplied`, and a commitIndex above 0. */
-  showsApplying: boolean;
-  hasCommitted: boolean;
+  /** The highest commitIndex of its lines. */
+  committedUpTo: number;
+  /** Whether that has risen since its last line with `applied` or `lastApplied`. */
+  isQuiet: boolean;
   /** The term that it leads if it is shown as leader; undefined if no line has shown one. */
   term: number | undefined;
 }
@@ -79,7 +80,14 @@ export class OutcomeJudge {
   /** @param undecided gets the requests that the order of the lines cannot decide */
   constructor(header: HandlerHeader, indexing: Indexing, undecided = new Undecided()) {
     const onPending = (violation: Violation) => this.pendingViolations.push(violation);
-    this.#answers = new Answers(header, this.#committed, undecided, this.#inferences, onPending);
+    this.#answers = new Answers(
+      header,
+      indexing,
+      this.#committed,
+      undecided,
+      this.#inferences,
+      onPending,
+    );
     this.#undecided = undecided;
     this.#witnesses = new Set(header.witnesses);
     this.#indexing = indexing;
@@ -146,8 +154,7 @@ export class OutcomeJudge {
     if (this.#committed.lacksNeeded) this.#inferences.add("unshown");
     if (this.#committed.lacksTypes) this.#inferences.add("types");
     if (this.#committed.hasChange && hasRequests) this.#inferences.add("members");
-    if (servers.some((it) => it.machine !== null && it.hasCommitted && !it.showsApplying))
-      this.#inferences.add("quiet");
+    if (servers.some((it) => it.machine !== null && it.isQuiet)) this.#inferences.add("quiet");
     return [
       !hasLists && "applied commands",
       hasLists && isUnlisted() && "commands that lastApplied passed and no applied list has",
@@ -164,8 +171,11 @@ export class OutcomeJudge {
     const { role } = call.state;
     if (call.isRounded) this.#inferences.add("rounded");
     server.showsRole ||= role !== undefined;
-    server.showsApplying ||= (call.applied ?? call.state.lastApplied) !== undefined;
-    server.hasCommitted ||= (call.state.commitIndex ?? 0) > 0;
+    const { commitIndex = 0, lastApplied } = call.state;
+    if ((call.applied ?? lastApplied) !== undefined) server.isQuiet = false;
+    else if (commitIndex > server.committedUpTo) server.isQuiet = true;
+    server.committedUpTo = Math.max(server.committedUpTo, commitIndex);
+    if (call.isInitial && call.applied?.length) this.#inferences.add("initial");
     server.term = call.state.currentTerm ?? termByMessages(call, server.term);
     if (role === "Leader" && server.term !== undefined) this.#leads(server.term, call);
     this.#answers.takeRequests(call, isInTimeOrder);
@@ -198,8 +208,8 @@ export class OutcomeJudge {
       log,
       machine,
       showsRole: false,
-      showsApplying: false,
-      hasCommitted: false,
+      committedUpTo: 0,
+      isQuiet: false,
       term: undefined,
     };
     this.#servers.set(name, server);

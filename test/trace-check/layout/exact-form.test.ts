@@ -225,6 +225,16 @@ test("a pass names a server that logs nothing of its state machine", async () =>
   expect(await linesWith(leaderAt(1), at(1, "c1"))).not.toContain("neither applied");
 });
 
+test("a pass names a server that stops logging its state machine, and an initial list", async () => {
+  const linesOf = async (...lines: object[]) =>
+    `${(await checkTraces({ lines }, { engine: "compiled" })).basis.notCompared}`;
+  const [header = {}, ...calls] = followed(committed(), leaderAt(1));
+  expect(await linesOf(header, at(0), ...calls)).toContain("neither applied nor lastApplied");
+  const initial = { server: "n3", initial: true, state: { currentTerm: 0, log: [] } };
+  expect(await linesOf(header, initial, ...calls)).not.toContain("initial line");
+  expect(await linesOf(header, { ...initial, applied: ["x"] }, ...calls)).toContain("initial line");
+});
+
 test.each([
   [999, "0+0"],
   [1000, "0+0 window"],
