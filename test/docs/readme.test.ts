@@ -28,7 +28,7 @@ const PARTS: Readonly<Record<string, readonly [from: string, to: string]>> = {
   "npm start": ["the spec", "checked, compiled"],
   "npx lockstep check --engine compiled docs/examples/votes-twice.ndjson": ["n2 #2", "instead"],
   "npx lockstep check spec/examples": ["8 traces", "8 traces"],
-  "npx lockstep fuzz --forget VoteIsFree": ["FAILED  OneVoteATerm", "deliver s3 to s2"],
+  "npx lockstep fuzz --forget VoteIsFree": ["FAILED  OneVoteATerm", "3  deliver"],
 };
 
 /** These find a bug, and end with 1. */

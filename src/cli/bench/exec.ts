@@ -43,9 +43,9 @@ export const execBenchmark: Benchmark = {
       const seconds = await secondsOf(async () => {
         for (let seed = 1; seed <= SEEDS; seed++) {
           const { world } = await runSeed({ ...subject, judging }, parametersOf(seed), seed);
-          const { turns, violation } = world;
+          const { records, violation } = world;
           if (violation !== null) throw new Error(`seed ${seed}: ${violation.explanation}`);
-          moves += turns.length;
+          moves += records.length;
         }
       });
       return moves / seconds;

@@ -10,7 +10,7 @@ import { scheduleOf } from "./replay.ts";
 import { AdapterWorld, type Packet, type Subject } from "./world.ts";
 
 export interface AnchoredMove {
-  /** The position of its turn in the run that it is from. */
+  /** The position of its move in the run that it is from. */
   readonly id: number;
   readonly move: Move;
   /** For a delivery: the id of the sender, and which of its messages of that link and type it is. */
@@ -36,12 +36,12 @@ const MAX_CALM_MOVES = 150;
 
 /** The moves that a failed run has made, up to the phase without faults if that has failed. */
 export function anchoredMovesOf(world: AdapterWorld): AnchoredMove[] {
-  const { turns, healedAt } = world;
-  const needed = scheduleOf(world).adapter?.heals ? turns.slice(0, healedAt ?? 0) : turns;
+  const { records, healedAt } = world;
+  const needed = scheduleOf(world).adapter?.heals ? records.slice(0, healedAt ?? 0) : records;
   return needed.flatMap(({ move, received, sent = [] }, id) => {
     if (move === null) return [];
     const isAlike = (each: Packet) => each.to === received?.to && each.type === received.type;
-    const alike = received && (turns[received.sentIn]?.sent ?? []).filter(isAlike);
+    const alike = received && (records[received.sentIn]?.sent ?? []).filter(isAlike);
     const sender = received && { id: received.sentIn, rank: alike?.indexOf(received) ?? 0 };
     return { id, move, sender, hasSent: sent.length > 0 };
   });
@@ -86,7 +86,7 @@ class Player {
 
   async start(): Promise<void> {
     await this.#flush();
-    for (const [id, { sent = [] }] of this.world.turns.entries()) this.#sentBy.set(id, sent);
+    for (const [id, { sent = [] }] of this.world.records.entries()) this.#sentBy.set(id, sent);
   }
 
   async make({ id, move, sender, calm }: AnchoredMove): Promise<void> {
@@ -139,10 +139,10 @@ class Player {
 
   /** Makes the queued moves. @returns what they have sent */
   async #flush(): Promise<readonly Packet[]> {
-    const { turns } = this.world;
-    const before = turns.length;
+    const { records } = this.world;
+    const before = records.length;
     await this.world.flush();
-    const sent = turns.slice(before).flatMap((turn) => turn.sent ?? []);
+    const sent = records.slice(before).flatMap((record) => record.sent ?? []);
     for (const packet of sent) this.#undelivered.add(packet);
     return sent;
   }

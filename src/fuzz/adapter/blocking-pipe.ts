@@ -1,5 +1,5 @@
 /**
- * The two pipes of an adapter, used without the event loop. A short request and its answer cost much
+ * The two pipes of an adapter, used without the event loop. A short call and its answer cost much
  * less this way, and a search waits for an answer after every few moves.
  */
 import { spawnSync } from "node:child_process";
@@ -36,8 +36,8 @@ export class BlockingPipe {
   /** The file descriptor for the adapter's standard output. */
   readonly writingEnd: number;
   /** Writes to the adapter through the event loop. */
-  readonly requests: Socket;
-  readonly #requestEnd: number;
+  readonly calls: Socket;
+  readonly #writingEnd: number;
   readonly #blockingEnd: number;
   readonly #pollingEnd: number;
   readonly #waker: Worker;
@@ -52,7 +52,7 @@ export class BlockingPipe {
     let pipe: BlockingPipe | undefined;
     try {
       folder = mkdtempSync(join(tmpdir(), "lockstep-pipe-"));
-      const paths = [join(folder, "requests"), join(folder, "answers")] as const;
+      const paths = [join(folder, "calls"), join(folder, "answers")] as const;
       if (spawnSync("mkfifo", paths).status !== 0) return null;
       pipe = new BlockingPipe(...paths);
       await once(pipe.#waker, "message");
@@ -66,13 +66,13 @@ export class BlockingPipe {
     }
   }
 
-  private constructor(requests: string, answers: string) {
+  private constructor(calls: string, answers: string) {
     // In this order, no end waits for another one to be opened.
-    const firstReader = openSync(requests, constants.O_RDONLY | constants.O_NONBLOCK);
-    this.#requestEnd = openSync(requests, constants.O_WRONLY | constants.O_NONBLOCK);
-    this.readingEnd = openSync(requests, constants.O_RDONLY);
+    const firstReader = openSync(calls, constants.O_RDONLY | constants.O_NONBLOCK);
+    this.#writingEnd = openSync(calls, constants.O_WRONLY | constants.O_NONBLOCK);
+    this.readingEnd = openSync(calls, constants.O_RDONLY);
     closeSync(firstReader);
-    this.requests = new Socket({ fd: this.#requestEnd, readable: false });
+    this.calls = new Socket({ fd: this.#writingEnd, readable: false });
     this.#pollingEnd = openSync(answers, constants.O_RDONLY | constants.O_NONBLOCK);
     this.writingEnd = openSync(answers, constants.O_WRONLY);
     this.#blockingEnd = openSync(answers, constants.O_RDONLY);
@@ -84,15 +84,14 @@ export class BlockingPipe {
    * is left to the event loop.
    */
   write(text: string): void {
-    const { requests } = this;
+    const { calls } = this;
     let written = 0;
     try {
-      if (requests.writable && requests.writableLength === 0)
-        written = writeSync(this.#requestEnd, text);
+      if (calls.writable && calls.writableLength === 0) written = writeSync(this.#writingEnd, text);
     } catch {
       // The pipe is full.
     }
-    if (written < Buffer.byteLength(text)) requests.write(Buffer.from(text).subarray(written));
+    if (written < Buffer.byteLength(text)) calls.write(Buffer.from(text).subarray(written));
   }
 
   /** Blocks until there is text, or until the event loop is due. The text may be empty. */
@@ -120,7 +119,7 @@ export class BlockingPipe {
 
   close(): void {
     void this.#waker.terminate();
-    this.requests.destroy();
+    this.calls.destroy();
     for (const end of [this.readingEnd, this.writingEnd, this.#blockingEnd, this.#pollingEnd])
       closeSync(end);
   }

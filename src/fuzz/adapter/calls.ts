@@ -1,47 +1,47 @@
+import type { MoveRecord } from "./move-record.ts";
 import { electionTicksOf } from "./offers.ts";
 import { AdapterError, writeExactly } from "./protocol.ts";
 import type { Subject } from "./subject.ts";
-import type { Turn } from "./turn.ts";
 
-/** Requests in one write. Their answers are in memory together. */
+/** Calls in one write. Their answers are in memory together. */
 const MAX_BATCH_SIZE = 32;
 
 export type CallResult = "acted" | "idle" | "failed";
 
-/** Calls an adapter for queued turns. A round trip is costly, so several requests go in one write. */
+/** Calls an adapter for queued moves. A round trip is costly, so several calls go in one write. */
 export class Calls {
   readonly #subject: Subject;
-  readonly #queue: readonly Turn[];
+  readonly #queue: readonly MoveRecord[];
   /** Answers of a batch that belong to later calls. */
   #buffered: (string | AdapterError)[] = [];
 
-  /** @param queue the waiting turns. The caller removes a turn from it before it calls `make`. */
-  constructor(subject: Subject, queue: readonly Turn[]) {
+  /** @param queue the waiting moves. The caller removes a move from it before it calls `make`. */
+  constructor(subject: Subject, queue: readonly MoveRecord[]) {
     this.#subject = subject;
     this.#queue = queue;
   }
 
-  /** The answer to a turn of one call, if it came with an earlier batch. It replaces `make`. */
-  takeReady(turn: Turn): string | null {
+  /** The answer to a move of one call, if it came with an earlier batch. It replaces `make`. */
+  takeReady(record: MoveRecord): string | null {
     const [line] = this.#buffered;
-    if (typeof line !== "string" || this.#callCount(turn) !== 1) return null;
+    if (typeof line !== "string" || this.#callCount(record) !== 1) return null;
     this.#buffered.shift();
     return line;
   }
 
   /**
-   * Makes the calls of one turn, and gives each answer to `take`.
+   * Makes the calls of one move, and gives each answer to `take`.
    *
    * For an adapter with ticks, a timeout is as many ticks as the shortest election timeout. If the
    * server has not acted by then, it gets the same number again.
    */
-  async make(turn: Turn, take: (line: string) => CallResult): Promise<void> {
-    const count = this.#callCount(turn);
+  async make(record: MoveRecord, take: (line: string) => CallResult): Promise<void> {
+    const count = this.#callCount(record);
     const maxRounds = count > 1 ? 2 : 1;
     let hasActed = false;
     for (let round = 0; round < maxRounds && !hasActed; round++) {
       for (let left = count; left > 0; left--) {
-        if (this.#buffered.length === 0) this.#buffered = await this.#send(turn, left);
+        if (this.#buffered.length === 0) this.#buffered = await this.#send(record, left);
         const line = this.#buffered.shift() ?? "";
         if (line instanceof AdapterError) throw line;
         const result = take(line);
@@ -52,30 +52,30 @@ export class Calls {
   }
 
   /**
-   * Sends the request of a turn `count` times, and the requests of queued turns in the same batch.
+   * Sends the call of a move `count` times, and the calls of queued moves in the same batch.
    * The batch ends after a timeout by ticks, since its answers decide whether more ticks follow.
    */
-  #send(first: Turn, count: number): Promise<(string | AdapterError)[]> {
+  #send(first: MoveRecord, count: number): Promise<(string | AdapterError)[]> {
     const { adapter, keepsOutput } = this.#subject;
-    const request = writeExactly(first.request);
+    const call = writeExactly(first.call);
     if (adapter.callAll === undefined || keepsOutput)
-      return adapter.call(request).then((answer) => [answer]);
-    const requests: string[] = [];
-    while (requests.length < count) requests.push(request);
+      return adapter.call(call).then((answer) => [answer]);
+    const calls: string[] = [];
+    while (calls.length < count) calls.push(call);
     let last = first;
-    for (const turn of this.#queue) {
-      if (this.#callCount(last) > 1 || requests.length >= MAX_BATCH_SIZE) break;
-      const next = writeExactly(turn.request);
-      for (let left = this.#callCount(turn); left > 0; left--) requests.push(next);
-      last = turn;
+    for (const record of this.#queue) {
+      if (this.#callCount(last) > 1 || calls.length >= MAX_BATCH_SIZE) break;
+      const next = writeExactly(record.call);
+      for (let left = this.#callCount(record); left > 0; left--) calls.push(next);
+      last = record;
     }
-    return adapter.callAll(requests);
+    return adapter.callAll(calls);
   }
 
-  /** How many calls a turn makes together. */
-  #callCount({ move, request }: Turn): number {
+  /** How many calls a move makes together. */
+  #callCount({ move, call }: MoveRecord): number {
     const { offers } = this.#subject;
-    if (request === null) return 0;
+    if (call === null) return 0;
     return move?.type === "timeout" && offers.ticks ? electionTicksOf(offers) : 1;
   }
 }

@@ -59,19 +59,19 @@ export interface FuzzReport {
 
 /** Starts one server, to learn what the adapter offers. */
 export async function connectAdapter(adapter: Adapter, judging: Judging): Promise<Subject> {
-  const request = JSON.stringify({
+  const call = JSON.stringify({
     do: "start",
     server: "s1",
     servers: ["s1", "s2", "s3"],
     disk: null,
   });
   try {
-    const offers = readOffers(readAnswer(await adapter.call(request)).offers);
-    await adapter.tryBatches?.(request);
+    const offers = readOffers(readAnswer(await adapter.call(call)).offers);
+    await adapter.tryBatches?.(call);
     return { adapter, judging, offers };
   } catch (error) {
     throw error instanceof AdapterError
-      ? await withContext(error, adapter, request, "the start")
+      ? await withContext(error, adapter, call, "the start")
       : error;
   }
 }
@@ -161,7 +161,7 @@ export async function replayReport(subject: Subject, schedule: Schedule): Promis
     const failures = [harmed === null ? story : await storyOf(harmed)];
     return { verdict: "violated", ...totals, notes: [], failures };
   }
-  const made = (world.healedAt ?? world.turns.length) - world.hosts.length;
+  const made = (world.healedAt ?? world.records.length) - world.hosts.length;
   const total = schedule.moves.length;
   const notes = made < total ? [`Only ${made} of ${total} moves could be made.`] : [];
   return { verdict: "holds", ...totals, notes, failures: [] };

@@ -10,7 +10,7 @@ import { type Adapter, AdapterError, excerpt } from "./protocol.ts";
 const MAX_LINE_LENGTH = 16 * 1024 * 1024;
 const MAX_OUTPUT_LENGTH = 8000;
 const MAX_OUTPUT_LINES = 50;
-const TRIAL_REQUESTS = 3;
+const TRIAL_CALLS = 3;
 const TRIAL_SECONDS = 2;
 /** How long an adapter may take to clean up, once its input has ended. */
 const CLEAN_UP_SECONDS = 2;
@@ -35,7 +35,7 @@ type Answers = (string | AdapterError)[];
 /** Its standard input and output are null if it has a blocking pipe. */
 type Child = ChildProcessByStdio<Writable | null, Readable | null, Readable>;
 
-/** Requests that were written together. */
+/** Calls that were written together. */
 interface Batch {
   readonly size: number;
   readonly answers: Answers;
@@ -67,27 +67,27 @@ export class ChildAdapter implements Adapter {
     this.#pipe = pipe;
   }
 
-  async call(request: string): Promise<string> {
-    const [answer = ""] = await this.#send([request]);
+  async call(call: string): Promise<string> {
+    const [answer = ""] = await this.#send([call]);
     if (answer instanceof AdapterError) throw answer;
     return answer;
   }
 
-  /** Without a successful `tryBatches` it sends only the first request. The caller then asks again. */
-  readonly callAll = (requests: readonly string[]): Promise<Answers> =>
-    this.#send(this.#acceptsBatches ? requests : requests.slice(0, 1));
+  /** Without a successful `tryBatches` it sends only the first call. The caller then asks again. */
+  readonly callAll = (calls: readonly string[]): Promise<Answers> =>
+    this.#send(this.#acceptsBatches ? calls : calls.slice(0, 1));
 
   /**
    * Tests whether the adapter accepts several lines in one write. Some adapters treat each read of
-   * their input as one request. They fail this test, and are restarted.
+   * their input as one call. They fail this test, and are restarted.
    *
-   * @param request a repeatable request that the adapter has answered before
+   * @param call a repeatable call that the adapter has answered before
    */
-  async tryBatches(request: string): Promise<boolean> {
+  async tryBatches(call: string): Promise<boolean> {
     const { seconds } = this.#options;
-    const requests = new Array<string>(TRIAL_REQUESTS).fill(request);
+    const calls = new Array<string>(TRIAL_CALLS).fill(call);
     this.#setTimeout(Math.min(seconds, TRIAL_SECONDS));
-    const answers = await this.#send(requests);
+    const answers = await this.#send(calls);
     this.#acceptsBatches = answers.every(isSuccess);
     if (this.#acceptsBatches) this.#setTimeout(seconds);
     else await this.end();
@@ -95,15 +95,15 @@ export class ChildAdapter implements Adapter {
     return this.#acceptsBatches;
   }
 
-  #send(requests: readonly string[]): Promise<Answers> {
+  #send(calls: readonly string[]): Promise<Answers> {
     return new Promise((resolve) => {
       const pendingError = this.#pendingError;
       this.#pendingError = null;
       if (pendingError !== null) return resolve([pendingError]);
       this.#child ??= this.#start();
-      this.#waiting = { size: requests.length, answers: [], resolve };
+      this.#waiting = { size: calls.length, answers: [], resolve };
       this.#timer?.refresh();
-      (this.#pipe ?? this.#child.stdin)?.write(`${requests.join("\n")}\n`);
+      (this.#pipe ?? this.#child.stdin)?.write(`${calls.join("\n")}\n`);
       if (this.#pipe !== null) void this.#readBlocking(this.#pipe, this.#waiting);
     });
   }
@@ -119,7 +119,7 @@ export class ChildAdapter implements Adapter {
   }
 
   async takeOutput(): Promise<string> {
-    // Standard error is another pipe. The event loop reads it within one full turn.
+    // Standard error is another pipe. The event loop reads it within one full iteration.
     await nextTurn();
     await nextTurn();
     const lines = excerpt(this.#output, MAX_OUTPUT_LENGTH).trimEnd().split("\n");
@@ -136,7 +136,7 @@ export class ChildAdapter implements Adapter {
       child.stdout?.removeAllListeners("data").resume();
       child.removeAllListeners("close");
       // A named pipe cannot be shut down, only closed.
-      this.#pipe?.requests.destroy();
+      this.#pipe?.calls.destroy();
       child.stdin?.end();
       const signal = AbortSignal.timeout(1000 * CLEAN_UP_SECONDS);
       await once(child, "exit", { signal }).catch(() => {});
@@ -240,7 +240,7 @@ export class ChildAdapter implements Adapter {
     } else if (lines.length > missing) {
       const extraLine = lines.find((each) => !isAnswer(each)) ?? lines.at(-1) ?? "";
       this.#fail(
-        `The adapter wrote more than one line for a request: ${excerpt(extraLine)}\nPrint all other text to standard error.`,
+        `The adapter wrote more than one line for a call: ${excerpt(extraLine)}\nPrint all other text to standard error.`,
       );
     } else if (waiting !== null && lines.length > 0) {
       if (!this.#hasAnswered) this.#setTimeout(this.#options.seconds);

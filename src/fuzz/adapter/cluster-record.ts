@@ -17,11 +17,11 @@ import { AdapterHost } from "./host.ts";
 import { JudgedTrace } from "./judged-trace.ts";
 import { StateMachines } from "./machines.ts";
 import { Members } from "./members.ts";
+import type { MoveRecord, Packet } from "./move-record.ts";
 import { type AdapterOffers, type ClientAnswer, excerpt } from "./protocol.ts";
 import { type ClientRequest, ClientRequests } from "./requests.ts";
 import { type Situation, SituationObserver } from "./situations.ts";
 import type { Subject } from "./subject.ts";
-import type { Packet, Turn } from "./turn.ts";
 
 const NO_PACKETS: readonly Packet[] = [];
 
@@ -37,7 +37,7 @@ export class ClusterRecord {
   /** By server: whether a call has reset its election timer. The reader clears the flag. */
   readonly timerReset: boolean[];
   readonly trace: JudgedTrace;
-  readonly turns: Turn[] = [];
+  readonly records: MoveRecord[] = [];
   readonly extraJudge: ExtraJudge | undefined;
   violation: AdvisedViolation | null = null;
   /** Whether an answer had `disk`. A Raft without a disk is never restarted. */
@@ -96,30 +96,31 @@ export class ClusterRecord {
 
   /** Gives the last verdicts. A wrong move counts before all that followed it, which is dropped. */
   finish(): void {
-    const { trace, turns } = this;
+    const { trace, records } = this;
     const wrongMove = trace.catchUp();
     if (wrongMove !== null) {
       const line = trace.lines.length;
-      const position = turns.findIndex(({ calls }) => calls?.some((call) => call.line === line));
-      if (position >= 0) turns.length = position + 1;
+      const position = records.findIndex(({ lines }) => lines?.some((each) => each.line === line));
+      if (position >= 0) records.length = position + 1;
     }
     this.violation = wrongMove ?? this.violation ?? trace.finish();
   }
 
   /** Records a move, before the adapter is asked. */
-  protected beginTurn(turn: Turn): void {
-    this.turns.push(turn);
+  protected beginMove(record: MoveRecord): void {
+    this.records.push(record);
     // A message's age is known only once the moves before it are made.
-    if (turn.received !== undefined) turn.move = this.messages.deliveryOf(turn.received, false);
-    if (turn.move?.type === "crash") turn.pendingWrites = turn.host.pendingWrites;
-    this.#observer.beforeMove(turn);
+    if (record.received !== undefined)
+      record.move = this.messages.deliveryOf(record.received, false);
+    if (record.move?.type === "crash") record.pendingWrites = record.host.pendingWrites;
+    this.#observer.beforeMove(record);
   }
 
   /** Records and judges an answer. @returns whether the server did anything visible */
-  protected takeAnswer(turn: Turn, answer: Fields): boolean {
-    const { host } = turn;
+  protected takeAnswer(record: MoveRecord, answer: Fields): boolean {
+    const { host } = record;
     if (answer.coverage !== undefined && answer.coverage !== null)
-      turn.coverage = concatenated(turn.coverage, readCoverage(answer.coverage));
+      record.coverage = concatenated(record.coverage, readCoverage(answer.coverage));
     if (answer.error) {
       const text = typeof answer.error === "string" ? answer.error : JSON.stringify(answer.error);
       this.fail({
@@ -128,35 +129,35 @@ export class ClusterRecord {
       });
       return true;
     }
-    if (typeof answer.note === "string") turn.note = answer.note;
+    if (typeof answer.note === "string") record.note = answer.note;
     if (answer.settings !== undefined) this.settings ??= answer.settings;
     const before = host.state;
-    if (turn.request?.do === "tick" && isEmptyAnswer(answer)) {
-      turn.state = before;
-      turn.pendingWrites = host.pendingWrites;
+    if (record.call?.do === "tick" && isEmptyAnswer(answer)) {
+      record.state = before;
+      record.pendingWrites = host.pendingWrites;
       return false;
     }
     const { pendingWrites, pendingApplies } = host;
-    const state = readSummary(answer.state, turn.request?.do === "start" ? null : before);
-    turn.state = host.state = state;
-    const sent = this.#takeMessages(turn, answer.sent);
+    const state = readSummary(answer.state, record.call?.do === "start" ? null : before);
+    record.state = host.state = state;
+    const sent = this.#takeMessages(record, answer.sent);
     const answered = answer.answered ? readAnswered(answer.answered) : [];
     this.requests.noteAnswers(answered);
-    if (answered.length > 0) turn.answered = concatenated(turn.answered, answered);
-    this.#judge(turn, answer, sent, answered);
+    if (answered.length > 0) record.answered = concatenated(record.answered, answered);
+    this.#judge(record, answer, sent, answered);
     const { call } = this.trace;
     if (call?.server === host.id) {
-      turn.calls = concatenated(turn.calls, [call]);
-      turn.log = call.state.log;
+      record.lines = concatenated(record.lines, [call]);
+      record.log = call.state.log;
       if (this.parameters.firstVoters > 0) this.#trackMembers(host, call.state);
     }
-    this.violation ??= this.extraJudge?.judge(turn, before, answer) ?? null;
+    this.violation ??= this.extraJudge?.judge(record, before, answer) ?? null;
     if (answer.machine !== undefined)
       this.violation ??= this.#machines.compare(host, answer.machine);
-    this.#takeStorage(turn, answer);
-    this.#trackTimer(turn, before, answer.timerReset);
-    this.requests.noteCommits(host, before, turn.asked);
-    this.#observer.afterMove(turn, before, { pendingWrites, pendingApplies });
+    this.#takeStorage(record, answer);
+    this.#trackTimer(record, before, answer.timerReset);
+    this.requests.noteCommits(host, before, record.asked);
+    this.#observer.afterMove(record, before, { pendingWrites, pendingApplies });
     return (
       sent.length + answered.length > 0 ||
       state.term !== before.term ||
@@ -165,30 +166,30 @@ export class ClusterRecord {
     );
   }
 
-  #takeMessages(turn: Turn, messages: unknown): readonly Packet[] {
+  #takeMessages(record: MoveRecord, messages: unknown): readonly Packet[] {
     if (messages === undefined || messages === null) {
-      turn.sent ??= NO_PACKETS;
+      record.sent ??= NO_PACKETS;
       return NO_PACKETS;
     }
-    const { id, state, isUp } = turn.host;
+    const { id, state, isUp } = record.host;
     const sent = readMessages(messages, this.servers).map(({ type, to, content }) => ({
       type,
       from: id,
       to,
       content,
       leaderTerm: state.role === "Leader" ? state.term : null,
-      sentIn: this.turns.length - 1,
+      sentIn: this.records.length - 1,
       logged: withId(content, id, ++this.#packetCount),
     }));
-    turn.sent = concatenated(turn.sent, sent);
+    record.sent = concatenated(record.sent, sent);
     for (const packet of sent) this.messages.add(packet);
     // A server that crashes in this call has written its disk, but its messages never leave.
     if (isUp) this.#sent.push(...sent);
     return sent;
   }
 
-  #takeStorage(turn: Turn, { disk, pendingWrites, pendingApplies }: Fields): void {
-    const { host } = turn;
+  #takeStorage(record: MoveRecord, { disk, pendingWrites, pendingApplies }: Fields): void {
+    const { host } = record;
     const { writesLater, appliesLater } = this.offers;
     this.hasDisk ||= disk !== undefined;
     host.disk = disk ?? host.disk;
@@ -202,7 +203,7 @@ export class ClusterRecord {
       "pendingApplies",
       appliesLater ? null : "appliesLater",
     );
-    turn.pendingWrites = host.pendingWrites;
+    record.pendingWrites = host.pendingWrites;
   }
 
   #trackMembers(host: AdapterHost, state: Call["state"]): void {
@@ -214,7 +215,7 @@ export class ClusterRecord {
    * If the adapter does not report `timerReset`, a vote or a message from the leader counts as a
    * reset.
    */
-  #trackTimer({ host, received }: Turn, before: Summary, isReset: unknown): void {
+  #trackTimer({ host, received }: MoveRecord, before: Summary, isReset: unknown): void {
     const { state } = host;
     this.#reportsTimers ||= typeof isReset === "boolean";
     const hasVoted =
@@ -225,11 +226,11 @@ export class ClusterRecord {
   }
 
   /**
-   * Adds one call to the trace. A turn may have several calls; `sent` and `answered` belong to this
+   * Adds one call to the trace. A move may have several calls; `sent` and `answered` belong to this
    * one.
    */
   #judge(
-    { move, host, received, asked }: Turn,
+    { move, host, received, asked }: MoveRecord,
     { state, applied }: Fields,
     sent: readonly Packet[],
     answered: readonly ClientAnswer[],

@@ -1,7 +1,7 @@
-/** Checks that an adapter gives the same answers to the same requests. */
+/** Checks that an adapter gives the same answers to the same calls. */
 import { replay } from "./replay.ts";
-import { describeTurn } from "./story-moves.ts";
-import type { AdapterWorld, Subject, Turn } from "./world.ts";
+import { describeMove } from "./story-moves.ts";
+import type { AdapterWorld, MoveRecord, Subject } from "./world.ts";
 
 const BE_DETERMINISTIC =
   'Use no clock, no threads and no random numbers but from "seed". At "start", keep nothing of that server but "disk".';
@@ -12,27 +12,27 @@ export const DID_NOT_REPEAT = `The adapter is not deterministic: the failure did
 /** Makes the same moves again. @returns a message about the first different answer, or null */
 export async function differenceOnRepeat(
   subject: Subject,
-  { parameters, seed, turns, extraJudge, violation }: AdapterWorld,
+  { parameters, seed, records, extraJudge, violation }: AdapterWorld,
 ): Promise<string | null> {
-  const moves = turns.flatMap(({ move }) => move ?? []);
+  const moves = records.flatMap(({ move }) => move ?? []);
   const again = await replay(
     // Such clients learn from the checker's logs which replies are right.
     // A failure can end a timeout after some of its ticks, so the repeat must end there too.
     extraJudge?.clients || violation !== null ? subject : { ...subject, judging: "off" },
     { parameters, moves, forgotten: null, adapter: { seed, heals: false } },
   );
-  const resultOf = (turn: Turn | undefined) =>
-    turn === undefined ? "no answer" : describeTurn(turn).result;
-  const firstDifference = turns.findIndex(
-    (turn, index) => resultOf(turn) !== resultOf(again.turns[index]),
+  const resultOf = (record: MoveRecord | undefined) =>
+    record === undefined ? "no answer" : describeMove(record).result;
+  const firstDifference = records.findIndex(
+    (record, index) => resultOf(record) !== resultOf(again.records[index]),
   );
-  const turn = turns[firstDifference];
-  if (turn === undefined) return null;
+  const record = records[firstDifference];
+  if (record === undefined) return null;
   const output = await subject.adapter.takeOutput();
   return [
-    `The adapter is not deterministic. Move ${Math.max(0, firstDifference + 1 - parameters.servers)} of seed ${seed} (${describeTurn(turn).move}) had two results:`,
-    `  ${resultOf(turn)}`,
-    `  ${resultOf(again.turns[firstDifference])}`,
+    `The adapter is not deterministic. Move ${Math.max(0, firstDifference + 1 - parameters.servers)} of seed ${seed} (${describeMove(record).move}) had two results:`,
+    `  ${resultOf(record)}`,
+    `  ${resultOf(again.records[firstDifference])}`,
     BE_DETERMINISTIC,
     ...(output === "" ? [] : ["Its last output:", output.replace(/^/gm, "  | ")]),
   ].join("\n");

@@ -1,7 +1,7 @@
 /** How the lab adds its own checks and clients to the runs of an adapter. */
 import type { Violation } from "../sim/oracles/violation.ts";
 import type { Fields, Summary } from "./answer.ts";
-import type { Turn } from "./turn.ts";
+import type { MoveRecord } from "./move-record.ts";
 
 export interface AdvisedViolation extends Violation {
   /** How to correct it. */
@@ -18,5 +18,5 @@ export interface ExtraClients {
 export interface ExtraJudge {
   readonly clients: ExtraClients | undefined;
   /** @param before the server's state before the call @throws AdapterError */
-  judge(turn: Turn, before: Summary, answer: Fields): AdvisedViolation | null;
+  judge(record: MoveRecord, before: Summary, answer: Fields): AdvisedViolation | null;
 }

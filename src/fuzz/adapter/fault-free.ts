@@ -68,7 +68,7 @@ export class FaultFreeRun {
   /** Makes the moves that the caller has queued, and lets one unit of time pass. */
   async step(): Promise<void> {
     const world = this.#world;
-    const turnsBefore = world.turns.length;
+    const movesBefore = world.records.length;
     this.now++;
     for (const packet of world.takeSent()) {
       const isRunning = this.running.some(
@@ -84,7 +84,8 @@ export class FaultFreeRun {
     }
     if (!world.isIdle) await this.#flush();
     while (this.#queueAllWork()) await this.#flush();
-    if (world.parameters.firstVoters > 0 && world.turns.length > turnsBefore) this.#chooseServers();
+    if (world.parameters.firstVoters > 0 && world.records.length > movesBefore)
+      this.#chooseServers();
   }
 
   /** @returns whether any server had pending work */

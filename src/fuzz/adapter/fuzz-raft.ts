@@ -34,17 +34,17 @@ export interface FuzzRaftOptions {
 }
 
 /**
- * Runs a Raft under random faults, like `lockstep fuzz --exec`. Requests and answers are copied as JSON.
+ * Runs a Raft under random faults, like `lockstep fuzz --exec`. Calls and answers are copied as JSON.
  * It rejects if a run fails: the message is the story, and `cause` is the report.
  */
 export async function fuzzRaft<Message = unknown, Disk = unknown>(
-  answer: (request: AdapterRequest<Message, Disk>) => AdapterAnswer | Promise<AdapterAnswer>,
+  answer: (call: AdapterRequest<Message, Disk>) => AdapterAnswer | Promise<AdapterAnswer>,
   options: FuzzRaftOptions = {},
 ): Promise<FuzzReport> {
   const { runs = 200, seed = 1, servers = ADAPTER_SIZES, strict, allow = [], replay } = options;
   const { harmMoves = HARM_MOVES } = options;
   if (typeof answer !== "function")
-    throw new TypeError("fuzzRaft needs a function from a request to its answer.");
+    throw new TypeError("fuzzRaft needs a function from a call to its answer.");
   checkRange("runs", [runs], 1, 100_000_000);
   checkRange("seed", [seed], 0, 2 ** 31 - 1 - runs);
   checkRange("servers", servers, 1, MAX_SERVERS);
@@ -77,16 +77,16 @@ function checkRange(name: string, values: readonly number[], min: number, max: n
   throw new RangeError(`${name}: expected ${what} from ${min} to ${max}.`);
 }
 
-function adapterOf<Request>(answer: (request: Request) => unknown): Adapter {
+function adapterOf<Request>(answer: (call: Request) => unknown): Adapter {
   let calls = 0;
   return {
     takeOutput: async () => "",
-    call: async (request) => {
+    call: async (call) => {
       // Promises alone would starve the timers of the test runner.
       if (++calls % 1000 === 0) await nextTurn();
       let result: unknown;
       try {
-        result = await answer(JSON.parse(request));
+        result = await answer(JSON.parse(call));
       } catch (error) {
         result = { error: shortStackOf(error) };
       }

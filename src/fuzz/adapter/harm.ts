@@ -56,10 +56,10 @@ export async function searchForHarm(
   for (let run = 0; spent.varied + spent.scheduled < maxMoves; run++) {
     const kind = spent.varied <= spent.scheduled ? "varied" : "scheduled";
     const world = await (kind === "varied" ? varied() : scheduled(run));
-    const { trace, violation, turns } = world;
+    const { trace, violation, records } = world;
     if (violation?.property === "NeverHangs") return null;
     if (trace.harm !== null && trace.cause?.rule === cause.violation?.property) return world;
-    spent[kind] += turns.length;
+    spent[kind] += records.length;
   }
   return null;
 }
@@ -73,7 +73,7 @@ async function clustersWithCause(subject: Subject, short: Schedule, cause: Adapt
   const { firstVoters, servers } = parameters;
   const allVote = { ...parameters, firstVoters: servers };
   const sizes = firstVoters > 0 && firstVoters < servers ? [parameters, allVote] : [parameters];
-  const maxSeeds = Math.min(MAX_SEEDS, MOVES_FOR_SEEDS / cause.turns.length / sizes.length);
+  const maxSeeds = Math.min(MAX_SEEDS, MOVES_FOR_SEEDS / cause.records.length / sizes.length);
   const seeds = Array.from(
     { length: subject.offers.seed ? 1 + maxSeeds : 1 },
     (_, k) => cause.seed + k,

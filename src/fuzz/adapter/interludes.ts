@@ -13,7 +13,7 @@ const ADDED = -2;
 /** The moves of a failed run with interludes, and with an ending in which harm would show. */
 export function withInterludes(cause: AdapterWorld, random: Random): AnchoredMove[] {
   const servers = cause.hosts.map(({ serverIndex }) => serverIndex);
-  const last = cause.turns.at(-1);
+  const last = cause.records.at(-1);
   const culprit = last?.host.serverIndex ?? 0;
   // If the rule breaks at a restart or before a write, the harm will need a slow disk too.
   const needsSlowDisk = last?.move?.type === "restart" || (last?.pendingWrites ?? 0) > 0;

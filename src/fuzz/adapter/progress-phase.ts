@@ -168,13 +168,13 @@ export class ProgressPhase {
     if (leader === undefined || targets.length === 0) return;
     const { term } = leader.state;
     let attempts = 0;
-    let turnsSeen = world.turns.length;
+    let movesSeen = world.records.length;
     let hasBegun = false;
     const isRefused = () => {
-      hasBegun ||= world.turns
-        .slice(turnsSeen)
+      hasBegun ||= world.records
+        .slice(movesSeen)
         .some(({ move, sent }) => move?.type === "handover" && sent?.length);
-      turnsSeen = world.turns.length;
+      movesSeen = world.records.length;
       return attempts > 0 && !hasBegun;
     };
     const hasNewLeader = () => (run.leader?.state.term ?? term) > term;

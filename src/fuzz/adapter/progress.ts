@@ -13,7 +13,7 @@ export const PROGRESS_LIMITS: ProgressLimits = { timeouts: 40, calls: 40_000 };
  * more.
  */
 const MAX_PHASES = 11;
-/** Besides those, so many phases may give a minority a second turn. */
+/** Besides those, so many phases may give a minority a second phase. */
 const MAX_REPEATS = 3;
 
 /** The properties that are judged after the faults end, in their order. */
@@ -34,7 +34,7 @@ export const PROGRESS_PROPERTIES = [
 export interface PhasePlan {
   /** May inject faults. */
   between?(): Promise<void>;
-  /** It may choose from `all`, and so give a minority a second turn. */
+  /** It may choose from `all`, and so give a minority a second phase. */
   choose(untried: readonly Minority[], all: readonly Minority[]): Minority;
 }
 
@@ -90,7 +90,7 @@ export async function judgeProgressAsLeft(
   // Restart one server and check again, because a restart can change which entries a log shows.
   if (down.length > 0 && !canDoWithout(world, down))
     return await judgeProgressWithout(world, down.slice(0, -1), limits);
-  world.healedAt = world.turns.length;
+  world.healedAt = world.records.length;
   await new ProgressPhase(world, limits).judge();
 }
 

@@ -22,7 +22,7 @@ export type AdapterRequest<Message = unknown, Disk = unknown> = { readonly serve
   | { readonly do: "handover"; readonly to: string }
 );
 
-/** What an adapter can do besides the five basic requests. */
+/** What an adapter can do besides the five basic calls. */
 export interface AdapterOffers {
   readonly snapshots?: boolean;
   /** When a change of the members takes effect. */
@@ -72,15 +72,15 @@ export interface AdapterAnswer {
 /** A process or a function that holds the servers. */
 export interface Adapter {
   /** Sends one line of JSON, and gives the line of the answer. Rejects with an AdapterError. */
-  call(request: string): Promise<string>;
+  call(call: string): Promise<string>;
   /**
    * Sends several lines at once, which saves the wait for each answer. It may return fewer answers
-   * than requests, but at least one. If the last answer is not an error, the other requests were
+   * than calls, but at least one. If the last answer is not an error, the other calls were
    * not sent.
    */
-  readonly callAll?: (requests: readonly string[]) => Promise<(string | AdapterError)[]>;
-  /** Tests `callAll` with copies of a repeatable request. @returns whether batches work */
-  tryBatches?(request: string): Promise<boolean>;
+  readonly callAll?: (calls: readonly string[]) => Promise<(string | AdapterError)[]>;
+  /** Tests `callAll` with copies of a repeatable call. @returns whether batches work */
+  tryBatches?(call: string): Promise<boolean>;
   /** Ends the process. The next call starts it again. */
   close?(): void;
   /** What it printed since the last call of this method. */
@@ -111,14 +111,14 @@ export function excerpt(text: string, length = 300): string {
   return start.replace(/[^\P{Cc}\n\t]/gu, "");
 }
 
-/** The error with the request that caused it, and with the adapter's last output. */
+/** The error with the call that caused it, and with the adapter's last output. */
 export async function withContext(
   error: AdapterError,
   adapter: Adapter,
-  request: string,
+  call: string,
   where: string,
 ): Promise<AdapterError> {
   const output = await adapter.takeOutput();
   const last = output === "" ? "" : `\nIts last output:\n${output.replace(/^/gm, "  | ")}`;
-  return new AdapterError(`${error.message}\nThe request, at ${where}: ${excerpt(request)}${last}`);
+  return new AdapterError(`${error.message}\nThe call, at ${where}: ${excerpt(call)}${last}`);
 }

@@ -1,4 +1,4 @@
-/** Turns a run of another Raft into a schedule, and replays a schedule. */
+/** Makes a schedule of a run of another Raft, and replays a schedule. */
 import type { Schedule } from "../sim/schedule.ts";
 import {
   judgeProgressAsLeft,
@@ -54,12 +54,12 @@ async function makeMoves(subject: Subject, schedule: Schedule): Promise<AdapterW
 export function scheduleOf({
   parameters,
   seed,
-  turns,
+  records,
   healedAt,
   violation,
 }: AdapterWorld): Schedule {
   const heals = healedAt !== null && PROGRESS_PROPERTIES.includes(violation?.property ?? "");
-  const needed = heals ? turns.slice(0, healedAt) : turns;
+  const needed = heals ? records.slice(0, healedAt) : records;
   const moves = needed.flatMap(({ move }) => move ?? []);
   const adapter = heals ? { seed, heals, staysDown: true } : { seed, heals };
   return { parameters, forgotten: null, adapter, moves };

@@ -13,7 +13,7 @@ import type { Outcome, Plan } from "../sim/search/search.ts";
 import { judgeProgress, judgeProgressAsLeft } from "./progress.ts";
 import type { AdapterOffers } from "./protocol.ts";
 import { scheduledCluster } from "./scheduled-cluster.ts";
-import { AdapterWorld, type Subject, type Turn } from "./world.ts";
+import { AdapterWorld, type MoveRecord, type Subject } from "./world.ts";
 
 /**
  * One number is drawn for each run; 0 means no snapshots. That is rare, because many adapters show
@@ -68,7 +68,7 @@ export async function runPlan(subject: Subject, plan: Plan): Promise<AdapterRun>
   const world = new AdapterWorld(subject, parameters, adapter?.seed ?? 0);
   const scheduler = new Scheduler(scheduledCluster(world), parameters, plan.choices);
   // V8 treats a function in `x.y = () => …` as long-lived. The whole run would stay in memory with it.
-  const observe = ({ host, move, received, sent, coverage, answered }: Turn) =>
+  const observe = ({ host, move, received, sent, coverage, answered }: MoveRecord) =>
     scheduler.observe({
       server: host.serverIndex,
       move,
@@ -77,7 +77,7 @@ export async function runPlan(subject: Subject, plan: Plan): Promise<AdapterRun>
       coverage,
       hasAnswered: answered !== undefined,
     });
-  world.onTurn = observe;
+  world.onMove = observe;
   const random = new Random(~plan.choices);
   const injectFaults = async (count: number) => {
     scheduler.addMoves(count);
@@ -87,7 +87,7 @@ export async function runPlan(subject: Subject, plan: Plan): Promise<AdapterRun>
     }
   };
   const outcome = () => ({
-    moves: world.turns.flatMap(({ move }) => move ?? []),
+    moves: world.records.flatMap(({ move }) => move ?? []),
     reached: scheduler.reached,
   });
   await makeMoves(world, prefix);

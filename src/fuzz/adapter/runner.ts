@@ -36,15 +36,15 @@ export interface RunnerOptions {
 }
 
 /**
- * Makes runs with batches of requests and of verdicts, where the adapter accepts batches. An adapter
+ * Makes runs with batches of calls and of verdicts, where the adapter accepts batches. An adapter
  * that handles a batch concurrently may fail only because of that. So a failure is confirmed with one
- * request and one verdict at a time.
+ * call and one verdict at a time.
  */
 export function adapterRunner(subject: Subject, options: RunnerOptions): Runner<RunSummary> {
   const { adapter } = subject;
   const oneAtATime: Subject = {
     ...subject,
-    adapter: { call: (request) => adapter.call(request), takeOutput: () => adapter.takeOutput() },
+    adapter: { call: (call) => adapter.call(call), takeOutput: () => adapter.takeOutput() },
   };
   // The lab's judge relies on the verdict of each move.
   const batched: Subject = { ...subject, judgesLate: subject.extraJudge === undefined };
@@ -100,11 +100,11 @@ async function summarize(
 }
 
 /** The numbers that one run adds to a report. */
-export function countsOf({ turns, hosts, trace }: AdapterWorld): RunCounts {
+export function countsOf({ records, hosts, trace }: AdapterWorld): RunCounts {
   return {
     allowed: trace.allowed,
-    events: turns.filter(({ move }) => move !== null).length,
+    events: records.filter(({ move }) => move !== null).length,
     commands: Math.max(0, ...hosts.map(({ state }) => state.commitIndex)),
-    snapshots: turns.filter(({ move }) => move?.type === "compact").length,
+    snapshots: records.filter(({ move }) => move?.type === "compact").length,
   };
 }

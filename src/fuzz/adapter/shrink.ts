@@ -15,7 +15,7 @@ import {
 import { PROGRESS_PROPERTIES, type ProgressLimits } from "./progress.ts";
 import { replay, scheduleOf } from "./replay.ts";
 import { emptySchedule, runPlan, runSeed } from "./run.ts";
-import type { AdapterWorld, Packet, Subject, Turn } from "./world.ts";
+import type { AdapterWorld, MoveRecord, Packet, Subject } from "./world.ts";
 
 /** The effort is counted in calls, not in time, so that a seed always gives the same story. */
 const MAX_CALLS = 150_000;
@@ -74,7 +74,7 @@ class Shrinker {
   /** Whether a run has the same failure as the first. Its calls are charged to the budget. */
   failsAlike(world: AdapterWorld): boolean {
     const property = world.violation?.property;
-    this.calls += world.turns.length;
+    this.calls += world.records.length;
     if (property === "NeverExits") this.calls += CALLS_PER_RESTART;
     if (property === "NeverHangs") this.calls = MAX_CALLS;
     return kindOf(world) === kindOf(this.#first);
@@ -87,7 +87,7 @@ class Shrinker {
     const firstVoters = Math.min(servers, parameters.firstVoters);
     const small = { ...parameters, servers, firstVoters };
     let best = this.#first;
-    const budget = () => Math.min(MAX_CALLS / 2, REPLAYS_FOR_A_SEARCH * best.turns.length);
+    const budget = () => Math.min(MAX_CALLS / 2, REPLAYS_FOR_A_SEARCH * best.records.length);
     for (let run = 1; lengthOf(best) > MANY_MOVES && this.calls < budget(); run++) {
       // Some failures need all the servers that the first one had.
       const start = emptySchedule(run % 4 === 0 ? parameters : small, seed);
@@ -105,7 +105,7 @@ class Shrinker {
       return verdicts;
     };
     const whole = scheduleOf(long);
-    const guess = { ...whole, moves: whole.adapter?.heals ? [] : causesOfLastTurn(long) };
+    const guess = { ...whole, moves: whole.adapter?.heals ? [] : causesOfLastMove(long) };
     const causes = (await this.#replay(guess)) ?? long;
     const few = scheduleOf(await this.#withoutPieces(await this.#withoutEarlyFaults(causes)));
     const short = await shrinkSchedule(few, failing, 1);
@@ -215,15 +215,15 @@ function kindOf({ violation, trace }: AdapterWorld): string | undefined {
 }
 
 /** The moves that may have affected the last one. Finding them needs no call of the adapter. */
-function causesOfLastTurn({ turns, parameters }: AdapterWorld): readonly Move[] {
-  const hosts = new Set([turns.at(-1)?.host]);
+function causesOfLastMove({ records, parameters }: AdapterWorld): readonly Move[] {
+  const hosts = new Set([records.at(-1)?.host]);
   const received = new Set<Packet | undefined>();
-  const causes: Turn[] = [];
-  for (const turn of turns.toReversed()) {
-    if (!hosts.has(turn.host) && !turn.sent?.some((packet) => received.has(packet))) continue;
-    hosts.add(turn.host);
-    received.add(turn.received);
-    causes.push(turn);
+  const causes: MoveRecord[] = [];
+  for (const record of records.toReversed()) {
+    if (!hosts.has(record.host) && !record.sent?.some((packet) => received.has(packet))) continue;
+    hosts.add(record.host);
+    received.add(record.received);
+    causes.push(record);
   }
   const messages = new SentMessages<Packet>(parameters.servers);
   return causes.reverse().flatMap(({ move, received, sent = [] }) => {

@@ -2,8 +2,8 @@
 import type { Summary } from "./answer.ts";
 import type { AdapterHost } from "./host.ts";
 import type { Members } from "./members.ts";
+import type { MoveRecord } from "./move-record.ts";
 import type { Offer } from "./offers.ts";
-import type { Turn } from "./turn.ts";
 
 const situation = (text: string, ...needs: (Offer | "disk")[]) => ({ text, needs });
 
@@ -83,7 +83,7 @@ export class SituationObserver {
   }
 
   /** Call it before the adapter is asked, while the host has its old state. */
-  beforeMove({ move, host, received, asked }: Turn): void {
+  beforeMove({ move, host, received, asked }: MoveRecord): void {
     const { state, pendingWrites } = host;
     const history = this.#historyOf(host.serverIndex);
     const leads = state.role === "Leader";
@@ -118,15 +118,15 @@ export class SituationObserver {
   }
 
   /** Call it once the host has the state of the answer. */
-  afterMove(turn: Turn, before: Summary, pendingBefore: Pending): void {
-    const { move, host } = turn;
+  afterMove(record: MoveRecord, before: Summary, pendingBefore: Pending): void {
+    const { move, host } = record;
     const { state } = host;
     const history = this.#historyOf(host.serverIndex);
     const hasStarted = move === null || move.type === "restart";
     history.isBetweenWrites =
       host.pendingWrites > 0 && (move?.type === "flush" || history.isBetweenWrites);
     this.#note("restartFromSnapshot", move?.type === "restart" && state.snapshotIndex > 0);
-    this.#noteLog(turn, hasStarted ? state : before);
+    this.#noteLog(record, hasStarted ? state : before);
     if (hasStarted) return;
     if (state.role !== before.role || state.term !== before.term) {
       this.#noteRole(host, before);
@@ -143,7 +143,7 @@ export class SituationObserver {
     const hasLed =
       state.role === "Leader" || (before.role === "Leader" && before.term === state.term);
     if (hasLed && state.commitIndex > before.commitIndex) this.#noteCommit(host, before);
-    for (const { id, index } of turn.answered ?? []) {
+    for (const { id, index } of record.answered ?? []) {
       if (index === undefined) continue;
       this.reached.add(id.startsWith("r") ? "readServed" : "commandAnswered");
       this.#note("readServedByFollower", history.reads.has(id));
@@ -187,7 +187,7 @@ export class SituationObserver {
     this.#note("leaderRemoved", !voterSets.flat().includes(leader.id));
   }
 
-  #noteLog({ host, log }: Turn, before: Summary): void {
+  #noteLog({ host, log }: MoveRecord, before: Summary): void {
     const history = this.#historyOf(host.serverIndex);
     const termNow = log?.entries[before.lastIndex - log.from]?.term;
     const isReplaced =

@@ -1,6 +1,6 @@
 /** Finds what repeats in a list of moves, so that a story can show it once. */
 import { withNormalizedNames } from "./answer.ts";
-import type { Turn } from "./turn.ts";
+import type { MoveRecord } from "./move-record.ts";
 
 /** Moves that come several times in a row, with the same results. */
 export interface Repeat {
@@ -36,35 +36,35 @@ export function repeatsIn(keys: readonly string[]): readonly Repeat[] {
 
 /** A phase without progress: the moves that lead into its loop, and one round of the loop. */
 export interface Loop {
-  readonly leadIn: readonly Turn[];
-  readonly round: readonly Turn[];
+  readonly leadIn: readonly MoveRecord[];
+  readonly round: readonly MoveRecord[];
   /** All moves from the start of the loop on. */
-  readonly all: readonly Turn[];
+  readonly all: readonly MoveRecord[];
 }
 
 /**
  * Timers are random and terms grow, so such a loop never repeats exactly. Two moves count as the
  * same here if they differ only in numbers. The loop is what still happens in the second half.
  */
-export function loopIn(turns: readonly Turn[]): Loop {
-  const shapes = turns.map(shapeOf);
+export function loopIn(records: readonly MoveRecord[]): Loop {
+  const shapes = records.map(shapeOf);
   const recurring = new Set(shapes.slice(Math.floor(shapes.length / 2)));
   const settled = shapes.findLastIndex((shape) => !recurring.has(shape)) + 1;
   // A round is easiest to read if it begins with a timer or a client. A flood of messages may have
   // neither.
-  const cause = turns.findIndex((turn, index) => index >= settled && isCause(turn));
-  const start = cause < 0 || cause > turns.length / 2 ? settled : cause;
-  const all = turns.slice(start);
+  const cause = records.findIndex((record, index) => index >= settled && isCause(record));
+  const start = cause < 0 || cause > records.length / 2 ? settled : cause;
+  const all = records.slice(start);
   // `delete` is true only the first time, so the round has one move of each shape.
-  const round = all.filter((turn) => recurring.delete(shapeOf(turn)));
-  return { leadIn: turns.slice(0, start), round, all };
+  const round = all.filter((record) => recurring.delete(shapeOf(record)));
+  return { leadIn: records.slice(0, start), round, all };
 }
 
-function isCause({ move }: Turn): boolean {
+function isCause({ move }: MoveRecord): boolean {
   return move?.type !== "deliver" && move?.type !== "flush" && move?.type !== "apply";
 }
 
-function shapeOf({ move, host, received, state, sent = [] }: Turn): string {
+function shapeOf({ move, host, received, state, sent = [] }: MoveRecord): string {
   const messages = [...(received ? [received] : []), ...sent].map(({ type, from, to, logged }) => {
     const flags = Object.values(logged).filter((value) => typeof value === "boolean");
     return `${type} ${from} ${to} ${flags.join()}`;
@@ -73,16 +73,16 @@ function shapeOf({ move, host, received, state, sent = [] }: Turn): string {
 }
 
 /** Describes the symptoms that repeat in a loop; null if there are none. */
-export function diagnosisOf(turns: readonly Turn[]): string | null {
+export function diagnosisOf(records: readonly MoveRecord[]): string | null {
   const counts = new Map<string, number>();
-  for (const sentence of turns.flatMap(symptomsOf)) {
+  for (const sentence of records.flatMap(symptomsOf)) {
     counts.set(sentence, (counts.get(sentence) ?? 0) + 1);
   }
   const repeated = [...counts].flatMap(([text, count]) => (count >= MIN_TIMES ? text : []));
   return repeated.length === 0 ? null : repeated.slice(0, 4).join(" ");
 }
 
-function symptomsOf({ host, received, sent = [], state }: Turn): readonly string[] {
+function symptomsOf({ host, received, sent = [], state }: MoveRecord): readonly string[] {
   if (received === undefined) return [];
   const replies = sent
     .filter(({ to }) => to === received.from)

@@ -3,11 +3,11 @@
 import { counted } from "../../support/counted.ts";
 import { formatMove } from "../sim/moves.ts";
 import type { Summary } from "./answer.ts";
+import type { MoveRecord, Packet } from "./move-record.ts";
 import { type ClientAnswer, excerpt } from "./protocol.ts";
-import type { Packet, Turn } from "./turn.ts";
 
 /** One move in words. */
-export interface TurnText {
+export interface MoveText {
   readonly move: string;
   /** The server's state after it, and what it sent. */
   readonly result: string;
@@ -18,23 +18,24 @@ export interface TurnText {
 const ENVELOPE_FIELDS = ["type", "from", "to", "id"];
 
 /** Describes a move and its result. */
-export function describeTurn(turn: Turn): TurnText {
-  const note = turn.note === undefined ? "" : `: ${excerpt(turn.note.replaceAll("\n", " "), 200)}`;
-  return { move: moveText(turn) + note, result: resultText(turn), output: turn.output ?? "" };
+export function describeMove(record: MoveRecord): MoveText {
+  const note =
+    record.note === undefined ? "" : `: ${excerpt(record.note.replaceAll("\n", " "), 200)}`;
+  return { move: moveText(record) + note, result: resultText(record), output: record.output ?? "" };
 }
 
-function moveText({ move, host, request, received }: Turn): string {
+function moveText({ move, host, call, received }: MoveRecord): string {
   if (move === null) return `start ${host.id}`;
-  if (request?.do === "propose")
-    return `propose ${request.command} to ${host.id}${request.id ? ` as ${request.id}` : ""}`;
-  if (request?.do === "read")
-    return `read ${request.id} at ${host.id}${"again" in move && move.again ? " again" : ""}`;
-  if (request?.do === "change") {
-    const learners = request.learners.length === 0 ? "" : `, and the learners ${request.learners}`;
-    return `change at ${host.id} to the voters ${request.voters}${learners}`;
+  if (call?.do === "propose")
+    return `propose ${call.command} to ${host.id}${call.id ? ` as ${call.id}` : ""}`;
+  if (call?.do === "read")
+    return `read ${call.id} at ${host.id}${"again" in move && move.again ? " again" : ""}`;
+  if (call?.do === "change") {
+    const learners = call.learners.length === 0 ? "" : `, and the learners ${call.learners}`;
+    return `change at ${host.id} to the voters ${call.voters}${learners}`;
   }
-  if (request?.do === "snapshot") return `snapshot ${host.id}`;
-  if (move.type === "timeout" && request?.do === "tick") return `tick ${host.id} until its timeout`;
+  if (call?.do === "snapshot") return `snapshot ${host.id}`;
+  if (move.type === "timeout" && call?.do === "tick") return `tick ${host.id} until its timeout`;
   return received === undefined ? formatMove(move) : deliveryText(received);
 }
 
@@ -59,7 +60,7 @@ function resultText({
   answered = [],
   remarks = [],
   pendingWrites = 0,
-}: Turn): string {
+}: MoveRecord): string {
   const writes = counted(pendingWrites, "pending write");
   if (move?.type === "crash" && pendingWrites > 0) return `${host.id} loses ${writes}`;
   if (state === undefined) return "";

@@ -3,7 +3,7 @@ import { changeLog, type Recording, shownCall } from "../../../trace-check/index
 import type { TraceAction, TraceMessage } from "../../trace/format.ts";
 import { ACTIONS } from "../../trace/protocol/index.ts";
 import { withNormalizedNames } from "./answer.ts";
-import type { Turn } from "./turn.ts";
+import type { MoveRecord } from "./move-record.ts";
 
 type RecordedCall = Recording["calls"][number];
 type Log = RecordedCall["added"][number][];
@@ -14,16 +14,16 @@ export type Drawing = Pick<Recording, "servers" | "initial" | "calls">;
 /** @param textOf the words for a move; null for the first start of a server */
 export function drawingOf(
   servers: readonly string[],
-  turns: readonly Turn[],
-  textOf: (turn: Turn) => Pick<RecordedCall, "where" | "text" | "result" | "output"> | null,
+  records: readonly MoveRecord[],
+  textOf: (record: MoveRecord) => Pick<RecordedCall, "where" | "text" | "result" | "output"> | null,
 ): Drawing {
   const logs = servers.map((): Log => []);
   const terms = servers.map(() => 0);
   const initial: Recording["initial"][number][] = [];
   const calls: RecordedCall[] = [];
-  for (const turn of turns) {
-    const { id: server, serverIndex } = turn.host;
-    const shown = (turn.calls ?? []).map(shownCall);
+  for (const record of records) {
+    const { id: server, serverIndex } = record.host;
+    const shown = (record.lines ?? []).map(shownCall);
     const log = logs[serverIndex] ?? [];
     const old = [...log];
     for (const each of shown) changeLog(log, each);
@@ -35,31 +35,31 @@ export function drawingOf(
       kept,
       added: log.slice(kept),
     };
-    const text = textOf(turn);
+    const text = textOf(record);
     if (text === null) {
       initial.push({ ...change, where: "the start" });
       continue;
     }
-    const term = turn.state?.term ?? terms[serverIndex] ?? 0;
+    const term = record.state?.term ?? terms[serverIndex] ?? 0;
     const event = {
       server,
       seq: calls.length + 1,
-      action: actionOf(turn),
-      ...(turn.received && { received: String(turn.received.logged.id) }),
-      sent: shown.flatMap(({ sent }) => sent.map((message) => withRound(message, turn))),
+      action: actionOf(record),
+      ...(record.received && { received: String(record.received.logged.id) }),
+      sent: shown.flatMap(({ sent }) => sent.map((message) => withRound(message, record))),
       changed: {
         ...(term !== terms[serverIndex] && { currentTerm: term }),
         ...(kept < Math.max(old.length, log.length) && { log: [kept + 1, change.added] }),
       },
     } as RecordedCall["event"];
     terms[serverIndex] = term;
-    calls.push({ ...change, ...text, event, isDown: turn.move?.type === "crash" });
+    calls.push({ ...change, ...text, event, isDown: record.move?.type === "crash" });
   }
   return { servers, initial, calls };
 }
 
 /** The checker does not read the round of a confirmation, but the drawing shows it. */
-function withRound(message: TraceMessage, { sent = [] }: Turn): TraceMessage {
+function withRound(message: TraceMessage, { sent = [] }: MoveRecord): TraceMessage {
   const packet = sent.find(({ logged }) => String(logged.id) === message.id);
   const { round } = withNormalizedNames(packet?.logged ?? {});
   return typeof round === "number" ? Object.assign({}, message, { round }) : message;
@@ -78,7 +78,7 @@ const ACTION_OF_MOVE: Readonly<Record<string, TraceAction>> = {
 };
 
 /** The nearest action of Raft.tla. The explorer needs one, but shows the move's own words. */
-function actionOf({ move, received, calls }: Turn): TraceAction {
-  const handler = `Handle${calls?.[0]?.received?.type ?? received?.type}`;
+function actionOf({ move, received, lines }: MoveRecord): TraceAction {
+  const handler = `Handle${lines?.[0]?.received?.type ?? received?.type}`;
   return ACTIONS.find((each) => each === handler) ?? ACTION_OF_MOVE[move?.type ?? ""] ?? "Timeout";
 }

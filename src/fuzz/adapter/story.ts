@@ -5,12 +5,12 @@ import { formatSchedule } from "../sim/schedule-file.ts";
 import { excerpt, writeExactly } from "./protocol.ts";
 import { scheduleOf } from "./replay.ts";
 import { diagnosisOf, type Loop, loopIn, repeatsIn } from "./story-loops.ts";
-import { describeTurn, stateText, type TurnText } from "./story-moves.ts";
+import { describeMove, type MoveText, stateText } from "./story-moves.ts";
 import { type Drawing, drawingOf } from "./story-recording.ts";
-import type { AdapterWorld, Turn } from "./world.ts";
+import type { AdapterWorld, MoveRecord } from "./world.ts";
 
 /** One move of a story. */
-export interface StoryMove extends TurnText {
+export interface StoryMove extends MoveText {
   /** Its position in the run, from 1. */
   readonly number: number;
   /** For a delivery: the number of the move that sent the message; 0 for the first start. */
@@ -89,43 +89,43 @@ const MAX_MOVES_PRINTED = 150;
 /** The story of a world that has failed. */
 export async function storyOf(world: AdapterWorld): Promise<Story> {
   const schedule = scheduleOf(world);
-  const turns = world.turns.filter(({ move, state }) => move !== null || state === undefined);
-  const numbers = new Map(turns.map((turn, index) => [turn, index + 1]));
-  const describe = (turn: Turn): StoryMove => {
-    const sender = turn.received && world.turns[turn.received.sentIn];
+  const records = world.records.filter(({ move, state }) => move !== null || state === undefined);
+  const numbers = new Map(records.map((record, index) => [record, index + 1]));
+  const describe = (record: MoveRecord): StoryMove => {
+    const sender = record.received && world.records[record.received.sentIn];
     const sentIn = sender && { sentIn: numbers.get(sender) ?? 0 };
     const has = (failure: { readonly line: number } | null) =>
-      turn.calls?.some(({ line }) => line === failure?.line);
+      record.lines?.some(({ line }) => line === failure?.line);
     const marks = [has(world.trace.cause) && "the cause", has(world.trace.harm) && "the harm"];
     const mark = marks.filter(Boolean).join(" and ");
-    const number = numbers.get(turn) ?? 0;
-    return { number, ...describeTurn(turn), ...sentIn, ...(mark !== "" && { mark }) };
+    const number = numbers.get(record) ?? 0;
+    return { number, ...describeMove(record), ...sentIn, ...(mark !== "" && { mark }) };
   };
   const firstWrongStep = await world.trace.explain();
   const moveAt = (line: number) => {
-    const turn = turns.find(({ calls }) => calls?.some((call) => call.line === line));
-    return turn && numbers.get(turn);
+    const record = records.find(({ lines }) => lines?.some((each) => each.line === line));
+    return record && numbers.get(record);
   };
   const inMoves = (text: string) =>
     firstWrongStep === null ? text : withMovesForLines(excerpt(text, 2000), moveAt);
   let loop: Loop | null = null;
   if (schedule.adapter?.heals) {
-    // `turns` keeps only the moves of the schedule. The others are shown as the ending.
-    const faultFreeTurns = turns.splice(schedule.moves.length);
-    loop = loopIn(faultFreeTurns.filter((turn) => !isSilentTick(turn)));
+    // `records` keeps only the moves of the schedule. The others are shown as the ending.
+    const faultFree = records.splice(schedule.moves.length);
+    loop = loopIn(faultFree.filter((record) => !isSilentTick(record)));
   }
   const leadIn = loop?.leadIn.slice(-MAX_MOVES_BEFORE_LOOP) ?? [];
   const ending = [...leadIn, ...(loop?.round.slice(0, MAX_MOVES_OF_LOOP) ?? [])];
-  const moves = turns.map(describe);
+  const moves = records.map(describe);
   const advice = world.violation?.advice;
-  const last = ending.at(-1) ?? turns.at(-1);
-  const drawn = world.turns.slice(0, last ? world.turns.indexOf(last) + 1 : world.hosts.length);
+  const last = ending.at(-1) ?? records.at(-1);
+  const drawn = world.records.slice(0, last ? world.records.indexOf(last) + 1 : world.hosts.length);
   const drawing = drawingOf(
     world.hosts.map(({ id }) => id),
     drawn,
-    (turn) => {
-      if (!numbers.has(turn)) return null;
-      const move = describe(turn);
+    (record) => {
+      if (!numbers.has(record)) return null;
+      const move = describe(record);
       const { number, result, output } = move;
       return { where: `move ${number}`, text: headlineOf(move), result, output };
     },
@@ -147,9 +147,9 @@ export async function storyOf(world: AdapterWorld): Promise<Story> {
       loopStart: leadIn.length,
       states: statesOf(world),
     },
-    diagnosis: diagnosisOf(loop?.all ?? finalRepeatOf(turns, moves)),
+    diagnosis: diagnosisOf(loop?.all ?? finalRepeatOf(records, moves)),
     firstWrongStep,
-    pictures: picturesOf(world, new Set([...turns, ...ending])),
+    pictures: picturesOf(world, new Set([...records, ...ending])),
     drawing,
     warning: null,
     schedule: scheduleText,
@@ -180,7 +180,7 @@ function harmOf(
   return { property: harm.rule, explanation: inMoves(harm.message), causeMove, move, schedule };
 }
 
-function isSilentTick({ move, sent = [], pendingWrites = 0 }: Turn): boolean {
+function isSilentTick({ move, sent = [], pendingWrites = 0 }: MoveRecord): boolean {
   return move?.type === "tick" && sent.length === 0 && pendingWrites === 0;
 }
 
@@ -189,10 +189,14 @@ function keyOf({ move, mark = "", result, output }: StoryMove): string {
 }
 
 /** The moves of the repeat with which a story ends; none if it ends otherwise. */
-function finalRepeatOf(turns: readonly Turn[], moves: readonly StoryMove[]): readonly Turn[] {
+function finalRepeatOf(
+  records: readonly MoveRecord[],
+  moves: readonly StoryMove[],
+): readonly MoveRecord[] {
   const last = repeatsIn(moves.map(keyOf)).at(-1);
-  const isFinal = last !== undefined && last.start + last.length * (last.times + 1) > turns.length;
-  return isFinal ? turns.slice(last.start) : [];
+  const isFinal =
+    last !== undefined && last.start + last.length * (last.times + 1) > records.length;
+  return isFinal ? records.slice(last.start) : [];
 }
 
 function statesOf({ hosts, members, parameters }: AdapterWorld): readonly string[] {
@@ -204,19 +208,22 @@ function statesOf({ hosts, members, parameters }: AdapterWorld): readonly string
   });
 }
 
-function picturesOf({ hosts, turns }: AdapterWorld, shown: ReadonlySet<Turn>): Story["pictures"] {
+function picturesOf(
+  { hosts, records }: AdapterWorld,
+  shown: ReadonlySet<MoveRecord>,
+): Story["pictures"] {
   let servers = hosts.map(
     ({ id }): ServerPicture => ({ text: id, acts: false, commitIndex: 0, log: [] }),
   );
-  return turns.flatMap((turn) => {
+  return records.flatMap((record) => {
     servers = servers.map((server, index) =>
-      index === turn.host.serverIndex ? pictureAfter(server, turn) : { ...server, acts: false },
+      index === record.host.serverIndex ? pictureAfter(server, record) : { ...server, acts: false },
     );
-    return shown.has(turn) ? [servers] : [];
+    return shown.has(record) ? [servers] : [];
   });
 }
 
-function pictureAfter(before: ServerPicture, { host, state, log }: Turn): ServerPicture {
+function pictureAfter(before: ServerPicture, { host, state, log }: MoveRecord): ServerPicture {
   if (state === undefined) return { ...before, acts: true, text: `${host.id}: down` };
   const { from = Infinity, entries = [] } = log ?? {};
   const kept = before.log.filter(({ index }) => index > state.snapshotIndex && index < from);

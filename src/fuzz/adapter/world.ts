@@ -5,27 +5,27 @@ import { AnswerReader } from "./answer-reader.ts";
 import { type CallResult, Calls } from "./calls.ts";
 import { ClusterRecord } from "./cluster-record.ts";
 import type { AdapterHost } from "./host.ts";
+import { type MoveRecord, newRecord, type Packet } from "./move-record.ts";
 import { electionTicksOf } from "./offers.ts";
 import { AdapterError, type AdapterRequest, withContext, writeExactly } from "./protocol.ts";
 import type { ClientRequest } from "./requests.ts";
 import type { Subject } from "./subject.ts";
-import { newTurn, type Packet, type Turn } from "./turn.ts";
 
-export type { Packet, Subject, Turn };
+export type { MoveRecord, Packet, Subject };
 
 /**
  * A cluster whose servers run behind an adapter. The scheduler is synchronous, so a move is only
  * queued. `flush` then calls the adapter and judges each answer.
  */
 export class AdapterWorld extends ClusterRecord {
-  /** How many turns there were when the last phase without faults began; null before the first. */
+  /** How many moves there were when the last phase without faults began; null before the first. */
   healedAt: number | null = null;
   /** Why progress could not be demanded in this run; null if it could. */
   progressExcuse: string | null = null;
-  /** Is called after each turn. */
-  onTurn: ((turn: Turn) => void) | null = null;
+  /** Is called after each move. */
+  onMove: ((record: MoveRecord) => void) | null = null;
   readonly #subject: Subject;
-  readonly #queue: Turn[] = [];
+  readonly #queue: MoveRecord[] = [];
   readonly #answers = new AnswerReader();
   /** By server: how often its clock has ticked. */
   readonly #clocks: number[];
@@ -34,7 +34,7 @@ export class AdapterWorld extends ClusterRecord {
     super(subject, parameters, seed);
     this.#subject = subject;
     this.#clocks = this.hosts.map(() => 0);
-    for (const host of this.hosts) this.#queue.push(newTurn(null, host, this.#startRequest(host)));
+    for (const host of this.hosts) this.#queue.push(newRecord(null, host, this.#startCall(host)));
   }
 
   get isIdle(): boolean {
@@ -93,9 +93,9 @@ export class AdapterWorld extends ClusterRecord {
     const server = host.id;
     const names = (indexes: readonly number[]) =>
       this.servers.filter((_, index) => indexes.includes(index));
-    const queue = (request: AdapterRequest | null) =>
+    const queue = (call: AdapterRequest | null) =>
       this.#queue.push(
-        newTurn("held" in move && move.held ? { ...move, held: false } : move, host, request),
+        newRecord("held" in move && move.held ? { ...move, held: false } : move, host, call),
       );
     switch (move.type) {
       case "timeout":
@@ -134,7 +134,7 @@ export class AdapterWorld extends ClusterRecord {
       default:
         host.isUp = move.type === "restart";
         this.#clocks[host.serverIndex] = Math.max(...this.#clocks);
-        queue(host.isUp ? this.#startRequest(host) : null);
+        queue(host.isUp ? this.#startCall(host) : null);
     }
     return true;
   }
@@ -143,9 +143,9 @@ export class AdapterWorld extends ClusterRecord {
   deliver(received: Packet): boolean {
     const host = this.hosts[serverIndexOf(received.to)];
     if (!host?.isUp) return false;
-    const request = { do: "receive", server: host.id, message: received.content } as const;
+    const call = { do: "receive", server: host.id, message: received.content } as const;
     this.#queue.push(
-      newTurn(this.messages.deliveryOf(received, false), host, request, { received }),
+      newRecord(this.messages.deliveryOf(received, false), host, call, { received }),
     );
     return true;
   }
@@ -157,13 +157,13 @@ export class AdapterWorld extends ClusterRecord {
     const id = this.offers.answers && { id: asked.id };
     const clients = [chosen?.client ?? 0];
     const move = { type: "ask", clients, server: host.serverIndex, held: false } as const;
-    const request = {
+    const call = {
       do: "propose",
       server: host.id,
       command: asked.command ?? "",
       ...id,
     } as const;
-    this.#queue.push(newTurn(move, host, request, { asked }));
+    this.#queue.push(newRecord(move, host, call, { asked }));
     return asked;
   }
 
@@ -172,7 +172,9 @@ export class AdapterWorld extends ClusterRecord {
     const repeated = again ? this.requests.lastReadOf(client) : undefined;
     const asked = repeated ?? this.requests.newRead(client);
     const move = { type: "read", client, server: host.serverIndex, again } as const;
-    this.#queue.push(newTurn(move, host, { do: "read", server: host.id, id: asked.id }, { asked }));
+    this.#queue.push(
+      newRecord(move, host, { do: "read", server: host.id, id: asked.id }, { asked }),
+    );
     return asked;
   }
 
@@ -181,30 +183,30 @@ export class AdapterWorld extends ClusterRecord {
     const { adapter, keepsOutput } = this.#subject;
     const calls = new Calls(this.#subject, this.#queue);
     while (this.violation === null) {
-      const turn = this.#queue.shift();
-      if (turn === undefined) return;
-      this.beginTurn(turn);
+      const record = this.#queue.shift();
+      if (record === undefined) return;
+      this.beginMove(record);
       try {
-        const ready = calls.takeReady(turn);
-        if (ready === null) await calls.make(turn, (line) => this.#take(turn, line));
-        else this.#take(turn, ready);
+        const ready = calls.takeReady(record);
+        if (ready === null) await calls.make(record, (line) => this.#take(record, line));
+        else this.#take(record, ready);
       } catch (error) {
         if (!(error instanceof AdapterError)) throw error;
         const { property, message } = error;
-        const request = writeExactly(turn.request);
+        const call = writeExactly(record.call);
         if (property === null)
-          throw await withContext(error, adapter, request, this.#describePosition(turn));
+          throw await withContext(error, adapter, call, this.#describePosition(record));
         this.fail({ property, explanation: message });
       }
-      if (turn.request !== null && (keepsOutput || this.violation !== null))
-        turn.output = await adapter.takeOutput();
-      this.onTurn?.(turn);
-      onAnswer?.(turn.host.serverIndex);
+      if (record.call !== null && (keepsOutput || this.violation !== null))
+        record.output = await adapter.takeOutput();
+      this.onMove?.(record);
+      onAnswer?.(record.host.serverIndex);
     }
   }
 
-  #take(turn: Turn, line: string): CallResult {
-    const hasActed = this.takeAnswer(turn, this.#answers.read(line));
+  #take(record: MoveRecord, line: string): CallResult {
+    const hasActed = this.takeAnswer(record, this.#answers.read(line));
     if (this.violation !== null) return "failed";
     return hasActed ? "acted" : "idle";
   }
@@ -216,8 +218,8 @@ export class AdapterWorld extends ClusterRecord {
   #tick(host: AdapterHost, count: number): void {
     const queue = (each: AdapterHost) => {
       this.#clocks[each.serverIndex] = this.#clockOf(each) + 1;
-      const request = { do: "tick", server: each.id } as const;
-      this.#queue.push(newTurn({ type: "tick", server: each.serverIndex }, each, request));
+      const call = { do: "tick", server: each.id } as const;
+      this.#queue.push(newRecord({ type: "tick", server: each.serverIndex }, each, call));
     };
     for (let tick = 0; tick < count; tick++) {
       for (const other of this.offers.reads === "lease" ? this.hosts : []) {
@@ -231,12 +233,12 @@ export class AdapterWorld extends ClusterRecord {
     return this.#clocks[serverIndex] ?? 0;
   }
 
-  #describePosition({ move }: Turn): string {
+  #describePosition({ move }: MoveRecord): string {
     if (move === null) return `the start of seed ${this.seed}`;
-    return `move ${this.turns.length - this.hosts.length} of seed ${this.seed}`;
+    return `move ${this.records.length - this.hosts.length} of seed ${this.seed}`;
   }
 
-  #startRequest({ id, disk }: AdapterHost): AdapterRequest {
+  #startCall({ id, disk }: AdapterHost): AdapterRequest {
     const { members, seed } = this.offers;
     const offered = {
       ...(members && { voters: this.firstVoters }),

@@ -1,8 +1,8 @@
 /** The clients of the stage key-value. Each sends one request at a time, and retries it. */
 import type { ExtraClients } from "../../fuzz/adapter/extra-judge.ts";
 import type { AdapterHost } from "../../fuzz/adapter/host.ts";
+import type { MoveRecord } from "../../fuzz/adapter/move-record.ts";
 import type { ClientRequest } from "../../fuzz/adapter/requests.ts";
-import type { Turn } from "../../fuzz/adapter/turn.ts";
 
 const NAMES = ["alice", "bob"] as const;
 export type ClientName = (typeof NAMES)[number];
@@ -67,8 +67,8 @@ export class ServiceClients implements ExtraClients {
   }
 
   /** A request opens a connection to its server, and a restart ends it. */
-  noteMove({ host, request, asked }: Turn): void {
-    if (request?.do === "start") this.#waiting = this.#waiting.filter((each) => each.host !== host);
+  noteMove({ host, call, asked }: MoveRecord): void {
+    if (call?.do === "start") this.#waiting = this.#waiting.filter((each) => each.host !== host);
     const sent = asked?.command ? parseRequest(asked.command) : null;
     if (asked === undefined || sent === null) return;
     const { client, number } = sent;

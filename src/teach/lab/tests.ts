@@ -118,11 +118,11 @@ async function explain(
 ): Promise<Story> {
   const property = world.violation?.property;
   if (!shrinks || property === "NeverHangs") return await storyOf(world);
-  if (world.turns.some(({ move }) => move?.type === "restart")) {
-    const { violation, turns } = await play(scenario, subject);
+  if (world.records.some(({ move }) => move?.type === "restart")) {
+    const { violation, records } = await play(scenario, subject);
     // Shrinking restarts servers within one process. A replay there that gets past the failure has
     // used memory that a real restart loses.
-    if (violation === null || turns.length > world.turns.length)
+    if (violation === null || records.length > world.records.length)
       return { ...(await storyOf(world)), diagnosis: KEEPS_MEMORY };
   }
   return property === "Scenario" ? await storyOf(world) : await explainFailure(subject, world);

@@ -1,4 +1,4 @@
-/** A Raft for a cluster of one server, as a function from a request to its answer. */
+/** A Raft for a cluster of one server, as a function from a call to its answer. */
 export function alone() {
   /** @type {{ currentTerm: number, votedFor: string | null, log: object[] }} */
   let disk;

@@ -73,7 +73,7 @@ test.skipIf(process.platform === "win32")(
     const command = `read line; printf '{"level":"debug"}\\n{"state":{}}\\n'; read line`;
     const child = new ChildAdapter({ command, env: process.env, seconds: 600 });
     onTestFinished(child.close);
-    await expect(child.call("one")).rejects.toThrow('for a request: {"level":"debug"}');
+    await expect(child.call("one")).rejects.toThrow('for a call: {"level":"debug"}');
   },
 );
 

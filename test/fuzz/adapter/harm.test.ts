@@ -78,7 +78,7 @@ test("a failure that needs only a long log loses the faults before it", async ()
   const worldOf = async (seed: number) =>
     (await runSeed(subject, adapterParameters([3], subject.offers)(seed), seed)).world;
   let world = await worldOf(1);
-  while (world.violation === null || world.turns.length < 200)
+  while (world.violation === null || world.records.length < 200)
     world = await worldOf(world.seed + 1);
   const story = await explainFailure(subject, world);
   expect(story.explanation).toContain("the log is full");

@@ -334,7 +334,7 @@ class Server {
   }
 }
 
-/** The Raft as a function from a request to its answer. */
+/** The Raft as a function from a call to its answer. */
 export function smallRaft(flaw?: Flaw, writesLater = true) {
   const servers = new Map<string, Server>();
   return (request: Request): AdapterAnswer => {

@@ -68,7 +68,7 @@ describe("the moves that offers add", () => {
       { id: "c1", index: 2 },
       { id: "r1", refused: true },
     ]);
-    expect(world.turns.at(-1)?.coverage).toEqual(["read Follower"]);
+    expect(world.records.at(-1)?.coverage).toEqual(["read Follower"]);
   });
 
   test("a crash loses the pending write, which is wrong only if it was acknowledged", async () => {
@@ -134,7 +134,7 @@ describe("progress", () => {
     expect(world.violation).toBeNull();
     const down = new Set<string>();
     const minorities = new Set<string>();
-    for (const { move, host } of world.turns) {
+    for (const { move, host } of world.records) {
       if (move?.type === "crash") down.add(host.id);
       if (move?.type === "restart") down.delete(host.id);
       if (move?.type === "read") minorities.add([...down].sort().join());
@@ -146,7 +146,7 @@ describe("progress", () => {
     const world = await play(smallRaft(), [], { crashEvery: 0 });
     await judgeProgress(world);
     expect(world.hosts.some(({ leads }) => leads)).toBe(true);
-    expect(world.turns.map(({ move }) => move?.type)).not.toContain("crash");
+    expect(world.records.map(({ move }) => move?.type)).not.toContain("crash");
   });
 
   test("a correct Raft makes progress after it has removed its leader", async () => {
@@ -204,7 +204,7 @@ describe("progress", () => {
       const { world, faults } = await runSeed(subject, parametersOf(seed), seed);
       const down = new Set<string>();
       const served = new Set<string>();
-      for (const { move, host, answered = [] } of world.turns) {
+      for (const { move, host, answered = [] } of world.records) {
         if (move?.type === "crash") down.add(host.id);
         if (move?.type === "restart") down.delete(host.id);
         if (answered.some(({ index }) => index !== undefined)) served.add([...down].join());

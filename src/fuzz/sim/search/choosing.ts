@@ -1,13 +1,13 @@
-/** Chooses the next action by the weights of the run's style. */
-import { act, endOneFault } from "./actions.ts";
+/** Chooses the next decision by the weights of the run's style. */
+import { act, endOneFault } from "./decisions.ts";
 import type { RunState } from "./run-state.ts";
-import { ACTIONS, type Action } from "./style.ts";
+import { DECISIONS, type Decision } from "./style.ts";
 
 /** These make sense only at a leader, or need one. */
-const NEED_LEADER: readonly Action[] = ["handover", "toggle", "change"];
-const REPEATABLE: readonly Action[] = ["ask", "read", "late", "toggle", "change"];
+const NEED_LEADER: readonly Decision[] = ["handover", "toggle", "change"];
+const REPEATABLE: readonly Decision[] = ["ask", "read", "late", "toggle", "change"];
 /** These go to a leader most of the time, in thousandths. */
-const AT_LEADER: Partial<Record<Action, number>> = {
+const AT_LEADER: Partial<Record<Decision, number>> = {
   heartbeat: 1000,
   wait: 1000,
   depose: 1000,
@@ -19,7 +19,7 @@ const AT_LEADER: Partial<Record<Action, number>> = {
   crash: 200,
   restart: 200,
 };
-/** Above this rate, an action is left out while no server leads. */
+/** Above this rate, a decision is left out while no server leads. */
 const MOSTLY_AT_LEADER = 500;
 /** In thousandths: how often a timeout goes to a server that could win, while none leads. */
 const LIKELY_WINNER_RATE = 600;
@@ -27,10 +27,10 @@ const LIKELY_WINNER_RATE = 600;
 const ELECTION_WEIGHT = 25;
 
 /**
- * Takes any action that the style allows.
+ * Takes any decision that the style allows.
  *
- * @param target the server that acts, unless the action goes to a leader or to the likely winner of
- * an election. A chained action has the same target, so that several faults meet one server.
+ * @param target the server that acts, unless the decision goes to a leader or to the likely winner of
+ * an election. A chained decision has the same target, so that several faults meet one server.
  */
 export function actAtRandom(run: RunState, target = run.pickServer()): void {
   const random = run.random;
@@ -38,18 +38,18 @@ export function actAtRandom(run: RunState, target = run.pickServer()): void {
   const hasLeader = workingLeader(run) !== undefined;
   run.outage = hasLeader ? 0 : run.outage + 1;
   if (run.outage > run.style.longestOutage) endOneFault(run);
-  const action = random.pickWeighted(ACTIONS, (each) => {
+  const decision = random.pickWeighted(DECISIONS, (each) => {
     if (each === "timeout" && !hasLeader) return ELECTION_WEIGHT;
     const isUseless = NEED_LEADER.includes(each) || (AT_LEADER[each] ?? 0) > MOSTLY_AT_LEADER;
     return leaders.length === 0 && isUseless ? 0 : run.style.weights[each];
   });
-  const isAtLeader = leaders.length > 0 && random.happens(AT_LEADER[action] ?? 0);
+  const isAtLeader = leaders.length > 0 && random.happens(AT_LEADER[decision] ?? 0);
   let server = isAtLeader ? random.pick(leaders) : target;
-  if (action === "timeout" && !hasLeader && random.happens(LIKELY_WINNER_RATE))
+  if (decision === "timeout" && !hasLeader && random.happens(LIKELY_WINNER_RATE))
     server = likelyWinner(run);
-  const isBurst = REPEATABLE.includes(action) && random.happens(run.style.burstRate);
+  const isBurst = REPEATABLE.includes(decision) && random.happens(run.style.burstRate);
   for (let count = isBurst ? random.between(2, 10) : 1; count > 0; count--)
-    act(run, action, server);
+    act(run, decision, server);
   run.chained = random.happens(run.style.chainRate) ? target : null;
 }
 

@@ -1,5 +1,5 @@
 /**
- * What happens in each round without an action: messages arrive, writes end, and servers restart.
+ * What happens in each round without a decision: messages arrive, writes end, and servers restart.
  */
 import type { Envelope } from "../network.ts";
 import type { TrackedMessage } from "./mail.ts";
@@ -58,7 +58,7 @@ function work(run: RunState, server: number): boolean {
   return made > 0 || count === 0;
 }
 
-/** The rounds for which a message waits. Beyond `MAX_DELAY`, only an action delivers it. */
+/** The rounds for which a message waits. Beyond `MAX_DELAY`, only a decision delivers it. */
 function delayOf({ random, style }: RunState, { orderInKind }: TrackedMessage<Envelope>): number {
   const isHeld = random.happens(style.holdRate + style.rareHoldRate / Math.sqrt(orderInKind));
   return isHeld ? random.between(1, 2 * MAX_DELAY) : 0;

@@ -1,17 +1,17 @@
 /**
- * A plot is a short series of actions around one server, its subject. Many bugs need four or five
+ * A plot is a short series of decisions around one server, its subject. Many bugs need four or five
  * things to happen to that server in one order, which independent choices rarely give.
  */
-import { act, changeOne, endPartition } from "./actions.ts";
+import { act, changeOne, endPartition } from "./decisions.ts";
 import type { RunState, Step } from "./run-state.ts";
-import type { Action } from "./style.ts";
+import type { Decision } from "./style.ts";
 
-/** In actions. A plot ends its own partition, so this only has to outlast it. */
+/** In decisions. A plot ends its own partition, so this only has to outlast it. */
 const WHOLE_PLOT = 1000;
 
 interface Kind {
   readonly weight: number;
-  readonly needs: readonly Action[];
+  readonly needs: readonly Decision[];
   /** How much more often than a voter another server is its subject. */
   readonly nonVoterWeight: number;
   write(plot: Plot): void;
@@ -106,11 +106,11 @@ class Plot {
   /** An operator changes the subject's membership and hands over to it, both at once. */
   isOperatedOn(): void {
     const run = this.#run;
-    const actions = (["toggle", "handover"] as const).filter(run.style.allows);
-    if (run.random.happens(200)) actions.reverse();
+    const decisions = (["toggle", "handover"] as const).filter(run.style.allows);
+    if (run.random.happens(200)) decisions.reverse();
     this.#withSlowMessages(() =>
       this.steps.push(() => {
-        for (const action of actions) act(run, action, this.#subject);
+        for (const decision of decisions) act(run, decision, this.#subject);
       }),
     );
   }
@@ -121,13 +121,13 @@ class Plot {
     this.#endFaults("with all servers");
   }
 
-  /** Adds an action as a step, if the cluster allows it. */
-  add(action: Action, server = this.#subject): void {
+  /** Adds a decision as a step, if the cluster allows it. */
+  add(decision: Decision, server = this.#subject): void {
     const run = this.#run;
-    if (!run.style.allows(action)) return;
+    if (!run.style.allows(decision)) return;
     this.steps.push(() => {
-      if (action === "ask") run.allowCommand();
-      act(run, action, server);
+      if (decision === "ask") run.allowCommand();
+      act(run, decision, server);
     });
   }
 
@@ -136,8 +136,8 @@ class Plot {
     const run = this.#run;
     this.steps.push(() => endPartition(run));
     this.#withSlowMessages(() => {
-      for (const action of ["heartbeat", "ask", "heartbeat"] as const)
-        this.add(action, this.#leader);
+      for (const decision of ["heartbeat", "ask", "heartbeat"] as const)
+        this.add(decision, this.#leader);
     });
     if (run.random.happens(400)) this.add(run.random.pick(["timeout", "handover", "restart"]));
     if (run.random.happens(400))

@@ -1,14 +1,15 @@
 /** Some inputs are hardest just after a server has changed its role or rewritten its log. */
-import { act } from "./actions.ts";
+
 import type { ServerView } from "./cluster.ts";
+import { act } from "./decisions.ts";
 import { releaseEarlierTerms } from "./late-messages.ts";
 import type { RunState } from "./run-state.ts";
-import type { Action } from "./style.ts";
+import type { Decision } from "./style.ts";
 
 type Change = "elected" | "deposed" | "rewritten";
 
-/** For each change: the actions that may follow it, each with its rate in thousandths. */
-const REACTIONS: Readonly<Record<Change, readonly (readonly [Action, number])[]>> = {
+/** For each change: the decisions that may follow it, each with its rate in thousandths. */
+const REACTIONS: Readonly<Record<Change, readonly (readonly [Decision, number])[]>> = {
   // A new leader does not know yet what is committed.
   elected: [["read", 300]],
   // Clients do not know at once that their leader has stepped down.
@@ -41,8 +42,8 @@ export class Reactions {
   act(): void {
     const run = this.#run;
     for (const [change, server] of this.#changes.splice(0)) {
-      for (const [action, rate] of REACTIONS[change])
-        if (run.style.allows(action) && run.random.happens(rate)) act(run, action, server);
+      for (const [decision, rate] of REACTIONS[change])
+        if (run.style.allows(decision) && run.random.happens(rate)) act(run, decision, server);
       if (change === "elected") releaseEarlierTerms(run, server);
     }
   }

@@ -19,7 +19,7 @@ export type Step = () => void;
 /** These moves do not depend on the server's state, so several can be in one round. */
 const INDEPENDENT: readonly Move["type"][] = ["ask", "read", "tick"];
 
-const COMMANDS_PER_ACTION = 0.15;
+const COMMANDS_PER_DECISION = 0.15;
 
 export class RunState {
   readonly faults: FaultCounts = noFaults();
@@ -31,19 +31,19 @@ export class RunState {
   readonly mail: Mail<Envelope>;
   readonly links: Links;
   readonly servers: readonly number[];
-  /** Faults last for a number of actions. These say with which action each one ends. */
+  /** Faults last for a number of decisions. These say with which decision each one ends. */
   partitionEnds = 0;
   readonly downtimeEnds: number[];
   readonly writesResume: number[];
   readonly appliesResume: number[];
-  actions = 0;
+  decisions = 0;
   /** Moves that wait for a later round. */
   readonly agenda: ServerMove[] = [];
   /** Many bugs need several things to happen to the same server. */
   focus = 0;
-  /** The actions in a row that found no working leader. */
+  /** The decisions in a row that found no working leader. */
   outage = 0;
-  /** The server that gets another action soon. */
+  /** The server that gets another decision soon. */
   chained: number | null = null;
   /** The servers that have a move in this round. */
   readonly busy = new Set<number>();
@@ -85,10 +85,10 @@ export class RunState {
     this.#commandsAllowed = Math.max(1, this.#commandsAllowed);
   }
 
-  /** Counts an action. Each one allows a part of a command, so that logs stay short and calls cheap. */
-  countAction(): void {
-    this.actions++;
-    this.#commandsAllowed += COMMANDS_PER_ACTION;
+  /** Counts a decision. Each one allows a part of a command, so that logs stay short and calls cheap. */
+  countDecision(): void {
+    this.decisions++;
+    this.#commandsAllowed += COMMANDS_PER_DECISION;
   }
 
   /** Whether one more command is allowed. It is then counted. */
@@ -134,11 +134,11 @@ export class RunState {
   }
 
   endOfFault(length = this.style.faultLength): number {
-    return this.actions + this.random.between(1, length);
+    return this.decisions + this.random.between(1, length);
   }
 
   hasEnded(end = 0): boolean {
-    return end <= this.actions;
+    return end <= this.decisions;
   }
 
   leaders(): number[] {

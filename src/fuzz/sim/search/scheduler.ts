@@ -3,9 +3,9 @@ import { serverIndexOf } from "../cluster.ts";
 import type { FaultCounts } from "../faults.ts";
 import type { Envelope } from "../network.ts";
 import type { SimulationParameters } from "../parameters.ts";
-import { act, ask, endPartition } from "./actions.ts";
 import { actAtRandom, workingLeader } from "./choosing.ts";
 import type { MadeMove, Minority, ScheduledCluster } from "./cluster.ts";
+import { act, ask, endPartition } from "./decisions.ts";
 import type { Reached } from "./features.ts";
 import { flow } from "./flow.ts";
 import { hashOf } from "./hash.ts";
@@ -16,19 +16,19 @@ import { RunState } from "./run-state.ts";
 
 /** A cluster in which no move is possible must not keep a run from ending. */
 const MAX_ROUNDS_PER_MOVE = 10;
-/** During a plot, other actions come only this much as often. */
+/** During a plot, other decisions come only this much as often. */
 const CALM_IN_A_PLOT = 0.15;
 /** A stretch of faults may be so much longer, if its plot needs that. */
 const MOVES_TO_END_A_PLOT = 150;
 /** After a schedule, only this many of the last messages can still be in flight. */
 const STILL_IN_FLIGHT = 12;
-/** In actions. */
+/** In decisions. */
 const MAX_HANDICAP = 80;
 
 /**
- * A run goes in rounds. In each, messages arrive and pending work is done. An action, such as a
+ * A run goes in rounds. In each, messages arrive and pending work is done. A decision, such as a
  * timeout or a crash, comes when nothing else is left to do, and now and then earlier.
- * Actions are chosen one by one, or they follow a plot.
+ * Decisions are chosen one by one, or they follow a plot.
  *
  * The moves of a round do not depend on each other's results, so an adapter gets them in one write.
  */

@@ -1,5 +1,5 @@
 /**
- * How one run chooses its moves. Each run leaves out some kinds of actions and favours others, which
+ * How one run chooses its moves. Each run leaves out some kinds of decisions and favours others, which
  * finds more than one even mix does (Groce et al., "Swarm Testing", 2012).
  */
 import type { SimulationParameters } from "../parameters.ts";
@@ -36,14 +36,14 @@ const USUAL_WEIGHTS = {
   change: 1.5,
 };
 
-export type Action = keyof typeof USUAL_WEIGHTS;
-export const ACTIONS = Object.keys(USUAL_WEIGHTS) as readonly Action[];
+export type Decision = keyof typeof USUAL_WEIGHTS;
+export const DECISIONS = Object.keys(USUAL_WEIGHTS) as readonly Decision[];
 
 /** Without these a run would stand still. */
-const ALWAYS: readonly Action[] = ["timeout", "heartbeat", "ask"];
+const ALWAYS: readonly Decision[] = ["timeout", "heartbeat", "ask"];
 
 /** These often end a leader's term. */
-const DISRUPTIVE: readonly Action[] = [
+const DISRUPTIVE: readonly Decision[] = [
   "timeout",
   "depose",
   "crash",
@@ -53,21 +53,21 @@ const DISRUPTIVE: readonly Action[] = [
 ];
 
 /** In some runs an operator is busy, so that these meet each other. A transfer that fails ends by `wait`. */
-const BY_OPERATOR: readonly Action[] = ["handover", "toggle", "change", "wait"];
+const BY_OPERATOR: readonly Decision[] = ["handover", "toggle", "change", "wait"];
 
 /** These leave a server behind. */
-const HANDICAPS: readonly Action[] = ["isolate", "stallWrites", "stallApplies"];
+const HANDICAPS: readonly Decision[] = ["isolate", "stallWrites", "stallApplies"];
 
 /** Rates are in thousandths. */
 export interface Style {
-  readonly weights: Readonly<Record<Action, number>>;
-  /** Whether the cluster and its parameters allow an action, whatever its weight. */
-  allows(action: Action): boolean;
-  /** How often an action comes while messages or work still wait. */
+  readonly weights: Readonly<Record<Decision, number>>;
+  /** Whether the cluster and its parameters allow a decision, whatever its weight. */
+  allows(decision: Decision): boolean;
+  /** How often a decision comes while messages or work still wait. */
   readonly interruptRate: number;
   /** Whether it consists of plots. It then begins without the faults of the style before. */
   readonly isPlotted: boolean;
-  /** How often a plot begins in place of an action. */
+  /** How often a plot begins in place of a decision. */
   readonly plotRate: number;
   /** How often a message, a write or an apply waits for the next round. */
   readonly lagRate: number;
@@ -79,24 +79,24 @@ export interface Style {
   readonly rareHoldRate: number;
   /** How often an old message reaches a server that has just entered a new state. */
   readonly lateRate: number;
-  /** How often a leader gets a command in a round, besides those of the actions. */
+  /** How often a leader gets a command in a round, besides those of the decisions. */
   readonly loadRate: number;
   /** How many commands may come at once. Few bugs need long logs, and those cost time. */
   readonly spareCommands: number;
-  /** How often an action is repeated at once, which fills queues and reaches limits. */
+  /** How often a decision is repeated at once, which fills queues and reaches limits. */
   readonly burstRate: number;
-  /** How often another action on the same server follows soon after one. */
+  /** How often another decision on the same server follows soon after one. */
   readonly chainRate: number;
-  /** After so many actions without a working leader, the faults so far end. Little happens without one. */
+  /** After so many decisions without a working leader, the faults so far end. Little happens without one. */
   readonly longestOutage: number;
   /** How often the faults end early, just after a server has entered a new state. */
   readonly endingRate: number;
-  /** The most actions for which a fault lasts. */
+  /** The most decisions for which a fault lasts. */
   readonly faultLength: number;
-  /** How often an action goes to the server in focus. */
+  /** How often a decision goes to the server in focus. */
   readonly focusRate: number;
   /** A fault with which that server begins, and which lasts long. */
-  readonly handicap: Action | null;
+  readonly handicap: Decision | null;
   /** How often a change makes a learner of a server that is not to vote. */
   readonly learnerRate: number;
 }
@@ -132,7 +132,7 @@ export function drawStyle(
   abilities: Abilities,
 ): Style {
   const hasPeers = parameters.servers > 1;
-  const isAllowed: Partial<Record<Action, boolean>> = {
+  const isAllowed: Partial<Record<Decision, boolean>> = {
     ask: parameters.clients > 0,
     read: parameters.clients > 0 && abilities.hasReads,
     readAgain: parameters.clients > 0 && abilities.hasReads,
@@ -153,15 +153,15 @@ export function drawStyle(
   const disruption = random.pick([0.15, 0.5, 1, 2]);
   const isOperated = random.happens(400);
   const handicap = random.happens(600) ? random.pick(HANDICAPS) : null;
-  for (const action of ACTIONS) {
-    if (DISRUPTIVE.includes(action)) weights[action] *= disruption;
-    const factor = random.pick(ALWAYS.includes(action) ? [0.5, 1, 1, 3] : [0, 0, 1, 1, 1, 4]);
-    weights[action] *= isOperated && BY_OPERATOR.includes(action) ? 5 : factor;
-    if (isAllowed[action] === false) weights[action] = 0;
+  for (const decision of DECISIONS) {
+    if (DISRUPTIVE.includes(decision)) weights[decision] *= disruption;
+    const factor = random.pick(ALWAYS.includes(decision) ? [0.5, 1, 1, 3] : [0, 0, 1, 1, 1, 4]);
+    weights[decision] *= isOperated && BY_OPERATOR.includes(decision) ? 5 : factor;
+    if (isAllowed[decision] === false) weights[decision] = 0;
   }
   const style: Style = {
     weights,
-    allows: (action) => isAllowed[action] !== false,
+    allows: (decision) => isAllowed[decision] !== false,
     interruptRate: random.pick([50, 150, 300, 600]),
     isPlotted: false,
     plotRate: random.pick([0, 0, 200]),

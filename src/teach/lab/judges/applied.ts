@@ -1,21 +1,21 @@
 /** The checker compares the commands that were applied with the log. This finds those that were not. */
 import { isObject, type Summary, withNormalizedNames } from "../../../fuzz/adapter/answer.ts";
 import type { AdvisedViolation } from "../../../fuzz/adapter/extra-judge.ts";
-import type { Turn } from "../../../fuzz/adapter/turn.ts";
+import type { MoveRecord } from "../../../fuzz/adapter/move-record.ts";
 
 /**
  * @param applied what the skeleton saw the call give to the state machine
  * @param commands those of the server's log, by index. An empty entry need not be applied.
  */
 export function judgeApplied(
-  { host, request, received }: Turn,
+  { host, call, received }: MoveRecord,
   before: Summary,
   applied: readonly unknown[],
   commands: readonly (string | undefined)[],
 ): AdvisedViolation | null {
   const { lastApplied, snapshotIndex } = host.state;
-  const isStart = request?.do === "start";
-  const mayLoad = isStart || request?.do === "apply" || /snap/i.test(received?.type ?? "");
+  const isStart = call?.do === "start";
+  const mayLoad = isStart || call?.do === "apply" || /snap/i.test(received?.type ?? "");
   const from = Math.max(isStart ? 0 : (before.lastApplied ?? 0), mayLoad ? snapshotIndex : 0);
   if (lastApplied === null || lastApplied <= from) return null;
   const due = commands.slice(from + 1, lastApplied + 1).filter(Boolean);

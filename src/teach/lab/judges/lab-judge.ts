@@ -1,7 +1,7 @@
 /** What the lab judges besides the specification, from what the skeleton has observed. */
 import type { Fields, Summary } from "../../../fuzz/adapter/answer.ts";
 import type { AdvisedViolation, ExtraJudge } from "../../../fuzz/adapter/extra-judge.ts";
-import type { Turn } from "../../../fuzz/adapter/turn.ts";
+import type { MoveRecord } from "../../../fuzz/adapter/move-record.ts";
 import { ServiceClients } from "../clients.ts";
 import { judgeApplied } from "./applied.ts";
 import { ServiceJudge } from "./service.ts";
@@ -19,19 +19,19 @@ export class LabJudge implements ExtraJudge {
     this.#service = this.clients && new ServiceJudge(this.clients);
   }
 
-  judge(turn: Turn, before: Summary, answer: Fields): AdvisedViolation | null {
+  judge(record: MoveRecord, before: Summary, answer: Fields): AdvisedViolation | null {
     const { applied, timerReset: isReset, service } = answer;
-    const commands = this.#followLog(turn);
+    const commands = this.#followLog(record);
     const list = Array.isArray(applied) ? applied : [];
     return (
-      (applied === undefined ? null : judgeApplied(turn, before, list, commands)) ??
-      (typeof isReset === "boolean" ? judgeTimer(turn, before, isReset) : null) ??
-      this.#service?.judge(turn, service, commands) ??
+      (applied === undefined ? null : judgeApplied(record, before, list, commands)) ??
+      (typeof isReset === "boolean" ? judgeTimer(record, before, isReset) : null) ??
+      this.#service?.judge(record, service, commands) ??
       null
     );
   }
 
-  #followLog({ host, log }: Turn): readonly (string | undefined)[] {
+  #followLog({ host, log }: MoveRecord): readonly (string | undefined)[] {
     const commands = this.#commands[host.serverIndex] ?? [];
     this.#commands[host.serverIndex] = commands;
     log?.entries.forEach(({ command }, at) => {

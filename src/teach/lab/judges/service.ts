@@ -1,8 +1,8 @@
 /** Judges a key-value service by a model that executes each committed request once. */
 import { isObject } from "../../../fuzz/adapter/answer.ts";
 import type { AdvisedViolation } from "../../../fuzz/adapter/extra-judge.ts";
+import type { MoveRecord } from "../../../fuzz/adapter/move-record.ts";
 import { AdapterError, excerpt } from "../../../fuzz/adapter/protocol.ts";
-import type { Turn } from "../../../fuzz/adapter/turn.ts";
 import { parseRequest, type Reply, type ServiceClients } from "../clients.ts";
 
 type Data = Readonly<Record<string, unknown>>;
@@ -24,22 +24,22 @@ export class ServiceJudge {
 
   /** @param service that field of the answer @param commands those of the server's log, by index */
   judge(
-    turn: Turn,
+    record: MoveRecord,
     service: unknown,
     commands: readonly (string | undefined)[],
   ): AdvisedViolation | null {
     const { data, replies } = readService(service);
-    const { id, state } = turn.host;
+    const { id, state } = record.host;
     while (this.#data.length <= state.commitIndex) this.#execute(commands[this.#data.length]);
-    this.#clients.noteMove(turn);
-    if (replies.length > 0) turn.remarks = replies.map(replyText);
-    const wrongData = this.#judgeData(turn, data, commands);
+    this.#clients.noteMove(record);
+    if (replies.length > 0) record.remarks = replies.map(replyText);
+    const wrongData = this.#judgeData(record, data, commands);
     if (wrongData !== null) return wrongData;
     // A client ignores a reply to a request that it has finished.
     for (const reply of replies.filter((each) => this.#clients.isCurrent(each))) {
       const wrong = this.#judgeReply(id, reply);
       if (wrong !== null) return wrong;
-      this.#clients.noteReply(turn.host, reply);
+      this.#clients.noteReply(record.host, reply);
     }
     return null;
   }
@@ -60,7 +60,7 @@ export class ServiceJudge {
   }
 
   #judgeData(
-    { host, request, received }: Turn,
+    { host, call, received }: MoveRecord,
     data: Data,
     commands: readonly (string | undefined)[],
   ): AdvisedViolation | null {
@@ -71,7 +71,7 @@ export class ServiceJudge {
     if (key === undefined) return null;
     const [has, should] = [data[key], right[key]].map(shown);
     const explanation = `after entry ${host.applied}, the key ${excerpt(key)} of ${host.id} is ${has}. It should be ${should}.`;
-    const isLoaded = request?.do === "start" || received?.type === "InstallSnapshotRequest";
+    const isLoaded = call?.do === "start" || received?.type === "InstallSnapshotRequest";
     if (isLoaded && host.applied === host.state.snapshotIndex) {
       const advice = "{onSnapshot} must return all data, and {onRestore} must put it back (§7).";
       return { property: "ServiceIsRestored", explanation, advice };

@@ -4,14 +4,18 @@
  */
 import { type Summary, withNormalizedNames } from "../../../fuzz/adapter/answer.ts";
 import type { AdvisedViolation } from "../../../fuzz/adapter/extra-judge.ts";
-import type { Turn } from "../../../fuzz/adapter/turn.ts";
+import type { MoveRecord } from "../../../fuzz/adapter/move-record.ts";
 
 /** Where the paper leaves it open, as after a response or a change of role, both ways pass. */
-export function judgeTimer(turn: Turn, before: Summary, isReset: boolean): AdvisedViolation | null {
-  const { id, state } = turn.host;
+export function judgeTimer(
+  record: MoveRecord,
+  before: Summary,
+  isReset: boolean,
+): AdvisedViolation | null {
+  const { id, state } = record.host;
   // A leader's timer does not run. It starts when the leader steps down.
   if (before.role === "Leader" || state.role === "Leader") return null;
-  const event = eventOf(turn, before);
+  const event = eventOf(record, before);
   if (event === null || event.resets === isReset) return null;
   if (event.resets) {
     return {
@@ -31,11 +35,11 @@ export function judgeTimer(turn: Turn, before: Summary, isReset: boolean): Advis
 }
 
 /** What happened, and whether that resets the timer; null if it may or may not. */
-function eventOf({ host: { state }, request, received, sent = [] }: Turn, before: Summary) {
+function eventOf({ host: { state }, call, received, sent = [] }: MoveRecord, before: Summary) {
   const event = (text: string, resets: boolean) => ({ text, resets });
-  if (request?.do === "propose" || request?.do === "read")
+  if (call?.do === "propose" || call?.do === "read")
     return event("got a request of a client", false);
-  if (request?.do === "snapshot") return event("took a snapshot", false);
+  if (call?.do === "snapshot") return event("took a snapshot", false);
   if (received === undefined) return null;
   const { type, from, leaderTerm } = received;
   if (type === "RequestVoteRequest") {

@@ -13,15 +13,15 @@ export interface Packet extends Envelope {
   readonly logged: Fields;
   /** The sender's term if it was the leader, otherwise null. */
   readonly leaderTerm: number | null;
-  /** The index of the turn that sent it. */
+  /** The index of the move that sent it. */
   readonly sentIn: number;
 }
 
-/** A move and its result. The first start of a server has no move, and a crash has no request. */
-export interface Turn {
+/** A move and its result. The first start of a server has no move, and a crash has no call. */
+export interface MoveRecord {
   move: Move | null;
   readonly host: AdapterHost;
-  readonly request: AdapterRequest | null;
+  readonly call: AdapterRequest | null;
   readonly received?: Packet | undefined;
   readonly asked?: ClientRequest | undefined;
   state?: Summary | undefined;
@@ -29,8 +29,8 @@ export interface Turn {
   answered?: readonly ClientAnswer[] | undefined;
   /** What an extra judge has seen of the move, in words. */
   remarks?: readonly string[];
-  /** The adapter's answers, as the checker has read them. */
-  calls?: readonly Call[] | undefined;
+  /** Its lines of the trace, as the checker has read them. */
+  lines?: readonly Call[] | undefined;
   log?: Call["state"]["log"];
   /** The writes that were pending after the move. In a crash, those that were lost. */
   pendingWrites?: number | undefined;
@@ -41,23 +41,23 @@ export interface Turn {
   note?: string;
 }
 
-/** A turn without a result. It has all usual fields, because V8 reads objects of one shape faster. */
-export function newTurn(
+/** A record without a result. It has all usual fields, because V8 reads objects of one shape faster. */
+export function newRecord(
   move: Move | null,
   host: AdapterHost,
-  request: AdapterRequest | null,
-  { received, asked }: Pick<Turn, "received" | "asked"> = {},
-): Turn {
+  call: AdapterRequest | null,
+  { received, asked }: Pick<MoveRecord, "received" | "asked"> = {},
+): MoveRecord {
   return {
     move,
     host,
-    request,
+    call,
     received,
     asked,
     state: undefined,
     sent: undefined,
     answered: undefined,
-    calls: undefined,
+    lines: undefined,
     log: undefined,
     pendingWrites: undefined,
     coverage: undefined,

@@ -1,22 +1,22 @@
-/** Turns an action into moves and faults. */
+/** Turns a decision into moves and faults. */
 import type { RunState, ServerMove } from "./run-state.ts";
-import type { Action } from "./style.ts";
+import type { Decision } from "./style.ts";
 
 const READERS = 3;
 /** In thousandths: the changes that promote a learner. The others remove it. */
 const PROMOTION_RATE = 800;
 
-/** Takes an action. One that is not possible does nothing. A fault lasts for at most `length` actions. */
-export function act(run: RunState, action: Action, server: number, length?: number): void {
+/** Takes a decision. One that is not possible does nothing. A fault lasts for at most `length` decisions. */
+export function act(run: RunState, decision: Decision, server: number, length?: number): void {
   const random = run.random;
   const held = false;
-  run.countAction();
-  if (run.actions === run.partitionEnds) endPartition(run);
-  switch (action) {
+  run.countDecision();
+  if (run.decisions === run.partitionEnds) endPartition(run);
+  switch (decision) {
     case "timeout":
     case "heartbeat":
     case "compact":
-      run.makeMove({ type: action, server, held });
+      run.makeMove({ type: decision, server, held });
       break;
     case "wait":
       wait(run, server);
@@ -26,18 +26,18 @@ export function act(run: RunState, action: Action, server: number, length?: numb
       break;
     case "read":
     case "readAgain":
-      read(run, server, action === "readAgain");
+      read(run, server, decision === "readAgain");
       break;
     case "crash":
     case "restart":
       run.makeMove({ type: "crash", server, survive: 0 });
-      run.downtimeEnds[server] = action === "crash" ? run.endOfFault(length) : 0;
+      run.downtimeEnds[server] = decision === "crash" ? run.endOfFault(length) : 0;
       break;
     case "isolate":
     case "partition":
       endPartition(run);
       run.partitionEnds = run.endOfFault(length);
-      if (action === "partition") run.faults[run.links.partition(random, server)]++;
+      if (decision === "partition") run.faults[run.links.partition(random, server)]++;
       else run.faults[run.links.isolate(server)]++;
       break;
     case "depose":
