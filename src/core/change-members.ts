@@ -1,4 +1,11 @@
-/** How a host begins a change of the members (§6). `step-members.ts` continues it. */
+/**
+ * How a host begins a change of the members (§6). `step-members.ts` continues it.
+ *
+ * The host names only the goal. This file takes the direct way if `mayFollow` allows it, and
+ * otherwise the joint phase, which is safe for any two sets of voters. `changeConfiguration` checks
+ * the choice again, so safety does not rest on this file.
+ */
+
 import { type Configuration, commandOf, isJoint, isSameConfiguration } from "./configuration.ts";
 import type { Index } from "./entries.ts";
 import { changeConfiguration, mayFollow } from "./membership.ts";

@@ -1,3 +1,18 @@
+/**
+ * Commitment (§5.3, §5.4.2): when an entry can no longer be lost, and so may be applied.
+ *
+ * It is not enough that a majority has the entry. Voters compare the terms of last entries. If the
+ * entry is of an old term, a candidate without it may have a later last term, win, and overwrite it
+ * (Figure 8). So a leader counts copies only of an entry of its own term.
+ *
+ * Take the first later leader that lacks such an entry. One of its voters had the entry. The
+ * winner's log was at least as up to date: it was as long in the same last term, or it ended with
+ * an entry of a leader in between, who had the entry. Either way `LogMatching` puts the entry into
+ * its log. So there is no such leader. The entries before a committed one are committed with it.
+ *
+ * All servers apply only committed entries, in order, so they all agree (`StateMachineSafety`).
+ */
+
 import type { Index } from "./entries.ts";
 import { ActionNotEnabled, areEnough, completeStep, type Server } from "./server.ts";
 
@@ -8,6 +23,7 @@ import { ActionNotEnabled, areEnough, completeStep, type Server } from "./server
  */
 export function committableIndex(server: Server): Index {
   if (server.role !== "Leader") return 0;
+  // The number of copies changes only at a matchIndex and at the end of the log.
   let highest = isCommittable(server, server.log.lastIndex) ? server.log.lastIndex : 0;
   for (const match of server.matchIndex.values()) {
     if (match > highest && isCommittable(server, match)) highest = match;
@@ -15,6 +31,7 @@ export function committableIndex(server: Server): Index {
   return highest;
 }
 
+/** Whether a majority has the entry, and it is of this term. Figure 8 needs both. */
 function isCommittable(server: Server, index: Index): boolean {
   return (
     index > server.commitIndex &&
@@ -45,12 +62,14 @@ export function advanceCommitIndex(server: Server, index: Index): void {
  * @claim CommittedIsExecuted
  */
 export function applicableIndex(server: Server): Index {
+  // Only if `MayApply` is forgotten: the end of the log may be applied before it is committed.
   if (
     server.commitIndex < server.log.lastIndex &&
     server.rules.mayApply(server, server.log.lastIndex)
   ) {
     return server.log.lastIndex;
   }
+  // Only if a rule such as `MayApply` is forgotten: lastApplied is the larger one.
   return Math.max(server.lastApplied, server.commitIndex);
 }
 

@@ -1,4 +1,11 @@
-/** The members of a cluster, and how the log stores them (§6). */
+/**
+ * The members of a cluster, and how the log stores them (§6).
+ *
+ * A configuration is the command of an ordinary entry. So servers agree on the order of changes for
+ * the same reason as on any commands, and a configuration is as durable as the log. `membership.ts`
+ * says which configuration may follow which, and why.
+ */
+
 import type { Command, Index } from "./entries.ts";
 
 /** The name of a server, unique in its cluster. */

@@ -1,3 +1,18 @@
+/**
+ * Elections (§5.2, §5.4.1): why a term has at most one leader, and why it has every committed
+ * entry.
+ *
+ * A server gives one vote a term, and stores it before it answers. A candidate needs a majority of
+ * the votes of one term. Any two majorities share a server, and that server voted only once. So two
+ * candidates cannot both win a term (`ElectionSafety`).
+ *
+ * A committed entry is on a majority, so at least one of the winner's voters has it. That voter
+ * refuses a candidate whose log is less up to date than its own. So the winner has the entry too
+ * (`LeaderCompleteness`), and never needs to fetch one. `commitment.ts` has the other half of this.
+ *
+ * Nothing here depends on time. A timeout at a bad moment costs an election, never safety.
+ */
+
 import type { Term } from "./entries.ts";
 import { countedOf } from "./rules.ts";
 import {
@@ -29,7 +44,10 @@ export function timeout(server: Server): void {
   completeStep(server, "Timeout", {});
 }
 
-/** Begins an election, after a timeout or a TimeoutNow. */
+/**
+ * Begins an election, after a timeout or a TimeoutNow. The term is new, so the server's own vote is
+ * free. Votes from an earlier election do not count in it.
+ */
 export function beginElection(server: Server): void {
   setTermAndVote(server, server.rules.termOfElection(server), server.id);
   setRole(server, "Candidate");
@@ -51,7 +69,10 @@ export function beginElection(server: Server): void {
 }
 
 /**
- * Answers a candidate's request for this server's vote.
+ * Answers a candidate's request for this server's vote. It grants the vote if the term is not old,
+ * it has voted for nobody else in that term, and the candidate's log is at least as up to date. It
+ * adopts a larger term even if it refuses. A refusal does not restart its election timeout: a
+ * candidate that cannot win must not hold back one that can.
  *
  * @action HandleRequestVoteRequest §5.2 §5.4.1
  * @claim OneVoteATerm ElectionRestriction LeaderCompleteness

@@ -1,4 +1,10 @@
-/** The entries of a log, and their container. */
+/**
+ * The entries of a log, and their container.
+ *
+ * An entry never changes. It keeps the term of the leader that created it, also when a later leader
+ * sends it on. That is why an index and a term are enough to compare two logs (§5.3), and why logs
+ * and messages may share one object.
+ */
 
 /** A term: consecutive integers from 0, each begun by an election (§5.1). */
 export type Term = number;

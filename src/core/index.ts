@@ -12,8 +12,9 @@
  * 5. Nobody votes for a log that is less up to date than its own. Two majorities share a server, so
  *    every later leader has every committed entry (`logIsUpToDate` in `rules.ts`, §5.4.1).
  *
- * Begin with `step.ts`, which says when each action is taken. `types.ts` and `progress.ts` have the
- * variables. A host calls `takeOutput`, makes it durable, and only then sends and applies.
+ * `README.md` has an order of reading. `step.ts` says when each action is taken. `types.ts` and
+ * `progress.ts` have the variables. A host calls `takeOutput`, makes it durable, and only then
+ * sends and applies.
  *
  * The other files extend this: members (§6), snapshots (§7), reads (§8), and transfer of leadership.
  */

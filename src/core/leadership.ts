@@ -1,3 +1,11 @@
+/**
+ * A leader hands over or steps down (Ongaro's dissertation, 3.10 and 6.2).
+ *
+ * Neither needs a rule for safety. TimeoutNow only begins an election, and a timeout may do that at
+ * any moment. The successor needs its votes like any candidate. A leader that steps down keeps its
+ * term, its vote and its log, as after a crash. So it breaks no promise.
+ */
+
 import { beginElection } from "./election.ts";
 import { ActionNotEnabled, completeStep, type Server, setRole } from "./server.ts";
 import type { ServerId, TimeoutNow } from "./types.ts";

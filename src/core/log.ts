@@ -1,3 +1,15 @@
+/**
+ * The log of one server.
+ *
+ * An entry keeps its index for as long as it exists, also when a snapshot replaces the entries
+ * before it. So the rest of the core counts as the spec does, whose log stays whole. To ask for the
+ * term of a compacted entry is an error, except for the last one: a guess could make two logs seem
+ * to match.
+ *
+ * Configurations are entries, so they come and go with them. If a truncated configuration stayed,
+ * the server would count votes by members that the cluster never agreed on (§6).
+ */
+
 import { type Configuration, configurationIn, type PlacedConfiguration } from "./configuration.ts";
 import { type Entries, type Entry, EntryArray, type Index, type Term } from "./entries.ts";
 
@@ -6,6 +18,7 @@ import { type Entries, type Entry, EntryArray, type Index, type Term } from "./e
  * in the snapshot (§7).
  */
 export class Log {
+  /** The entry at index i is at position `i - snapshotIndex - 1`. */
   readonly #entries: Entries;
   #snapshotIndex: Index;
   #snapshotTerm: Term;

@@ -1,3 +1,17 @@
+/**
+ * Changes of the members (§6): why two majorities still share a server.
+ *
+ * Servers learn of a change at different times, so the old and the new voters may decide at once.
+ * That is safe if every majority of one configuration overlaps every majority of the next. This
+ * holds if only one voter comes or goes. A larger change goes through a joint phase, in which each
+ * decision needs a majority of the old voters and a majority of the new ones.
+ *
+ * Configurations that are two changes apart need not overlap. So a change begins only when the last
+ * one is committed. A leader may also not know of a change that an earlier leader began. Before a
+ * change without a joint phase, it commits an entry of its own term: then a server with that other
+ * change can no longer win an election.
+ */
+
 import {
   type Configuration,
   commandOf,

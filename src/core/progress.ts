@@ -1,4 +1,12 @@
-/** What a leader knows about each peer (§5.3). */
+/**
+ * What a leader knows about each peer (§5.3).
+ *
+ * Keep knowledge and guesses apart. `matchIndex` and `confirmedRound` are knowledge: they grow only
+ * by an answer of this term, and decisions count them. They begin at 0 in each term, because
+ * another leader may have overwritten the peer's log meanwhile. All the rest is a guess about what
+ * to send next. The follower checks every request, so a wrong guess costs only time.
+ */
+
 import type { ServerId } from "./configuration.ts";
 import type { Index } from "./entries.ts";
 
@@ -27,7 +35,15 @@ export interface Progress {
  * `nextIndex[s][p]` there is `server.nextIndex.get(p)` here. A change of role resets them.
  */
 export interface PeerVariables {
+  /**
+   * The next entry to send. On a leader, `matchIndex < nextIndex <= log.lastIndex + 1`; otherwise
+   * 1.
+   */
   nextIndex: Map<ServerId, Index>;
+  /**
+   * While the peer is in this leader's term, their logs are equal up to here. It never decreases
+   * while the server leads, and is 0 in other roles.
+   */
   matchIndex: Map<ServerId, Index>;
   /** The last round in which the peer confirmed this leader (§8). It is at most `round`. */
   confirmedRound: Map<ServerId, number>;
@@ -35,10 +51,13 @@ export interface PeerVariables {
 
 /** Hints about peers that the spec does not have. A wrong one costs time, never safety. */
 export interface PeerHints {
+  /** Unanswered requests with entries, for each peer. At most `maxRequestsInFlight`. */
   requestsInFlight: Map<ServerId, number>;
+  /** The peers that get one request at a time, because their logs may differ before `nextIndex`. */
   probing: Set<ServerId>;
+  /** The peers that are probed because of a refusal. Each is also in `probing`. */
   wentBack: Set<ServerId>;
-  /** The peers that the leader has heard since its election timeout began. */
+  /** The peers that the leader has heard since its election timeout began. Empty in other roles. */
   heard: Set<ServerId>;
 }
 

@@ -1,3 +1,18 @@
+/**
+ * Reads without a log entry (§8): why a read sees every command that was committed before it.
+ *
+ * A leader's own state may be out of date in two ways.
+ *
+ * 1. A new leader has all committed entries, but does not know which they are. It knows once an
+ *    entry of its own term is committed. From then on its commit index is the read's `index`.
+ * 2. A later leader may have committed more. But then a majority has a larger term. So the leader
+ *    asks a majority to confirm its term, in a `round` that begins after the read arrived. An
+ *    answer to an earlier round proves nothing: the election may have come after it.
+ *
+ * The read is answered once its round is confirmed and its index is applied
+ * (`ReadsSeeWhatWasCommitted`). No clock is trusted, so there are no leases.
+ */
+
 import { confirmedRoundOf } from "./progress.ts";
 import { ActionNotEnabled, areEnough, completeStep, type Server } from "./server.ts";
 import { adoptTerm, hearLeader, underLeader } from "./term.ts";

@@ -1,3 +1,19 @@
+/**
+ * Log replication (§5.3): why two logs that share an entry share all entries before it.
+ *
+ * A term has one leader, and a leader only appends. So an index and a term name one entry for ever.
+ * Each request names the entry before the ones that it brings, and a follower accepts it only if it
+ * has that entry. By induction, the two logs are then equal up to the request's end
+ * (`LogMatching`).
+ *
+ * The request shows nothing about the entries after its end. They may be left from an old leader,
+ * or come from a later request that arrived first. So the follower does not acknowledge or commit
+ * them, and erases them only on a conflict. A lost, repeated or late request then does no harm.
+ *
+ * The leader keeps what a follower has acknowledged in `matchIndex`, and safety rests on that. Most
+ * of the code after `learnProgress` only chooses `nextIndex`. A wrong choice costs a refusal.
+ */
+
 import { configurationIn, isSameConfiguration } from "./configuration.ts";
 import type { Command, Index } from "./entries.ts";
 import { type Progress, progressOf } from "./progress.ts";
@@ -119,6 +135,8 @@ export function handleAppendEntriesRequest(server: Server, message: AppendEntrie
     rules.previousTermMatches(server, message);
 
   if (matches) appendFromLeader(server, message);
+  // A refusal says where the log ends.
+  // Only if `AcknowledgedIndex` is forgotten: an acknowledgement reads this too.
   const lastLogIndex = server.log.lastIndex;
   hearLeader(server, message, after);
   const { from: leader, prevLogIndex } = message;
@@ -153,7 +171,9 @@ function appendFromLeader(server: Server, message: AppendEntriesRequest): void {
   const kept = rules.entriesAgree(server, message)
     ? server.log.lastIndex
     : Math.max(rules.logBeforeConflict(server, message), server.snapshotIndex);
+  // Only if `PreviousEntryExists` is forgotten: `kept` is less than prevLogIndex.
   writeLog(server, kept, message.entries.slice(Math.max(0, kept - message.prevLogIndex)));
+  // Only if `CommitIndexWithin` is forgotten: the rule reads the end of the log.
   const within = rules.commitIndexWithin(message, server.log.lastIndex);
   server.commitIndex = rules.commitIndexAfter(server, within);
 }
@@ -174,6 +194,7 @@ export function handleAppendEntriesResponse(server: Server, message: AppendEntri
   completeStep(server, "HandleAppendEntriesResponse", { received: message });
 }
 
+/** An acknowledgement raises matchIndex, which commits count. A refusal only moves nextIndex. */
 function learnProgress(server: Server, message: AppendEntriesResponse): void {
   const { rules } = server;
   const peer = message.from;
@@ -218,6 +239,7 @@ function isLateAnswer(message: AppendEntriesResponse, progress: Progress): boole
 /** The index that a response acknowledges; null for a refusal. */
 function acknowledgedBy(server: Server, message: AppendEntriesResponse): Index | null {
   if (!server.rules.isAcknowledgement(message)) return null;
+  // Only if `IsAcknowledgement` is forgotten: a refusal gets here, and prevLogIndex counts.
   return message.success ? message.matchIndex : message.prevLogIndex;
 }
 

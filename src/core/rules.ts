@@ -1,6 +1,13 @@
 /**
  * The rules of `spec/Raft.tla` and of the modules on top of it, with the same names and order:
- * every guard that an implementation could forget. `Rules` has their signatures.
+ * every guard that an implementation could forget.
+ *
+ * Each is one small function, so that it can be replaced, and what breaks then is the reason for
+ * the rule. `lockstep fuzz --forget VoteIsFree` shows that for one rule. `rule-types.ts` says it
+ * for all.
+ *
+ * So the core must also run with a wrong rule, and a few of its lines serve only that purpose.
+ * Their comments begin with "Only if", and name the forgotten rule. They are not a part of Raft.
  */
 
 import { isJoint } from "./configuration.ts";
@@ -40,33 +47,36 @@ export const snapshotRules: SnapshotRules = {
   /** Only what is applied goes into a snapshot. */
   mayCompact: (server, index) => index <= server.lastApplied,
 
-  /** A snapshot is ignored unless it goes beyond the commit index, so that it undoes nothing. */
+  /** A snapshot of no more than is known to be committed takes nothing back. */
   snapshotIsNews: (server, message) => message.lastIncludedIndex > server.commitIndex,
 
-  /** The log holds all that the snapshot includes: the entries after it are kept. */
+  /** Where the log holds all that a snapshot includes, the entries after it are kept. */
+  // Only if `SnapshotIsNews` is forgotten: the snapshot ends before the server's own.
   snapshotMatchesLog: ({ log }, { lastIncludedIndex, lastIncludedTerm }) =>
     lastIncludedIndex <= log.lastIndex &&
     (lastIncludedIndex < log.snapshotIndex || log.termAt(lastIncludedIndex) === lastIncludedTerm),
 
-  /** The snapshot survives a restart, and its entries stay committed and applied. */
+  /** The snapshot survives a restart. */
   recoveredSnapshotIndex: (stored) => stored.snapshot?.lastIncludedIndex ?? 0,
 };
 
 /** The rules of reads without a log entry. */
 export const readRules: ReadRules = {
-  /** A leader knows all earlier commits once an entry of its own term is committed. */
+  /** A leader reads once an entry of its term is committed. */
+  // Until then, its commit index may be behind that of an earlier leader.
   hasCommittedInTerm: (server) => server.log.termAt(server.commitIndex) === server.currentTerm,
 
-  /** A read is confirmed by a round that begins after the read was requested. */
+  /** A read is confirmed by a round that begins after it was asked. */
   roundOfRead: (server) => server.round + 1,
 
-  /** A read sees at least the leader's commit index at the time of its request. */
+  /** A read sees at least what was committed, for all the leader knew, when it was asked. */
   indexOfRead: (server) => server.commitIndex,
 
-  /** A confirmation counts only in its own term. */
+  /** A confirmation counts in the term it was given in, no other. */
   confirmationIsOfThisTerm: (server, message) => message.term === server.currentTerm,
 
-  /** How many servers confirmed the read's round or a later one, the leader included. */
+  /** A majority confirms the read's round, or a later one. */
+  // This counts the servers that did, the leader included.
   confirmersOf: (server, read, voters) => {
     if (voters !== undefined) {
       return countedOf(server, voters, (peer) => confirmedRoundOf(server, peer) >= read.round);
@@ -84,7 +94,7 @@ export const readRules: ReadRules = {
 
 /** The rules of changes of the members. */
 export const membershipRules: MembershipRules = {
-  /** A server uses the latest configuration in its log, committed or not. */
+  /** A server goes by the latest configuration in its log, committed or not. */
   configurationOf: (server) =>
     server.log.configurations.at(-1)?.configuration ?? server.firstConfiguration,
 
@@ -94,23 +104,26 @@ export const membershipRules: MembershipRules = {
       ? [configuration.voters, configuration.newVoters]
       : [configuration.voters],
 
-  /** A peer counts only if it is a voter, not a learner. */
+  /** Of the others a server counts the voters, and no learner. */
   countsPeer: (_server, peer, voters) => voters.includes(peer),
 
-  /** A server counts itself only if it is a voter: a leader may lead a cluster that it is leaving. */
+  /** A server counts itself only if it is a voter. */
+  // A leader may lead a cluster that it is leaving.
   countsItself: (server, voters) => voters.includes(server.id),
 
   /** One change at a time: the next begins once the last is committed. */
   latestChangeIsCommitted: (server) =>
     (server.log.configurations.at(-1)?.index ?? 0) <= server.commitIndex,
 
-  /** Without a joint phase only one voter comes or goes, so any old and new majorities overlap. */
+  /** Without a joint phase at most one voter comes or goes. */
+  // Then any majority of the old voters overlaps any majority of the new ones.
   isOneVoterApart: (voters, next) =>
     voters.filter((voter) => !next.includes(voter)).length +
       next.filter((voter) => !voters.includes(voter)).length <=
     1,
 
-  /** The leader must also have committed an entry of its term, so it knows all earlier changes. */
+  /** A leader changes the voters only after it has committed an entry of its term. */
+  // After that, a change that an earlier leader began elsewhere can no longer win.
   ownTermIsCommitted: (server) => server.log.termAt(server.commitIndex) === server.currentTerm,
 };
 
@@ -132,15 +145,17 @@ export const raftRules: Rules = {
   termOfElection: (server) => server.currentTerm + 1,
 
   /** One vote a term, first come first served; the same candidate may ask again. */
+  // The candidate may ask again because the first answer may have been lost.
   voteIsFree: (_server, message, vote) => vote === null || vote === message.from,
 
-  /** A vote counts only in its own term. */
+  /** A response to a vote request counts in the term it was given in, no other. */
   voteIsOfThisTerm: (server, message) => message.term === server.currentTerm,
 
-  /** A refusal is not a vote. */
+  /** A response that refuses is no vote. */
   voteIsGranted: (message) => message.voteGranted,
 
-  /** A majority of the full cluster. */
+  /** It takes a majority of the full cluster. */
+  // Any two majorities share a server. Every argument in Raft rests on this.
   isMajority: (server, servers, voters = server.servers) => 2 * servers > voters.length,
 
   /** A candidate that hears of the leader of its term becomes a follower. */
@@ -153,16 +168,19 @@ export const raftRules: Rules = {
   mayBeOverwritten: (server, message) =>
     server.role !== "Leader" || message.term !== server.currentTerm,
 
-  /** The log holds an entry at prevLogIndex ... */
+  /** The log holds an entry at prevLogIndex, or the request is refused. */
   previousEntryExists: (server, message) => message.prevLogIndex <= server.log.lastIndex,
 
-  /** ... and its term is prevLogTerm. Compacted entries are committed, so they always match. */
+  /** The entry at prevLogIndex is of the term prevLogTerm, or the request is refused. */
+  // Compacted entries are committed, so they always match.
+  // Only if `PreviousEntryExists` is forgotten: prevLogIndex is after the end of the log.
   previousTermMatches: (server, message) =>
     message.prevLogIndex > server.log.lastIndex ||
     message.prevLogIndex < server.snapshotIndex ||
     server.log.termAt(message.prevLogIndex) === message.prevLogTerm,
 
-  /** Entries are erased only on a conflict, so a delayed request undoes nothing. */
+  /** Entries that the log already holds erase nothing behind them. */
+  // The request may be late, and the entries behind it may be acknowledged already.
   entriesAgree: (server, message) => {
     const { log } = server;
     const compacted = Math.max(0, log.snapshotIndex - message.prevLogIndex);
@@ -175,26 +193,30 @@ export const raftRules: Rules = {
     return true;
   },
 
-  /** On a conflict, the log is truncated after prevLogIndex, up to which it is known to match. */
+  /** Where an entry conflicts, the log is cut back to what was shown to match. */
+  // The same step appends the request's entries, so those that agreed are not lost.
   logBeforeConflict: (_server, message) => message.prevLogIndex,
 
-  /** A follower acknowledges only the entries that the request has shown to match. */
+  /** What a follower acknowledges is what the request showed to match. */
+  // The rest of its log may be left from an old leader.
   acknowledgedIndex: (message) => lastIndexOf(message),
 
-  /** A response counts only in its own term. */
+  /** An acknowledgement counts in the term it was given in, no other. */
+  // Since an earlier term, both logs may have been overwritten.
   responseIsOfThisTerm: (server, message) => message.term === server.currentTerm,
 
   /** A refusal acknowledges nothing. */
   isAcknowledgement: (message) => message.success,
 
-  /** A late acknowledgement does not decrease matchIndex. */
+  /** A late acknowledgement does not take matchIndex back. */
   matchIndexAfter: (current, acknowledged) => Math.max(current, acknowledged),
 
   /** nextIndex stays above matchIndex and at most one past the log's end. */
   nextIndexChoices: (match, lastIndex, wanted) =>
     Math.min(Math.max(wanted, match + 1), lastIndex + 1),
 
-  /** How many servers have the entry at index, as far as the leader knows. */
+  /** A server holds the entry at an index only if its matchIndex reaches it. */
+  // This counts the servers that do, the leader included.
   holdersOf: (server, index, voters) => {
     if (voters !== undefined) {
       return countedOf(server, voters, (peer) => matchIndexOf(server, peer) >= index);
@@ -209,30 +231,38 @@ export const raftRules: Rules = {
   /** Only an entry of the leader's own term is committed by counting (Figure 8). */
   entryIsOfThisTerm: (server, index) => server.log.termAt(index) === server.currentTerm,
 
-  /** A follower commits only entries that the request has shown to match. */
+  /** A follower commits no further than what was shown to match. */
+  // leaderCommit speaks of the leader's log, and the rest of this log may differ from it.
   commitIndexWithin: (message) => Math.min(message.leaderCommit, lastIndexOf(message)),
 
   /** The commit index never goes back. */
+  // A late request, or a new leader, may have a smaller one.
   commitIndexAfter: (server, index) => Math.max(server.commitIndex, index),
 
   /** Only committed entries are applied. */
   mayApply: (server, index) => index <= server.commitIndex,
 
-  /** Logs are compared by the terms of their last entries first ... */
+  /** Logs are compared by the terms of their last entries first, and only then by length. */
+  // A long log may be full of entries that an old leader never committed.
   lastTermsDiffer: (server, message) => message.lastLogTerm !== server.log.lastTerm,
 
-  /** ... and by length only if these terms are equal ... */
+  /** Of logs with the same last term, the longer one is the more up-to-date. */
   logIsAtLeastAsLong: (server, message) => message.lastLogIndex >= server.log.lastIndex,
 
-  /** ... and a vote goes only to a candidate whose log is at least as up-to-date. */
+  /** A vote goes only to a candidate whose log is at least as up-to-date. */
+  // Every majority has a voter with each committed entry, so no winner lacks one.
   logIsUpToDate: (server, message) =>
     server.rules.lastTermsDiffer(server, message)
       ? message.lastLogTerm > server.log.lastTerm
       : server.rules.logIsAtLeastAsLong(server, message),
 
-  /** The term, the vote and the log survive a restart. */
+  /** The term survives a restart. */
   recoveredCurrentTerm: (stored) => stored.currentTerm,
+
+  /** The vote survives a restart. */
   recoveredVotedFor: (stored) => stored.votedFor,
+
+  /** The log survives a restart. */
   recoveredLog: (stored) => stored.log,
 
   ...snapshotRules,

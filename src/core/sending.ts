@@ -1,4 +1,11 @@
-/** What a leader sends a peer next (§5.3). The spec allows any choice; this one keeps a pipeline full. */
+/**
+ * What a leader sends a peer next (§5.3).
+ *
+ * Any slice of the leader's log is safe to send at any time, because the follower checks the entry
+ * before it. So the spec allows any choice, and this file decides only speed. It sends one request
+ * at a time until the logs are known to match, and then keeps a pipeline full.
+ */
+
 import { progressOf } from "./progress.ts";
 import { sendAppendEntries } from "./replication.ts";
 import type { Server } from "./server.ts";

@@ -1,18 +1,29 @@
+/**
+ * A server, its rules, and what it asks of its host.
+ *
+ * A message is a promise: "you have my vote", or "I have this entry". Others act on it, so it must
+ * still hold after a crash. That is why the core sends nothing itself. It puts messages into
+ * `Output`, together with all that must be stored, and the host stores before it sends. A crash
+ * before that loses the change and the promise together.
+ *
+ * So each write of the term, the vote or the log must show in `Output`. `setTermAndVote` and
+ * `writeLog` do both at once, and `snapshot.ts` does the same for snapshots.
+ */
+
 import { type Configuration, membersOf } from "./configuration.ts";
 import type { Command, Entry, Index, Term } from "./entries.ts";
 import { type PeerHints, resetProgress } from "./progress.ts";
+import type {
+  MembershipRulesOf,
+  RaftRulesOf,
+  ReadRulesOf,
+  SnapshotRulesOf,
+  VoterSet,
+} from "./rule-types.ts";
 import {
   type Action,
-  type AppendEntriesRequest,
-  type AppendEntriesResponse,
-  type ConfirmLeadershipResponse,
-  type InstallSnapshotRequest,
-  type LeaderRequest,
   type Message,
-  type PersistentState,
   type Read,
-  type RequestVoteRequest,
-  type RequestVoteResponse,
   type Role,
   type Round,
   type ServerId,
@@ -21,6 +32,8 @@ import {
   type Variables,
   variablesOfRole,
 } from "./types.ts";
+
+export type { VoterSet } from "./rule-types.ts";
 
 /** One step of a server, as one action of the specification. */
 export interface Step {
@@ -90,7 +103,7 @@ export interface Server extends Variables, PeerHints {
   readonly id: ServerId;
   /** The first voters, until the log has other ones. */
   readonly servers: readonly ServerId[];
-  /** The other members in the server's configuration. */
+  /** The other members in the server's configuration. Each has a `matchIndex` and a `nextIndex`. */
   peers: readonly ServerId[];
   readonly rules: Rules;
   readonly maxEntriesPerRequest: number;
@@ -100,6 +113,7 @@ export interface Server extends Variables, PeerHints {
   readonly maxEntriesPerApply: number;
   observer: Observer | null;
 
+  /** The configuration while the log has none: `servers` are its voters. */
   readonly firstConfiguration: Configuration;
   /** The server's configuration: the latest one in its log, or the first (§6). */
   configuration: Configuration;
@@ -110,13 +124,19 @@ export interface Server extends Variables, PeerHints {
   /** The first nextIndex of a peer that joins while the server leads. */
   nextIndexAtElection: Index;
 
-  /** The contents of the snapshot; null if there is none. */
+  /** The contents of the snapshot. It is null exactly if `snapshotIndex` is 0. */
   snapshotData: SnapshotData | null;
 
   // Hints: they are not part of the protocol, and the spec has no variables for them
-  /** The leader to which a follower redirects clients; null if unknown. */
+  /**
+   * The leader to which a follower redirects clients; null if unknown. It has won `currentTerm`,
+   * but may have crashed since.
+   */
   knownLeader: ServerId | null;
-  /** The server that takes over from this leader, or null. No command is accepted meanwhile. */
+  /**
+   * The server that takes over from this leader. No command is accepted meanwhile. It is null in
+   * other roles.
+   */
   successor: ServerId | null;
   /**
    * Whether the host is sending the peer a snapshot. Then it gets heartbeats alone, because it could
@@ -125,42 +145,22 @@ export interface Server extends Variables, PeerHints {
   getsSnapshot: (peer: ServerId) => boolean;
 
   // The current step, and the output that the host has not taken yet
+  /** How many of `output.messages` earlier steps sent. Between steps, that is all of them. */
   sentBefore: number;
+  /** The first index that the current step has changed. Between steps it is 0. */
   logChangedFrom: Index;
+  /** It covers every change of the persistent state since the last `takeOutput`. */
   output: Output;
 }
 
 /** The rules of `spec/RaftSnapshots.tla`, under their names and in their order (§7). */
-export interface SnapshotRules {
-  mayCompact(server: Server, index: Index): boolean;
-  snapshotIsNews(server: Server, message: InstallSnapshotRequest): boolean;
-  snapshotMatchesLog(server: Server, message: InstallSnapshotRequest): boolean;
-  recoveredSnapshotIndex(stored: PersistentState): Index;
-}
+export interface SnapshotRules extends SnapshotRulesOf<Server> {}
 
 /** The rules of `spec/RaftReads.tla`, under their names and in their order (§8). */
-export interface ReadRules {
-  hasCommittedInTerm(server: Server): boolean;
-  roundOfRead(server: Server): Round;
-  indexOfRead(server: Server): Index;
-  confirmationIsOfThisTerm(server: Server, message: ConfirmLeadershipResponse): boolean;
-  confirmersOf(server: Server, read: Read, voters?: VoterSet): number;
-  mayAnswer(server: Server, read: Read): boolean;
-}
-
-/** A set of voters. A majority of them is needed. */
-export type VoterSet = readonly ServerId[];
+export interface ReadRules extends ReadRulesOf<Server> {}
 
 /** The rules of `spec/RaftMembership.tla`, under their names and in their order (§6). */
-export interface MembershipRules {
-  configurationOf(server: Server): Configuration;
-  voterSets(configuration: Configuration): readonly VoterSet[];
-  countsPeer(server: Server, peer: ServerId, voters: VoterSet): boolean;
-  countsItself(server: Server, voters: VoterSet): boolean;
-  latestChangeIsCommitted(server: Server): boolean;
-  isOneVoterApart(voters: VoterSet, next: VoterSet): boolean;
-  ownTermIsCommitted(server: Server): boolean;
-}
+export interface MembershipRules extends MembershipRulesOf<Server> {}
 
 /**
  * The rules of `spec/Raft.tla`, with the same names and order: every guard that an implementation
@@ -169,51 +169,7 @@ export interface MembershipRules {
  * Rules that count take a set of voters. Without one they count all of the server's `servers`,
  * which are the cluster until its members change.
  */
-export interface Rules extends SnapshotRules, ReadRules, MembershipRules {
-  // Terms, §5.1
-  termIsLarger(server: Server, message: Message): boolean;
-  roleInLargerTerm(server: Server): Role;
-  voteInLargerTerm(server: Server): ServerId | null;
-  termIsStale(server: Server, message: Message): boolean;
-
-  // Elections, §5.2
-  termOfElection(server: Server): Term;
-  voteIsFree(server: Server, message: RequestVoteRequest, vote: ServerId | null): boolean;
-  voteIsOfThisTerm(server: Server, message: RequestVoteResponse): boolean;
-  voteIsGranted(message: RequestVoteResponse): boolean;
-  isMajority(server: Server, servers: number, voters?: VoterSet): boolean;
-  roleUnderLeader(server: Server, message: LeaderRequest): Role;
-
-  // Log replication, §5.3
-  takesCommands(server: Server): boolean;
-  mayBeOverwritten(server: Server, message: LeaderRequest): boolean;
-  previousEntryExists(server: Server, message: AppendEntriesRequest): boolean;
-  previousTermMatches(server: Server, message: AppendEntriesRequest): boolean;
-  entriesAgree(server: Server, message: AppendEntriesRequest): boolean;
-  logBeforeConflict(server: Server, message: AppendEntriesRequest): Index;
-  acknowledgedIndex(message: AppendEntriesRequest, lastIndex: Index): Index;
-  responseIsOfThisTerm(server: Server, message: AppendEntriesResponse): boolean;
-  isAcknowledgement(message: AppendEntriesResponse): boolean;
-  matchIndexAfter(current: Index, acknowledged: Index): Index;
-  nextIndexChoices(match: Index, lastIndex: Index, wanted: Index): Index;
-
-  // Commitment, §5.3 and §5.4.2
-  holdersOf(server: Server, index: Index, voters?: VoterSet): number;
-  entryIsOfThisTerm(server: Server, index: Index): boolean;
-  commitIndexWithin(message: AppendEntriesRequest, lastIndex: Index): Index;
-  commitIndexAfter(server: Server, index: Index): Index;
-  mayApply(server: Server, index: Index): boolean;
-
-  // Safety of elections, §5.4.1
-  lastTermsDiffer(server: Server, message: RequestVoteRequest): boolean;
-  logIsAtLeastAsLong(server: Server, message: RequestVoteRequest): boolean;
-  logIsUpToDate(server: Server, message: RequestVoteRequest): boolean;
-
-  // Stable storage, Figure 2
-  recoveredCurrentTerm(stored: PersistentState): Term;
-  recoveredVotedFor(stored: PersistentState): ServerId | null;
-  recoveredLog(stored: PersistentState): PersistentState["log"];
-}
+export interface Rules extends RaftRulesOf<Server>, SnapshotRules, ReadRules, MembershipRules {}
 
 /** Shared by all outputs, because most have no reads. */
 const noReads: readonly Read[] = [];
@@ -296,9 +252,11 @@ export function followConfiguration(server: Server): void {
 }
 
 /**
- * Whether `count` finds a majority of each set of voters.
+ * Whether `count` finds a majority of each set of voters: one set, or two in a joint phase (§6).
+ * Read `areEnough(server, rules.holdersOf, index)` as the spec's `IsMajority(HoldersOf(s, index))`.
  *
- * @param count a rule that counts servers; it is called with `what`
+ * @param count a rule that counts servers; it is called with `what`, which is null if the rule
+ * needs nothing
  */
 export function areEnough<What>(
   server: Server,

@@ -1,3 +1,17 @@
+/**
+ * Snapshots (§7): why a server may delete the beginning of its log.
+ *
+ * Only applied entries go into a snapshot. They are committed, so every later leader has the same
+ * ones, and no conflict can erase them. A follower therefore need not compare them: they match. It
+ * keeps the index and term of the last one, for the check of the entry after it.
+ *
+ * A snapshot from the leader may arrive late or twice, so it must undo nothing. The follower
+ * ignores one that does not go beyond its commit index. If its log has the snapshot's last entry,
+ * it keeps the log: it may have acknowledged later entries, and the leader counts on them.
+ * Otherwise no entry of its log from that index on can be committed, and the snapshot replaces the
+ * log.
+ */
+
 import type { Configuration } from "./configuration.ts";
 import type { Index } from "./entries.ts";
 import { progressOf } from "./progress.ts";

@@ -1,4 +1,14 @@
-/** How a server starts: for the first time, and after a crash. */
+/**
+ * How a server starts: for the first time, and after a crash.
+ *
+ * A server must remember what it has promised. Without its vote it could vote twice in a term.
+ * Without its term it could obey an old leader. Without its log, a committed entry could be left on
+ * a minority. The snapshot is a part of the log.
+ *
+ * It may forget all the rest. It comes back as a follower, which needs no votes and no progress of
+ * peers. What was committed stays committed, and the next leader tells it the commit index again.
+ */
+
 import type { Configuration } from "./configuration.ts";
 import type { Entries } from "./entries.ts";
 import { Log } from "./log.ts";
@@ -98,6 +108,7 @@ export function restart(options: ServerOptions, stored: PersistentState): Server
   server.currentTerm = rules.recoveredCurrentTerm(stored);
   server.votedFor = rules.recoveredVotedFor(stored);
   const entries = options.makeEntries?.();
+  // Only if `RecoveredSnapshotIndex` is forgotten: neither case holds, and the log stays empty.
   if (snapshot === null) {
     server.log = new Log(rules.recoveredLog(stored), 0, 0, entries);
   } else if (snapshotIndex === snapshot.lastIncludedIndex) {

@@ -1,6 +1,11 @@
 /**
  * The steps of a server that concern membership changes (§6). With fixed members they do nothing.
+ *
+ * Safety rests on `membership.ts`. This file only delays an election, drops a request, or takes an
+ * action that checks its own guards. It is here for progress: a joint phase must end, a removed
+ * server must not depose the leader, and a server that may be needed as leader must still campaign.
  */
+
 import { type Configuration, isJoint, newVotersAlone } from "./configuration.ts";
 import { sendTimeoutNow, stepDown } from "./leadership.ts";
 import { changeConfiguration, isRemoved } from "./membership.ts";

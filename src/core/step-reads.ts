@@ -1,4 +1,11 @@
-/** When a server takes the actions of `reads.ts` (§8). */
+/**
+ * When a server takes the actions of `reads.ts` (§8).
+ *
+ * A read needs some round that began after it arrived, not a round of its own. So it is safe to let
+ * reads wait and share the next round. It is also safe to replace a lost round by a new one,
+ * because a later round confirms all that an earlier one would have.
+ */
+
 import {
   answerRead,
   canAnswerRead,

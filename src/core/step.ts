@@ -2,9 +2,17 @@
  * Section 5 of the paper: the four things that happen to a server, and what it does then. Each is
  * one action of the spec, followed by those that it enables: lead, commit, apply, send.
  *
+ * The spec is safe for any order of its actions. This file changes the spec's variables only by
+ * calling actions, so it only chooses one of these orders. To the spec, a dropped message is a lost
+ * one. The choices here decide whether the cluster makes progress, and how fast.
+ *
+ * The host has the timers. It chooses each election timeout at random, so that split votes end
+ * (§5.2).
+ *
  * At a first reading, skip the calls into `step-members.ts`, `step-reads.ts` and
  * `step-leadership.ts`. They do nothing until a host uses these extensions.
  */
+
 import { advanceCommitIndex, applicableIndex, apply, committableIndex } from "./commitment.ts";
 import {
   becomeLeader,
@@ -74,6 +82,7 @@ export function propose(server: Server, commands: readonly Command[]): Index | n
   if (!server.rules.takesCommands(server)) return null;
   const first = server.log.lastIndex + 1;
   for (const command of commands) clientRequest(server, command);
+  // Only if `TakesCommands` is forgotten: a server that does not lead gets here.
   if (server.role !== "Leader") return first;
   for (const peer of server.peers) sendPending(server, peer);
   commitAndApply(server);
@@ -102,6 +111,7 @@ export function receive(server: Server, message: Message): boolean {
       leadIfElected(server);
       return true;
     case "AppendEntriesRequest":
+      // Only if a rule such as `VoteIsFree` is forgotten: a second leader of this term sent it.
       if (!server.rules.mayBeOverwritten(server, message)) return false;
       handleAppendEntriesRequest(server, message);
       applyCommitted(server);
@@ -152,11 +162,13 @@ type ExtensionMessage = Exclude<Message, { type: `${"RequestVote" | "AppendEntri
 function receiveExtension(server: Server, message: ExtensionMessage): boolean {
   switch (message.type) {
     case "InstallSnapshotRequest":
+      // Only if a rule such as `VoteIsFree` is forgotten: a second leader of this term sent it.
       if (!server.rules.mayBeOverwritten(server, message)) return false;
       handleInstallSnapshotRequest(server, message);
       applyCommitted(server);
       return true;
     case "ConfirmLeadershipRequest":
+      // Only if a rule such as `VoteIsFree` is forgotten: a second leader of this term sent it.
       if (!server.rules.mayBeOverwritten(server, message)) return false;
       handleConfirmLeadershipRequest(server, message);
       return true;

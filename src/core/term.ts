@@ -1,3 +1,17 @@
+/**
+ * Terms (§5.1): how a server finds out that it is out of date.
+ *
+ * No server can tell whether another has crashed or is only slow, so an old leader may still be
+ * sending. Every message therefore has its sender's term. A server adopts a larger term, and
+ * refuses a request of a smaller one. So a vote is also a promise: the voter accepts no more
+ * entries from any earlier leader. Once a majority has voted, an old leader cannot get a new entry
+ * onto a majority.
+ *
+ * A role and a vote belong to one term, so both end with it. Figure 2 adopts the term first, and
+ * then handles the message. Here, as in the spec, both are one step, and the rules see the state
+ * before it. `termAfter`, `voteAfter` and `roleAfter` say what the adoption will give.
+ */
+
 import type { Term } from "./entries.ts";
 import { type Server, setRole, setTermAndVote } from "./server.ts";
 import type { LeaderRequest, Message, Role, ServerId } from "./types.ts";

@@ -1,4 +1,13 @@
-/** The vocabulary of Raft. It is the same in `spec/Raft.tla`, here, and in a trace. */
+/**
+ * The vocabulary of Raft. It is the same in `spec/Raft.tla`, here, and in a trace.
+ *
+ * A message may be lost, repeated or late. So each one has all that is needed to judge it alone:
+ * its term, and the index or round that it speaks of. An answer never means "yes to your last
+ * request".
+ *
+ * `Variables` has the state of Figure 2, each field with its invariant. The invariants hold between
+ * steps, as long as no rule is forgotten.
+ */
 
 import type { Configuration, ServerId } from "./configuration.ts";
 import type { Entry, Index, Term } from "./entries.ts";
@@ -172,23 +181,56 @@ export interface PersistentState {
 /** The variables of a server, under the names of the spec. */
 export interface Variables extends PeerVariables {
   // Persistent (Figure 2)
+  /**
+   * The latest term that the server has adopted. It never decreases, and `log.lastTerm <=
+   * currentTerm`.
+   */
   currentTerm: Term;
+  /**
+   * Its vote in `currentTerm`. Once given, it stays until the term changes. A candidate or a leader
+   * has voted for itself.
+   */
   votedFor: ServerId | null;
+  /**
+   * Terms never decrease along the log. Entries up to `commitIndex` never change, and a leader only
+   * appends.
+   */
   log: Log;
 
   // Volatile, on every server
+  /** At most one server is ever the leader of a term. A restart makes the server a follower. */
   role: Role;
+  /**
+   * All entries up to here are committed; more may be. `commitIndex <= log.lastIndex`. Only a
+   * restart decreases it.
+   */
   commitIndex: Index;
+  /**
+   * The last entry given to the state machine. `lastApplied <= commitIndex`. Only a restart
+   * decreases it.
+   */
   lastApplied: Index;
 
   // Volatile, of a candidate
+  /**
+   * Each of these voted for this candidate in `currentTerm`, itself included. Empty in other roles.
+   */
   votesGranted: Set<ServerId>;
 
-  // Persistent (§7); the log has the same value, and is written together with it
+  // Persistent (§7)
+  /**
+   * The last entry in the snapshot, or 0. It equals `log.snapshotIndex`, and `snapshotIndex <=
+   * lastApplied`.
+   */
   snapshotIndex: Index;
 
   // Volatile, of a leader (§8)
+  /** The last round that this leader has begun in its term. It is 0 in other roles. */
   round: Round;
+  /**
+   * The reads that wait. For each, `read.round <= round + 1` and `read.index <= commitIndex`. Empty
+   * in other roles.
+   */
   reads: Read[];
 }
 

@@ -2,6 +2,7 @@ import {
   createServer,
   type Message,
   receive,
+  restart,
   type Server,
   type ServerOptions,
   type Step,
@@ -10,7 +11,7 @@ import {
 
 /** Servers and the messages between them, delivered when and where a test says. */
 export interface Cluster {
-  readonly servers: ReadonlyMap<string, Server>;
+  readonly servers: Map<string, Server>;
   /** Sent and neither delivered nor lost yet, oldest first. */
   inFlight: Message[];
   /** Every step taken, in order. */
@@ -40,6 +41,29 @@ export function serverOf(cluster: Cluster, id: string): Server {
   const server = cluster.servers.get(id);
   if (server === undefined) throw new Error(`no server ${id}`);
   return server;
+}
+
+/** The server crashes after it has stored and sent its output, and restarts from what it stored. */
+export function crashAndRestart(
+  cluster: Cluster,
+  id: string,
+  options: Partial<ServerOptions> = {},
+): void {
+  collect(cluster);
+  const { servers, observer, currentTerm, votedFor, log, snapshotData } = serverOf(cluster, id);
+  const configuration = log.snapshotConfiguration;
+  const snapshot =
+    snapshotData === null
+      ? null
+      : {
+          lastIncludedIndex: log.snapshotIndex,
+          lastIncludedTerm: log.snapshotTerm,
+          data: snapshotData,
+          ...(configuration && { configuration }),
+        };
+  const entries = log.slice(log.snapshotIndex + 1, log.lastIndex);
+  const stored = { currentTerm, votedFor, snapshot, log: entries };
+  cluster.servers.set(id, restart({ id, servers, observer, ...options }, stored));
 }
 
 /** Moves the servers' outgoing messages into `inFlight`. */

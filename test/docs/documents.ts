@@ -21,7 +21,7 @@ const BOOK = readdirSync(join(ROOT, "docs", "book"))
 export const PAGES: readonly string[] = [
   ...["README.md", "ARCHITECTURE.md", "CHANGELOG.md", ...MANUAL, ...BOOK],
   ...["spec/README.md", "spec/TRACE.md", "spec/CLAIMS.md", "spec/REDUCTION.md"],
-  ...["trace", "tla", "fuzz", "teach", "server", "cli", "support"].map(
+  ...["core", "trace", "tla", "fuzz", "teach", "server", "cli", "support"].map(
     (folder) => `src/${folder}/README.md`,
   ),
   ...["trace-check/README.md", "test/cli/bench/README.md"],
