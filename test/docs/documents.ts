@@ -24,7 +24,7 @@ export const PAGES: readonly string[] = [
   ...["core", "trace", "tla", "fuzz", "teach", "server", "cli", "support"].map(
     (folder) => `src/${folder}/README.md`,
   ),
-  ...["trace-check/README.md", "test/cli/bench/README.md"],
+  ...["docs/scripts/README.md", "trace-check/README.md", "test/cli/bench/README.md"],
   ...["test/mutants/README.md", "test/peers/etcd-raft/README.md"],
 ];
 
