@@ -15,8 +15,12 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 public final class Adapter {
-  // Add snapshots, members, handover, answers, reads, writesLater, appliesLater and ticks one by one.
-  static final Map<String, Object> OFFERS = Map.of("seed", true);
+  // Add the offers of docs/adapters.md one by one: snapshots, members, handover, reads, ticks and more.
+  // Turn storageFails on once each write and load of your Raft goes through useStorage.
+  static final Map<String, Object> OFFERS = Map.of("seed", true, "storageFails", false);
+
+  /** The server stops, because its storage has failed. */
+  static final class Stopped extends RuntimeException {}
 
   /** A stand-in that works only in a cluster of one. Use no clock, no thread and no random number but from the seed. */
   static final class Server {
@@ -28,6 +32,7 @@ public final class Adapter {
     String votedFor = "";
     long currentTerm;
     long commitIndex;
+    boolean storageFails;
 
     /** A first start has no disk. After a crash, keep nothing but the disk. */
     Server(String name, List<?> servers, Map<?, ?> disk, Long seed) {
@@ -40,7 +45,15 @@ public final class Adapter {
       for (Object entry : (List<?>) disk.get("log")) log.add((Map<?, ?>) entry);
     }
 
+    /** Comes before each write or load. Give your Raft its own error here, and stop only if it does. */
+    void useStorage() {
+      if (!storageFails) return;
+      storageFails = false;
+      throw new Stopped();
+    }
+
     void electionTimeout() {
+      useStorage();
       currentTerm++;
       votedFor = name;
       role = peers.isEmpty() ? "Leader" : "Candidate";
@@ -62,6 +75,7 @@ public final class Adapter {
 
     void propose(String command) {
       if (!role.equals("Leader")) return;
+      useStorage();
       log.add(Map.of("term", currentTerm, "command", command));
       commitIndex = log.size();
     }
@@ -93,6 +107,7 @@ public final class Adapter {
       case "heartbeat" -> server.heartbeatTimeout();
       case "receive" -> server.receive((Map<?, ?>) request.get("message"));
       case "propose" -> server.propose((String) request.get("command"));
+      case "failStorage" -> server.storageFails = true;
       default -> throw new UnsupportedOperationException("the adapter does not handle " + action + " yet");
     }
     Map<String, Object> answer = server.answer();
@@ -109,6 +124,8 @@ public final class Adapter {
       Object answer;
       try {
         answer = handle((Map<?, ?>) new Json(line).read());
+      } catch (Stopped stopped) {
+        answer = Map.of("stopped", true);
       } catch (RuntimeException | AssertionError error) {
         error.printStackTrace();
         answer = Map.of("error", error.toString());

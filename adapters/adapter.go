@@ -15,8 +15,12 @@ import (
 
 type fields = map[string]any
 
-// Add snapshots, members, handover, answers, reads, writesLater, appliesLater and ticks one by one.
-var offers = fields{"seed": true}
+// Add the offers of docs/adapters.md one by one: snapshots, members, handover, reads, ticks and more.
+// Turn storageFails on once each write and load of your Raft goes through useStorage.
+var offers = fields{"seed": true, "storageFails": false}
+
+// stopped is the panic of a server that stops, because its storage has failed.
+type stopped struct{}
 
 type request struct {
 	Do, Server, Command string
@@ -40,11 +44,12 @@ type disk struct {
 // server is a stand-in that works only in a cluster of one.
 // Use no clock, no goroutine and no random number but from the seed.
 type server struct {
-	name, role  string
-	peers       []string
-	durable     disk
-	commitIndex int
-	sent        []fields
+	name, role   string
+	peers        []string
+	durable      disk
+	commitIndex  int
+	sent         []fields
+	storageFails bool
 }
 
 // start gets an empty disk at a first start. After a crash, keep nothing but the disk.
@@ -58,7 +63,16 @@ func start(r request) *server {
 	return s
 }
 
+// useStorage comes before each write or load. Give your Raft its own error here, and stop only if it does.
+func (s *server) useStorage() {
+	if s.storageFails {
+		s.storageFails = false
+		panic(stopped{})
+	}
+}
+
 func (s *server) electionTimeout() {
+	s.useStorage()
 	s.durable.CurrentTerm++
 	s.durable.VotedFor, s.role = s.name, "Candidate"
 	if len(s.peers) == 0 {
@@ -87,6 +101,7 @@ func (s *server) receive(message json.RawMessage) {
 
 func (s *server) propose(command string) {
 	if s.role == "Leader" {
+		s.useStorage()
 		s.durable.Log = append(s.durable.Log, entry{s.durable.CurrentTerm, command})
 		s.commitIndex = len(s.durable.Log)
 	}
@@ -106,7 +121,9 @@ var servers = map[string]*server{}
 
 func handle(r request) (answer fields) {
 	defer func() {
-		if reason := recover(); reason != nil {
+		if reason := recover(); reason == (stopped{}) {
+			answer = fields{"stopped": true}
+		} else if reason != nil {
 			debug.PrintStack()
 			answer = fields{"error": fmt.Sprint(reason)}
 		}
@@ -126,6 +143,8 @@ func handle(r request) (answer fields) {
 		s.receive(r.Message)
 	case "propose":
 		s.propose(r.Command)
+	case "failStorage":
+		s.storageFails = true
 	default:
 		panic("the adapter does not handle " + r.Do + " yet")
 	}

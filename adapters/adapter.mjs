@@ -8,8 +8,12 @@ import { createInterface } from "node:readline";
 // Standard output carries the answers, so console.log goes to standard error.
 globalThis.console = new Console(process.stderr);
 
-// Add snapshots, members, handover, answers, reads, writesLater, appliesLater and ticks one by one.
-const OFFERS = { seed: true };
+// Add the offers of docs/adapters.md one by one: snapshots, members, handover, reads, ticks and more.
+// Turn storageFails on once each write and load of your Raft goes through useStorage.
+const OFFERS = { seed: true, storageFails: false };
+
+/** The server stops, because its storage has failed. */
+class Stopped extends Error {}
 
 /** @typedef {{ term: number, command: string }} Entry */
 /** @typedef {{ currentTerm: number, votedFor: string | null, log: Entry[] }} Disk */
@@ -23,6 +27,7 @@ class Server {
   /** @type {object[]} */ sent = [];
   role = "Follower";
   commitIndex = 0;
+  storageFails = false;
 
   /** A first start has no disk. After a crash, keep nothing but the disk. The request also has `seed`. */
   constructor(/** @type {Request & { do: "start" }} */ request) {
@@ -31,7 +36,15 @@ class Server {
     this.durable = request.disk ?? { currentTerm: 0, votedFor: null, log: [] };
   }
 
+  /** Comes before each write or load. Give your Raft its own error here, and stop only if it does. */
+  useStorage() {
+    if (!this.storageFails) return;
+    this.storageFails = false;
+    throw new Stopped();
+  }
+
   electionTimeout() {
+    this.useStorage();
     const { log } = this.durable;
     const term = ++this.durable.currentTerm;
     this.durable.votedFor = this.name;
@@ -53,6 +66,7 @@ class Server {
 
   propose(/** @type {string} */ command) {
     if (this.role !== "Leader") return;
+    this.useStorage();
     this.commitIndex = this.durable.log.push({ term: this.durable.currentTerm, command });
   }
 
@@ -74,6 +88,7 @@ function handle(/** @type {Request} */ request) {
   else if (request.do === "heartbeat") server.heartbeatTimeout();
   else if (request.do === "receive") server.receive(request.message);
   else if (request.do === "propose") server.propose(request.command);
+  else if (request.do === "failStorage") server.storageFails = true;
   else throw new Error(`the adapter does not handle ${request.do} yet`);
   return server.answer();
 }
@@ -83,7 +98,8 @@ createInterface({ input: process.stdin }).on("line", (line) => {
   try {
     answer = handle(JSON.parse(line));
   } catch (error) {
-    answer = { error: error instanceof Error ? error.stack : String(error) };
+    if (error instanceof Stopped) answer = { stopped: true };
+    else answer = { error: error instanceof Error ? error.stack : String(error) };
   }
   process.stdout.write(`${JSON.stringify(answer)}\n`);
 });

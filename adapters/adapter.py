@@ -11,8 +11,13 @@ import traceback
 # Standard output carries the answers, so print() goes to standard error.
 answers, sys.stdout = sys.stdout, sys.stderr
 
-# Add snapshots, members, handover, answers, reads, writesLater, appliesLater and ticks one by one.
-OFFERS = {"seed": True}
+# Add the offers of docs/adapters.md one by one: snapshots, members, handover, reads, ticks and more.
+# Turn storageFails on once each write and load of your Raft goes through use_storage.
+OFFERS = {"seed": True, "storageFails": False}
+
+
+class Stopped(Exception):
+    """The server stops, because its storage has failed."""
 
 
 class Server:
@@ -26,8 +31,16 @@ class Server:
         self.role = "Follower"
         self.commit_index = 0
         self.sent = []
+        self.storage_fails = False
+
+    def use_storage(self):
+        """Comes before each write or load. Give your Raft its own error here, and stop only if it does."""
+        if self.storage_fails:
+            self.storage_fails = False
+            raise Stopped
 
     def election_timeout(self):
+        self.use_storage()
         log = self.durable["log"]
         term = self.durable["currentTerm"] + 1
         self.durable.update(currentTerm=term, votedFor=self.name)
@@ -45,6 +58,7 @@ class Server:
 
     def propose(self, command):
         if self.role == "Leader":
+            self.use_storage()
             self.durable["log"].append({"term": self.durable["currentTerm"], "command": command})
             self.commit_index = len(self.durable["log"])
 
@@ -72,6 +86,8 @@ def handle(request):
         server.receive(request["message"])
     elif action == "propose":
         server.propose(request["command"])
+    elif action == "failStorage":
+        server.storage_fails = True
     else:
         raise NotImplementedError(f"the adapter does not handle {action} yet")
     return server.answer()
@@ -80,6 +96,8 @@ def handle(request):
 for line in sys.stdin:
     try:
         answer = json.dumps(handle(json.loads(line)))
+    except Stopped:
+        answer = json.dumps({"stopped": True})
     except Exception:
         answer = json.dumps({"error": traceback.format_exc(limit=-4)})
     print(answer, file=answers, flush=True)

@@ -9,10 +9,14 @@ use serde_json::{json, Value};
 use std::collections::HashMap;
 use std::panic::{catch_unwind, AssertUnwindSafe};
 
-/// Add snapshots, members, handover, answers, reads, writesLater, appliesLater and ticks one by one.
+/// Add the offers of docs/adapters.md one by one: snapshots, members, handover, reads, ticks and more.
+/// Turn storageFails on once each write and load of your Raft goes through `use_storage`.
 fn offers() -> Value {
-    json!({ "seed": true })
+    json!({ "seed": true, "storageFails": false })
 }
+
+/// The server stops, because its storage has failed.
+struct Stopped;
 
 /// A stand-in that works only in a cluster of one.
 /// Use no clock, no thread and no random number but from the seed.
@@ -25,6 +29,7 @@ struct Server {
     log: Vec<Value>,
     commit_index: usize,
     sent: Vec<Value>,
+    storage_fails: bool,
 }
 
 impl Server {
@@ -39,10 +44,20 @@ impl Server {
             log: disk["log"].as_array().cloned().unwrap_or_default(),
             commit_index: 0,
             sent: Vec::new(),
+            storage_fails: false,
         }
     }
 
-    fn election_timeout(&mut self) {
+    /// Comes before each write or load. Give your Raft its own error here, and stop only if it does.
+    fn use_storage(&mut self) -> Result<(), Stopped> {
+        if std::mem::take(&mut self.storage_fails) {
+            return Err(Stopped);
+        }
+        Ok(())
+    }
+
+    fn election_timeout(&mut self) -> Result<(), Stopped> {
+        self.use_storage()?;
         self.current_term += 1;
         self.voted_for = Some(self.name.clone());
         self.role = match self.peers.len() {
@@ -57,22 +72,27 @@ impl Server {
                 "term": self.current_term, "lastLogIndex": self.log.len(), "lastLogTerm": last_term,
             }));
         }
+        Ok(())
     }
 
-    fn heartbeat_timeout(&mut self) {
+    fn heartbeat_timeout(&mut self) -> Result<(), Stopped> {
         // Let your leader send its heartbeats.
+        Ok(())
     }
 
-    fn receive(&mut self, _message: &Value) {
+    fn receive(&mut self, _message: &Value) -> Result<(), Stopped> {
         // Give the message to your Raft.
+        Ok(())
     }
 
-    fn propose(&mut self, command: &str) {
+    fn propose(&mut self, command: &str) -> Result<(), Stopped> {
         if self.role == "Leader" {
+            self.use_storage()?;
             let entry = json!({ "term": self.current_term, "command": command });
             self.log.push(entry);
             self.commit_index = self.log.len();
         }
+        Ok(())
     }
 
     /// The state after a call, what the call sent, and what is durable.
@@ -100,14 +120,21 @@ fn handle(servers: &mut HashMap<String, Server>, request: &Value) -> Value {
         return answer;
     }
     let server = servers.get_mut(name).expect("a server that has started");
-    match text("do") {
+    let result = match text("do") {
         "timeout" => server.election_timeout(),
         "heartbeat" => server.heartbeat_timeout(),
         "receive" => server.receive(&request["message"]),
         "propose" => server.propose(text("command")),
+        "failStorage" => {
+            server.storage_fails = true;
+            Ok(())
+        }
         other => panic!("the adapter does not handle {other} yet"),
+    };
+    match result {
+        Ok(()) => server.answer(),
+        Err(Stopped) => json!({ "stopped": true }),
     }
-    server.answer()
 }
 
 fn main() -> std::io::Result<()> {

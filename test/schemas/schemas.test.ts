@@ -175,4 +175,4 @@ function withSnapshots(raft: (request: never) => object): (request: Request) => 
 const WITH_OFFERS = `timeout s1; flush s1; deliver s1 to s2 RequestVoteRequest; flush s2; flush s2;
   deliver s2 to s1 RequestVoteResponse; flush s1; deliver s1 to s2 AppendEntriesRequest; flush s2;
   deliver s2 to s1 AppendEntriesResponse; apply s1; ask c1 s1; read c2 s1; change s1 to s1,s2,s3,s4;
-  handover s1 to s2`;
+  handover s1 to s2; failStorage s2`;

@@ -47,6 +47,8 @@ const PRE_VOTE = new Spelling("a pre-vote", "", { from: "from", to: "to", ...ALI
 /** A report names at most this many ignored fields. */
 const MAX_IGNORED = 50;
 
+/** It only makes a timer elapse, and an election may begin at any time. So there is nothing to check. */
+const TIMEOUT_NOW = /timeout.?now(.?(request|req|args))?$/i;
 const HOW_TO_NAME_MESSAGES =
   "a message of an unknown type shows what happened before what, which is evidence for reads. " +
   "It carries no entries and acknowledges none. If it carries entries, " +
@@ -120,6 +122,7 @@ export class MessageReader {
     const isExact = MESSAGES.get(object.type)?.isExact(object) === true;
     const type = isExact ? (object.type as LoggedMessage["type"]) : typeOf(object);
     if (type === null) {
+      if (TIMEOUT_NOW.test(String(nameOfType(object)))) return null;
       this.ignore(`messages of the type ${describeValue(nameOfType(object))}`);
       this.#hasUnknownTypes = true;
       return null;

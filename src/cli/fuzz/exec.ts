@@ -9,6 +9,7 @@ import {
   runAdapterCampaign,
 } from "../../fuzz/adapter/campaign.ts";
 import { ChildAdapter, type ChildOptions } from "../../fuzz/adapter/child.ts";
+import { defaultRunsFor } from "../../fuzz/adapter/offers.ts";
 import { AdapterError } from "../../fuzz/adapter/protocol.ts";
 import { adapterParameters } from "../../fuzz/adapter/run.ts";
 import { adapterRunner, type RunSummary } from "../../fuzz/adapter/runner.ts";
@@ -147,7 +148,8 @@ function searchAdapter(
     runner: adapterRunner(subject, runner),
     job: { kind: "adapter", child, judge, runner },
   };
-  return withSearch(options, setup, io, (search) =>
+  const runs = options.hasDefaultLength ? defaultRunsFor(offers) : options.runs;
+  return withSearch({ ...options, runs }, setup, io, (search) =>
     runAdapterCampaign(subject, {
       ...search,
       parametersOf: adapterParameters(sizes, offers),

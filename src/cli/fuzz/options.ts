@@ -34,7 +34,7 @@ const SEARCH_OPTIONS = ["for", "workers", "corpus"];
 const SECONDS_OF_UNIT: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600 };
 
 export const COMMON_OPTIONS = {
-  "runs N": "number of runs (200; 500 with --forget)",
+  "runs N": "number of runs (200; 500 with --forget; up to 1000 with --exec, by its offers)",
   "for DURATION": "search for this long, on all cores: 90s, 10m, 1h30m",
   "workers N": "processes that make runs (1; all cores with --for); the result is the same",
   "corpus DIR":
@@ -111,6 +111,8 @@ export function parseOptions(args: readonly string[]) {
   return {
     engine,
     runs,
+    /** Whether neither --runs nor --for says how long the search is. */
+    hasDefaultLength: values.runs === undefined && duration === null,
     /** The seconds after which the search ends; null for no limit. */
     duration,
     /** How many processes make runs. */

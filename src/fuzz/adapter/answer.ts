@@ -45,6 +45,7 @@ const ANSWER_FIELDS = [
   "service",
   "timerReset",
   "error",
+  "stopped",
   "offers",
   "settings",
   "note",
@@ -134,6 +135,21 @@ export function readPending(value: unknown, name: string, offer: string | null):
   if (offer !== null)
     throw new AdapterError(`"${name}" needs the offer "${offer}":true in the answer to "start".`);
   return Number(value);
+}
+
+/**
+ * Reads whether the server has stopped.
+ *
+ * @param mayStop whether it got `failStorage` since its last start
+ */
+export function readStopped(value: unknown, mayStop: boolean): boolean {
+  if (value === undefined || value === null || value === false) return false;
+  if (value !== true)
+    throw new AdapterError(`"stopped" is ${excerpt(JSON.stringify(value))}. Give true or false.`);
+  if (mayStop) return true;
+  throw new AdapterError(
+    'The answer has "stopped", but this server got no "failStorage" since its last start. Give "error" if it stops for another reason.',
+  );
 }
 
 /** The adapter's own names for what a call reached. */

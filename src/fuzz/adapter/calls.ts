@@ -6,7 +6,7 @@ import type { Subject } from "./subject.ts";
 /** Calls in one write. Their answers are in memory together. */
 const MAX_BATCH_SIZE = 32;
 
-export type CallResult = "acted" | "idle" | "failed";
+export type CallResult = "acted" | "idle" | "ended";
 
 /** Calls an adapter for queued moves. A round trip is costly, so several calls go in one write. */
 export class Calls {
@@ -45,7 +45,7 @@ export class Calls {
         const line = this.#buffered.shift() ?? "";
         if (line instanceof AdapterError) throw line;
         const result = take(line);
-        if (result === "failed") return;
+        if (result === "ended") return;
         hasActed ||= result === "acted";
       }
     }
@@ -54,17 +54,18 @@ export class Calls {
   /**
    * Sends the call of a move `count` times, and the calls of queued moves in the same batch.
    * The batch ends after a timeout by ticks, since its answers decide whether more ticks follow.
+   * It also ends where a server may stop, since a stopped server gets no call.
    */
   #send(first: MoveRecord, count: number): Promise<(string | AdapterError)[]> {
     const { adapter, keepsOutput } = this.#subject;
     const call = writeExactly(first.call);
-    if (adapter.callAll === undefined || keepsOutput)
+    if (adapter.callAll === undefined || keepsOutput || mayStopIn(first))
       return adapter.call(call).then((answer) => [answer]);
     const calls: string[] = [];
     while (calls.length < count) calls.push(call);
     let last = first;
     for (const record of this.#queue) {
-      if (this.#callCount(last) > 1 || calls.length >= MAX_BATCH_SIZE) break;
+      if (this.#callCount(last) > 1 || calls.length >= MAX_BATCH_SIZE || mayStopIn(record)) break;
       const next = writeExactly(record.call);
       for (let left = this.#callCount(record); left > 0; left--) calls.push(next);
       last = record;
@@ -78,4 +79,8 @@ export class Calls {
     if (call === null) return 0;
     return move?.type === "timeout" && offers.ticks ? electionTicksOf(offers) : 1;
   }
+}
+
+function mayStopIn({ host, move }: MoveRecord): boolean {
+  return host.mayStop || move?.type === "failStorage";
 }

@@ -11,6 +11,8 @@ const MAX_LINE_LENGTH = 16 * 1024 * 1024;
 const MAX_OUTPUT_LENGTH = 8000;
 const MAX_OUTPUT_LINES = 50;
 const TRIAL_CALLS = 3;
+/** After so much output, a wait for the answer would keep the adapter waiting for us to read on. */
+const LOUD_LENGTH = 4096;
 const TRIAL_SECONDS = 2;
 /** How long an adapter may take to clean up, once its input has ended. */
 const CLEAN_UP_SECONDS = 2;
@@ -55,8 +57,8 @@ export class ChildAdapter implements Adapter {
   #hasAnswered = false;
   #partialLine = "";
   #output = "";
-  /** Whether it has printed since the blocking pipe last woke us. */
-  #isPrinting = false;
+  /** How many characters it has printed since the blocking pipe last woke us. */
+  #printed = 0;
 
   /**
    * @param pipe for the first process. It is faster, but this thread can do little
@@ -111,10 +113,11 @@ export class ChildAdapter implements Adapter {
   async #readBlocking(pipe: BlockingPipe, batch: Batch): Promise<void> {
     while (this.#waiting === batch) {
       const isDue = pipe.takeWakeUp();
-      if (isDue) this.#isPrinting = false;
+      if (isDue) this.#printed = 0;
       // Only the event loop reads standard error. If that pipe is full, the adapter waits.
-      if (isDue || this.#isPrinting) await nextTurn();
-      if (this.#waiting === batch) this.#read(pipe.read());
+      if (isDue || this.#printed > 0) await nextTurn();
+      if (this.#waiting !== batch) return;
+      this.#read(this.#printed < LOUD_LENGTH ? pipe.read() : pipe.readRest());
     }
   }
 
@@ -179,7 +182,7 @@ export class ChildAdapter implements Adapter {
     child.stdout?.setEncoding("utf8").on("data", (text: string) => this.#read(text));
     child.stderr.setEncoding("utf8").on("data", (text: string) => {
       this.#output = (this.#output + text).slice(-MAX_OUTPUT_LENGTH);
-      this.#isPrinting = true;
+      this.#printed += text.length;
     });
     // A broken pipe is reported as the exit that caused it.
     child.stdin?.on("error", () => {});

@@ -8,6 +8,7 @@ import {
   readCoverage,
   readMessages,
   readPending,
+  readStopped,
   readSummary,
   type Summary,
   withId,
@@ -24,6 +25,7 @@ import { type Situation, SituationObserver } from "./situations.ts";
 import type { Subject } from "./subject.ts";
 
 const NO_PACKETS: readonly Packet[] = [];
+const OUTSIDE_THE_TRACE = ["coverage", "offers", "note", "stopped"];
 
 /** Everything that an adapter's answers have shown in one run, and the verdict on them. */
 export class ClusterRecord {
@@ -113,6 +115,8 @@ export class ClusterRecord {
     if (record.received !== undefined)
       record.move = this.messages.deliveryOf(record.received, false);
     if (record.move?.type === "crash") record.pendingWrites = record.host.pendingWrites;
+    if (record.move?.type === "failStorage") record.host.mayStop = true;
+    if (record.move?.type === "restart") record.host.mayStop = false;
     this.#observer.beforeMove(record);
   }
 
@@ -132,7 +136,10 @@ export class ClusterRecord {
     if (typeof answer.note === "string") record.note = answer.note;
     if (answer.settings !== undefined) this.settings ??= answer.settings;
     const before = host.state;
-    if (record.call?.do === "tick" && isEmptyAnswer(answer)) {
+    if (readStopped(answer.stopped, host.mayStop)) record.hasStopped = true;
+    const mayBeEmpty =
+      record.call?.do === "tick" || record.call?.do === "failStorage" || record.hasStopped;
+    if (mayBeEmpty && isEmptyAnswer(answer)) {
       record.state = before;
       record.pendingWrites = host.pendingWrites;
       return false;
@@ -266,9 +273,8 @@ function concatenated<Item>(
   return earlier === undefined ? more : [...earlier, ...more];
 }
 
-/** The answer to a tick in which nothing happened. */
+/** The answer to a call in which nothing happened that the trace would show. */
 function isEmptyAnswer(answer: Fields): boolean {
-  for (const name in answer)
-    if (name !== "coverage" && name !== "offers" && name !== "note") return false;
+  for (const name in answer) if (!OUTSIDE_THE_TRACE.includes(name)) return false;
   return true;
 }

@@ -4,7 +4,7 @@ import type { Move } from "../sim/moves.ts";
 import { Random } from "../sim/random.ts";
 import type { AdapterHost } from "./host.ts";
 import { electionTicksOf } from "./offers.ts";
-import type { AdapterWorld } from "./world.ts";
+import type { AdapterWorld, Packet } from "./world.ts";
 
 /** The time between two heartbeats or ticks. In one unit of time, one message is delivered. */
 export const HEARTBEAT = 8;
@@ -15,6 +15,8 @@ const ELECTION_HEARTBEATS = 4;
  * on.
  */
 const REMOVED_SERVER_PAUSE = 3;
+/** In a storm, a link carries so many messages in one unit of time. */
+const LINK_CAPACITY = 4;
 
 /**
  * A phase without faults. Messages that are in flight at its start are dropped. So its result
@@ -24,8 +26,8 @@ export class FaultFreeRun {
   now = 0;
   /** When an election timer last elapsed. With ticks: when a server last began an election. */
   lastElectionAt = 0;
-  /** The calls so far, without ticks. */
-  calls = 0;
+  /** When the servers had sent so many messages that the links began to drop some; null before. */
+  stormSince: number | null = null;
   /** The longest election timeout. */
   readonly electionTimeout: number;
   /** The servers that take part: those that are up, without the removed ones that were stopped. */
@@ -35,6 +37,11 @@ export class FaultFreeRun {
   readonly #world: AdapterWorld;
   readonly #random: Random;
   readonly #maxCalls: number;
+  #deliveries = 0;
+  /** The writes and applies in this unit of time. */
+  #work = 0;
+  /** The server whose clock runs at half speed while no server leads. */
+  readonly #slow: AdapterHost | undefined;
   /** By server: when its timer elapses, and whether it led when the timer was set. */
   readonly #timers: { at: number; leads: boolean }[];
 
@@ -49,6 +56,14 @@ export class FaultFreeRun {
     world.takeSent();
     world.timerReset.fill(false);
     this.#chooseServers();
+    // The others may need the longest log, so a slow clock is worst there. A lease forbids it.
+    if (offers.slowClock && offers.reads !== "lease" && world.seed % 2 === 0)
+      this.#slow = this.members.toSorted((a, b) => b.state.lastIndex - a.state.lastIndex)[0];
+  }
+
+  /** The server with a slow clock, if there is one now. */
+  get slow(): AdapterHost | undefined {
+    return this.#slow && this.leader === undefined ? this.#slow : undefined;
   }
 
   /** The leader of the latest term. */
@@ -60,9 +75,9 @@ export class FaultFreeRun {
     return leader;
   }
 
-  /** Whether the servers have sent so many messages that the run must end. */
-  get isFlooded(): boolean {
-    return this.calls > this.#maxCalls;
+  /** Whether a server's writes or applies never end, so that no time can pass. */
+  get isOverworked(): boolean {
+    return this.#work > this.#maxCalls;
   }
 
   /** Makes the moves that the caller has queued, and lets one unit of time pass. */
@@ -70,11 +85,12 @@ export class FaultFreeRun {
     const world = this.#world;
     const movesBefore = world.records.length;
     this.now++;
-    for (const packet of world.takeSent()) {
+    this.#work = 0;
+    for (const packet of this.#arrivals()) {
       const isRunning = this.running.some(
         ({ serverIndex }) => serverIndex === serverIndexOf(packet.to),
       );
-      if (isRunning && !this.isFlooded && world.deliver(packet)) this.calls++;
+      if (isRunning && world.deliver(packet)) this.#deliveries++;
     }
     // Each flush is a wait for the adapter. Unlike a timer, a tick does not depend on the deliveries.
     if (!world.isIdle && !world.offers.ticks) await this.#flush();
@@ -88,6 +104,29 @@ export class FaultFreeRun {
       this.#chooseServers();
   }
 
+  /**
+   * The messages that arrive now. In a storm, each link drops most of them, as a real one would. So
+   * time still passes, and only a lack of progress is a failure.
+   */
+  #arrivals(): readonly Packet[] {
+    const sent = this.#world.takeSent();
+    if (this.stormSince === null && this.#deliveries + sent.length <= this.#maxCalls) return sent;
+    this.stormSince ??= this.now;
+    const links = new Map<string, Packet[]>();
+    for (const packet of sent) {
+      const link = links.get(packet.from + packet.to) ?? [];
+      links.set(packet.from + packet.to, link);
+      link.push(packet);
+    }
+    return [...links.values()].flatMap((link) => {
+      // The newest message always arrives, and each other one has the same chance.
+      const kept = new Set([link.length - 1]);
+      while (kept.size < Math.min(LINK_CAPACITY, link.length))
+        kept.add(this.#random.below(link.length));
+      return link.filter((_, position) => kept.has(position));
+    });
+  }
+
   /** @returns whether any server had pending work */
   #queueAllWork(): boolean {
     let hasWork = false;
@@ -99,10 +138,10 @@ export class FaultFreeRun {
 
   /** Queues the pending writes, or else the pending applies. @returns whether there were any */
   #queueWork({ serverIndex: server, pendingWrites, pendingApplies }: AdapterHost): boolean {
-    if (pendingWrites + pendingApplies === 0 || this.#world.violation || this.isFlooded)
+    if (pendingWrites + pendingApplies === 0 || this.#world.violation || this.isOverworked)
       return false;
     const type = pendingWrites > 0 ? "flush" : "apply";
-    while (!this.isFlooded && this.#world.apply({ type, server })) this.calls++;
+    while (!this.isOverworked && this.#world.apply({ type, server })) this.#work++;
     return true;
   }
 
@@ -114,6 +153,7 @@ export class FaultFreeRun {
     // may need that server, so its clock must also run.
     const isPaused = Math.floor(this.now / (REMOVED_SERVER_PAUSE * this.electionTimeout)) % 2 === 1;
     if (isPaused && !this.members.includes(host)) return null;
+    if (host === this.slow && Math.floor(this.now / HEARTBEAT) % 2 === 1) return null;
     if (this.#world.offers.ticks) return { type: "tick", server };
     if (!host.leads && this.#expectsHeartbeats(host)) this.lastElectionAt = this.now;
     return { type: host.leads ? "heartbeat" : "timeout", server, held: false };

@@ -11,13 +11,14 @@ import {
   runAdapterCampaign,
 } from "./campaign.ts";
 import { HARM_MOVES } from "./harm.ts";
+import { defaultRunsFor, MAX_DEFAULT_RUNS } from "./offers.ts";
 import { type Adapter, type AdapterAnswer, AdapterError, type AdapterRequest } from "./protocol.ts";
 import { adapterParameters } from "./run.ts";
 import { storyText } from "./story.ts";
 
 /** The options of `fuzzRaft`. */
 export interface FuzzRaftOptions {
-  /** 200 by default. */
+  /** By default 200, and 100 more for each offer, up to 1,000. */
   readonly runs?: number;
   /** The seed of the first run; 1 by default. */
   readonly seed?: number;
@@ -41,12 +42,12 @@ export async function fuzzRaft<Message = unknown, Disk = unknown>(
   answer: (call: AdapterRequest<Message, Disk>) => AdapterAnswer | Promise<AdapterAnswer>,
   options: FuzzRaftOptions = {},
 ): Promise<FuzzReport> {
-  const { runs = 200, seed = 1, servers = ADAPTER_SIZES, strict, allow = [], replay } = options;
+  const { runs, seed = 1, servers = ADAPTER_SIZES, strict, allow = [], replay } = options;
   const { harmMoves = HARM_MOVES } = options;
   if (typeof answer !== "function")
     throw new TypeError("fuzzRaft needs a function from a call to its answer.");
-  checkRange("runs", [runs], 1, 100_000_000);
-  checkRange("seed", [seed], 0, 2 ** 31 - 1 - runs);
+  checkRange("runs", [runs ?? 1], 1, 100_000_000);
+  checkRange("seed", [seed], 0, 2 ** 31 - 1 - (runs ?? MAX_DEFAULT_RUNS));
   checkRange("servers", servers, 1, MAX_SERVERS);
   checkRange("harmMoves", [harmMoves], 0, 2 ** 31 - 1);
   requireAllowable(allow);
@@ -57,7 +58,7 @@ export async function fuzzRaft<Message = unknown, Disk = unknown>(
   const report =
     replay === undefined
       ? await runAdapterCampaign(subject, {
-          runs,
+          runs: runs ?? defaultRunsFor(subject.offers),
           seed,
           harmMoves,
           parametersOf: adapterParameters(servers, subject.offers),

@@ -9,6 +9,8 @@ export class AdapterHost {
   disk: unknown = null;
   pendingWrites = 0;
   pendingApplies = 0;
+  /** Whether it got `failStorage` since its last start. It may then stop in any call. */
+  mayStop = false;
   /** The voters of the last configuration in its log. */
   voters: readonly string[];
   /** The applied index at which it was last asked for a snapshot. */

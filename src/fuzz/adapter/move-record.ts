@@ -36,6 +36,8 @@ export interface MoveRecord {
   pendingWrites?: number | undefined;
   /** The adapter's own names for what the move reached. */
   coverage?: readonly (number | string)[] | undefined;
+  /** Whether the server stopped in this move, because its storage failed. */
+  hasStopped?: boolean;
   output?: string;
   /** The call in the library's own words. */
   note?: string;

@@ -19,7 +19,29 @@ export const OFFERS: Readonly<Record<Offer, { values: readonly unknown[]; adds: 
   appliesLater: { values: BOOLEANS, adds: "entries that are applied later" },
   ticks: { values: BOOLEANS, adds: "your own timers" },
   seed: { values: BOOLEANS, adds: "other settings of your Raft in each run" },
+  storageFails: { values: BOOLEANS, adds: "writes and loads that fail" },
+  handoverAnywhere: { values: BOOLEANS, adds: "transfers that a follower is asked for" },
+  everyRead: { values: BOOLEANS, adds: "single reads that no client repeats" },
+  slowClock: { values: BOOLEANS, adds: "elections with one slow clock" },
 };
+
+/** The offers that only extend another one. */
+export const EXTENDED_OFFER: Readonly<Partial<Record<Offer, Offer>>> = {
+  handoverAnywhere: "handover",
+  everyRead: "reads",
+  slowClock: "ticks",
+};
+
+const RUNS_WITHOUT_OFFERS = 200;
+const RUNS_PER_OFFER = 100;
+/** No search makes more runs unless it is asked to. */
+export const MAX_DEFAULT_RUNS = 1000;
+
+/** How many runs a search makes by default. Each offer adds situations, and each run has only some. */
+export function defaultRunsFor(offers: AdapterOffers): number {
+  const count = (Object.keys(OFFERS) as Offer[]).filter((offer) => offers[offer]).length;
+  return Math.min(MAX_DEFAULT_RUNS, RUNS_WITHOUT_OFFERS + RUNS_PER_OFFER * count);
+}
 
 const DEFAULT_ELECTION_TICKS = 10;
 const MAX_ELECTION_TICKS = 1000;
@@ -42,6 +64,10 @@ export function readOffers(value: unknown): AdapterOffers {
     throw new AdapterError(
       'The offer "reads":"lease" needs "ticks":true, because a lease rests on a clock.',
     );
+  }
+  for (const [name, needed] of Object.entries(EXTENDED_OFFER)) {
+    if (offers[name] && !offers[needed])
+      throw new AdapterError(`The offer "${name}" needs the offer "${needed}". Add that one too.`);
   }
   return offers;
 }

@@ -1,7 +1,8 @@
 /** Judges whether another Raft makes progress once the faults have ended. */
 import type { Minority } from "../sim/search/cluster.ts";
 import { isMajority } from "./members.ts";
-import { canJudgeProgress, type ProgressLimits, ProgressPhase } from "./progress-phase.ts";
+import { canJudgeProgress, type ProgressLimits } from "./phase.ts";
+import { judgePhase } from "./progress-phase.ts";
 import type { AdapterWorld } from "./world.ts";
 
 export type { ProgressLimits };
@@ -19,10 +20,12 @@ const MAX_REPEATS = 3;
 /** The properties that are judged after the faults end, in their order. */
 export const PROGRESS_PROPERTIES = [
   "LeaderIsElected",
+  "ReadsAreAnswered",
   "CommandsCommit",
   "ClientsAreAnswered",
   "ReadsAreServed",
   "FollowersCatchUp",
+  "TransfersGoToVoters",
   "ChangesComplete",
   "LeadersStay",
   "TransfersComplete",
@@ -91,7 +94,10 @@ export async function judgeProgressAsLeft(
   if (down.length > 0 && !canDoWithout(world, down))
     return await judgeProgressWithout(world, down.slice(0, -1), limits);
   world.healedAt = world.records.length;
-  await new ProgressPhase(world, limits).judge();
+  await judgePhase(world, limits);
+  // A fault of the storage may strike only now. It is the last fault, and the phase begins again.
+  const hasStopped = world.hosts.some(({ id, isUp }) => !isUp && !down.includes(id));
+  if (hasStopped && canJudgeProgress(world)) await judgeProgressWithout(world, down, limits);
 }
 
 /** The largest sets of voters that can be down. */

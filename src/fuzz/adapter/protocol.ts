@@ -10,7 +10,16 @@ export type AdapterRequest<Message = unknown, Disk = unknown> = { readonly serve
       readonly voters?: readonly string[];
       readonly seed?: number;
     }
-  | { readonly do: "timeout" | "heartbeat" | "snapshot" | "flush" | "apply" | "tick" }
+  | {
+      readonly do:
+        | "timeout"
+        | "heartbeat"
+        | "snapshot"
+        | "flush"
+        | "apply"
+        | "tick"
+        | "failStorage";
+    }
   | { readonly do: "receive"; readonly message: Message }
   | { readonly do: "propose"; readonly command: string; readonly id?: string }
   | { readonly do: "read"; readonly id: string }
@@ -38,6 +47,14 @@ export interface AdapterOffers {
   readonly ticks?: boolean;
   /** With `ticks`: the shortest election timeout. The longest may be twice as long. 10 by default. */
   readonly electionTicks?: number;
+  /** Whether its storage can be made to fail. */
+  readonly storageFails?: boolean;
+  /** With `handover`: whether a server that does not lead may be asked too. */
+  readonly handoverAnywhere?: boolean;
+  /** With `reads`: whether a stable leader serves or refuses each read, so that no client must retry. */
+  readonly everyRead?: boolean;
+  /** With `ticks`: whether it elects a leader although one clock runs at half speed. */
+  readonly slowClock?: boolean;
 }
 
 /** An answer to a client: an index, or a refusal. */
@@ -62,6 +79,8 @@ export interface AdapterAnswer {
   readonly service?: unknown;
   readonly timerReset?: boolean;
   readonly error?: string;
+  /** After `failStorage`: the server has stopped in this call. That counts as a crash. */
+  readonly stopped?: boolean;
   readonly offers?: AdapterOffers;
   /** In the answer to `start`: what the seed has chosen. The story of a failure shows it. */
   readonly settings?: Readonly<Record<string, unknown>>;

@@ -1,6 +1,8 @@
 /** Which hard situations the runs of another Raft have reached. A pass covers only those. */
 import { counted } from "../../support/counted.ts";
-import { OFFERS, type Offer } from "./offers.ts";
+import { SLOTS } from "../sim/search/features.ts";
+import type { Outcome } from "../sim/search/search.ts";
+import { EXTENDED_OFFER, OFFERS, type Offer } from "./offers.ts";
 import type { AdapterOffers } from "./protocol.ts";
 import { SITUATIONS, type Situation } from "./situations.ts";
 import type { AdapterWorld } from "./world.ts";
@@ -11,6 +13,8 @@ export interface Reach {
   readonly lacks: readonly Offer[];
   /** For each situation that the offers allow: in how many runs it occurred. */
   readonly situations: Readonly<Partial<Record<Situation, number>>>;
+  /** How many features the runs reached, and how many of them only the last quarter of the runs did. */
+  readonly growth: { readonly features: number; readonly late: number; readonly lateRuns: number };
   /** The runs in which progress could not be demanded, and the first of them; null if there is none. */
   readonly notJudged: {
     readonly runs: number;
@@ -19,12 +23,16 @@ export interface Reach {
   } | null;
 }
 
-type Run = Pick<AdapterWorld, "situations" | "hasDisk" | "progressExcuse" | "seed">;
+type Run = Pick<AdapterWorld, "situations" | "hasDisk" | "progressExcuse" | "seed"> &
+  Partial<Pick<Outcome, "reached">>;
 
 /** Adds up what runs have reached. */
 export class ReachCounter {
   readonly #offers: AdapterOffers;
   readonly #counts = new Map<Situation, number>();
+  /** By feature: the number of the first run that reached it, or 0. */
+  readonly #firstRuns = new Uint32Array(SLOTS);
+  #runs = 0;
   #hasDisk = false;
   #notJudged: Reach["notJudged"] = null;
 
@@ -32,7 +40,9 @@ export class ReachCounter {
     this.#offers = offers;
   }
 
-  add({ situations, hasDisk, progressExcuse: reason, seed }: Run): void {
+  add({ situations, hasDisk, progressExcuse: reason, seed, reached }: Run): void {
+    this.#runs++;
+    for (const slot of reached?.slots ?? []) this.#firstRuns[slot] ||= this.#runs;
     this.#hasDisk ||= hasDisk;
     for (const each of situations) this.#counts.set(each, (this.#counts.get(each) ?? 0) + 1);
     if (reason === null) return;
@@ -45,8 +55,16 @@ export class ReachCounter {
     const possible = (Object.keys(SITUATIONS) as Situation[]).filter((name) =>
       SITUATIONS[name].needs.every(has),
     );
+    const isLacking = (offer: Offer) => {
+      const extended = EXTENDED_OFFER[offer];
+      return !has(offer) && (extended === undefined || has(extended));
+    };
+    const lateRuns = Math.ceil(this.#runs / 4);
+    const firstRuns = this.#firstRuns.filter((run) => run > 0);
+    const late = firstRuns.filter((run) => run > this.#runs - lateRuns).length;
     return {
-      lacks: (Object.keys(OFFERS) as Offer[]).filter((offer) => !has(offer)),
+      lacks: (Object.keys(OFFERS) as Offer[]).filter(isLacking),
+      growth: { features: firstRuns.length, late, lateRuns },
       situations: Object.fromEntries(possible.map((name) => [name, this.#counts.get(name) ?? 0])),
       notJudged: this.#notJudged,
     };
@@ -54,9 +72,18 @@ export class ReachCounter {
 }
 
 const RAREST_SHOWN = 3;
+/** The search is still growing if the last quarter of its runs added more than this share. */
+const GROWING_SHARE = 0.02;
+
+function growthLine({ features, late, lateRuns }: Reach["growth"]): string {
+  const added = `the last ${counted(lateRuns, "run")} added ${late} of ${counted(features, "feature")}`;
+  return late > GROWING_SHARE * features
+    ? `search   It was still reaching new things: ${added}. Give more --runs.`
+    : `search   It was reaching little that is new: ${added}.`;
+}
 
 /** The lines of a report that say how far the runs reached. */
-export function reachLines({ lacks, situations, notJudged }: Reach): readonly string[] {
+export function reachLines({ lacks, situations, growth, notJudged }: Reach): readonly string[] {
   const all = (Object.entries(situations) as [Situation, number][]).map(([name, runs]) => ({
     text: SITUATIONS[name].text,
     runs,
@@ -73,6 +100,7 @@ export function reachLines({ lacks, situations, notJudged }: Reach): readonly st
       `${reached.length} of the ${all.length} hard situations that the adapter allows. The rarest:`,
       reached.slice(0, RAREST_SHOWN).map(({ text, runs }) => `${text} (${counted(runs, "run")})`),
     ),
+    growthLine(growth),
     ...list(
       "never",
       "These situations did not occur:",

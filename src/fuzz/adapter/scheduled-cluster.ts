@@ -13,6 +13,8 @@ export function scheduledCluster(world: AdapterWorld): ScheduledCluster<Packet> 
     electionTicks: offers.ticks ? electionTicksOf(offers) : 0,
     hasLateWrites: offers.writesLater === true,
     hasLateApplies: offers.appliesLater === true,
+    hasStorageFaults: offers.storageFails === true,
+    hasHandoverAnywhere: offers.handoverAnywhere === true,
     view: (server) => viewOf(hosts[server] as AdapterHost, members),
     makeMove: (move) => world.apply(move),
     deliver: (packet) => world.deliver(packet),

@@ -24,6 +24,9 @@ export const SITUATIONS = {
   snapshotDuringChange: situation("a snapshot during a change of members", "members", "snapshots"),
   transfer: situation("a completed transfer of leadership", "handover"),
   transferDuringChange: situation("a transfer during a change of members", "handover", "members"),
+  transferToLearner: situation("a request for a transfer to a learner", "handover", "members"),
+  transferAtFollower: situation("a request for a transfer at a follower", "handoverAnywhere"),
+  storageFault: situation("a fault of the storage", "storageFails", "disk"),
   commandAnswered: situation("an acknowledged command", "answers"),
   commandAtOldLeader: situation("a command for a leader that has been replaced", "answers"),
   readServed: situation("a read that is served", "reads"),
@@ -104,6 +107,14 @@ export class SituationObserver {
       case "handover":
         this.#historyOf(move.to).transferTargetInTerm = state.term;
         this.#note("transferDuringChange", this.#members.isChanging(host));
+        this.#note("transferAtFollower", !leads);
+        this.#note(
+          "transferToLearner",
+          leads && this.#members.inUse(host).learners.includes(`s${move.to + 1}`),
+        );
+        break;
+      case "failStorage":
+        this.reached.add("storageFault");
         break;
       case "ask":
         this.#note("commandAtOldLeader", isReplaced);

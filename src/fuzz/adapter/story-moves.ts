@@ -35,6 +35,7 @@ function moveText({ move, host, call, received }: MoveRecord): string {
     return `change at ${host.id} to the voters ${call.voters}${learners}`;
   }
   if (call?.do === "snapshot") return `snapshot ${host.id}`;
+  if (call?.do === "failStorage") return `the next write or load of ${host.id} will fail`;
   if (move.type === "timeout" && call?.do === "tick") return `tick ${host.id} until its timeout`;
   return received === undefined ? formatMove(move) : deliveryText(received);
 }
@@ -60,6 +61,7 @@ function resultText({
   answered = [],
   remarks = [],
   pendingWrites = 0,
+  hasStopped,
 }: MoveRecord): string {
   const writes = counted(pendingWrites, "pending write");
   if (move?.type === "crash" && pendingWrites > 0) return `${host.id} loses ${writes}`;
@@ -69,7 +71,8 @@ function resultText({
     return `sends ${type} to ${receivers.join(", ")}`;
   });
   const parts = [stateText(state), ...(pendingWrites > 0 ? [writes] : []), ...sends];
-  return `${host.id}: ${[...parts, ...answered.map(answerText), ...remarks].join("; ")}`;
+  const stop = hasStopped ? ["stops"] : [];
+  return `${host.id}: ${[...parts, ...answered.map(answerText), ...remarks, ...stop].join("; ")}`;
 }
 
 function answerText({ id, index }: ClientAnswer): string {

@@ -72,7 +72,10 @@ export class AdapterWorld extends ClusterRecord {
       case "change":
         return offers.members !== undefined && host.leads;
       case "handover":
-        return offers.handover === true && host.leads && move.to !== host.serverIndex;
+        if (!host.leads) return offers.handoverAnywhere === true;
+        return offers.handover === true && move.to !== host.serverIndex;
+      case "failStorage":
+        return offers.storageFails === true && this.hasDisk;
       case "crash":
       case "restart":
         return this.hasDisk;
@@ -113,6 +116,9 @@ export class AdapterWorld extends ClusterRecord {
         // Counted now, so that no more are queued than are pending.
         if (move.type === "flush") host.pendingWrites--;
         else host.pendingApplies--;
+        queue({ do: move.type, server });
+        break;
+      case "failStorage":
         queue({ do: move.type, server });
         break;
       case "ask":
@@ -200,6 +206,7 @@ export class AdapterWorld extends ClusterRecord {
       }
       if (record.call !== null && (keepsOutput || this.violation !== null))
         record.output = await adapter.takeOutput();
+      if (record.hasStopped) this.#stop(record.host);
       this.onMove?.(record);
       onAnswer?.(record.host.serverIndex);
     }
@@ -207,8 +214,17 @@ export class AdapterWorld extends ClusterRecord {
 
   #take(record: MoveRecord, line: string): CallResult {
     const hasActed = this.takeAnswer(record, this.#answers.read(line));
-    if (this.violation !== null) return "failed";
+    if (this.violation !== null || record.hasStopped) return "ended";
     return hasActed ? "acted" : "idle";
+  }
+
+  /** A server that stops is down, as after a crash. The moves that wait for it are not made. */
+  #stop(host: AdapterHost): void {
+    host.isUp = false;
+    host.pendingWrites = 0;
+    host.pendingApplies = 0;
+    const others = this.#queue.filter((record) => record.host !== host);
+    this.#queue.splice(0, this.#queue.length, ...others);
   }
 
   /**

@@ -42,7 +42,7 @@ export type Move =
       readonly held: boolean;
     }
   | {
-      /** A leader is asked to hand over. */
+      /** A leader is asked to hand over. With an adapter, another server may be asked too. */
       readonly type: "handover";
       readonly server: number;
       readonly to: number;
@@ -68,6 +68,8 @@ export type Move =
   | { readonly type: "restart"; readonly server: number }
   /** Only for an adapter: its oldest write ends, its state machine works, or its clock ticks. */
   | { readonly type: "flush" | "apply" | "tick"; readonly server: number }
+  /** Only for an adapter: the server's next write or load fails. */
+  | { readonly type: "failStorage"; readonly server: number }
   | {
       /** Only for an adapter: a client asks a server for a read. */
       readonly type: "read";
@@ -122,6 +124,7 @@ export function formatMove(move: Move): string {
     case "flush":
     case "apply":
     case "tick":
+    case "failStorage":
       return `${move.type} s${move.server + 1}`;
     case "read":
       return `read c${move.client + 1} s${move.server + 1}${move.again ? " again" : ""}`;
@@ -195,6 +198,7 @@ export function parseMove(
     case "flush":
     case "apply":
     case "tick":
+    case "failStorage":
       return server === null || words.length !== 2 || !options.hasOwnTypes
         ? null
         : { type, server };

@@ -24,7 +24,7 @@ async function fuzz(command: string, ...more: string[]) {
   return { exitCode, text: stdout + stderr, stdout };
 }
 
-test.each(["windows", "large-integer", "reads-chunks", "overtakes"])(
+test.each(["windows", "large-integer", "reads-chunks", "overtakes", "loud"])(
   "a correct adapter passes: %s",
   async (mode) => {
     // The runs of this seed are short.

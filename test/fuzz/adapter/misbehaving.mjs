@@ -1,5 +1,6 @@
 // An adapter that goes wrong in the way that its argument names, mostly when a leader gets a command.
 import { spawn } from "node:child_process";
+import { writeSync } from "node:fs";
 import { connect } from "node:net";
 import { createInterface } from "node:readline";
 import { alone } from "./alone.mjs";
@@ -8,6 +9,7 @@ const [mode, port] = process.argv.slice(2);
 const answerOf = alone();
 const LARGE = "18446744073709551615";
 let timeouts = 0;
+let loudCalls = 0;
 let starts = 0;
 const failedRuns = new Set();
 
@@ -28,6 +30,12 @@ function lineFor(/** @type {string} */ line) {
     return `${JSON.stringify({ ...answer, sent: [{ type: `Ping${timeouts++}`, to: "s1" }] })}\n`;
   }
   if (request.do !== "propose" || answer.state.role !== "Leader") return text;
+  if (mode === "loud" && loudCalls++ === 0) {
+    // Unlike console.error, this waits until the simulator has read it all.
+    const part = Buffer.alloc(2 ** 16, "x");
+    for (let left = 2 ** 27; left > 0; ) left -= writeSync(2, part);
+  }
+  if (mode === "loud") return text;
   console.error("my <last> words");
   if (mode === "exits") process.exit(7);
   if (mode === "throws-then-hangs") {

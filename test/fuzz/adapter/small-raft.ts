@@ -7,18 +7,28 @@ export type Flaw =
   | "serves reads without a quorum"
   | "answers before it commits"
   | "never answers"
-  | "forgets reads after a change"
+  | "refuses reads after a change"
   | "takes no command after a change"
   | "makes only one change"
   | "refuses transfers"
   | "ignores TimeoutNow"
+  | "ignores a failed write"
+  | "drops early reads"
+  | "refuses the votes of a transfer"
+  | "forwards a transfer to itself"
+  | "begins a transfer to a learner"
+  | "resets its timer for every candidate"
+  | "resends in a storm"
   | "never backs off"
   | "needs s2 to commit";
 
 interface Entry {
   readonly term: number;
   readonly command: string | null;
-  readonly configuration?: { readonly voters: readonly string[] };
+  readonly configuration?: {
+    readonly voters: readonly string[];
+    readonly learners: readonly string[];
+  };
 }
 
 interface Disk {
@@ -28,9 +38,10 @@ interface Disk {
 }
 
 type Body =
-  | { type: "RequestVoteRequest"; lastLogIndex: number; lastLogTerm: number }
+  | { type: "RequestVoteRequest"; lastLogIndex: number; lastLogTerm: number; wire: boolean }
   | { type: "RequestVoteResponse"; voteGranted: boolean }
   | { type: "TimeoutNow" }
+  | { type: "Handover"; wire: string }
   | {
       type: "AppendEntriesRequest";
       prevLogIndex: number;
@@ -44,6 +55,7 @@ type Message = Body & { from: string; to: string; term: number };
 export type Request = AdapterRequest<Message, Disk>;
 
 const ELECTION_TICKS = 4;
+const STORM = 300;
 const OFFERS = {
   seed: true,
   members: "append",
@@ -54,6 +66,10 @@ const OFFERS = {
   appliesLater: true,
   ticks: true,
   electionTicks: ELECTION_TICKS,
+  storageFails: true,
+  handoverAnywhere: true,
+  everyRead: true,
+  slowClock: true,
 } as const;
 
 class Server {
@@ -69,6 +85,12 @@ class Server {
   #commit = 0;
   #applied = 0;
   #ticksLeft = 0;
+  #leader: string | null = null;
+  #storageFails = false;
+  #hasStopped = false;
+  #isTransferring = false;
+  /** While this is above 0, a leader answers each reply with new requests, and counts none. */
+  #stormLeft = 0;
   /**
    * A leader numbers its requests, so that it knows which replies answer requests sent after a
    * read.
@@ -101,11 +123,11 @@ class Server {
     if (request.do === "receive") this.#receive(request.message);
     if (request.do === "propose") this.#propose(request.command, request.id ?? "");
     if (request.do === "read") this.#read(request.id);
-    if (request.do === "change") this.#change(request.voters);
-    if (request.do === "handover" && this.#role === "Leader" && this.#flaw !== "refuses transfers")
-      this.#send(request.to, { type: "TimeoutNow" });
+    if (request.do === "change") this.#change(request.voters, request.learners);
+    if (request.do === "handover") this.#handOver(request.to);
+    if (request.do === "failStorage") this.#storageFails = true;
     if (request.do === "flush") this.#flush();
-    while (!writesLater && this.#writes.length > 0) this.#flush();
+    while (!writesLater && this.#writes.length > 0 && !this.#hasStopped) this.#flush();
     if (request.do === "apply") applied.push(...this.#applyOne());
     if (this.#role === "Leader") this.#lead();
     const state = { currentTerm: this.#term, votedFor: this.#vote, role: this.#role };
@@ -115,7 +137,8 @@ class Server {
       applied,
       answered: this.#answered.splice(0),
       disk: this.#disk,
-      pendingWrites: this.#writes.length,
+      stopped: this.#hasStopped,
+      pendingWrites: this.#hasStopped ? 0 : this.#writes.length,
       pendingApplies: this.#commit - this.#applied,
       coverage: [`${request.do} ${this.#role}`],
     };
@@ -127,6 +150,10 @@ class Server {
 
   get #voters(): readonly string[] {
     return this.#log[this.#lastChange - 1]?.configuration?.voters ?? this.#firstVoters;
+  }
+
+  get #learners(): readonly string[] {
+    return this.#log[this.#lastChange - 1]?.configuration?.learners ?? [];
   }
 
   /** A removed server is needed until its removal is committed. */
@@ -160,7 +187,10 @@ class Server {
 
   #flush(): void {
     const write = this.#writes.shift();
-    this.#disk = write?.disk ?? this.#disk;
+    if (!this.#storageFails) this.#disk = write?.disk ?? this.#disk;
+    this.#hasStopped = this.#storageFails && this.#flaw !== "ignores a failed write";
+    this.#storageFails = false;
+    if (this.#hasStopped) return;
     for (const act of write?.after ?? []) act();
   }
 
@@ -171,7 +201,20 @@ class Server {
     else this.#afterWrites(() => this.#sent.push(message));
   }
 
-  #campaign(): void {
+  #handOver(to: string): void {
+    if (this.#flaw === "refuses transfers") return;
+    if (this.#role !== "Leader") {
+      const wire = this.#flaw === "forwards a transfer to itself" ? this.#id : to;
+      if (this.#leader !== null) this.#send(this.#leader, { type: "Handover", wire });
+      return;
+    }
+    this.#isTransferring =
+      this.#flaw === "begins a transfer to a learner" && this.#learners.includes(to);
+    if (to !== this.#id && (this.#voters.includes(to) || this.#isTransferring))
+      this.#send(to, { type: "TimeoutNow" });
+  }
+
+  #campaign(isTransfer = false): void {
     this.#resetTimer();
     if (!this.#isNeeded) return;
     const term = ++this.#term;
@@ -180,7 +223,8 @@ class Server {
     this.#afterWrites(() => term === this.#term && this.#countVote(this.#id));
     const end = { lastLogIndex: this.#log.length, lastLogTerm: this.#termAt(this.#log.length) };
     for (const voter of this.#voters) {
-      if (voter !== this.#id) this.#send(voter, { type: "RequestVoteRequest", ...end });
+      if (voter !== this.#id)
+        this.#send(voter, { type: "RequestVoteRequest", ...end, wire: isTransfer });
     }
   }
 
@@ -188,6 +232,7 @@ class Server {
     this.#votes.add(voter);
     if (this.#role !== "Candidate" || !this.#hasQuorum((each) => this.#votes.has(each))) return;
     [this.#role, this.#peers, this.#reads] = ["Leader", new Map(), []];
+    if (this.#flaw === "resends in a storm") this.#stormLeft = STORM;
     this.#append({ term: this.#term, command: null });
   }
 
@@ -208,7 +253,7 @@ class Server {
 
   #replicate(): void {
     this.#peer(this.#id).round = ++this.#round;
-    for (const voter of this.#voters.filter((each) => each !== this.#id)) {
+    for (const voter of [...this.#voters, ...this.#learners].filter((each) => each !== this.#id)) {
       const previous = this.#peer(voter).next - 1;
       this.#send(voter, {
         type: "AppendEntriesRequest",
@@ -220,7 +265,7 @@ class Server {
 
   #propose(command: string, id: string): void {
     const isStuck = this.#flaw === "takes no command after a change" && this.#lastChange > 0;
-    if (this.#role !== "Leader" || isStuck) {
+    if (this.#role !== "Leader" || isStuck || this.#isTransferring) {
       this.#answered.push({ id, refused: true });
       return;
     }
@@ -235,8 +280,11 @@ class Server {
   }
 
   #read(id: string): void {
-    if (this.#flaw === "forgets reads after a change" && this.#lastChange > 0) return;
-    if (!this.#hasCommittedInTerm) {
+    if (
+      !this.#hasCommittedInTerm ||
+      (this.#flaw === "refuses reads after a change" && this.#lastChange > 0)
+    ) {
+      if (this.#flaw === "drops early reads" && this.#role === "Leader") return;
       this.#answered.push({ id, refused: true });
       return;
     }
@@ -245,15 +293,16 @@ class Server {
     this.#reads.push({ id, round, index: this.#commit });
   }
 
-  #change(wanted: readonly string[]): void {
+  #change(wanted: readonly string[], wantedLearners: readonly string[]): void {
     if (!this.#hasCommittedInTerm || this.#lastChange > this.#commit) return;
     if (this.#flaw === "makes only one change" && this.#lastChange > 0) return;
     const now = this.#voters;
     const added = wanted.find((each) => !now.includes(each));
     const removed = now.find((each) => !wanted.includes(each));
     const voters = added ? [...now, added] : now.filter((each) => each !== removed);
-    if (voters.length === now.length) return;
-    this.#append({ term: this.#term, command: null, configuration: { voters } });
+    const learners = wantedLearners.filter((each) => !voters.includes(each));
+    if (voters.length === now.length && learners.length === 0) return;
+    this.#append({ term: this.#term, command: null, configuration: { voters, learners } });
   }
 
   #applyOne(): readonly Entry[] {
@@ -291,7 +340,9 @@ class Server {
       const lastTerm = this.#termAt(last);
       const isUpToDate =
         m.lastLogTerm > lastTerm || (m.lastLogTerm === lastTerm && m.lastLogIndex >= last);
-      const voteGranted = isCurrent && (this.#vote ?? m.from) === m.from && isUpToDate;
+      const isHeard = isCurrent && !(m.wire && this.#flaw === "refuses the votes of a transfer");
+      const voteGranted = isHeard && (this.#vote ?? m.from) === m.from && isUpToDate;
+      if (this.#flaw === "resets its timer for every candidate") this.#resetTimer();
       if (voteGranted) {
         this.#vote = m.from;
         this.#write();
@@ -304,7 +355,17 @@ class Server {
       const wire = isCurrent ? m.wire : 0;
       this.#send(m.from, { type: "AppendEntriesResponse", success, matchIndex, wire });
     } else if (isCurrent && m.type === "TimeoutNow") {
-      if (this.#flaw !== "ignores TimeoutNow") this.#campaign();
+      if (this.#flaw !== "ignores TimeoutNow" && this.#voters.includes(this.#id))
+        this.#campaign(true);
+    } else if (m.type === "Handover") {
+      if (this.#role === "Leader") this.#handOver(m.wire);
+    } else if (
+      m.type === "AppendEntriesResponse" &&
+      this.#role === "Leader" &&
+      this.#stormLeft > 0
+    ) {
+      this.#stormLeft--;
+      this.#replicate();
     } else if (isCurrent && m.type === "RequestVoteResponse" && m.voteGranted) {
       this.#countVote(m.from);
     } else if (isCurrent && m.type === "AppendEntriesResponse" && this.#role === "Leader") {
@@ -317,7 +378,7 @@ class Server {
   }
 
   #follow(m: Message & { type: "AppendEntriesRequest" }): boolean {
-    this.#role = "Follower";
+    [this.#role, this.#leader] = ["Follower", m.from];
     this.#resetTimer();
     if (m.prevLogIndex > this.#log.length || this.#termAt(m.prevLogIndex) !== m.prevLogTerm)
       return false;

@@ -74,7 +74,11 @@ describe.each(Object.entries(LANGUAGES))("the starting point in %s", (name, lang
   define("passes with one server, and sends and receives with three", async () => {
     const cwd = newProject(name);
     const { file, text } = JSON.parse((await lockstepAgain(["adapter", name, "--json"])).stdout);
-    writeFileSync(join(cwd, file), text);
+    const withFaults = text.replace(
+      /(storageFails"?[:,] )(f|F)alse/,
+      (_: string, key: string, f: string) => key + (f === "F" ? "True" : "true"),
+    );
+    writeFileSync(join(cwd, file), withFaults);
     if (build !== undefined) {
       const { status, stdout, stderr } = spawnSync(build, { cwd, shell: true, encoding: "utf8" });
       expect(status, stdout + stderr).toBe(0);
@@ -86,11 +90,13 @@ describe.each(Object.entries(LANGUAGES))("the starting point in %s", (name, lang
     expect(JSON.parse(alone.stdout).commands).toBeGreaterThan(0);
 
     const moves = ["timeout s1", "deliver s1 to s2 RequestVoteRequest", "restart s1"];
+    // The server stops at its timeout, so the second timeout is not made.
+    moves.push("failStorage s3", "timeout s3", "timeout s3", "restart s3");
     const schedule = { format: "lockstep-schedule", version: 1, forgotten: null, dials: {}, moves };
     const adapter = { seed: 1, heals: false };
     writeFileSync(join(cwd, "three.json"), JSON.stringify({ ...schedule, adapter }));
     const three = await fuzz("--replay", "three.json");
-    expect(JSON.parse(three.stdout)).toMatchObject({ verdict: "holds", events: 3 });
+    expect(JSON.parse(three.stdout)).toMatchObject({ verdict: "holds", events: 6 });
   });
 });
 

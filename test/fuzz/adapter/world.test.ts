@@ -1,8 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { type AdapterAnswer, fuzzRaft } from "../../../src/check.ts";
 import { connectAdapter } from "../../../src/fuzz/adapter/campaign.ts";
-import { judgeProgress } from "../../../src/fuzz/adapter/progress.ts";
-import { ReachCounter } from "../../../src/fuzz/adapter/reach.ts";
+import { defaultRunsFor } from "../../../src/fuzz/adapter/offers.ts";
+import { judgeProgress, judgeProgressAsLeft } from "../../../src/fuzz/adapter/progress.ts";
+import { ReachCounter, reachLines } from "../../../src/fuzz/adapter/reach.ts";
 import { replay, scheduleOf } from "../../../src/fuzz/adapter/replay.ts";
 import { adapterParameters, runSeed } from "../../../src/fuzz/adapter/run.ts";
 import { storyOf, storyText } from "../../../src/fuzz/adapter/story.ts";
@@ -18,9 +19,9 @@ function subjectOf(raft: Raft): Promise<Subject> {
   return connectAdapter({ call, takeOutput: async () => "" }, "safety");
 }
 
-async function play(raft: Raft, moves: readonly string[], settings = {}, heals = false) {
+async function play(raft: Raft, moves: readonly string[], settings = {}, heals = false, seed = 1) {
   const parameters = { crashEvery: 1, ...settings };
-  const adapter = { seed: 1, heals };
+  const adapter = { seed, heals };
   const file = {
     format: "lockstep-schedule",
     version: 1,
@@ -49,6 +50,7 @@ const CHANGED = [
   ...[...COMMITTED, "change s1 to s1,s2,s3,s4", "flush s1", ...ROUND],
   ...["deliver s1 to s3 AppendEntriesRequest", "flush s3", "flush s3"],
 ];
+const WITH_LEARNER = [...COMMITTED, "change s1 to s1,s2,s3 with s4", "flush s1", ...ROUND];
 const WITH_MEMBERS = { servers: 5, firstVoters: 3 };
 
 describe("the moves that offers add", () => {
@@ -89,6 +91,46 @@ describe("the moves that offers add", () => {
     expect(world.violation?.property).toBe(property);
   });
 
+  test("a server may stop at a failed write, but must not go on as if it had stored", async () => {
+    const vote = ["deliver s1 to s2 RequestVoteRequest", "flush s2", "failStorage s2", "flush s2"];
+    const moves = ["timeout s1", "flush s1", ...vote];
+    const stopped = await play(smallRaft(), [...moves, "tick s2"]);
+    expect(stopped.hosts[1]?.isUp).toBe(false);
+    expect(storyText(await storyOf(stopped))).toMatch(
+      /write or load of s2 will fail[^$]*; stops\n*$/m,
+    );
+    expect(JSON.parse(formatSchedule(scheduleOf(stopped))).moves).toEqual(moves);
+    expect((await play(smallRaft(), [...moves, "restart s2"])).violation).toBeNull();
+    const flawed = await play(smallRaft("ignores a failed write"), [...moves, "restart s2"]);
+    expect(flawed.violation?.property).toMatch(/^Recovered/);
+  });
+
+  test("the search finds a failed write that is ignored", async () => {
+    const subject = await subjectOf(smallRaft("ignores a failed write", false));
+    const parametersOf = adapterParameters([3], subject.offers);
+    let property: string | undefined;
+    for (let seed = 1; seed <= 50 && property === undefined; seed++)
+      property = (await runSeed(subject, parametersOf(seed), seed)).world.violation?.property;
+    expect(property).toMatch(/^Recovered/);
+  });
+
+  test("an adapter without the later offers gets none of their calls or checks", async () => {
+    const raft = smallRaft("drops early reads");
+    const older = { storageFails: false, handoverAnywhere: false, everyRead: false };
+    const world = await play(
+      (request) => {
+        const answer = raft(request);
+        return answer.offers ? { ...answer, offers: { ...answer.offers, ...older } } : answer;
+      },
+      ["failStorage s1", "handover s1 to s2"],
+      { handoverEvery: 1 },
+    );
+    expect(scheduleOf(world).moves).toEqual([]);
+    await judgeProgress(world);
+    expect(world.violation).toBeNull();
+    expect([...world.situations]).not.toContain("transferAtFollower");
+  });
+
   test("a schedule with these moves is written as it was read", async () => {
     const moves = [...COMMITTED, "tick s3", "read c2 s1", "read c2 s2 again"];
     const schedule = formatSchedule(scheduleOf(await play(smallRaft(), moves)));
@@ -119,6 +161,8 @@ describe("the moves that offers add", () => {
     [{ pendingApplies: -1 }, /pendingApplies/],
     [{ answered: [{ id: "c9", index: 1 }] }, /"c9"/],
     [{ answered: [{ id: "c1" }] }, /"answered"/],
+    [{ offers: { everyRead: true } }, /needs the offer "reads"/],
+    [{ stopped: true }, /got no "failStorage"/],
     [{ coverage: "all" }, /"coverage"/],
   ])("an answer with %j is refused", async (fields, message) => {
     const raft = smallRaft();
@@ -168,9 +212,18 @@ describe("progress", () => {
     ["needs s2 to commit", "CommandsCommit", [], {}],
     ["never answers", "ClientsAreAnswered", [], {}],
     ["takes no command after a change", "CommandsCommit", CHANGED, WITH_MEMBERS],
-    ["forgets reads after a change", "ReadsAreServed", CHANGED, WITH_MEMBERS],
+    ["refuses reads after a change", "ReadsAreServed", CHANGED, WITH_MEMBERS],
     ["makes only one change", "ChangesComplete", CHANGED, WITH_MEMBERS],
     ["ignores TimeoutNow", "TransfersComplete", [], { handoverEvery: 1 }],
+    ["refuses the votes of a transfer", "TransfersComplete", [], { handoverEvery: 1 }],
+    ["forwards a transfer to itself", "TransfersComplete", [], { handoverEvery: 1 }],
+    [
+      "begins a transfer to a learner",
+      "TransfersGoToVoters",
+      WITH_LEARNER,
+      { ...WITH_MEMBERS, handoverEvery: 1 },
+    ],
+    ["drops early reads", "ReadsAreAnswered", [], {}],
   ])(
     "a Raft that %s violates %s, also in the replay",
     async (flaw, property, moves, parameters) => {
@@ -195,6 +248,40 @@ describe("progress", () => {
     await judgeProgress(world);
     expect(world.violation).toBeNull();
     expect(world.situations.has("transfer")).toBe(isMade);
+  });
+
+  test("a server that stops in a phase without faults is restarted", async () => {
+    const world = await play(smallRaft(), ["failStorage s2", "crash s3"]);
+    await judgeProgressAsLeft(world);
+    expect(world.records.filter(({ hasStopped }) => hasStopped)).toHaveLength(1);
+    expect(world).toMatchObject({ violation: null, progressExcuse: null });
+    expect(world.hosts.map(({ applied }) => applied > 0)).toEqual([true, true, false]);
+  });
+
+  test("a slow clock stalls only a Raft whose refused candidates reset the timer", async () => {
+    // Only s2 has the entry, and s3 cannot win without it.
+    const moves = [...COMMITTED, "crash s1"];
+    const verdictOf = async (flaw?: Flaw) => {
+      const world = await play(smallRaft(flaw), moves, {}, false, 2);
+      await judgeProgressAsLeft(world);
+      return world.violation?.explanation;
+    };
+    expect(await verdictOf()).toBeUndefined();
+    expect(await verdictOf("resets its timer for every candidate")).toMatch(
+      /clock of s2 runs at half speed, no server leads/,
+    );
+  });
+
+  test("a storm of messages is a failure only if there is no progress after it", async () => {
+    const ends = await play(smallRaft("resends in a storm"), []);
+    await judgeProgress(ends, { choose: () => [] }, { timeouts: 10, calls: 100 });
+    expect(ends).toMatchObject({
+      violation: null,
+      progressExcuse: expect.stringMatching(/100 messages/),
+    });
+    const stuck = await play(smallRaft("needs s2 to commit"), ["crash s2"]);
+    await judgeProgressAsLeft(stuck, { timeouts: 10, calls: 20 });
+    expect(stuck.violation?.explanation).toMatch(/storm of 20 messages and 10 election timeouts/);
   });
 
   test("every run of a search has each minority down once", async () => {
@@ -270,6 +357,23 @@ test("a pass names the offers that are lacking, and the situations that never oc
   expect(lacks).toEqual(["snapshots"]);
   expect(situations).toMatchObject({ leaderCrash: 1, secondLeader: 0, readAtOldLeader: 0 });
   expect(situations).not.toHaveProperty("snapshotDuringChange");
+});
+
+test("a pass says whether the last runs still reached new features", async () => {
+  const { situations, hasDisk, progressExcuse, seed } = await play(smallRaft(), []);
+  const textAfter = (runs: readonly number[][]) => {
+    const counter = new ReachCounter({});
+    for (const slots of runs)
+      counter.add({ situations, hasDisk, progressExcuse, seed, reached: { slots, after: slots } });
+    return reachLines(counter.result()).join("\n");
+  };
+  expect(textAfter([[1], [2], [1], [1, 3]])).toMatch(/still reaching.* added 1 of 3 features/);
+  expect(textAfter([[1], [2], [3], [1, 3]])).toMatch(/little that is new.* added 0 of 3 features/);
+});
+
+test("a default search is longer for an adapter that offers more", () => {
+  expect(defaultRunsFor({ ticks: false })).toBe(200);
+  expect(defaultRunsFor({ snapshots: true, members: "apply" })).toBe(400);
 });
 
 describe("late verdicts", () => {

@@ -33,7 +33,7 @@ func (coverageLogger) SetLevel(logger.LogLevel) {}
 
 func main() {
 	logger.SetLoggerFactory(func(string) logger.ILogger { return coverageLogger{} })
-	host.Serve(start)
+	host.Serve(start, "slowClock")
 }
 
 func start(h *host.Host) host.Server {
@@ -129,6 +129,9 @@ func (s *server) Process() bool {
 	s.send(update.Messages, isEarly)
 	for _, read := range update.ReadyToReads {
 		s.ConfirmRead(s.reads[read.SystemCtx], read.Index)
+	}
+	for _, context := range update.DroppedReadIndexes {
+		s.RefuseRead(s.reads[context])
 	}
 	finish := func() {
 		if !update.FastApply {

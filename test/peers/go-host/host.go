@@ -38,6 +38,7 @@ type Host struct {
 	seed            uint64
 	writes, applies queue
 	writeCount      int
+	storageFails    bool
 	lostPreVotes    uint64
 	clients         clients
 	shown           shown
@@ -79,7 +80,24 @@ func newHost(run *run, r request) *Host {
 }
 
 // Write does work when the earlier writes have ended. The work may change the Disk.
-func (h *Host) Write(work func()) { h.writes.work = append(h.writes.work, work) }
+// The libraries leave writes to the program, which must stop if one fails.
+func (h *Host) Write(work func()) {
+	h.writes.work = append(h.writes.work, func() {
+		if h.StorageFails() {
+			panic(failedWrite{})
+		}
+		work()
+	})
+}
+
+type failedWrite struct{}
+
+// StorageFails reports whether this write or load is the one that the simulator makes fail.
+func (h *Host) StorageFails() bool {
+	fails := h.storageFails
+	h.storageFails = false
+	return fails
+}
 
 // FinishWrites ends all pending writes now.
 func (h *Host) FinishWrites() {
@@ -99,8 +117,18 @@ func (h *Host) ApplyLater(work func()) { h.applies.work = append(h.applies.work,
 // Send puts a message on the network.
 func (h *Host) Send(m Message) { h.out.Sent = append(h.out.Sent, m) }
 
-func (h *Host) handle(r request) answer {
+// work does what a request asks for, and all that follows from it.
+func (h *Host) work(r request) {
+	defer func() {
+		if reason := recover(); reason == (failedWrite{}) {
+			h.out.Stopped = true
+		} else if reason != nil {
+			panic(reason)
+		}
+	}()
 	switch s := h.server; r.Do {
+	case "failStorage":
+		h.storageFails = true
 	case "tick", "heartbeat":
 		h.tick()
 	case "timeout":
@@ -127,6 +155,10 @@ func (h *Host) handle(r request) answer {
 	for h.server.Process() || !h.writes.isLate && h.writes.doNext() || !h.applies.isLate && h.applies.doNext() {
 	}
 	h.serveReads()
+}
+
+func (h *Host) handle(r request) answer {
+	h.work(r)
 	a := h.out
 	h.out = answer{}
 	a.Coverage = coverage
@@ -135,7 +167,7 @@ func (h *Host) handle(r request) answer {
 	slices.SortStableFunc(a.Sent, func(one, other Message) int {
 		return strings.Compare(one["to"].(string), other["to"].(string))
 	})
-	return h.withState(a, r.Do == "tick")
+	return h.withState(a, r.Do == "tick" && !a.Stopped)
 }
 
 // tick reports whether the election timer has elapsed.

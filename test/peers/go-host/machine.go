@@ -41,6 +41,14 @@ func (h *Host) ConfirmRead(id string, index uint64) {
 	h.clients.confirmed = append(h.clients.confirmed, confirmedRead{id, index})
 }
 
+// RefuseRead tells the client of a read that this server does not serve it.
+func (h *Host) RefuseRead(id string) {
+	if h.clients.reads[id] {
+		delete(h.clients.reads, id)
+		h.tellClient(id, "refused", true)
+	}
+}
+
 func (h *Host) propose(id, command string) {
 	isTaken := h.server.Propose(command)
 	if id != "" && isTaken {

@@ -52,6 +52,7 @@ type answer struct {
 	Coverage       []uint32         `json:"coverage,omitempty"`
 	Offers         map[string]any   `json:"offers,omitempty"`
 	Settings       map[string]any   `json:"settings,omitempty"`
+	Stopped        bool             `json:"stopped,omitempty"`
 	Error          string           `json:"error,omitempty"`
 }
 
@@ -94,7 +95,9 @@ type run struct {
 }
 
 // Serve answers the simulator until its input ends. start makes a server from its Host.Disk.
-func Serve(start func(*Host) Server) {
+// It makes the offers that all our libraries share, and those in more.
+func Serve(start func(*Host) Server, more ...string) {
+	moreOffers = more
 	flag.Parse()
 	runtime.GOMAXPROCS(1)
 	debug.SetGCPercent(400)
@@ -138,10 +141,16 @@ func (run *run) answer(r request, start func(*Host) Server) (a answer) {
 	return a
 }
 
+var moreOffers []string
+
 func allOffers() map[string]any {
 	all := map[string]any{
 		"snapshots": true, "handover": true, "seed": true, "members": "apply", "answers": true,
 		"reads": "quorum", "writesLater": true, "appliesLater": true, "ticks": true,
+		"storageFails": true, "handoverAnywhere": offers("handover"), "everyRead": offers("reads"),
+	}
+	for _, name := range moreOffers {
+		all[name] = name != "slowClock" || offers("ticks")
 	}
 	if *lease {
 		all["reads"] = "lease"

@@ -36,6 +36,22 @@ describe("a message whose name is not known", () => {
     },
   );
 
+  test.each([
+    ["TimeoutNow", false],
+    ["MsgTimeoutNow", false],
+    ["timeout_now_request", false],
+    ["Gossip", true],
+  ])("%s is named in a note: %s", async (type, isNamed) => {
+    const sent = [{ type, from: "s1", to: "s2", term: 1 }];
+    const last = committed.at(-1) as { server: string };
+    const report = await reportOn([
+      ...committed,
+      { server: last.server, sent: sent.map((each) => ({ ...each, from: last.server })) },
+    ]);
+    expect(verdictOf(report)).toBe("passes");
+    expect(report.notes.join().includes(type)).toBe(isNamed);
+  });
+
   test("neither commits an entry, nor accuses its sender", async () => {
     expect(verdictOf(await checkTraces(path("unknown-type-counts-as-ack")))).toBe("IsMajority");
     expect(verdictOf(await checkTraces(path("answer-to-timeout-now")))).toBe("passes");

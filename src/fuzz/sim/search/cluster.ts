@@ -35,6 +35,10 @@ export interface ScheduledCluster<Message extends Envelope> {
   readonly electionTicks: number;
   readonly hasLateWrites: boolean;
   readonly hasLateApplies: boolean;
+  /** Whether a write or a load can be made to fail. */
+  readonly hasStorageFaults?: boolean;
+  /** Whether a server that does not lead can be asked for a transfer. */
+  readonly hasHandoverAnywhere?: boolean;
   view(server: number): ServerView;
   /** Makes or queues a move. @returns whether it is possible */
   makeMove(move: Move): boolean;

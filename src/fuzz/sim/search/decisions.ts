@@ -5,6 +5,8 @@ import type { Decision } from "./style.ts";
 const READERS = 3;
 /** In thousandths: the changes that promote a learner. The others remove it. */
 const PROMOTION_RATE = 800;
+/** In thousandths: the requests for a transfer that go to any server, if they can. */
+const HANDOVER_ANYWHERE_RATE = 250;
 
 /** Takes a decision. One that is not possible does nothing. A fault lasts for at most `length` decisions. */
 export function act(run: RunState, decision: Decision, server: number, length?: number): void {
@@ -62,7 +64,12 @@ export function act(run: RunState, decision: Decision, server: number, length?: 
       run.appliesResume[server] = run.endOfFault(length);
       break;
     case "handover":
-      askLeader(run, (leader) => ({ type: "handover", server: leader, to: server, held }));
+      if (run.cluster.hasHandoverAnywhere && random.happens(HANDOVER_ANYWHERE_RATE))
+        run.makeMove({ type: "handover", server: random.pick(run.servers), to: server, held });
+      else askLeader(run, (leader) => ({ type: "handover", server: leader, to: server, held }));
+      break;
+    case "failStorage":
+      failStorage(run, server);
       break;
     case "toggle":
       changeOne(run, server, run.style.learnerRate);
@@ -70,6 +77,11 @@ export function act(run: RunState, decision: Decision, server: number, length?: 
     case "change":
       changeAny(run);
   }
+}
+
+/** A server's next write or load will fail. */
+export function failStorage(run: RunState, server: number): void {
+  if (run.makeMove({ type: "failStorage", server })) run.failing.add(server);
 }
 
 /** A client sends a command. */

@@ -2,6 +2,7 @@
  * What happens in each round without a decision: messages arrive, writes end, and servers restart.
  */
 import type { Envelope } from "../network.ts";
+import { failStorage } from "./decisions.ts";
 import type { TrackedMessage } from "./mail.ts";
 import type { RunState } from "./run-state.ts";
 
@@ -29,6 +30,9 @@ export function flow(run: RunState): boolean {
       continue;
     }
     hasFlow = true;
+    const { storageFaultRate } = run.style;
+    if (storageFaultRate > 0 && run.random.happens(storageFaultRate / tracked.orderInKind))
+      failStorage(run, tracked.to);
     if (run.random.happens(run.style.lagRate)) mail.inFlight.push(tracked);
     else if (!run.deliver(tracked)) mail.keep(tracked);
     else if (run.random.happens(run.style.repeatRate)) run.deliver(tracked);

@@ -23,6 +23,18 @@ const KINDS: readonly Kind[] = [
   { weight: 2.5, needs: ["restart"], nonVoterWeight: 5, write: (plot) => plot.campaignsAtOnce() },
   { weight: 2, needs: ["toggle"], nonVoterWeight: 0.2, write: (plot) => plot.isOperatedOn() },
   { weight: 1.5, needs: ["change"], nonVoterWeight: 1, write: (plot) => plot.seesChanges() },
+  {
+    weight: 2,
+    needs: ["toggle", "stallApplies"],
+    nonVoterWeight: 0.1,
+    write: (plot) => plot.appliesLate(),
+  },
+  {
+    weight: 2,
+    needs: ["toggle", "isolate", "stallWrites"],
+    nonVoterWeight: 1,
+    write: (plot) => plot.hasSlowLeader(),
+  },
 ];
 
 /** Draws a plot. It has no steps if the cluster allows none. */
@@ -41,6 +53,12 @@ export function drawPlot(run: RunState, leader: number): Step[] {
     plot.add("heartbeat", leader);
   kind.write(plot);
   return plot.steps;
+}
+
+type Stall = "stallWrites" | "stallApplies";
+
+function endsOf(run: RunState, stall: Stall): number[] {
+  return stall === "stallWrites" ? run.writesResume : run.appliesResume;
 }
 
 /** Writes the steps of one plot. All rates are in thousandths. */
@@ -121,7 +139,44 @@ class Plot {
     this.#endFaults("with all servers");
   }
 
-  /** Adds a decision as a step, if the cluster allows it. */
+  /** The subject's state machine stands still while the members change. Then it is to lead. */
+  appliesLate(): void {
+    const run = this.#run;
+    const { random } = run;
+    const others = run.servers.filter((server) => server !== this.#subject);
+    this.#stall("stallApplies", this.#subject);
+    if (random.happens(700)) this.add("ask", this.#leader);
+    for (let count = random.between(1, 3); count > 0; count--)
+      this.add(random.happens(700) ? "toggle" : "change", random.pick([...others, this.#leader]));
+    this.add("heartbeat", this.#leader);
+    if (random.happens(300)) this.#isolate(this.#leader);
+    this.add(random.pick(["timeout", "handover"]));
+    this.add("ask");
+    this.#resume("stallApplies", this.#subject);
+    this.steps.push(() => endPartition(run));
+  }
+
+  /**
+   * The subject's membership changes while it catches up. The leader's disk and state machine are
+   * slow, so their work ends in a cluster that is no longer the one in which it began.
+   */
+  hasSlowLeader(): void {
+    const run = this.#run;
+    const leader = this.#leader;
+    this.#isolate(this.#subject);
+    this.add("ask", leader);
+    this.#stall("stallApplies", leader);
+    this.steps.push(() => changeOne(run, this.#subject, run.style.learnerRate / 2));
+    this.#stall("stallWrites", leader);
+    this.steps.push(() => endPartition(run));
+    this.add("heartbeat", leader);
+    if (run.random.happens(300)) this.add(run.random.pick(["ask", "read", "timeout"]), leader);
+    const stalls = ["stallApplies", "stallWrites"] as const;
+    for (const stall of run.random.happens(750) ? stalls : stalls.toReversed())
+      this.#resume(stall, leader);
+  }
+
+  /** Adds an decision as a step, if the cluster allows it. */
   add(decision: Decision, server = this.#subject): void {
     const run = this.#run;
     if (!run.style.allows(decision)) return;
@@ -146,6 +201,19 @@ class Plot {
 
   #isolate(server: number): void {
     this.steps.push(() => act(this.#run, "isolate", server, WHOLE_PLOT));
+  }
+
+  #stall(stall: Stall, server: number): void {
+    const run = this.#run;
+    this.steps.push(() => {
+      endsOf(run, stall)[server] = run.decisions + WHOLE_PLOT;
+    });
+  }
+
+  #resume(stall: Stall, server: number): void {
+    this.steps.push(() => {
+      endsOf(this.#run, stall)[server] = 0;
+    });
   }
 
   #mayBecomeLearner(rate: number): void {

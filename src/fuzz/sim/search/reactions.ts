@@ -6,7 +6,7 @@ import { releaseEarlierTerms } from "./late-messages.ts";
 import type { RunState } from "./run-state.ts";
 import type { Decision } from "./style.ts";
 
-type Change = "elected" | "deposed" | "rewritten";
+type Change = "elected" | "deposed" | "rewritten" | "failedWrite";
 
 /** For each change: the decisions that may follow it, each with its rate in thousandths. */
 const REACTIONS: Readonly<Record<Change, readonly (readonly [Decision, number])[]>> = {
@@ -19,6 +19,8 @@ const REACTIONS: Readonly<Record<Change, readonly (readonly [Decision, number])[
   ],
   // Storage that only appends is easy. A restart shows whether a rewrite reached the disk too.
   rewritten: [["restart", 250]],
+  // The next write may repair the disk, so only an early restart shows that a failure was ignored.
+  failedWrite: [["restart", 500]],
 };
 
 /** Notes such changes, and reacts to them in the next round. */
@@ -37,6 +39,8 @@ export class Reactions {
       this.#changes.push([after.role === "Leader" ? "elected" : "deposed", server]);
     const hasLostLog = after.lastIndex < before.lastIndex || after.snapshotIndex > before.lastIndex;
     if (wasDelivery && hasLostLog) this.#changes.push(["rewritten", server]);
+    if (hasWritten(before, after) && this.#run.failing.delete(server) && after.isUp)
+      this.#changes.push(["failedWrite", server]);
   }
 
   act(): void {
@@ -52,4 +56,14 @@ export class Reactions {
   forget(): void {
     this.#changes = [];
   }
+}
+
+function hasWritten(before: ServerView, after: ServerView): boolean {
+  if (after.pendingWrites > 0 || before.pendingWrites > 0)
+    return after.pendingWrites < before.pendingWrites;
+  return (
+    after.term !== before.term ||
+    after.lastIndex !== before.lastIndex ||
+    after.snapshotIndex !== before.snapshotIndex
+  );
 }

@@ -17,7 +17,7 @@ export type ServerMove = Extract<Move, { readonly server: number }>;
 export type Step = () => void;
 
 /** These moves do not depend on the server's state, so several can be in one round. */
-const INDEPENDENT: readonly Move["type"][] = ["ask", "read", "tick"];
+const INDEPENDENT: readonly Move["type"][] = ["ask", "read", "tick", "failStorage"];
 
 const COMMANDS_PER_DECISION = 0.15;
 
@@ -47,6 +47,8 @@ export class RunState {
   chained: number | null = null;
   /** The servers that have a move in this round. */
   readonly busy = new Set<number>();
+  /** The servers whose storage was made to fail, and that have not written since. */
+  readonly failing = new Set<number>();
   /** The steps that are left of the current plot. */
   plot: Step[] = [];
   /** Set if a plot has ended this stretch of faults: how the cluster should then go on. */

@@ -145,7 +145,7 @@ export class Scheduler<Message extends Envelope> {
       const { isUp, pendingWrites, pendingApplies } = this.#run.view(server);
       const staysDown = !isUp && !isPlotted && this.#run.random.happens(500);
       this.#run.downtimeEnds[server] = staysDown ? this.#run.endOfFault() : 0;
-      if (isPlotted) {
+      if (isPlotted || wasInPlot) {
         this.#run.writesResume[server] = 0;
         this.#run.appliesResume[server] = 0;
         continue;

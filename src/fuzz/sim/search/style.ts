@@ -34,6 +34,8 @@ const USUAL_WEIGHTS = {
   toggle: 2.5,
   /** A leader is asked for any other members. */
   change: 1.5,
+  /** Its next write or load fails. */
+  failStorage: 1.5,
 };
 
 export type Decision = keyof typeof USUAL_WEIGHTS;
@@ -99,8 +101,12 @@ export interface Style {
   readonly handicap: Decision | null;
   /** How often a change makes a learner of a server that is not to vote. */
   readonly learnerRate: number;
+  /** How often the storage fails just before the first message of a kind. Later ones get less. */
+  readonly storageFaultRate: number;
 }
 
+/** In thousandths: the styles in which storage fails, if it can. */
+const STORAGE_FAULTS_RATE = 200;
 /** In thousandths: the styles that consist of plots. Other faults would mostly spoil those. */
 const PLOTTED_RATE = 250;
 /** Changes of members make more plots possible. */
@@ -123,6 +129,7 @@ interface Abilities {
   readonly hasReads: boolean;
   readonly hasLateWrites: boolean;
   readonly hasLateApplies: boolean;
+  readonly hasStorageFaults?: boolean;
 }
 
 /** Draws a style. A kind of fault whose parameter is 0 does not occur. */
@@ -147,13 +154,17 @@ export function drawStyle(
     handover: parameters.handoverEvery > 0 && hasPeers,
     toggle: parameters.changeEvery > 0,
     change: parameters.changeEvery > 0,
+    failStorage: parameters.crashEvery > 0 && abilities.hasStorageFaults === true,
   };
   const weights = { ...USUAL_WEIGHTS };
   // In a quiet run a leader lasts, and logs grow.
   const disruption = random.pick([0.15, 0.5, 1, 2]);
   const isOperated = random.happens(400);
   const handicap = random.happens(600) ? random.pick(HANDICAPS) : null;
-  for (const decision of DECISIONS) {
+  // A server with a failing storage is slow to simulate, so most styles have none.
+  const failsStorage = isAllowed.failStorage === true && random.happens(STORAGE_FAULTS_RATE);
+  weights.failStorage *= failsStorage ? random.pick([1, 4]) : 0;
+  for (const decision of DECISIONS.filter((each) => each !== "failStorage")) {
     if (DISRUPTIVE.includes(decision)) weights[decision] *= disruption;
     const factor = random.pick(ALWAYS.includes(decision) ? [0.5, 1, 1, 3] : [0, 0, 1, 1, 1, 4]);
     weights[decision] *= isOperated && BY_OPERATOR.includes(decision) ? 5 : factor;
@@ -180,6 +191,7 @@ export function drawStyle(
     focusRate: random.pick([0, 500, 800]),
     handicap: handicap !== null && isAllowed[handicap] !== false ? handicap : null,
     learnerRate: random.pick([0, 400, 900]),
+    storageFaultRate: failsStorage ? random.pick([0, 300]) : 0,
   };
   const plottedRate = parameters.changeEvery > 0 ? PLOTTED_RATE_WITH_CHANGES : PLOTTED_RATE;
   return random.happens(plottedRate) ? { ...style, ...PLOTS_ONLY } : style;

@@ -110,7 +110,7 @@ func (s storage) InitialState() (hardState, confState, error) {
 
 // Snapshot gives the current state machine, as etcd's server does. A new member refuses an older one.
 func (s storage) Snapshot() (none snapshot, _ error) {
-	if s.server.snapshotsAsked++; s.server.OneIn(5, "snapshot is not ready", s.server.snapshotsAsked) {
+	if s.server.snapshotsAsked++; s.server.OneIn(5, "snapshot is not ready", s.server.snapshotsAsked) || s.server.StorageFails() {
 		return none, raft.ErrSnapshotTemporarilyUnavailable
 	}
 	return pass(s.server.takeSnapshot()), nil

@@ -21,7 +21,8 @@ fn offers() -> Value {
     let mut all = json!({
         "snapshots": true, "members": "apply", "handover": true, "seed": true, "answers": true,
         "reads": if flags::uses_lease() { "lease" } else { "quorum" },
-        "writesLater": true, "appliesLater": true, "ticks": true,
+        "writesLater": true, "appliesLater": true, "ticks": true, "storageFails": true,
+        "handoverAnywhere": flags::offers("handover"), "everyRead": flags::offers("reads"),
     });
     if flags::offers("ticks") {
         all["electionTicks"] = json!(ELECTION_TICKS);
@@ -40,8 +41,10 @@ fn start(servers: &mut HashMap<u64, Server>, request: &Value) -> Value {
     if id == 1 && request["disk"].is_null() {
         members::begin_run();
     }
-    let mut server = Server::start(id, disk, Choices(request["seed"].as_u64().unwrap_or(0)));
+    let choices = Choices(request["seed"].as_u64().unwrap_or(0));
+    let mut server = Server::start(id, disk, choices);
     let mut answer = server.answer(false);
+    answer["settings"] = server.settings();
     answer["offers"] = offers();
     servers.insert(id, server);
     answer
@@ -62,6 +65,7 @@ fn handle(servers: &mut HashMap<u64, Server>, request: &Value) -> Value {
         "handover" => server.node.transfer_leader(id(&request["to"])),
         "change" => server.change(ids(&request["voters"]), ids(&request["learners"])),
         "snapshot" => server.compact(),
+        "failStorage" => server.node.store().fails.set(true),
         "flush" => _ = server.finish_write(),
         "apply" => _ = server.finish_apply(),
         other => panic!("unknown request {other}"),

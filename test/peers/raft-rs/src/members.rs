@@ -1,5 +1,5 @@
 //! Changes of the members. The entry's context holds the resulting members, for the trace.
-use crate::{flags, server::Server, show::name};
+use crate::{choices, flags, server::Server, show::name};
 use protobuf::Message as _;
 use raft::prelude::*;
 use serde_json::{json, Value};
@@ -60,7 +60,7 @@ impl Server {
             let learners = Vec::from_iter(learners.iter().copied().filter(|id| !now.voters.contains(id)));
             json!({"voters": names(&now.voters), "newVoters": names(&voters), "learners": names(&learners)})
         };
-        if is_simple && self.choices.one_in(2, "old style of change") {
+        if is_simple && self.choices.has(choices::OLD_STYLE_OF_CHANGE) {
             let ConfChangeSingle { node_id, change_type, .. } = change.changes[0];
             _ = self.node.propose_conf_change(
                 result.to_string().into(),

@@ -1,6 +1,7 @@
 //! The crate's output, by its asynchronous interface: writes and applies may end in later calls.
+use crate::choices::{self, hash};
 use crate::store::{Machine, Update};
-use crate::{choices::hash, flags, server::Server};
+use crate::{flags, server::Server};
 use raft::{prelude::*, GetEntriesContext, SnapshotStatus};
 use serde_json::json;
 
@@ -19,10 +20,13 @@ pub enum Apply {
 impl Server {
     /// Handles the output until all that is left waits for the simulator.
     pub fn settle(&mut self) {
-        let writes_now = !flags::offers("writesLater") || self.choices.one_in(3, "writes at once");
-        let applies_now = !flags::offers("appliesLater") || self.choices.one_in(3, "applies at once");
-        while self.take_ready() || writes_now && self.finish_write() || applies_now && self.finish_apply() {}
-        self.serve_reads();
+        let writes_now = !flags::offers("writesLater") || self.choices.has(choices::WRITES_AT_ONCE);
+        let applies_now = !flags::offers("appliesLater") || self.choices.has(choices::APPLIES_AT_ONCE);
+        while !self.has_stopped {
+            if !(self.take_ready() || writes_now && self.finish_write() || applies_now && self.finish_apply()) {
+                return self.serve_reads();
+            }
+        }
     }
 
     fn take_ready(&mut self) -> bool {
@@ -53,7 +57,7 @@ impl Server {
         }
         self.node.advance_append_async(ready);
         let has_both = update.snapshot.is_none() && update.hard.is_some() && !update.entries.is_empty();
-        if has_both && !self.leads_before_write() && self.choices.one_in(3, "two writes") {
+        if has_both && !self.leads_before_write() && self.choices.has(choices::TWO_WRITES) {
             // The crate's manual stores the entries first, and then the hard state.
             let first = Update {
                 entries: std::mem::take(&mut update.entries),
@@ -80,6 +84,8 @@ impl Server {
     pub fn finish_write(&mut self) -> bool {
         match self.writes.pop_front() {
             None => return false,
+            // The crate leaves writes to the program, which must stop if one fails.
+            Some(Write::Update(..)) if self.node.store().fails.take() => self.has_stopped = true,
             Some(Write::Update(update, number, messages)) => {
                 if let Some(snapshot) = &update.snapshot {
                     self.applies.push_back(Apply::Snapshot(snapshot.get_metadata().index));

@@ -1,7 +1,8 @@
 //! One server, from its start to its next crash, and its inputs.
+use crate::choices::{self, Choices};
 use crate::ready::{Apply, Write};
 use crate::store::{Disk, Store};
-use crate::{choices::Choices, coverage, flags, show::Shown};
+use crate::{coverage, flags, show::Shown};
 use raft::{prelude::*, ReadOnlyOption, StateRole};
 use serde_json::{json, Value};
 use std::collections::{HashMap, HashSet, VecDeque};
@@ -18,6 +19,8 @@ pub struct Server {
     pub output: Output,
     pub shown: Shown,
     pub ticks: u64,
+    pub has_stopped: bool,
+    config: Config,
     lost_pre_votes: u64,
     read_contexts: HashSet<(u64, Vec<u8>)>,
     /// The tick at which each peer was last heard.
@@ -58,7 +61,7 @@ impl Server {
             batch_append: choices.one_in(2, "batches"),
             ..Config::default()
         };
-        if choices.one_in(4, "pre-vote is being turned on") {
+        if choices.has(choices::PRE_VOTE_IS_BEING_TURNED_ON) {
             config.pre_vote = choices.by(id).one_in(2, "pre-vote") || disk.writes > 1;
         }
         if flags::uses_lease() {
@@ -74,10 +77,32 @@ impl Server {
             output: Output::default(),
             shown: Shown::default(),
             ticks: 0,
+            has_stopped: false,
+            config,
             lost_pre_votes: 0,
             read_contexts: HashSet::new(),
             heard_at: [None; 10],
         }
+    }
+
+    /// What the seed has chosen for this server.
+    pub fn settings(&self) -> Value {
+        let config = &self.config;
+        let mut all = json!({
+            "pre_vote": config.pre_vote, "check_quorum": config.check_quorum,
+            "max_size_per_msg": config.max_size_per_msg, "max_inflight_msgs": config.max_inflight_msgs,
+            "skip_bcast_commit": config.skip_bcast_commit, "batch_append": config.batch_append,
+        });
+        for (name, limit) in [
+            ("max_uncommitted_size", config.max_uncommitted_size),
+            ("max_committed_size_per_ready", config.max_committed_size_per_ready),
+        ] {
+            all[name] = if limit == u64::MAX { json!("no limit") } else { json!(limit) };
+        }
+        for habit in choices::HABITS {
+            all[habit.name] = json!(self.choices.has(habit));
+        }
+        all
     }
 
     pub fn into_disk(mut self, writes: u64) -> Disk {
@@ -106,7 +131,7 @@ impl Server {
     /// With priorities, the crate panics in term 0, and two servers can refuse each other's votes for ever.
     fn set_priority(&mut self) {
         let is_risky = self.node.raft.term == 0 || self.ticks > 6 * ELECTION_TICKS as u64;
-        let has_priority = self.choices.one_in(6, "priorities") && !(is_risky && flags::avoids("priorities"));
+        let has_priority = self.choices.has(choices::PRIORITIES) && !(is_risky && flags::avoids("priorities"));
         let priority = self.choices.by(self.node.raft.id).pick("priority", &[0, 1, 2]);
         self.node.set_priority(if has_priority { priority } else { 0 });
     }
@@ -125,22 +150,22 @@ impl Server {
     /// The calls that a program makes for reasons of its own.
     fn use_rare_calls(&mut self) {
         let (choices, node) = (self.choices, &mut self.node);
-        if self.ticks == 1 && choices.one_in(4, "campaigns after a start") && node.raft.promotable() {
+        if self.ticks == 1 && choices.has(choices::CAMPAIGNS_AFTER_A_START) && node.raft.promotable() {
             _ = node.campaign();
         }
         for peer in 1..self.heard_at.len() as u64 {
             let is_silent = self.heard_at[peer as usize].is_some_and(|at| self.ticks == at + 3);
-            if is_silent && choices.one_in(3, "reports silent peers") {
+            if is_silent && choices.has(choices::REPORTS_SILENT_PEERS) {
                 node.report_unreachable(peer);
             }
-            if choices.one_in(4, "changes the windows") {
+            if choices.has(choices::CHANGES_THE_WINDOWS) {
                 node.raft.adjust_max_inflight_msgs(peer, choices.by(peer).by(self.ticks).pick("window", &[0, 1, 2, 8]));
             }
         }
-        if choices.one_in(4, "frees memory") {
+        if choices.has(choices::FREES_MEMORY) {
             node.raft.maybe_free_inflight_buffers();
         }
-        if choices.one_in(3, "asks for a snapshot") && self.ticks == 2 + choices.by(node.raft.id).below(12, "when") {
+        if choices.has(choices::ASKS_FOR_A_SNAPSHOT) && self.ticks == 2 + choices.by(node.raft.id).below(12, "when") {
             _ = node.request_snapshot();
         }
         // A follower that waits for such a snapshot takes no entries, but the leader may need it to commit first.
@@ -193,6 +218,10 @@ impl Server {
     }
 
     pub fn read(&mut self, id: &str) {
+        // The crate drops such a read without a word, so the program must refuse it.
+        if self.node.raft.state == StateRole::Leader && !self.node.raft.commit_to_current_term() {
+            return self.output.answered.push(json!({"id": id, "refused": true}));
+        }
         self.clients.reads.insert(id.into());
         if !self.is_repeated_read(id.as_bytes()) {
             self.node.read_index(id.into());

@@ -55,7 +55,8 @@ impl Server {
             writes,
             applies,
         ];
-        if is_tick && summary == self.shown.summary && output.sent.is_empty() && output.answered.is_empty() {
+        let is_quiet = summary == self.shown.summary && output.sent.is_empty() && output.answered.is_empty();
+        if is_tick && is_quiet && !self.has_stopped {
             return json!({});
         }
         // The check takes a logged election as final. So it is shown once it is stored, unless the
@@ -72,6 +73,9 @@ impl Server {
             "commitIndex": raft.raft_log.committed, "lastApplied": store.machine.index,
             "snapshotIndex": log.base, "snapshotTerm": log.base_term,
         }});
+        if self.has_stopped {
+            answer["stopped"] = json!(true);
+        }
         if role == StateRole::Leader {
             let peers = raft.prs().iter().filter(|(&peer, _)| peer != raft.id);
             answer["state"]["matchIndex"] =

@@ -1,5 +1,5 @@
 //! The storage that every program on `raft` must bring. The crate's own cannot keep a snapshot.
-use crate::choices::Choices;
+use crate::choices::{self, Choices};
 use raft::{prelude::*, Error, GetEntriesContext, Result, StorageError};
 use std::cell::{Cell, RefCell};
 
@@ -93,6 +93,8 @@ pub struct Store {
     /// Reads of entries that were put off, and whether one of them is being answered.
     pub fetches: RefCell<Vec<GetEntriesContext>>,
     pub has_fetched: bool,
+    /// Whether the next write, or the next load of a snapshot, fails.
+    pub fails: Cell<bool>,
     /// Writes that raft did not ask to sync. A crash loses them.
     unsynced: Vec<Update>,
     choices: Choices,
@@ -105,7 +107,7 @@ impl Store {
     }
 
     pub fn write(&mut self, update: Update) {
-        let syncs = update.must_sync || !self.choices.one_in(2, "syncs only if it must");
+        let syncs = update.must_sync || !self.choices.has(choices::SYNCS_ONLY_IF_IT_MUST);
         self.unsynced.push(update);
         if !syncs {
             return;
@@ -156,7 +158,7 @@ impl Storage for Store {
         context: GetEntriesContext,
     ) -> Result<Vec<Entry>> {
         let skipped = low.checked_sub(self.log.base + 1).ok_or(Error::Store(StorageError::Compacted))?;
-        let may_wait = context.can_async() && !self.has_fetched && self.choices.one_in(4, "fetches later");
+        let may_wait = context.can_async() && !self.has_fetched && self.choices.has(choices::FETCHES_LATER);
         if may_wait && self.next_choices().one_in(2, "not in the cache") {
             self.fetches.borrow_mut().push(context);
             return Err(Error::Store(StorageError::LogTemporarilyUnavailable));
@@ -179,7 +181,7 @@ impl Storage for Store {
     /// Gives the current state machine, as TiKV does. A new member refuses an older one.
     fn snapshot(&self, least_index: u64, _: u64) -> Result<Snapshot> {
         let Machine { index, term, hash, members } = self.machine.clone();
-        if index < least_index || self.next_choices().one_in(5, "snapshot is not ready") {
+        if index < least_index || self.next_choices().one_in(5, "snapshot is not ready") || self.fails.take() {
             return Err(Error::Store(StorageError::SnapshotTemporarilyUnavailable));
         }
         let last = SnapshotMetadata { index, term, conf_state: Some(members).into(), ..Default::default() };

@@ -1,0 +1,181 @@
+/** One phase without faults, which runs until something that is demanded has happened. */
+import { FaultFreeRun, HEARTBEAT } from "./fault-free.ts";
+import type { AdapterHost } from "./host.ts";
+import type { ClientRequest } from "./requests.ts";
+import type { AdapterWorld } from "./world.ts";
+
+/** How long a cluster may take for progress. */
+export interface ProgressLimits {
+  /** Election timeouts. */
+  readonly timeouts: number;
+  /**
+   * After so many deliveries, the links drop most messages. Servers that answer each message with
+   * several others would otherwise never reach the timeout.
+   */
+  readonly calls: number;
+}
+
+/** Whether progress can still be judged in this run. */
+export function canJudgeProgress({ violation, progressExcuse }: AdapterWorld): boolean {
+  return violation === null && progressExcuse === null;
+}
+
+/** Whether a command is committed or a read is served, as its client was told. */
+export function isAcknowledged({ answer }: ClientRequest): boolean {
+  return answer?.index !== undefined;
+}
+
+/** A phase has one client that writes, and asks again until it is served. */
+export class Phase {
+  readonly world: AdapterWorld;
+  readonly run: FaultFreeRun;
+  /** The client's commands since `expectCommit` was last called. */
+  readonly commands: ClientRequest[] = [];
+  readonly #limits: ProgressLimits;
+  readonly #duration: number;
+  readonly #up: readonly AdapterHost[];
+  #start = 0;
+  #proposedAt = Number.NEGATIVE_INFINITY;
+  #proposedInTerm = -1;
+
+  constructor(world: AdapterWorld, limits: ProgressLimits) {
+    this.world = world;
+    this.#limits = limits;
+    this.run = new FaultFreeRun(world, limits.calls);
+    this.#up = world.hosts.filter(({ isUp }) => isUp);
+    // A leader may go back by one entry a heartbeat, and then send one entry a heartbeat.
+    const entries = Math.max(...world.hosts.map(({ state }) => state.lastIndex));
+    this.#duration = limits.timeouts * this.run.electionTimeout + 4 * entries * HEARTBEAT;
+  }
+
+  /** False after a failure, and after a server has stopped. */
+  get goesOn(): boolean {
+    return canJudgeProgress(this.world) && this.#up.every(({ isUp }) => isUp);
+  }
+
+  /** Whether nothing can lose a single request: no storm, and no storage that may still fail. */
+  get isReliable(): boolean {
+    return this.run.stormSince === null && !this.#up.some(({ mayStop }) => mayStop);
+  }
+
+  /** Gives the cluster its whole time again. */
+  renewDeadline(): void {
+    this.#start = this.run.now;
+  }
+
+  /**
+   * Runs until `missing` returns null, or fails at the deadline. The client writes meanwhile. `ask`
+   * may queue a request before each step.
+   */
+  expect(property: string, missing: () => string | null, ask?: () => void): Promise<void> {
+    return this.expectWithoutWrites(property, missing, () => {
+      this.#propose();
+      ask?.();
+    });
+  }
+
+  /** The same, but the client does not write. */
+  async expectWithoutWrites(property: string, missing: () => string | null, ask?: () => void) {
+    const { run } = this;
+    while (this.goesOn) {
+      const problem = missing();
+      if (problem === null) return;
+      const deadline = Math.max(this.#start, run.stormSince ?? 0) + this.#duration;
+      if (run.now > deadline || run.isOverworked) return this.#failLate(property, problem);
+      ask?.();
+      await run.step();
+    }
+  }
+
+  /** Lets time pass without a write, until `isDone` or for at most `time`. */
+  async wait(time: number, isDone: () => boolean): Promise<void> {
+    const end = this.run.now + time;
+    while (this.goesOn && this.run.now < end && !isDone()) await this.run.step();
+  }
+
+  /** Only a command that is proposed from now on counts. */
+  async expectCommit(): Promise<void> {
+    if (this.world.parameters.clients === 0) return;
+    this.commands.length = 0;
+    await this.expect("CommandsCommit", () =>
+      this.commands.some((each) => each.isCommitted || isAcknowledged(each))
+        ? null
+        : "new commands are not committed",
+    );
+  }
+
+  async expectCatchUp(): Promise<void> {
+    const { run } = this;
+    const goal = run.leader?.state.commitIndex ?? 0;
+    await this.expect("FollowersCatchUp", () => {
+      const behind = run.running.find((host) => host.applied < goal && this.isMember(host));
+      if (behind === undefined) return null;
+      return `${behind.id} has applied only ${behind.applied} of ${goal} committed entries`;
+    });
+  }
+
+  isMember({ id }: AdapterHost): boolean {
+    return this.world.members.committed.members.includes(id);
+  }
+
+  isVoter({ id }: AdapterHost): boolean {
+    return this.world.members.committed.voterSets.some((voters) => voters.includes(id));
+  }
+
+  /** The running voters that do not lead. */
+  get followers(): readonly AdapterHost[] {
+    return this.run.running.filter((host) => !host.leads && this.isVoter(host));
+  }
+
+  get learner(): AdapterHost | undefined {
+    return this.run.running.find((host) => this.isMember(host) && !this.isVoter(host));
+  }
+
+  /** Returns a function that calls `ask` with the leader, at most once in each interval. */
+  throttled(interval: number, ask: (leader: AdapterHost) => void): () => void {
+    const { run } = this;
+    let askedAt = Number.NEGATIVE_INFINITY;
+    return () => {
+      const { leader } = run;
+      if (leader === undefined || run.now - askedAt < interval) return;
+      askedAt = run.now;
+      ask(leader);
+    };
+  }
+
+  /** Each new leader gets a command: without an empty entry, it needs one to commit older entries (§5.4.2). */
+  #propose(): void {
+    const { leader, now, electionTimeout } = this.run;
+    if (leader === undefined || this.world.parameters.clients === 0) return;
+    const isRecent =
+      leader.state.term === this.#proposedInTerm && now - this.#proposedAt < electionTimeout;
+    if (isRecent && this.commands.length > 0) return;
+    this.#proposedInTerm = leader.state.term;
+    this.#proposedAt = now;
+    this.commands.push(this.world.propose(leader));
+  }
+
+  #failLate(property: string, problem: string): void {
+    const { world, run } = this;
+    const hasChanged = world.members.committed.index > 0;
+    if (
+      world.offers.members === "apply" &&
+      hasChanged &&
+      !world.members.hasElectable(run.running)
+    ) {
+      world.progressExcuse =
+        "no server could be elected after a change of members. The servers with the longest logs were no voters, or did not know that they were. Every Raft whose changes take effect when they are applied has this limit";
+      return;
+    }
+    const { calls, timeouts } = this.#limits;
+    const storm = run.stormSince === null ? "" : `a storm of ${calls} messages and `;
+    const time = run.isOverworked
+      ? `${calls} writes and applies in a row`
+      : `${storm}${timeouts} election timeouts`;
+    const down = world.hosts.filter(({ isUp }) => !isUp).map(({ id }) => id);
+    const without = down.length === 0 ? "" : `, with ${down.join(" and ")} down`;
+    const slow = run.slow ? `, while the clock of ${run.slow.id} runs at half speed` : "";
+    const explanation = `after ${time} without faults${without}${slow}, ${problem}`;
+    world.fail({ property, explanation });
+  }
+}

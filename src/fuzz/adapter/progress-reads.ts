@@ -1,0 +1,55 @@
+/** What a phase without faults demands of reads. */
+import { HEARTBEAT } from "./fault-free.ts";
+import { isAcknowledged, type Phase } from "./phase.ts";
+import type { ClientRequest } from "./requests.ts";
+
+/** The leader and one other member are asked together, again and again. */
+export async function expectReads(phase: Phase): Promise<void> {
+  const { world, learner } = phase;
+  const readsAtLeader: ClientRequest[] = [];
+  const readsAtOther: ClientRequest[] = [];
+  const isServed = () => readsAtLeader.some(isAcknowledged);
+  const isAnswered = () => readsAtOther.some(({ answer }) => answer !== null);
+  await phase.expect(
+    "ReadsAreServed",
+    () => {
+      if (!isServed()) return "the leader serves no read";
+      return isAnswered()
+        ? null
+        : `a ${learner ? "learner" : "follower"} neither serves a read nor refuses it`;
+    },
+    phase.throttled(2 * HEARTBEAT, (leader) => {
+      if (!isServed()) readsAtLeader.push(world.read(0, leader));
+      const other = learner && phase.isMember(learner) ? learner : (phase.followers[0] ?? leader);
+      if (!isAnswered()) readsAtOther.push(world.read(0, other));
+    }),
+  );
+}
+
+/**
+ * The leader gets two reads, one just after the other. Nobody repeats them, and nobody writes. It
+ * must serve or refuse both, unless its term ends or its members change.
+ */
+export async function expectEachRead(phase: Phase): Promise<void> {
+  const { world } = phase;
+  const { leader } = phase.run;
+  if (!world.offers.everyRead || world.parameters.clients === 0 || leader === undefined) return;
+  const { term } = leader.state;
+  const { index } = world.members.inUse(leader);
+  const isStable = () =>
+    phase.run.leader === leader &&
+    leader.state.term === term &&
+    world.members.inUse(leader).index === index;
+  const reads: ClientRequest[] = [];
+  await phase.expectWithoutWrites(
+    "ReadsAreAnswered",
+    () => {
+      const open = reads.find(({ answer }) => answer === null);
+      if (!isStable() || !phase.isReliable || (reads.length === 2 && !open)) return null;
+      return `${leader.id} still leads, but has neither served nor refused the read ${(open ?? reads[0])?.id}. No client has repeated it or written since`;
+    },
+    () => {
+      if (reads.length < 2) reads.push(world.read(reads.length, leader));
+    },
+  );
+}

@@ -1,0 +1,117 @@
+/** What a phase without faults demands of transfers of leadership. */
+import { HEARTBEAT } from "./fault-free.ts";
+import type { AdapterHost } from "./host.ts";
+import type { Phase } from "./phase.ts";
+import { expectEachRead } from "./progress-reads.ts";
+
+/** One transfer may miss its target by chance. So many in a row do not. */
+const MAX_MISSES = 6;
+/** A request that a follower has forwarded ends the leader's term within this time. */
+const TIME_TO_FORWARD = 2 * HEARTBEAT;
+
+/** Makes one attempt. @returns how it missed its target; null if it did not */
+type Attempt = (phase: Phase, number: number) => Promise<string | null>;
+
+/** A leader may refuse transfers. But those that it begins must be able to elect their target. */
+export async function expectTransfers(phase: Phase): Promise<void> {
+  await expectToReachTarget(phase, askLeader);
+  if (phase.world.offers.handoverAnywhere) await expectToReachTarget(phase, askFollower);
+}
+
+async function expectToReachTarget(phase: Phase, attempt: Attempt): Promise<void> {
+  for (let number = 0; phase.goesOn; number++) {
+    const miss = await attempt(phase, number);
+    if (miss === null || !phase.goesOn || !phase.isReliable) return;
+    if (number + 1 === MAX_MISSES) {
+      const explanation = `without faults, ${MAX_MISSES} transfers in a row did not elect their target. In the last one, ${miss}`;
+      return phase.world.fail({ property: "TransfersComplete", explanation });
+    }
+    phase.renewDeadline();
+    await phase.expectCatchUp();
+  }
+}
+
+/** Asks for each voter in turn, until a later term has a leader. A leader refuses by sending nothing. */
+async function askLeader(phase: Phase, number: number): Promise<string | null> {
+  const { world, run, followers } = phase;
+  if (run.leader === undefined || followers.length === 0) return null;
+  const { term } = run.leader.state;
+  const asked: AdapterHost[] = [];
+  let recordsSeen = world.records.length;
+  let hasBegun = false;
+  let candidate: AdapterHost | undefined;
+  const hasNewLeader = () => (run.leader?.state.term ?? term) > term;
+  await phase.expect(
+    "TransfersComplete",
+    () => {
+      for (const { move, host, sent, state } of world.records.slice(recordsSeen)) {
+        if (move?.type === "handover" && sent?.length) hasBegun = true;
+        // A candidate that only its own timer has made is no sign of a transfer.
+        const isPrompted = move?.type === "deliver" && host === asked.at(-1);
+        if (isPrompted && state?.role === "Candidate" && state.term === term + 1) candidate = host;
+      }
+      recordsSeen = world.records.length;
+      const isRefused = asked.length > 0 && !hasBegun;
+      return hasNewLeader() || isRefused
+        ? null
+        : "the leader begins transfers, but none leads to an election";
+    },
+    phase.throttled(run.electionTimeout / 2, (leader) => {
+      const target = followers[(number + asked.length) % followers.length] ?? leader;
+      asked.push(target);
+      handOver(phase, leader, target);
+    }),
+  );
+  if (!hasNewLeader()) return null;
+  const isLost = run.leader?.state.term !== term + 1;
+  await expectServiceOfNewLeader(phase);
+  return isLost && candidate ? `${candidate.id} campaigned, and lost that election` : null;
+}
+
+/** A follower may ignore the request. If the leader's term ends, the target must follow it. */
+async function askFollower(phase: Phase, number: number): Promise<string | null> {
+  await phase.expectCatchUp();
+  const { run, followers } = phase;
+  const { leader } = run;
+  const asked = followers[number % followers.length];
+  const target = followers[(number + 1) % followers.length];
+  if (!phase.goesOn || !leader || !asked || !target) return null;
+  const { term } = leader.state;
+  const hasEnded = () => !leader.leads || run.leader?.state.term !== term;
+  handOver(phase, asked, target);
+  await phase.wait(TIME_TO_FORWARD, hasEnded);
+  if (!hasEnded()) return null;
+  await phase.expect("LeaderIsElected", () => (run.leader ? null : "no server leads"));
+  const winner = run.leader;
+  await expectServiceOfNewLeader(phase);
+  if (winner === target) return null;
+  return `${asked.id} was asked for a transfer to ${target.id}, and ${winner?.id} was elected`;
+}
+
+async function expectServiceOfNewLeader(phase: Phase): Promise<void> {
+  await expectEachRead(phase);
+  await phase.expectCommit();
+}
+
+/** A learner cannot be elected. So a leader must not stop taking commands for a transfer to one. */
+export async function expectNoTransferToLearner(phase: Phase): Promise<void> {
+  const { world, run, learner } = phase;
+  const { leader } = run;
+  if (!phase.goesOn || !leader || !learner || world.parameters.clients === 0) return;
+  if (world.members.isChanging(leader)) return;
+  const { term, lastIndex } = leader.state;
+  handOver(phase, leader, learner);
+  await world.flush();
+  const hasBegun = world.records.at(-1)?.sent?.some(({ to }) => to === learner.id);
+  if (!hasBegun || !phase.goesOn) return;
+  const command = world.propose(leader);
+  const isServing = () => leader.state.lastIndex > lastIndex || leader.state.term !== term;
+  await phase.wait(2 * HEARTBEAT, isServing);
+  if (isServing() || !leader.leads || !phase.goesOn || !phase.isReliable) return;
+  const explanation = `without faults, ${leader.id} begins a transfer to the learner ${learner.id}, which cannot be elected. Meanwhile it does not take the command ${command.command}`;
+  world.fail({ property: "TransfersGoToVoters", explanation });
+}
+
+function handOver({ world }: Phase, asked: AdapterHost, target: AdapterHost): void {
+  world.apply({ type: "handover", server: asked.serverIndex, to: target.serverIndex, held: false });
+}
