@@ -9,8 +9,11 @@ import {
   type Divergence,
   type Engine,
   readWords,
+  Watch,
 } from "../../../trace-check/index.ts";
-import type { CampaignFailure, ExecutionTrace } from "../../fuzz/sim/campaign.ts";
+import { defaultParameters, type ExecutionTrace } from "../../fuzz/sim/campaign.ts";
+import { coreFailureOf, type FailedRun } from "../../fuzz/sim/core-failure.ts";
+import { shortestFailure } from "../../fuzz/sim/driver/shrink.ts";
 import { type Attempt, NEVER_RETURNS } from "../../fuzz/sim/endless.ts";
 import { executionHeader } from "../../fuzz/sim/execution-header.ts";
 import { forgetRule } from "../../fuzz/sim/forgotten-rules.ts";
@@ -18,12 +21,6 @@ import { formatMove } from "../../fuzz/sim/moves.ts";
 import { runExecution } from "../../fuzz/sim/run.ts";
 import { replaySchedule, type Schedule } from "../../fuzz/sim/schedule.ts";
 import { formatSchedule } from "../../fuzz/sim/schedule-file.ts";
-import {
-  type ShrunkFailure,
-  scheduleOfFailure,
-  shrinkDivergence,
-  shrinkViolation,
-} from "../../fuzz/sim/shrink-failure.ts";
 import { makeFolder } from "../../support/folders.ts";
 import { codeOf, reasonOf } from "../../support/system-error.ts";
 import type { TraceEvent } from "../../trace/format.ts";
@@ -32,9 +29,9 @@ import { LOCKSTEP, quoted } from "../quoted.ts";
 import { FAILURE_FOLDER, type FuzzOptions, replayBySeed } from "./options.ts";
 import { endsWithin, nextTurn } from "./time-limit.ts";
 
-/** For shrinking: a schedule takes a few milliseconds, and many are tried. */
+/** For a run that is known to be endless. Others take a few milliseconds, and many are tried. */
 const shortAttempt: Attempt = (run) => endsWithin(500, run);
-const longAttempt: Attempt = (run) => endsWithin(30_000, run);
+const longAttempt: Attempt = (run) => endsWithin(10_000, run);
 
 /** The result of replaying a schedule, and the spec's verdict on its trace. */
 export interface ReplayedFailure {
@@ -115,64 +112,44 @@ export interface ReportedFailure extends ReplayedFailure {
 
 /** Shrinks a failure of a campaign, writes its files, and explains its first wrong step. */
 export async function reportFailure(
-  failure: CampaignFailure<Divergence>,
+  failure: FailedRun<Divergence>,
   options: FuzzOptions,
   engine: Engine,
   warn: (text: string) => void,
 ): Promise<ReportedFailure> {
   const folder = options.out ?? FAILURE_FOLDER;
-  const attempt =
-    failure.violation?.property === NEVER_RETURNS.property ? shortAttempt : longAttempt;
-  const whole = scheduleOfFailure(failure, options.forgotten, attempt);
-  const doMovesShowIt =
-    failure.violation === null || replaySchedule(whole, false, attempt).violation !== null;
-  if (doMovesShowIt) {
-    const replayOf = (file: string) => `${LOCKSTEP} fuzz --replay ${quoted(file)}`;
-    saveUnshrunk(formatSchedule(whole), failure.seed, folder, replayOf, warn);
-  } else warn(`Seed ${failure.seed} fails. Repeat it: ${replayBySeed(failure.seed, options)}\n`);
-  const unshrunk = { seed: failure.seed, schedule: whole, movesBefore: whole.moves.length };
-  // Its seed alone does not repeat a run that has schedules.
-  const shrunk =
-    (await shrink(failure, options, engine)) ?? (failure.schedules?.length ? unshrunk : null);
-  const { seed } = shrunk ?? failure;
-  const needsEarlierRuns = seed === failure.seed && failure.schedules?.length;
+  const { seed, schedules } = failure;
+  const { forgotten } = options;
+  const shrinkable = coreFailureOf(failure, forgotten, {
+    watch: (name, header) => new Watch(name, header),
+    attempt: failure.violation?.property === NEVER_RETURNS.property ? shortAttempt : longAttempt,
+    betweenRuns: nextTurn,
+  });
   const output = {
     folder,
     name: `failure-seed-${seed}`,
     scheduleFile: null,
-    replayWithoutFile: replayBySeed(seed, options, needsEarlierRuns ? options.seed : seed),
+    // Its seed alone does not repeat a run that has schedules.
+    replayWithoutFile: replayBySeed(seed, options, schedules.length > 0 ? options.seed : seed),
     warn,
   };
-  if (shrunk === null) return await reportWholeRun(failure, options.forgotten, output, engine);
-  const { schedule, movesBefore } = shrunk;
+  const whole = shrinkable?.found.schedule ?? schedules[0];
+  if (whole === undefined) {
+    warn(`Seed ${seed} fails. Repeat it: ${output.replayWithoutFile}\n`);
+    return await reportWholeRun(failure, forgotten, output, engine);
+  }
+  const replayOf = (file: string) => `${LOCKSTEP} fuzz --replay ${quoted(file)}`;
+  saveUnshrunk(formatSchedule(whole), seed, folder, replayOf, warn);
+  const parametersOf = defaultParameters(options);
+  const clusterOf = (other: number) => ({ parameters: parametersOf(other), forgotten, moves: [] });
+  const schedule = shrinkable === null ? whole : await shortestFailure(shrinkable, clusterOf);
+  const movesBefore = whole.moves.length;
   return { seed, movesBefore, ...(await replayAndWrite(schedule, output, engine)) };
-}
-
-async function shrink(
-  failure: CampaignFailure<Divergence>,
-  options: FuzzOptions,
-  engine: Engine,
-): Promise<ShrunkFailure | null> {
-  const { seed, parameters, violation } = failure;
-  const { forgotten } = options;
-  const judge = (traces: readonly ExecutionTrace[]) => engine.check(traces);
-  if (violation === null) return await shrinkDivergence(failure, forgotten, judge);
-  const shrunk = await shrinkViolation({ ...failure, violation }, forgotten, options.sizes, {
-    attempt: shortAttempt,
-    nextTurn,
-  });
-  if (shrunk !== null || failure.schedules?.length) return shrunk;
-  // The moves alone do not show the violation. But the trace may have a wrong step that can be
-  // shrunk.
-  const [verdict] = await engine.check([traceOf(failure, forgotten)]);
-  const divergence = verdict?.divergence ?? null;
-  if (divergence === null) return null;
-  return await shrinkDivergence({ seed, parameters, divergence }, forgotten, judge);
 }
 
 /** Reports a failure by its seed, because no list of moves shows it. */
 async function reportWholeRun(
-  failure: CampaignFailure<Divergence>,
+  failure: FailedRun<Divergence>,
   forgotten: string | null,
   { folder, name, replayWithoutFile: replay, warn }: ReplayOutput,
   engine: Engine,
@@ -199,7 +176,7 @@ async function reportWholeRun(
 }
 
 /** Repeats the run to get its trace. */
-function traceOf(failure: CampaignFailure<Divergence>, forgotten: string | null): ExecutionTrace {
+function traceOf(failure: FailedRun<Divergence>, forgotten: string | null): ExecutionTrace {
   const { seed, parameters } = failure;
   const events: TraceEvent[] = [];
   const rules = forgotten === null ? null : forgetRule(forgotten);

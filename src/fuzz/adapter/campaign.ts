@@ -1,5 +1,6 @@
 /** Many runs of another Raft, up to the first failure. */
 import { type AllowedRule, isCoveredByProof, joinAllowed } from "../../../trace-check/index.ts";
+import { shortestFailure } from "../sim/driver/shrink.ts";
 import { addFaults, type FaultCounts, noFaults } from "../sim/faults.ts";
 import type { SimulationParameters } from "../sim/parameters.ts";
 import type { Schedule } from "../sim/schedule.ts";
@@ -8,6 +9,7 @@ import { Corpus } from "../sim/search/corpus.ts";
 import { type SearchOptions, search } from "../sim/search/search.ts";
 import { readAnswer } from "./answer.ts";
 import { DID_NOT_REPEAT, differenceOnRepeat } from "./determinism.ts";
+import { failureOf } from "./failure.ts";
 import { replayToHarm, searchForHarm, seekingHarm } from "./harm.ts";
 import type { Judging } from "./judged-trace.ts";
 import { readOffers } from "./offers.ts";
@@ -16,7 +18,6 @@ import { type Reach, ReachCounter } from "./reach.ts";
 import { replay, scheduleOf } from "./replay.ts";
 import { emptySchedule } from "./run.ts";
 import { adapterRunner, countsOf, type RunCounts, type RunSummary } from "./runner.ts";
-import { shortestFailure } from "./shrink.ts";
 import { type Story, storyOf } from "./story.ts";
 import type { AdapterWorld, Subject } from "./world.ts";
 
@@ -198,7 +199,10 @@ export async function explainFailure(
   if (world.violation?.property === "NeverHangs") return storyOf(world);
   const difference = await differenceOnRepeat(subject, world);
   if (difference !== null) return { ...(await storyOf(world)), warning: difference };
-  const short = await shortestFailure(subject, world, parametersOf);
+  const short = await shortestFailure(
+    failureOf(subject, world),
+    parametersOf && ((seed) => emptySchedule(parametersOf(seed), seed)),
+  );
   for (const schedule of [short, scheduleOf(world)]) {
     await subject.adapter.takeOutput();
     const replayed = await replay({ ...subject, keepsOutput: true }, schedule);

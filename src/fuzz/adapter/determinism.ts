@@ -1,5 +1,5 @@
 /** Checks that an adapter gives the same answers to the same calls. */
-import { replay } from "./replay.ts";
+import { replay, scheduleOf } from "./replay.ts";
 import { describeMove } from "./story-moves.ts";
 import type { AdapterWorld, MoveRecord, Subject } from "./world.ts";
 
@@ -12,9 +12,12 @@ export const DID_NOT_REPEAT = `The adapter is not deterministic: the failure did
 /** Makes the same moves again. @returns a message about the first different answer, or null */
 export async function differenceOnRepeat(
   subject: Subject,
-  { parameters, seed, records, extraJudge, violation }: AdapterWorld,
+  world: AdapterWorld,
 ): Promise<string | null> {
-  const moves = records.flatMap(({ move }) => move ?? []);
+  const { parameters, seed, hosts, extraJudge, violation } = world;
+  // This leaves out a phase without progress, which is long and only repeats itself.
+  const { moves } = scheduleOf(world);
+  const records = world.records.slice(0, hosts.length + moves.length);
   const again = await replay(
     // Such clients learn from the checker's logs which replies are right.
     // A failure can end a timeout after some of its ticks, so the repeat must end there too.

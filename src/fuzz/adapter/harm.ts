@@ -2,9 +2,10 @@
  * A broken rule is a cause. Harm is what a user of the Raft would see, and the second judge finds it.
  * This search goes on from a broken rule until there is harm.
  */
+
+import { scriptOf } from "../sim/driver/anchored-moves.ts";
 import { Random, scatter } from "../sim/random.ts";
 import type { Schedule } from "../sim/schedule.ts";
-import { playAnchored } from "./anchored-moves.ts";
 import { withInterludes } from "./interludes.ts";
 import { replay } from "./replay.ts";
 import { emptySchedule, runPlan } from "./run.ts";
@@ -46,7 +47,8 @@ export async function searchForHarm(
   const random = new Random(scatter(cause.seed));
   const clusters = await clustersWithCause(subject, short, cause);
   const anew = () => random.pick(clusters);
-  const varied = () => playAnchored(seeking, anew(), withInterludes(cause, random), "takeLatest");
+  const varied = () =>
+    replay(seeking, anew(), scriptOf(withInterludes(cause, random), "takeLatest"));
   const scheduled = async (run: number) => {
     const start = random.pick([short, long, anew()]);
     const plan = { seed: run, choices: random.next(), start, newMoves: random.pick(NEW_MOVES) };

@@ -2,9 +2,10 @@
  * Variations of a run that breaks a rule. Most rules protect against what the other servers do
  * meanwhile. So an interlude holds one server back, and lets the others elect a leader and commit.
  */
+
+import { type AnchoredMove, anchoredMovesOf, type Calm } from "../sim/driver/anchored-moves.ts";
 import type { Move } from "../sim/moves.ts";
 import type { Random } from "../sim/random.ts";
-import { type AnchoredMove, anchoredMovesOf, type Calm } from "./anchored-moves.ts";
 import type { AdapterWorld } from "./world.ts";
 
 /** No move of a run has this id. */
@@ -23,7 +24,7 @@ export function withInterludes(cause: AdapterWorld, random: Random): AnchoredMov
     return random.happens(slowRate) ? { slow: server } : { cutOff: server };
   };
   const interlude = () => interludeWith(fault(), servers, random);
-  const moves = anchoredMovesOf(cause);
+  const moves = anchoredMovesOf(cause.records);
   if (random.happens(700)) moves.splice(random.between(0, moves.length), 0, ...interlude());
   for (let count = random.between(1, 2); count > 0; count--) {
     // What is under way arrives first, such as the acknowledgements that a leader waits for.

@@ -13,6 +13,8 @@ export interface ProgressLimits {
    * several others would otherwise never reach the timeout.
    */
   readonly calls: number;
+  /** The phase ends once this property holds. Shrinking needs no more than that. */
+  readonly lastProperty?: string;
 }
 
 /** Whether progress can still be judged in this run. */
@@ -37,6 +39,7 @@ export class Phase {
   #start = 0;
   #proposedAt = Number.NEGATIVE_INFINITY;
   #proposedInTerm = -1;
+  #isOver = false;
 
   constructor(world: AdapterWorld, limits: ProgressLimits) {
     this.world = world;
@@ -48,9 +51,9 @@ export class Phase {
     this.#duration = limits.timeouts * this.run.electionTimeout + 4 * entries * HEARTBEAT;
   }
 
-  /** False after a failure, and after a server has stopped. */
+  /** False after a failure, after a server has stopped, and after the last property. */
   get goesOn(): boolean {
-    return canJudgeProgress(this.world) && this.#up.every(({ isUp }) => isUp);
+    return !this.#isOver && canJudgeProgress(this.world) && this.#up.every(({ isUp }) => isUp);
   }
 
   /** Whether nothing can lose a single request: no storm, and no storage that may still fail. */
@@ -79,6 +82,7 @@ export class Phase {
     const { run } = this;
     while (this.goesOn) {
       const problem = missing();
+      this.#isOver = problem === null && property === this.#limits.lastProperty;
       if (problem === null) return;
       const deadline = Math.max(this.#start, run.stormSince ?? 0) + this.#duration;
       if (run.now > deadline || run.isOverworked) return this.#failLate(property, problem);

@@ -101,7 +101,7 @@ export async function judgeProgressAsLeft(
 }
 
 /** The largest sets of voters that can be down. */
-function minoritiesOf(world: AdapterWorld): readonly Minority[] {
+export function minoritiesOf(world: AdapterWorld): readonly Minority[] {
   // The first stages of the lab have no crashes, since a student's Raft cannot restart yet.
   if (!world.hasDisk || world.parameters.crashEvery === 0) return [];
   const voters = [...new Set(world.members.committed.voterSets.flat())].sort();

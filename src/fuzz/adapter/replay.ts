@@ -1,4 +1,6 @@
 /** Makes a schedule of a run of another Raft, and replays a schedule. */
+import type { Script } from "../sim/driver/script.ts";
+import type { Move } from "../sim/moves.ts";
 import type { Schedule } from "../sim/schedule.ts";
 import {
   judgeProgressAsLeft,
@@ -9,14 +11,19 @@ import {
 } from "./progress.ts";
 import { AdapterWorld, type Subject } from "./world.ts";
 
-/** Repeats a schedule. A move that is not possible is skipped. */
+/**
+ * Repeats a schedule. A move that is not possible is skipped.
+ *
+ * @param script gives the moves, in place of the schedule
+ */
 export async function replay(
   subject: Subject,
   schedule: Schedule,
+  script: Script = () => schedule.moves,
   limits = PROGRESS_LIMITS,
 ): Promise<AdapterWorld> {
   const { parameters, adapter } = schedule;
-  let world = await makeMoves(subject, schedule);
+  let world = await makeMoves(subject, schedule, script);
   if (!adapter?.heals) {
     world.finish();
     return world;
@@ -31,7 +38,7 @@ export async function replay(
   const count = Math.min(parameters.downForGood, Math.floor((parameters.servers - 1) / 2));
   for (const down of count === 0 ? [] : subsetsOf(world.hosts, count)) {
     if (world.violation !== null) break;
-    world = await makeMoves(subject, schedule);
+    world = await makeMoves(subject, schedule, script);
     await judgeProgressWithout(
       world,
       down.map(({ id }) => id),
@@ -41,11 +48,22 @@ export async function replay(
   return world;
 }
 
-async function makeMoves(subject: Subject, schedule: Schedule): Promise<AdapterWorld> {
+async function makeMoves(
+  subject: Subject,
+  schedule: Schedule,
+  script: Script,
+): Promise<AdapterWorld> {
   const world = new AdapterWorld(subject, schedule.parameters, schedule.adapter?.seed ?? 0);
   await world.flush();
-  for (const move of schedule.moves) {
-    if (world.violation === null && world.apply(move)) await world.flush();
+  const { parameters, records, messages, hosts } = world;
+  const workOf = (server: number): Move | null => {
+    const host = hosts[server];
+    if (!host?.isUp || host.pendingWrites + host.pendingApplies === 0) return null;
+    return { type: host.pendingWrites > 0 ? "flush" : "apply", server };
+  };
+  for (const move of script({ parameters, records, messages, workOf })) {
+    if (world.violation !== null) break;
+    if (world.apply(move)) await world.flush();
   }
   return world;
 }

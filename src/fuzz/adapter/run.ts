@@ -10,7 +10,13 @@ import { Random, scatter } from "../sim/random.ts";
 import type { Schedule } from "../sim/schedule.ts";
 import { Scheduler } from "../sim/search/scheduler.ts";
 import type { Outcome, Plan } from "../sim/search/search.ts";
-import { judgeProgress, judgeProgressAsLeft } from "./progress.ts";
+import {
+  judgeProgress,
+  judgeProgressAsLeft,
+  judgeProgressWithout,
+  minoritiesOf,
+  type ProgressLimits,
+} from "./progress.ts";
 import type { AdapterOffers } from "./protocol.ts";
 import { scheduledCluster } from "./scheduled-cluster.ts";
 import { AdapterWorld, type MoveRecord, type Subject } from "./world.ts";
@@ -62,8 +68,15 @@ export interface AdapterRun extends Outcome {
   readonly faults: FaultCounts;
 }
 
+/** A run for the shrinker. It has at most one phase without faults. */
+export interface ShortRun {
+  /** Whether a minority is down in that phase; null for no phase. */
+  readonly hasDown: boolean | null;
+  readonly limits: ProgressLimits;
+}
+
 /** Makes one run of a search, and judges its progress. */
-export async function runPlan(subject: Subject, plan: Plan): Promise<AdapterRun> {
+export async function runPlan(subject: Subject, plan: Plan, short?: ShortRun): Promise<AdapterRun> {
   const { parameters, adapter, moves: prefix } = plan.start;
   const world = new AdapterWorld(subject, parameters, adapter?.seed ?? 0);
   const scheduler = new Scheduler(scheduledCluster(world), parameters, plan.choices);
@@ -96,10 +109,15 @@ export async function runPlan(subject: Subject, plan: Plan): Promise<AdapterRun>
   const repeated = plan.newMoves === 0 ? outcome() : null;
   // A saved failure of progress may be in a corpus.
   if (adapter?.staysDown) await judgeProgressAsLeft(world);
-  await judgeProgress(world, {
-    between: () => injectFaults(repeated ? 0 : random.pick(MOVES_BETWEEN_PHASES)),
-    choose: (untried, all) => scheduler.chooseDown(untried, all),
-  });
+  if (short === undefined) {
+    await judgeProgress(world, {
+      between: () => injectFaults(repeated ? 0 : random.pick(MOVES_BETWEEN_PHASES)),
+      choose: (untried, all) => scheduler.chooseDown(untried, all),
+    });
+  } else if (short.hasDown !== null && world.violation === null) {
+    const down = short.hasDown ? minoritiesOf(world) : [];
+    await judgeProgressWithout(world, down.length > 0 ? random.pick(down) : [], short.limits);
+  }
   world.finish();
   return {
     world,

@@ -5,15 +5,14 @@ import {
   type TraceEvent,
   type TraceHeader,
 } from "../../trace/format.ts";
+import type { FailedRun, RunOrigin } from "./core-failure.ts";
 import { type CoreRun, type CoreRunSettings, coreRunner } from "./core-runner.ts";
 import { NEVER_RETURNS } from "./endless.ts";
 import { executionHeader } from "./execution-header.ts";
 import { addFaults, type FaultCounts, noFaults } from "./faults.ts";
-import type { Violation } from "./oracles/violation.ts";
 import { parametersArbitrary, parametersOfRun, type SimulationParameters } from "./parameters.ts";
 import { scatter } from "./random.ts";
 import type { RunResult } from "./run.ts";
-import type { Schedule } from "./schedule.ts";
 import { Corpus } from "./search/corpus.ts";
 import { type Plan, type SearchOptions, search } from "./search/search.ts";
 import type { JudgedDivergence, Watch } from "./watch.ts";
@@ -78,21 +77,6 @@ export interface CampaignOptions<Divergence extends JudgedDivergence = JudgedDiv
   readonly onTrace?: (trace: ExecutionTrace) => void | Promise<void>;
 }
 
-/** What is needed to repeat a failed run. */
-export interface FailedRun {
-  readonly seed: number;
-  readonly parameters: SimulationParameters;
-  /** Those of a `CoreRun`. Without any, the seed repeats the run. */
-  readonly schedules?: readonly Schedule[];
-}
-
-/** A failed run. Either an oracle found a violation, or its trace diverges. */
-export type CampaignFailure<Divergence extends JudgedDivergence> = FailedRun &
-  (
-    | { readonly violation: Violation; readonly divergence: null }
-    | { readonly violation: null; readonly divergence: Divergence }
-  );
-
 /** A key whose history in one run was too large for the linearizability check. */
 export interface UndecidedHistory {
   readonly seed: number;
@@ -112,7 +96,7 @@ export interface CampaignResult<Divergence extends JudgedDivergence = JudgedDive
   /** Histories that were too large for the linearizability check. */
   readonly undecided: readonly UndecidedHistory[];
   /** The first failed run; null if there is none. */
-  readonly failure: CampaignFailure<Divergence> | null;
+  readonly failure: FailedRun<Divergence> | null;
 }
 
 /** With a forgotten rule, an early failure is likely, so the first batch is small. */
@@ -131,7 +115,7 @@ export async function runCampaign<Divergence extends JudgedDivergence = JudgedDi
   const total = new Totals();
   const parametersOf = options.parametersOf ?? defaultParameters(options);
   const toJudge: JudgedRun[] = [];
-  let failure: CampaignFailure<Divergence> | null = null;
+  let failure: FailedRun<Divergence> | null = null;
   let batchSize = forgotten === null ? MAX_BATCH : FIRST_BATCH_WITH_FORGET;
   let runsInBatch = 0;
   const onRun = async (run: CoreRun<Divergence>, plan: Plan) => {
@@ -216,7 +200,7 @@ class Totals {
   }
 }
 
-interface JudgedRun extends FailedRun {
+interface JudgedRun extends RunOrigin {
   readonly trace: ExecutionTrace;
 }
 
@@ -224,7 +208,7 @@ async function judgeBatch<Divergence extends JudgedDivergence>(
   options: CampaignOptions<Divergence>,
   total: Totals,
   runs: readonly JudgedRun[],
-): Promise<CampaignFailure<Divergence> | null> {
+): Promise<FailedRun<Divergence> | null> {
   if (options.judge === null) {
     for (const { trace } of runs) await options.onTrace?.(trace);
     return null;

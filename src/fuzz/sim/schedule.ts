@@ -1,11 +1,15 @@
+import type { Message } from "../../core/index.ts";
 import type { TraceEvent } from "../../trace/format.ts";
+import type { Made, Script } from "./driver/script.ts";
 import { type Attempt, NEVER_RETURNS, withoutLimit } from "./endless.ts";
 import { forgetRule } from "./forgotten-rules.ts";
 import type { Move } from "./moves.ts";
+import type { SentMessages } from "./network.ts";
 import { checkHistory } from "./oracles/ending.ts";
 import type { Violation } from "./oracles/violation.ts";
 import type { SimulationParameters } from "./parameters.ts";
 import { runExecution, runWithoutFaults } from "./run.ts";
+import type { Watch } from "./watch.ts";
 import { World } from "./world.ts";
 
 /** An execution that needs no seed: the parameters of a cluster, and all its moves. */
@@ -34,8 +38,17 @@ export interface ReplayResult {
   /** The moves that were possible, in order. The others changed nothing. */
   readonly applied: readonly Move[];
   readonly events: readonly TraceEvent[];
-  /** For each move that applied, how many events there were after it. */
-  readonly eventsAfter: readonly number[];
+  /** Those moves, with their messages. */
+  readonly records: readonly Made[];
+  readonly steps: number;
+}
+
+/** What shrinking adds to a replay. */
+export interface ReplayOptions {
+  /** Gives the moves, in place of the schedule. */
+  readonly script?: Script | undefined;
+  /** Gets each event. The replay ends at its divergence. */
+  readonly watch?: Watch | undefined;
 }
 
 /**
@@ -49,41 +62,47 @@ export function replaySchedule(
   schedule: Schedule,
   isTraced: boolean,
   attempt: Attempt = withoutLimit,
+  { script = () => schedule.moves, watch }: ReplayOptions = {},
 ): ReplayResult {
-  const rules = schedule.forgotten === null ? null : forgetRule(schedule.forgotten);
+  const { parameters, forgotten, healingSeed } = schedule;
+  const rules = forgotten === null ? null : forgetRule(forgotten);
   const events: TraceEvent[] = [];
+  const trace = (event: TraceEvent) => (watch ? watch.take(event) : events.push(event));
   const world = new World({
-    parameters: schedule.parameters,
+    parameters,
     keepsMessages: true,
-    ...(rules === null ? {} : { rules }),
-    ...(isTraced ? { trace: (event: TraceEvent) => events.push(event) } : {}),
+    ...(rules && { rules }),
+    ...((isTraced || watch) && { trace }),
   });
-  const applied: Move[] = [];
-  const eventsAfter: number[] = [];
+  const messages = world.messages as SentMessages<Message>;
+  const records: Made[] = [];
+  const workOf = (server: number): Move | null => {
+    const host = world.hosts[server];
+    if (!host?.server) return null;
+    if (host.pending.length > 0) return { type: "persist", server };
+    return host.isBehind ? { type: "execute", server, entries: 100 } : null;
+  };
   let current: Move | null = null;
   const hasEnded = attempt(() => {
-    for (const move of schedule.moves) {
-      if (world.violation !== null) break;
+    for (const move of script({ parameters, records, messages, workOf })) {
+      if (world.violation !== null || watch?.divergence) break;
       current = move;
+      const received =
+        move.type === "deliver" ? messages.find(move.from, move.to, move.message, move.age) : null;
       if (!world.apply(move)) continue;
-      world.takeSent();
       world.takeAnswered();
-      applied.push(move);
-      eventsAfter.push(events.length);
+      records.push({ move, received: received ?? undefined, sent: [...world.takeSent()] });
     }
     current = null;
-    const { parameters, healingSeed } = schedule;
     if (healingSeed !== undefined) runWithoutFaults(world, { parameters, seed: healingSeed });
   });
-  if (!hasEnded && current !== null) {
-    applied.push(current);
-    eventsAfter.push(events.length);
-  }
+  if (!hasEnded && current !== null) records.push({ move: current });
   if (!hasEnded) world.fail(NEVER_RETURNS);
   const ending = world.violation === null ? checkHistory(world) : null;
   if (ending !== null && ending.violation !== null) world.fail(ending.violation);
   const undecided = ending?.undecided ?? [];
-  return { violation: world.violation, undecided, applied, events, eventsAfter };
+  const applied = records.flatMap(({ move }) => move ?? []);
+  return { violation: world.violation, undecided, applied, events, records, steps: world.steps };
 }
 
 /** Runs a seed again, and records its moves. That includes a last move that never ends. */

@@ -231,7 +231,7 @@ describe("progress", () => {
       await judgeProgress(world, undefined, { timeouts: 5, calls: 5000 });
       expect(world.violation?.property).toBe(property);
       const saved = parseSchedule(formatSchedule(scheduleOf(world)));
-      const again = await replay(await subjectOf(smallRaft(flaw)), saved, {
+      const again = await replay(await subjectOf(smallRaft(flaw)), saved, undefined, {
         timeouts: 5,
         calls: 5000,
       });

@@ -1,9 +1,11 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { runCampaign } from "../../../src/fuzz/sim/campaign.ts";
+import { defaultParameters, runCampaign } from "../../../src/fuzz/sim/campaign.ts";
+import { coreFailureOf } from "../../../src/fuzz/sim/core-failure.ts";
+import type { Failure } from "../../../src/fuzz/sim/driver/failure.ts";
+import { shortestFailure } from "../../../src/fuzz/sim/driver/shrink.ts";
 import { forgetRule, RULE_NAMES } from "../../../src/fuzz/sim/forgotten-rules.ts";
 import { replaySchedule } from "../../../src/fuzz/sim/schedule.ts";
-import { shrinkViolation } from "../../../src/fuzz/sim/shrink-failure.ts";
 import { isLong } from "../../nightly.ts";
 
 const RUNS = 500;
@@ -51,13 +53,15 @@ describe("the rules that can be forgotten", () => {
       };
       const { failure } = await runCampaign(options);
       if (failure === null || failure.violation === null) throw new Error("it was not caught");
-      const shrunk = await shrinkViolation(failure, forgotten, options.sizes);
-      if (shrunk === null) throw new Error("it did not shrink");
-      const { moves } = shrunk.schedule;
+      const shrunk = await shortestFailure(
+        coreFailureOf(failure, forgotten) as Failure,
+        (seed) => ({ parameters: defaultParameters(options)(seed), forgotten, moves: [] }),
+      );
+      const { moves } = shrunk;
       expect(moves.length).toBeLessThanOrEqual(maxMoves);
-      const again = replaySchedule(shrunk.schedule, false);
+      const again = replaySchedule(shrunk, false);
       expect(again.violation?.property).toBe(failure.violation.property);
-      expect(replaySchedule({ ...shrunk.schedule, forgotten: null }, false).violation).toBe(null);
+      expect(replaySchedule({ ...shrunk, forgotten: null }, false).violation).toBe(null);
     },
   );
 });

@@ -1,11 +1,13 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { coreFailureOf } from "../../../src/fuzz/sim/core-failure.ts";
 import { deltaDebug } from "../../../src/fuzz/sim/delta-debugging.ts";
+import type { Failure } from "../../../src/fuzz/sim/driver/failure.ts";
+import { shortestFailure } from "../../../src/fuzz/sim/driver/shrink.ts";
 import { formatMove, type Move, parseMove } from "../../../src/fuzz/sim/moves.ts";
 import { faultFreeParameters } from "../../../src/fuzz/sim/parameters.ts";
 import { replaySchedule, type Schedule } from "../../../src/fuzz/sim/schedule.ts";
 import { parseSchedule, ScheduleFormatError } from "../../../src/fuzz/sim/schedule-file.ts";
-import { shrinkSchedule } from "../../../src/fuzz/sim/shrink.ts";
 import { isLong } from "../../nightly.ts";
 
 const serverIndex = fc.nat(4);
@@ -164,10 +166,10 @@ describe("shrinking", () => {
       ...["deliver s2 to s3 RequestVoteRequest", "timeout s2"],
     ];
     const before = schedule(lines, "VoteIsFree");
-    const failing = async (schedules: readonly Schedule[]) =>
-      schedules.map((one) => replaySchedule(one, false).violation?.property === "OneVoteATerm");
-    expect(await failing([before])).toEqual([true]);
-    const after = await shrinkSchedule(before, failing, 1);
+    const { violation } = replaySchedule(before, false);
+    if (violation?.property !== "OneVoteATerm") throw new Error("it does not fail");
+    const run = { ...before, seed: 1, schedules: [before], violation, divergence: null };
+    const after = await shortestFailure(coreFailureOf(run, before.forgotten) as Failure);
     expect(after.moves.map(formatMove)).toEqual([
       "timeout s1",
       "timeout s2",

@@ -5,14 +5,16 @@ import {
   type JudgedDivergence,
   runCampaign,
 } from "../../../src/fuzz/sim/campaign.ts";
+import { coreFailureOf } from "../../../src/fuzz/sim/core-failure.ts";
 import { type CoreRun, coreRunner } from "../../../src/fuzz/sim/core-runner.ts";
+import type { Failure } from "../../../src/fuzz/sim/driver/failure.ts";
+import { shortestFailure } from "../../../src/fuzz/sim/driver/shrink.ts";
 import { faultFreeParameters } from "../../../src/fuzz/sim/parameters.ts";
 import { Random } from "../../../src/fuzz/sim/random.ts";
 import { replaySchedule, type Schedule } from "../../../src/fuzz/sim/schedule.ts";
 import { formatSchedule, parseSchedule } from "../../../src/fuzz/sim/schedule-file.ts";
 import { Corpus } from "../../../src/fuzz/sim/search/corpus.ts";
 import { type Plan, type Runner, search } from "../../../src/fuzz/sim/search/search.ts";
-import { shrinkViolation } from "../../../src/fuzz/sim/shrink-failure.ts";
 
 type Run = CoreRun<JudgedDivergence>;
 const runner: Runner<Run> = coreRunner({
@@ -128,8 +130,8 @@ test("a lack of progress in our core is shrunk to a schedule that shows it again
     search: { seed: 1, runs: 1, runners: [scheduled], corpus: new Corpus(), onRun: () => {} },
   });
   if (!failure?.violation) throw new Error("it was not caught");
-  const shrunk = await shrinkViolation(failure, forgotten, [3]);
-  const saved = parseSchedule(formatSchedule(shrunk?.schedule as Schedule));
+  const shrunk = await shortestFailure(coreFailureOf(failure, forgotten) as Failure);
+  const saved = parseSchedule(formatSchedule(shrunk));
   expect(saved.moves.length).toBeLessThan(5);
   expect(replaySchedule(saved, false).violation?.property).toBe("Liveness");
   expect(replaySchedule({ ...saved, forgotten: null }, false).violation).toBe(null);

@@ -1,0 +1,83 @@
+/** A failure of another Raft, for the shrinker. */
+import type { Failure, Patience, Trial } from "../sim/driver/failure.ts";
+import { PROGRESS_LIMITS, PROGRESS_PROPERTIES, type ProgressLimits } from "./progress.ts";
+import { replay, scheduleOf } from "./replay.ts";
+import { emptySchedule, runPlan } from "./run.ts";
+import type { AdapterWorld, Subject } from "./world.ts";
+
+/** Costs, in the unit of `Trial.cost`. A move with a short log costs 1. */
+const COST_OF_A_RUN = 10;
+const COST_OF_A_NEW_PROCESS = 300;
+/** Most adapters show the whole log in each answer. */
+const COST_OF_AN_ENTRY = 0.03;
+
+/** The failure of this run. */
+export function failureOf(subject: Subject, first: AdapterWorld): Failure {
+  const lastProperty = first.violation?.property ?? "";
+  const waitsForProgress = PROGRESS_PROPERTIES.includes(lastProperty);
+  const hasDown = waitsForProgress ? first.hosts.some(({ isUp }) => !isUp) : null;
+  const symptoms = new Set(symptomsOf(first));
+  const limits: Record<Patience, ProgressLimits> = {
+    little: { timeouts: 4, calls: 1000, lastProperty },
+    some: { timeouts: 10, calls: 4000 },
+    full: PROGRESS_LIMITS,
+  };
+  const trialOf = (world: AdapterWorld, patience: Patience): Trial => {
+    const schedule = scheduleOf(world);
+    return {
+      schedule,
+      records: world.records.slice(0, world.hosts.length + schedule.moves.length),
+      failsAlike:
+        kindOf(world) === kindOf(first) && symptomsOf(world).every((each) => symptoms.has(each)),
+      waitsForProgress,
+      isCertain: !waitsForProgress || patience === "full",
+      cost: costOf(world),
+    };
+  };
+  return {
+    found: trialOf(first, "full"),
+    // Many Rafts do not support one or two servers.
+    minServers: Math.min(3, first.parameters.servers),
+    hasSettings: subject.offers.seed === true,
+    play: async (schedule, script, patience) =>
+      trialOf(await replay(subject, schedule, script, limits[patience]), patience),
+    explore: async (plan, patience) => {
+      const { parameters, adapter, moves } = plan.start;
+      const start = { ...emptySchedule(parameters, adapter?.seed ?? 0), moves };
+      const short = { hasDown, limits: limits[patience] };
+      return trialOf((await runPlan(subject, { ...plan, start }, short)).world, patience);
+    },
+  };
+}
+
+/** Two failures of one kind are taken for the same bug. */
+function kindOf({ violation, trace }: AdapterWorld): string | undefined {
+  if (violation === null) return undefined;
+  const { property, explanation } = violation;
+  if (PROGRESS_PROPERTIES.includes(property)) return "progress";
+  // Two exceptions are two bugs, unless their first lines differ only in numbers.
+  if (property === "NeverThrows") return explanation.split("\n", 1)[0]?.replaceAll(/\d+/g, "");
+  return `${trace.cause?.rule} ${property}`;
+}
+
+/**
+ * The kinds of messages that a cluster without progress still exchanges at the end, such as a refused
+ * vote, and the adapter's `coverage` of their arrival. Many bugs stop progress. A run that ends with other kinds of messages may have another bug.
+ */
+function symptomsOf({ violation, records, healedAt }: AdapterWorld): readonly string[] {
+  if (healedAt === null || !PROGRESS_PROPERTIES.includes(violation?.property ?? "")) return [];
+  const ending = records.slice(Math.ceil((healedAt + 2 * records.length) / 3));
+  return ending.flatMap(({ received, coverage = [] }) => {
+    if (received === undefined) return [];
+    const flags = Object.entries(received.logged).filter(([, value]) => value === true);
+    return [[received.type, ...flags.map(([name]) => name)].join(), ...coverage.map(String)];
+  });
+}
+
+function costOf({ records, violation }: AdapterWorld): number {
+  if (violation?.property === "NeverHangs") return Number.POSITIVE_INFINITY;
+  let cost = COST_OF_A_RUN + (violation?.property === "NeverExits" ? COST_OF_A_NEW_PROCESS : 0);
+  for (const { state } of records)
+    cost += 1 + COST_OF_AN_ENTRY * (state ? state.lastIndex - state.snapshotIndex : 0);
+  return cost;
+}
