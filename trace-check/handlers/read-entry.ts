@@ -69,6 +69,7 @@ function readWithOtherFields(object: Record<string, unknown>, termOf: TermReader
     else if (name === "command" && command === undefined) command = canonicalJson(value);
     else if (
       name === "configuration" &&
+      configuration === undefined &&
       (value === null || fieldNamed(Object(value), "voters") !== undefined)
     )
       configuration = inField(name, () => readConfiguration(value ?? {}, keep));
@@ -80,8 +81,9 @@ function readWithOtherFields(object: Record<string, unknown>, termOf: TermReader
     if (command !== undefined) names.push(name);
     if (fields.delete(name) && fields.size === 0) fields = undefined;
     // The null of {op:"delete",key:"x",value:null} is a part of a command, and no empty command.
+    // Canonical JSON has no spaces. So this differs from the command of {value:{value:null}}.
     if (isEmptyCommand(command) && hasAnyContent(fields) && !isCalledNoOp(fields))
-      command = `{"${name}":${command}}`;
+      command = `{"${name}": ${command}}`;
   }
   const renamed = names.length === 0 ? undefined : JSON.stringify(names.sort());
   const entry = { term: termOf(term), command, fields, configuration, names: renamed };
@@ -95,7 +97,7 @@ function readWithOtherFields(object: Record<string, unknown>, termOf: TermReader
  */
 function readConfiguration(value: unknown, keep: (name: string, value: unknown) => void) {
   const { fields, unknown } = CONFIGURATION.read(value);
-  for (const key of unknown) keep(`configuration${normalizeName(key)}`, Object(value)[key]);
+  for (const key of unknown) keep(`configuration.${key}`, Object(value)[key]);
   const list = (name: string) =>
     [...new Set(inField(name, () => listOf(fields[name], "the servers", serverName)))].sort();
   const [voters, newVoters, learners] = [list("voters"), list("newVoters"), list("learners")];

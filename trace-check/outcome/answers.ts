@@ -154,6 +154,7 @@ export class Answers {
     const before = this.#order.highest(call, this.#hasTime);
     const serial = asked.serial === undefined ? null : json;
     const known = serial === null ? this.#requests.get(id) : this.#numbered.get(serial);
+    if (serial !== null && this.#requests.get(id) !== undefined) this.#inferences.add("repeated");
     const isRetry = known !== undefined && (known.command?.json ?? null) === json;
     const retried = isRetry ? known.command : null;
     const command = json === null ? null : (retried ?? this.#refusals.commandOf(json));

@@ -140,11 +140,12 @@ export class AppliedGaps {
   }
 }
 
-function hasExtras({ json, entry: whole }: AppliedValue, { command, fields }: LoggedEntry) {
+function hasExtras({ json, entry: whole }: AppliedValue, entry: LoggedEntry) {
+  const { command, fields } = entry;
   if (whole === undefined || json === command) return false;
   if ([...(fields?.values() ?? [])].includes(json)) return false;
-  if (command === undefined && whole.command !== undefined && !isEmptyCommand(whole.command))
-    return true;
+  const added = command === undefined ? (whole.command ?? "null") : "null";
+  if (added !== "null" && !(isEmptyCommand(added) && maySkip(entry))) return true;
   return [...(whole.fields?.keys() ?? [])].some((name) => name !== "index" && !fields?.has(name));
 }
 

@@ -61,6 +61,8 @@ export class Committed {
   hasRenamed = false;
   /** Whether one log shows a type in an entry, and another log does not. */
   lacksTypes = false;
+  /** Whether a line has added to an entry that was judged already. */
+  hasGrown = false;
   /** Whether any entry changes the members. */
   hasChange = false;
   /** Is called when the command at an index is first shown, and again if the `answered` one proves to be in a batch. */
@@ -70,6 +72,10 @@ export class Committed {
   readonly #slots: (Slot | undefined)[] = [undefined];
   /** The indexes that were committed or applied before a log or a message showed their content. */
   readonly #missed = new Set<number>();
+  /** The highest index that any line calls committed. */
+  #highest = 0;
+  /** The entries up to this index were in a snapshot before the trace began. */
+  #beforeTrace = 0;
 
   /** An answer with a higher index is far past every log. This bounds the search below it. */
   get lastPossible(): number {
@@ -108,8 +114,21 @@ export class Committed {
     if (!this.isShown(index)) this.#missed.add(index);
   }
 
-  /** Whether no line has shown some content that a check needed. */
-  get lacksNeeded(): boolean {
+  /** A line calls an index committed, in whatever way. */
+  noteCommitted(index: number): void {
+    if (index > this.#highest) this.#highest = index;
+  }
+
+  /** A server begins with a snapshot up to this index. */
+  noteInitialSnapshot(index: number): void {
+    this.#beforeTrace = Math.max(this.#beforeTrace, index);
+  }
+
+  /** Whether no line has shown a committed entry, or some content that a check needed. */
+  get lacksEntries(): boolean {
+    // A log may show an empty entry without any content.
+    for (let index = this.#beforeTrace + 1; index <= this.#highest; index++)
+      if (!this.isShown(index) && this.#slots[index]?.inLog === undefined) return true;
     return [...this.#missed].some((index) => !this.isShown(index));
   }
 
@@ -206,7 +225,10 @@ export class Committed {
     if (slot.claimed !== undefined && !holds(slot.entry, slot.claimed))
       throw wrongCommandAt(index, slot.claimed, entryJson(entry), call, call);
     if (slot.claimed?.isAnswer === false) this.onListedShown?.(slot.claimed.value, slot.entry);
-    if (!hasNoContent(known)) return;
+    if (!hasNoContent(known)) {
+      this.hasGrown ||= addsConfiguration || hasMore(entry, known);
+      return;
+    }
     Object.assign(slot, originOf(call));
     const { claimed } = slot;
     const isBatch = claimed?.isAnswer === true && isInBatch(entry, claimed.value.json);

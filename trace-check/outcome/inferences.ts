@@ -11,6 +11,8 @@ const LINES = {
     "whether a state machine got each command once, where a list is not the entries up to its lastApplied (list each entry in the line that applies it, and log snapshotIndex)",
   unshown:
     "the commands of committed entries that no log or message had shown as committed (log the whole log in the line that commits them)",
+  narrower:
+    "fields of an entry that only some logs and messages show, and whether a read or a state machine lacks them (log an entry alike in logs and messages)",
   renamed:
     "whether fields with different names are the same part of a command (spell the fields of an entry alike in logs, messages and applied)",
   rounded:

@@ -10,6 +10,7 @@ import { Answers } from "./answers.ts";
 import { AppliedGaps } from "./applied-gaps.ts";
 import type { Log } from "./applied-list.ts";
 import { Committed } from "./committed.ts";
+import { EntryShapes } from "./entry-shapes.ts";
 import { Inferences } from "./inferences.ts";
 import { Kept } from "./kept.ts";
 import { Sequences } from "./sequences.ts";
@@ -63,6 +64,7 @@ export class OutcomeJudge {
   readonly #committed = new Committed();
   readonly #answers: Answers;
   readonly #inferences = new Inferences();
+  readonly #shapes = new EntryShapes();
   readonly #kept = new Kept();
   readonly #undecided: Undecided;
   readonly #servers = new Map<string, Server>();
@@ -151,7 +153,8 @@ export class OutcomeJudge {
     const servers = [...this.#servers.values()];
     const isUnlisted = () => hasUnlisted || servers.some(({ machine }) => machine?.hasUnlisted);
     if (gaps.hasRenamed || this.#committed.hasRenamed) this.#inferences.add("renamed");
-    if (this.#committed.lacksNeeded) this.#inferences.add("unshown");
+    if (this.#committed.lacksEntries) this.#inferences.add("unshown");
+    if (this.#shapes.areUneven || this.#committed.hasGrown) this.#inferences.add("narrower");
     if (this.#committed.lacksTypes) this.#inferences.add("types");
     if (this.#committed.hasChange && hasRequests) this.#inferences.add("members");
     if (servers.some((it) => it.machine !== null && it.isQuiet)) this.#inferences.add("quiet");
@@ -179,6 +182,7 @@ export class OutcomeJudge {
     server.term = call.state.currentTerm ?? termByMessages(call, server.term);
     if (role === "Leader" && server.term !== undefined) this.#leads(server.term, call);
     this.#answers.takeRequests(call, isInTimeOrder);
+    this.#noteShown(call);
     log.take(call);
     if (call.received !== null) this.#message(call.received, call);
     for (const message of call.sent) {
@@ -198,6 +202,18 @@ export class OutcomeJudge {
     this.#answers.takeAnswers(call, machine);
     const lost = this.#kept.take(call, this.#answers.lastWrite);
     if (lost !== null) this.pendingViolations.push(lost);
+  }
+
+  /** What a pass must account for, whichever of the checks has looked at it. */
+  #noteShown({ server, state, isInitial, answered, otherSent }: Call): void {
+    const { log, commitIndex = 0, lastApplied = 0, snapshotIndex = 0 } = state;
+    if (isInitial) this.#committed.noteInitialSnapshot(snapshotIndex);
+    this.#committed.noteCommitted(Math.max(commitIndex, lastApplied, snapshotIndex));
+    if (answered !== undefined)
+      for (const { index } of answered) this.#committed.noteCommitted(index ?? 0);
+    if (otherSent !== undefined)
+      for (const { commit } of otherSent) this.#committed.noteCommitted(commit ?? 0);
+    if (log !== undefined && !this.#witnesses.has(server)) this.#shapes.take(log.from, log.entries);
   }
 
   #add(name: string): Server {
@@ -235,7 +251,9 @@ export class OutcomeJudge {
     const index = message.lastIncludedIndex ?? message.commit;
     const term = message.lastIncludedTerm ?? message.commitTerm;
     if (index && term) this.#committed.show(index, { term }, false, call);
+    this.#committed.noteCommitted(Math.max(index ?? 0, leaderCommit));
     if (prevLogIndex === undefined || entries === undefined) return;
+    if (this.#hasContents(message)) this.#shapes.take(prevLogIndex + 1, entries);
     const count = Math.min(entries.length, leaderCommit - prevLogIndex);
     for (let offset = 0; offset < count; offset++) {
       const entry = entries[offset] as LoggedEntry;

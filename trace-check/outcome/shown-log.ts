@@ -106,7 +106,10 @@ export class ShownLog {
    */
   isKnown(index: number, mayBreakRules: boolean): boolean {
     if (index > this.#absorbed && this.#dropped.get(index) !== undefined) return false;
-    return mayBreakRules ? this.#showsEntries : !this.#isUnseen;
+    if (mayBreakRules) return this.#showsEntries;
+    // The end of a log alone does not show which entry it has at the index.
+    const hasHeld = index <= this.#decided || this.#stored.get(index) !== undefined;
+    return !this.#isUnseen && (hasHeld || index <= this.#absorbed || this.#showsEntries);
   }
 
   /** @throws Violation */

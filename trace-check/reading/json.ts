@@ -7,6 +7,7 @@ export const MAX_JSON_DEPTH = 100;
 
 /** An integer that a double cannot hold becomes a string of this character and its digits. */
 const MARK = "\0";
+const ESCAPED_MARK = '"\\u0000';
 
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 const LARGE_INTEGER = /^-?\d{16,}$/;
@@ -38,13 +39,17 @@ export function parseJson(text: string): unknown {
   const mayBeRounded =
     found.hasMinusZero ||
     found.hasLargeNumber ||
+    text.includes(ESCAPED_MARK) ||
     (text.includes(".") && LONG_NUMBER.test(text)) ||
     ((text.includes("e-") || text.includes("E-")) && LOSSY_EXPONENT.test(text));
   if (mayBeRounded) noteRounded(text, exact);
   return exact;
 }
 
-/** The numbers in a value of `parseJson` that have lost digits or the sign of a zero, as JSON. */
+/**
+ * The numbers in a value of `parseJson` that have lost digits or the sign of a zero, as JSON. A
+ * string that cannot be told from a large integer counts too.
+ */
 export function roundedIn(value: unknown): readonly string[] | undefined {
   return rounded.get(value as object);
 }
@@ -52,12 +57,17 @@ export function roundedIn(value: unknown): readonly string[] | undefined {
 function noteRounded(text: string, value: unknown): void {
   if (typeof value !== "object" || value === null) return;
   const digitsOf = (number: string) => number.replace(/e.*|\D/gi, "").replace(/^0+|0+$/g, "");
-  const lossy = (text.match(STRING_OR_NUMBER) ?? []).filter(
+  const tokens: readonly string[] = text.match(STRING_OR_NUMBER) ?? [];
+  const lossy = tokens.filter(
     (token) =>
       Object.is(Number(token), -0) ||
       (DECIMAL.test(token) && digitsOf(token) !== digitsOf(String(Number(token)))),
   );
   const numbers = lossy.map((token) => JSON.stringify(Number(token)));
+  for (const token of tokens) {
+    const digits = token.startsWith(ESCAPED_MARK) ? largeInteger(JSON.parse(token)) : null;
+    if (digits !== null) numbers.push(digits);
+  }
   if (numbers.length > 0) rounded.set(value, numbers);
 }
 

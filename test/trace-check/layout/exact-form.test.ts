@@ -179,6 +179,7 @@ const CASES: readonly (readonly [name: string, lines: () => readonly object[], o
   ["a type that one log lacks", () => flat([1], { command: [1] }, n2(undefined, { log: [2, [{ term: 1, command: [1], $types: { command: "set" } }]] })), "0+0 types"],
   ["a restart from a snapshot that no line showed before", () => followed(committed("b"), at(1, "c1"), restart({ snapshotIndex: 2, snapshotTerm: 1, lastApplied: 2, commitIndex: 2 })), "0+0 jumped restarted"],
   ["a jump in a restart to a snapshot that was ignored", () => followed(committed("b"), leaderAt(2), at(1, "c1"), ...installed(2, {}), restart({ lastApplied: 2, commitIndex: 2 })), "0+0 jumped restarted"],
+  ["an id with two serial numbers", () => committed(NUMBERED).write("n1", "w0", { ...NUMBERED, seq: 2 }).lines, "0+0 repeated"],
   ["an entry without a request", () => written().append("n1", "b").commit("n1", "n2").lines, "0+0 unasked"],
   ["a request with the fields of its entry", () => flat({ X: 1 }, { X: 1 }, at(2, "c1", { X: 1 })), "0+0"],
   ["a request with a name in another case", () => flat({ x: 1 }, { X: 1 }), "1+0 unasked contained"],
@@ -193,6 +194,23 @@ test.each(CASES)("%s", async (_, run, outcome) => {
   const lines = run();
   expect(await outcomeOf({ lines })).toBe(outcome);
   expect(await outcomeOf(filesOf(lines))).toBe(outcome);
+});
+
+test("a pass names a string that it cannot tell from a large integer", async () => {
+  const lines = committed("\u000012345678901234567890").lines.map((line) => JSON.stringify(line));
+  expect(await outcomeOf({ lines: [lines.join("\n")] })).toBe("0+0 rounded");
+});
+
+test("a server that never showed an entry does not count as keeping it", async () => {
+  const heartbeat = { type: "AppendEntriesRequest", from: "n1", to: "n3", term: 1 };
+  const received = { ...heartbeat, prevLogIndex: 0, prevLogTerm: 0, entries: [] };
+  const lines = followed(
+    committed("b"),
+    { server: "n1", sent: [received], state: {} },
+    { server: "n3", received, state: {} },
+    ...["n1", "n2"].map((server) => ({ server, restarted: true, state: {} })),
+  );
+  expect(await outcomeOf({ lines })).toMatch(/^1\+0/);
 });
 
 test("a refusal does not accuse an entry whose names differ in case", async () => {

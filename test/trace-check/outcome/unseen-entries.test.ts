@@ -51,6 +51,7 @@ test("a pass names a command that only the applied value has", () => {
   const applies = (command: unknown) =>
     line({ log: logOf({ key: "x" }), ...upTo(1) }, { applied: [{ key: "x", command }] });
   expect(verdict(applies("del"))).toContain("that the log lacks");
+  expect(verdict(applies("noop"))).toContain("that the log lacks");
   expect(verdict(applies(null))).not.toContain("that the log lacks");
 });
 
@@ -101,4 +102,43 @@ test.each([
   const commits = line({ log: logOf({ op: "loan" }), commitIndex: 1 });
   expect(verdict(asks(commands), commits)).toContain("no earlier request");
   expect(verdict(asks([{ op: "loan" }]), commits)).not.toContain("no earlier request");
+});
+
+const request = (fields: object) => ({
+  sent: [{ type: "AppendEntriesRequest", to: "n2", term: 1, prevLogIndex: 0, ...fields }],
+});
+
+test.each([
+  ["commitIndex", line({ commitIndex: 1 })],
+  ["lastApplied", line({ lastApplied: 1 })],
+  ["a snapshot", line({ snapshotIndex: 1, snapshotTerm: 1 })],
+  ["an answer", line({}, { answered: [{ id: "c", index: 1 }] })],
+  ["leaderCommit", line({}, request({ leaderCommit: 1 }))],
+  ["commit", line({}, { sent: [{ type: "Tell", to: "n2", commit: 1, commitTerm: 1 }] })],
+])("a pass names an entry that %s calls committed, and no line shows", (_, commits) => {
+  expect(verdict(commits)).toContain("had shown as committed");
+  const shows = line({ log: logOf({ command: "a" }), commitIndex: 1 });
+  expect(verdict(shows, commits)).not.toContain("had shown as committed");
+});
+
+test.each([0, 1])("a pass names a field that a message lacks, with leaderCommit %i", (commit) => {
+  const entry = { command: "a", ttl: 5 };
+  const sends = (sent: object) => line({}, request({ entries: logOf(sent), leaderCommit: commit }));
+  const stores = line({ log: logOf(entry) });
+  expect(verdict(sends({ command: "a" }), stores)).toContain("only some logs and messages");
+  expect(verdict(stores, sends({ command: "a" }))).toContain("only some logs and messages");
+  expect(verdict(sends(entry), stores)).not.toContain("only some logs and messages");
+});
+
+const put = (value: unknown) => ({ op: "put", key: "x", value });
+const change = (more: object) => ({ configuration: { voters: ["n1"], ...more } });
+
+test.each([
+  [put(null), put({ value: null })],
+  [put(""), put({ value: "" })],
+  [change({ "10.0.1.11": "n1" }), change({ "10.0.11.1": "n1" })],
+])("%j is another entry than %j", (first, second) => {
+  const commits = (entry: object) => line({ log: logOf(entry), commitIndex: 1 });
+  expect(verdict(commits(first), commits(second))).toBe("OneEntryPerIndex");
+  expect(verdict(commits(first), commits(first))).not.toBe("OneEntryPerIndex");
 });

@@ -1,0 +1,41 @@
+/**
+ * Notices if two lines show one entry with different fields. The judges compare only the fields that
+ * both have, and may have judged an entry before a line showed all of it.
+ */
+import type { LoggedEntry } from "../handlers/call.ts";
+
+export class EntryShapes {
+  /** Whether an entry had fields in one line that it lacked in another. */
+  areUneven = false;
+  /** By term and index. Nearly all entries have the same few shapes. */
+  readonly #shapes = new Map<number | undefined, string[]>();
+  readonly #interned = new Map<string, string>();
+
+  /** A log or a message shows these entries, committed or not. */
+  take(from: number, entries: readonly LoggedEntry[]): void {
+    for (let offset = 0; offset < entries.length && !this.areUneven; offset++) {
+      const entry = entries[offset] as LoggedEntry;
+      const shapes = this.#ofTerm(entry.term);
+      const shape = this.#shapeOf(entry);
+      const known = shapes[from + offset];
+      if (known === undefined) shapes[from + offset] = shape;
+      else if (known !== shape) this.areUneven = true;
+    }
+  }
+
+  #ofTerm(term: number | undefined): string[] {
+    const shapes = this.#shapes.get(term) ?? [];
+    if (shapes.length === 0) this.#shapes.set(term, shapes);
+    return shapes;
+  }
+
+  #shapeOf({ command = "null", fields, configuration }: LoggedEntry): string {
+    // Many encoders leave out a command that is null.
+    const commandPart = command === "null" ? "" : "command";
+    if (fields === undefined && configuration === undefined) return commandPart;
+    const names = [...(fields?.keys() ?? [])].sort();
+    const shape = JSON.stringify([commandPart, configuration !== undefined, names]);
+    if (!this.#interned.has(shape)) this.#interned.set(shape, shape);
+    return this.#interned.get(shape) ?? shape;
+  }
+}
