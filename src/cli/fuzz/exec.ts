@@ -24,7 +24,7 @@ import { outFolder, writeOut } from "../out-folder.ts";
 import { LOCKSTEP, quoted } from "../quoted.ts";
 import { collectYoungGarbage, tuneV8 } from "../tune-v8.ts";
 import { execReport, withReports } from "./exec-reports.ts";
-import { saveUnshrunk, writeFailureFiles } from "./failure.ts";
+import { filesText, saveFailure, saveUnshrunk } from "./failure-files.ts";
 import { FAILURE_FOLDER, type FuzzOptions } from "./options.ts";
 import { type SearchSetup, withSearch } from "./search.ts";
 
@@ -52,18 +52,10 @@ export function saveStory(
   io: CommandIo,
 ) {
   const { schedule, trace, pictures: _pictures, drawing: _drawing, ...fields } = story;
-  const stem = writeFailureFiles(
-    folder,
-    name,
-    () => ({ ".schedule.json": schedule, ".ndjson": trace }),
-    io.stderr,
-  );
-  const scheduleFile = stem && `${stem}.schedule.json`;
-  const traceFile = stem && `${stem}.ndjson`;
-  const replay = replayOf(scheduleFile);
-  const traceLine = traceFile === null ? "" : `trace     ${traceFile}\n`;
-  const text = `${storyText(story)}\n${traceLine}replay    ${replay}\n`;
-  return { text, json: { ...fields, scheduleFile, traceFile, replay } };
+  const files = saveFailure({ folder, replayOf, warn: io.stderr }, name, schedule, () => trace);
+  // The command names the schedule.
+  const text = `${storyText(story)}\n${filesText({ ...files, scheduleFile: null })}`;
+  return { text, json: { ...fields, ...files } };
 }
 
 /** The explorer, which opens at the last move of a failure. */
@@ -156,9 +148,10 @@ function searchAdapter(
       harmMoves: options.harmMoves,
       onRun: (run, plan) => {
         if (run.story !== null) {
-          const replay = (file: string) =>
-            execCommand(child.command, options, `--replay ${quoted(file)}`);
-          saveUnshrunk(run.story.schedule, plan.seed, out ?? FAILURE_FOLDER, replay, io.stderr);
+          const replayOf = (file: string | null) =>
+            execCommand(child.command, options, `--replay ${quoted(file ?? "")}`);
+          const output = { folder: out ?? FAILURE_FOLDER, replayOf, warn: io.stderr };
+          saveUnshrunk(output, plan.seed, run.story.schedule);
           io.stderr(
             `It fails by ${run.story.property}. A shorter failure may come from another seed.\n`,
           );

@@ -42,10 +42,9 @@ import { jsonText, styled, verdictWord } from "../io.ts";
 import { optionsHelp } from "../option-table.ts";
 import { cannotWrite, outFolder } from "../out-folder.ts";
 import { byNumber, counted } from "../progress.ts";
-import { LOCKSTEP, quoted } from "../quoted.ts";
 import { tuneV8 } from "../tune-v8.ts";
 import { fuzzAdapter } from "./exec.ts";
-import { type ReplayedFailure, replayAndWrite, reportFailure } from "./failure.ts";
+import { type ReplayedFailure, reportFailure, reportReplay } from "./failure.ts";
 import { fuzzMaelstrom } from "./maelstrom.ts";
 import { MAELSTROM_OPTIONS } from "./maelstrom-options.ts";
 import {
@@ -137,14 +136,7 @@ async function replay(options: FuzzOptions, file: string, io: CommandIo): Promis
     throw badInput(`${file} is a schedule of another Raft: add --exec with its command.`);
   }
   const engine = await findEngine(options, io);
-  const output = {
-    folder: options.out ?? FAILURE_FOLDER,
-    name: "replayed",
-    scheduleFile: file,
-    replayWithoutFile: `${LOCKSTEP} fuzz --replay ${quoted(file)}`,
-    warn: io.stderr,
-  };
-  const failure = await replayAndWrite(schedule, output, engine);
+  const failure = await reportReplay(schedule, file, options, engine, io.stderr);
   const fails = failure.property !== null || (failure.check?.invalid ?? 0) > 0;
   const verdict = runVerdict(!fails, failure.undecided);
   if (options.isJson) io.stdout(jsonText({ verdict, fails, ...failureJson(failure) }));

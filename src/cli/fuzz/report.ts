@@ -6,6 +6,7 @@ import { type CommandIo, runVerdict } from "../command.ts";
 import { styled } from "../io.ts";
 import { counted, withCommas } from "../progress.ts";
 import type { ReplayedFailure, ReportedFailure } from "./failure.ts";
+import { filesText } from "./failure-files.ts";
 import type { FuzzOptions } from "./options.ts";
 
 /** The text names at most this many undecided histories. */
@@ -64,10 +65,7 @@ export function failureText(failure: ReplayedFailure, io: CommandIo): string {
     check === null
       ? "The trace was not checked against the spec."
       : `Against the spec:\n${textReport(withoutReplay(check), PLAIN)}`,
-    ...(failure.scheduleFile === null ? [] : [`schedule  ${failure.scheduleFile}`]),
-    ...(failure.traceFile === null ? [] : [`trace     ${failure.traceFile}`]),
-    `replay    ${styled(io, "bold", failure.replay)}`,
-    "",
+    filesText({ ...failure, replay: styled(io, "bold", failure.replay) }),
   ].join("\n");
 }
 

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { coreFailureOf } from "../../../src/fuzz/sim/core-failure.ts";
-import { deltaDebug } from "../../../src/fuzz/sim/delta-debugging.ts";
+import { deltaDebug } from "../../../src/fuzz/sim/driver/delta-debugging.ts";
 import type { Failure } from "../../../src/fuzz/sim/driver/failure.ts";
 import { shortestFailure } from "../../../src/fuzz/sim/driver/shrink.ts";
 import { formatMove, type Move, parseMove } from "../../../src/fuzz/sim/moves.ts";
@@ -149,15 +149,15 @@ describe("crashes", () => {
 describe("shrinking", () => {
   const failsWith =
     (...needed: readonly number[]) =>
-    async (candidates: readonly (readonly number[])[]) =>
-      candidates.map((items) => needed.every((item) => items.includes(item)));
+    async (items: readonly number[]) =>
+      needed.every((item) => items.includes(item));
   const all = Array.from({ length: 100 }, (_, n) => n);
 
-  it.each([1, 8, 1000])("leaves the items that are needed, %i at a time", async (batchSize) => {
-    const left = await deltaDebug(all, failsWith(3, 50, 97), batchSize);
+  it("leaves the items that are needed", async () => {
+    const left = await deltaDebug(all, failsWith(3, 50, 97));
     expect(left).toEqual([3, 50, 97]);
-    expect(await deltaDebug(all, failsWith(), batchSize)).toEqual([]);
-    expect(await deltaDebug(all, failsWith(...all), batchSize)).toEqual(all);
+    expect(await deltaDebug(all, failsWith())).toEqual([]);
+    expect(await deltaDebug(all, failsWith(...all))).toEqual(all);
   });
 
   it("leaves no move that could be left out, and renumbers the servers", async () => {

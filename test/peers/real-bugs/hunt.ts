@@ -36,6 +36,8 @@ interface Failure {
   readonly rule: string;
   readonly moves: number;
   readonly isShrunk: boolean;
+  /** Whether the library without the bug fails the shrunk schedule too. */
+  readonly hasSlid: boolean;
 }
 
 export async function hunt(plan: Hunt): Promise<Result> {
@@ -48,12 +50,13 @@ export async function hunt(plan: Hunt): Promise<Result> {
     seconds += search.seconds;
     let ruleWithoutBug: string | null = null;
     for (const schedule of search.schedules) {
+      const hasSlid = ruleWithoutBug !== null;
       ruleWithoutBug = await brokenRule(plan, plan.fixed, schedule);
       const rule = ruleWithoutBug === null ? await brokenRule(plan, plan.faulty, schedule) : null;
       if (rule === null) continue;
       const moves = JSON.parse(readFileSync(schedule, "utf8")).moves.length;
       return {
-        failure: { rule, moves, isShrunk: !basename(schedule).startsWith("unshrunk") },
+        failure: { rule, moves, hasSlid, isShrunk: !basename(schedule).startsWith("unshrunk") },
         runs,
         seconds,
         unrelated,

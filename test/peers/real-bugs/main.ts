@@ -51,7 +51,9 @@ function rowOf(
     (failure === null ? "**missed**" : `\`${failure.rule}\``) + others,
     failure === null ? `${runs}+` : runs,
     seconds.toFixed(1),
-    failure === null ? "" : `${failure.moves}${failure.isShrunk ? "" : "*"}`,
+    failure === null
+      ? ""
+      : `${failure.moves}${failure.isShrunk ? "" : "*"}${failure.hasSlid ? " (**shrunk to another bug**)" : ""}`,
   ];
   return `| ${cells.join(" | ")} |`;
 }

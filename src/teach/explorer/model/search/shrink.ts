@@ -1,6 +1,6 @@
 /** Removes the steps that a violation does not need, and renames servers and commands in order. */
 import type { ServerId } from "../../../../core/index.ts";
-import { deltaDebug } from "../../../../fuzz/sim/delta-debugging.ts";
+import { deltaDebug } from "../../../../fuzz/sim/driver/delta-debugging.ts";
 import { Random } from "../../../../fuzz/sim/random.ts";
 import type { TraceMessage } from "../../../../trace/format.ts";
 import type { Choice } from "../move.ts";
@@ -30,11 +30,11 @@ export async function shrink(
     const walk = new Walk(trial, drawParameters(random, "Raft", false), random, candidate);
     return trial.violated === null ? null : walk.steps;
   };
-  const fails = async (candidates: readonly Steps[]): Promise<readonly boolean[]> => {
+  const fails = async (candidate: Steps): Promise<boolean> => {
     await yieldControl();
-    return candidates.map((candidate) => replayed(candidate) !== null);
+    return replayed(candidate) !== null;
   };
-  const fewest = replayed(await deltaDebug(steps, fails, 1)) ?? steps;
+  const fewest = replayed(await deltaDebug(steps, fails)) ?? steps;
   return replayed(withPlainNames(start, fewest)) ?? fewest;
 }
 
