@@ -17,6 +17,7 @@ import {
 import { dirname, join, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { MANUAL } from "./page.mjs";
+import { writeParserFiles } from "./parser-files.mjs";
 
 /** The folder of the clone. */
 export const ROOT = resolve(dirname(fileURLToPath(import.meta.url)), "../..");
@@ -71,6 +72,7 @@ function build() {
   if (status !== 0) fail(1, "The build failed: tsc says above what is wrong.");
   removeLeftovers();
   ignoreUnreachedDeclarations();
+  writeParserFiles();
   buildPage();
   bundle();
   linkProgram();

@@ -7,9 +7,12 @@ import {
 } from "../../tla/model-check/compiled/explore-model.ts";
 import { ModelCompiler } from "../../tla/model-check/compiled/spec-of-model.ts";
 import type { Model } from "../../tla/model-check/manifest.ts";
+import { mistakeReport } from "../../tla/parser/in-node.ts";
+import { MistakeError } from "../../tla/parser/mistake.ts";
+import { specFolders } from "../../tla/setup/spec-folders.ts";
 import { badInput, type CommandIo } from "../command.ts";
 import type { ModelArguments } from "./arguments.ts";
-import { locateChecker } from "./locate.ts";
+import { locateChecker, whySany } from "./locate.ts";
 import { modelProgressReporter } from "./text.ts";
 
 /** A model that the compiled engine refuses, and why. */
@@ -28,15 +31,14 @@ export async function* compiledVerdicts(
   { names }: ModelArguments,
   io: CommandIo,
 ): AsyncGenerator<CompiledVerdict | LeftOut> {
-  const whyJava =
-    "The spec differs from spec/generated/parsed.json, so SANY, the parser of TLC, must read it again.";
-  const compiler = new ModelCompiler(() => locateChecker(io, whyJava));
+  const compiler = new ModelCompiler((why) => locateChecker(io, whySany(why)));
   for (const model of models) {
     try {
       const spec = await compiler.compile(model);
       const onProgress = modelProgressReporter(model, 1, io);
       yield exploreModel(model, spec, { onProgress });
     } catch (error) {
+      if (error instanceof MistakeError) throw badInput(mistakeReport(error, specFolders()));
       if (!(error instanceof RefusedError)) throw error;
       const why = error.message;
       if (names.length > 0) {

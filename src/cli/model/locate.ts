@@ -18,3 +18,8 @@ export async function locateChecker(io: CommandIo, why?: string): Promise<ModelC
     );
   }
 }
+
+/** Why the compiled engine needs Java, from what our own parser threw. */
+export function whySany({ message }: Error): string {
+  return `Without Java: ${message} So SANY, the parser of TLC, has to read the spec.`;
+}

@@ -19,9 +19,13 @@ import type { CustomModel } from "../../tla/model-check/custom/types.ts";
 import { parserErrorText } from "../../tla/model-check/error-text.ts";
 import { runTlc, type TlcRun } from "../../tla/model-check/run-tlc.ts";
 import type { TlcProgress, TlcReport } from "../../tla/model-check/tlc-report.ts";
+import { mistakeReport, readTree, textsIn } from "../../tla/parser/in-node.ts";
+import { MissingModuleError, MistakeError, UnreadError } from "../../tla/parser/mistake.ts";
+import { primedPartIn } from "../../tla/parser/primed-part.ts";
+import { readModules } from "../../tla/setup/read-modules.ts";
 import { badInput, type CommandIo } from "../command.ts";
 import { quotedAll } from "../quoted.ts";
-import { locateChecker } from "./locate.ts";
+import { locateChecker, whySany } from "./locate.ts";
 
 export type SearchEngine = "tlc" | "compiled";
 
@@ -48,7 +52,7 @@ export async function searchCustomModel(
   const { engine, workers } = options;
   const timed = async (search: () => TlcReport | Promise<TlcReport>): Promise<SearchResult> => {
     const begin = performance.now();
-    const report = withInitialState(await search(), custom);
+    const report = await withMistake(withInitialState(await search(), custom), custom);
     return { engine, workers, report, seconds: (performance.now() - begin) / 1000 };
   };
   if (engine === "tlc") {
@@ -66,6 +70,7 @@ export async function searchCustomModel(
         : ["The compiled engine prints states without the ALIAS."];
     return await timed(() => ({ ...exploreCompiled(spec, options), warnings }));
   } catch (error) {
+    if (error instanceof MistakeError) throw badInput(mistakeReport(error, foldersOf(custom)));
     if (error instanceof ParseError) throw badInput(parserErrorText(error.message));
     // TLC would fail on these too, so it is not suggested.
     if (error instanceof EvaluationError || error instanceof UndefinedNameError) {
@@ -111,8 +116,28 @@ async function checkerOf(
 }
 
 function compilerOf(custom: CustomModel, io: CommandIo): ModelCompiler {
-  const why = "SANY, the parser of TLC, has to read the spec, whatever engine checks it.";
-  return new ModelCompiler(() => checkerOf(custom, io, why), [custom.folder, ...custom.libraries]);
+  return new ModelCompiler((why) => checkerOf(custom, io, whySany(why)), foldersOf(custom));
+}
+
+function foldersOf({ folder, libraries }: CustomModel): readonly string[] {
+  return [folder, ...libraries];
+}
+
+/** Explains an engine's error by the line that causes it. The verdict stays the engine's. */
+async function withMistake(report: TlcReport, custom: CustomModel): Promise<TlcReport> {
+  if (report.problem === null) return report;
+  const folders = foldersOf(custom);
+  const { module } = custom.model;
+  try {
+    if (report.problem.startsWith("The spec is not correct TLA+")) await readTree(module, folders);
+    const modules = [...readModules(module, folders).keys()];
+    const primed = primedPartIn(report.problem, modules, textsIn(folders));
+    return primed === null ? report : { ...report, problem: mistakeReport(primed, folders) };
+  } catch (error) {
+    if (error instanceof UnreadError || error instanceof MissingModuleError) return report;
+    if (!(error instanceof MistakeError)) throw error;
+    return { ...report, problem: mistakeReport(error, folders) };
+  }
 }
 
 /**
@@ -131,7 +156,7 @@ export async function withNamedSteps(
     const tree = await compilerOf(custom, io).treeOf(custom.model.module);
     return nameSteps(counterexample, tree, custom.configuration) ?? counterexample;
   } catch (error) {
-    if (error instanceof RefusedError) return counterexample;
+    if (error instanceof RefusedError || error instanceof MistakeError) return counterexample;
     throw error;
   }
 }

@@ -5,6 +5,8 @@ import { generate } from "../../compiler/generate.ts";
 import type { SpecTree } from "../../compiler/tree.ts";
 import { constantsOf, loadSpec, ModelValues } from "../../engine/load.ts";
 import type { CompiledSpec } from "../../engine/spec.ts";
+import { readTree } from "../../parser/in-node.ts";
+import { MissingModuleError, UnreadError } from "../../parser/mistake.ts";
 import { specFile, specFolders } from "../../setup/spec-folders.ts";
 import type { ModelChecker } from "../check-model.ts";
 import type { Model } from "../manifest.ts";
@@ -13,12 +15,12 @@ import { currentTree, type ParsedModels, parseModule, readParsed } from "./parse
 /** Compiles models, each module read once. */
 export class ModelCompiler {
   readonly #folders: readonly string[];
-  readonly #parser: () => Promise<ModelChecker>;
+  readonly #parser: (why: Error) => Promise<ModelChecker>;
   readonly #trees = new Map<string, Promise<SpecTree>>();
   #parsed: Promise<ParsedModels | null> | null = null;
 
-  /** `parser` is called only if a module differs from its committed parse. */
-  constructor(parser: () => Promise<ModelChecker>, folders = specFolders()) {
+  /** `parser` is called only for a module that needs SANY, such as one with a proof. */
+  constructor(parser: (why: Error) => Promise<ModelChecker>, folders = specFolders()) {
     this.#folders = folders;
     this.#parser = parser;
   }
@@ -46,6 +48,13 @@ export class ModelCompiler {
   async #read(module: string): Promise<SpecTree> {
     this.#parsed ??= readParsed();
     const committed = await currentTree(await this.#parsed, module, this.#folders);
-    return committed ?? (await parseModule(module, await this.#parser(), this.#folders));
+    if (committed !== null) return committed;
+    try {
+      return await readTree(module, this.#folders);
+    } catch (error) {
+      // A missing module may be in a jar, where only SANY finds it.
+      if (!(error instanceof UnreadError || error instanceof MissingModuleError)) throw error;
+      return await parseModule(module, await this.#parser(error), this.#folders);
+    }
   }
 }

@@ -1,0 +1,139 @@
+/** Checks a model that is given as texts. It uses no API of Node, so it runs in a browser's worker. */
+import { type Configuration, parseConfiguration } from "../../compiler/configuration.ts";
+import { generate } from "../../compiler/generate.ts";
+import { EvaluationError, RefusedError, UndefinedNameError } from "../../engine/errors.ts";
+import { constantsOf, loadSpec, ModelValues } from "../../engine/load.ts";
+import { type PrintedValue, parseValue } from "../../engine/printed-value.ts";
+import { explore, type Progress, type Step } from "../../engine/search.ts";
+import { show } from "../../engine/show.ts";
+import type { Value } from "../../engine/values.ts";
+import { lineOf, MistakeError } from "../../parser/mistake.ts";
+import { resolveSpec } from "../../parser/modules.ts";
+import { primedPartIn } from "../../parser/primed-part.ts";
+import type { ModuleParser } from "../../parser/syntax.ts";
+
+export { loadParser, type ModuleParser, type ParserFiles } from "../../parser/syntax.ts";
+
+export interface ModelTexts {
+  /** The name of the root module. */
+  readonly root: string;
+  /** The text of each module, by its name without `.tla`. The standard modules are built in. */
+  readonly modules: Readonly<Record<string, string>>;
+  /** The text of the `.cfg`. */
+  readonly configuration: string;
+}
+
+/** A state of a counterexample. The first has no action. */
+export interface ShownStep {
+  readonly action: string | null;
+  readonly state: ReadonlyMap<string, PrintedValue>;
+}
+
+export interface TextError {
+  readonly result: "error";
+  /** "refused" means that the model may be correct, but only TLC can check it. */
+  readonly kind: "mistake" | "configuration" | "evaluation" | "refused";
+  readonly message: string;
+  readonly advice: string | null;
+  /** Null if no line is known. The module is null for a line of the configuration. */
+  readonly place: { module: string | null; line: number; column: number; text: string } | null;
+  /** The steps to the state in which an evaluation failed. */
+  readonly trace: readonly ShownStep[];
+}
+
+/** It can be posted from a worker. */
+export type TextResult =
+  | TextError
+  | (Progress & { readonly result: "holds"; readonly neverTaken: readonly string[] })
+  | (Progress & {
+      readonly result: "violated";
+      /** The name of the invariant or property, or "Deadlock". */
+      readonly violated: string;
+      readonly trace: readonly ShownStep[];
+    });
+
+/**
+ * Visits all states of the model. It returns only at the end: to stop it, end its worker or throw
+ * from `onProgress`, which is called every 256 states.
+ */
+export function checkTexts(
+  parser: ModuleParser,
+  texts: ModelTexts,
+  onProgress: (progress: Progress) => void = () => undefined,
+): TextResult {
+  let configuration: Configuration;
+  try {
+    configuration = parseConfiguration(texts.configuration);
+  } catch (error) {
+    if (!(error instanceof Error)) throw error;
+    return failure("configuration", error.message, texts);
+  }
+  try {
+    return search(parser, texts, configuration, onProgress);
+  } catch (error) {
+    if (error instanceof MistakeError) return mistakeResult(error, texts);
+    if (error instanceof UndefinedNameError) return failure("configuration", error.message, texts);
+    if (error instanceof RefusedError) return failure("refused", error.message, texts);
+    if (error instanceof EvaluationError) return failure("evaluation", error.message, texts);
+    throw error;
+  }
+}
+
+function search(
+  parser: ModuleParser,
+  texts: ModelTexts,
+  configuration: Configuration,
+  onProgress: (progress: Progress) => void,
+): TextResult {
+  const modules = new Map(Object.entries(texts.modules));
+  const used = new Set<string>();
+  const textOf = (module: string): string | undefined => {
+    if (modules.has(module)) used.add(module);
+    return modules.get(module);
+  };
+  const code = generate({ spec: resolveSpec(parser, texts.root, textOf), configuration });
+  const spec = loadSpec(code, constantsOf(configuration.constants, new ModelValues()));
+  const { violation, actions, countsAsTlc, ...counts } = explore(spec, { onProgress });
+  if (violation === null) {
+    // Without a state, every property would hold.
+    if (counts.distinctStates === 0)
+      return failure("evaluation", "There is no initial state. See Init and the constants.", texts);
+    const neverTaken = [...actions].flatMap(([name, taken]) => (taken === 0 ? [name] : []));
+    return { result: "holds", ...counts, neverTaken };
+  }
+  const { kind, name } = violation;
+  const trace = violation.trace.map(shownStep);
+  if (kind !== "error" && kind !== "assumption")
+    return {
+      result: "violated",
+      violated: kind === "deadlock" ? "Deadlock" : name,
+      ...counts,
+      trace,
+    };
+  const primed = primedPartIn(name, [...used], textOf);
+  return { ...(primed ? mistakeResult(primed, texts) : failure("evaluation", name, texts)), trace };
+}
+
+function shownStep({ action, state }: Step): ShownStep {
+  const variables = Object.entries(state).map(
+    ([name, value]) => [name, parseValue(show(value as Value))] as const,
+  );
+  return { action, state: new Map(variables) };
+}
+
+function mistakeResult({ place, message, advice }: MistakeError, texts: ModelTexts): TextError {
+  const shown = { ...place, text: lineOf(texts.modules[place.module] ?? "", place.line) };
+  return { result: "error", kind: "mistake", message, advice, place: shown, trace: [] };
+}
+
+/** An error of the compiler or the engine, which name the place in their message. */
+function failure(kind: TextError["kind"], message: string, texts: ModelTexts): TextError {
+  const [, module = null, line, column] =
+    /(?:module (\w+), )?line (\d+), column (\d+)/.exec(message) ?? [];
+  const source = module === null ? texts.configuration : (texts.modules[module] ?? "");
+  const text = lineOf(source, Number(line));
+  const place = line ? { module, line: Number(line), column: Number(column), text } : null;
+  const unassigned = /not assigned: (\w+)/.exec(message)?.[1];
+  const advice = unassigned ? `Say what ${unassigned}' is, or UNCHANGED ${unassigned}.` : null;
+  return { result: "error", kind, message, advice, place, trace: [] };
+}

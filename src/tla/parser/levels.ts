@@ -1,0 +1,288 @@
+/**
+ * Checks levels: an expression is constant, reads a state, reads a step, or is temporal. It
+ * evaluates each definition on the levels of its operands, so `Op(x')` fails if `Op` adds a prime.
+ */
+import type {
+  Application,
+  Argument,
+  Definition,
+  Expression,
+  Id,
+  Instantiated,
+  LetExpression,
+  Operator,
+} from "../compiler/tree.ts";
+import type { SourceLocation } from "../engine/errors.ts";
+import { MistakeError, mistake, unread } from "./mistake.ts";
+import type { ModuleScope, Tables } from "./names.ts";
+import {
+  ACTION,
+  CONSTANT,
+  checkTemporalForm,
+  type Level,
+  levelOfBuiltin,
+  STATE,
+} from "./operator-levels.ts";
+
+/** An operator that was passed as an operand, with the scope of its names. */
+interface Closure {
+  readonly operator: Operator;
+  readonly scope: Scope;
+}
+
+type Operand = Level | Closure;
+
+/** The key of `@` among the names. */
+const AT: Id = -1;
+
+class Scope {
+  /** The parameters and the replaced declarations. */
+  readonly names = new Map<Id, Operand>();
+  /** The definitions of a LET. */
+  readonly locals = new Set<Id>();
+  /** The levels of calls of this scope's definitions. */
+  readonly calls = new Map<string, Level>();
+  readonly outer: Scope | null;
+  /** The scope of the definitions of the module. */
+  readonly module: Scope;
+  /** Whether the text is read as it stands, with constants for all parameters. */
+  readonly isAsWritten: boolean;
+
+  constructor(outer: Scope | null, isAsWritten: boolean, module = outer?.module) {
+    this.outer = outer;
+    this.isAsWritten = isAsWritten;
+    this.module = module ?? this;
+  }
+
+  find(id: Id): Operand | undefined {
+    return this.names.get(id) ?? this.outer?.find(id);
+  }
+
+  homeOf(id: Id): Scope {
+    for (let scope: Scope | null = this; scope !== null; scope = scope.outer)
+      if (scope.locals.has(id)) return scope;
+    return this.module;
+  }
+}
+
+export class Levels {
+  readonly #tables: Tables;
+  readonly #top = new Scope(null, true);
+  /** The scopes of instantiated modules, by the levels of their substitutions. */
+  readonly #instances = new Map<string, Scope>();
+  readonly #isConstantModule = new Map<ModuleScope, boolean>();
+
+  constructor(tables: Tables) {
+    this.#tables = tables;
+  }
+
+  /** Checks a formula of a module, and gives its level. @throws MistakeError, UnreadError */
+  check(formula: Expression): Level {
+    return this.#level(formula, this.#top);
+  }
+
+  checkAssumption(formula: Expression): void {
+    if (this.check(formula) === CONSTANT) return;
+    const advice = "State a fact about variables as an INVARIANT of the configuration.";
+    mistake(formula.place, "An ASSUME may use only constants.", advice);
+  }
+
+  /** A recursive definition may not prime a parameter, so it must take actions as operands. */
+  checkRecursion(id: Id, scope = this.#top): void {
+    const { isRecursive, parameters, name, place } = this.#definition(id);
+    if (!isRecursive) return;
+    this.#call(id, [], scope, place);
+    const operands = parameters.map(() => ACTION);
+    try {
+      this.#body(id, operands, scope, false);
+    } catch (error) {
+      if (!(error instanceof MistakeError)) throw error;
+      mistake(place, `${name} is recursive, so it may not prime a parameter.`);
+    }
+  }
+
+  #definition(id: Id): Definition {
+    return this.#tables.definitions.get(id) as Definition;
+  }
+
+  #level(expression: Expression, scope: Scope): Level {
+    switch (expression.kind) {
+      case "number":
+      case "string":
+        return CONSTANT;
+      case "at":
+        return levelOf(scope.find(AT));
+      case "unsupported":
+        return this.#level(this.#tables.hidden.get(expression) as Application, scope);
+      case "let":
+        return this.#let(expression, scope);
+      case "instantiated":
+        return this.#instantiated(expression, scope);
+      case "apply":
+        return this.#application(expression, scope);
+    }
+  }
+
+  #operand(argument: Argument, scope: Scope): Operand {
+    if (argument.kind !== "operator") return this.#level(argument, scope);
+    const { operator } = argument;
+    if (operator.kind === "builtin") return { operator, scope };
+    const passedOn = scope.find(operator.id);
+    if (passedOn !== undefined) return passedOn;
+    if (operator.kind !== "definition") return { operator, scope };
+    if (this.#definition(operator.id).name !== "LAMBDA") return { operator, scope };
+    const home = new Scope(scope, scope.isAsWritten);
+    home.locals.add(operator.id);
+    this.#body(operator.id, [], home, scope.isAsWritten);
+    return { operator, scope: home };
+  }
+
+  #application(application: Application, scope: Scope): Level {
+    const { operator, bounds, place } = application;
+    if (operator.kind === "builtin" && operator.name === "$Except")
+      return this.#except(application, scope);
+    const operands = application.operands.map((each) => this.#operand(each, scope));
+    if (operator.kind !== "builtin") return this.#apply(operator, operands, scope, place);
+    const levels = operands.map(levelOf);
+    const sets = bounds.map(({ domain }) => (domain ? this.#level(domain, scope) : CONSTANT));
+    if (scope.isAsWritten) checkTemporalForm(operator.name, application, levels, sets);
+    return levelOfBuiltin(operator.name, levels, sets, place);
+  }
+
+  #except({ operands, place }: Application, scope: Scope): Level {
+    const [base, ...updates] = operands as readonly [Expression, ...Application[]];
+    const levels = [this.#level(base, scope)];
+    for (const update of updates) {
+      const [path, value] = update.operands as readonly [Expression, Expression];
+      levels.push(this.#level(path, scope));
+      const inner = new Scope(scope, scope.isAsWritten);
+      inner.names.set(AT, Math.max(...levels));
+      levels.push(this.#level(value, inner));
+    }
+    return levelOfBuiltin("$Except", levels, [], place);
+  }
+
+  #apply(
+    operator: Operator,
+    operands: readonly Operand[],
+    scope: Scope,
+    place: SourceLocation,
+  ): Level {
+    if (operator.kind === "definition") return this.#call(operator.id, operands, scope, place);
+    const levels = operands.map(levelOf);
+    if (operator.kind === "builtin") return levelOfBuiltin(operator.name, levels, [], place);
+    const isVariable = this.#tables.declarations.get(operator.id)?.kind === "variable";
+    const meaning = scope.find(operator.id) ?? (isVariable ? STATE : CONSTANT);
+    if (typeof meaning === "number") return Math.max(meaning, ...levels);
+    return Math.max(this.#apply(meaning.operator, operands, meaning.scope, place), ...levels);
+  }
+
+  #call(id: Id, operands: readonly Operand[], scope: Scope, place: SourceLocation): Level {
+    const home = scope.homeOf(id);
+    const group = this.#tables.recursiveGroups.get(id);
+    if (group !== undefined) {
+      const levels = operands.map((each) =>
+        typeof each === "number" ? each : this.#apply(each.operator, [], each.scope, place),
+      );
+      const level = levelOfBuiltin("a recursive operator", levels, [], place);
+      return Math.max(level, this.#levelOfGroup(group, home));
+    }
+    const key = operands.every((each) => typeof each === "number") ? `${id} ${operands}` : null;
+    const known = key === null ? undefined : home.calls.get(key);
+    if (known !== undefined) return known;
+    try {
+      const level = this.#body(id, operands, home, false);
+      if (key !== null) home.calls.set(key, level);
+      return level;
+    } catch (error) {
+      if (!(error instanceof MistakeError) || operands.length === 0) throw error;
+      const { name } = this.#definition(id);
+      return mistake(place, `In this call of ${name}: ${error.message}`, error.advice);
+    }
+  }
+
+  /** The definitions of one RECURSIVE share the highest of their levels. */
+  #levelOfGroup(group: readonly Id[], home: Scope): Level {
+    const [first = 0] = group;
+    const key = `group ${first}`;
+    const known = home.calls.get(key);
+    if (known !== undefined) return known;
+    const before = new Map(home.calls);
+    for (let assumed = CONSTANT; ; assumed++) {
+      home.calls.set(key, assumed);
+      const level = Math.max(...group.map((id) => this.#body(id, [], home, false)));
+      if (level <= assumed) return assumed;
+      // These calls were evaluated under too low an assumption.
+      for (const each of home.calls.keys()) if (!before.has(each)) home.calls.delete(each);
+    }
+  }
+
+  #body(id: Id, operands: readonly Operand[], home: Scope, isAsWritten: boolean): Level {
+    const { parameters, body } = this.#definition(id);
+    const inner = new Scope(home, isAsWritten);
+    for (const [i, each] of parameters.entries()) inner.names.set(each, operands[i] ?? CONSTANT);
+    return this.#level(body, inner);
+  }
+
+  #let(expression: LetExpression, outer: Scope): Level {
+    const scope = new Scope(outer, outer.isAsWritten);
+    for (const id of expression.definitions) scope.locals.add(id);
+    for (const id of expression.definitions) {
+      this.#body(id, [], scope, scope.isAsWritten);
+      this.checkRecursion(id, scope);
+    }
+    for (const each of this.#tables.instancesOfLet.get(expression) ?? []) this.#level(each, scope);
+    return this.#level(expression.body, scope);
+  }
+
+  #instantiated({ substitutions, body }: Instantiated, outer: Scope): Level {
+    const instantiated = this.#tables.instantiated.get(substitutions) as ModuleScope;
+    const replaced = substitutions.map(({ declaration, argument }) => {
+      const operand = this.#operand(argument, outer);
+      this.#checkSubstitution(declaration, operand, instantiated, argument.place);
+      // An operator that passed that check is as good as a constant one.
+      return [declaration, levelOf(operand)] as const;
+    });
+    const key = replaced.join(" ");
+    const module = this.#instances.get(key) ?? new Scope(null, false);
+    this.#instances.set(key, module);
+    const scope = new Scope(outer, false, module);
+    for (const [declaration, level] of replaced) {
+      module.names.set(declaration, level);
+      scope.names.set(declaration, level);
+    }
+    return this.#level(body, scope);
+  }
+
+  #checkSubstitution(id: Id, operand: Operand, module: ModuleScope, place: SourceLocation): void {
+    const { name = "", kind, arity = 0 } = this.#tables.declarations.get(id) ?? {};
+    if (typeof operand !== "number") {
+      const constants = new Array<Level>(arity).fill(CONSTANT);
+      if (this.#apply(operand.operator, constants, operand.scope, place) === CONSTANT) return;
+      unread(`an operator with variables in place of the constant ${name}`, place);
+    }
+    if (operand <= (kind === "variable" ? STATE : CONSTANT)) return;
+    if (kind === "variable")
+      mistake(place, `What replaces the variable ${name} may have no prime.`);
+    if (!this.#isConstant(module))
+      mistake(place, `Only a constant can replace the constant ${name}.`);
+    if (operand > STATE || module.assumptions.size > 0)
+      unread(`an expression with variables in place of the constant ${name}`, place);
+  }
+
+  /** The constants of a module without variables and primes may be replaced by variables. */
+  #isConstant(module: ModuleScope): boolean {
+    const isConstant =
+      this.#isConstantModule.get(module) ??
+      (module
+        .idsOf("declaration")
+        .every((id) => this.#tables.declarations.get(id)?.kind === "constant") &&
+        [...module.formulas].every((formula) => this.check(formula) === CONSTANT));
+    this.#isConstantModule.set(module, isConstant);
+    return isConstant;
+  }
+}
+
+function levelOf(operand: Operand | undefined): Level {
+  return typeof operand === "number" ? operand : CONSTANT;
+}

@@ -1,0 +1,68 @@
+/** Explains a name that is unknown, or has the wrong number of operands. */
+import { closestName } from "../../support/suggest.ts";
+import type { SourceLocation } from "../engine/errors.ts";
+import { MistakeError } from "./mistake.ts";
+import type { Scope } from "./names.ts";
+import { FOREIGN_OPERATORS } from "./precedence.ts";
+import { standardModuleOf } from "./standard-modules.ts";
+import type { Syntax } from "./syntax.ts";
+import { FOREIGN_WORDS } from "./syntax-advice.ts";
+
+/** @param module the syntax of the module in which the name is used */
+export function unknownName(
+  name: string,
+  place: SourceLocation,
+  scope: Scope,
+  module: Syntax,
+): MistakeError {
+  const shown = name === "-." ? "The minus sign" : name;
+  const advice = adviceOnName(name, place, scope, module);
+  return new MistakeError(place, `${shown} is not defined.`, advice);
+}
+
+function adviceOnName(name: string, place: SourceLocation, scope: Scope, module: Syntax): string {
+  const units = module.parts.map((unit) =>
+    unit.type === "local_definition" ? (unit.parts[0] ?? unit) : unit,
+  );
+  const unit = units.find(({ type, parts, token }) =>
+    type.endsWith("_declaration")
+      ? parts.some((part) => part.token.text === name)
+      : type.endsWith("_definition") && token.text === name,
+  );
+  if (unit !== undefined && unit.place.line > place.line)
+    return `It is defined in line ${unit.place.line}. Move that above this line.`;
+  if (unit?.type === "operator_definition") {
+    const blanks = unit.parts.slice(1, -2).map(() => "_");
+    if (blanks.length === 0) return `${name} cannot be defined by itself.`;
+    return `To let it call itself, write RECURSIVE ${name}(${blanks.join(", ")}) above it.`;
+  }
+  const standard = standardModuleOf(name);
+  if (standard !== undefined) return `Add ${standard} to EXTENDS, in the module's second line.`;
+  const foreign = FOREIGN_OPERATORS.get(name) ?? FOREIGN_WORDS.get(name);
+  if (foreign !== undefined) return foreign;
+  if (!/^\w/.test(name)) return "Define it, or extend the module that does.";
+  const closest = closestName(name, scope.names());
+  if (closest !== null) return `Did you mean ${closest}?`;
+  return `Define it above, or bind it with \\E ${name} \\in S :. For a string, write "${name}".`;
+}
+
+export function wrongOperandCount(
+  name: string,
+  wanted: number,
+  written: readonly Syntax[],
+  place: SourceLocation,
+): MistakeError {
+  const shown = written.map(({ parts, token, type }) =>
+    parts.length === 0 || type === "string" ? token.text : "…",
+  );
+  if (wanted === 0) {
+    const advice = `Write ${name}[${shown.join(", ")}] to apply a function, or ${name} alone.`;
+    return new MistakeError(place, `${name} takes no operands in parentheses.`, advice);
+  }
+  const blanks = new Array<string>(wanted).fill("…").join(", ");
+  return new MistakeError(
+    place,
+    `${name} takes ${wanted} ${wanted === 1 ? "operand" : "operands"}, but has ${written.length}.`,
+    `Write ${name}(${blanks}), with round parentheses.`,
+  );
+}

@@ -1,0 +1,43 @@
+/** Finds `f[x]' = e`. It is correct TLA+, but gives `f` no next value, so an engine fails on it. */
+import { MistakeError, UnreadError } from "./mistake.ts";
+import type { ModuleTexts } from "./modules.ts";
+import { type Token, tokensOf } from "./tokens.ts";
+
+/** The name of the variable, in the errors of both engines. */
+const UNASSIGNED = /(\w+)'? is either undefined or not an operator/;
+
+/** The mistake behind an engine's error. Null if the error has another cause. */
+export function primedPartIn(
+  problem: string,
+  modules: readonly string[],
+  textOf: ModuleTexts,
+): MistakeError | null {
+  const name = UNASSIGNED.exec(problem)?.[1];
+  if (name === undefined) return null;
+  for (const module of modules) {
+    const tokens = readableTokens(module, textOf(module) ?? "");
+    for (const [i, { text, place }] of tokens.entries()) {
+      const path = text === name ? primedPath(tokens.slice(i + 1, i + 40)) : null;
+      if (path === null) continue;
+      const advice = `Write ${name}' = [${name} EXCEPT !${path} = …].`;
+      return new MistakeError(place, `This gives only a part of ${name} its next value.`, advice);
+    }
+  }
+  return null;
+}
+
+function readableTokens(module: string, text: string): readonly Token[] {
+  try {
+    return tokensOf(module, text);
+  } catch (error) {
+    if (error instanceof MistakeError || error instanceof UnreadError) return [];
+    throw error;
+  }
+}
+
+/** The `[s]` of `[s]' =` or of `'[s] =`. */
+function primedPath(tokens: readonly Token[]): string | null {
+  const text = tokens.map((token) => token.text).join("");
+  const [, before, path = null, after] = /^('?)((?:\[[^=]*?\]|\.\w+)+)('?)=/.exec(text) ?? [];
+  return before === after ? null : path;
+}

@@ -1,0 +1,138 @@
+/** Resolves the use of a name or an operator symbol, and checks its operands. */
+import { type Argument, applied, type Expression, type Operator } from "../compiler/tree.ts";
+import type { SourceLocation } from "../engine/errors.ts";
+import type { Expressions } from "./expressions.ts";
+import { mistake, unread } from "./mistake.ts";
+import { unknownName, wrongOperandCount } from "./name-advice.ts";
+import { type Meaning, Scope } from "./names.ts";
+import { INFIX, POSTFIX, PREFIX } from "./operator-table.ts";
+import { partAt, partsOfType, type Syntax } from "./syntax.ts";
+
+const SYMBOL_TABLES = new Map([
+  ["prefix_op_symbol", PREFIX],
+  ["infix_op_symbol", INFIX],
+  ["postfix_op_symbol", POSTFIX],
+]);
+
+/** Whether a node is an operator symbol that is named, not applied. */
+export function isSymbol({ type }: Syntax): boolean {
+  return SYMBOL_TABLES.has(type);
+}
+
+/** The name of an identifier, or SANY's name of an operator symbol. */
+export function nameOf({ type, token }: Syntax): string {
+  return SYMBOL_TABLES.get(type)?.get(token.text)?.name ?? token.text;
+}
+
+/** One step of `I(a)!J!Op(b)`. */
+interface Step {
+  readonly name: string;
+  readonly operands: readonly Syntax[];
+}
+
+function stepsOf(node: Syntax): readonly Step[] {
+  switch (node.type) {
+    case "identifier_ref":
+      return [{ name: nameOf(node), operands: [] }];
+    case "bound_op":
+    case "bound_nonfix_op":
+      return [{ name: nameOf(partAt(node, 0)), operands: node.parts.slice(1) }];
+    case "prefixed_op":
+    case "subexpr_prefix":
+    case "subexpr_component":
+      return node.parts.flatMap(stepsOf);
+    default:
+      return unread("the selection of a part with !", node.place);
+  }
+}
+
+export class References {
+  readonly #expressions: Expressions;
+
+  constructor(expressions: Expressions) {
+    this.#expressions = expressions;
+  }
+
+  /** `name`, `Op(a, b)` or `I(a)!Op(b)`. */
+  call(node: Syntax, scope: Scope): Expression {
+    const steps = stepsOf(node);
+    const { operator, arities, name } = this.#follow(steps, node.place, scope);
+    const written = steps.flatMap(({ operands }) => operands);
+    if (written.length !== arities.length)
+      throw wrongOperandCount(name, arities.length, written, node.place);
+    const operands = written.map((each, i) => this.argument(each, arities[i] ?? 0, scope));
+    return applied(operator, node.place, operands);
+  }
+
+  /** The operator that a symbol such as `+` stands for, if its operands are values. */
+  symbol(name: string, place: SourceLocation, scope: Scope): Operator {
+    return this.#follow([{ name, operands: [] }], place, scope).operator;
+  }
+
+  /** An operand for a parameter that takes `arity` operands itself. */
+  argument(node: Syntax, arity: number, scope: Scope): Argument {
+    if (arity === 0) return this.#expressions.of(node, scope);
+    const { place } = node;
+    const wrong = (): never =>
+      mistake(
+        place,
+        `An operator with ${arity} ${arity === 1 ? "parameter" : "parameters"} is needed here.`,
+        "Write its name without operands, or a LAMBDA.",
+      );
+    if (node.type === "lambda") {
+      if (partsOfType(node, "identifier").length !== arity) wrong();
+      return { kind: "operator", place, operator: this.#lambda(node, scope) };
+    }
+    const isName = node.type === "identifier_ref" || node.type === "prefixed_op";
+    if (!isName && !isSymbol(node)) wrong();
+    const steps = isName ? stepsOf(node) : [{ name: nameOf(node), operands: [] }];
+    if (steps.some(({ operands }) => operands.length > 0)) wrong();
+    const { operator, arities, name } = this.#follow(steps, place, scope);
+    if (name === "\\times") unread("\\X as an operand", place);
+    if (arities.length !== arity || arities.some((each) => each > 0)) wrong();
+    return { kind: "operator", place, operator };
+  }
+
+  #lambda(node: Syntax, scope: Scope): Operator {
+    const { tables } = this.#expressions;
+    const inner = new Scope(scope);
+    const parameters = partsOfType(node, "identifier").map(({ token, place }) =>
+      tables.bind(inner, token.text, place),
+    );
+    const body = this.#expressions.of(partAt(node, -1), inner);
+    const [id, { place }] = [tables.newId(), node];
+    tables.definitions.set(id, { id, name: "LAMBDA", place, parameters, body, isRecursive: false });
+    return { kind: "definition", id };
+  }
+
+  #follow(
+    steps: readonly Step[],
+    place: SourceLocation,
+    scope: Scope,
+  ): Meaning & { readonly kind: "operator" } {
+    let name = "";
+    let operandCount = 0;
+    for (const step of steps.slice(0, -1)) {
+      name += step.name;
+      operandCount += step.operands.length;
+      const { kind, arities } = this.#find(name, place, scope);
+      if (kind !== "instance") unread("the selection of a part with !", place);
+      if (arities.length !== operandCount)
+        throw wrongOperandCount(name, arities.length, step.operands, place);
+      name += "!";
+    }
+    name += steps.at(-1)?.name;
+    const meaning = this.#find(name, place, scope);
+    if (meaning.kind === "operator") return meaning;
+    if (meaning.kind === "fact") unread("the name of a theorem or an ASSUME", place);
+    return mistake(place, `${name} is an instance of a module.`, `Write ${name}!Name.`);
+  }
+
+  #find(name: string, place: SourceLocation, scope: Scope): Meaning {
+    const meaning = scope.find(name);
+    if (meaning === undefined) throw unknownName(name, place, scope, this.#expressions.module);
+    if (meaning.kind === "operator" && meaning.operator.kind === "parameter")
+      this.#expressions.tables.usedParameters.add(meaning.operator.id);
+    return meaning;
+  }
+}

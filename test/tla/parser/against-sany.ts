@@ -1,0 +1,142 @@
+/** Compares the front end with SANY on one root module. */
+import { basename, dirname } from "node:path";
+import { standardOperator } from "../../../src/tla/compiler/operators.ts";
+import { readSpec } from "../../../src/tla/compiler/read.ts";
+import { exportXml, ParseError } from "../../../src/tla/compiler/sany.ts";
+import {
+  type Argument,
+  type Definition,
+  type Id,
+  type Operator,
+  type SpecTree,
+  sourceOf,
+} from "../../../src/tla/compiler/tree.ts";
+import type { SourceLocation } from "../../../src/tla/engine/errors.ts";
+import { readTree } from "../../../src/tla/parser/in-node.ts";
+import { MistakeError, UnreadError } from "../../../src/tla/parser/mistake.ts";
+import { STANDARD_TEXTS } from "../../../src/tla/parser/standard-modules.ts";
+
+/** Our standard modules have other lines than TLC's. */
+function placeText({ module, line, column }: SourceLocation): string {
+  return STANDARD_TEXTS.has(module) ? module : `${module}:${line}:${column}`;
+}
+
+/**
+ * All that the root module reaches, with every place, as lines without ids. What SANY orders by a
+ * hash table is sorted: the declarations, and the substitutions and definitions of an instance.
+ */
+export function linesOf(tree: SpecTree): readonly string[] {
+  const reached = new Set<Id>(tree.rootDefinitions);
+  const named = (id: Id): string => {
+    const each = tree.definitions.get(id) ?? tree.declarations.get(id) ?? tree.parameters.get(id);
+    if (each === undefined) throw new Error(`The tree lacks ${id}.`);
+    if (tree.definitions.has(id)) reached.add(id);
+    const arity = "arity" in each ? each.arity : each.parameters.length;
+    const isStandardParameter = "arity" in each && STANDARD_TEXTS.has(each.place.module);
+    return `${isStandardParameter ? "" : each.name}/${arity}@${placeText(each.place)}`;
+  };
+  const operatorText = (operator: Operator): string =>
+    operator.kind === "builtin" ? operator.name : `${operator.kind} ${named(operator.id)}`;
+  const contents = (node: Argument): unknown => {
+    switch (node.kind) {
+      case "apply": {
+        const bounds = node.bounds.map(({ parameters, isTuple, domain }) => {
+          return `[${parameters.map(named)} ${isTuple} ${domain && text(domain)}]`;
+        });
+        return `${operatorText(node.operator)}${bounds}(${node.operands.map(text)})`;
+      }
+      case "operator":
+        return operatorText(node.operator);
+      case "let":
+        return `${inOrder(node.definitions)} IN ${text(node.body)}`;
+      case "instantiated": {
+        const all = node.substitutions.map(
+          (it) => `${named(it.declaration)}<-${text(it.argument)}`,
+        );
+        return `${all.sort()} IN ${text(node.body)}`;
+      }
+      case "unsupported":
+        return node.what;
+      case "at":
+        return "";
+      default:
+        return JSON.stringify(node.value);
+    }
+  };
+  const text = (node: Argument): string =>
+    STANDARD_TEXTS.has(node.place.module)
+      ? node.place.module
+      : `${node.kind}@${placeText(node.place)} ${contents(node)}`;
+  const inOrder = (ids: readonly Id[]): readonly string[] => {
+    const isCopy = (id: Id): boolean => {
+      const definition = tree.definitions.get(id) as Definition;
+      const { module } = sourceOf(definition.body).place;
+      return module !== definition.place.module || standardOperator(definition) !== null;
+    };
+    return [...ids.filter((id) => !isCopy(id)).map(named), ...ids.filter(isCopy).map(named).sort()];
+  };
+  const declarations = tree.rootDeclarations.map(
+    (id) => `${tree.declarations.get(id)?.kind} ${named(id)}`,
+  );
+  const head = [
+    `declarations ${declarations.sort()}`,
+    `definitions ${tree.rootDefinitions.map(named).sort()}`,
+    ...[...new Set(tree.assumptions.map((each) => `ASSUME ${text(each)}`))],
+  ];
+  const definitions: string[] = [];
+  for (const id of reached) {
+    const { parameters, isRecursive, body } = tree.definitions.get(id) as Definition;
+    definitions.push(`${named(id)}(${parameters.map(named)}) ${isRecursive} == ${text(body)}`);
+  }
+  return [...head, ...definitions.sort()];
+}
+
+export interface Comparison {
+  /** The last two are faults of the front end. */
+  readonly outcome:
+    | "same tree"
+    | "both reject"
+    | "refused by name"
+    | "only we reject"
+    | "only we accept"
+    | "different trees";
+  readonly detail: string;
+}
+
+/** Gives SANY's tree of a file, or its error. */
+export type Sany = (file: string, libraries: readonly string[]) => Promise<SpecTree | ParseError>;
+
+/** SANY as the prover runs it. */
+export function sanyOf(tools: { java: string; jar: string }): Sany {
+  return (file, libraries) =>
+    exportXml({ ...tools, file, libraries }).then(readSpec, (error: unknown) => {
+      if (error instanceof ParseError) return error;
+      throw error;
+    });
+}
+
+export async function compare(
+  sany: Sany,
+  file: string,
+  libraries: readonly string[],
+): Promise<Comparison> {
+  const ours = await readTree(basename(file, ".tla"), [dirname(file), ...libraries]).catch(
+    (error: unknown) => {
+      if (error instanceof MistakeError || error instanceof UnreadError) return error;
+      throw error;
+    },
+  );
+  if (ours instanceof UnreadError) return { outcome: "refused by name", detail: ours.what };
+  const theirs = await sany(file, libraries);
+  if (ours instanceof MistakeError) {
+    const outcome = theirs instanceof ParseError ? "both reject" : "only we reject";
+    return { outcome, detail: `${placeText(ours.place)} ${ours.message}` };
+  }
+  if (theirs instanceof ParseError) return { outcome: "only we accept", detail: theirs.message };
+  const [a, b] = [linesOf(ours).join("\n"), linesOf(theirs).join("\n")];
+  if (a === b) return { outcome: "same tree", detail: "" };
+  let at = 0;
+  while (a[at] === b[at]) at++;
+  const around = (all: string): string => all.slice(Math.max(0, at - 100), at + 100);
+  return { outcome: "different trees", detail: `ours ${around(a)}\nSANY ${around(b)}` };
+}

@@ -1,0 +1,68 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { packageFolder } from "../../../src/support/environment.ts";
+import { checkTexts } from "../../../src/tla/model-check/texts/check-texts.ts";
+import { parserInNode } from "../../../src/tla/parser/in-node.ts";
+
+const parser = await parserInNode();
+
+function checkWith(guard: string) {
+  const text = `---- MODULE M ----
+EXTENDS Naturals
+VARIABLE copy
+Init == copy = [s \\in 1..2 |-> 0]
+Step(t) ==
+  /\\ ${guard}
+
+Next == \\E s \\in 1..2 : Step(s) /\\ UNCHANGED copy
+====`;
+  return checkTexts(parser, {
+    root: "M",
+    modules: { M: text },
+    configuration: "INIT Init NEXT Next",
+  });
+}
+
+test.each([
+  ["copy[t] == 0", "Compare with =."],
+  ["t == copy[1]", "Compare with =."],
+  ["copy[t] != 0", "Write #"],
+  ["\\A u in 1..2 : TRUE", "Write \\in."],
+  ["copy(t) = 0", "Write copy[t]"],
+  ["IF t = 1 THEN TRUE", "IF needs ELSE."],
+  ["copy[t]' = 1", "Write copy' = [copy EXCEPT ![t] = …]."],
+  ["copy'[t] = 1", "Write copy' = [copy EXCEPT ![t] = …]."],
+  ["t = 1 and t = 2", "Write /\\"],
+  ["t = 1 && t = 2", "Write /\\"],
+  ["t = 1 /\\ t = 2 \\/ t = 3", "Add parentheses"],
+  ["true", "Write TRUE."],
+  ["Len(copy) = 2", "Add Sequences to EXTENDS"],
+  ["cpoy[t] = 0", "Did you mean copy?"],
+  ["(t = 1", "Close it with )."],
+  ["t =", "Complete the expression"],
+  ["copy'' = copy", "Remove one prime."],
+  ["\\E t \\in 1..2 : TRUE", "Choose another name."],
+])("%s shows its line, and says what to write", (guard, advice) => {
+  expect(checkWith(guard)).toMatchObject({
+    result: "error",
+    place: { module: "M", line: 6, text: `  /\\ ${guard}` },
+    advice: expect.stringContaining(advice),
+  });
+});
+
+test("a correct guard holds", () => {
+  expect(checkWith("copy[t] = 0")).toMatchObject({ result: "holds", distinctStates: 1 });
+});
+
+test("a counterexample has its states as values, and can be posted", () => {
+  const read = (name: string) =>
+    readFileSync(join(packageFolder(), "docs/book/specs", name), "utf8");
+  const found = checkTexts(parser, {
+    root: "Copies",
+    modules: { Copies: read("Copies.tla") },
+    configuration: read("Copies.cfg"),
+  });
+  if (found.result !== "violated") throw new Error(`It is not violated: ${found.result}`);
+  expect(structuredClone(found).trace.at(-1)?.state.get("copy")?.kind).toBe("function");
+});
