@@ -85,9 +85,12 @@ describe("the committed parse of the models", () => {
     });
     afterAll(() => rm(copy, { recursive: true, force: true }));
 
-    test("SANY parses only the modules that depend on it", async () => {
+    test("SANY parses only the modules that depend on a proof", async () => {
       const file = join(copy, "spec", "RaftReads.tla");
-      await writeFile(file, `${await readFile(file, "utf8")}\n\\* More is said.\n`);
+      await writeFile(
+        file,
+        (await readFile(file, "utf8")).replace(/^====/m, "LEMMA TRUE OBVIOUS\n$&"),
+      );
       const parser = () => Promise.reject(new Error("SANY was asked for"));
       const compiler = new ModelCompiler(parser, specFolders(join(copy, "spec")));
       await expect(compiler.compile(modelNamed("Smoke"))).resolves.toMatchObject({

@@ -140,8 +140,8 @@ describe("a spec of another protocol", () => {
 
 test.each([
   [["Jugs.tla", "Assumes.cfg"], "The ASSUME at Jugs.tla, line 5, column 8 is false"],
-  [["Broken.cfg"], "Broken.tla: "],
-  [["Unknown.cfg"], "Unknown.tla, line 3, column 13: Unknown operator: `y'."],
+  [["Broken.cfg"], "Broken.tla, line 3, column 16: Nothing follows +.\n  3 | Init == x = (1 +"],
+  [["Unknown.cfg"], "Unknown.tla, line 3, column 13: y is not defined."],
 ])("%s is not checked, and the location is named", async (files, complaint) => {
   const { code, stdout } = await model(...files);
   expect(code).toBe(2);
