@@ -57,7 +57,7 @@ export class Expressions {
   readonly tables: Tables;
   /** The module that is being resolved. */
   readonly module: Syntax;
-  readonly references = new References(this);
+  readonly references: References = new References(this);
   readonly #let: LetResolver;
   /** The update of an EXCEPT whose new value is being resolved. */
   #update: SourceLocation | null = null;

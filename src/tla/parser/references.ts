@@ -1,10 +1,9 @@
 /** Resolves the use of a name or an operator symbol, and checks its operands. */
 import { type Argument, applied, type Expression, type Operator } from "../compiler/tree.ts";
 import type { SourceLocation } from "../engine/errors.ts";
-import type { Expressions } from "./expressions.ts";
 import { mistake, unread } from "./mistake.ts";
 import { unknownName, wrongOperandCount } from "./name-advice.ts";
-import { type Meaning, Scope } from "./names.ts";
+import { type Meaning, Scope, type Tables } from "./names.ts";
 import { INFIX, POSTFIX, PREFIX } from "./operator-table.ts";
 import { partAt, partsOfType, type Syntax } from "./syntax.ts";
 
@@ -44,6 +43,13 @@ function stepsOf(node: Syntax): readonly Step[] {
     default:
       return unread("the selection of a part with !", node.place);
   }
+}
+
+/** What resolves the operands. */
+interface Expressions {
+  readonly tables: Tables;
+  readonly module: Syntax;
+  of(node: Syntax, scope: Scope): Expression;
 }
 
 export class References {

@@ -72,7 +72,8 @@ export function syntaxMistake(tokens: readonly Token[], index: number): MistakeE
   // The grammar reads a misplaced `==` as `= =`, and fails only at the operand after it.
   const isOperand = /^([a-z\d"({]|\[$|<<)/i.test(tokens[index]?.text ?? "");
   const isLate = tokens[index - 1]?.text === "==" && isOperand && tokens[index]?.kind !== "keyword";
-  return new Failure(tokens, isLate ? index - 1 : index).explain();
+  const isPastEnd = tokens[index - 1]?.kind === "end";
+  return new Failure(tokens, isLate || isPastEnd ? index - 1 : index).explain();
 }
 
 class Failure {
