@@ -34,7 +34,7 @@ export const FOREIGN_WORDS: ReadonlyMap<string, string> = new Map(
 /** Spellings of other languages. Each is one token, or several without a space between them. */
 const SPELLINGS: readonly (readonly [RegExp, string])[] = [
   [/^(!==?|~=|=\/=|\\neq?\b|≠)/, "Write # for not equal."],
-  [/^===/, "Compare with =."],
+  [/^===(?!=)/, "Compare with =."],
   [/^[-+*]=/, "Write x' = x + 1 to change x."],
   [/^(\/\/|\/\*)/, "Write a comment after \\*, or between (* and *)."],
   [/^(\\and\b|\\wedge\b|∧)/, "Write /\\ for and."],
