@@ -4,11 +4,11 @@ import { type FaultCounts, noFaults } from "../faults.ts";
 import { Links } from "../links.ts";
 import type { Move } from "../moves.ts";
 import type { Envelope } from "../network.ts";
-import type { SimulationParameters } from "../parameters.ts";
 import { Random } from "../random.ts";
 import type { ScheduledCluster, ServerView } from "./cluster.ts";
 import { Features } from "./features.ts";
 import { Mail, type TrackedMessage } from "./mail.ts";
+import type { SchedulerParameters } from "./style.ts";
 import { drawStyle, type Style } from "./style.ts";
 
 export type ServerMove = Extract<Move, { readonly server: number }>;
@@ -24,7 +24,7 @@ const COMMANDS_PER_DECISION = 0.15;
 export class RunState {
   readonly faults: FaultCounts = noFaults();
   readonly cluster: ScheduledCluster<Envelope>;
-  readonly parameters: SimulationParameters;
+  readonly parameters: SchedulerParameters;
   readonly random: Random;
   style: Style;
   readonly features: Features;
@@ -55,7 +55,7 @@ export class RunState {
   ending: "without the leader" | "with all servers" | null = null;
   #commandsAllowed = 0;
 
-  constructor(cluster: ScheduledCluster<Envelope>, parameters: SimulationParameters, seed: number) {
+  constructor(cluster: ScheduledCluster<Envelope>, parameters: SchedulerParameters, seed: number) {
     this.cluster = cluster;
     this.parameters = parameters;
     this.random = new Random(seed);

@@ -2,7 +2,6 @@
 import { serverIndexOf } from "../cluster.ts";
 import type { FaultCounts } from "../faults.ts";
 import type { Envelope } from "../network.ts";
-import type { SimulationParameters } from "../parameters.ts";
 import { actAtRandom, workingLeader } from "./choosing.ts";
 import type { MadeMove, Minority, ScheduledCluster } from "./cluster.ts";
 import { act, ask, endPartition } from "./decisions.ts";
@@ -13,6 +12,7 @@ import { releaseLate } from "./late-messages.ts";
 import { drawPlot } from "./plots.ts";
 import { Reactions } from "./reactions.ts";
 import { RunState } from "./run-state.ts";
+import type { SchedulerParameters } from "./style.ts";
 
 /** A cluster in which no move is possible must not keep a run from ending. */
 const MAX_ROUNDS_PER_MOVE = 10;
@@ -40,7 +40,7 @@ export class Scheduler<Message extends Envelope> {
   #lastMove = 0;
   #roundsLeft = 0;
 
-  constructor(cluster: ScheduledCluster<Message>, parameters: SimulationParameters, seed: number) {
+  constructor(cluster: ScheduledCluster<Message>, parameters: SchedulerParameters, seed: number) {
     this.#run = new RunState(cluster, parameters, seed);
     this.#reactions = new Reactions(this.#run);
   }

@@ -124,6 +124,18 @@ const PLOTS_ONLY = {
   handicap: null,
 } satisfies Partial<Style>;
 
+/** What the scheduler reads of a run's parameters. An interval of 0 turns its kind of fault off. */
+export type SchedulerParameters = Pick<
+  SimulationParameters,
+  | "servers"
+  | "clients"
+  | "compactEvery"
+  | "crashEvery"
+  | "partitionEvery"
+  | "handoverEvery"
+  | "changeEvery"
+>;
+
 /** What a cluster can do, besides what its parameters say. */
 interface Abilities {
   readonly hasReads: boolean;
@@ -135,7 +147,7 @@ interface Abilities {
 /** Draws a style. A kind of fault whose parameter is 0 does not occur. */
 export function drawStyle(
   random: Random,
-  parameters: SimulationParameters,
+  parameters: SchedulerParameters,
   abilities: Abilities,
 ): Style {
   const hasPeers = parameters.servers > 1;

@@ -1,6 +1,6 @@
 /**
  * Searches for a violation that a forgotten rule causes. It takes thousands of random walks through
- * the implementation, each with its own parameters. Later walks continue from points where the
+ * the implementation, with the fuzzer's scheduler. Later walks continue from points where the
  * forgotten rule made a difference.
  *
  * A result is shrunk, and counts only if the specification confirms the violation. So a result is
@@ -8,19 +8,16 @@
  */
 
 import { Random, scatter } from "../../../../fuzz/sim/random.ts";
-import { ACTION, RULE } from "../../../../trace/protocol/index.ts";
 import type { Move } from "../move.ts";
 import { replaySteps } from "../replay.ts";
 import { makeMove, newSession, type Session } from "../session.ts";
 import type { RuleWords } from "../sources.ts";
 import { Corpus } from "./corpus.ts";
-import { LeadershipWalk } from "./leadership-walk.ts";
-import { drawParameters } from "./parameters.ts";
-import { RandomWalk } from "./random-walk.ts";
+import { continueWalk } from "./scheduled-walk.ts";
 import { shrink } from "./shrink.ts";
 import { type Start, startAt } from "./start.ts";
 import { type IsWanted, Trial } from "./trial.ts";
-import type { TrialStep } from "./walk.ts";
+import { type TrialStep, Walk } from "./walk.ts";
 
 export interface SearchProgress {
   /** Walks that were tried, and the steps that they took. */
@@ -111,13 +108,9 @@ export async function search(options: SearchOptions): Promise<SearchResult> {
 
 /** Takes one walk, and returns its steps. If it finds nothing, later walks may continue from it. */
 function walkOnce(trial: Trial, { name }: RuleWords, corpus: Corpus, random: Random) {
-  const isAboutRestart = ACTION.Restart.rules.includes(name);
-  const parameters =
-    corpus.parameters(random) ?? drawParameters(random, RULE[name].module, isAboutRestart);
-  const Kind = parameters.isLeadershipWalk ? LeadershipWalk : RandomWalk;
-  const walk = new Kind(trial, parameters, random, corpus.prefix(random));
-  walk.run();
-  if (trial.violated === null) corpus.add(walk, parameters, random);
+  const walk = new Walk(trial, corpus.prefix(random));
+  continueWalk(walk, name, random);
+  if (trial.violated === null) corpus.add(walk, random);
   return walk.steps;
 }
 

@@ -1,10 +1,8 @@
 /** Removes the steps that a violation does not need, and renames servers and commands in order. */
 import type { ServerId } from "../../../../core/index.ts";
 import { deltaDebug } from "../../../../fuzz/sim/driver/delta-debugging.ts";
-import { Random } from "../../../../fuzz/sim/random.ts";
 import type { TraceMessage } from "../../../../trace/format.ts";
 import type { Choice } from "../move.ts";
-import { drawParameters } from "./parameters.ts";
 import type { Start } from "./start.ts";
 import { type IsWanted, Trial } from "./trial.ts";
 import { type TrialStep, Walk } from "./walk.ts";
@@ -26,8 +24,7 @@ export async function shrink(
   /** The steps that could be taken, if they cause the violation; otherwise null. */
   const replayed = (candidate: Steps): Steps | null => {
     const trial = new Trial(start, rule, isWanted);
-    const random = new Random(0);
-    const walk = new Walk(trial, drawParameters(random, "Raft", false), random, candidate);
+    const walk = new Walk(trial, candidate);
     return trial.violated === null ? null : walk.steps;
   };
   const fails = async (candidate: Steps): Promise<boolean> => {
