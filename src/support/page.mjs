@@ -123,6 +123,27 @@ export function readBook() {
   );
 }
 
+/** The book's figures repeat these texts hundreds of times. */
+const REPEATED = [
+  '</text><text x="',
+  '</text><rect x="',
+  '" font-weight="bold"',
+  '" rx="6" fill="#eef1f8"/><text x="',
+];
+
+/** The code of `lockstep:book`. To keep the page small, a control character stands for each such text. */
+function bookModule() {
+  /** @param {string} text */
+  const packed = (text) =>
+    REPEATED.reduce((all, each, code) => all.replaceAll(each, String.fromCharCode(code)), text);
+  const files = Object.entries(readBook()).map(([path, text]) => [path, packed(text)]);
+  return `
+    const repeated = ${JSON.stringify(REPEATED)};
+    const unpacked = (text) => text.replace(/[\\0-\\x03]/g, (code) => repeated[code.charCodeAt(0)]);
+    const files = ${JSON.stringify(files)};
+    export default Object.fromEntries(files.map(([path, text]) => [path, unpacked(text)]));`;
+}
+
 /** @param {...string} path */
 function read(...path) {
   return readFileSync(join(ROOT, ...path), "utf8");
@@ -137,10 +158,11 @@ function modulesOfPage() {
         path,
         namespace: "lockstep",
       }));
-      build.onLoad({ filter: /.*/, namespace: "lockstep" }, ({ path }) => ({
-        contents: JSON.stringify(path === "lockstep:book" ? readBook() : readSources()),
-        loader: "json",
-      }));
+      build.onLoad({ filter: /.*/, namespace: "lockstep" }, ({ path }) =>
+        path === "lockstep:book"
+          ? { contents: bookModule(), loader: "js" }
+          : { contents: JSON.stringify(readSources()), loader: "json" },
+      );
       // The page shares the checker's decoder. Only the access to bytes differs.
       build.onResolve({ filter: /^node:(buffer|fs)$|\/heap\.ts$/ }, () => ({ path: WITHOUT_NODE }));
       build.onResolve({ filter: /^\.\/bytes\.ts$/ }, ({ resolveDir }) =>
