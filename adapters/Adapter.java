@@ -93,25 +93,25 @@ public final class Adapter {
 
   static final Map<String, Server> SERVERS = new HashMap<>();
 
-  static Map<String, Object> handle(Map<?, ?> request) {
-    String name = (String) request.get("server");
-    String action = (String) request.get("do");
-    if (action.equals("start")) {
-      List<?> servers = (List<?>) request.get("servers");
-      SERVERS.put(name, new Server(name, servers, (Map<?, ?>) request.get("disk"), (Long) request.get("seed")));
+  static Map<String, Object> handle(Map<?, ?> call) {
+    String name = (String) call.get("server");
+    String kind = (String) call.get("do");
+    if (kind.equals("start")) {
+      List<?> servers = (List<?>) call.get("servers");
+      SERVERS.put(name, new Server(name, servers, (Map<?, ?>) call.get("disk"), (Long) call.get("seed")));
     }
     Server server = SERVERS.get(name);
-    switch (action) {
+    switch (kind) {
       case "start" -> {}
       case "timeout" -> server.electionTimeout();
       case "heartbeat" -> server.heartbeatTimeout();
-      case "receive" -> server.receive((Map<?, ?>) request.get("message"));
-      case "propose" -> server.propose((String) request.get("command"));
+      case "receive" -> server.receive((Map<?, ?>) call.get("message"));
+      case "propose" -> server.propose((String) call.get("command"));
       case "failStorage" -> server.storageFails = true;
-      default -> throw new UnsupportedOperationException("the adapter does not handle " + action + " yet");
+      default -> throw new UnsupportedOperationException("the adapter does not handle " + kind + " yet");
     }
     Map<String, Object> answer = server.answer();
-    if (action.equals("start")) answer.put("offers", OFFERS);
+    if (kind.equals("start")) answer.put("offers", OFFERS);
     return answer;
   }
 
@@ -119,8 +119,8 @@ public final class Adapter {
     // Standard output carries the answers, so System.out goes to standard error.
     PrintStream answers = new PrintStream(System.out, true, StandardCharsets.UTF_8);
     System.setOut(System.err);
-    BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-    for (String line = requests.readLine(); line != null; line = requests.readLine()) {
+    BufferedReader calls = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    for (String line = calls.readLine(); line != null; line = calls.readLine()) {
       Object answer;
       try {
         answer = handle((Map<?, ?>) new Json(line).read());
@@ -134,7 +134,7 @@ public final class Adapter {
     }
   }
 
-  /** Enough JSON for Lockstep's requests, which have no spaces. Replace it if your project has a library. */
+  /** Enough JSON for Lockstep's calls, which have no spaces. Replace it if your project has a library. */
   static final class Json {
     private final String text;
     private int at;

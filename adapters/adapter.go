@@ -22,7 +22,7 @@ var offers = fields{"seed": true, "storageFails": false}
 // stopped is the panic of a server that stops, because its storage has failed.
 type stopped struct{}
 
-type request struct {
+type call struct {
 	Do, Server, Command string
 	Servers             []string
 	Seed                int64
@@ -53,7 +53,7 @@ type server struct {
 }
 
 // start gets an empty disk at a first start. After a crash, keep nothing but the disk.
-func start(r request) *server {
+func start(r call) *server {
 	s := &server{name: r.Server, role: "Follower", durable: r.Disk}
 	for _, each := range r.Servers {
 		if each != s.name {
@@ -119,7 +119,7 @@ func (s *server) answer() fields {
 
 var servers = map[string]*server{}
 
-func handle(r request) (answer fields) {
+func handle(r call) (answer fields) {
 	defer func() {
 		if reason := recover(); reason == (stopped{}) {
 			answer = fields{"stopped": true}
@@ -153,11 +153,11 @@ func handle(r request) (answer fields) {
 
 func main() {
 	// Standard output carries the answers, so fmt.Println goes to standard error.
-	requests, answers := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
+	calls, answers := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
 	os.Stdout = os.Stderr
 	for {
-		var r request
-		err := requests.Decode(&r)
+		var r call
+		err := calls.Decode(&r)
 		if err == io.EOF {
 			return
 		}

@@ -17,7 +17,7 @@ class Stopped extends Error {}
 
 /** @typedef {{ term: number, command: string }} Entry */
 /** @typedef {{ currentTerm: number, votedFor: string | null, log: Entry[] }} Disk */
-/** @typedef {import("lockstep-raft/check").AdapterRequest<object, Disk>} Request */
+/** @typedef {import("lockstep-raft/check").AdapterRequest<object, Disk>} Call */
 
 /** A stand-in that works only in a cluster of one. Use no clock and no random number but from the seed. */
 class Server {
@@ -29,11 +29,11 @@ class Server {
   commitIndex = 0;
   storageFails = false;
 
-  /** A first start has no disk. After a crash, keep nothing but the disk. The request also has `seed`. */
-  constructor(/** @type {Request & { do: "start" }} */ request) {
-    this.name = request.server;
-    this.peers = request.servers.filter((each) => each !== this.name);
-    this.durable = request.disk ?? { currentTerm: 0, votedFor: null, log: [] };
+  /** A first start has no disk. After a crash, keep nothing but the disk. The call also has `seed`. */
+  constructor(/** @type {Call & { do: "start" }} */ call) {
+    this.name = call.server;
+    this.peers = call.servers.filter((each) => each !== this.name);
+    this.durable = call.disk ?? { currentTerm: 0, votedFor: null, log: [] };
   }
 
   /** Comes before each write or load. Give your Raft its own error here, and stop only if it does. */
@@ -79,17 +79,17 @@ class Server {
 
 const /** @type {Map<string, Server>} */ servers = new Map();
 
-function handle(/** @type {Request} */ request) {
-  if (request.do === "start") servers.set(request.server, new Server(request));
-  const server = servers.get(request.server);
-  if (server === undefined) throw new Error(`${request.server} has not started`);
-  if (request.do === "start") return { ...server.answer(), offers: OFFERS };
-  if (request.do === "timeout") server.electionTimeout();
-  else if (request.do === "heartbeat") server.heartbeatTimeout();
-  else if (request.do === "receive") server.receive(request.message);
-  else if (request.do === "propose") server.propose(request.command);
-  else if (request.do === "failStorage") server.storageFails = true;
-  else throw new Error(`the adapter does not handle ${request.do} yet`);
+function handle(/** @type {Call} */ call) {
+  if (call.do === "start") servers.set(call.server, new Server(call));
+  const server = servers.get(call.server);
+  if (server === undefined) throw new Error(`${call.server} has not started`);
+  if (call.do === "start") return { ...server.answer(), offers: OFFERS };
+  if (call.do === "timeout") server.electionTimeout();
+  else if (call.do === "heartbeat") server.heartbeatTimeout();
+  else if (call.do === "receive") server.receive(call.message);
+  else if (call.do === "propose") server.propose(call.command);
+  else if (call.do === "failStorage") server.storageFails = true;
+  else throw new Error(`the adapter does not handle ${call.do} yet`);
   return server.answer();
 }
 

@@ -72,24 +72,24 @@ class Server:
 servers = {}
 
 
-def handle(request):
-    name, action = request["server"], request["do"]
-    if action == "start":
-        servers[name] = Server(name, request["servers"], request["disk"], request.get("seed", 0))
+def handle(call):
+    name, kind = call["server"], call["do"]
+    if kind == "start":
+        servers[name] = Server(name, call["servers"], call["disk"], call.get("seed", 0))
         return {**servers[name].answer(), "offers": OFFERS}
     server = servers[name]
-    if action == "timeout":
+    if kind == "timeout":
         server.election_timeout()
-    elif action == "heartbeat":
+    elif kind == "heartbeat":
         server.heartbeat_timeout()
-    elif action == "receive":
-        server.receive(request["message"])
-    elif action == "propose":
-        server.propose(request["command"])
-    elif action == "failStorage":
+    elif kind == "receive":
+        server.receive(call["message"])
+    elif kind == "propose":
+        server.propose(call["command"])
+    elif kind == "failStorage":
         server.storage_fails = True
     else:
-        raise NotImplementedError(f"the adapter does not handle {action} yet")
+        raise NotImplementedError(f"the adapter does not handle {kind} yet")
     return server.answer()
 
 

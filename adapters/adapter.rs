@@ -107,13 +107,13 @@ impl Server {
     }
 }
 
-fn handle(servers: &mut HashMap<String, Server>, request: &Value) -> Value {
-    let text = |field: &str| request[field].as_str().expect(field);
+fn handle(servers: &mut HashMap<String, Server>, call: &Value) -> Value {
+    let text = |field: &str| call[field].as_str().expect(field);
     let name = text("server");
     if text("do") == "start" {
-        let all = request["servers"].as_array().expect("servers");
-        let seed = request["seed"].as_u64().unwrap_or(0);
-        let mut server = Server::start(name, all, &request["disk"], seed);
+        let all = call["servers"].as_array().expect("servers");
+        let seed = call["seed"].as_u64().unwrap_or(0);
+        let mut server = Server::start(name, all, &call["disk"], seed);
         let mut answer = server.answer();
         answer["offers"] = offers();
         servers.insert(name.to_owned(), server);
@@ -123,7 +123,7 @@ fn handle(servers: &mut HashMap<String, Server>, request: &Value) -> Value {
     let result = match text("do") {
         "timeout" => server.election_timeout(),
         "heartbeat" => server.heartbeat_timeout(),
-        "receive" => server.receive(&request["message"]),
+        "receive" => server.receive(&call["message"]),
         "propose" => server.propose(text("command")),
         "failStorage" => {
             server.storage_fails = true;
@@ -140,9 +140,9 @@ fn handle(servers: &mut HashMap<String, Server>, request: &Value) -> Value {
 fn main() -> std::io::Result<()> {
     let mut servers = HashMap::new();
     for line in std::io::stdin().lines() {
-        let request: Value = serde_json::from_str(&line?)?;
+        let call: Value = serde_json::from_str(&line?)?;
         // The text of a panic goes to standard error, and Lockstep shows it with the move.
-        let answer = catch_unwind(AssertUnwindSafe(|| handle(&mut servers, &request)))
+        let answer = catch_unwind(AssertUnwindSafe(|| handle(&mut servers, &call)))
             .unwrap_or_else(|_| json!({ "error": "a panic" }));
         println!("{answer}");
     }

@@ -28,7 +28,7 @@ import {
   saveUnshrunk,
 } from "./failure-files.ts";
 import { FAILURE_FOLDER, type FuzzOptions, replayBySeed } from "./options.ts";
-import { endsWithin, nextTurn } from "./time-limit.ts";
+import { endsWithin, yieldToEventLoop } from "./time-limit.ts";
 
 /** For a run that is known to be endless. Others take a few milliseconds, and many are tried. */
 const shortAttempt: Attempt = (run) => endsWithin(500, run);
@@ -91,7 +91,7 @@ export async function reportFailure(
   const shrinkable = coreFailureOf(failure, forgotten, {
     watch: (each, header) => new Watch(each, header),
     attempt: violation?.property === NEVER_RETURNS.property ? shortAttempt : longAttempt,
-    betweenRuns: nextTurn,
+    betweenRuns: yieldToEventLoop,
   });
   const whole = shrinkable?.found.schedule ?? schedules[0];
   if (whole === undefined) {

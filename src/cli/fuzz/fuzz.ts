@@ -59,7 +59,7 @@ import {
 import { campaignJson, campaignText, failureJson, failureText } from "./report.ts";
 import { readRules, rulesText } from "./rules.ts";
 import { type SearchSetup, withSearch } from "./search.ts";
-import { nextTurn, runUnlessEndless } from "./time-limit.ts";
+import { runUnlessEndless, yieldToEventLoop } from "./time-limit.ts";
 
 const MAX_SCHEDULE_LENGTH = 64 * 1024 * 1024;
 
@@ -249,7 +249,7 @@ async function runAll(
     ...(options.engine === "compiled" ? { watch } : {}),
     judgeEvery: options.checkEvery,
     ...(options.out === null ? {} : { onTrace }),
-    betweenRuns: nextTurn,
+    betweenRuns: yieldToEventLoop,
     runUnlessEndless,
   };
   // A second pass would take the time of --for again.

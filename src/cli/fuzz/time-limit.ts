@@ -45,7 +45,7 @@ export async function runUnlessEndless(
   if (endsWithin(FIRST_MILLISECONDS, run)) return true;
   for (let milliseconds = FIRST_MILLISECONDS * RETRY_FACTOR; ; milliseconds *= RETRY_FACTOR) {
     // Handle the signals that arrived during the attempt.
-    await nextTurn();
+    await yieldToEventLoop();
     const before = process.cpuUsage();
     if (withDefaultSignalHandling(() => endsWithin(milliseconds, run))) return true;
     const { user, system } = process.cpuUsage(before);
@@ -54,7 +54,7 @@ export async function runUnlessEndless(
 }
 
 /** Yields to the event loop, so that signals and timers are handled. */
-export function nextTurn(): Promise<void> {
+export function yieldToEventLoop(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }
 

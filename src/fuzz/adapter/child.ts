@@ -2,7 +2,7 @@
 import { type ChildProcessByStdio, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import type { Readable, Writable } from "node:stream";
-import { setImmediate as nextTurn } from "node:timers/promises";
+import { setImmediate as yieldToEventLoop } from "node:timers/promises";
 import { readAnswer } from "./answer.ts";
 import type { BlockingPipe } from "./blocking-pipe.ts";
 import { type Adapter, AdapterError, excerpt } from "./protocol.ts";
@@ -115,7 +115,7 @@ export class ChildAdapter implements Adapter {
       const isDue = pipe.takeWakeUp();
       if (isDue) this.#printed = 0;
       // Only the event loop reads standard error. If that pipe is full, the adapter waits.
-      if (isDue || this.#printed > 0) await nextTurn();
+      if (isDue || this.#printed > 0) await yieldToEventLoop();
       if (this.#waiting !== batch) return;
       this.#read(this.#printed < LOUD_LENGTH ? pipe.read() : pipe.readRest());
     }
@@ -123,8 +123,8 @@ export class ChildAdapter implements Adapter {
 
   async takeOutput(): Promise<string> {
     // Standard error is another pipe. The event loop reads it within one full iteration.
-    await nextTurn();
-    await nextTurn();
+    await yieldToEventLoop();
+    await yieldToEventLoop();
     const lines = excerpt(this.#output, MAX_OUTPUT_LENGTH).trimEnd().split("\n");
     this.#output = "";
     return lines.slice(-MAX_OUTPUT_LINES).join("\n");
@@ -207,7 +207,7 @@ export class ChildAdapter implements Adapter {
       const waiting = this.#waiting;
       const answered = waiting?.answers.length;
       // If this process was busy or suspended, the answer may be in the pipe already.
-      await nextTurn();
+      await yieldToEventLoop();
       if (waiting === null || waiting !== this.#waiting || waiting.answers.length !== answered)
         return;
       this.#failByTimeout(seconds);

@@ -1,5 +1,5 @@
 /** The simulator for a Raft in the same process. */
-import { setImmediate as nextTurn } from "node:timers/promises";
+import { setImmediate as yieldToEventLoop } from "node:timers/promises";
 import { requireAllowable } from "../../../trace-check/index.ts";
 import { MAX_SERVERS } from "../sim/cluster.ts";
 import { parseSchedule } from "../sim/schedule-file.ts";
@@ -84,7 +84,7 @@ function adapterOf<Request>(answer: (call: Request) => unknown): Adapter {
     takeOutput: async () => "",
     call: async (call) => {
       // Promises alone would starve the timers of the test runner.
-      if (++calls % 1000 === 0) await nextTurn();
+      if (++calls % 1000 === 0) await yieldToEventLoop();
       let result: unknown;
       try {
         result = await answer(JSON.parse(call));

@@ -166,7 +166,7 @@ export class Scheduler<Message extends Envelope> {
 
   /**
    * Chooses which servers stay down when the faults end. Only a plot chooses a minority that has had
-   * its turn.
+   * its phase.
    */
   chooseDown(untried: readonly Minority[], all: readonly Minority[]): Minority {
     const { random, ending } = this.#run;
