@@ -2,10 +2,11 @@
 // only Node. This is plain JavaScript, because it is part of the build; see prepare.mjs.
 // @ts-check
 import { createHash } from "node:crypto";
-import { readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { basename, join, relative, resolve, sep } from "node:path";
 import { gzipSync } from "node:zlib";
 import { build, transform } from "esbuild";
+import { GRAMMAR_PACKAGE } from "./parser-files.mjs";
 import { ROOT } from "./prepare.mjs";
 
 /** The bundled commands, and their modules in src/cli. */
@@ -13,6 +14,7 @@ const COMMANDS = {
   check: "check/check.ts",
   fuzz: "fuzz/fuzz.ts",
   lab: "lab/lab.ts",
+  model: "model/model.ts",
   "trace-logger": "trace-logger.ts",
   adapter: "adapter.ts",
 };
@@ -23,6 +25,10 @@ const PACKED = {
   spec: /\.(tla|cfg|json)$/,
   "spec/traces": /\.(tla|cfg)$/,
   "spec/generated": /\.(tla|cfg)$/,
+  "spec/models": /\.(tla|cfg|json)$/,
+  "spec/models/forgotten": /\.(tla|cfg)$/,
+  "src/tla/compiler": /\.java$/,
+  "dist/src/tla/parser": /\.wasm\.gz$/,
   "src/tla/setup": /\.java$/,
   "trace-check/tlc": /\.java$/,
   "dist/src/teach/explorer": /^page\.html$/,
@@ -103,6 +109,21 @@ const separateSpecs = {
 };
 
 /**
+ * Tree-sitter calls `import("module")`, which code from `runPart` cannot do.
+ * @type {import("esbuild").Plugin}
+ */
+const staticImports = {
+  name: "static-imports",
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^module$/ }, ({ path }) => ({ path, namespace: "static" }));
+    onLoad({ filter: /./, namespace: "static" }, () => ({
+      contents: `import { createRequire as create } from "node:module";
+        export const createRequire = (url) => create(url);`,
+    }));
+  },
+};
+
+/**
  * The code of a program, and the files that it is made of.
  * @param {string} name its entry in src/cli
  */
@@ -119,13 +140,24 @@ async function program(name) {
     minify: true,
     define: { "import.meta.url": "BUNDLE_URL" },
     logLevel: "warning",
-    plugins: [leaveOut, separateSpecs],
+    plugins: [leaveOut, separateSpecs, staticImports],
   });
   const code = outputFiles[0]?.text ?? "";
   // Any other import copies the fields of its module. A module that loads on demand has none to
   // copy.
   if (/=\w+\(require\(/.test(code)) throw new Error("Import from Node's modules only by name.");
   return { code, inputs: Object.keys(metafile.inputs) };
+}
+
+/**
+ * The licence of a package. Some packages only name it.
+ * @param {string} folder
+ */
+function licenceOf(folder) {
+  const file = join(ROOT, folder, "LICENSE");
+  if (existsSync(file)) return readFileSync(file, "utf8");
+  const { license, author } = JSON.parse(readFileSync(join(ROOT, folder, "package.json"), "utf8"));
+  return `By ${author}, under the ${license} licence.\n`;
 }
 
 const check = await program("single-file-check");
@@ -136,8 +168,8 @@ const { version, engines } = JSON.parse(readFileSync(join(ROOT, "package.json"),
 const dependencies = inputs.flatMap(
   (input) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(input)?.[0] ?? [],
 );
-const licences = [...new Set(dependencies)].map(
-  (folder) => `It includes ${basename(folder)}:\n\n${readFileSync(join(ROOT, folder, "LICENSE"))}`,
+const licences = [...new Set([...dependencies, GRAMMAR_PACKAGE])].map(
+  (folder) => `It includes ${basename(folder)}:\n\n${licenceOf(folder)}`,
 );
 
 const text = `#!/usr/bin/env node

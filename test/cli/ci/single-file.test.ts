@@ -14,6 +14,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { afterAll, expect, test } from "vitest";
+import { packageFolder } from "../../../src/support/environment.ts";
 import { nightly } from "../../nightly.ts";
 import { ROOT, runProgram } from "../program.ts";
 
@@ -75,7 +76,14 @@ test("writes a lab, whose failure names this file and a lesson that is there", a
   expect(existsSync(new URL(page))).toBe(true);
 });
 
-test.each([[["model", "Smoke"]], [["fuzz", "--whole-servers"]]])(
+test("checks a model of one's own without Java", async () => {
+  const model = join(packageFolder(), "docs", "book", "specs", "Votes.cfg");
+  const { exitCode, stdout } = await lockstep(["model", model, "--engine", "compiled"]);
+  expect(stdout).toContain("every property holds, 38 distinct");
+  expect(exitCode).toBe(0);
+});
+
+test.each([[["serve"]], [["fuzz", "--whole-servers"]]])(
   "%s says how to get what the file lacks",
   async (args) => {
     const { exitCode, stderr } = await lockstep(args);
