@@ -124,11 +124,16 @@ export class Committed {
     this.#beforeTrace = Math.max(this.#beforeTrace, index);
   }
 
-  /** Whether no line has shown a committed entry, or some content that a check needed. */
-  get lacksEntries(): boolean {
-    // A log may show an empty entry without any content.
-    for (let index = this.#beforeTrace + 1; index <= this.#highest; index++)
-      if (!this.isShown(index) && this.#slots[index]?.inLog === undefined) return true;
+  /**
+   * Whether no line has shown a committed entry, or some content that a check needed.
+   *
+   * @param areLogsWhole whether an entry without content in a log is known to be empty
+   */
+  lacksEntries(areLogsWhole: boolean): boolean {
+    for (let index = this.#beforeTrace + 1; index <= this.#highest; index++) {
+      const isEmpty = areLogsWhole && this.#slots[index]?.inLog !== undefined;
+      if (!isEmpty && !this.isShown(index)) return true;
+    }
     return [...this.#missed].some((index) => !this.isShown(index));
   }
 

@@ -153,7 +153,7 @@ export class OutcomeJudge {
     const servers = [...this.#servers.values()];
     const isUnlisted = () => hasUnlisted || servers.some(({ machine }) => machine?.hasUnlisted);
     if (gaps.hasRenamed || this.#committed.hasRenamed) this.#inferences.add("renamed");
-    if (this.#committed.lacksEntries) this.#inferences.add("unshown");
+    if (this.#committed.lacksEntries(!this.#shapes.areUneven)) this.#inferences.add("unshown");
     if (this.#shapes.areUneven || this.#committed.hasGrown) this.#inferences.add("narrower");
     if (this.#committed.lacksTypes) this.#inferences.add("types");
     if (this.#committed.hasChange && hasRequests) this.#inferences.add("members");
@@ -189,7 +189,7 @@ export class OutcomeJudge {
       this.#message(message, call);
       if (message.type !== "AppendEntriesRequest") continue;
       if (!server.showsRole) this.#leads(message.term, call);
-      if (this.#hasContents(message)) log.takeSent(message, call);
+      log.takeSent(this.#hasContents(message) ? message : { ...message, entries: undefined }, call);
     }
     machine?.take(call);
     if (machine?.skipped?.violation.call === call)

@@ -142,3 +142,10 @@ test.each([
   expect(verdict(commits(first), commits(second))).toBe("OneEntryPerIndex");
   expect(verdict(commits(first), commits(first))).not.toBe("OneEntryPerIndex");
 });
+
+test("a log with only terms does not show an entry whose command a message had", () => {
+  const sends = line({ log: logOf({}) }, request({ entries: logOf({ command: "a" }) }));
+  const commits = line({ currentTerm: 2, log: logOf({}), commitIndex: 1 });
+  expect(verdict(sends, commits)).toContain("had shown as committed");
+  expect(verdict(commits)).not.toContain("had shown as committed");
+});
