@@ -94,7 +94,7 @@ describe("etcd's raft", LONG, () => {
     await expectKnownFaults(await buildDriver(newFolder(), ETCD_ADAPTER), "etcd");
   });
 
-  nightly("fails with a planted stale read", async () => {
+  nightly("fails with each planted bug of reads", async () => {
     const program = await buildPatchedDriver(newFolder(), ETCD_CLIENT_PLANTS, ETCD_ADAPTER);
     await expectFound(program, ETCD_CLIENT_PLANTS);
   });

@@ -46,11 +46,21 @@ export const RAFT_RS_PLANTS: readonly Plant[] = [
 ];
 
 const STALE_READ = { name: "serves a read without asking a quorum", rule: /LeaderIsConfirmed/ };
-const EARLY_ANSWER = { name: "answers before the command is committed", rule: /Answer/ };
+/** A read that misses the answered command may come before the answer is shown to be wrong. */
+const EARLY_ANSWER = {
+  name: "answers before the command is committed",
+  rule: /Answer|ReadSeesCommitIndex/,
+};
 
 /** Bugs that clients see. These are for the release of the adapter. */
 export const ETCD_CLIENT_PLANTS: readonly Plant[] = [
   { ...STALE_READ, ...after("raft.go", "if r.trk.IsSingleton()", " || isPlanted") },
+  {
+    // etcd's issue 12680.
+    name: "a new leader drops early reads",
+    rule: /^ReadsAreAnswered$/,
+    ...before("raft.go", "r.pendingReadIndexMessages = append(", "if isPlanted { return nil }; "),
+  },
 ];
 
 /** The program around the library answers clients, so this bug is in go-host. */
@@ -67,6 +77,12 @@ export const GO_HOST_PLANTS: readonly Plant[] = [
 
 export const RAFT_RS_CLIENT_PLANTS: readonly Plant[] = [
   { ...STALE_READ, ...after("raft.rs", "is_singleton()", " || isPlanted") },
+  {
+    // raft-rs's issue 165.
+    name: "a leader begins a transfer to a learner",
+    rule: /^TransfersGoToVoters$/,
+    ...after("raft.rs", "conf().learners.contains(&from)", " && !isPlanted"),
+  },
   {
     ...EARLY_ANSWER,
     ...after(
