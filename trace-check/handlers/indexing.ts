@@ -67,6 +67,16 @@ export class Indexing {
     return this.#hasMinusOne && !this.#hasPositionsFromOne ? 1 : 0;
   }
 
+  /** Differs for any two ways to number. */
+  get numbering(): number {
+    const logShift = Number(this.#hasLogFromZero) - Number(this.#hasPlaceholder === true);
+    return 100 * this.shift + 10 * this.#progressShift + logShift;
+  }
+
+  get #progressShift(): number {
+    return this.#isPlaceholderAtOne ? -1 : Number(this.#hasMinusOneProgress);
+  }
+
   /** Converts a call so that the first entry has index 1. */
   fromOne(call: Call): Call {
     this.#isFixed ||= !call.isInitial && (call.state.commitIndex ?? 0) > 1;
@@ -107,7 +117,7 @@ export class Indexing {
 
   #shifted<Fields extends object>(fields: Fields): Fields {
     const own = { ...fields } as Record<string, unknown>;
-    const progressShift = this.#isPlaceholderAtOne ? -1 : Number(this.#hasMinusOneProgress);
+    const progressShift = this.#progressShift;
     for (const name of [...POSITION_FIELDS, ...PROGRESS_FIELDS]) {
       const index = own[name];
       if (typeof index !== "number") continue;

@@ -4,6 +4,7 @@ import {
   carries,
   hasNoContent,
   isEmptyCommand,
+  looksEmpty,
   maySkip,
   namedIndexOf,
 } from "../handlers/entries.ts";
@@ -135,7 +136,8 @@ export class AppliedGaps {
   /** The report has another line for entries that no line ever shows. */
   get #shownLate(): readonly number[] {
     const committed = this.#committed;
-    const matters = (index: number) => committed.hasCommand(index) || committed.isDoubtful(index);
+    const matters = (index: number) =>
+      committed.hasCommand(index) || committed.isDoubtful(index) || looksEmpty(committed.at(index));
     return [...this.#unshown].filter((index) => committed.isShown(index) && matters(index));
   }
 }

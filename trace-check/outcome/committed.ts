@@ -70,7 +70,7 @@ export class Committed {
   /** Is called when a line shows the entry of a value that a list had earlier. */
   onListedShown: ((value: AppliedValue, entry: LoggedEntry) => void) | null = null;
   readonly #slots: (Slot | undefined)[] = [undefined];
-  /** The indexes that were committed or applied before a log or a message showed their content. */
+  /** The indexes whose content a check needed before a log or a message showed it. */
   readonly #missed = new Set<number>();
   /** The highest index that any line calls committed. */
   #highest = 0;
@@ -135,6 +135,16 @@ export class Committed {
       if (!isEmpty && !this.isShown(index)) return true;
     }
     return [...this.#missed].some((index) => !this.isShown(index));
+  }
+
+  /** Whether a check needed an entry that only a later line showed. Not every check is repeated. */
+  get hasLateEntry(): boolean {
+    return [...this.#missed].some((index) => this.isShown(index));
+  }
+
+  /** Whether any line has called an index committed. */
+  get hasAny(): boolean {
+    return this.#highest > 0;
   }
 
   /** The line that showed the content of an index. */
@@ -249,6 +259,7 @@ export class Committed {
   recordCommand(index: number, value: AppliedValue, isAnswer: boolean, call: Call): void {
     const slot = this.#slots[index] ?? this.#add(index, UNKNOWN, call);
     if (slot === undefined) return;
+    this.noteNeeded(index);
     const claimed = { ...originOf(call), value, isAnswer };
     const known = this.at(index);
     const origin = this.originAt(index) as Origin;

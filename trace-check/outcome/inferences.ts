@@ -11,6 +11,9 @@ const LINES = {
     "whether a state machine got each command once, where a list is not the entries up to its lastApplied (list each entry in the line that applies it, and log snapshotIndex)",
   unshown:
     "the commands of committed entries that no log or message had shown as committed (log the whole log in the line that commits them)",
+  late: "whether an answer or a state machine has the whole of an entry that only a later line shows as committed (log the whole log in the line that commits it)",
+  renumbered:
+    "the indexes of commits, reads and answers before a line that counts entries in another way (count from 0 or from 1 in all lines)",
   narrower:
     "fields of an entry that only some logs and messages show, and whether a read or a state machine lacks them (log an entry alike in logs and messages)",
   renamed:

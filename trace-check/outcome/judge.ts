@@ -65,6 +65,8 @@ export class OutcomeJudge {
   readonly #answers: Answers;
   readonly #inferences = new Inferences();
   readonly #shapes = new EntryShapes();
+  /** How the program numbered its entries when the first commit or answer was judged. */
+  #numbering: number | undefined;
   readonly #kept = new Kept();
   readonly #undecided: Undecided;
   readonly #servers = new Map<string, Server>();
@@ -154,6 +156,9 @@ export class OutcomeJudge {
     const isUnlisted = () => hasUnlisted || servers.some(({ machine }) => machine?.hasUnlisted);
     if (gaps.hasRenamed || this.#committed.hasRenamed) this.#inferences.add("renamed");
     if (this.#committed.lacksEntries(!this.#shapes.areUneven)) this.#inferences.add("unshown");
+    if (this.#committed.hasLateEntry) this.#inferences.add("late");
+    if ((this.#numbering ?? this.#indexing.numbering) !== this.#indexing.numbering)
+      this.#inferences.add("renumbered");
     if (this.#shapes.areUneven || this.#committed.hasGrown) this.#inferences.add("narrower");
     if (this.#committed.lacksTypes) this.#inferences.add("types");
     if (this.#committed.hasChange && hasRequests) this.#inferences.add("members");
@@ -183,6 +188,8 @@ export class OutcomeJudge {
     if (role === "Leader" && server.term !== undefined) this.#leads(server.term, call);
     this.#answers.takeRequests(call, isInTimeOrder);
     this.#noteShown(call);
+    if (this.#committed.hasAny || call.answered?.length)
+      this.#numbering ??= this.#indexing.numbering;
     log.take(call);
     if (call.received !== null) this.#message(call.received, call);
     for (const message of call.sent) {

@@ -189,6 +189,7 @@ export class Reads {
       const entry = this.#committed.at(index);
       if (hasNoContent(entry)) {
         isShown = false;
+        this.#committed.noteNeeded(index);
         const first = this.#missed.get(index);
         if (first === undefined) this.#missed.set(index, { id, onMissed });
         else if (first.id !== id) this.#undecided.add(id, "unlogged");

@@ -22,6 +22,8 @@ export interface TextLine {
 const PIECE_BYTES = 32 * 1024;
 const NEWLINE = 0x0a;
 const RETURN = 0x0d;
+/** What a decoder makes of every invalid character. */
+const REPLACEMENT = "\ufffd";
 
 /**
  * Reads lines in batches.
@@ -33,16 +35,21 @@ export async function* linesOf(source: Source, notices?: Set<string>): AsyncGene
   const { endLine = Infinity } = source;
   const lines: TextLine[] = [];
   let line = 0;
+  const noteLoss = (what: string) =>
+    notices?.add(
+      `${source.file}: ${what} are not compared. Write binary commands as hex or base64`,
+    );
   const splitter = new LineSplitter((whole, hasEnd) => {
     line++;
     // A power loss can leave zeros at the end of a file. `trim` also removes a byte-order mark.
     const text = (whole.includes("\0") ? whole.replaceAll("\0", "") : whole).trim();
+    if (text.length < whole.length && !whole.includes(text)) noteLoss("zero bytes inside a line");
     if (text !== "" && line < endLine) lines.push({ text, line, hasEnd });
   });
   let decode: ReturnType<typeof decoderFor> | undefined;
   try {
     for await (const bytes of bytesOf(source, notices)) {
-      decode ??= decoderFor(bytes);
+      decode ??= decoderFor(bytes, noteLoss);
       if (line > 0) requireHeap();
       const chunk = decode(bytes);
       for (let start = 0; start < chunk.length; start += PIECE_BYTES) {
@@ -74,12 +81,17 @@ export function encodingOf(first: Uint8Array): "utf-8" | "utf-16le" | "utf-16be"
 }
 
 /** Chooses by the first bytes of a file how to convert it to UTF-8 with newlines. */
-function decoderFor(first: Uint8Array): (bytes: Uint8Array) => Uint8Array {
+function decoderFor(
+  first: Uint8Array,
+  noteLoss: (what: string) => void,
+): (bytes: Uint8Array) => Uint8Array {
   const encoding = encodingOf(first);
   const utf16 = encoding === "utf-8" ? null : new TextDecoder(encoding);
   let endsWithReturns: boolean | undefined;
   return (bytes) => {
-    const chunk = utf16 ? Buffer.from(utf16.decode(bytes, { stream: true })) : bytes;
+    const text = utf16?.decode(bytes, { stream: true });
+    if (text?.includes(REPLACEMENT)) noteLoss("characters that are not valid UTF-16");
+    const chunk = text === undefined ? bytes : Buffer.from(text);
     endsWithReturns ??= !chunk.includes(NEWLINE) && chunk.subarray(0, -1).includes(RETURN);
     return endsWithReturns ? chunk.map((byte) => (byte === RETURN ? NEWLINE : byte)) : chunk;
   };

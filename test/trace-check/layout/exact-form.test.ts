@@ -1,5 +1,8 @@
 /** A pass is silent only in the exact form. Each way to leave that form fails, or has its own line. */
-import { expect, test } from "vitest";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
 import { checkTraces } from "../../../src/check.ts";
 import { written } from "../clients/cases.ts";
 import type { ScriptedRun } from "../clients/scripted-run.ts";
@@ -211,6 +214,32 @@ test("a server that never showed an entry does not count as keeping it", async (
     ...["n1", "n2"].map((server) => ({ server, restarted: true, state: {} })),
   );
   expect(await outcomeOf({ lines })).toMatch(/^1\+0/);
+});
+
+test("a pass says that the numbering changed after a commit", async () => {
+  const idle = Array.from({ length: 5000 }, () => n2(undefined));
+  const linesOf = async (commitIndex: number) => {
+    const lines = [...written().lines, ...idle, restart({ commitIndex })];
+    return `${(await checkTraces({ lines }, { engine: "compiled" })).basis.notCompared}`;
+  };
+  expect(await linesOf(-1)).toContain("counts entries in another way");
+  expect(await linesOf(0)).not.toContain("counts entries in another way");
+});
+
+test.each([
+  ["a\0b", "utf8", "zero bytes inside a line"],
+  ["a\ud83db", "utf16le", "not valid UTF-16"],
+] as const)("a pass says that it could not read all of %j", async (command, encoding, note) => {
+  const text = committed("C").lines.map((line) => `${JSON.stringify(line)}\n`);
+  const folder = mkdtempSync(join(tmpdir(), "lockstep-exact-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const notesOf = async (own: string) => {
+    const file = join(folder, "trace.ndjson");
+    writeFileSync(file, text.join("").replaceAll('"C"', `"${own}"`), encoding);
+    return JSON.stringify(await checkTraces(file, { engine: "compiled" }));
+  };
+  expect(await notesOf(command)).toContain(note);
+  expect(await notesOf("ab")).not.toContain(note);
 });
 
 test("a refusal does not accuse an entry whose names differ in case", async () => {

@@ -149,3 +149,13 @@ test("a log with only terms does not show an entry whose command a message had",
   expect(verdict(sends, commits)).toContain("had shown as committed");
   expect(verdict(commits)).not.toContain("had shown as committed");
 });
+
+test.each([
+  ["an answer", { asked: [{ id: "c", command: "x" }], answered: [{ id: "c", index: 1 }] }],
+  ["a list", { applied: ["x"] }],
+])("a pass names an entry that is shown only after %s", (_, more) => {
+  const log = logOf({ command: "x" });
+  const shows = line({ log, ...upTo(1) });
+  expect(verdict(line(upTo(1), more), shows)).toContain("only a later line shows as committed");
+  expect(verdict(line({ log, ...upTo(1) }, more), shows)).not.toContain("only a later line");
+});
