@@ -14,11 +14,11 @@ import type { Story } from "../../fuzz/adapter/story.ts";
 import { storyPage } from "../../fuzz/adapter/story-page.ts";
 import { escapeXml } from "../../support/xml.ts";
 import { type CommandIo, exitCodeOf, messageOf } from "../command.ts";
-import { jsonText, verdictWord } from "../io.ts";
+import { jsonText } from "../io.ts";
 import { counted } from "../progress.ts";
 import { printerOf, ReportFiles, type Write } from "../report-files.ts";
 import type { ExecFormat, FuzzOptions } from "./options.ts";
-import { wrap } from "./report.ts";
+import { reportText, wrap } from "./report.ts";
 
 /** A failure whose files are written. */
 export interface SavedStory {
@@ -83,10 +83,7 @@ function documentOf(result: ExecResult): object {
 function textOf(result: ExecResult, io: CommandIo): string {
   if ("error" in result) return `FAILED  ${messageOf(result.error)}\n`;
   const { report, saved } = result;
-  const verdict = `${verdictWord(io, report.verdict)}  ${saved?.text ?? "nothing went wrong\n"}`;
-  const lines = coverageLines(report);
-  // A failure stands above the notes, and a pass below what it rests on.
-  return (saved ? [verdict, ...lines, ""] : [...lines, verdict]).join("\n");
+  return reportText(io, coverageLines(report), saved?.text ?? null);
 }
 
 function pageOf(result: ExecResult, io: CommandIo): string {

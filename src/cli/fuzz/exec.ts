@@ -2,18 +2,19 @@
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { BlockingPipe } from "../../fuzz/adapter/blocking-pipe.ts";
-import {
-  connectAdapter,
-  type FuzzReport,
-  replayReport,
-  runAdapterCampaign,
-} from "../../fuzz/adapter/campaign.ts";
+import { adapterTarget, connectAdapter, replayReport } from "../../fuzz/adapter/campaign.ts";
 import { ChildAdapter, type ChildOptions } from "../../fuzz/adapter/child.ts";
+import { findOf } from "../../fuzz/adapter/find.ts";
 import { defaultRunsFor } from "../../fuzz/adapter/offers.ts";
 import { AdapterError } from "../../fuzz/adapter/protocol.ts";
 import { adapterParameters } from "../../fuzz/adapter/run.ts";
-import { adapterRunner, type RunSummary } from "../../fuzz/adapter/runner.ts";
-import { harmLines, reasonLines, type Story, storyText } from "../../fuzz/adapter/story.ts";
+import {
+  consequenceLines,
+  reasonLines,
+  type Story,
+  storyText,
+  titleOf,
+} from "../../fuzz/adapter/story.ts";
 import type { Subject } from "../../fuzz/adapter/world.ts";
 import type { Schedule } from "../../fuzz/sim/schedule.ts";
 import { allowText } from "../check/allow.ts";
@@ -23,10 +24,10 @@ import { emptyPage, withTrace } from "../explore/page-text.ts";
 import { outFolder, writeOut } from "../out-folder.ts";
 import { LOCKSTEP, quoted } from "../quoted.ts";
 import { collectYoungGarbage, tuneV8 } from "../tune-v8.ts";
+import { runSavedCampaign } from "./campaign.ts";
 import { execReport, withReports } from "./exec-reports.ts";
-import { filesText, saveFailure, saveUnshrunk } from "./failure-files.ts";
-import { FAILURE_FOLDER, type FuzzOptions } from "./options.ts";
-import { type SearchSetup, withSearch } from "./search.ts";
+import { type FailureFiles, failureOutput, filesText, saveFailure } from "./failure-files.ts";
+import type { FuzzOptions } from "./options.ts";
 
 /** Runs an adapter for as long as `use` needs it. An adapter that breaks the protocol is bad input. */
 export async function withChild<Result>(
@@ -43,16 +44,15 @@ export async function withChild<Result>(
   }
 }
 
-/** Writes a failure's files. `replayOf` gives the command that repeats it. */
-export function saveStory(
-  story: Story,
-  folder: string,
-  name: string,
-  replayOf: (scheduleFile: string | null) => string,
-  io: CommandIo,
-) {
-  const { schedule, trace, pictures: _pictures, drawing: _drawing, ...fields } = story;
-  const files = saveFailure({ folder, replayOf, warn: io.stderr }, name, schedule, () => trace);
+/** A failure whose files are written, for people and for `--json`. */
+export function savedStory(story: Story, files: FailureFiles) {
+  const {
+    schedule: _schedule,
+    trace: _trace,
+    pictures: _pictures,
+    drawing: _drawing,
+    ...fields
+  } = story;
   // The command names the schedule.
   const text = `${storyText(story)}\n${filesText({ ...files, scheduleFile: null })}`;
   return { text, json: { ...fields, ...files } };
@@ -60,12 +60,14 @@ export function saveStory(
 
 /** The explorer, which opens at the last move of a failure. */
 function explorerPage(story: Story): string {
-  const { property, explanation, diagnosis, drawing } = story;
-  const failure = {
-    title: property === "Scenario" ? explanation : `${property}: ${explanation}`,
-    lines: [...harmLines(story), ...(diagnosis === null ? [] : [diagnosis]), ...reasonLines(story)],
-  };
-  return withTrace(emptyPage(), { name: "Your Raft", ...drawing, explanation: null, failure });
+  const lines = [...consequenceLines(story), ...reasonLines(story)];
+  const failure = { title: titleOf(story), lines };
+  return withTrace(emptyPage(), {
+    name: "Your Raft",
+    ...story.drawing,
+    explanation: null,
+    failure,
+  });
 }
 
 /** Shows a failure in the browser. */
@@ -97,74 +99,64 @@ async function runAdapter(
   schedule: Schedule | null,
   io: CommandIo,
 ) {
-  const { out, seed, sizes, seconds, isStrict, allow } = options;
+  const { out, seconds, isStrict, allow } = options;
   tuneV8();
   if (out !== null) outFolder(out);
   const child = { command, env: { ...io.env }, seconds };
   const adapter = new ChildAdapter(child, await BlockingPipe.open());
-  const report = await withChild(adapter, isStrict, (subject) =>
-    schedule === null
-      ? searchAdapter({ ...subject, allow }, child, options, io)
-      : replayReport({ ...subject, allow }, schedule),
-  );
-  const replayOf = (written: string | null) => {
-    const file = options.replay ?? written;
-    const selection =
-      file === null
-        ? `--seed ${seed} --runs ${report.runs} --servers ${sizes.join(",")}`
-        : `--replay ${quoted(file)}`;
-    return execCommand(command, options, selection);
-  };
-  const [story] = report.failures;
-  if (story === undefined) return { report, saved: undefined };
-  const name = schedule ? "replayed" : `failure-seed-${story.seed}`;
-  return { report, saved: saveStory(story, out ?? FAILURE_FOLDER, name, replayOf, io) };
+  return await withChild(adapter, isStrict, async (subject) => {
+    if (schedule === null) return await searchAdapter({ ...subject, allow }, child, options, io);
+    const report = await replayReport({ ...subject, allow }, schedule);
+    const [story] = report.failures;
+    const replay = execCommand(command, options, `--replay ${quoted(options.replay ?? "")}`);
+    const output = failureOutput(options, io, () => replay);
+    return { report, saved: story && savedStory(story, saveFailure(output, "replayed", story)) };
+  });
 }
 
 function execCommand(command: string, { isStrict, allow }: FuzzOptions, rest: string): string {
   return `${LOCKSTEP} fuzz --exec ${quoted(command)}${isStrict ? " --strict" : ""}${allowText(allow)} ${rest}`;
 }
 
-function searchAdapter(
+async function searchAdapter(
   subject: Subject,
   child: ChildOptions,
   options: FuzzOptions,
   io: CommandIo,
-): Promise<FuzzReport> {
-  const { out, sizes } = options;
+) {
+  const { out, seed, sizes } = options;
   const { adapter: _, offers, ...judge } = subject;
-  const runner = { repeatedSeed: options.seed, keepsTraces: out !== null };
-  const setup: SearchSetup<RunSummary> = {
-    fits: ({ adapter, parameters }) =>
-      adapter !== undefined && (parameters.firstVoters === 0 || offers.members !== undefined),
-    runner: adapterRunner(subject, runner),
-    job: { kind: "adapter", child, judge, runner },
-  };
+  const runner = { repeatedSeed: seed, keepsTraces: out !== null };
+  const target = adapterTarget(subject, adapterParameters(sizes, offers), runner);
   const runs = options.hasDefaultLength ? defaultRunsFor(offers) : options.runs;
-  return withSearch({ ...options, runs }, setup, io, (search) =>
-    runAdapterCampaign(subject, {
-      ...search,
-      parametersOf: adapterParameters(sizes, offers),
-      harmMoves: options.harmMoves,
-      onRun: (run, plan) => {
-        if (run.story !== null) {
-          const replayOf = (file: string | null) =>
-            execCommand(child.command, options, `--replay ${quoted(file ?? "")}`);
-          const output = { folder: out ?? FAILURE_FOLDER, replayOf, warn: io.stderr };
-          saveUnshrunk(output, plan.seed, run.story.schedule);
-          io.stderr(
-            `It fails by ${run.story.property}. A shorter failure may come from another seed.\n`,
-          );
-        }
-        search.onRun(run, plan);
+  let runsMade = 0;
+  const { failure, features } = await runSavedCampaign(
+    {
+      target,
+      job: { kind: "adapter", child, judge, runner },
+      fits: ({ adapter, parameters }) =>
+        adapter !== undefined && (parameters.firstVoters === 0 || offers.members !== undefined),
+      onRun: ({ trace }, plan) => {
+        runsMade++;
         collectYoungGarbage();
-        if (out === null || run.trace === null) return;
-        writeOut(
-          join(out, `seed-${plan.seed}.ndjson`),
-          run.trace,
-          "name another folder with --out",
-        );
+        if (out === null || trace === null) return;
+        writeOut(join(out, `seed-${plan.seed}.ndjson`), trace, "name another folder with --out");
       },
-    }),
+      findOf: (story) => ({
+        // A varied run keeps the seed of its cluster, so that of the story may be another.
+        seed: seed + runsMade - 1,
+        property: story.property,
+        schedule: story.schedule,
+        ...findOf(subject, story, options.harmMoves),
+      }),
+      replayOf: (file) => {
+        const bySeed = `--seed ${seed} --runs ${runsMade} --servers ${sizes.join(",")}`;
+        return execCommand(child.command, options, file ? `--replay ${quoted(file)}` : bySeed);
+      },
+    },
+    { ...options, runs },
+    io,
   );
+  const saved = failure === null ? undefined : savedStory(failure.story, failure.files);
+  return { report: target.reportOf(failure?.story ?? null, features), saved };
 }

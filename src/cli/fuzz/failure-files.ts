@@ -4,6 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { makeFolder } from "../../support/folders.ts";
 import { codeOf, reasonOf } from "../../support/system-error.ts";
+import type { CommandIo } from "../command.ts";
+import { FAILURE_FOLDER, type FuzzOptions } from "./options.ts";
 
 /** Where the files of a failure go. */
 export interface FailureOutput {
@@ -11,6 +13,29 @@ export interface FailureOutput {
   /** The command that repeats the failure, from this file or else by its seed. */
   replayOf(scheduleFile: string | null): string;
   readonly warn: (text: string) => void;
+}
+
+/** The output that the options ask for. */
+export function failureOutput(
+  { out }: FuzzOptions,
+  io: CommandIo,
+  replayOf: FailureOutput["replayOf"],
+): FailureOutput {
+  return { folder: out ?? FAILURE_FOLDER, replayOf, warn: io.stderr };
+}
+
+/** The texts of a failure's files. */
+export interface Evidence {
+  readonly seed: number;
+  /** Null if no list of moves shows the failure. */
+  readonly schedule: string | null;
+  /** A trace may name the command that repeats it. */
+  readonly trace?: string | ((replay: string) => string);
+}
+
+/** A run that has just failed. */
+export interface Unshrunk extends Omit<Evidence, "trace"> {
+  readonly property: string;
 }
 
 /** A file is null if the failure has none, or if writing failed. */
@@ -21,18 +46,13 @@ export interface FailureFiles {
   readonly replay: string;
 }
 
-/**
- * Writes the schedule and the trace of a failure, if it has them.
- *
- * @param name of the files, without their extensions
- * @param traceOf gives the trace, which may name the command that repeats it
- */
+/** Writes the files that a failure has. @param name of the files, without their extensions */
 export function saveFailure(
   { folder, replayOf, warn }: FailureOutput,
   name: string,
-  schedule: string | null,
-  traceOf?: (replay: string) => string,
+  { schedule, trace }: Omit<Evidence, "seed">,
 ): FailureFiles {
+  const traceOf = typeof trace === "string" ? () => trace : trace;
   const filesAt = (stem: string | null): FailureFiles => {
     const scheduleFile = stem === null || schedule === null ? null : `${stem}.schedule.json`;
     const traceFile = stem === null || traceOf === undefined ? null : `${stem}.ndjson`;
@@ -46,10 +66,15 @@ export function saveFailure(
 }
 
 /** Writes the schedule of a run that has just failed. Shrinking takes time, and may be interrupted. */
-export function saveUnshrunk(output: FailureOutput, seed: number, schedule: string): void {
-  const { scheduleFile, replay } = saveFailure(output, `unshrunk-seed-${seed}`, schedule);
-  const saved = scheduleFile === null ? "" : `It is saved: ${replay}\n`;
-  output.warn(`Seed ${seed} fails. Looking for the fewest moves.\n${saved}`);
+export function saveUnshrunk(output: FailureOutput, { seed, property, schedule }: Unshrunk): void {
+  const fails = `Seed ${seed} fails by ${property}.`;
+  if (schedule === null) {
+    output.warn(`${fails} Repeat it: ${output.replayOf(null)}\n`);
+    return;
+  }
+  const { scheduleFile, replay } = saveFailure(output, `unshrunk-seed-${seed}`, { schedule });
+  output.warn(`${fails} Looking for the fewest moves, also with other seeds.\n`);
+  if (scheduleFile !== null) output.warn(`It is saved: ${replay}\n`);
 }
 
 /** The last lines of a failure's report. */

@@ -1,4 +1,4 @@
-/** A failure of `lockstep fuzz`: written to files, and explained by the trace check. */
+/** A failure of `lockstep fuzz` in our own core, explained by the trace check. */
 
 import {
   type CheckResult,
@@ -8,9 +8,8 @@ import {
   readWords,
   Watch,
 } from "../../../trace-check/index.ts";
-import { defaultParameters } from "../../fuzz/sim/campaign.ts";
 import { coreFailureOf, type FailedRun } from "../../fuzz/sim/core-failure.ts";
-import { shortestFailure } from "../../fuzz/sim/driver/shrink.ts";
+import type { Find } from "../../fuzz/sim/driver/campaign.ts";
 import { type Attempt, NEVER_RETURNS } from "../../fuzz/sim/endless.ts";
 import { executionHeader } from "../../fuzz/sim/execution-header.ts";
 import { forgetRule } from "../../fuzz/sim/forgotten-rules.ts";
@@ -20,14 +19,7 @@ import { type ReplayResult, replaySchedule, type Schedule } from "../../fuzz/sim
 import { formatSchedule } from "../../fuzz/sim/schedule-file.ts";
 import type { TraceEvent } from "../../trace/format.ts";
 import { traceText } from "../../trace/writer.ts";
-import { LOCKSTEP, quoted } from "../quoted.ts";
-import {
-  type FailureFiles,
-  type FailureOutput,
-  saveFailure,
-  saveUnshrunk,
-} from "./failure-files.ts";
-import { FAILURE_FOLDER, type FuzzOptions, replayBySeed } from "./options.ts";
+import type { Evidence, FailureFiles, Unshrunk } from "./failure-files.ts";
 import { endsWithin, yieldToEventLoop } from "./time-limit.ts";
 
 /** For a run that is known to be endless. Others take a few milliseconds, and many are tried. */
@@ -41,6 +33,7 @@ export interface ReplayedFailure extends FailureFiles {
   readonly explanation: string | null;
   /** Keys whose history was too large for the linearizability check. */
   readonly undecided: readonly string[];
+  readonly servers: number;
   readonly moves: readonly string[];
   readonly events: number;
   /** The result of checking the trace; null if there is no trace file. */
@@ -54,65 +47,45 @@ export interface ReportedFailure extends ReplayedFailure {
   readonly movesBefore: number;
 }
 
-const replayCommand = (file: string) => `${LOCKSTEP} fuzz --replay ${quoted(file)}`;
-
-/** Replays the schedule of a file, writes its trace, and checks that. */
-export async function reportReplay(
-  schedule: Schedule,
-  file: string,
-  options: FuzzOptions,
-  engine: Engine,
-  warn: FailureOutput["warn"],
-): Promise<ReplayedFailure> {
-  const output = {
-    folder: options.out ?? FAILURE_FOLDER,
-    replayOf: () => replayCommand(file),
-    warn,
-  };
-  const run = replaySchedule(schedule, true, longAttempt);
-  const files = saveFailure(output, "replayed", null, traceTextOf(schedule, run));
-  return await described(run, { ...files, scheduleFile: file }, engine);
+/** A run that may have failed, before its trace is checked. */
+export interface CoreStory extends Omit<Evidence, "seed"> {
+  readonly servers: number;
+  readonly run: Omit<ReplayResult, "records" | "steps">;
 }
 
-/** Shrinks a failure of a campaign, writes its files, and explains its first wrong step. */
-export async function reportFailure(
-  failure: FailedRun<Divergence>,
-  options: FuzzOptions,
-  engine: Engine,
-  warn: FailureOutput["warn"],
-): Promise<ReportedFailure> {
-  const { seed, parameters, schedules, violation } = failure;
-  const { forgotten } = options;
-  // Its seed alone does not repeat a run that has schedules.
-  const bySeed = replayBySeed(seed, options, schedules.length > 0 ? options.seed : seed);
-  const replayOf = (file: string | null) => (file === null ? bySeed : replayCommand(file));
-  const output = { folder: options.out ?? FAILURE_FOLDER, replayOf, warn };
-  const name = `failure-seed-${seed}`;
-  const shrinkable = coreFailureOf(failure, forgotten, {
+/** Replays a schedule. */
+export function coreStoryOf(schedule: Schedule): CoreStory {
+  const run = replaySchedule(schedule, true, longAttempt);
+  const { servers } = schedule.parameters;
+  return { servers, run, schedule: formatSchedule(schedule), trace: traceTextOf(schedule, run) };
+}
+
+/** A failed run of a campaign. */
+export function coreFindOf(
+  found: FailedRun<Divergence>,
+  forgotten: string | null,
+): Unshrunk & Find<CoreStory & Pick<ReportedFailure, "seed" | "movesBefore">> {
+  const { seed, parameters, schedules, violation, divergence } = found;
+  const failure = coreFailureOf(found, forgotten, {
     watch: (each, header) => new Watch(each, header),
     attempt: violation?.property === NEVER_RETURNS.property ? shortAttempt : longAttempt,
     betweenRuns: yieldToEventLoop,
   });
-  const whole = shrinkable?.found.schedule ?? schedules[0];
-  if (whole === undefined) {
-    // No list of moves shows this failure.
-    warn(`Seed ${seed} fails. Repeat it: ${bySeed}\n`);
-    const run = { violation, undecided: [], applied: [], events: eventsOf(failure, forgotten) };
-    const files = saveFailure(
-      output,
-      name,
-      null,
-      traceTextOf({ parameters, forgotten }, run, seed),
-    );
-    return { seed, movesBefore: 0, ...(await described(run, files, engine)) };
-  }
-  saveUnshrunk(output, seed, formatSchedule(whole));
-  const parametersOf = defaultParameters(options);
-  const clusterOf = (other: number) => ({ parameters: parametersOf(other), forgotten, moves: [] });
-  const short = shrinkable === null ? whole : await shortestFailure(shrinkable, clusterOf);
-  const run = replaySchedule(short, true, longAttempt);
-  const files = saveFailure(output, name, formatSchedule(short), traceTextOf(short, run));
-  return { seed, movesBefore: whole.moves.length, ...(await described(run, files, engine)) };
+  const whole = failure?.found.schedule ?? schedules[0];
+  const origin = { seed, movesBefore: whole?.moves.length ?? 0 };
+  const tell = async (short: Schedule) => ({ ...origin, ...coreStoryOf(short) });
+  return {
+    seed,
+    property: violation?.property ?? `a wrong step of ${divergence?.action}`,
+    schedule: whole === undefined ? null : formatSchedule(whole),
+    repeat: async () => {
+      if (failure !== null) return { failure, tell };
+      if (whole !== undefined) return { story: await tell(whole) };
+      const run = { violation, undecided: [], applied: [], events: eventsOf(found, forgotten) };
+      const trace = traceTextOf({ parameters, forgotten }, run, seed);
+      return { story: { ...origin, servers: parameters.servers, run, schedule: null, trace } };
+    },
+  };
 }
 
 /** Repeats a run in virtual time to get its trace. */
@@ -133,8 +106,9 @@ function traceTextOf(
   return (replay) => traceText(executionHeader(parameters, { ...origin, replay }), events);
 }
 
-async function described(
-  { violation, undecided, applied, events }: Omit<ReplayResult, "records" | "steps">,
+/** Checks the saved trace of a run, which explains its first wrong step. */
+export async function described(
+  { servers, run: { violation, undecided, applied, events } }: CoreStory,
   files: FailureFiles,
   engine: Engine,
 ): Promise<ReplayedFailure> {
@@ -143,6 +117,7 @@ async function described(
     property: violation?.property ?? null,
     explanation: violation?.explanation ?? null,
     undecided,
+    servers,
     moves: applied.map(formatMove),
     events: events.length,
     check:

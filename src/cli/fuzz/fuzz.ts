@@ -15,13 +15,11 @@ import {
 } from "../../../trace-check/index.ts";
 import {
   type CampaignOptions,
-  type CampaignResult,
+  coreTarget,
   type ExecutionTrace,
   type Judge,
-  runCampaign,
   settingsOf,
 } from "../../fuzz/sim/campaign.ts";
-import { type CoreRun, coreRunner } from "../../fuzz/sim/core-runner.ts";
 import { parseSchedule, ScheduleFormatError } from "../../fuzz/sim/schedule-file.ts";
 import { needsPackage, SINGLE_FILE } from "../../support/single-file.ts";
 import { cannotBeRead } from "../../support/system-error.ts";
@@ -42,9 +40,12 @@ import { jsonText, styled, verdictWord } from "../io.ts";
 import { optionsHelp } from "../option-table.ts";
 import { cannotWrite, outFolder } from "../out-folder.ts";
 import { byNumber, counted } from "../progress.ts";
+import { LOCKSTEP, quoted } from "../quoted.ts";
 import { tuneV8 } from "../tune-v8.ts";
+import { runSavedCampaign } from "./campaign.ts";
 import { fuzzAdapter } from "./exec.ts";
-import { type ReplayedFailure, reportFailure, reportReplay } from "./failure.ts";
+import { coreFindOf, coreStoryOf, described, type ReplayedFailure } from "./failure.ts";
+import { failureOutput, saveFailure } from "./failure-files.ts";
 import { fuzzMaelstrom } from "./maelstrom.ts";
 import { MAELSTROM_OPTIONS } from "./maelstrom-options.ts";
 import {
@@ -56,9 +57,8 @@ import {
   parseOptions,
   replayBySeed,
 } from "./options.ts";
-import { campaignJson, campaignText, failureJson, failureText } from "./report.ts";
+import { campaignJson, campaignLines, coreFailureText, failureJson, reportText } from "./report.ts";
 import { readRules, rulesText } from "./rules.ts";
-import { type SearchSetup, withSearch } from "./search.ts";
 import { runUnlessEndless, yieldToEventLoop } from "./time-limit.ts";
 
 const MAX_SCHEDULE_LENGTH = 64 * 1024 * 1024;
@@ -129,6 +129,8 @@ function listRules(options: FuzzOptions, io: CommandIo): ExitCode {
   return EXIT.holds;
 }
 
+const replayCommand = (file: string) => `${LOCKSTEP} fuzz --replay ${quoted(file)}`;
+
 /** Runs a schedule from its file. */
 async function replay(options: FuzzOptions, file: string, io: CommandIo): Promise<ExitCode> {
   const schedule = await readSchedule(file);
@@ -136,11 +138,14 @@ async function replay(options: FuzzOptions, file: string, io: CommandIo): Promis
     throw badInput(`${file} is a schedule of another Raft: add --exec with its command.`);
   }
   const engine = await findEngine(options, io);
-  const failure = await reportReplay(schedule, file, options, engine, io.stderr);
+  const story = coreStoryOf(schedule);
+  const output = failureOutput(options, io, () => replayCommand(file));
+  const files = saveFailure(output, "replayed", { ...story, schedule: null });
+  const failure = await described(story, { ...files, scheduleFile: file }, engine);
   const fails = failure.property !== null || (failure.check?.invalid ?? 0) > 0;
   const verdict = runVerdict(!fails, failure.undecided);
   if (options.isJson) io.stdout(jsonText({ verdict, fails, ...failureJson(failure) }));
-  else if (fails) io.stdout(failureText(failure, io));
+  else if (fails) io.stdout(`${verdictWord(io, verdict)}  ${coreFailureText(failure, io)}`);
   else {
     const made = madeText(failure.moves.length, schedule.moves.length);
     const seen = "no property is violated, and every step is one of the spec";
@@ -199,7 +204,6 @@ async function readScheduleText(file: string): Promise<string> {
 async function fuzz(options: FuzzOptions, io: CommandIo): Promise<ExitCode> {
   tuneV8();
   const engine = await findEngine(options, io);
-  const started = performance.now();
   let judgingMilliseconds = 0;
   const judge = async (traces: readonly ExecutionTrace[]) => {
     const judgingStarted = performance.now();
@@ -209,18 +213,20 @@ async function fuzz(options: FuzzOptions, io: CommandIo): Promise<ExitCode> {
   };
   if (options.out !== null) outFolder(options.out);
   const traces = traceWriter(options, io);
-  const result = await runAll(options, judge, traces.write, io);
-  const milliseconds = Math.max(1, performance.now() - started - judgingMilliseconds);
-  const eventsPerSecond = Math.round((1000 * result.events) / milliseconds);
-  const verdict = runVerdict(result.failure === null, result.undecided);
-  const failure =
-    result.failure === null
-      ? null
-      : await reportFailure(result.failure, options, engine, io.stderr);
-  if (options.isJson) io.stdout(jsonText(campaignJson(options, result, failure, eventsPerSecond)));
+  const { total, failure: saved, milliseconds } = await runAll(options, judge, traces.write, io);
+  const searching = Math.max(1, milliseconds - judgingMilliseconds);
+  const eventsPerSecond = Math.round((1000 * total.events) / searching);
+  const verdict = runVerdict(saved === null, total.undecided);
+  const failure = saved && {
+    seed: saved.story.seed,
+    movesBefore: saved.story.movesBefore,
+    ...(await described(saved.story, saved.files, engine)),
+  };
+  if (options.isJson) io.stdout(jsonText(campaignJson(options, total, failure, eventsPerSecond)));
   else {
-    io.stdout(campaignText(result, eventsPerSecond));
-    io.stdout(failure === null ? noFailureText(options, verdict, io) : failureText(failure, io));
+    const notes = campaignLines(total, eventsPerSecond);
+    const text = failure && coreFailureText(failure, io);
+    io.stdout(reportText(io, notes, text, noPassLine(options, verdict, io)));
   }
   return verdict === "holds" ? traces.exitCode() : exitCodeOfVerdict(verdict);
 }
@@ -239,7 +245,7 @@ async function runAll(
   judge: Judge<Divergence>,
   onTrace: (trace: ExecutionTrace) => Promise<void>,
   io: CommandIo,
-): Promise<CampaignResult<Divergence>> {
+) {
   const campaign: CampaignOptions<Divergence> = {
     seed: options.seed,
     runs: options.runs,
@@ -249,6 +255,7 @@ async function runAll(
     ...(options.engine === "compiled" ? { watch } : {}),
     judgeEvery: options.checkEvery,
     ...(options.out === null ? {} : { onTrace }),
+    isGuiding: true,
     betweenRuns: yieldToEventLoop,
     runUnlessEndless,
   };
@@ -260,14 +267,32 @@ async function runAll(
   return firstPass.failure === null ? await searchCore(campaign, options, io) : firstPass;
 }
 
-function searchCore(campaign: CampaignOptions<Divergence>, options: FuzzOptions, io: CommandIo) {
-  const settings = settingsOf(campaign);
-  const setup: SearchSetup<CoreRun<Divergence>> = {
-    fits: ({ adapter, forgotten }) => adapter === undefined && forgotten === options.forgotten,
-    runner: coreRunner({ ...campaign, ...settings }),
-    job: { kind: "core", settings, isWatched: campaign.watch !== undefined },
-  };
-  return withSearch(options, setup, io, (search) => runCampaign({ ...campaign, search }));
+async function searchCore(
+  campaign: CampaignOptions<Divergence>,
+  options: FuzzOptions,
+  io: CommandIo,
+) {
+  const target = coreTarget(campaign);
+  const result = await runSavedCampaign(
+    {
+      target,
+      job: {
+        kind: "core",
+        settings: settingsOf(campaign),
+        isWatched: campaign.watch !== undefined,
+      },
+      fits: ({ adapter, forgotten }) => adapter === undefined && forgotten === options.forgotten,
+      findOf: (found) => coreFindOf(found, options.forgotten),
+      // Its seed alone does not repeat a run that has schedules.
+      replayOf: (file, { seed, schedules }) =>
+        file === null
+          ? replayBySeed(seed, options, schedules.length > 0 ? options.seed : seed)
+          : replayCommand(file),
+    },
+    options,
+    io,
+  );
+  return { ...result, total: target.total };
 }
 
 /**
@@ -309,13 +334,14 @@ function traceWriter(options: FuzzOptions, io: CommandIo) {
   };
 }
 
-function noFailureText(options: FuzzOptions, verdict: RunVerdict, io: CommandIo): string {
+/** The last line of a campaign that has found no failure, unless it is a plain pass. */
+function noPassLine(options: FuzzOptions, verdict: RunVerdict, io: CommandIo): string | undefined {
   if (verdict === "undecided") {
-    return `${verdictWord(io, verdict)}  nothing wrong was found, but some histories are too large to check\n`;
+    return `${verdictWord(io, verdict)}  nothing wrong was found, but some histories are too large to check`;
   }
-  if (options.forgotten === null) return `${verdictWord(io, "holds")}  nothing went wrong\n`;
+  if (options.forgotten === null) return undefined;
   const rule = options.forgotten;
   const runs = counted(options.runs, "run");
   const show = options.runs === 1 ? "shows" : "show";
-  return `${styled(io, "yellow", "NOT CAUGHT")}  ${runs} without ${rule} ${show} nothing wrong\n`;
+  return `${styled(io, "yellow", "NOT CAUGHT")}  ${runs} without ${rule} ${show} nothing wrong`;
 }

@@ -1,19 +1,37 @@
-/** The text and JSON reports of `lockstep fuzz`. */
+/** The frame of every report of `lockstep fuzz`, and the reports on our own core. */
 import { type CheckResult, PLAIN, textReport } from "../../../trace-check/index.ts";
 import type { CampaignResult, UndecidedHistory } from "../../fuzz/sim/campaign.ts";
+import { failureText, moveLine } from "../../fuzz/sim/driver/report.ts";
 import { FAULT_KINDS } from "../../fuzz/sim/faults.ts";
 import { type CommandIo, runVerdict } from "../command.ts";
-import { styled } from "../io.ts";
+import { styled, verdictWord } from "../io.ts";
 import { counted, withCommas } from "../progress.ts";
 import type { ReplayedFailure, ReportedFailure } from "./failure.ts";
 import { filesText } from "./failure-files.ts";
 import type { FuzzOptions } from "./options.ts";
 
+type Totals = Omit<CampaignResult, "failure">;
+
 /** The text names at most this many undecided histories. */
 const MAX_NAMED = 5;
 
+/**
+ * A failure stands above the notes on what was run, and a pass below what it rests on.
+ *
+ * @param ending the last line if there is no failure
+ */
+export function reportText(
+  io: CommandIo,
+  notes: readonly string[],
+  failure: string | null,
+  ending = `${verdictWord(io, "holds")}  nothing went wrong`,
+): string {
+  if (failure === null) return [...notes, ending, ""].join("\n");
+  return [`${verdictWord(io, "violated")}  ${failure}`, ...notes, ""].join("\n");
+}
+
 /** What was run, in a few lines. */
-export function campaignText(result: CampaignResult, eventsPerSecond: number): string {
+export function campaignLines(result: Totals, eventsPerSecond: number): readonly string[] {
   const faults = FAULT_KINDS.map((kind) => `${kind} ${result.faults[kind]}`);
   const missing = Object.entries(result.actions).filter(([, count]) => count === 0);
   return [
@@ -25,11 +43,10 @@ export function campaignText(result: CampaignResult, eventsPerSecond: number): s
       : `actions  all but ${missing.map(([action]) => action).join(", ")}`,
     ...(result.judgedTraces === 0 ? [] : [checkedText(result)]),
     ...(result.undecided.length === 0 ? [] : [undecidedText(result.undecided)]),
-    "",
-  ].join("\n");
+  ];
 }
 
-function checkedText({ judgedTraces, judgedEvents }: CampaignResult): string {
+function checkedText({ judgedTraces, judgedEvents }: Totals): string {
   const what = `${counted(judgedTraces, "trace")}, ${counted(judgedEvents, "event")}`;
   return `checked  ${what}, against the spec`;
 }
@@ -52,33 +69,31 @@ export function wrap(title: string, items: readonly string[]): readonly string[]
 }
 
 /** A failure: the violated property, the moves that it takes, and why the spec forbids the first wrong step. */
-export function failureText(failure: ReplayedFailure, io: CommandIo): string {
-  const { property, explanation, moves, check } = failure;
+export function coreFailureText(failure: ReplayedFailure, io: CommandIo): string {
+  const { property, explanation, servers, moves, check } = failure;
   const headline =
     property === null
       ? "a step diverges from the spec"
       : `${styled(io, "bold", property)} is violated: ${explanation}`;
-  return [
-    `${styled(io, "red", "FAILED")}  ${headline}`,
-    "",
-    ...movesText(moves),
+  const againstSpec =
     check === null
       ? "The trace was not checked against the spec."
-      : `Against the spec:\n${textReport(withoutReplay(check), PLAIN)}`,
-    filesText({ ...failure, replay: styled(io, "bold", failure.replay) }),
-  ].join("\n");
+      : `Against the spec:\n${textReport(withoutReplay(check), PLAIN).trimEnd()}`;
+  const text = failureText({
+    verdict: [headline],
+    start: [],
+    servers,
+    moveCount: moves.length,
+    moves: moves.map((move, index) => moveLine(index + 1, move)),
+    paragraphs: [[againstSpec]],
+  });
+  return `${text}\n${filesText({ ...failure, replay: styled(io, "bold", failure.replay) })}`;
 }
 
 /** Removes the replay command, because the report prints it once, at the end. */
 function withoutReplay(check: CheckResult): CheckResult {
   const divergences = check.divergences.map((divergence) => ({ ...divergence, replay: null }));
   return { ...check, divergences };
-}
-
-function movesText(moves: readonly string[]): readonly string[] {
-  if (moves.length === 0) return [];
-  const lines = moves.map((move, index) => `${String(index + 1).padStart(4)}  ${move}`);
-  return [`It takes ${counted(moves.length, "move")}:`, ...lines, ""];
 }
 
 /** A failure for `--json`. */
@@ -89,7 +104,7 @@ export function failureJson({ check, ...failure }: ReplayedFailure) {
 /** The one document of `--json`. */
 export function campaignJson(
   options: FuzzOptions,
-  result: CampaignResult,
+  result: Totals,
   failure: ReportedFailure | null,
   eventsPerSecond: number,
 ) {

@@ -9,7 +9,8 @@ import { type LabTest, randomRunsOf, replayOf, scenariosOf } from "../../teach/l
 import { forStudent } from "../../teach/lab/wording.ts";
 import { type CommandIo, EXIT, type ExitCode } from "../command.ts";
 import { PAGE } from "../explore/page-text.ts";
-import { openStory, saveStory } from "../fuzz/exec.ts";
+import { openStory, savedStory } from "../fuzz/exec.ts";
+import { saveFailure } from "../fuzz/failure-files.ts";
 import { readSchedule } from "../fuzz/fuzz.ts";
 import { FAILURE_FOLDER } from "../fuzz/options.ts";
 import { jsonText, mark, styled, verdictWord } from "../io.ts";
@@ -88,7 +89,8 @@ function failureText(
     ];
     return `${LOCKSTEP} lab test ${quotedAll([folder, "--stage", stage.name, ...flags])}`;
   };
-  const { text } = saveStory(story, join(folder, FAILURE_FOLDER), stage.name, commandOf, io);
+  const output = { folder: join(folder, FAILURE_FOLDER), replayOf: commandOf, warn: io.stderr };
+  const { text } = savedStory(story, saveFailure(output, stage.name, story));
   return text + lessonLine(stage.lesson);
 }
 

@@ -1,31 +1,34 @@
 /** Many runs of another Raft, up to the first failure. */
 import { type AllowedRule, isCoveredByProof, joinAllowed } from "../../../trace-check/index.ts";
-import { shortestFailure } from "../sim/driver/shrink.ts";
+import { explain, firstFailure, type Target } from "../sim/driver/campaign.ts";
 import { addFaults, type FaultCounts, noFaults } from "../sim/faults.ts";
 import type { SimulationParameters } from "../sim/parameters.ts";
 import type { Schedule } from "../sim/schedule.ts";
-import { parseSchedule } from "../sim/schedule-file.ts";
 import { Corpus } from "../sim/search/corpus.ts";
-import { type SearchOptions, search } from "../sim/search/search.ts";
 import { readAnswer } from "./answer.ts";
-import { DID_NOT_REPEAT, differenceOnRepeat } from "./determinism.ts";
-import { failureOf } from "./failure.ts";
-import { replayToHarm, searchForHarm, seekingHarm } from "./harm.ts";
+import { findOf } from "./find.ts";
+import { replayToHarm } from "./harm.ts";
 import type { Judging } from "./judged-trace.ts";
 import { readOffers } from "./offers.ts";
 import { type Adapter, AdapterError, withContext } from "./protocol.ts";
 import { type Reach, ReachCounter } from "./reach.ts";
-import { replay, scheduleOf } from "./replay.ts";
+import { replay } from "./replay.ts";
 import { emptySchedule } from "./run.ts";
-import { adapterRunner, countsOf, type RunCounts, type RunSummary } from "./runner.ts";
+import {
+  adapterRunner,
+  countsOf,
+  type RunCounts,
+  type RunnerOptions,
+  type RunSummary,
+} from "./runner.ts";
 import { type Story, storyOf } from "./story.ts";
-import type { AdapterWorld, Subject } from "./world.ts";
+import type { Subject } from "./world.ts";
 
 /** Many Rafts do not support one or two servers, so those must be asked for. */
 export const ADAPTER_SIZES: readonly number[] = [3, 3, 3, 3, 3, 4, 4, 5];
 
 /** Which runs to make. */
-export interface Campaign extends Partial<Omit<SearchOptions<RunSummary>, "clusterOf">> {
+export interface Campaign {
   readonly seed: number;
   readonly runs: number;
   parametersOf(seed: number): SimulationParameters;
@@ -80,20 +83,29 @@ export async function connectAdapter(adapter: Adapter, judging: Judging): Promis
 /** Searches until a run fails. The failure is shrunk. */
 export async function runAdapterCampaign(
   subject: Subject,
-  campaign: Campaign,
+  { seed, runs, parametersOf, shrinks = true, harmMoves = 0 }: Campaign,
 ): Promise<FuzzReport> {
-  const { seed, parametersOf, corpus = new Corpus(), shrinks = true } = campaign;
+  const target = adapterTarget(subject, parametersOf, { repeatedSeed: seed, keepsTraces: false });
+  const corpus = new Corpus();
+  let story = await firstFailure(target, { seed, runs, corpus });
+  if (story && shrinks) story = await explain(findOf(subject, story, harmMoves), target.clusterOf);
+  return target.reportOf(story, corpus.features);
+}
+
+/** Another Raft for a campaign. */
+export function adapterTarget(
+  subject: Subject,
+  parametersOf: Campaign["parametersOf"],
+  options: RunnerOptions,
+): Target<RunSummary, Story> & { reportOf(story: Story | null, features: number): FuzzReport } {
   const totals = noTotals();
   const notes = new Map<string, string>();
-  const found: Story[] = [];
   const reach = new ReachCounter(subject.offers);
   let hasDisk = false;
-  await search<RunSummary>({
-    runners: [adapterRunner(subject, { repeatedSeed: seed, keepsTraces: false })],
-    ...campaign,
-    corpus,
-    clusterOf: (each) => emptySchedule(parametersOf(each), each),
-    onRun: (run, plan) => {
+  return {
+    runner: adapterRunner(subject, options),
+    clusterOf: (seed) => emptySchedule(parametersOf(seed), seed),
+    take: async (run, plan) => {
       addRun(totals, run, plan.seed);
       addFaults(totals.faults, run.faults);
       reach.add({ ...run, seed: plan.seed });
@@ -101,53 +113,21 @@ export async function runAdapterCampaign(
       for (const { kind, text } of run.notes) {
         if (!notes.has(kind)) notes.set(kind, `${text} (in the run with seed ${plan.seed})`);
       }
-      if (run.story !== null) found.push(run.story);
-      campaign.onRun?.(run, plan);
+      return run.story;
     },
-  });
-  const [unshrunk] = found;
-  if (!hasDisk && unshrunk === undefined)
-    notes.set("disk", 'No server was restarted, because no answer had "disk".');
-  return {
-    verdict: unshrunk === undefined ? "holds" : "violated",
-    ...totals,
-    features: corpus.features,
-    notes: [...notes.values()],
-    reach: reach.result(),
-    failures: unshrunk && shrinks ? [await shrinkStory(subject, unshrunk, campaign)] : found,
+    reportOf: (story, features) => {
+      if (!hasDisk && story === null)
+        notes.set("disk", 'No server was restarted, because no answer had "disk".');
+      return {
+        verdict: story === null ? "holds" : "violated",
+        ...totals,
+        features,
+        notes: [...notes.values()],
+        reach: reach.result(),
+        failures: story === null ? [] : [story],
+      };
+    },
   };
-}
-
-/** The failing run may have been in another process, so its schedule is replayed here first. */
-async function shrinkStory(
-  subject: Subject,
-  unshrunk: Story,
-  { parametersOf, harmMoves = 0 }: Campaign,
-): Promise<Story> {
-  if (unshrunk.property === "NeverHangs") return unshrunk;
-  try {
-    const world = await replay(subject, parseSchedule(unshrunk.schedule));
-    if (world.violation === null) return { ...unshrunk, warning: DID_NOT_REPEAT };
-    const story = await explainFailure(subject, world, parametersOf);
-    if (harmMoves === 0 || story.firstWrongStep === null || story.warning !== null) return story;
-    return await withHarm(subject, story, scheduleOf(world), harmMoves);
-  } catch (error) {
-    if (!(error instanceof AdapterError)) throw error;
-    return { ...unshrunk, warning: `The failure could not be shrunk. ${error.message}` };
-  }
-}
-
-/**
- * One story from the broken rule to the harm, if there is one.
- *
- * @param long the failure as it was found
- */
-async function withHarm(subject: Subject, story: Story, long: Schedule, maxMoves: number) {
-  const short = parseSchedule(story.schedule);
-  const harmed =
-    (await replayToHarm(subject, short)) ?? (await searchForHarm(subject, short, long, maxMoves));
-  if (harmed === null) return { ...story, movesWithoutHarm: maxMoves };
-  return await explainFailure(seekingHarm(subject), harmed);
 }
 
 /** Repeats one schedule. If it goes on after a broken rule and does harm, the story has both. */
@@ -184,29 +164,4 @@ function addRun(totals: ReturnType<typeof noTotals>, run: RunCounts, seed: numbe
   totals.events += run.events;
   totals.commands += run.commands;
   totals.snapshots += run.snapshots;
-}
-
-/**
- * Shrinks a failed run and describes it. With `parametersOf`, it also tries other seeds for a
- * shorter failure.
- */
-export async function explainFailure(
-  subject: Subject,
-  world: AdapterWorld,
-  parametersOf?: Campaign["parametersOf"],
-): Promise<Story> {
-  // Every attempt to shrink a hang would take the whole timeout.
-  if (world.violation?.property === "NeverHangs") return storyOf(world);
-  const difference = await differenceOnRepeat(subject, world);
-  if (difference !== null) return { ...(await storyOf(world)), warning: difference };
-  const short = await shortestFailure(
-    failureOf(subject, world),
-    parametersOf && ((seed) => emptySchedule(parametersOf(seed), seed)),
-  );
-  for (const schedule of [short, scheduleOf(world)]) {
-    await subject.adapter.takeOutput();
-    const replayed = await replay({ ...subject, keepsOutput: true }, schedule);
-    if (replayed.violation !== null) return storyOf(replayed);
-  }
-  return { ...(await storyOf(world)), warning: DID_NOT_REPEAT };
 }

@@ -1,7 +1,7 @@
 /** The HTML report of a failure. It lists all moves, and is far smaller than the explorer. */
 import { escapeXml } from "../../support/xml.ts";
 import {
-  harmLines,
+  consequenceLines,
   headlineOf,
   reasonLines,
   type ServerPicture,
@@ -46,12 +46,7 @@ export function storyPage(story: Story): string {
   const all = [...story.moves, ...(story.ending?.moves ?? [])];
   const skipped = Math.max(0, all.length - MAX_MOVES);
   const moves = all.slice(skipped);
-  const reasons = [
-    story.explanation,
-    ...harmLines(story),
-    ...(story.diagnosis === null ? [] : [story.diagnosis]),
-    ...reasonLines(story),
-  ]
+  const reasons = [story.explanation, ...consequenceLines(story), ...reasonLines(story)]
     .map((line) => `<p>${escapeXml(line)}</p>`)
     .join("");
   const title = escapeXml(`FAILED: ${story.property}`);

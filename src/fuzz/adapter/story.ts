@@ -1,6 +1,7 @@
 /** A failure of another Raft, described move by move. This is called its story. */
 import type { Explanation } from "../../../trace-check/index.ts";
 import { counted } from "../../support/counted.ts";
+import { failureText, moveLine } from "../sim/driver/report.ts";
 import { formatSchedule } from "../sim/schedule-file.ts";
 import { excerpt, writeExactly } from "./protocol.ts";
 import { scheduleOf } from "./replay.ts";
@@ -250,7 +251,7 @@ function moveLines(move: StoryMove): readonly string[] {
   const { number, result, output } = move;
   const printed = output === "" ? [] : output.split("\n").map((line) => `        | ${line}`);
   return [
-    `${String(number).padStart(4)}  ${headlineOf(move)}`,
+    moveLine(number, headlineOf(move)),
     ...printed,
     ...(result === "" ? [] : [`        ${result}`]),
   ];
@@ -296,28 +297,33 @@ function endingLines(ending: NonNullable<Story["ending"]>, movesBefore: number):
 
 /** The story for people, without the word FAILED. */
 export function storyText(story: Story): string {
-  const { property, explanation, servers, moves, ending, warning } = story;
-  const verdict = property === "Scenario" ? explanation : `${property}: ${explanation}`;
-  const lines = [
-    verdict,
-    ...harmLines(story),
-    ...(story.diagnosis === null ? [] : [story.diagnosis]),
-    "",
-  ];
-  lines.push(...startLines(story));
-  if (moves.length > 0) {
-    lines.push(`It takes ${counted(moves.length, "move")} with ${counted(servers, "server")}:`);
-    lines.push(...foldedLines(moves), "");
-  }
-  if (ending !== null) lines.push(...endingLines(ending, moves.length), "");
-  const reasons = reasonLines(story);
-  if (reasons.length > 0) lines.push(...reasons, "");
-  if (warning !== null) lines.push(warning, "");
-  return lines.join("\n");
+  const { servers, moves, ending, warning } = story;
+  return failureText({
+    verdict: [titleOf(story), ...consequenceLines(story)],
+    start: startLines(story),
+    servers,
+    moveCount: moves.length,
+    moves: foldedLines(moves),
+    paragraphs: [
+      ending === null ? [] : endingLines(ending, moves.length),
+      reasonLines(story),
+      warning === null ? [] : [warning],
+    ],
+  });
+}
+
+/** What is violated, and how. */
+export function titleOf({ property, explanation }: Story): string {
+  return property === "Scenario" ? explanation : `${property}: ${explanation}`;
+}
+
+/** The lines below the title: the harm, and what goes wrong again and again. */
+export function consequenceLines(story: Story): readonly string[] {
+  return [...harmLines(story), ...(story.diagnosis === null ? [] : [story.diagnosis])];
 }
 
 /** What the broken rule leads to, or that the search has found nothing. */
-export function harmLines({ property, harm, movesWithoutHarm }: Story): readonly string[] {
+function harmLines({ property, harm, movesWithoutHarm }: Story): readonly string[] {
   if (harm !== null)
     return harm.property === property
       ? []

@@ -7,14 +7,13 @@ import {
 } from "../../trace/format.ts";
 import type { FailedRun, RunOrigin } from "./core-failure.ts";
 import { type CoreRun, type CoreRunSettings, coreRunner } from "./core-runner.ts";
+import { firstFailure, type Target } from "./driver/campaign.ts";
 import { NEVER_RETURNS } from "./endless.ts";
 import { executionHeader } from "./execution-header.ts";
 import { addFaults, type FaultCounts, noFaults } from "./faults.ts";
 import { parametersArbitrary, parametersOfRun, type SimulationParameters } from "./parameters.ts";
 import { scatter } from "./random.ts";
 import type { RunResult } from "./run.ts";
-import { Corpus } from "./search/corpus.ts";
-import { type Plan, type SearchOptions, search } from "./search/search.ts";
 import type { JudgedDivergence, Watch } from "./watch.ts";
 
 export type { JudgedDivergence };
@@ -61,11 +60,8 @@ export interface CampaignOptions<Divergence extends JudgedDivergence = JudgedDiv
   readonly judgeEvery: number;
   /** The parameters of each run, for tests. By default they are drawn from the seed. */
   readonly parametersOf?: (seed: number) => SimulationParameters;
-  /**
-   * The runners and the corpus of a guided search. Without it, each run is made in virtual time
-   * from its seed.
-   */
-  readonly search?: Omit<SearchOptions<CoreRun<Divergence>>, "clusterOf">;
+  /** Whether the scheduler makes runs too. By default each is made in virtual time from its seed. */
+  readonly isGuiding?: boolean;
   /** Is awaited after each run, so that the host can handle signals. */
   readonly betweenRuns?: () => Promise<void>;
   /**
@@ -103,69 +99,58 @@ export interface CampaignResult<Divergence extends JudgedDivergence = JudgedDive
 const FIRST_BATCH_WITH_FORGET = 25;
 const MAX_BATCH = 400;
 
-/**
- * Makes runs, each with its own parameters and faults, until one fails. Oracles check every step.
- * The judge gets the traces in growing batches, so that an early failure is found early, and a long
- * campaign stays cheap.
- */
+/** Makes runs, each with its own parameters and faults, until one fails. It is not shrunk. */
 export async function runCampaign<Divergence extends JudgedDivergence = JudgedDivergence>(
   options: CampaignOptions<Divergence>,
 ): Promise<CampaignResult<Divergence>> {
-  const { seed: firstSeed, forgotten, search: outer } = options;
+  const target = coreTarget(options);
+  const failure = await firstFailure(target, { seed: options.seed, runs: options.runs });
+  return { ...target.total, failure };
+}
+
+/**
+ * Our core for a campaign. Oracles check every step. The judge gets the traces in growing batches, so
+ * that an early failure is found early, and a long campaign stays cheap.
+ */
+export function coreTarget<Divergence extends JudgedDivergence>(
+  options: CampaignOptions<Divergence>,
+): Target<CoreRun<Divergence>, FailedRun<Divergence>> & { readonly total: Totals } {
+  const { forgotten } = options;
   const total = new Totals();
   const parametersOf = options.parametersOf ?? defaultParameters(options);
   const toJudge: JudgedRun[] = [];
-  let failure: FailedRun<Divergence> | null = null;
+  const finish = () => judgeBatch(options, total, toJudge.splice(0));
   let batchSize = forgotten === null ? MAX_BATCH : FIRST_BATCH_WITH_FORGET;
   let runsInBatch = 0;
-  const onRun = async (run: CoreRun<Divergence>, plan: Plan) => {
-    const { result, divergence, events, schedules } = run;
-    const { seed } = plan;
-    const origin = { seed, parameters: plan.start.parameters, schedules };
-    if (result !== null) total.add(seed, result, run.isWatched);
-    const violation = result === null ? NEVER_RETURNS : result.violation;
-    // A step that the spec forbids is the cause of a violation that follows it.
-    if (divergence !== null) failure = { ...origin, violation: null, divergence };
-    else if (violation !== null) failure = { ...origin, violation, divergence: null };
-    await outer?.onRun(run, plan);
-    if (failure !== null) return;
-    await options.betweenRuns?.();
-    if (events.length > 0) {
-      const header = executionHeader(origin.parameters, { seed, forgotten });
-      toJudge.push({ ...origin, trace: { name: `run of seed ${seed}`, header, events } });
-    }
-    if (++runsInBatch < batchSize) return;
-    runsInBatch = 0;
-    batchSize = Math.min(2 * batchSize, MAX_BATCH);
-    failure = await judgeBatch(options, total, toJudge.splice(0));
-  };
-  await search<CoreRun<Divergence>>({
-    seed: firstSeed,
-    runs: options.runs,
-    corpus: new Corpus(),
-    runners: [coreRunner({ ...options, ...settingsOf(options), isGuiding: false })],
-    ...outer,
+  return {
+    total,
+    finish,
+    runner: coreRunner({ ...options, ...settingsOf(options) }),
     clusterOf: (seed) => ({ parameters: parametersOf(seed), forgotten, moves: [] }),
-    isOver: () => failure !== null || outer?.isOver?.() === true,
-    onRun,
-  });
-  failure ??= await judgeBatch(options, total, toJudge);
-  return { ...total, failure };
+    take: async ({ result, divergence, events, schedules, isWatched }, { seed, start }) => {
+      const origin = { seed, parameters: start.parameters, schedules };
+      if (result !== null) total.add(seed, result, isWatched);
+      const violation = result === null ? NEVER_RETURNS : result.violation;
+      // A step that the spec forbids is the cause of a violation that follows it.
+      if (divergence !== null) return { ...origin, violation: null, divergence };
+      if (violation !== null) return { ...origin, violation, divergence: null };
+      await options.betweenRuns?.();
+      if (events.length > 0) {
+        const header = executionHeader(origin.parameters, { seed, forgotten });
+        toJudge.push({ ...origin, trace: { name: `run of seed ${seed}`, header, events } });
+      }
+      if (++runsInBatch < batchSize) return null;
+      runsInBatch = 0;
+      batchSize = Math.min(2 * batchSize, MAX_BATCH);
+      return await finish();
+    },
+  };
 }
 
-/** What a runner for the `search` of this campaign needs to know. */
-export function settingsOf<Divergence extends JudgedDivergence>({
-  seed,
-  judgeEvery,
-  judge,
-  onTrace,
-}: CampaignOptions<Divergence>): CoreRunSettings {
-  return {
-    seed,
-    judgeEvery,
-    keepsEvents: judge !== null || onTrace !== undefined,
-    isGuiding: true,
-  };
+/** What a runner of this campaign needs to know. */
+export function settingsOf(options: CampaignOptions): CoreRunSettings {
+  const { seed, judgeEvery, judge, onTrace, isGuiding = false } = options;
+  return { seed, judgeEvery, keepsEvents: judge !== null || onTrace !== undefined, isGuiding };
 }
 
 /** Draws the parameters of a run from its seed, for clusters of the wanted sizes. */

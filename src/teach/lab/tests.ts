@@ -1,10 +1,6 @@
 /** The tests of a stage: its scenarios, and then its random runs. */
-import {
-  ADAPTER_SIZES,
-  explainFailure,
-  replayReport,
-  runAdapterCampaign,
-} from "../../fuzz/adapter/campaign.ts";
+import { ADAPTER_SIZES, replayReport, runAdapterCampaign } from "../../fuzz/adapter/campaign.ts";
+import { explainFailure } from "../../fuzz/adapter/find.ts";
 import { adapterParameters } from "../../fuzz/adapter/run.ts";
 import { type Story, storyOf } from "../../fuzz/adapter/story.ts";
 import type { AdapterWorld, Subject } from "../../fuzz/adapter/world.ts";

@@ -6,7 +6,8 @@ import {
   type FuzzReport,
   fuzzRaft,
 } from "../../../src/check.ts";
-import { connectAdapter, explainFailure } from "../../../src/fuzz/adapter/campaign.ts";
+import { connectAdapter } from "../../../src/fuzz/adapter/campaign.ts";
+import { explainFailure } from "../../../src/fuzz/adapter/find.ts";
 import type { AdapterAnswer } from "../../../src/fuzz/adapter/protocol.ts";
 import { adapterParameters, runSeed } from "../../../src/fuzz/adapter/run.ts";
 import { nightly } from "../../nightly.ts";

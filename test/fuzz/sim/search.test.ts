@@ -1,12 +1,13 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import {
+  coreTarget,
   defaultParameters,
   type JudgedDivergence,
-  runCampaign,
 } from "../../../src/fuzz/sim/campaign.ts";
 import { coreFailureOf } from "../../../src/fuzz/sim/core-failure.ts";
 import { type CoreRun, coreRunner } from "../../../src/fuzz/sim/core-runner.ts";
+import { firstFailure } from "../../../src/fuzz/sim/driver/campaign.ts";
 import type { Failure } from "../../../src/fuzz/sim/driver/failure.ts";
 import { shortestFailure } from "../../../src/fuzz/sim/driver/shrink.ts";
 import { faultFreeParameters } from "../../../src/fuzz/sim/parameters.ts";
@@ -124,11 +125,11 @@ test("a lack of progress in our core is shrunk to a schedule that shows it again
   const forgotten = "TermIsLarger";
   // With this first seed, the scheduler makes the run of seed 1.
   const scheduled = coreRunner({ seed: 0, judgeEvery: 1, keepsEvents: false, isGuiding: true });
-  const { failure } = await runCampaign({
+  const target = coreTarget({
     ...{ seed: 1, runs: 1, sizes: [3], forgotten, judge: null, judgeEvery: 1 },
     parametersOf: () => ({ ...faultFreeParameters, steps: 10 }),
-    search: { seed: 1, runs: 1, runners: [scheduled], corpus: new Corpus(), onRun: () => {} },
   });
+  const failure = await firstFailure(target, { seed: 1, runs: 1, runners: [scheduled] });
   if (!failure?.violation) throw new Error("it was not caught");
   const shrunk = await shortestFailure(coreFailureOf(failure, forgotten) as Failure);
   const saved = parseSchedule(formatSchedule(shrunk));

@@ -1,36 +1,60 @@
-/** Gives a search its clock, its corpus folder and its worker processes. */
+/** A campaign of `lockstep fuzz`, with its clock, its corpus folder, its workers and its files. */
+import { explain, type Find, firstFailure, type Target } from "../../fuzz/sim/driver/campaign.ts";
 import type { Schedule } from "../../fuzz/sim/schedule.ts";
 import { Corpus } from "../../fuzz/sim/search/corpus.ts";
-import type { Outcome, Runner, SearchOptions } from "../../fuzz/sim/search/search.ts";
+import type { Outcome, Plan } from "../../fuzz/sim/search/search.ts";
 import type { CommandIo } from "../command.ts";
 import { counted } from "../progress.ts";
 import { CorpusFolder } from "./corpus-folder.ts";
+import {
+  type Evidence,
+  failureOutput,
+  saveFailure,
+  saveUnshrunk,
+  type Unshrunk,
+} from "./failure-files.ts";
 import type { FuzzOptions } from "./options.ts";
 import type { Job } from "./worker.ts";
 import { WorkerProcess } from "./worker-process.ts";
 
-export interface SearchSetup<Result> {
-  /** Whether a schedule of the corpus is for this kind of Raft. */
-  fits(schedule: Schedule): boolean;
-  /** Makes runs in this process. */
-  readonly runner: Runner<Result>;
+/** What the command needs of a Raft, besides its target. */
+export interface Setup<Run extends Outcome, Found, Story> {
+  readonly target: Target<Run, Found>;
   /** Tells another process how to make the same runs. */
   readonly job: Job;
+  /** Whether a schedule of the corpus is for this kind of Raft. */
+  fits(schedule: Schedule): boolean;
+  onRun?(run: Run, plan: Plan): void;
+  findOf(found: Found): Find<Story> & Unshrunk;
+  /** The command that repeats a failure, from this file or else by its seed. */
+  replayOf(scheduleFile: string | null, found: Found): string;
 }
-
-export type Search<Result extends Outcome> = Omit<SearchOptions<Result>, "clusterOf">;
 
 const PROGRESS_EVERY_RUNS = 100;
 /** A search with `--for` reports and saves its corpus so often. A kill loses no more than that. */
 const CHECKPOINT_MILLISECONDS = 30_000;
 
-/** Sets up the search that the options ask for. `use` must call its `onRun` for each run. */
-export async function withSearch<Result extends Outcome, Report>(
+/** Searches until a run fails. The failure is saved at once, and again when it is shrunk. */
+export async function runSavedCampaign<Run extends Outcome, Found, Story extends Evidence>(
+  setup: Setup<Run, Found, Story>,
   options: FuzzOptions,
-  { fits, runner, job }: SearchSetup<Result>,
   io: CommandIo,
-  use: (search: Search<Result>) => Promise<Report>,
-): Promise<Report> {
+) {
+  const { found, ...searched } = await searchWith(setup, options, io);
+  if (found === null) return { ...searched, failure: null };
+  const output = failureOutput(options, io, (file) => setup.replayOf(file, found));
+  const find = setup.findOf(found);
+  saveUnshrunk(output, find);
+  const story = await explain(find, setup.target.clusterOf);
+  const files = saveFailure(output, `failure-seed-${story.seed}`, story);
+  return { ...searched, failure: { story, files } };
+}
+
+async function searchWith<Run extends Outcome, Found>(
+  { target, fits, job, ...setup }: Setup<Run, Found, unknown>,
+  options: FuzzOptions,
+  io: CommandIo,
+) {
   const { seed, runs, sizes, duration } = options;
   const started = performance.now();
   const corpus = new Corpus();
@@ -39,12 +63,13 @@ export async function withSearch<Result extends Outcome, Report>(
     folder?.read((each) => sizes.includes(each.parameters.servers) && fits(each)) ?? [];
   const save = () => folder?.save(corpus);
   const workerCount = options.workers > 1 ? options.workers : 0;
-  const workers = Array.from({ length: workerCount }, () => new WorkerProcess<Result>(job));
+  const workers = Array.from({ length: workerCount }, () => new WorkerProcess<Run>(job));
   const closeWorkers = () => {
     for (const worker of workers) worker.close();
   };
   let checkpoint = started;
-  const onRun: Search<Result>["onRun"] = (result, plan) => {
+  const onRun = (result: Run, plan: Plan) => {
+    setup.onRun?.(result, plan);
     const done = plan.seed - seed + 1;
     const now = performance.now();
     if (result.hasFailed) closeWorkers();
@@ -62,15 +87,16 @@ export async function withSearch<Result extends Outcome, Report>(
   // A signal ends the process by `exit`.
   process.on("exit", save);
   try {
-    return await use({
+    const found = await firstFailure(target, {
       seed,
       runs,
       corpus,
       earlier,
       onRun,
-      runners: workerCount === 0 ? [runner] : workers.map((worker) => worker.run),
+      runners: workerCount === 0 ? [target.runner] : workers.map((worker) => worker.run),
       isOver: () => duration !== null && performance.now() - started >= 1000 * duration,
     });
+    return { found, features: corpus.features, milliseconds: performance.now() - started };
   } finally {
     process.off("exit", save);
     closeWorkers();

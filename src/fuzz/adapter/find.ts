@@ -1,0 +1,63 @@
+/** A failure of another Raft on its way to a short story. */
+import { explain, type Find } from "../sim/driver/campaign.ts";
+import type { Schedule } from "../sim/schedule.ts";
+import { parseSchedule } from "../sim/schedule-file.ts";
+import { DID_NOT_REPEAT, differenceOnRepeat } from "./determinism.ts";
+import { failureOf } from "./failure.ts";
+import { replayToHarm, searchForHarm, seekingHarm } from "./harm.ts";
+import { AdapterError } from "./protocol.ts";
+import { replay, scheduleOf } from "./replay.ts";
+import { type Story, storyOf } from "./story.ts";
+import type { AdapterWorld, Subject } from "./world.ts";
+
+type Repeated = ReturnType<Find<Story>["repeat"]>;
+
+/** @param harmMoves how many moves the search for harm may make after a broken rule */
+export function findOf(subject: Subject, unshrunk: Story, harmMoves: number): Find<Story> {
+  return {
+    repeat: async () => {
+      if (unshrunk.property === "NeverHangs") return { story: unshrunk };
+      const world = await replay(subject, parseSchedule(unshrunk.schedule));
+      if (world.violation === null) return { story: { ...unshrunk, warning: DID_NOT_REPEAT } };
+      const seekHarm = (story: Story) => ({
+        repeat: () => harmAfter(subject, story, scheduleOf(world), harmMoves),
+      });
+      return { ...(await shrinkable(subject, world)), seekHarm };
+    },
+    storyAfter: (error) => {
+      if (!(error instanceof AdapterError)) throw error;
+      return { ...unshrunk, warning: `The failure could not be shrunk. ${error.message}` };
+    },
+  };
+}
+
+/** Shrinks a failed run and describes it. */
+export function explainFailure(subject: Subject, world: AdapterWorld): Promise<Story> {
+  return explain({ repeat: () => shrinkable(subject, world) });
+}
+
+/** @param long the failure as it was found */
+async function harmAfter(subject: Subject, story: Story, long: Schedule, moves: number): Repeated {
+  if (moves === 0 || story.firstWrongStep === null || story.warning !== null) return { story };
+  const short = parseSchedule(story.schedule);
+  const harmed =
+    (await replayToHarm(subject, short)) ?? (await searchForHarm(subject, short, long, moves));
+  if (harmed === null) return { story: { ...story, movesWithoutHarm: moves } };
+  return await shrinkable(seekingHarm(subject), harmed);
+}
+
+async function shrinkable(subject: Subject, world: AdapterWorld): Repeated {
+  // Every attempt to shrink a hang would take the whole timeout.
+  if (world.violation?.property === "NeverHangs") return { story: await storyOf(world) };
+  const warning = await differenceOnRepeat(subject, world);
+  if (warning !== null) return { story: { ...(await storyOf(world)), warning } };
+  const tell = async (short: Schedule) => {
+    for (const schedule of [short, scheduleOf(world)]) {
+      await subject.adapter.takeOutput();
+      const replayed = await replay({ ...subject, keepsOutput: true }, schedule);
+      if (replayed.violation !== null) return await storyOf(replayed);
+    }
+    return { ...(await storyOf(world)), warning: DID_NOT_REPEAT };
+  };
+  return { failure: failureOf(subject, world), tell };
+}

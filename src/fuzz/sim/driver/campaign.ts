@@ -1,0 +1,85 @@
+/** A campaign on any Raft: search until a run fails, shrink that run, and go on to its harm. */
+import type { Schedule } from "../schedule.ts";
+import { Corpus } from "../search/corpus.ts";
+import {
+  type Outcome,
+  type Plan,
+  type Runner,
+  type SearchOptions,
+  search,
+} from "../search/search.ts";
+import type { Failure } from "./failure.ts";
+import { shortestFailure } from "./shrink.ts";
+
+/** The Raft of a campaign. `Found` is what it knows of a failed run. */
+export interface Target<Run extends Outcome, Found> {
+  /** Makes runs in this process. */
+  readonly runner: Runner<Run>;
+  clusterOf(seed: number): Schedule;
+  /** Counts a run. @returns a failure, which may be that of an earlier run */
+  take(run: Run, plan: Plan): Promise<Found | null>;
+  /** Judges the runs that still wait for a verdict. */
+  finish?(): Promise<Found | null>;
+}
+
+/** Which runs to make. By default the target's own runner makes them, from an empty corpus. */
+export interface Runs<Run extends Outcome> extends Partial<Omit<SearchOptions<Run>, "clusterOf">> {
+  readonly seed: number;
+  readonly runs: number;
+}
+
+/** A failure as the search has found it. `Story` is what a report says of it. */
+export interface Find<Story> {
+  /** Makes the run again, because it may have been in another process. */
+  repeat(): Promise<Shrinkable<Story> | { readonly story: Story }>;
+  /** The story if shrinking throws this error. It may throw the error on. */
+  storyAfter?(error: unknown): Story;
+}
+
+/** A failure that repeats. */
+export interface Shrinkable<Story> {
+  readonly failure: Failure;
+  tell(short: Schedule): Promise<Story>;
+  /** Goes on from a broken rule until a second judge fails. */
+  seekHarm?(story: Story): Find<Story>;
+}
+
+/** Makes runs until one fails. */
+export async function firstFailure<Run extends Outcome, Found>(
+  target: Target<Run, Found>,
+  runs: Runs<Run>,
+): Promise<Found | null> {
+  let found: Found | null = null;
+  await search<Run>({
+    corpus: new Corpus(),
+    runners: [target.runner],
+    ...runs,
+    clusterOf: target.clusterOf,
+    isOver: () => found !== null || runs.isOver?.() === true,
+    onRun: async (run, plan) => {
+      await runs.onRun?.(run, plan);
+      found = await target.take(run, plan);
+    },
+  });
+  return found ?? (await target.finish?.()) ?? null;
+}
+
+/**
+ * The shortest story of a failure, up to its harm if that is found.
+ *
+ * @param clusterOf gives the clusters in which a shorter failure is searched for
+ */
+export async function explain<Story>(
+  find: Find<Story>,
+  clusterOf?: (seed: number) => Schedule,
+): Promise<Story> {
+  try {
+    const repeated = await find.repeat();
+    if ("story" in repeated) return repeated.story;
+    const story = await repeated.tell(await shortestFailure(repeated.failure, clusterOf));
+    return repeated.seekHarm ? await explain(repeated.seekHarm(story)) : story;
+  } catch (error) {
+    if (find.storyAfter === undefined) throw error;
+    return find.storyAfter(error);
+  }
+}
