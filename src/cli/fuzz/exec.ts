@@ -106,10 +106,13 @@ async function runAdapter(
   const adapter = new ChildAdapter(child, await BlockingPipe.open());
   return await withChild(adapter, isStrict, async (subject) => {
     if (schedule === null) return await searchAdapter({ ...subject, allow }, child, options, io);
-    const report = await replayReport({ ...subject, allow }, schedule);
+    const report = await replayReport({ ...subject, allow }, schedule, options.harmMoves);
     const [story] = report.failures;
-    const replay = execCommand(command, options, `--replay ${quoted(options.replay ?? "")}`);
-    const output = failureOutput(options, io, () => replay);
+    // The search for harm gives other moves than those of the file.
+    const output = failureOutput(options, io, (written) => {
+      const file = (options.harmMoves > 0 ? written : null) ?? options.replay ?? "";
+      return execCommand(command, options, `--replay ${quoted(file)}`);
+    });
     return { report, saved: story && savedStory(story, saveFailure(output, "replayed", story)) };
   });
 }

@@ -59,7 +59,7 @@ export const EXEC_OPTIONS = {
   strict: "a safe difference from the paper fails too",
   "allow RULE...":
     "count where RULE is false, and go on; the proof then does not cover the verdict",
-  "harm-moves N": "after a broken rule, search for harm with this many moves (100000; 0 for none)",
+  "harm-moves N": "after a broken rule, search N moves for harm (100000; with --replay 0)",
   "timeout T": "seconds that an answer may take (5; six times as many for the first)",
   open: "play a failure in the browser",
   "format FORMAT": `the report on standard output: text (the default), json, junit, github
@@ -134,7 +134,9 @@ export function parseOptions(args: readonly string[]) {
       initSeconds: 6 * seconds,
     }),
     seconds,
-    harmMoves: integerOption("--harm-moves", values["harm-moves"], 0, 2 ** 31 - 1) ?? HARM_MOVES,
+    harmMoves:
+      integerOption("--harm-moves", values["harm-moves"], 0, 2 ** 31 - 1) ??
+      (values.replay === undefined ? HARM_MOVES : 0),
     isStrict: values.strict,
     allow: allowOption(values.allow),
     opens: values.open,

@@ -83,7 +83,7 @@ export async function connectAdapter(adapter: Adapter, judging: Judging): Promis
 /** Searches until a run fails. The failure is shrunk. */
 export async function runAdapterCampaign(
   subject: Subject,
-  { seed, runs, parametersOf, shrinks = true, harmMoves = 0 }: Campaign,
+  { seed, runs, parametersOf, shrinks = true, harmMoves }: Campaign,
 ): Promise<FuzzReport> {
   const target = adapterTarget(subject, parametersOf, { repeatedSeed: seed, keepsTraces: false });
   const corpus = new Corpus();
@@ -130,17 +130,31 @@ export function adapterTarget(
   };
 }
 
-/** Repeats one schedule. If it goes on after a broken rule and does harm, the story has both. */
-export async function replayReport(subject: Subject, schedule: Schedule): Promise<FuzzReport> {
-  const world = await replay({ ...subject, keepsOutput: true }, schedule);
+/**
+ * Repeats one schedule. If it goes on after a broken rule and does harm, the story has both.
+ *
+ * @param harmMoves above 0, a broken rule without harm is shrunk, and its harm is searched for
+ */
+export async function replayReport(
+  subject: Subject,
+  schedule: Schedule,
+  harmMoves?: number,
+): Promise<FuzzReport> {
+  const talking = { ...subject, keepsOutput: true };
+  const world = await replay(talking, schedule);
+  const first = world.violation === null ? null : await storyOf(world);
+  const goesOn = first?.firstWrongStep && subject.extraJudge === undefined;
+  const harmed = goesOn ? await replayToHarm(talking, schedule) : null;
   const totals = noTotals();
-  addRun(totals, countsOf(world), world.seed);
-  if (world.violation !== null) {
-    const story = await storyOf(world);
-    const goesOn = story.firstWrongStep !== null && subject.extraJudge === undefined;
-    const harmed = goesOn ? await replayToHarm({ ...subject, keepsOutput: true }, schedule) : null;
-    const failures = [harmed === null ? story : await storyOf(harmed)];
-    return { verdict: "violated", ...totals, notes: [], failures };
+  addRun(totals, countsOf(harmed ?? world), world.seed);
+  if (first !== null) {
+    let story = harmed === null ? first : await storyOf(harmed);
+    if (goesOn && harmed === null && harmMoves !== undefined)
+      story =
+        harmMoves === 0
+          ? { ...story, movesWithoutHarm: 0 }
+          : await explain(findOf(subject, story, harmMoves));
+    return { verdict: "violated", ...totals, notes: [], failures: [story] };
   }
   const made = (world.healedAt ?? world.records.length) - world.hosts.length;
   const total = schedule.moves.length;

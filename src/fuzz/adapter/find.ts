@@ -12,8 +12,12 @@ import type { AdapterWorld, Subject } from "./world.ts";
 
 type Repeated = ReturnType<Find<Story>["repeat"]>;
 
-/** @param harmMoves how many moves the search for harm may make after a broken rule */
-export function findOf(subject: Subject, unshrunk: Story, harmMoves: number): Find<Story> {
+/**
+ * A failed run of a search, or of a replay.
+ *
+ * @param harmMoves the limit of the search for harm. Without it, the story does not speak of harm
+ */
+export function findOf(subject: Subject, unshrunk: Story, harmMoves?: number): Find<Story> {
   return {
     repeat: async () => {
       if (unshrunk.property === "NeverHangs") return { story: unshrunk };
@@ -37,8 +41,10 @@ export function explainFailure(subject: Subject, world: AdapterWorld): Promise<S
 }
 
 /** @param long the failure as it was found */
-async function harmAfter(subject: Subject, story: Story, long: Schedule, moves: number): Repeated {
-  if (moves === 0 || story.firstWrongStep === null || story.warning !== null) return { story };
+async function harmAfter(subject: Subject, story: Story, long: Schedule, moves?: number): Repeated {
+  if (moves === undefined || story.firstWrongStep === null || story.warning !== null)
+    return { story };
+  if (moves === 0) return { story: { ...story, movesWithoutHarm: 0 } };
   const short = parseSchedule(story.schedule);
   const harmed =
     (await replayToHarm(subject, short)) ?? (await searchForHarm(subject, short, long, moves));

@@ -28,7 +28,7 @@ export interface FuzzRaftOptions {
   readonly strict?: boolean;
   /** Rules of SafeRaft that may be false. If one is, the report's `coveredByProof` is false. */
   readonly allow?: readonly string[];
-  /** How many moves the search for harm may make after a broken rule. 100,000 by default; 0 for none. */
+  /** How many moves the search for harm may make after a broken rule. By default 100,000, and none with `replay`. */
   readonly harmMoves?: number;
   /** The `schedule` of a failure, to make only its moves. */
   readonly replay?: string;
@@ -43,7 +43,7 @@ export async function fuzzRaft<Message = unknown, Disk = unknown>(
   options: FuzzRaftOptions = {},
 ): Promise<FuzzReport> {
   const { runs, seed = 1, servers = ADAPTER_SIZES, strict, allow = [], replay } = options;
-  const { harmMoves = HARM_MOVES } = options;
+  const { harmMoves = replay === undefined ? HARM_MOVES : 0 } = options;
   if (typeof answer !== "function")
     throw new TypeError("fuzzRaft needs a function from a call to its answer.");
   checkRange("runs", [runs ?? 1], 1, 100_000_000);
@@ -63,7 +63,7 @@ export async function fuzzRaft<Message = unknown, Disk = unknown>(
           harmMoves,
           parametersOf: adapterParameters(servers, subject.offers),
         })
-      : await replayReport(subject, parseSchedule(replay));
+      : await replayReport(subject, parseSchedule(replay), harmMoves);
   const [story] = report.failures;
   if (story === undefined) return report;
   const again = JSON.stringify({ ...options, seed, runs: report.runs });

@@ -51,13 +51,13 @@ export interface Story {
   readonly explanation: string;
   /** How to correct a failure that the lab has found. */
   readonly advice?: string;
-  /** The first voters, if the members may change. */
+  /** The first voters, if the adapter can change its members. */
   readonly voters: readonly string[] | null;
   /** What the adapter says that the seed has chosen; null if it says nothing. */
   readonly settings: unknown;
   /** Null if none is known. */
   readonly harm: Harm | null;
-  /** If a search for harm has found none: how many moves it was allowed. */
+  /** If no harm is known: how many moves its search was allowed. With 0, none was made. */
   readonly movesWithoutHarm?: number;
   readonly moves: readonly StoryMove[];
   /** For a lack of progress: what happened after the faults ended, and each server's last state. */
@@ -136,7 +136,7 @@ export async function storyOf(world: AdapterWorld): Promise<Story> {
   return {
     seed: world.seed,
     servers: world.hosts.length,
-    voters: world.parameters.firstVoters > 0 ? world.firstVoters : null,
+    voters: world.offers.members ? world.firstVoters : null,
     settings: world.settings,
     property: cause?.rule ?? world.violation?.property ?? "",
     explanation: inMoves(cause?.message ?? world.violation?.explanation ?? ""),
@@ -329,6 +329,8 @@ function harmLines({ property, harm, movesWithoutHarm }: Story): readonly string
       ? []
       : [`It leads to harm. ${harm.property}: ${harm.explanation}`];
   if (movesWithoutHarm === undefined) return [];
+  if (movesWithoutHarm === 0)
+    return ["No search for harm was made. To make one, add --harm-moves 100000."];
   return [`A search of ${counted(movesWithoutHarm, "more move")} has found no harm from it.`];
 }
 
@@ -343,7 +345,8 @@ function startLines({ voters, settings }: Story): readonly string[] {
 }
 
 /** The rule that is broken, and what the server should have done. */
-export function reasonLines({ firstWrongStep, advice, harm }: Story): readonly string[] {
+export function reasonLines(story: Story): readonly string[] {
+  const { firstWrongStep, advice, harm, movesWithoutHarm = 0 } = story;
   if (firstWrongStep === null) return advice === undefined ? [] : [`Hint:      ${advice}`];
   const { did, because, instead, allow } = firstWrongStep;
   const rules = because.flatMap(({ meaning }) => meaning ?? []);
@@ -354,6 +357,7 @@ export function reasonLines({ firstWrongStep, advice, harm }: Story): readonly s
         `The rule:  ${sentence}${section && ` (Raft, section ${section})`}`,
     ),
     ...(instead ? [`Instead:   ${instead}`] : []),
-    ...(allow && harm === null ? [`By design? ${allow}`] : []),
+    // Without a search, this would invite the reader to allow a rule that hides harm.
+    ...(allow && movesWithoutHarm > 0 ? [`By design? ${allow}`] : []),
   ].map((line) => excerpt(line, 2000));
 }

@@ -18,8 +18,9 @@ type Raft = (request: Request) => AdapterAnswer;
 
 async function failureOf(raft: Raft, options: FuzzRaftOptions = {}) {
   const error = await fuzzRaft(raft as never, { servers: [3], ...options }).catch((it) => it);
-  const [story] = (error.cause as FuzzReport).failures;
-  return { story: story as NonNullable<typeof story>, text: error.message as string };
+  const report = error.cause as FuzzReport;
+  const [story] = report.failures;
+  return { report, story: story as NonNullable<typeof story>, text: error.message as string };
 }
 
 async function expectHarm(flaw: Flaw, rule: string, property: RegExp) {
@@ -33,7 +34,9 @@ async function expectHarm(flaw: Flaw, rule: string, property: RegExp) {
   expect(moves.length).toBeLessThan(50);
   expect((await checkTraces({ lines: [story.trace] })).divergences[0]?.property).toBe(rule);
 
-  expect((await failureOf(smallRaft(flaw), { replay: schedule })).story.harm).toEqual(harm);
+  const again = await failureOf(smallRaft(flaw), { replay: schedule });
+  expect(again.story.harm).toEqual(harm);
+  expect(again.report.events).toBe(moves.length);
   await expect(fuzzRaft(smallRaft() as never, { replay: schedule })).resolves.toBeDefined();
 }
 
@@ -55,6 +58,19 @@ test("a search that finds no harm says so", async () => {
   });
   expect(story.harm).toBeNull();
   expect(text).toContain("A search of 1 more move has found no harm from it.");
+});
+
+test("only a search without harm suggests a safe design, and a replay can make that search", async () => {
+  const raft = smallRaft("serves reads without a quorum");
+  const { story, text } = await failureOf(raft, { harmMoves: 0 });
+  const replay = story.schedule;
+  for (const each of [text, (await failureOf(raft, { replay })).text]) {
+    expect(each).toContain("No search for harm was made.");
+    expect(each).not.toContain("By design?");
+  }
+  expect((await failureOf(raft, { replay, harmMoves: 1 })).text).toContain("By design?");
+  const { harm } = (await failureOf(raft, { replay, harmMoves: 100_000 })).story;
+  expect(harm?.property).toBe("ReadsAreFresh");
 });
 
 test("a story shows the adapter's settings and notes", async () => {
