@@ -20,6 +20,14 @@ import { JSON_OPTION, type OptionValues, optionsHelp, parseWords } from "./optio
 import { integerOption, refuseEmpty } from "./options.ts";
 import { writeOut } from "./out-folder.ts";
 import { counted, progressReporter } from "./progress.ts";
+import {
+  CODE,
+  codeDocument,
+  codeReport,
+  exitCodeOfCode,
+  isWhole,
+  runCodeProof,
+} from "./prove-code.ts";
 import { type NamedProof, proofReport } from "./prove-report.ts";
 import { quoted } from "./quoted.ts";
 
@@ -47,12 +55,17 @@ const WRITING_OPTIONS = {
   verbose: "print the steps of each obligation, and the goal at which z3 gave up",
 };
 
-const OPTIONS = { ...RUN_OPTIONS, ...WRITING_OPTIONS };
+const CODE_OPTIONS = {
+  "core FOLDER": "prove this copy of src/core",
+  record: "skip the functions that are proved on record, and renew the record",
+};
+
+const OPTIONS = { ...RUN_OPTIONS, ...WRITING_OPTIONS, ...CODE_OPTIONS };
 
 const HELP = `Proves theorems about the spec, and prints them with all that they assume. It needs Java and z3.
 NAME is a proof of spec/proofs, such as Raft or Availability, or a .tla file. Without a name, all
-proofs run. A name means the package's modules. The modules of a file are found beside it, and then
-in the package. The output has the path and the SHA-256 of each.
+proofs of the spec run. A name means the package's modules. The modules of a file are found beside
+it, and then in the package. The output has the path and the SHA-256 of each.
 
 Usage: lockstep prove [NAME...] [OPTIONS]
 
@@ -62,12 +75,16 @@ ${optionsHelp(RUN_OPTIONS)}
 While you write a proof:
 ${optionsHelp(WRITING_OPTIONS)}
 
+Code proves the TypeScript of src/core. It needs a clone, and its --only selects functions:
+${optionsHelp(CODE_OPTIONS)}
+
 Examples:
   lockstep prove Raft
+  lockstep prove Code --only Vote
   lockstep prove Raft --forget VoteIsFree
 
 Exit codes: 0 every obligation is proved; 1 one is not, or cvc5 does not confirm one; 2 bad usage,
-or a module that the prover cannot translate; 3 there is no Java, TLC, z3 or cvc5.
+or a module or code that the prover cannot translate; 3 there is no Java, TLC, z3 or cvc5.
 `;
 
 type Flags = OptionValues<typeof OPTIONS>;
@@ -90,6 +107,10 @@ export function throwAsBadInput(error: unknown): never {
 
 async function run(args: readonly string[], io: CommandIo): Promise<ExitCode> {
   const { values: flags, positionals } = parseWords(args, OPTIONS);
+  if (positionals.includes(CODE)) return proveTheCode(positionals, flags, io);
+  if (flags.core !== undefined || flags.record) {
+    throw badInput(`--core and --record are for the code: run lockstep prove ${CODE}.`);
+  }
   const names = positionals.length > 0 ? positionals : proofNames();
   const files = new Map(names.map((name) => [name, fileOf(name)]));
   const options = optionsOf(flags, io);
@@ -140,11 +161,40 @@ async function run(args: readonly string[], io: CommandIo): Promise<ExitCode> {
   return holds ? EXIT.holds : EXIT.violated;
 }
 
+async function proveTheCode(names: readonly string[], flags: Flags, io: CommandIo) {
+  const other = (["forget", "recheck", "cache", "dump"] as const).find((name) => flags[name]);
+  if (names.length > 1 || other !== undefined) {
+    throw badInput(`Prove ${CODE} without ${other === undefined ? "other names" : `--${other}`}.`);
+  }
+  refuseEmpty("--core", flags.core);
+  const { z3, workers, seed, only, attempts } = optionsOf(flags, io);
+  const options = {
+    ...{ z3, workers, seed, only, core: flags.core, record: flags.record },
+    attempts: flags.attempts === undefined ? undefined : attempts,
+    onAnswer: (about: readonly { name: string }[], isProved: boolean, steps: number) => {
+      const what = about.length > 1 ? counted(about.length, "obligation") : about[0]?.name;
+      if (flags.verbose) io.stderr(`${steps} ${what}${isProved ? "" : " NOT PROVED"}\n`);
+    },
+  };
+  const proof = await runCodeProof(options, await locateModelChecker(io.env), io);
+  const repeated = (["core", "seed", "attempts", "z3"] as const)
+    .map((flag) => (flags[flag] === undefined ? "" : ` --${flag} ${quoted(flags[flag])}`))
+    .join("");
+  const document = {
+    holds: proof.holds,
+    isComplete: isWhole(proof),
+    seed,
+    code: codeDocument(proof),
+  };
+  io.stdout(flags.json ? jsonText(document) : codeReport(proof, repeated, io));
+  return exitCodeOfCode(proof);
+}
+
 function fileOf(name: string): string {
   if (proofNames().includes(name)) return proofFile(name);
   if (name.endsWith(".tla") && statsOf(name)?.isFile()) return name;
   throw badInput(
-    `There is no proof ${quoted(name)}. Name a .tla file, or one of: ${proofNames().join(", ")}.`,
+    `There is no proof ${quoted(name)}. Name a .tla file, or one of: ${[...proofNames(), CODE].join(", ")}.`,
   );
 }
 

@@ -33,6 +33,8 @@ export interface Members {
  * @claim MembersChange
  * @returns the index of the first configuration of the change; null if this server does not lead,
  * an earlier change is in progress, or nothing would change
+ * @step
+ * @requires IsChange(server, members)
  */
 export function changeMembers(server: Server, members: Members): Index | null {
   const { voters, learners = [], addresses, left } = members;
@@ -56,6 +58,7 @@ export function changeMembers(server: Server, members: Members): Index | null {
     changeConfiguration(server, mayFollow(server, alone) ? alone : joint);
   }
   const index = server.log.lastIndex;
+  // @invariant KeepsMembers(old, server)
   for (const peer of server.peers) sendPending(server, peer);
   commitAndApply(server);
   return index;

@@ -25,6 +25,7 @@ export function committableIndex(server: Server): Index {
   if (server.role !== "Leader") return 0;
   // The number of copies changes only at a matchIndex and at the end of the log.
   let highest = isCommittable(server, server.log.lastIndex) ? server.log.lastIndex : 0;
+  // @invariant highest === 0 || isCommittable(server, highest)
   for (const match of server.matchIndex.values()) {
     if (match > highest && isCommittable(server, match)) highest = match;
   }

@@ -35,6 +35,7 @@ import type { RequestVoteRequest, RequestVoteResponse } from "./types.ts";
  * @action Timeout §5.2
  * @claim ElectionsEnd TermsBeginWithElections
  * @throws ActionNotEnabled on a leader
+ * @requires KnowsMembers(server)
  */
 export function timeout(server: Server): void {
   if (server.role === "Leader") {
@@ -105,6 +106,7 @@ export function handleRequestVoteRequest(server: Server, message: RequestVoteReq
  * Counts the answer to this server's request for a vote.
  *
  * @action HandleRequestVoteResponse §5.2
+ * @requires server.matchIndex.has(message.from)
  */
 export function handleRequestVoteResponse(server: Server, message: RequestVoteResponse): void {
   const { rules } = server;

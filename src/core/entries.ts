@@ -75,7 +75,11 @@ export class EntryArray implements Entries {
   }
 }
 
-/** `Entries.countWithin` of an array. */
+/**
+ * `Entries.countWithin` of an array.
+ *
+ * @ensures result >= 1 && (result === 1 || result <= end - begin)
+ */
 export function countWithin(
   entries: readonly Entry[],
   begin: number,
@@ -84,6 +88,7 @@ export function countWithin(
 ): number {
   let left = characters;
   let position = begin;
+  // @invariant begin <= position && (position <= end || position === begin)
   while (position < end) {
     left -= entries[position]?.command?.length ?? 0;
     if (left < 0) break;

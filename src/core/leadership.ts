@@ -15,6 +15,7 @@ import type { ServerId, TimeoutNow } from "./types.ts";
  *
  * @action SendTimeoutNow §5.2
  * @throws ActionNotEnabled on a server that is not the leader
+ * @requires peer !== server.id
  */
 export function sendTimeoutNow(server: Server, peer: ServerId): void {
   if (server.role !== "Leader") {
@@ -30,6 +31,7 @@ export function sendTimeoutNow(server: Server, peer: ServerId): void {
  *
  * @action HandleTimeoutNow §5.2
  * @throws ActionNotEnabled on a leader
+ * @requires KnowsMembers(server)
  */
 export function handleTimeoutNow(server: Server, message: TimeoutNow): void {
   if (server.role === "Leader") {

@@ -123,7 +123,8 @@ export class Log {
     if (kept < 0) throw new RangeError(`the log begins after ${this.#snapshotIndex}`);
     if (kept >= this.#entries.length) return;
     this.#entries.truncate(kept);
-    while ((this.#configurations.at(-1)?.index ?? 0) > lastKept) this.#configurations.pop();
+    const last = this.#configurations.findLastIndex((placed) => placed.index <= lastKept);
+    this.#configurations.length = last + 1;
   }
 
   /** Replaces the entries up to `index` by a snapshot. */

@@ -44,6 +44,7 @@ export function mayFollow(server: Server, next: Configuration): boolean {
  * @claim MembersChange
  * @throws ActionNotEnabled if it does not lead, an earlier change is not committed yet, or `next`
  *   may not follow its configuration
+ * @requires IsWellFormed(next)
  */
 export function changeConfiguration(server: Server, next: Configuration): void {
   if (server.role !== "Leader" || !server.rules.latestChangeIsCommitted(server)) {

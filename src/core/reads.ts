@@ -33,6 +33,7 @@ export function canRead(server: Server): boolean {
  * @action ReadRequest §8
  * @returns what the read waits for: the same object for all reads that wait for the same
  * @throws ActionNotEnabled on a server that may not take reads
+ * @ensures result.round === old.round + 1 && result.index === old.commitIndex
  */
 export function readRequest(server: Server): Read {
   if (!canRead(server)) {
@@ -111,6 +112,7 @@ export function handleConfirmLeadershipRequest(
  * The leader counts the answer for its round.
  *
  * @action HandleConfirmLeadershipResponse §8
+ * @requires server.matchIndex.has(message.from)
  */
 export function handleConfirmLeadershipResponse(
   server: Server,

@@ -34,6 +34,8 @@ import type {
  * @returns the index of the new entry
  * @throws ActionNotEnabled on a server that is not the leader
  * @throws RangeError for a command that would change the members
+ * @requires !HasMembers(command)
+ * @ensures result === server.log.lastIndex
  */
 export function clientRequest(server: Server, command: Command): Index {
   if (!server.rules.takesCommands(server)) {
@@ -70,6 +72,8 @@ export function appendNoOp(server: Server): void {
  *
  * @action SendAppendEntries §5.3
  * @throws ActionNotEnabled on a server that is not the leader, or has compacted those entries
+ * @requires server.matchIndex.has(peer)
+ * @requires count >= 0 && prevLogIndex + count <= server.log.lastIndex
  */
 export function sendAppendEntries(
   server: Server,
@@ -183,6 +187,7 @@ function appendFromLeader(server: Server, message: AppendEntriesRequest): void {
  *
  * @action HandleAppendEntriesResponse §5.3
  * @claim LogsAreBroughtToAgree
+ * @requires server.matchIndex.has(message.from)
  */
 export function handleAppendEntriesResponse(server: Server, message: AppendEntriesResponse): void {
   const { rules } = server;

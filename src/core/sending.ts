@@ -18,6 +18,9 @@ import type { ServerId } from "./types.ts";
  *
  * @param probeSize the most entries after a refusal. Each heartbeat repeats that request, so it
  * asks for few.
+ * @step
+ * @requires server.role !== "Leader" || server.matchIndex.has(peer)
+ * @ensures KeepsMembers(old, server)
  */
 export function sendPending(
   server: Server,
@@ -26,6 +29,7 @@ export function sendPending(
 ): boolean {
   if (server.role !== "Leader" || server.getsSnapshot(peer)) return false;
   let sent = false;
+  // @invariant KeepsMembers(old, server)
   for (;;) {
     const { nextIndex, isProbed, wentBack, requestsInFlight } = progressOf(server, peer);
     if (requestsInFlight >= (isProbed ? 1 : server.maxRequestsInFlight)) break;
@@ -44,7 +48,13 @@ export function sendPending(
   return sent;
 }
 
-/** Sends a request without entries, which also carries the commit index. */
+/**
+ * Sends a request without entries, which also carries the commit index.
+ *
+ * @step
+ * @requires server.role === "Leader" && server.matchIndex.has(peer)
+ * @ensures KeepsMembers(old, server)
+ */
 export function sendHeartbeat(server: Server, peer: ServerId): void {
   const prevLogIndex = progressOf(server, peer).nextIndex - 1;
   sendAppendEntries(server, peer, Math.max(prevLogIndex, server.snapshotIndex), 0);

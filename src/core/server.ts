@@ -193,6 +193,8 @@ export function emptyOutput(): Output {
  * Returns everything that the host must do since the last call.
  *
  * @claim CommittedIsDurable
+ * @proves Stuttering
+ * @ensures IsOutputOf(old, result) && OutputIsEmpty(server)
  */
 export function takeOutput(server: Server): Output {
   const output = server.output;
@@ -201,7 +203,12 @@ export function takeOutput(server: Server): Output {
   return output;
 }
 
-/** Whether `takeOutput` would give anything to do. */
+/**
+ * Whether `takeOutput` would give anything to do.
+ *
+ * @proves Stuttering
+ * @ensures result || HasNoWork(server)
+ */
 export function hasOutput(server: Server): boolean {
   const { output } = server;
   return (

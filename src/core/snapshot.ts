@@ -36,6 +36,7 @@ export function canCompactLog(server: Server, index: Index): boolean {
  * @action CompactLog §7
  * @claim LogIsCompacted
  * @throws ActionNotEnabled if `index` is not applied, or is in a snapshot already
+ * @ensures server.snapshotData === data
  */
 export function compactLog(server: Server, index: Index, data: SnapshotData): void {
   if (!canCompactLog(server, index)) {
@@ -74,6 +75,7 @@ function withConfiguration(configuration: Configuration | null): Pick<Snapshot, 
  * @action SendInstallSnapshot §7
  * @claim SnapshotBringsUpToDate
  * @throws ActionNotEnabled on a server that is not the leader, or has no snapshot
+ * @requires server.matchIndex.has(peer)
  */
 export function sendInstallSnapshot(server: Server, peer: ServerId): void {
   const { log, snapshotData: data } = server;
@@ -108,6 +110,7 @@ export function sendInstallSnapshot(server: Server, peer: ServerId): void {
  * @action HandleInstallSnapshotRequest §7
  * @claim SnapshotBringsUpToDate SnapshotKeepsWhatFollows
  * @throws ActionNotEnabled on the leader of the message's term
+ * @ensures server.snapshotIndex === old.snapshotIndex || server.snapshotData === message.data
  */
 export function handleInstallSnapshotRequest(
   server: Server,

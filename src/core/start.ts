@@ -48,7 +48,12 @@ export interface ServerOptions {
   readonly makeEntries?: () => Entries;
 }
 
-/** A new server: a follower of term 0 with an empty log. */
+/**
+ * A new server: a follower of term 0 with an empty log.
+ *
+ * @proves Init
+ * @requires AreOptionsOf(options)
+ */
 export function createServer(options: ServerOptions): Server {
   const joins = options.joins === true;
   if (options.servers.includes(options.id) === joins) {
@@ -99,6 +104,8 @@ export function createServer(options: ServerOptions): Server {
  * @action Restart §5 §7 Figure 2
  * @claim CrashesAreSurvived
  * @returns a follower that remembers what was durable, and nothing else
+ * @requires AreOptionsOf(options) && WasStored(stored)
+ * @ensures result.snapshotData === (stored.snapshot?.data ?? null)
  */
 export function restart(options: ServerOptions, stored: PersistentState): Server {
   const server = createServer(options);

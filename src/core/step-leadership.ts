@@ -16,6 +16,8 @@ import type { ServerId } from "./types.ts";
 /**
  * The election timeout of a leader elapsed. It steps down if it has not heard a majority meanwhile
  * (Ongaro's dissertation, 6.2). If its successor has not taken over, it remains the leader.
+ *
+ * @step
  */
 export function leaderTimeout(server: Server): void {
   if (server.role !== "Leader") return;
@@ -43,6 +45,7 @@ function heardIn(server: Server, _what: null, voters?: VoterSet): number {
  * until its election timeout elapses, which begins anew.
  *
  * @returns false if it does not lead, or if the successor is not another voter
+ * @step
  */
 export function transferLeadership(server: Server, successor: ServerId): boolean {
   const { voters, newVoters } = server.configuration;
@@ -58,6 +61,9 @@ export function transferLeadership(server: Server, successor: ServerId): boolean
 /**
  * Asks the successor to begin an election, once it has the whole log. The leader first commits what
  * it can, so that waiting clients get their answers.
+ *
+ * @step
+ * @ensures KeepsMembers(old, server)
  */
 export function handOver(server: Server): void {
   const { successor, role, log, commitIndex, currentTerm } = server;

@@ -44,17 +44,21 @@ export function isDisturbance(server: Server, candidate: ServerId): boolean {
  * hands over.
  *
  * @returns whether it has appended an entry
+ * @step
+ * @ensures DoesNotRise(old, server)
  */
 export function continueChange(server: Server): boolean {
   if (server.voterSets === null) return false;
   if (server.role !== "Leader" || !server.rules.latestChangeIsCommitted(server)) return false;
   if (isJoint(server.configuration)) {
     changeConfiguration(server, newVotersAlone(server.configuration));
+    // @invariant KeepsMembers(old, server)
     for (const peer of server.peers) sendPending(server, peer);
     return true;
   }
   if (isRemoved(server)) {
     // The others learn from this last heartbeat what is committed.
+    // @invariant KeepsMembers(old, server)
     for (const peer of server.peers) sendHeartbeat(server, peer);
     const successor = readiestVoter(server);
     if (successor !== undefined) sendTimeoutNow(server, successor);

@@ -25,6 +25,8 @@ import type { Read } from "./types.ts";
  * @returns what the read waits for: the object that later appears in the output, shared by all
  * reads that wait for the same round and index. Null if this server does not lead (then
  * `knownLeader` says whom to ask), or has not committed an entry of its term yet.
+ * @step
+ * @ensures result === null || (result.round === old.round + 1 && result.index === old.commitIndex)
  */
 export function requestRead(server: Server): Read | null {
   if (!canRead(server)) return null;
@@ -36,8 +38,12 @@ export function requestRead(server: Server): Read | null {
 /**
  * Answers the reads that are ready, and begins a round if others need one. Only one round runs at a
  * time, so the next serves all reads that arrived meanwhile.
+ *
+ * @step
+ * @ensures KeepsMembers(old, server)
  */
 export function continueReads(server: Server): void {
+  // @invariant KeepsMembers(old, server)
   for (const read of server.reads) {
     if (canAnswerRead(server, read)) answerRead(server, read);
   }
@@ -46,7 +52,12 @@ export function continueReads(server: Server): void {
   confirmLeadership(server);
 }
 
-/** Repeats the leader's question while reads wait for it, because it may have been lost. */
+/**
+ * Repeats the leader's question while reads wait for it, because it may have been lost.
+ *
+ * @step
+ * @ensures KeepsMembers(old, server)
+ */
 export function repeatConfirmation(server: Server): void {
   if (server.reads.some((read) => !isConfirmed(server, read))) confirmLeadership(server);
 }

@@ -42,6 +42,7 @@ import type { Message } from "./types.ts";
  * The election timeout elapsed. Nothing happens on a leader, or on a server that has no vote.
  *
  * @claim SafeWhateverTheClocks
+ * @step
  */
 export function electionTimeout(server: Server): void {
   if (server.role === "Leader") return;
@@ -58,10 +59,13 @@ export function electionTimeout(server: Server): void {
 /**
  * The heartbeat interval elapsed. A leader sends every peer the entries that it lacks, or none
  * (§5.2). If reads wait, it also asks whether it still leads.
+ *
+ * @step
  */
 export function heartbeat(server: Server): void {
   if (server.role !== "Leader") return;
   applyCommitted(server);
+  // @invariant KeepsMembers(old, server)
   for (const peer of server.peers) {
     server.requestsInFlight.set(peer, 0);
     if (!sendPending(server, peer, 1)) sendHeartbeat(server, peer);
@@ -76,14 +80,19 @@ export function heartbeat(server: Server): void {
  * @claim ClientsFindTheLeader OneRoundACommand
  * @returns the index of the first of them; null where this server is not the leader
  *   (then `knownLeader` says whom to ask), or hands over to a `successor`
+ * @step
+ * @requires commands.every((command) => !HasMembers(command))
+ * @ensures result === null || result === old.log.lastIndex + 1
  */
 export function propose(server: Server, commands: readonly Command[]): Index | null {
   if (commands.length === 0 || server.successor !== null) return null;
   if (!server.rules.takesCommands(server)) return null;
   const first = server.log.lastIndex + 1;
+  // @invariant HasSameRole(old, server)
   for (const command of commands) clientRequest(server, command);
   // Only if `TakesCommands` is forgotten: a server that does not lead gets here.
   if (server.role !== "Leader") return first;
+  // @invariant KeepsMembers(old, server)
   for (const peer of server.peers) sendPending(server, peer);
   commitAndApply(server);
   return first;
@@ -96,6 +105,7 @@ export function propose(server: Server, commands: readonly Command[]): Index | n
  * @returns false if the message is dropped: it is for another server, answers a request that was
  * never sent, comes from a second leader of this leader's term (which Raft excludes), or is a
  * removed server's request for a vote
+ * @step
  */
 export function receive(server: Server, message: Message): boolean {
   if (message.to !== server.id || message.from === server.id) return false;
@@ -127,19 +137,31 @@ export function receive(server: Server, message: Message): boolean {
   }
 }
 
-/** A candidate with a majority leads, and tells the others at once (§5.2). */
+/**
+ * A candidate with a majority leads, and tells the others at once (§5.2).
+ *
+ * @step
+ */
 function leadIfElected(server: Server): void {
   if (!canBecomeLeader(server)) return;
   becomeLeader(server);
   server.output.electionTimerReset = true;
   if (server.appendsNoOp) appendNoOp(server);
   commitAndApply(server);
+  // A leader whose own removal is committed has stepped down.
+  if (server.role !== "Leader") return;
+  // @invariant KeepsMembers(old, server)
   for (const peer of server.peers) {
     if (!sendPending(server, peer)) sendHeartbeat(server, peer);
   }
 }
 
-/** A leader commits what a majority has (§5.3, §5.4.2), and applies it. */
+/**
+ * A leader commits what a majority has (§5.3, §5.4.2), and applies it.
+ *
+ * @step
+ * @ensures DoesNotRise(old, server)
+ */
 export function commitAndApply(server: Server): void {
   const index = committableIndex(server);
   if (index > 0) advanceCommitIndex(server, index);
@@ -147,6 +169,10 @@ export function commitAndApply(server: Server): void {
   if (continueChange(server)) commitAndApply(server);
 }
 
+/**
+ * @step
+ * @ensures KeepsMembers(old, server)
+ */
 function applyCommitted(server: Server): void {
   const most = server.lastApplied + server.maxEntriesPerApply;
   const index = Math.min(applicableIndex(server), most);

@@ -38,9 +38,11 @@ function evidenceOf({ proof, theorems = [], model, onlyTested }: Row["claim"]): 
   return onlyTested === undefined ? "none" : `none: ${onlyTested}`;
 }
 
-/** A function, with its file below src/. */
+/** A function, with its file below src/. `lockstep prove Code` covers every function of the core. */
 function placeOf({ symbol, file }: Tagged): string {
-  return `\`${symbol}\` (${relative("src", file)})`;
+  const path = relative("src", file);
+  const proved = path.startsWith("core/") ? ", [proved](../docs/code-proof.md)" : "";
+  return `\`${symbol}\` (${path}${proved})`;
 }
 
 /** The table that the page has. */

@@ -1,0 +1,162 @@
+/** `lockstep prove Code`: proves that the TypeScript of the core takes only steps of the spec. */
+import { existsSync } from "node:fs";
+import { createRequire } from "node:module";
+import { join } from "node:path";
+import { packageFolder } from "../support/environment.ts";
+import { EnvironmentError } from "../support/environment-error.ts";
+import { statsOf } from "../support/folders.ts";
+import { HOST_CONTRACT, THEOREM, TRUSTED } from "../tla/code-proof/host-contract.ts";
+import type { CodeOptions, CodeResult, FunctionResult } from "../tla/code-proof/prove-code.ts";
+import type { ModelChecker } from "../tla/model-check/check-model.ts";
+import { readProof } from "../tla/prover/modules.ts";
+import { badInput, type CommandIo, EXIT, type ExitCode } from "./command.ts";
+import { mark, styled } from "./io.ts";
+import { counted, duration, markedTable, progressReporter } from "./progress.ts";
+import { quoted } from "./quoted.ts";
+
+/** The name of this proof. */
+export const CODE = "Code";
+
+const CORE = join(packageFolder(), "src", "core");
+
+/** Whether the core's source and its parser are here, as they are in a clone. */
+export function canProveCode(): boolean {
+  try {
+    createRequire(join(packageFolder(), "package.json")).resolve("ts-morph");
+    return existsSync(CORE);
+  } catch {
+    return false;
+  }
+}
+
+export interface CodeRun extends Omit<CodeOptions, "cache" | "onFunction"> {
+  /** Another copy of src/core. */
+  readonly core?: string | undefined;
+  /** Skips what the record has. A whole proof of src/core then writes the record. */
+  readonly record?: boolean | undefined;
+}
+
+export interface CodeProof extends CodeResult {
+  readonly seconds: number;
+}
+
+/** Proves the code. @throws EnvironmentError outside of a clone */
+export async function runCodeProof(
+  run: CodeRun,
+  sany: ModelChecker,
+  io: CommandIo,
+): Promise<CodeProof> {
+  if (!canProveCode()) {
+    throw new EnvironmentError(
+      "The proof of the code reads src/core with the package ts-morph. Run it in a clone of Lockstep, after npm ci.",
+    );
+  }
+  const { core = CORE, record } = run;
+  if (!statsOf(join(core, "server.ts"))?.isFile()) {
+    throw badInput(`--core ${quoted(core)} has no server.ts. Give it a copy of src/core.`);
+  }
+  const begin = performance.now();
+  const [tree, { proveCode }, records, { readSources }] = await Promise.all([
+    readProof(join(packageFolder(), "spec", "proofs", "CodeLemmas.tla"), sany),
+    import("../tla/code-proof/prove-code.ts"),
+    import("../tla/code-proof/record.ts"),
+    import("../tla/code-proof/source.ts"),
+  ]);
+  const sources = readSources(core);
+  const inputs = record ? records.inputsOf(sources) : undefined;
+  const report = progressReporter(io, 5);
+  const result = await proveCode(sources, tree, {
+    ...run,
+    cache: inputs && records.cacheOf(records.readRecord(), inputs),
+    onFunction: ({ name }) => report(() => `${CODE}: ${name}`),
+  });
+  if (inputs && core === CORE && result.holds && result.isComplete)
+    records.writeRecord(inputs, result);
+  return { ...result, seconds: (performance.now() - begin) / 1000 };
+}
+
+function lostOf({ functions }: CodeResult) {
+  return functions.flatMap(({ name, lost }) => lost.map((each) => ({ ...each, of: name })));
+}
+
+/** Code that is not understood is bad input, unless something else is lost too. */
+export function exitCodeOfCode(proof: CodeResult): ExitCode {
+  if (proof.holds) return EXIT.holds;
+  return lostOf(proof).some(({ isRefusal }) => isRefusal) ? EXIT.badInput : EXIT.violated;
+}
+
+/** Whether this run has proved all of the theorem. */
+export function isWhole(proof: CodeResult): boolean {
+  return proof.holds && proof.isComplete && proof.functions.every(({ isCached }) => !isCached);
+}
+
+/** The proof for `--json`. */
+export function codeDocument(proof: CodeProof) {
+  const functions = proof.functions.map((each) => ({
+    ...each,
+    lost: each.lost.map(({ name, place, isRefusal }) => ({ name, place, isRefusal })),
+  }));
+  const theorem = isWhole(proof) ? THEOREM.replaceAll("\n", " ") : null;
+  return { ...proof, functions, theorem, hostContract: HOST_CONTRACT, reliesOn: TRUSTED };
+}
+
+/** The lines that say what is not proved. `flags` repeat the run. */
+export function codeFailures(proof: CodeResult, flags: string, io: CommandIo): string[] {
+  const lines = lostOf(proof).map(({ of, name, place, isRefusal }) => {
+    const verdict = isRefusal
+      ? `${styled(io, "yellow", "REFUSED")}  ${of}: the proof does not understand`
+      : `${styled(io, "red", "NOT PROVED")}  ${of}:`;
+    const only = quoted(`^${of.replace(/[()]/g, ".")}$`);
+    return `${verdict} ${name} (${place})\n  To repeat: lockstep prove ${CODE}${flags} --only ${only}`;
+  });
+  const missed = proof.missed.map(
+    ({ name, place }) =>
+      `${styled(io, "red", "NOT PROVED")}  no proved function calls ${name} (${place}). Give it @step or @trusted.`,
+  );
+  return [...new Set(lines), ...missed];
+}
+
+const KINDS = { action: "action", step: "step function", helper: "helper" } as const;
+
+function rowOf(kind: FunctionResult["kind"], proof: CodeResult, io: CommandIo): string[][] {
+  const all = proof.functions.filter((each) => each.kind === kind);
+  const proved = all.filter(({ lost }) => lost.length === 0).length;
+  const cached = all.filter(({ isCached }) => isCached).length;
+  const obligations = all.reduce((sum, each) => sum + each.obligations, 0);
+  const words = [
+    `${proved} of ${counted(all.length, KINDS[kind])} proved`,
+    counted(obligations, "obligation"),
+    ...(cached > 0 ? [`${counted(cached, KINDS[kind])} on record`] : []),
+  ];
+  return all.length === 0 ? [] : [[mark(io, proved === all.length), CODE, words.join(", ")]];
+}
+
+function wrapped(first: string, text: string): string {
+  const lines = text.match(/\S.{0,93}(?=\s|$)/g) ?? [];
+  return first + lines.join(`\n${" ".repeat(first.length)}`);
+}
+
+/** The report. It has the theorem only if all was proved in this run. */
+export function codeReport(proof: CodeProof, flags: string, io: CommandIo): string {
+  const rows = (["action", "step", "helper"] as const).flatMap((kind) => rowOf(kind, proof, io));
+  const head = [markedTable(rows, [2]), `  in ${duration(proof.seconds)}`, ""];
+  if (!proof.holds) return [...head, ...codeFailures(proof, flags, io), ""].join("\n");
+  if (!isWhole(proof)) {
+    const partly =
+      "PASSED, but some functions were left out: a proof is a run without --only and --record.";
+    return [...head, styled(io, "yellow", partly), ""].join("\n");
+  }
+  const trusted = proof.trusted.map(({ name, place }) => `the function ${name} (${place})`);
+  return [
+    ...head,
+    `${CODE} proves, together with lockstep prove RaftComplete:`,
+    wrapped("  ", `THEOREM ${THEOREM.replaceAll("\n", " ")}`),
+    "The contract of a host:",
+    ...HOST_CONTRACT.map((rule, k) => wrapped(`  ${k + 1}. `, rule)),
+    "It trusts:",
+    ...[...TRUSTED, ...trusted].map((each) => wrapped("  - ", each)),
+    "",
+    styled(io, "green", "PROVED for every host that keeps this contract."),
+    "",
+  ].join("\n");
+}

@@ -1,0 +1,224 @@
+/** The methods of arrays, as far as the core uses them. */
+import { isSame, isTruthy } from "./equality.ts";
+import { changingOnly, effect, isOuter, newArray, reading, writing } from "./heap.ts";
+import {
+  and,
+  type Direction,
+  eq,
+  FALSE,
+  int,
+  isWithin,
+  ite,
+  le,
+  lt,
+  max,
+  min,
+  minus,
+  named,
+  not,
+  ONE,
+  or,
+  plus,
+  type Range,
+  type Term,
+  TRUE,
+  variable,
+  ZERO,
+} from "./logic.ts";
+import { branch, here, merge, never, refuse, run, termOf, unknown } from "./machine.ts";
+import { search, selection } from "./searches.ts";
+import { append, callBack, joined, pureTerm } from "./turns.ts";
+import {
+  type ArrayRef,
+  type BagRef,
+  DEAD,
+  type Elements,
+  opaque,
+  UNDEFINED,
+  type Value,
+} from "./values.ts";
+
+/** Methods by name, each with the most arguments that it is understood with. */
+export type Methods<T> = Readonly<
+  Record<string, readonly [most: number, (self: T, ...args: (Value | undefined)[]) => Value]>
+>;
+
+/** These elements. */
+export function elementsOf(values: readonly Value[]): Elements {
+  const at = (i: Term) =>
+    values.reduce<Value>((rest, value, k) => merge(eq(i, int(k)), value, rest), DEAD);
+  return { length: int(values.length), at };
+}
+
+/** `array[i]`. */
+export function elementAt(array: ArrayRef, i: Term): Value {
+  const { length, at } = reading(array);
+  const isInside = length.literal === 0 ? FALSE : and(le(ZERO, i), lt(i, length));
+  return isInside === FALSE ? UNDEFINED : merge(named(isInside), at(i), UNDEFINED);
+}
+
+/** `array.length = length`. */
+export function setLength(array: ArrayRef, length: Term): void {
+  never(
+    or(lt(length, ZERO), lt(array.length, length)),
+    "gives an array holes or a negative length",
+  );
+  writing(array).length = here(length, array.length);
+}
+
+/** All positions of an array. */
+export function positionsOf({ length }: Elements): Range {
+  return { i: variable("Int"), low: ZERO, high: length };
+}
+
+type Test = (element: Value) => Term;
+
+const testOf = (f: Value | undefined) => (element: Value) => isTruthy(callBack(f, element));
+
+/** Whether the element at any position passes the test. */
+function passes(array: ArrayRef, test: Test): { range: Range; holds: Term } {
+  const range = positionsOf(reading(array));
+  if (array.length.literal === 0) return { range, holds: FALSE };
+  return {
+    range,
+    holds: pureTerm(range.i, isWithin(range), () => test(reading(array).at(range.i))),
+  };
+}
+
+/** The first position whose element passes the test, or the length; downwards the last, or -1. */
+function positionOf(array: ArrayRef, test: Test, direction: Direction): Term {
+  if (array.length.literal === 0) return direction === "up" ? reading(array).length : int(-1);
+  const { range, holds } = passes(array, test);
+  return search(range, holds, direction);
+}
+
+/** The elements of an array whose length is known. */
+function knownElements(array: ArrayRef): Value[] | undefined {
+  const { length, at } = reading(array);
+  if (typeof length.literal !== "number") return undefined;
+  return Array.from({ length: length.literal }, (_, k) => at(int(k)));
+}
+
+const pure = <T>(f: () => T): T => changingOnly([], "a callback that changes something", f);
+
+function some(array: ArrayRef, test: Test): Term {
+  const known = knownElements(array);
+  if (known === undefined) return lt(positionOf(array, test, "up"), array.length);
+  const from = ([first, ...rest]: readonly Value[]): Value =>
+    first === undefined
+      ? FALSE
+      : branch(
+          test(first),
+          () => TRUE,
+          () => from(rest),
+        );
+  return termOf(
+    "Bool",
+    pure(() => from(known)),
+  );
+}
+
+/** The test runs on any element, so that it is seen to throw nothing. Its result is not used. */
+function someLeftOpen(array: ArrayRef, test: Test): Term {
+  const i = unknown("Int");
+  const { length, at } = reading(array);
+  pure(() =>
+    branch(
+      and(le(ZERO, i), lt(i, length)),
+      () => test(at(i)),
+      () => UNDEFINED,
+    ),
+  );
+  return and(unknown("Bool"), lt(ZERO, length));
+}
+
+/** A position as `slice` and `splice` read it. */
+function clamped({ length }: Elements, position: Value | undefined): Term {
+  const i = termOf("Int", position);
+  return named(ite(lt(i, ZERO), max(ZERO, plus(length, i)), min(i, length)));
+}
+
+function part({ at }: Elements, from: Term, to: Term): Elements {
+  return { length: max(ZERO, minus(to, from)), at: (i) => at(plus(i, from)) };
+}
+
+function splice(array: ArrayRef, start?: Value, count?: Value): Value {
+  const old = { ...writing(array) };
+  const from = clamped(old, start);
+  const most = count === undefined ? old.length : max(ZERO, termOf("Int", count));
+  const to = min(plus(from, most), old.length);
+  const rest = joined({ length: from, at: old.at }, part(old, to, old.length));
+  const { pc } = run;
+  array.length = here(rest.length, old.length);
+  array.at = (i) => merge(pc, rest.at(i), old.at(i));
+  array.isArbitrary = false;
+  return newArray(part(old, from, to));
+}
+
+export const ARRAY: Methods<ArrayRef> = {
+  at: [
+    1,
+    (array, position) => {
+      const i = termOf("Int", position);
+      return elementAt(array, ite(lt(i, ZERO), plus(i, array.length), i));
+    },
+  ],
+  slice: [
+    2,
+    (array, begin = ZERO, end = array.length) =>
+      newArray(part(reading(array), clamped(array, begin), clamped(array, end))),
+  ],
+  splice: [2, splice],
+  push: [
+    1,
+    (array, value = refuse("a push of nothing")) => {
+      if (isOuter(array)) effect({ kind: "push", target: array, value });
+      else append(array, elementsOf([value]));
+      return opaque("the result of push");
+    },
+  ],
+  find: [1, (array, f) => elementAt(array, positionOf(array, testOf(f), "up"))],
+  findLast: [1, (array, f) => elementAt(array, positionOf(array, testOf(f), "down"))],
+  findLastIndex: [1, (array, f) => positionOf(array, testOf(f), "down")],
+  some: [
+    1,
+    (array, f) =>
+      run.hooks.leavesSomeOpen && array.isArbitrary
+        ? someLeftOpen(array, testOf(f))
+        : some(array, testOf(f)),
+  ],
+  every: [1, (array, f) => not(some(array, (each) => not(testOf(f)(each))))],
+  includes: [1, (array, value = UNDEFINED) => some(array, (each) => isSame(each, value))],
+  filter: [
+    1,
+    (array, f) => {
+      const { range, holds } = passes(array, testOf(f));
+      if (holds === FALSE) return newArray(elementsOf([]));
+      const { at } = array;
+      const { count, position } = selection(range, holds);
+      return newArray({ length: count, at: (k) => at(position(k)) });
+    },
+  ],
+  map: [
+    1,
+    (array, f) => {
+      const known = knownElements(array) ?? refuse("map on an array of unknown length");
+      return newArray(elementsOf(pure(() => known.map((each) => callBack(f, each)))));
+    },
+  ],
+};
+
+export const BAG: Methods<BagRef> = {
+  push: [
+    1,
+    (bag, value = refuse("a push of nothing")) => {
+      if (isOuter(bag)) effect({ kind: "push", target: bag, value });
+      else {
+        writing(bag).added.push({ vars: [], guard: run.pc, value });
+        bag.length = here(plus(bag.length, ONE), bag.length);
+      }
+      return opaque("the result of push");
+    },
+  ],
+  slice: [2, () => opaque("earlier messages")],
+};

@@ -1,0 +1,152 @@
+/** The properties of all values, and the global names. What is not listed here is refused. */
+import { apply } from "../prover/terms.ts";
+import { NO_OP } from "../prover/values.ts";
+import { ARRAY, BAG, elementAt, type Methods } from "./arrays.ts";
+import { COMMAND, lengthOfCommand, parse, STRING, stringify } from "./commands.ts";
+import { newObject, newTable, reading, setField } from "./heap.ts";
+import { eq, FALSE, int, max, min, serversWhere, sizeOf, type Term } from "./logic.ts";
+import { fail, invoke, never, refuse, split, termOf } from "./machine.ts";
+import { asList, firstOf, LIST, lengthOfList, MAP, SET } from "./tables.ts";
+import { lengthOf } from "./turns.ts";
+import {
+  type ClassValue,
+  describe,
+  NULL,
+  native,
+  type ObjectRef,
+  opaque,
+  UNDEFINED,
+  type Value,
+} from "./values.ts";
+
+/** `base.name`. */
+export function property(base: Value, name: string): Value {
+  return split(base, (value) => {
+    if (value === NULL || value === UNDEFINED) {
+      return fail(`throws a TypeError: ${name} of ${value.kind}`);
+    }
+    return value.kind === "object" ? fieldOf(value, name) : builtIn(value, name);
+  });
+}
+
+function fieldOf(object: ObjectRef, name: string): Value {
+  const own = reading(object).fields.get(name);
+  if (own !== undefined) return own;
+  const member = object.of?.members.get(name);
+  if (member !== undefined) return member.isGetter ? invoke(member.f, [], object) : member.f;
+  const isUnknown = object.isPartial || name in Object.prototype || name.startsWith("#");
+  return isUnknown ? refuse(`the property ${name}`) : UNDEFINED;
+}
+
+function builtIn(value: Value, name: string): Value {
+  const isLength = name === "length";
+  switch (value.kind) {
+    case "array":
+      return isLength ? lengthOf(value) : method(ARRAY, value, name);
+    case "bag":
+      return isLength ? reading(value).length : method(BAG, value, name);
+    case "list":
+      return isLength ? lengthOfList(value) : method(LIST, value, name);
+    case "table":
+      if (name === "size") return sizeOf(serversWhere(reading(value).has));
+      return method(value.get ? MAP : SET, value, name);
+    case "term":
+      if (isLength && typeof value.literal === "string") return int(value.literal.length);
+      if (value.sort !== "Cmd") return method(value.sort === "Str" ? STRING : {}, value, name);
+      never(eq(value, NO_OP), `throws a TypeError: ${name} of null`);
+      return isLength ? lengthOfCommand() : method(COMMAND, value, name);
+    default:
+      return method({}, value, name);
+  }
+}
+
+function method<T extends Value>(methods: Methods<T>, value: T, name: string): Value {
+  const found = Object.hasOwn(methods, name) ? methods[name] : undefined;
+  const [most, f] = found ?? refuse(`${name} of ${describe(value)}`);
+  return native((args, self) =>
+    self === value && args.length <= most ? f(value, ...args) : refuse(`this call of ${name}`),
+  );
+}
+
+/** `base[i]`. */
+export function element(base: Value, i: Term): Value {
+  return split(base, (each) => {
+    if (each.kind === "array") return elementAt(each, i);
+    if (each.kind === "list" && i.literal === 0) return firstOf(each);
+    return refuse(`this element of ${describe(each)}`);
+  });
+}
+
+/** The fields that a spread copies. */
+export function ownFields(value: Value): (readonly [string, Value])[] {
+  if (value === NULL || value === UNDEFINED) return [];
+  if (value.kind === "object" && !value.of && !value.isPartial) return [...reading(value).fields];
+  return refuse(`a spread of ${describe(value)}`);
+}
+
+/** `a / b` or `a % b`. A quotient may only go to Math.floor. */
+export function divided(operator: "div" | "mod", a: Term, b: Term): Term {
+  if (typeof b.literal !== "number" || b.literal <= 0) refuse("a division by this number");
+  return apply(operator, operator === "div" ? "Quotient" : "Int", a, b);
+}
+
+function floor(value: Value | undefined): Term {
+  if (value?.kind !== "term" || value.op !== "div") refuse("Math.floor of anything but a quotient");
+  return apply("div", "Int", ...value.args);
+}
+
+function namespace(fields: Readonly<Record<string, Value>>): ObjectRef {
+  return { ...newObject(Object.entries(fields)), isPartial: true };
+}
+
+function builtInClass(name: string, construct: ClassValue["construct"]): ClassValue {
+  return { kind: "class", name, members: new Map(), construct };
+}
+
+function errorClass(name: string): ClassValue {
+  const of: ClassValue = builtInClass(name, () => ({ ...newObject([], of), isPartial: true }));
+  return of;
+}
+
+function ofNumbers(f: (a: Term, b: Term) => Term): Value {
+  return native(([first, ...rest]) =>
+    rest.reduce<Term>((a, b) => f(a, termOf("Int", b)), termOf("Int", first)),
+  );
+}
+
+function ofOne(f: (value: Value) => Value): Value {
+  return native(([value, other]) =>
+    value && !other ? split(value, f) : refuse("this number of arguments"),
+  );
+}
+
+/** The names that every file has. */
+export function globals(): Record<string, Value> {
+  return {
+    undefined: UNDEFINED,
+    Error: errorClass("Error"),
+    RangeError: errorClass("RangeError"),
+    Number: namespace({
+      MAX_SAFE_INTEGER: int(Number.MAX_SAFE_INTEGER),
+      POSITIVE_INFINITY: opaque("Infinity"),
+    }),
+    Math: namespace({ min: ofNumbers(min), max: ofNumbers(max), floor: ofOne(floor) }),
+    JSON: namespace({ parse: ofOne(parse), stringify: ofOne(stringify) }),
+    Object: namespace({
+      assign: native(([target, source, ...more]) => {
+        if (!target || !source || more.length > 0) refuse("this Object.assign");
+        for (const [name, value] of ownFields(source)) setField(target, name, value);
+        return target;
+      }),
+    }),
+    Set: builtInClass("Set", ([servers]) => {
+      if (servers === undefined) return newTable(() => FALSE);
+      return split(servers, (each) =>
+        newTable((asList(each) ?? refuse(`a Set of ${describe(each)}`)).has),
+      );
+    }),
+    Map: builtInClass("Map", ([pairs]) =>
+      pairs?.kind === "pairs" ? newTable(pairs.has, pairs.get) : refuse("this new Map"),
+    ),
+  };
+}

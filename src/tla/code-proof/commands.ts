@@ -1,0 +1,105 @@
+/**
+ * Strings and commands. A command is one of the spec, so its text is not known. But the code can
+ * write and read the command of a configuration: JSON.parse is trusted to undo JSON.stringify.
+ */
+import type { Methods } from "./arrays.ts";
+import { newObject, reading } from "./heap.ts";
+import { bool, int, ite, max, type Term, ZERO } from "./logic.ts";
+import { type Commands, demand, merge, refuse, run, split, termOf, unknown } from "./machine.ts";
+import { listOf, serversOf } from "./tables.ts";
+import { describe, type Opaque, UNDEFINED, type Value } from "./values.ts";
+
+/** How the command of a configuration begins. This is a released format. */
+export const PREFIX = "§members ";
+
+const SETS = ["voters", "newVoters", "learners"] as const;
+
+/** The fields of a configuration that belong to the host. */
+export const HOST_FIELDS = ["addresses", "left"];
+
+/** The value of such a field. */
+export const HOST_DATA: Opaque = { kind: "opaque", what: "the host's data", isObject: true };
+
+function commands(): Commands {
+  return run.hooks.commands ?? refuse("a command outside of a function");
+}
+
+function literalOf(value: Value | undefined): string {
+  const { literal } = termOf("Str", value);
+  return typeof literal === "string" ? literal : refuse("a string that is not known");
+}
+
+/** The length of a command. Two texts of one command may differ in it. */
+export function lengthOfCommand(): Term {
+  return max(ZERO, unknown("Int"));
+}
+
+export const COMMAND: Methods<Term> = {
+  charCodeAt: [
+    1,
+    (command, i) => {
+      if (termOf("Int", i).literal !== 0) refuse("a character of a command, except the first");
+      // NaN, for the empty command, counts as some other number.
+      return ite(commands().hasMembers(command), int(PREFIX.charCodeAt(0)), unknown("Int"));
+    },
+  ],
+  startsWith: [
+    1,
+    (command, prefix) =>
+      literalOf(prefix) === PREFIX ? commands().hasMembers(command) : refuse("this prefix"),
+  ],
+  slice: [
+    1,
+    (command, begin) => {
+      if (termOf("Int", begin).literal !== PREFIX.length) refuse("this part of a command");
+      demand("a part of a client's command", commands().hasMembers(command), true);
+      return { kind: "members", command };
+    },
+  ],
+};
+
+export const STRING: Methods<Term> = {
+  endsWith: [1, (text, end) => bool(literalOf(text).endsWith(literalOf(end)))],
+  startsWith: [1, (text, start) => bool(literalOf(text).startsWith(literalOf(start)))],
+};
+
+/** `JSON.parse(text)`. */
+export function parse(text: Value): Value {
+  if (text.kind !== "members") refuse(`JSON.parse of ${describe(text)}`);
+  const members = commands().membersIn(text.command);
+  const object = newObject([
+    ...SETS.map((name) => [name, listOf(members[name])] as const),
+    ...HOST_FIELDS.map((name) => [name, merge(unknown("Bool"), HOST_DATA, UNDEFINED)] as const),
+  ]);
+  return { ...object, isFrozen: true };
+}
+
+/** The command of a configuration. */
+export function commandOfConfiguration(configuration: Value): Term {
+  const command = split(configuration, (each) => {
+    if (each.kind !== "object" || each.of || each.isPartial) refuse(`JSON of ${describe(each)}`);
+    const { fields } = reading(each);
+    const other = [...fields.keys()].find((name) => ![...SETS, ...HOST_FIELDS].includes(name));
+    if (other !== undefined) refuse(`the field ${other} in a configuration`);
+    const set = (name: string) => serversOf(fields.get(name) ?? UNDEFINED);
+    const members = {
+      voters: set("voters"),
+      newVoters: set("newVoters"),
+      learners: set("learners"),
+    };
+    return commands().commandOf(members);
+  });
+  return termOf("Cmd", command);
+}
+
+/** `JSON.stringify(value)`: of a configuration, or else of an array, whose text is left open. */
+export function stringify(value: Value): Value {
+  if (value.kind === "array") return unknown("Str");
+  return { kind: "members", command: commandOfConfiguration(value) };
+}
+
+/** `left + right`, if that is the prefix and the JSON of a configuration. */
+export function concatenated(left: Value, right: Value): Term | undefined {
+  const isPrefix = left.kind === "term" && left.literal === PREFIX;
+  return isPrefix && right.kind === "members" ? right.command : undefined;
+}

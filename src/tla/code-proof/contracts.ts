@@ -1,0 +1,215 @@
+/**
+ * The contracts in the comments of the code: `@requires`, `@ensures` and `@invariant`. Each is an
+ * expression of TypeScript. It may call the operators of Code.tla. `old` is the server at the start
+ * of the function or of the loop, and `result` is what the function returns.
+ */
+import { ts } from "ts-morph";
+import type { State } from "../prover/states.ts";
+import type * as V from "../prover/values.ts";
+import { LAYOUTS, SERVER } from "./core-layout.ts";
+import { isTruthy } from "./equality.ts";
+import { scopeAround, scopeOfCall } from "./functions.ts";
+import { changingOnly, copyOf } from "./heap.ts";
+import type { BeginLoop } from "./invariants.ts";
+import { type Layout, Memory } from "./layout.ts";
+import { FALSE, not, type Term } from "./logic.ts";
+import { assume, attempt, demand, refuse, run } from "./machine.ts";
+import { notUnderstood, type Program } from "./program.ts";
+import type { Scope } from "./scope.ts";
+import { parseFile, placeOf, syntaxErrorOf, tagsOf } from "./source.ts";
+import type { Spec } from "./spec.ts";
+import { describe, native, UNDEFINED, type Value } from "./values.ts";
+
+/** The code and the spec. */
+export interface Subject {
+  readonly program: Program;
+  readonly spec: Spec;
+}
+
+export interface Parameter {
+  readonly name: string;
+  readonly type: string;
+  readonly layout: Layout;
+}
+
+/** The layout of a type in the source. @throws RefusedError if there is none */
+export function layoutOf(type: string, node: ts.Node): Layout {
+  const layout = Object.hasOwn(LAYOUTS, type) ? LAYOUTS[type] : undefined;
+  if (layout === undefined) throw notUnderstood(`the type ${type} in a contract`, placeOf(node));
+  return layout;
+}
+
+/** The parameters of a function. One with the type Message is a message of `messageType`. */
+export function parametersOf(node: ts.SignatureDeclaration, messageType?: string): Parameter[] {
+  return node.parameters.map((each) => {
+    const written = each.type?.getText() ?? "number";
+    const type = written === "Message" ? (messageType ?? written) : written;
+    return { name: each.name.getText(), type, layout: layoutOf(type, each) };
+  });
+}
+
+/** The layout of what a function returns. */
+export function resultOf(node: ts.SignatureDeclaration): Layout {
+  return layoutOf(node.type?.getText() ?? "void", node);
+}
+
+/** Demands that the values which a memory has viewed fit their layouts. */
+export function demandFit({ misfits }: Memory): void {
+  for (const { guard, what } of misfits) demand(`a state where ${what}`, not(guard), true);
+}
+
+/** One call of a function. */
+export interface Call {
+  readonly node: ts.FunctionLikeDeclaration;
+  readonly args: readonly Value[];
+  readonly self?: Value;
+}
+
+/** Evaluates the contracts of one execution. */
+export class Contracts {
+  readonly #subject: Subject;
+  /** The layouts of the values that a contract may give to an operator. */
+  readonly #layouts = new Map<Value, Layout>();
+  /** The state of the spec, if the execution has one. */
+  state: State | undefined;
+
+  constructor(subject: Subject) {
+    this.#subject = subject;
+  }
+
+  /** Notes the layout of a value, and returns the value. */
+  having(layout: Layout, value: Value): Value {
+    this.#layouts.set(value, layout);
+    return value;
+  }
+
+  /** Any value of a layout. */
+  any(layout: Layout, name: string): Value {
+    const memory = new Memory(this.#subject.program);
+    const value = memory.make(layout, name);
+    assume(...memory.assumed);
+    return this.having(layout, value);
+  }
+
+  /** A value as one of TLA+. It must fit the layout. */
+  view(layout: Layout, value: Value, name: string): V.Value {
+    const memory = new Memory(this.#subject.program);
+    const view = memory.view(layout, value, name, run.pc);
+    demandFit(memory);
+    return view;
+  }
+
+  /** The server as it is now, for `old`. */
+  keep(server: Value): Value {
+    return this.having(SERVER, copyOf(server));
+  }
+
+  /** The value of a contract. It is FALSE if it cannot be evaluated. */
+  holds(text: string, outer: Scope, more: Readonly<Record<string, Value | undefined>> = {}): Term {
+    const { place, pc } = run;
+    const value = attempt(() => {
+      const file = parseFile("contract", `(${text})`);
+      const [statement, other] = file.statements;
+      if (syntaxErrorOf(file) || other || !statement || !ts.isExpressionStatement(statement)) {
+        refuse(`the contract ${text}`);
+      }
+      const scope = outer.inner();
+      for (const [name, each] of Object.entries(more)) if (each) scope.declare(name, each, true);
+      for (const [name] of text.matchAll(/\b[A-Z]\w*(?=\()/g)) {
+        scope.declare(name, this.#operator(name), true);
+      }
+      const { hooks, called } = run;
+      // A contract does not count as a use of a function, and it takes no step.
+      run.called = new Set();
+      run.hooks = { ...hooks, call: (_node, _args, _self, inline) => inline() };
+      try {
+        return changingOnly([], "a contract that changes something", () =>
+          isTruthy(scope.evaluate(statement.expression)),
+        );
+      } finally {
+        Object.assign(run, { hooks, called });
+      }
+    });
+    if (run.pc !== pc && run.pc !== FALSE) demand("a contract that throws", FALSE, true);
+    run.place = place;
+    return value.kind === "term" ? value : FALSE;
+  }
+
+  #operator(name: string): Value {
+    const { spec, program } = this.#subject;
+    const view = (value: Value) => {
+      if (value.kind === "term") return value;
+      const layout = this.#layouts.get(value) ?? refuse(`${describe(value)} given to ${name}`);
+      return new Memory(program).view(layout, value, "argument");
+    };
+    return native((args) => {
+      if (!spec.syntax.byName.has(name)) refuse(`${name}, which Code.tla does not define`);
+      const value = spec.value(name, args.map(view), this.state);
+      return value.kind === "term" ? value : refuse(`the value of ${name}`);
+    });
+  }
+
+  /** The contracts of a function with this tag, each with its text. */
+  of(
+    { node, args, self = UNDEFINED }: Call,
+    tag: "requires" | "ensures",
+    more: Readonly<Record<string, Value | undefined>> = {},
+  ): (readonly [string, Term])[] {
+    const texts = tagsOf(node, tag);
+    if (texts.length === 0 || run.pc === FALSE) return [];
+    const scope = scopeOfCall(node, scopeAround(node), args, self);
+    return texts.map((text) => [text, this.holds(text, scope, more)]);
+  }
+
+  /** Demands what a function requires of its caller. */
+  demandRequired(call: Call): void {
+    const name = call.node.name?.getText();
+    for (const [text, f] of this.of(call, "requires")) demand(`${name} requires ${text}`, f);
+  }
+
+  /** Assumes the contracts of a function with this tag. */
+  assume(call: Call, tag: "requires" | "ensures", more: Parameters<Contracts["of"]>[2] = {}): void {
+    const texts = tagsOf(call.node, tag);
+    if (texts.length === 0 || run.pc === FALSE) return;
+    const scope = scopeOfCall(call.node, scopeAround(call.node), call.args, call.self ?? UNDEFINED);
+    // One may rely on those before it.
+    for (const text of texts) assume(this.holds(text, scope, more));
+  }
+
+  /** Demands what a function ensures, and that its result has its type. */
+  demandEnsured(call: Call, result: Value, old?: Value): void {
+    const layout = resultOf(call.node);
+    if (layout !== SERVER) this.view(layout, result, "result");
+    const more = { old, result: this.having(layout, result) };
+    for (const [text, f] of this.of(call, "ensures", more)) demand(`ensures ${text}`, f);
+  }
+
+  /** A call of a function that takes no step by a contract of its own. */
+  callPlain(call: Call, inline: () => Value): Value {
+    this.demandRequired(call);
+    if (!isSummarized(call.node)) return inline();
+    if (run.loop !== null) refuse("a call of a function with @ensures in this loop");
+    for (const [k, { layout, name }] of parametersOf(call.node).entries()) {
+      // The function is proved for arguments that it cannot change, so they may be shared.
+      this.view(layout, call.args[k] ?? UNDEFINED, name);
+    }
+    const result = this.any(resultOf(call.node), `result${++run.unknowns}`);
+    this.assume(call, "ensures", { result });
+    return result;
+  }
+
+  /** A loop that changes only local variables. */
+  readonly beginPlainLoop: BeginLoop = (_node, scope) => ({
+    changing: () => [],
+    holds: (text) => this.holds(text, scope),
+    forget: () => {},
+    end: () => {},
+  });
+}
+
+/** Whether a function changes nothing and has `@ensures`. Then its callers know only that of it. */
+export function isSummarized(node: ts.Node): node is ts.FunctionDeclaration {
+  if (!ts.isFunctionDeclaration(node) || tagsOf(node, "ensures").length === 0) return false;
+  const types = [...node.parameters.map(({ type }) => type), node.type];
+  return types.every((type) => type?.getText() !== "Server");
+}

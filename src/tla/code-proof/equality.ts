@@ -1,0 +1,69 @@
+/** `===`, and what counts as true. */
+import { isFrozen } from "./heap.ts";
+import { and, bool, eq, FALSE, forall, or, type Term, TRUE, variable } from "./logic.ts";
+import { nullLike, refuse, split, termOf, unknown } from "./machine.ts";
+import { describe, NULL, type ObjectRef, UNDEFINED, type Value } from "./values.ts";
+
+/** Whether a condition holds. A number or a string as a condition is refused. */
+export function isTruthy(value: Value): Term {
+  const truth = (each: Value) => {
+    if (each.kind === "opaque" && each.isObject) return TRUE;
+    if (each.kind === "term" || each.kind === "opaque" || each.kind === "members") {
+      return termOf("Bool", each);
+    }
+    return bool(each !== NULL && each !== UNDEFINED);
+  };
+  return termOf("Bool", split(value, truth));
+}
+
+/** Whether a value is null or undefined. */
+export function isNullish(value: Value): Term {
+  return or(isSame(value, NULL), isSame(value, UNDEFINED));
+}
+
+/** `left === right`. */
+export function isSame(left: Value, right: Value): Term {
+  return termOf(
+    "Bool",
+    split(left, (a) => split(right, (b) => compare(a, b))),
+  );
+}
+
+function compare(a: Value, b: Value): Term {
+  if (a === NULL || a === UNDEFINED) {
+    const none = a === NULL ? nullLike(b) : undefined;
+    return none !== undefined && b.kind === "term" ? eq(b, none) : bool(a === b);
+  }
+  if (b === NULL || b === UNDEFINED) return compare(b, a);
+  // Two texts may stand for one command of the spec, so commands cannot be compared.
+  if (a.kind === "term" && b.kind === "term" && a.sort === b.sort && a.sort !== "Cmd") {
+    return eq(a, b);
+  }
+  if (a.kind === "object" && b.kind === "object") return compareObjects(a, b);
+  return refuse(`a comparison of ${describe(a)} with ${describe(b)}`);
+}
+
+function compareObjects(a: ObjectRef, b: ObjectRef): Term {
+  if (a === b) return TRUE;
+  const { key } = b;
+  if (a.key && key) return and(...a.key.map((part, k) => eq(part, key[k] ?? part)));
+  // A copy for a contract has the serial of its original.
+  if (a.serial === b.serial) return TRUE;
+  if ([a, b].some((each) => !isFrozen(each)) && !a.isElement && !b.isElement) return FALSE;
+  // They may be one and the same without our knowing. Then they have the same contents.
+  const agreements = [...a.fields].map(([name, part]) => agreement(part, b.fields.get(name)));
+  return and(unknown("Bool"), ...agreements);
+}
+
+/** Something that holds if the two are the same value. */
+function agreement(a: Value, b: Value | undefined): Term {
+  if (b === undefined) return TRUE;
+  if (a.kind === "term" && b.kind === "term" && a.sort === b.sort) return eq(a, b);
+  if (a.kind === "list" && b.kind === "list" && a.term && b.term) return eq(a.term, b.term);
+  const server = variable("Node");
+  const [inA, inB] = [a, b].map((each) => {
+    if (each.kind === "list") return each.has(server);
+    return each.kind === "array" && each.length.literal === 0 ? FALSE : undefined;
+  });
+  return inA && inB ? forall([server], eq(inA, inB)) : TRUE;
+}

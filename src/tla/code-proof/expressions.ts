@@ -1,0 +1,279 @@
+/** The value of an expression. Syntax that is not listed here is refused by name. */
+import { ts } from "ts-morph";
+import { elementsOf, setLength } from "./arrays.ts";
+import { divided, element, ownFields, property } from "./builtins.ts";
+import { concatenated } from "./commands.ts";
+import { isNullish, isSame, isTruthy } from "./equality.ts";
+import { closure, nameOf } from "./functions.ts";
+import { effect, isOuter, newArray, newObject, reading, setField, writing } from "./heap.ts";
+import {
+  FALSE,
+  int,
+  le,
+  lt,
+  minus,
+  named,
+  not,
+  ONE,
+  or,
+  plus,
+  string,
+  type Term,
+  TRUE,
+  times,
+  ZERO,
+} from "./logic.ts";
+import { branch, demand, invoke, merge, refuse, run, split, termOf } from "./machine.ts";
+import type { Scope } from "./scope.ts";
+import { asList } from "./tables.ts";
+import { append, joined } from "./turns.ts";
+import {
+  describe,
+  type Elements,
+  type List,
+  NULL,
+  opaque,
+  UNDEFINED,
+  type Value,
+} from "./values.ts";
+
+const K = ts.SyntaxKind;
+
+/** The value of an expression. */
+export function evaluate(node: ts.Expression, scope: Scope): Value {
+  if (ts.isIdentifier(node)) return reading(scope.find(node.text)).value;
+  if (ts.isPropertyAccessExpression(node)) {
+    const base = scope.evaluate(node.expression);
+    return unlessNullish(node, base, (each) => property(each, node.name.text));
+  }
+  if (ts.isCallExpression(node)) return call(node, scope);
+  if (ts.isBinaryExpression(node)) return binary(node, scope);
+  if (ts.isStringLiteral(node) || ts.isNoSubstitutionTemplateLiteral(node))
+    return string(node.text);
+  if (ts.isNumericLiteral(node)) {
+    const number = Number(node.text);
+    return Number.isSafeInteger(number) ? int(number) : refuse(`the number ${node.text}`);
+  }
+  if (node.kind === K.TrueKeyword) return TRUE;
+  if (node.kind === K.FalseKeyword) return FALSE;
+  if (node.kind === K.NullKeyword) return NULL;
+  if (node.kind === K.ThisKeyword) return scope.find("this").value;
+  if (node.kind === K.SuperKeyword) return scope.find("super").value;
+  if (isTransparent(node)) return scope.evaluate(node.expression);
+  if (ts.isArrowFunction(node)) return closure(node, scope);
+  if (ts.isTemplateExpression(node)) return template(node, scope);
+  if (ts.isElementAccessExpression(node)) {
+    return unlessNullish(node, scope.evaluate(node.expression), (base) =>
+      element(base, termOf("Int", scope.evaluate(node.argumentExpression))),
+    );
+  }
+  if (ts.isNewExpression(node)) {
+    const of = scope.evaluate(node.expression);
+    if (of.kind !== "class") refuse(`new of ${describe(of)}`);
+    return of.construct((node.arguments ?? []).map((each) => scope.evaluate(each)));
+  }
+  if (ts.isObjectLiteralExpression(node)) return objectLiteral([...node.properties], [], scope);
+  if (ts.isArrayLiteralExpression(node)) return arrayLiteral(node, scope);
+  if (ts.isConditionalExpression(node)) {
+    return branch(
+      isTruthy(scope.evaluate(node.condition)),
+      () => scope.evaluate(node.whenTrue),
+      () => scope.evaluate(node.whenFalse),
+    );
+  }
+  if (ts.isPrefixUnaryExpression(node) || ts.isPostfixUnaryExpression(node)) {
+    return unary(node, scope);
+  }
+  return refuse(`the syntax ${K[node.kind]}`);
+}
+
+/** Whether an expression is only its inner one: in brackets, or with a type. */
+function isTransparent(node: ts.Expression): node is ts.Expression & { expression: ts.Expression } {
+  return (
+    ts.isParenthesizedExpression(node) ||
+    ts.isAsExpression(node) ||
+    ts.isSatisfiesExpression(node) ||
+    ts.isNonNullExpression(node)
+  );
+}
+
+/** `base?.…`. The rest of a longer chain is not skipped. It fails, so nothing false is proved. */
+function unlessNullish(
+  node: { readonly questionDotToken?: ts.Node },
+  base: Value,
+  f: (value: Value) => Value,
+): Value {
+  if (node.questionDotToken === undefined) return f(base);
+  return split(base, (each) =>
+    branch(
+      isNullish(each),
+      () => UNDEFINED,
+      () => f(each),
+    ),
+  );
+}
+
+function call(node: ts.CallExpression, scope: Scope): Value {
+  let callee: ts.Expression = node.expression;
+  // These keep the object before the dot as `this`.
+  while (isTransparent(callee)) callee = callee.expression;
+  const apply = (f: Value, self: Value) =>
+    unlessNullish(node, f, (each) =>
+      invoke(
+        each,
+        node.arguments.map((argument) => scope.evaluate(argument)),
+        self,
+      ),
+    );
+  if (ts.isElementAccessExpression(callee)) refuse("a call of an element");
+  if (!ts.isPropertyAccessExpression(callee)) return apply(scope.evaluate(callee), UNDEFINED);
+  const { text } = callee.name;
+  const [first, second] = node.arguments;
+  const spread = text === "push" && first && !second && ts.isSpreadElement(first) && first;
+  return unlessNullish(callee, scope.evaluate(callee.expression), (base) =>
+    split(base, (self) =>
+      spread ? pushAll(self, scope.evaluate(spread.expression)) : apply(property(self, text), self),
+    ),
+  );
+}
+
+/** `array.push(...more)`. */
+function pushAll(array: Value, more: Value): Value {
+  if (array.kind !== "array" || more.kind !== "array") refuse("this spread in a call");
+  append(array, { ...reading(more) });
+  return opaque("the result of push");
+}
+
+/** A text is only for people. An object in it could run code. */
+function template(node: ts.TemplateExpression, scope: Scope): Value {
+  for (const { expression } of node.templateSpans) {
+    split(scope.evaluate(expression), (each) =>
+      each.kind === "object" || each.kind === "array" ? refuse("an object in a text") : UNDEFINED,
+    );
+  }
+  return opaque("a text");
+}
+
+function objectLiteral(
+  [first, ...rest]: readonly ts.ObjectLiteralElementLike[],
+  fields: readonly (readonly [string, Value])[],
+  scope: Scope,
+): Value {
+  if (first === undefined) return newObject(fields);
+  if (ts.isSpreadAssignment(first)) {
+    return split(scope.evaluate(first.expression), (each) =>
+      objectLiteral(rest, [...fields, ...ownFields(each)], scope),
+    );
+  }
+  if (!ts.isPropertyAssignment(first) && !ts.isShorthandPropertyAssignment(first)) {
+    refuse(`the syntax ${K[first.kind]}`);
+  }
+  const value = scope.evaluate(ts.isPropertyAssignment(first) ? first.initializer : first.name);
+  return objectLiteral(rest, [...fields, [nameOf(first.name), value]], scope);
+}
+
+function arrayLiteral({ elements }: ts.ArrayLiteralExpression, scope: Scope): Value {
+  if (!elements.some(ts.isSpreadElement)) {
+    return newArray(elementsOf(elements.map((each) => scope.evaluate(each))));
+  }
+  const build = ([first, ...rest]: readonly ts.Expression[], all: Elements | List): Value => {
+    if (first === undefined) return "has" in all ? { ...all, isCopy: true } : newArray(all);
+    const part = ts.isSpreadElement(first)
+      ? scope.evaluate(first.expression)
+      : newArray(elementsOf([scope.evaluate(first)]));
+    return split(part, (each) => build(rest, followedBy(all, each)));
+  };
+  return build([...elements], elementsOf([]));
+}
+
+/** `[...all, ...more]`. */
+function followedBy(all: Elements | List, more: Value): Elements | List {
+  if (!("has" in all) && more.kind === "array") return joined(all, reading(more));
+  const isSet = more.kind === "table" && more.get === undefined;
+  const list: List | undefined = isSet ? { kind: "list", has: reading(more).has } : asList(more);
+  if (list === undefined) refuse(`a spread of ${describe(more)}`);
+  if (!("has" in all)) return all.length.literal === 0 ? list : refuse("this array of servers");
+  return { kind: "list", has: (server) => or(all.has(server), list.has(server)), mayRepeat: true };
+}
+
+function unary(node: ts.PrefixUnaryExpression | ts.PostfixUnaryExpression, scope: Scope): Value {
+  const { operator, operand } = node;
+  if (operator === K.ExclamationToken) return not(isTruthy(scope.evaluate(operand)));
+  if (operator === K.MinusToken) return minus(ZERO, termOf("Int", scope.evaluate(operand)));
+  if (operator !== K.PlusPlusToken && operator !== K.MinusMinusToken) {
+    refuse(`the operator ${ts.tokenToString(operator)}`);
+  }
+  return increase(operand, operator === K.PlusPlusToken ? "+" : "-", () => ONE, scope);
+}
+
+/** `target += amount` or `target -= amount`. A loop may count its turns in an outer variable. */
+function increase(target: ts.Expression, sign: string, amount: () => Value, scope: Scope): Value {
+  const counter = ts.isIdentifier(target) ? scope.find(target.text) : undefined;
+  if (counter === undefined || !isOuter(counter)) {
+    return assign(target, scope, (old) => strict(sign, old(), amount()));
+  }
+  if (sign !== "+" || termOf("Int", amount()).literal !== 1) writing(counter);
+  effect({ kind: "count", target: counter });
+  return opaque("the value of an assignment");
+}
+
+/** Assigns `compute(old)`, where `old` reads the old value. */
+function assign(target: ts.Expression, scope: Scope, compute: (old: () => Value) => Value): Value {
+  if (ts.isIdentifier(target)) {
+    const cell = scope.find(target.text);
+    const value = compute(() => reading(cell).value);
+    writing(cell).value = merge(run.pc, value, cell.value);
+  } else if (ts.isPropertyAccessExpression(target)) {
+    const [base, name] = [scope.evaluate(target.expression), target.name.text];
+    const value = compute(() => property(base, name));
+    split(base, (each) => {
+      if (each.kind === "array" && name === "length") setLength(each, termOf("Int", value));
+      else setField(each, name, value);
+      return UNDEFINED;
+    });
+  } else refuse(`an assignment to the syntax ${K[target.kind]}`);
+  return opaque("the value of an assignment");
+}
+
+function binary(node: ts.BinaryExpression, scope: Scope): Value {
+  const operator = ts.tokenToString(node.operatorToken.kind) ?? "";
+  const right = () => scope.evaluate(node.right);
+  if (operator === "=") return assign(node.left, scope, right);
+  if (operator === "+=" || operator === "-=") {
+    return increase(node.left, operator.charAt(0), right, scope);
+  }
+  const left = scope.evaluate(node.left);
+  if (operator === "??") return split(left, (each) => branch(isNullish(each), right, () => each));
+  if (operator !== "&&" && operator !== "||") return strict(operator, left, right());
+  return split(left, (each) => {
+    const isBoolean = each.kind === "term" && each.sort === "Bool";
+    return operator === "&&"
+      ? branch(isTruthy(each), right, () => (isBoolean ? FALSE : each))
+      : branch(isTruthy(each), () => (isBoolean ? TRUE : each), right);
+  });
+}
+
+const ARITHMETIC: Readonly<Record<string, (a: Term, b: Term) => Term>> = {
+  "+": plus,
+  "-": minus,
+  "*": times,
+  "<": lt,
+  "<=": le,
+  ">": (a, b) => lt(b, a),
+  ">=": (a, b) => le(b, a),
+  "%": (a, b) => {
+    demand("the remainder of a negative number", le(ZERO, a), true);
+    return divided("mod", a, b);
+  },
+};
+
+/** An operator that evaluates both operands. */
+function strict(operator: string, a: Value, b: Value): Value {
+  if (operator === "===") return isSame(a, b);
+  if (operator === "!==") return not(isSame(a, b));
+  if (operator === "/") return divided("div", termOf("Int", a), termOf("Int", b));
+  const command = operator === "+" ? concatenated(a, b) : undefined;
+  if (command !== undefined) return command;
+  const f = ARITHMETIC[operator] ?? refuse(`the operator ${operator}`);
+  return named(f(termOf("Int", a), termOf("Int", b)));
+}

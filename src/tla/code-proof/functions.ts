@@ -1,0 +1,165 @@
+/** Functions, classes, and the binding of parameters and variables. */
+import { ts } from "ts-morph";
+import { element, ownFields, property } from "./builtins.ts";
+import { newObject } from "./heap.ts";
+import { int, string } from "./logic.ts";
+import { attempt, invoke, merge, refuse, rejoin, run, split } from "./machine.ts";
+import type { Frame, Scope } from "./scope.ts";
+import { placeOf } from "./source.ts";
+import { type ClassValue, type FunctionValue, native, UNDEFINED, type Value } from "./values.ts";
+
+/** The name of a property or a variable, which must be written out. */
+export function nameOf(name: ts.Node | undefined): string {
+  const isPlain = name !== undefined && (ts.isIdentifier(name) || ts.isPrivateIdentifier(name));
+  return isPlain && name.text !== "__proto__" ? name.text : refuse("a name that is not plain");
+}
+
+type Binding = ts.ParameterDeclaration | ts.VariableDeclaration | ts.BindingElement;
+
+/** Declares a parameter, a variable, or the parts of a pattern. */
+export function bind(node: Binding, given: Value, scope: Scope, isConstant = false): void {
+  const { name } = node;
+  const isVariable = ts.isVariableDeclaration(node);
+  if (!isVariable && node.dotDotDotToken) refuse("a rest parameter");
+  const byDefault = isVariable ? undefined : node.initializer;
+  const value = byDefault
+    ? split(given, (each) => (each === UNDEFINED ? scope.evaluate(byDefault) : each))
+    : given;
+  if (ts.isIdentifier(name)) {
+    if (name.text === "this") refuse("a parameter with the name this");
+    scope.declare(name.text, value, isConstant);
+  } else if (name.elements.length === 0) refuse("an empty pattern");
+  else if (ts.isArrayBindingPattern(name)) {
+    for (const [k, part] of name.elements.entries()) {
+      if (ts.isBindingElement(part)) bind(part, element(value, int(k)), scope, isConstant);
+    }
+  } else {
+    const taken: string[] = [];
+    for (const part of name.elements) {
+      const key = nameOf(part.propertyName ?? part.name);
+      if (part.dotDotDotToken) {
+        const rest = ownFields(value).filter(([other]) => !taken.includes(other));
+        scope.declare(key, newObject(rest), isConstant);
+      } else bind(part, property(value, key), scope, isConstant);
+      taken.push(key);
+    }
+  }
+}
+
+/** The names that a declaration binds. */
+export function namesIn({ name }: Binding): string[] {
+  if (ts.isIdentifier(name)) return [name.text];
+  return [...name.elements].flatMap((part) => (ts.isBindingElement(part) ? namesIn(part) : []));
+}
+
+/** A name hides the outer one from the start of its block, and cannot be used before it is bound. */
+export function reserve(declarations: readonly Binding[], scope: Scope): void {
+  for (const name of declarations.flatMap(namesIn)) {
+    scope.declareLazily(name, () => refuse(`${name} before its declaration`));
+  }
+}
+
+/** The scope in which the body of a function runs. */
+export function scopeOfCall(
+  node: ts.FunctionLikeDeclaration,
+  outer: Scope,
+  args: readonly Value[],
+  self: Value,
+): Scope & { readonly frame: Frame } {
+  const frame: Frame = { returns: [], loop: run.loop };
+  const scope = outer.within(frame, undefined);
+  if (!ts.isArrowFunction(node)) scope.declare("this", self, true);
+  reserve(node.parameters, scope);
+  for (const [k, parameter] of node.parameters.entries()) {
+    bind(parameter, args[k] ?? UNDEFINED, scope);
+  }
+  return Object.assign(scope, { frame });
+}
+
+function hasModifier(node: ts.Node, ...kinds: readonly ts.SyntaxKind[]): boolean {
+  const { modifiers = [] } = node as { modifiers?: readonly ts.Node[] };
+  return modifiers.some(({ kind }) => kinds.includes(kind));
+}
+
+const scopes = new WeakMap<ts.Node, Scope>();
+
+/** The scope around a function of a file or of a class. */
+export function scopeAround(node: ts.Node): Scope {
+  return scopes.get(node) ?? refuse("a contract on an inner function");
+}
+
+/** A function of the source. */
+export function closure(node: ts.FunctionLikeDeclaration, outer: Scope): FunctionValue {
+  if (!ts.isArrowFunction(node)) scopes.set(node, outer);
+  const inline = (args: readonly Value[], self: Value) => {
+    const body = node.body ?? refuse("a function without a body");
+    if (node.asteriskToken || hasModifier(node, ts.SyntaxKind.AsyncKeyword)) {
+      refuse("an async function or a generator");
+    }
+    const { pc, exits, place } = run;
+    run.called.add(node);
+    const scope = scopeOfCall(node, outer, args, self);
+    const last = attempt(() => {
+      run.place = placeOf(body);
+      return ts.isBlock(body) ? scope.execute(body) : scope.evaluate(body);
+    });
+    const { returns } = scope.frame;
+    rejoin(
+      { pc, exits },
+      returns.map(({ guard }) => guard),
+    );
+    run.place = place;
+    return returns.reduceRight((rest, { guard, value }) => merge(guard, value, rest), last);
+  };
+  return native((args, self) => {
+    const { call } = run.hooks;
+    return call ? call(node, args, self, () => inline(args, self)) : inline(args, self);
+  });
+}
+
+function isPlainMember(member: ts.ClassElement): boolean {
+  if (hasModifier(member, ts.SyntaxKind.StaticKeyword, ts.SyntaxKind.Decorator)) return false;
+  if (ts.isPropertyDeclaration(member)) {
+    return !hasModifier(member, ts.SyntaxKind.DeclareKeyword, ts.SyntaxKind.AccessorKeyword);
+  }
+  const isFunction =
+    ts.isConstructorDeclaration(member) ||
+    ts.isMethodDeclaration(member) ||
+    ts.isGetAccessor(member);
+  return isFunction && member.parameters.every((each) => each.modifiers === undefined);
+}
+
+/** A class of the source. It may extend only Error. */
+export function classOf(node: ts.ClassDeclaration, outer: Scope): ClassValue {
+  const name = nameOf(node.name);
+  const clause = node.heritageClauses?.find(({ token }) => token === ts.SyntaxKind.ExtendsKeyword);
+  const base = clause?.types[0]?.getText();
+  const isPlain = node.members.every(isPlainMember) && !hasModifier(node, ts.SyntaxKind.Decorator);
+  if ((base ?? "Error") !== "Error" || !isPlain) refuse(`the class ${name}`);
+  const members = new Map<string, { f: FunctionValue; isGetter: boolean }>();
+  for (const member of node.members) {
+    if (!ts.isMethodDeclaration(member) && !ts.isGetAccessor(member)) continue;
+    const isGetter = ts.isGetAccessor(member);
+    members.set(nameOf(member.name), { f: closure(member, outer), isGetter });
+  }
+  const construct = (args: readonly Value[]) => {
+    const self = base
+      ? { ...newObject([["name", string("Error")]], of), isPartial: true }
+      : newObject([], of);
+    const scope = outer.inner();
+    scope.declare("this", self, true);
+    scope.declare(
+      "super",
+      native(() => UNDEFINED),
+      true,
+    );
+    for (const { name: field, initializer } of node.members.filter(ts.isPropertyDeclaration)) {
+      self.fields.set(nameOf(field), initializer ? scope.evaluate(initializer) : UNDEFINED);
+    }
+    const body = node.members.find(ts.isConstructorDeclaration);
+    const result = body ? invoke(closure(body, scope), args, self) : UNDEFINED;
+    return split(result, (each) => (each === UNDEFINED ? self : refuse("a constructor's result")));
+  };
+  const of: ClassValue = { kind: "class", name, members, construct };
+  return of;
+}

@@ -1,0 +1,157 @@
+/** What may change: objects, arrays, tables and variables. */
+import { substitute, type Term, variable } from "./logic.ts";
+import { cases, merge, refuse, run } from "./machine.ts";
+import {
+  type Allocated,
+  type ArrayRef,
+  type Change,
+  type ClassValue,
+  describe,
+  type Elements,
+  type Loop,
+  type ObjectRef,
+  type Ref,
+  type TableRef,
+  type Value,
+} from "./values.ts";
+
+let serial = 0;
+
+/** The identity of something new. */
+export function allocate(): Allocated {
+  return { born: run.loop, serial: ++serial };
+}
+
+/** A new object. */
+export function newObject(fields: Iterable<readonly [string, Value]>, of?: ClassValue): ObjectRef {
+  return { kind: "object", ...allocate(), fields: new Map(fields), of };
+}
+
+/** A new array. */
+export function newArray({ length, at }: Elements): ArrayRef {
+  return { kind: "array", ...allocate(), length, at };
+}
+
+/** A new Set, or with `get` a new Map. */
+export function newTable(has: TableRef["has"], get?: TableRef["get"]): TableRef {
+  return { kind: "table", ...allocate(), has, get };
+}
+
+let lastConstant = 0;
+
+/** Forbids changes of all that exists now. No execution may be under way. */
+export function freezeAll(): void {
+  lastConstant = serial;
+}
+
+/** Whether a change of it is refused. */
+export function isFrozen(ref: Ref): boolean {
+  return ref.isFrozen === true || ref.serial <= lastConstant;
+}
+
+/** Whether a loop is running that was begun after this was made. */
+export function isOuter(ref: Allocated): boolean {
+  return run.loop !== null && ref.born !== run.loop;
+}
+
+/** Call this before any look at `ref`. */
+export function current<T extends Ref>(ref: T): T {
+  return ref.isStale ? refuse("a part of the server that was taken before an action") : ref;
+}
+
+/** Call this before a part of `ref` is read that a loop could change. */
+export function reading<T extends Ref>(ref: T): T {
+  if (isOuter(ref)) run.loop?.reads.add(ref);
+  return current(ref);
+}
+
+function changeable<T extends Ref>(ref: T): T {
+  if (isFrozen(ref)) refuse("a change of a constant, an argument or an element of an array");
+  run.hooks.write?.(ref);
+  return current(ref);
+}
+
+/** Call this before `ref` is changed. */
+export function writing<T extends Ref>(ref: T): T {
+  if (isOuter(ref)) {
+    refuse("a loop whose turns may depend on each other: give it an @invariant");
+  }
+  return changeable(ref);
+}
+
+/** Notes how a turn of the running loop changes something outside of it. */
+export function effect(change: Change): void {
+  changeable(change.target);
+  run.loop?.effects.push({ ...change, guard: run.pc });
+}
+
+/** Runs `f`, which may change only `allowed` and what it makes itself. */
+export function changingOnly<T>(allowed: readonly Ref[], what: string, f: () => T): T {
+  const { write } = run.hooks;
+  const last = serial;
+  run.hooks.write = (ref) =>
+    ref.serial > last || allowed.includes(ref) ? write?.(ref) : refuse(what);
+  try {
+    return f();
+  } finally {
+    run.hooks.write = write;
+  }
+}
+
+/** `object[name] = value`. The field must be there already. */
+export function setField(object: Value, name: string, value: Value): void {
+  if (object.kind !== "object") refuse(`a new ${name} of ${describe(object)}`);
+  const old = writing(object).fields.get(name) ?? refuse(`the new field ${name}`);
+  object.fields.set(name, merge(run.pc, value, old));
+}
+
+function isRef(value: Value): value is Exclude<Ref, { kind: "variable" }> {
+  return ["object", "array", "table", "bag"].includes(value.kind);
+}
+
+/** The parts of a value that may change, with the value itself first. */
+export function partsOf(value: Value): Ref[] {
+  return cases(value).flatMap(([, each]) => {
+    if (!isRef(each) || isFrozen(each)) return [];
+    return [each, ...(each.kind === "object" ? [...each.fields.values()].flatMap(partsOf) : [])];
+  });
+}
+
+/** A value as it is now. Later changes of the value do not change the copy. */
+export function copyOf(value: Value): Value {
+  if (value.kind === "either") return { ...value, a: copyOf(value.a), b: copyOf(value.b) };
+  if (!isRef(value) || isFrozen(value)) return value;
+  if (value.kind === "bag") return { ...value, added: [...value.added] };
+  if (value.kind !== "object") return { ...value };
+  const fields = [...value.fields].map(([name, part]) => [name, copyOf(part)] as const);
+  return { ...value, fields: new Map(fields) };
+}
+
+/** A value from the body of a loop, in the turn where the loop's variable is `x`. */
+export function inTurn(loop: Loop, value: Value, x: Term): Value {
+  const termAt = (term: Term) => substitute(term, loop.x, x);
+  const at = (part: Value) => inTurn(loop, part, x);
+  switch (value.kind) {
+    case "term":
+      return termAt(value);
+    case "either":
+      return merge(termAt(value.c), at(value.a), at(value.b));
+    case "list": {
+      const server = variable("Node");
+      const has = termAt(value.has(server));
+      const term = value.term && termAt(value.term);
+      return { ...value, isCopy: false, has: (each) => substitute(has, server, each), term };
+    }
+    case "null":
+    case "undefined":
+    case "dead":
+    case "opaque":
+      return value;
+  }
+  if (isRef(value) && value.born !== loop && !(value.kind === "object" && value.isElement)) {
+    return value;
+  }
+  if (value.kind !== "object" || value.key) refuse(`${describe(value)} that leaves a loop`);
+  const fields = [...value.fields].map(([name, part]) => [name, at(part)] as const);
+  return { ...newObject(fields, value.of), born: null, isFrozen: true, isElement: true };
+}

@@ -1,0 +1,125 @@
+/**
+ * Loops with an `@invariant`, by Hoare's rule: the invariant holds at first, and one turn from any
+ * state where it holds keeps it. That the loop ends is not proved.
+ */
+import { ts } from "ts-morph";
+import { isTruthy } from "./equality.ts";
+import { allocate, changingOnly, current, isFrozen } from "./heap.ts";
+import { and, FALSE, le, lt, named, or, type Term, TRUE, ZERO } from "./logic.ts";
+import { collectionOf, oneTurn, use } from "./loops.ts";
+import { assume, branch, demand, exit, merge, refuse, run, split, unknown } from "./machine.ts";
+import type { Scope } from "./scope.ts";
+import { tagsOf } from "./source.ts";
+import { type Cell, describe, type Ref, UNDEFINED, type Value } from "./values.ts";
+
+/** What the turns of a loop may change besides local variables. */
+export interface Turns {
+  changing(): readonly Ref[];
+  /** The value of an invariant now. */
+  holds(invariant: string): Term;
+  /** Forgets what any number of turns may have changed. */
+  forget(): void;
+  /** Is called at the end of a turn. */
+  end(): void;
+}
+
+/** Begins a loop. Undefined: this execution does not get there. */
+export type BeginLoop = (node: ts.IterationStatement, scope: Scope) => Turns | undefined;
+
+/** The local variables that a loop assigns. A change of any other one is refused. */
+function assignedIn(loop: ts.Node, scope: Scope): Cell[] {
+  const [assigned, declared] = [new Set<string>(), new Set<string>()];
+  const walk = (node: ts.Node): void => {
+    const isAssignment =
+      ts.isBinaryExpression(node) && ["=", "+=", "-="].includes(node.operatorToken.getText());
+    const isStep =
+      (ts.isPostfixUnaryExpression(node) || ts.isPrefixUnaryExpression(node)) &&
+      [ts.SyntaxKind.PlusPlusToken, ts.SyntaxKind.MinusMinusToken].includes(node.operator);
+    const target = isAssignment ? node.left : isStep ? node.operand : undefined;
+    if (target !== undefined && ts.isIdentifier(target)) assigned.add(target.text);
+    if (ts.isVariableDeclaration(node)) declared.add(node.name.getText());
+    node.forEachChild(walk);
+  };
+  walk(loop);
+  return [...assigned].filter((name) => !declared.has(name)).map((name) => scope.find(name));
+}
+
+function sortOf({ value }: Cell): string {
+  return value.kind === "term" ? value.sort : refuse(`a loop that changes ${describe(value)}`);
+}
+
+/** Any element that a turn may get. */
+function anyElement(collection: Value, turns: Turns, since: number): Value {
+  const isSteady = turns.changing().length === 0;
+  if (collection.kind === "array") {
+    const i = unknown("Int");
+    if (isSteady || isFrozen(collection)) assume(and(le(ZERO, i), lt(i, collection.length)));
+    // An array of the server may change meanwhile, so its element is any at all.
+    else if (!collection.isArbitrary) refuse("a loop of actions over this array");
+    return collection.at(i);
+  }
+  const key = unknown("Node");
+  if (collection.kind === "list") {
+    assume(collection.has(key));
+    return key;
+  }
+  if (collection.kind !== "iterator" || !isSteady) refuse(`this loop over ${describe(collection)}`);
+  const { table, of } = use(collection, since);
+  assume(current(table).has(key));
+  return of === "keys" ? key : (table.get?.(key) ?? UNDEFINED);
+}
+
+/** Runs a loop by its invariants. */
+export function byInvariant(node: ts.IterationStatement, scope: Scope, begin: BeginLoop): void {
+  const isPlainFor = ts.isForStatement(node) && !node.initializer && !node.incrementor;
+  if (
+    run.loop !== null ||
+    !(isPlainFor || ts.isWhileStatement(node) || ts.isForOfStatement(node))
+  ) {
+    refuse("an @invariant on this loop: use while, or for … of");
+  }
+  const { place } = run;
+  const { serial } = allocate();
+  const collection = ts.isForOfStatement(node) ? collectionOf(node, scope) : undefined;
+  if (collection?.kind === "array") current(collection);
+  const turns = begin(node, scope);
+  if (turns === undefined) return;
+  const invariants = tagsOf(node, "invariant");
+  const check = (when: string) => {
+    run.place = place;
+    for (const text of invariants) demand(`${when}: ${text}`, turns.holds(text));
+  };
+  check("the invariant holds at first");
+
+  const variables = assignedIn(node, scope);
+  const sorts = variables.map(sortOf);
+  for (const cell of variables) {
+    run.hooks.write?.(cell);
+    cell.value = merge(run.pc, unknown(sortOf(cell)), cell.value);
+  }
+  turns.forget();
+  assume(...invariants.map((text) => turns.holds(text)));
+
+  const breaks: Term[] = [];
+  const turn = (element?: Value) => {
+    breaks.push(...oneTurn(node, scope, element));
+    if (run.pc === FALSE) return UNDEFINED;
+    if (variables.some((cell, k) => sortOf(cell) !== sorts[k])) refuse("a variable's new type");
+    turns.end();
+    check("a turn keeps the invariant");
+    exit();
+    return UNDEFINED;
+  };
+  const condition = ts.isForStatement(node)
+    ? node.condition
+    : (node as ts.WhileStatement).expression;
+  changingOnly([...variables, ...turns.changing()], "a loop that changes this", () => {
+    if (collection === undefined) {
+      branch(condition ? isTruthy(scope.evaluate(condition)) : TRUE, turn, () => UNDEFINED);
+      return;
+    }
+    const withElement = () => split(collection, (each) => turn(anyElement(each, turns, serial)));
+    branch(unknown("Bool"), withElement, () => UNDEFINED);
+  });
+  run.pc = named(or(run.pc, ...breaks));
+}

@@ -1,0 +1,302 @@
+/**
+ * What values look like in memory. `make` gives any value of a layout. `view` turns a value into one
+ * of TLA+ for Code.tla. It demands that the value has the layout again, and that no part that may
+ * change is reached twice.
+ */
+import * as V from "../prover/values.ts";
+import { allocate, isFrozen, newArray, newObject, newTable } from "./heap.ts";
+import {
+  and,
+  bool,
+  call,
+  eq,
+  FALSE,
+  forall,
+  le,
+  lt,
+  minus,
+  not,
+  ONE,
+  plus,
+  type Sort,
+  simplifiedSum,
+  type Term,
+  TRUE,
+  variable,
+  ZERO,
+} from "./logic.ts";
+import { cases, merge } from "./machine.ts";
+import type { Program } from "./program.ts";
+import { listOf } from "./tables.ts";
+import { describe, NULL, native, type Ref, UNDEFINED, type Value } from "./values.ts";
+
+export interface Layout {
+  /** Its unknowns are functions of `args`, and their names begin with `name`. */
+  make(memory: Memory, name: string, args: readonly Term[]): Value;
+  /** Undefined: the value does not have this layout. */
+  view(memory: Memory, value: Value, path: string, guard: Term): V.Value | undefined;
+}
+
+/** What `make` assumes, and what `view` demands. */
+export class Memory {
+  readonly program: Program;
+  readonly assumed: Term[] = [];
+  /** Conditions under which a value does not fit its layout. */
+  readonly misfits: { readonly guard: Term; readonly what: string }[] = [];
+  readonly #places = new Map<number, { path: string; guard: Term; mayChange: boolean }[]>();
+
+  constructor(program: Program) {
+    this.program = program;
+  }
+
+  /** Any value of a layout. The same name gives the same unknowns. */
+  make(layout: Layout, name: string, args: readonly Term[] = []): Value {
+    return layout.make(this, name, args);
+  }
+
+  /** A value as one of TLA+, where the guard holds. */
+  view(layout: Layout, value: Value, path: string, guard: Term = TRUE): V.Value {
+    let all: V.Value = V.NOTHING;
+    for (const [c, each] of cases(value)) {
+      const where = and(guard, c);
+      const seen = where === FALSE ? V.NOTHING : layout.view(this, each, path, where);
+      if (seen === undefined) this.misfit(where, `${path} is ${describe(each)} of another form`);
+      else all = V.choice(c, seen, all);
+    }
+    if (all !== V.NOTHING) return all;
+    const spare = new Memory(this.program);
+    return spare.view(layout, spare.make(layout, `no-${path}`), path);
+  }
+
+  /** Notes that a value does not fit where the guard holds. */
+  misfit(guard: Term, what: string): void {
+    if (guard !== FALSE) this.misfits.push({ guard, what });
+  }
+
+  /** Notes where a reference is reached. */
+  reach(ref: Ref, path: string, guard: Term, mayChange: boolean): void {
+    if (mayChange && isFrozen(ref)) this.misfit(guard, `${path} is shared`);
+    if (ref.isStale) this.misfit(guard, `${path} was taken before an action`);
+    const others = this.#places.get(ref.serial) ?? [];
+    for (const other of others) {
+      if (other.path === path || !(mayChange || other.mayChange)) continue;
+      this.misfit(and(guard, other.guard), `${path} is also ${other.path}`);
+    }
+    this.#places.set(ref.serial, [...others, { path, guard, mayChange }]);
+  }
+}
+
+function simple(sort: Sort, none?: Term): Layout {
+  return {
+    make: (_, name, args) => call(name, sort, args),
+    view(_, value) {
+      if (value.kind === "term") return value.sort === sort ? value : undefined;
+      return value === NULL ? none : undefined;
+    },
+  };
+}
+
+function notNull(none: Term): Layout {
+  const { sort } = none;
+  return {
+    make(_, name, args) {
+      const vars = args.map((each) => variable(each.sort));
+      return call(name, sort, args, () => [forall(vars, not(eq(call(name, sort, vars), none)))]);
+    },
+    view(memory, value, path, guard) {
+      if (value.kind !== "term" || value.sort !== sort) return undefined;
+      memory.misfit(and(guard, eq(value, none)), `${path} is null`);
+      return value;
+    },
+  };
+}
+
+export const number = simple("Int");
+export const boolean = simple("Bool");
+export const text = simple("Str");
+export const serverOrNull = simple("Node", V.NIL);
+export const commandOrNull = simple("Cmd", V.NO_OP);
+export const server = notNull(V.NIL);
+export const command = notNull(V.NO_OP);
+
+/** Just this value. */
+export function exactly(get: (program: Program) => Value): Layout {
+  return {
+    make: (memory) => get(memory.program),
+    view(memory, value) {
+      const wanted = get(memory.program);
+      if (wanted.kind !== "term") return value === wanted ? TRUE : undefined;
+      return value.kind === "term" && value.text === wanted.text ? value : undefined;
+    },
+  };
+}
+
+/** A number or Infinity. Infinity is trusted to act like a large number that is counted down. */
+export const limit: Layout = {
+  make: number.make,
+  view(_, value) {
+    const isInfinity = value.kind === "opaque" && value.what === "Infinity";
+    return isInfinity || (value.kind === "term" && value.sort === "Int") ? TRUE : undefined;
+  },
+};
+
+/** A function of the host, which must change nothing. */
+export function callback(result: (program: Program) => Value): Layout {
+  return {
+    make: ({ program }) => native(() => result(program)),
+    view: (_, value) => (value.kind === "function" ? TRUE : undefined),
+  };
+}
+
+/** A value, or one of `nones`. In TLA+ it is `[isSet, value]`. */
+export function maybe(layout: Layout, nones: readonly Value[] = [NULL]): Layout {
+  return {
+    make(memory, name, args) {
+      const none = nones.reduce((a, b) => merge(call(`${name}.isNull`, "Bool", args), a, b));
+      return merge(call(`${name}.isSet`, "Bool", args), memory.make(layout, name, args), none);
+    },
+    view(memory, value, path, guard) {
+      const isSet = !nones.includes(value);
+      return V.record([
+        ["isSet", bool(isSet)],
+        ["value", memory.view(layout, value, path, isSet ? guard : FALSE)],
+      ]);
+    },
+  };
+}
+
+/** A value or undefined. In an object its field may also be absent. */
+export function optional(layout: Layout): Layout {
+  return maybe(layout, [UNDEFINED]);
+}
+
+/** An array of different servers. In TLA+ it is a set. */
+export const list: Layout = {
+  make: (_, name, args) => listOf(call(name, "Servers", args)),
+  view(memory, value, path, guard) {
+    if (value.kind === "array") {
+      memory.reach(value, path, guard, false);
+      return value.length.literal === 0 ? V.setOfSort("Node", () => FALSE) : undefined;
+    }
+    if (value.kind !== "list" || value.mayRepeat) return undefined;
+    return value.term ? V.servers(value.term) : V.setOfSort("Node", value.has);
+  },
+};
+
+function table(isMap: boolean): Layout {
+  return {
+    make(_, name) {
+      const { has } = V.servers(call(`${name}.keys`, "Servers"));
+      return newTable(has, isMap ? (key) => call(name, "Int", [key]) : undefined);
+    },
+    view(memory, value, path, guard) {
+      if (value.kind !== "table" || isMap !== (value.get !== undefined)) return undefined;
+      memory.reach(value, path, guard, true);
+      const keys = V.setOfSort("Node", value.has);
+      if (value.get === undefined) return keys;
+      return V.record([
+        ["keys", keys],
+        ["at", { kind: "function", domain: V.SERVER, at: value.get }],
+      ]);
+    },
+  };
+}
+
+export const set = table(false);
+
+/** In TLA+ it is `[keys, at]`. */
+export const map = table(true);
+
+export interface ArrayOptions {
+  readonly mayChange?: boolean;
+  /** The number before the first element. It only names the unknowns, in a way that suits z3. */
+  readonly base?: (name: string) => Term;
+}
+
+/** An array whose elements never change. In TLA+ it is a sequence. */
+export function array(of: Layout, { mayChange = false, base }: ArrayOptions = {}): Layout {
+  return {
+    make(memory, name, args) {
+      const length = call(`${name}.length`, "Int", args);
+      if (args.length === 0) memory.assumed.push(le(ZERO, length));
+      const at = (i: Term): Value => {
+        const index = simplifiedSum(plus(plus(i, ONE), base?.(name) ?? ZERO));
+        return asElement(memory.make(of, name, [...args, index]));
+      };
+      return { ...newArray({ length, at }), born: null, isFrozen: !mayChange, isArbitrary: true };
+    },
+    view(memory, value, path, guard) {
+      if (value.kind !== "array") return undefined;
+      memory.reach(value, path, guard, mayChange);
+      const { length, at } = value;
+      const [any, inner] = [variable("Int"), `${path}.element`];
+      memory.view(of, at(any), inner, and(guard, le(ZERO, any), lt(any, length)));
+      return V.sequence(length, (i) =>
+        new Memory(memory.program).view(of, at(simplifiedSum(minus(i, ONE))), inner),
+      );
+    },
+  };
+}
+
+function asElement(value: Value): Value {
+  if (value.kind !== "object") return value;
+  const fields = [...value.fields].map(([name, part]) => [name, asElement(part)] as const);
+  return { ...value, fields: new Map(fields), born: null, isElement: true };
+}
+
+export interface ObjectOptions {
+  readonly mayChange?: boolean;
+  /** The file and the name of its class. */
+  readonly of?: readonly [file: string, name: string];
+}
+
+/** An object without other fields. In TLA+ it is a record, without the # of private names. */
+export function object(
+  fields: Readonly<Record<string, Layout>>,
+  options: ObjectOptions = {},
+): Layout {
+  const { mayChange = false, of } = options;
+  const plain = (key: string) => key.replace("#", "");
+  const classIn = (program: Program) => {
+    const found = of && program.find(...of);
+    return found?.kind === "class" ? found : undefined;
+  };
+  return {
+    make(memory, name, args) {
+      const parts = Object.entries(fields).map(
+        ([key, layout]) => [key, memory.make(layout, `${name}.${plain(key)}`, args)] as const,
+      );
+      return { ...newObject(parts, classIn(memory.program)), isFrozen: !mayChange };
+    },
+    view(memory, value, path, guard) {
+      if (value.kind !== "object" || value.of !== classIn(memory.program)) return undefined;
+      for (const key of value.fields.keys()) {
+        if (!Object.hasOwn(fields, key)) memory.misfit(guard, `${path} has the field ${key}`);
+      }
+      memory.reach(value, path, guard, mayChange);
+      return V.record(
+        Object.entries(fields).map(([key, layout]) => {
+          const part = value.fields.get(key) ?? UNDEFINED;
+          return [plain(key), memory.view(layout, part, `${path}.${plain(key)}`, guard)];
+        }),
+      );
+    },
+  };
+}
+
+/** The messages of the output. Those that an action adds are compared with the spec's. */
+export const outbox: Layout = {
+  make: (_, name) => ({
+    kind: "bag",
+    ...allocate(),
+    length: call(`${name}.length`, "Int"),
+    added: [],
+  }),
+  view(memory, value, path, guard) {
+    if (value.kind !== "bag" && !(value.kind === "array" && value.length.literal === 0)) {
+      return undefined;
+    }
+    memory.reach(value, path, guard, true);
+    return value.length;
+  },
+};

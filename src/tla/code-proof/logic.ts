@@ -1,0 +1,190 @@
+/** The prover's terms, and what the symbolic execution needs on top of them. */
+import * as T from "../prover/terms.ts";
+import * as V from "../prover/values.ts";
+
+export {
+  and,
+  call,
+  eq,
+  FALSE,
+  forall,
+  implies,
+  int,
+  minus,
+  not,
+  or,
+  string,
+  TRUE,
+  variable,
+} from "../prover/terms.ts";
+
+export type Sort = T.Sort;
+
+/** A term. The optional fields say what a symbol stands for, so that a test can evaluate it. */
+export interface Term extends T.Term {
+  /** A name for this closed term. */
+  readonly definition?: Term;
+  /** The first or the last `i` of `low <= i < high` at which `holds`. */
+  readonly search?: Range & { readonly holds: Term; readonly direction: Direction };
+  /** The count of the `i` at which `holds`, or with an argument k the k-th of them, from 1. */
+  readonly selects?: Range & { readonly holds: Term };
+  /** The execution leaves its value open: the proof holds for each. */
+  readonly isOpen?: boolean;
+}
+
+/** A variable with `low <= i < high`. */
+export interface Range {
+  readonly i: Term;
+  readonly low: Term;
+  readonly high: Term;
+}
+
+export type Direction = "up" | "down";
+
+export const ZERO = T.int(0);
+export const ONE = T.int(1);
+
+/** TRUE or FALSE. */
+export function bool(value: boolean): Term {
+  return value ? T.TRUE : T.FALSE;
+}
+
+/** `a + b`. */
+export function plus(a: Term, b: Term): Term {
+  if (typeof a.literal === "number" && typeof b.literal === "number") {
+    return T.int(a.literal + b.literal);
+  }
+  return a.literal === 0 ? b : T.plus(a, b);
+}
+
+/** `a * b`. */
+export function times(a: Term, b: Term): Term {
+  if (typeof a.literal === "number" && typeof b.literal === "number") {
+    return T.int(a.literal * b.literal);
+  }
+  return T.apply("*", "Int", a, b);
+}
+
+/** `a <= b`. */
+export function le(a: Term, b: Term): Term {
+  if (typeof a.literal === "number" && typeof b.literal === "number") {
+    return bool(a.literal <= b.literal);
+  }
+  return T.le(a, b);
+}
+
+/** `a < b`. */
+export function lt(a: Term, b: Term): Term {
+  return T.not(le(b, a));
+}
+
+/** `low <= i < high`. */
+export function isWithin({ i, low, high }: Range): Term {
+  return T.and(le(low, i), lt(i, high));
+}
+
+/** The smaller of two numbers. */
+export function min(a: Term, b: Term): Term {
+  return named(ite(le(a, b), a, b));
+}
+
+/** The larger of two numbers. */
+export function max(a: Term, b: Term): Term {
+  return named(ite(le(a, b), b, a));
+}
+
+/** `c ? a : b`. */
+export function ite(c: Term, a: Term, b: Term): Term {
+  if (a.text === b.text) return a;
+  if (a === T.TRUE) return T.or(c, b);
+  if (a === T.FALSE) return T.and(T.not(c), b);
+  if (b === T.TRUE) return T.or(T.not(c), a);
+  if (b === T.FALSE) return T.and(c, a);
+  return T.ite(c, a, b);
+}
+
+const LONGEST_WITHOUT_NAME = 90;
+
+/** A long closed term gets a name, so that the text grows with the program and not with its paths. */
+export function named(term: Term): Term {
+  if (term.free.length > 0 || term.text.length < LONGEST_WITHOUT_NAME) return term;
+  const name = `t-${T.digest(T.canonical(term))}`;
+  const symbol: Term = {
+    ...T.call(name, term.sort, [], () => [T.eq(symbol, term)]),
+    definition: term,
+  };
+  return symbol;
+}
+
+/** The term with `value` in place of the variable `x`. */
+export function substitute(term: Term, x: Term, value: Term): Term {
+  if (term === x) return value;
+  if (!term.free.includes(x)) return term;
+  if (term.vars !== undefined) {
+    // New variables, so that none of `value` is captured.
+    let body = T.argument(term, 0);
+    const vars = term.vars.map((old) => {
+      const renamed = T.variable(old.sort);
+      body = substitute(body, old, renamed);
+      return renamed;
+    });
+    return T.forall(vars, substitute(body, x, value));
+  }
+  const args = term.args.map((each) => substitute(each, x, value));
+  return { ...term, ...T.apply(term.op, term.sort, ...args) };
+}
+
+/** The conjuncts of a formula, also of those that have a name. */
+export function conjunctsOf(f: Term): Term[] {
+  if (f === T.TRUE) return [];
+  if (f.definition !== undefined) return conjunctsOf(f.definition);
+  return f.op === "and" ? f.args.flatMap(conjunctsOf) : [f];
+}
+
+/** The servers that pass a test, as one term. */
+export function serversWhere(has: (server: Term) => Term): Term {
+  return V.termOf(V.setOfSort("Node", has));
+}
+
+/** The number of servers in a set. */
+export function sizeOf(servers: Term): Term {
+  return T.call("size", "Int", [servers]);
+}
+
+/** Visits each subterm, and those of the facts that come with a symbol. */
+export function visitSubterms(terms: readonly Term[], visit: (term: Term) => void): void {
+  const seen = new Set<Term>();
+  const symbols = new Set<string>();
+  const walk = (term: Term) => {
+    if (seen.has(term)) return;
+    seen.add(term);
+    visit(term);
+    for (const each of term.args) walk(each);
+    if (term.facts === undefined || symbols.has(term.op)) return;
+    symbols.add(term.op);
+    for (const each of term.facts()) walk(each);
+  };
+  for (const each of terms) walk(each);
+}
+
+/** A sum in which equal summands have cancelled each other, so that z3 can match it. */
+export function simplifiedSum(sum: Term): Term {
+  const summands = new Map<string, { term: Term; factor: number }>();
+  let constant = 0;
+  const add = (term: Term, factor: number): void => {
+    if (typeof term.literal === "number") constant += factor * term.literal;
+    else if (term.op === "+" || term.op === "-") {
+      add(T.argument(term, 0), factor);
+      add(T.argument(term, 1), term.op === "+" ? factor : -factor);
+    } else {
+      summands.set(term.text, { term, factor: factor + (summands.get(term.text)?.factor ?? 0) });
+    }
+  };
+  add(sum, 1);
+  let result = ZERO;
+  for (const { term, factor } of summands.values()) {
+    if (factor === -1) result = T.minus(result, term);
+    else if (factor !== 0) result = plus(result, factor === 1 ? term : times(T.int(factor), term));
+  }
+  return plus(result, T.int(constant));
+}

@@ -1,0 +1,158 @@
+/** Loops without an invariant: their turns must not depend on each other. */
+import { ts } from "ts-morph";
+import { positionsOf } from "./arrays.ts";
+import { bind, nameOf, reserve } from "./functions.ts";
+import { allocate, current, inTurn, reading } from "./heap.ts";
+import {
+  and,
+  type Direction,
+  int,
+  isWithin,
+  named,
+  not,
+  ONE,
+  or,
+  plus,
+  type Range,
+  substitute,
+  type Term,
+  TRUE,
+  variable,
+} from "./logic.ts";
+import { refuse, rejoin, run, split, termOf } from "./machine.ts";
+import type { Frame, Scope, Turn } from "./scope.ts";
+import { search } from "./searches.ts";
+import { readingAt } from "./tables.ts";
+import { allNumbers, allTurns, applyPushes, forEachServer } from "./turns.ts";
+import { type ArrayRef, describe, type MapIterator, UNDEFINED, type Value } from "./values.ts";
+
+/** The variable of `for (const … of …)`. */
+function variableOf({ awaitModifier, initializer }: ts.ForOfStatement): ts.VariableDeclaration {
+  const isPlain = !awaitModifier && ts.isVariableDeclarationList(initializer);
+  return (isPlain ? initializer.declarations[0] : undefined) ?? refuse("this for loop");
+}
+
+/** What `for (const … of …)` goes through. */
+export function collectionOf(node: ts.ForOfStatement, outer: Scope): Value {
+  const scope = outer.inner();
+  reserve([variableOf(node)], scope);
+  return scope.evaluate(node.expression);
+}
+
+/** One turn of a loop. Returns the paths that have left it by `break`. */
+export function oneTurn(node: ts.IterationStatement, outer: Scope, element?: Value): Term[] {
+  const { pc, exits } = run;
+  const turn: Turn = { continues: [], breaks: [] };
+  const scope = outer.within(outer.frame, turn);
+  if (element && ts.isForOfStatement(node)) bind(variableOf(node), element, scope, true);
+  scope.execute(node.statement);
+  rejoin({ pc, exits }, turn.continues);
+  return turn.breaks;
+}
+
+function withoutBreak(node: ts.IterationStatement, scope: Scope, element?: Value): Value {
+  const breaks = oneTurn(node, scope, element);
+  if (breaks.length === 0) return UNDEFINED;
+  run.pc = or(run.pc, ...breaks);
+  return refuse("a break from a loop without an @invariant");
+}
+
+/** An iterator can be used once. */
+export function use(iterator: MapIterator, since: number): MapIterator {
+  if (iterator.isUsed || iterator.serial <= since) refuse("an iterator that is not new");
+  iterator.isUsed = true;
+  return iterator;
+}
+
+/** `for (const element of collection)`. */
+export function forOf(node: ts.ForOfStatement, scope: Scope): void {
+  const { serial } = allocate();
+  split(collectionOf(node, scope), (each) => {
+    const body = (element: Value) => withoutBreak(node, scope, element);
+    if (each.kind === "array" && each.length.literal !== undefined) turnByTurn(node, scope, each);
+    else if (each.kind === "array")
+      overRange(node, scope, positionsOf(reading(each)), "up", (i) => reading(each).at(i));
+    else if (each.kind === "list" && !each.mayRepeat) forEachServer(each.has, body);
+    else if (each.kind === "table" && !each.get) forEachServer(current(each).has, body, each);
+    else if (each.kind === "iterator") {
+      const { table, of } = use(each, serial);
+      const element = (key: Term) => (of === "keys" ? key : readingAt(table, key).get?.(key));
+      forEachServer(current(table).has, (key) => body(element(key) ?? UNDEFINED), table);
+    } else refuse(`a loop over ${describe(each)}`);
+    return UNDEFINED;
+  });
+}
+
+/** A loop over an array whose length is known. */
+function turnByTurn(node: ts.ForOfStatement, scope: Scope, array: ArrayRef): void {
+  const { length, at } = reading(array);
+  for (let k = 0; k < Number(length.literal); k++) {
+    const { pc } = run;
+    withoutBreak(node, scope, at(int(k)));
+    if (array.at === at && array.length === length) continue;
+    run.pc = pc;
+    refuse("a loop that changes its array");
+  }
+}
+
+/** `for (let i = low; i < high; i++)`, or `for (let i = last; i >= low; i--)`. */
+export function counting(node: ts.ForStatement, outer: Scope): void {
+  const { initializer, condition, incrementor } = node;
+  const advice = "this loop: count by one, or give it an @invariant";
+  const list = initializer && ts.isVariableDeclarationList(initializer) ? initializer : undefined;
+  const [counter, other] = list?.declarations ?? [];
+  if (!counter?.initializer || other || !condition || !ts.isBinaryExpression(condition))
+    refuse(advice);
+  const name = nameOf(counter.name);
+  const form = `${condition.left.getText()} ${condition.operatorToken.getText()} ${incrementor?.getText()}`;
+  const direction = form === `${name} >= ${name}--` ? "down" : "up";
+  const isInclusive = form === `${name} <= ${name}++`;
+  const isKnown = direction === "down" || isInclusive || form === `${name} < ${name}++`;
+  if (!isKnown || !((list?.flags ?? 0) & ts.NodeFlags.Let)) refuse(advice);
+
+  const scope = outer.inner();
+  reserve([counter], scope);
+  const first = termOf("Int", scope.evaluate(counter.initializer));
+  // The bound is read in each turn, so it must change nothing, and no turn may change it.
+  const any = variable("Int");
+  const { loop, result } = allTurns(any, TRUE, () => scope.evaluate(condition.right));
+  const bound = termOf("Int", result);
+  if (loop.effects.length > 0 || bound.free.length > 0) refuse(advice);
+  const i = variable("Int");
+  const range: Range =
+    direction === "down"
+      ? { i, low: bound, high: plus(first, ONE) }
+      : { i, low: first, high: isInclusive ? plus(bound, ONE) : bound };
+  scope.declare(name, i, true);
+  overRange(node, scope, range, direction, () => {
+    for (const ref of loop.reads) reading(ref);
+    return UNDEFINED;
+  });
+}
+
+/** A loop over a range either pushes to arrays, or it changes nothing and may return. */
+function overRange(
+  node: ts.IterationStatement,
+  outer: Scope,
+  range: Range,
+  direction: Direction,
+  elementAt: (i: Term) => Value,
+): void {
+  if (range.high.literal === 0 && range.low.literal === 0) return;
+  const frame: Frame = { returns: [], loop: "any" };
+  const scope = outer.within(frame, undefined);
+  const loop = allNumbers(range, () => withoutBreak(node, scope, elementAt(range.i)));
+  const { returns } = frame;
+  if (loop.effects.length > 0) {
+    if (returns.length > 0 || direction === "down") refuse("this loop: give it an @invariant");
+    applyPushes(loop, range);
+  }
+  if (returns.length === 0) return;
+  const found = search(range, or(...returns.map(({ guard }) => guard)), direction);
+  const taken = returns.map(({ guard, value }) => ({
+    guard: named(and(isWithin({ ...range, i: found }), substitute(guard, range.i, found))),
+    value: inTurn(loop, value, found),
+  }));
+  (outer.frame ?? refuse("this return")).returns.push(...taken);
+  run.pc = named(and(run.pc, ...taken.map(({ guard }) => not(guard))));
+}

@@ -1,0 +1,146 @@
+/** Loads files. They may only declare things, and their constants are frozen: so calls share no state. */
+import { ts } from "ts-morph";
+import { RefusedError } from "../engine/errors.ts";
+import { globals } from "./builtins.ts";
+import { evaluate } from "./expressions.ts";
+import { classOf, closure, nameOf } from "./functions.ts";
+import { allocate, freezeAll } from "./heap.ts";
+import { begin, Refusal, refuse, run } from "./machine.ts";
+import { Scope } from "./scope.ts";
+import { parseFile, placeOf, type Sources, syntaxErrorOf } from "./source.ts";
+import { execute } from "./statements.ts";
+import type { Cell, Value } from "./values.ts";
+
+export interface Program {
+  readonly sources: Sources;
+  readonly files: readonly ts.SourceFile[];
+  /** The functions at the top of the files. No two have one name. */
+  readonly functions: ReadonlyMap<string, ts.FunctionDeclaration>;
+  /** The value of a name at the top of a file. */
+  find(file: string, name: string): Value;
+}
+
+/** The error for code that the proof does not understand. */
+export function notUnderstood(what: string, place: string): RefusedError {
+  return new RefusedError(`The proof of the code does not understand ${what} (${place}).`);
+}
+
+/** Loads files, each of which may import the others by `./name`. @throws RefusedError */
+export function load(sources: Sources): Program {
+  begin();
+  const root = new Scope({ evaluate, execute });
+  for (const [name, value] of Object.entries(globals())) root.declare(name, value, true);
+  const files = [...sources].map(([name, text]) => parseFile(name, text));
+  const scopes = new Map(files.map(({ fileName }) => [fileName, root.inner()]));
+  const scopeOf = (file: string) => scopes.get(file) ?? refuse(`the file ${file}`);
+  const functions = new Map<string, ts.FunctionDeclaration>();
+  const constants: (() => void)[] = [];
+  for (const file of files) {
+    const error = syntaxErrorOf(file);
+    if (error !== undefined) throw new RefusedError(`The code cannot be parsed: ${error}.`);
+    const scope = scopeOf(file.fileName);
+    for (const node of file.statements) {
+      node.forEachChild(refuseHoisting);
+      at(node, () => {
+        for (const [name, compute] of declarationsOf(node, scope, scopeOf)) {
+          if (scope.declares(name)) refuse(`a second ${name}`);
+          scope.declareLazily(name, once(compute));
+          constants.push(() => at(node, () => scope.find(name)));
+        }
+        if (!ts.isFunctionDeclaration(node)) return;
+        if (functions.has(nameOf(node.name))) refuse(`a second function ${nameOf(node.name)}`);
+        functions.set(nameOf(node.name), node);
+      });
+    }
+  }
+  for (const compute of constants) compute();
+  const find = (file: string, name: string) => {
+    if (scopes.get(file)?.declares(name)) return scopeOf(file).find(name).value;
+    throw new RefusedError(`The proof of the code needs ${name} in ${file}.`);
+  };
+  return { sources, files, functions, find };
+}
+
+/** Runs a part of the loading, which must leave nothing to prove. */
+function at(node: ts.Node, f: () => void): void {
+  run.place = placeOf(node);
+  try {
+    f();
+  } catch (error) {
+    throw error instanceof Refusal ? notUnderstood(error.message, placeOf(node)) : error;
+  }
+  const [open] = run.obligations;
+  if (open !== undefined) throw notUnderstood(open.name, open.place);
+}
+
+function once(compute: () => Value): () => Cell {
+  let cell: Cell | undefined;
+  let isBegun = false;
+  return () => {
+    if (cell !== undefined) return cell;
+    if (isBegun) refuse("a constant that depends on itself");
+    isBegun = true;
+    cell = { kind: "variable", value: compute(), ...allocate() };
+    freezeAll();
+    return cell;
+  };
+}
+
+type Declared = readonly [name: string, compute: () => Value];
+
+function declarationsOf(
+  node: ts.Statement,
+  scope: Scope,
+  scopeOf: (file: string) => Scope,
+): Declared[] {
+  const imported = (path: ts.Expression) => {
+    const isLocal = ts.isStringLiteral(path) && path.text.startsWith("./");
+    return isLocal ? scopeOf(path.text.slice(2)) : refuse(`the import of ${path.getText()}`);
+  };
+  if (ts.isImportDeclaration(node)) {
+    const from = imported(node.moduleSpecifier);
+    const { name, namedBindings, phaseModifier } = node.importClause ?? refuse("this import");
+    if (name || !namedBindings || !ts.isNamedImports(namedBindings)) refuse("this import");
+    if (phaseModifier === ts.SyntaxKind.TypeKeyword) return [];
+    return namedBindings.elements
+      .filter(({ isTypeOnly }) => !isTypeOnly)
+      .map((each) => [
+        each.name.text,
+        () => from.find((each.propertyName ?? each.name).text).value,
+      ]);
+  }
+  if (ts.isExportDeclaration(node)) {
+    imported(node.moduleSpecifier ?? refuse("this export"));
+    const { exportClause } = node;
+    // With another name, a caller would get another function than the one that is proved.
+    const isPlain =
+      exportClause &&
+      ts.isNamedExports(exportClause) &&
+      exportClause.elements.every((each) => !each.propertyName);
+    return !exportClause || isPlain ? [] : refuse("an export under another name");
+  }
+  if (ts.isFunctionDeclaration(node)) return [[nameOf(node.name), () => closure(node, scope)]];
+  if (ts.isClassDeclaration(node)) return [[nameOf(node.name), () => classOf(node, scope)]];
+  if (ts.isVariableStatement(node) && node.declarationList.flags & ts.NodeFlags.Const) {
+    return node.declarationList.declarations.map(({ name, initializer }) => [
+      nameOf(name),
+      () => scope.evaluate(initializer ?? refuse("a constant without a value")),
+    ]);
+  }
+  if (ts.isInterfaceDeclaration(node) || ts.isTypeAliasDeclaration(node)) return [];
+  return refuse(`the syntax ${ts.SyntaxKind[node.kind]} outside of a function`);
+}
+
+/** Such a declaration counts even where it is never reached. */
+function refuseHoisting(node: ts.Node): void {
+  if (ts.isVariableDeclarationList(node)) {
+    const kind = node.flags & ts.NodeFlags.BlockScoped;
+    if (kind !== ts.NodeFlags.Let && kind !== ts.NodeFlags.Const) {
+      throw notUnderstood("this declaration: use let or const", placeOf(node));
+    }
+  }
+  if (ts.isFunctionDeclaration(node) || ts.isClassDeclaration(node) || ts.isEnumDeclaration(node)) {
+    throw notUnderstood("an inner declaration: move it to the top of the file", placeOf(node));
+  }
+  node.forEachChild(refuseHoisting);
+}

@@ -1,0 +1,155 @@
+/**
+ * The main file of the proof of the code. The source (program.ts) runs on symbolic values
+ * (machine.ts), beside spec/proofs/Code.tla (spec.ts). Each function with a tag (targets.ts) leaves
+ * obligations (actions.ts, steps.ts), which z3 proves (solve.ts).
+ */
+import type { ts } from "ts-morph";
+import { RefusedError } from "../engine/errors.ts";
+import { scriptOf } from "../prover/script.ts";
+import { Solver, type Z3Command } from "../prover/solver.ts";
+import type { ProofTree } from "../prover/syntax.ts";
+import { digest } from "../prover/terms.ts";
+import type { Subject } from "./contracts.ts";
+import { proveFacts } from "./facts.ts";
+import { and } from "./logic.ts";
+import type { Obligation } from "./machine.ts";
+import { load } from "./program.ts";
+import { followsAtOnce, groupsOf, lostOf, type SolveOptions } from "./solve.ts";
+import { placeOf, type Sources } from "./source.ts";
+import { Spec } from "./spec.ts";
+import { functionsLeftOut, type PlacedFunction, type Target, targetsOf } from "./targets.ts";
+
+export const DEFAULT_CODE_ATTEMPTS = 12;
+
+/** The name under which the facts of CodeLemmas.tla are proved. */
+export const FACTS = "CodeLemmas";
+
+export interface CodeOptions extends Pick<SolveOptions, "onAnswer"> {
+  readonly z3: Z3Command;
+  readonly workers: number;
+  readonly seed?: number | undefined;
+  readonly attempts?: number | undefined;
+  /** Selects by the name of the function, or of its action. */
+  readonly only?: RegExp | undefined;
+  /** Ends after the first function that is not proved. */
+  readonly stopsEarly?: boolean | undefined;
+  /** The digests of the functions' obligations that are taken as proved. */
+  readonly cache?: ReadonlySet<string> | undefined;
+  readonly onFunction?: ((result: FunctionResult) => void) | undefined;
+}
+
+export interface FunctionResult extends Pick<Target, "name" | "kind" | "action"> {
+  readonly place: string;
+  readonly obligations: number;
+  /** The digest of its obligations. */
+  readonly digest: string;
+  readonly isCached: boolean;
+  /** The obligations that z3 has not proved. */
+  readonly lost: readonly Obligation[];
+}
+
+export interface CodeResult {
+  readonly functions: readonly FunctionResult[];
+  /** No obligation is lost, and no function is missed. */
+  readonly holds: boolean;
+  /** No function was left out by `only`. */
+  readonly isComplete: boolean;
+  /** The functions with `@trusted`. */
+  readonly trusted: readonly PlacedFunction[];
+  /** The functions that no proof has reached. */
+  readonly missed: readonly PlacedFunction[];
+}
+
+/**
+ * Proves a copy of the core.
+ *
+ * @param tree spec/proofs/CodeLemmas.tla
+ * @throws RefusedError for code that cannot be loaded
+ */
+export async function proveCode(
+  sources: Sources,
+  tree: ProofTree,
+  options: CodeOptions,
+): Promise<CodeResult> {
+  const { only, stopsEarly, onFunction } = options;
+  const subject: Subject = { program: load(sources), spec: new Spec(tree) };
+  const isChosen = ({ name, action = name }: Pick<Target, "name" | "action">) =>
+    only === undefined || only.test(name) || only.test(action);
+  const targets = targetsOf(subject).filter(isChosen);
+  if (targets.length === 0 && !isChosen({ name: FACTS })) {
+    throw new RefusedError(`${only?.source} matches no function with @action or @step.`);
+  }
+  const functions: FunctionResult[] = [];
+  const called = new Set<ts.Node>();
+  const isLost = () => functions.some(({ lost }) => lost.length > 0);
+  const solvers = Array.from({ length: options.workers }, () => new Solver(options.z3));
+  const queue = targets.entries();
+  const work = async (solver: Solver) => {
+    for (const [k, target] of queue) {
+      if (stopsEarly && isLost()) return;
+      const result = await proveTarget(subject, target, called, solver, options);
+      functions[k] = result;
+      onFunction?.(result);
+    }
+  };
+  try {
+    await Promise.all(solvers.map(work));
+  } finally {
+    await Promise.all(solvers.map((solver) => solver.close()));
+  }
+  const isStopped = stopsEarly === true && isLost();
+  if (isChosen({ name: FACTS }) && !isStopped) {
+    const result = { name: FACTS, kind: "helper", ...(await proveFacts(tree, options)) } as const;
+    functions.push(result);
+    onFunction?.(result);
+  }
+  const isComplete = only === undefined && !isStopped;
+  const { trusted, missed } = functionsLeftOut(subject.program.files, called);
+  const holds = !isLost() && (!isComplete || missed.length === 0);
+  return { functions, holds, isComplete, trusted, missed: isComplete && !isLost() ? missed : [] };
+}
+
+async function proveTarget(
+  { spec }: Subject,
+  target: Target,
+  called: Set<ts.Node>,
+  solver: Solver,
+  options: CodeOptions,
+): Promise<FunctionResult> {
+  const { seed = 0, attempts = DEFAULT_CODE_ATTEMPTS, cache, stopsEarly, onAnswer } = options;
+  const executions = target.execute();
+  for (const node of executions.flatMap((each) => [...each.called])) called.add(node);
+  const obligations = executions.flatMap((each) => each.obligations);
+  const groups = groupsOf(obligations);
+  const scripts = groups.map((group) =>
+    digest(scriptOf(group[0]?.given ?? [], [and(...group.map(({ goal }) => goal))])),
+  );
+  const whole = digest(`${target.name} ${scripts.join()}`);
+  const isCached = cache?.has(whole) === true;
+  const lost: Obligation[] = [];
+  for (const group of isCached ? [] : groups) {
+    if (stopsEarly && lost.length > 0) break;
+    lost.push(...(await lostOf(spec, group, solver, { seed, attempts, stopsEarly, onAnswer })));
+  }
+  if (!isCached && lost.length === 0) {
+    // Hypotheses that contradict each other would prove everything.
+    let isVacuous = true;
+    for (const { neverReturns } of executions) {
+      isVacuous &&= await followsAtOnce(neverReturns, solver, seed);
+    }
+    const [first] = executions;
+    if (isVacuous && first) lost.push({ ...first.neverReturns, name: "some call of it returns" });
+  }
+  const { name, kind, action, node } = target;
+  const place = node ? placeOf(node) : "Code.tla";
+  return {
+    name,
+    kind,
+    ...(action && { action }),
+    place,
+    obligations: obligations.length,
+    digest: whole,
+    isCached,
+    lost,
+  };
+}

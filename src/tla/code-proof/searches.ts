@@ -1,0 +1,114 @@
+/**
+ * Symbols for the results of searches. Each result exists whatever is searched, so the facts of its
+ * symbol assume nothing.
+ */
+import { canonical, digest } from "../prover/terms.ts";
+import {
+  and,
+  call,
+  type Direction,
+  eq,
+  forall,
+  implies,
+  isWithin,
+  le,
+  lt,
+  max,
+  min,
+  minus,
+  not,
+  ONE,
+  plus,
+  type Range,
+  simplifiedSum,
+  substitute,
+  type Term,
+  variable,
+  ZERO,
+} from "./logic.ts";
+
+/**
+ * Upwards: the first `i` of the range at which `holds`, or else one that is not below `high`.
+ * Downwards: the last one, or else one below `low`.
+ */
+export function search(range: Range, holds: Term, direction: Direction): Term {
+  const { i, low, high } = range;
+  const isPassed = (j: Term) =>
+    direction === "up" ? and(le(low, j), lt(j, found)) : and(lt(found, j), lt(j, high));
+  const failsIfPassed = (j: Term) => implies(isPassed(j), not(substitute(holds, i, j)));
+  const facts = () => [
+    direction === "up"
+      ? and(le(low, found), le(found, max(low, high)))
+      : and(lt(found, high), le(minus(min(low, high), ONE), found)),
+    implies(isWithin({ ...range, i: found }), substitute(holds, i, found)),
+    and(...forEachShift(i, holds, failsIfPassed)),
+    // This follows, but z3 would not think of the neighbour.
+    ...(direction === "down" ? [failsIfPassed(plus(found, ONE))] : []),
+  ];
+  const found: Term = {
+    ...call(`${direction}-${nameOf(range, holds)}`, "Int", [], facts),
+    search: { ...range, holds, direction },
+  };
+  return found;
+}
+
+export interface Selection {
+  readonly count: Term;
+  /** The k-th of the selected, from 0. */
+  position(k: Term): Term;
+}
+
+/** The `i` of the range at which `holds`, in their order. */
+export function selection(range: Range, holds: Term): Selection {
+  const name = nameOf(range, holds);
+  const selects = { ...range, holds };
+  const isSelected = (j: Term) => and(isWithin({ ...range, i: j }), substitute(holds, range.i, j));
+  // Ranks count from 1, as the sequences of TLA+ do, so that z3 can match them.
+  const isRank = (k: Term) => and(le(ONE, k), le(k, count));
+  const rank = (j: Term) => call(`rank-${name}`, "Int", [j]);
+  const position = (k: Term): Term => ({
+    ...call(`position-${name}`, "Int", [k], () => [le(ZERO, count)]),
+    selects,
+  });
+  const facts = () => {
+    const [k, l] = [variable("Int"), variable("Int")];
+    const isInOrder = implies(and(isRank(k), isRank(l), lt(k, l)), lt(position(k), position(l)));
+    return [
+      le(ZERO, count),
+      forall([k], implies(isRank(k), and(isSelected(position(k)), eq(rank(position(k)), k))), [
+        [position(k)],
+      ]),
+      forall([k, l], isInOrder, [[position(k), position(l)]]),
+      and(
+        ...forEachShift(range.i, holds, (j) =>
+          implies(isSelected(j), and(isRank(rank(j)), eq(position(rank(j)), j))),
+        ),
+      ),
+    ];
+  };
+  const count: Term = { ...call(`count-${name}`, "Int", [], facts), selects };
+  return { count, position: (k) => position(simplifiedSum(plus(k, ONE))) };
+}
+
+function nameOf({ i, low, high }: Range, holds: Term): string {
+  const key = forall([i], and(le(low, i), lt(i, high), holds));
+  if (key.free.length > 0) throw new Error("A search must not depend on a variable.");
+  return digest(`${canonical(key)} ${canonical(low)} ${canonical(high)}`);
+}
+
+/** z3 cannot match f(i + c). So a fact about all j is also stated for each such c, with j - c. */
+function forEachShift(i: Term, holds: Term, fact: (j: Term) => Term): Term[] {
+  const shifts = new Map([[ZERO.text, ZERO]]);
+  const find = (term: Term): void => {
+    for (const arg of term.args.filter((each) => each.free.includes(i))) {
+      const isIndex = term.facts !== undefined && arg.sort === "Int" && arg.free.length === 1;
+      if (isIndex && arg !== i) shifts.set(arg.text, substitute(arg, i, ZERO));
+      else find(arg);
+    }
+  };
+  find(holds);
+  return [...shifts.values()].map((shift) => {
+    const j = variable("Int");
+    return forall([j], fact(minus(j, shift)));
+  });
+}

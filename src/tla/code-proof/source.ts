@@ -1,0 +1,91 @@
+/** The text of the code: its files, its places, and the tags in its comments that the proof reads. */
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { ts } from "ts-morph";
+import { digest } from "../prover/terms.ts";
+
+/** The text of each file, by its name. */
+export type Sources = ReadonlyMap<string, string>;
+
+/** The TypeScript files of a folder. */
+export function readSources(folder: string): Map<string, string> {
+  const names = readdirSync(folder).filter((name) => name.endsWith(".ts"));
+  return new Map(names.sort().map((name) => [name, readFileSync(join(folder, name), "utf8")]));
+}
+
+/** Parses a file. */
+export function parseFile(name: string, text: string): ts.SourceFile {
+  return ts.createSourceFile(name, text, ts.ScriptTarget.Latest, true);
+}
+
+/** The first error of syntax in a file, with its place. */
+export function syntaxErrorOf(file: ts.SourceFile): string | undefined {
+  const { parseDiagnostics } = file as unknown as { parseDiagnostics: ts.DiagnosticWithLocation[] };
+  const [first] = parseDiagnostics;
+  if (first === undefined) return undefined;
+  const { line } = file.getLineAndCharacterOfPosition(first.start);
+  return `${ts.flattenDiagnosticMessageText(first.messageText, " ")} (${file.fileName}:${line + 1})`;
+}
+
+/** The file and the line of a node. */
+export function placeOf(node: ts.Node): string {
+  const file = node.getSourceFile();
+  return `${file.fileName}:${file.getLineAndCharacterOfPosition(node.getStart()).line + 1}`;
+}
+
+const TAGS = ["action", "step", "requires", "ensures", "invariant", "trusted", "proves"] as const;
+
+export type Tag = (typeof TAGS)[number];
+
+/** A tag begins a line of a comment. Its text goes on in lines that are indented further. */
+const TAG = /^[ \t]*(?:\/\*\*|\*|\/\/) @(\w+)(.*(?:\n[ \t]*(?:\*|\/\/) {3}.*)*)/gm;
+
+const tagsByNode = new WeakMap<ts.Node, (readonly [string, string])[]>();
+
+function allTagsOf(node: ts.Node): (readonly [string, string])[] {
+  const known = tagsByNode.get(node);
+  if (known !== undefined) return known;
+  const comments = node.getSourceFile().text.slice(node.getFullStart(), node.getStart());
+  const tags = [...comments.replace(/\r/g, "").matchAll(TAG)].map(([, name = "", text = ""]) => {
+    const words = text.replace(/\*\/.*/s, "").replace(/\n[ \t]*(\*|\/\/) +/g, " ");
+    return [name, words.trim()] as const;
+  });
+  tagsByNode.set(node, tags);
+  return tags;
+}
+
+/** The texts of a tag in the comments before a node. */
+export function tagsOf(node: ts.Node, tag: Tag): string[] {
+  return allTagsOf(node).flatMap(([name, text]) => (name === tag ? [text] : []));
+}
+
+/** The action of the spec that a function takes. `@proves` names Init or Stuttering in its place. */
+export function actionOf(node: ts.Node): string | undefined {
+  return [...tagsOf(node, "action"), ...tagsOf(node, "proves")][0]?.split(" ")[0];
+}
+
+/** A digest of all that the proof reads. Layout and comments have no part in it, except the tags. */
+export function digestOfSources(sources: Sources): string {
+  const words: string[] = [];
+  const walk = (node: ts.Node): void => {
+    words.push(`(${node.kind} ${node.flags & ts.NodeFlags.BlockScoped}`);
+    if (ts.isFunctionLike(node) || ts.isIterationStatement(node, false)) {
+      const contract = TAGS.slice(2, 5).map((tag) => tagsOf(node, tag));
+      const marks = (["step", "trusted"] as const).map((tag) => tagsOf(node, tag).length);
+      words.push(JSON.stringify([actionOf(node), contract, marks]));
+    }
+    if ("operator" in node) words.push(`${node.operator}`);
+    if (ts.isHeritageClause(node)) words.push(`${node.token}`);
+    if (ts.isImportClause(node)) words.push(`${node.phaseModifier}`);
+    if ("isTypeOnly" in node) words.push(`${node.isTypeOnly}`);
+    if ("text" in node && !ts.isSourceFile(node)) words.push(JSON.stringify(node.text));
+    node.forEachChild(walk);
+    words.push(")");
+  };
+  for (const [name, text] of sources) {
+    const file = parseFile(name, text);
+    words.push(name, syntaxErrorOf(file) ?? "");
+    walk(file);
+  }
+  return digest(words.join(" "));
+}

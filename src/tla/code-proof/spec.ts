@@ -1,0 +1,194 @@
+/** Code.tla with the unchanged spec, through the prover's own translation. */
+import { type Branch, branchesOfAction, enabled } from "../prover/branches.ts";
+import { anyValue } from "../prover/shapes.ts";
+import type { State } from "../prover/states.ts";
+import {
+  bind,
+  binders,
+  bodyOf,
+  operand,
+  operands,
+  type ProofTree,
+  refuse,
+  type ScopedExpr,
+  Syntax,
+} from "../prover/syntax.ts";
+import { canonical, digest } from "../prover/terms.ts";
+import { Translator } from "../prover/translator.ts";
+import * as V from "../prover/values.ts";
+import { and, call, FALSE, implies, type Term, TRUE } from "./logic.ts";
+import { type Commands, type Members, refuse as refuseCode } from "./machine.ts";
+
+/** The server of the spec that takes the step. */
+export const SELF = call("self", "Node");
+
+/** A formula with the name of its definition. */
+export type Conjunct = readonly [name: string, f: Term];
+
+/** A call of an action in CompleteNext, with the quantifiers around it. */
+interface ActionCall {
+  readonly call: ScopedExpr;
+  readonly around: readonly ReturnType<typeof binders>[number][];
+}
+
+export class Spec {
+  readonly syntax: Syntax;
+  readonly #translator: Translator;
+  /** The actions of CompleteNext, by their names without `Do`. */
+  readonly #calls = new Map<string, ActionCall>();
+  /** The ASSUMEs of the spec. */
+  readonly assumptions: readonly Term[];
+
+  constructor(tree: ProofTree) {
+    this.syntax = new Syntax(tree);
+    this.#translator = new Translator(this.syntax);
+    const { values, assumptions } = this.#translator.constants;
+    // Members may change. A cluster with fixed members is one in which nobody changes them.
+    for (const { id, name } of tree.declarations.values()) {
+      if (name === "MembersChange") values.set(id, TRUE);
+    }
+    values.set(this.syntax.definition("GoesByApplied").id, FALSE);
+    this.assumptions = assumptions.map((each) => this.#translator.truth(each, {}));
+    this.#findCalls(bodyOf(this.syntax.definition("CompleteNext")), []);
+  }
+
+  #findCalls(expr: ScopedExpr, around: ActionCall["around"]): void {
+    const name = this.syntax.named(expr)?.name;
+    const operator = this.syntax.operator(expr);
+    if (name?.startsWith("Do")) {
+      this.#calls.set(name.slice(2), { call: expr, around });
+      this.#refuseReadsOfNetwork(expr);
+    } else if (operator === "\\lor")
+      for (const each of operands(expr)) this.#findCalls(each, around);
+    else if (operator === "$BoundedExists") {
+      this.#findCalls(operand(expr, 0), [...around, ...binders(expr)]);
+    } else {
+      const inner = this.syntax.unfold(expr) ?? refuse("This is no action DoX", expr.e.place);
+      this.#findCalls(inner, around);
+    }
+  }
+
+  /** The network is cut down to the received message. That is exact if only two operators use it. */
+  #refuseReadsOfNetwork(expr: ScopedExpr): void {
+    const isAllowed = ["Send", "CanReceive"].includes(this.syntax.named(expr)?.name ?? "");
+    const inner = isAllowed ? undefined : this.syntax.unfold(expr);
+    if (inner === undefined && this.syntax.declared(expr)?.name === "messages") {
+      refuse("An action must use messages only by Send and CanReceive", expr.e.place);
+    }
+    const domains = binders(expr).map(({ domain }) => domain);
+    for (const each of inner ? [inner] : [...operands(expr), ...domains]) {
+      this.#refuseReadsOfNetwork(each);
+    }
+  }
+
+  /** The names of the spec's actions. */
+  get actions(): string[] {
+    return [...this.#calls.keys()];
+  }
+
+  /** Any state of the spec, without messages and without the variables of proofs. */
+  anyState(name: string): State {
+    const { shapes, ghosts } = this.#translator;
+    const variables = [...shapes].filter(([each]) => each !== "messages" && !ghosts.has(each));
+    return new Map(variables.map(([each, shape]) => [each, anyValue(shape, `${name}-${each}`)]));
+  }
+
+  /** A definition, applied. A first parameter with the name `s` is the server that takes the step. */
+  #applied(name: string, args: readonly V.Value[]): ScopedExpr {
+    const definition = this.syntax.definition(name);
+    const [first] = definition.parameters;
+    const values =
+      first !== undefined && this.syntax.boundName(first) === "s" ? [SELF, ...args] : args;
+    if (values.length !== definition.parameters.length) {
+      refuse(`${name} is used with ${args.length} arguments`, definition.place);
+    }
+    const names = new Map(definition.parameters.map((id, k) => [id, values[k] ?? V.NOTHING]));
+    return { e: definition.body, names, of: definition };
+  }
+
+  /** The value of a definition. */
+  value(name: string, args: readonly V.Value[], now?: State): V.Value {
+    return this.#translator.value(this.#applied(name, args), { now });
+  }
+
+  /** The value of a definition that is TRUE or FALSE. */
+  holds(name: string, args: readonly V.Value[], now?: State): Term {
+    return this.#translator.truth(this.#applied(name, args), { now });
+  }
+
+  /** The conjuncts of a definition. */
+  conjuncts(name: string, args: readonly V.Value[], now?: State): Conjunct[] {
+    const flat = (expr: ScopedExpr): ScopedExpr[] =>
+      this.syntax.operator(expr) === "\\land" ? operands(expr).flatMap(flat) : [expr];
+    return flat(this.#applied(name, args)).map((each) => [
+      this.syntax.named(each)?.name ?? name,
+      this.#translator.truth(each, { now }),
+    ]);
+  }
+
+  /** The branches of an action. */
+  branches(action: string, args: readonly V.Value[], now: State): Branch[] {
+    return branchesOfAction(this.#translator, this.#applied(`Do${action}`, args), now);
+  }
+
+  /** Whether an action is enabled. */
+  isEnabled(action: string, args: readonly V.Value[], now: State): Term {
+    return enabled(this.#translator, this.#applied(`Do${action}`, args), now);
+  }
+
+  /** Whether CompleteNext takes an action with these arguments. */
+  isInNext(action: string, args: readonly V.Value[], now: State): Term {
+    const { call: taken, around } = this.#calls.get(action) ?? { call: undefined, around: [] };
+    if (taken === undefined) return FALSE;
+    const values = new Map(
+      operands(taken).map((each, k) => [this.#boundIn(each), [SELF, ...args][k]]),
+    );
+    const bound = (expr: ScopedExpr) =>
+      around.reduce((e, { id }) => bind(e, id, values.get(id) ?? V.NOTHING), expr);
+    return and(
+      ...around.map(({ id, domain }) => {
+        const value = values.get(id) ?? refuse(`Do${action} lacks a parameter`, taken.e.place);
+        return V.as("set", this.#translator.value(bound(domain), { now })).has(value);
+      }),
+    );
+  }
+
+  #boundIn(expr: ScopedExpr): number {
+    const { e } = this.syntax.resolved(expr);
+    if (e.kind === "apply" && e.operator.kind !== "builtin") return e.operator.id;
+    return refuse("An argument in CompleteNext must be a bound variable", e.place);
+  }
+
+  /** Whether a record is in the set that defines Configurations. The prover knows only its name. */
+  isInConfigurations(record: V.Value): Term {
+    const set = bodyOf(this.syntax.definition("Configurations"));
+    const [binder] = this.syntax.operator(set) === "$SubsetOf" ? binders(set) : [];
+    if (binder === undefined) refuse("Configurations must be {x \\in S : P}", set.e.place);
+    return and(
+      V.as("set", this.#translator.value(binder.domain, {})).has(record),
+      this.#translator.truth(bind(operand(set, 0), binder.id, record), {}),
+    );
+  }
+
+  /** What the commands of configurations mean. */
+  readonly commands: Commands = {
+    hasMembers: (command) => this.holds("HasMembers", [command]),
+    membersIn: (command) => {
+      const record = V.as("record", this.value("MembersIn", [command]));
+      const set = (name: string) => V.termOf(V.as("set", V.fieldOf(record, name).value));
+      return { voters: set("voters"), newVoters: set("newVoters"), learners: set("learners") };
+    },
+    commandOf: (members: Members) => {
+      const sets = Object.entries(members);
+      const record = V.record(sets.map(([name, term]) => [name, V.servers(term)]));
+      const name = `command-${digest(sets.map(([, term]) => canonical(term)).join())}`;
+      if (sets.some(([, term]) => term.free.length > 0))
+        refuseCode("a configuration's command in a loop");
+      // Each record in Configurations is a command, so this assumes nothing.
+      const command: Term = call(name, "Cmd", [], () => [
+        implies(this.holds("IsWellFormed", [record]), this.holds("IsCommandOf", [command, record])),
+      ]);
+      return command;
+    },
+  };
+}

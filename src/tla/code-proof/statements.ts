@@ -1,0 +1,91 @@
+/** What a statement does. Syntax that is not listed here is refused by name. */
+import { ts } from "ts-morph";
+import { isTruthy } from "./equality.ts";
+import { bind, reserve } from "./functions.ts";
+import { type BeginLoop, byInvariant } from "./invariants.ts";
+import { FALSE, or } from "./logic.ts";
+import { counting, forOf } from "./loops.ts";
+import { attempt, branch, exit, fail, refuse, rejoin, run, split, termOf } from "./machine.ts";
+import type { Scope, Turn } from "./scope.ts";
+import { placeOf, tagsOf } from "./source.ts";
+import { UNDEFINED, type Value } from "./values.ts";
+
+/** How the proof that is under way begins a loop with an invariant. */
+export const loops: { begin: BeginLoop } = { begin: () => refuse("a loop outside of a function") };
+
+/** Runs a statement on the present paths. */
+export function execute(node: ts.Statement | undefined, scope: Scope): Value {
+  if (node === undefined) return UNDEFINED;
+  return attempt(() => {
+    run.place = placeOf(node);
+    perform(node, scope);
+    return UNDEFINED;
+  });
+}
+
+function perform(node: ts.Statement, scope: Scope): void {
+  if (ts.isBlock(node)) block(node.statements, node.statements, scope.inner());
+  else if (ts.isExpressionStatement(node)) scope.evaluate(node.expression);
+  else if (ts.isVariableStatement(node)) {
+    const { declarations, flags } = node.declarationList;
+    for (const each of declarations) {
+      const value = each.initializer ? scope.evaluate(each.initializer) : UNDEFINED;
+      bind(each, value, scope, (flags & ts.NodeFlags.Const) !== 0);
+    }
+  } else if (ts.isIfStatement(node)) {
+    branch(
+      isTruthy(scope.evaluate(node.expression)),
+      () => scope.execute(node.thenStatement),
+      () => scope.execute(node.elseStatement),
+    );
+  } else if (ts.isReturnStatement(node)) {
+    const frame = scope.frame ?? refuse("this return");
+    if (frame.loop !== run.loop && frame.loop !== "any") refuse("a return from this loop");
+    const value = node.expression ? scope.evaluate(node.expression) : UNDEFINED;
+    frame.returns.push({ guard: exit(), value });
+  } else if (ts.isBreakOrContinueStatement(node)) {
+    const turn = (node.label ? undefined : scope.turn) ?? refuse("this break or continue");
+    (ts.isBreakStatement(node) ? turn.breaks : turn.continues).push(exit());
+  } else if (ts.isThrowStatement(node)) split(scope.evaluate(node.expression), throwing);
+  else if (ts.isSwitchStatement(node)) switchOnKnown(node, scope);
+  else if (!ts.isIterationStatement(node, false)) refuse(`the syntax ${ts.SyntaxKind[node.kind]}`);
+  else if (tagsOf(node, "invariant").length > 0) byInvariant(node, scope, loops.begin);
+  else if (ts.isForOfStatement(node)) forOf(node, scope);
+  else if (ts.isForStatement(node)) counting(node, scope);
+  else refuse("this loop without an @invariant");
+}
+
+/** Runs `taken` in the scope that `all` share. */
+function block(all: readonly ts.Statement[], taken: readonly ts.Statement[], scope: Scope): void {
+  const lists = all.filter(ts.isVariableStatement).map((each) => each.declarationList);
+  reserve(
+    lists.flatMap(({ declarations }) => [...declarations]),
+    scope,
+  );
+  for (const each of taken) scope.execute(each);
+}
+
+function throwing(error: Value): Value {
+  const name = (error.kind === "object" ? error.of?.name : undefined) ?? refuse("this throw");
+  if (name !== "ActionNotEnabled" || run.loop !== null) return fail(`throws ${name}`);
+  run.notEnabled = or(run.notEnabled, exit());
+  return UNDEFINED;
+}
+
+/** A switch on a string that is known, such as the type of a message. */
+function switchOnKnown(node: ts.SwitchStatement, outer: Scope): void {
+  const literalOf = ({ expression }: { expression: ts.Expression }) =>
+    termOf("Str", outer.evaluate(expression)).literal ??
+    refuse("a switch on a string that is not known: use if");
+  const wanted = literalOf(node);
+  const { clauses } = node.caseBlock;
+  const taken =
+    clauses.find((each) => ts.isCaseClause(each) && literalOf(each) === wanted) ??
+    clauses.find(ts.isDefaultClause);
+  if (taken === undefined || run.pc === FALSE) return;
+  const statementsFrom = (k: number) => clauses.slice(k).flatMap((each) => [...each.statements]);
+  const { pc, exits } = run;
+  const turn: Turn = { continues: outer.turn?.continues ?? [], breaks: [] };
+  block(statementsFrom(0), statementsFrom(clauses.indexOf(taken)), outer.within(outer.frame, turn));
+  rejoin({ pc, exits }, turn.breaks);
+}

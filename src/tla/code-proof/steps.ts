@@ -1,0 +1,280 @@
+/**
+ * The obligations of a function with `@step`: it only takes steps of the spec, one after the other,
+ * and throws nothing.
+ *
+ * A call of an action is replaced by what is proved of that action, and a call of another `@step`
+ * by its contract. Before each such call, in each turn of a loop and at the end, the server must
+ * still represent the spec's state. So the code between them changes only hints.
+ */
+import { ts } from "ts-morph";
+import type { State } from "../prover/states.ts";
+import * as V from "../prover/values.ts";
+import {
+  areOwn,
+  assumeConstants,
+  assumeRepresents,
+  demandNew,
+  type Execution,
+  finish,
+  INIT,
+  isDelivered,
+  NO_ACTION,
+  runTop,
+  withNetwork,
+} from "./actions.ts";
+import { type Call, Contracts, parametersOf, resultOf, type Subject } from "./contracts.ts";
+import { MESSAGES, SERVER } from "./core-layout.ts";
+import { scopeAround, scopeOfCall } from "./functions.ts";
+import { partsOf, writing } from "./heap.ts";
+import type { BeginLoop } from "./invariants.ts";
+import { Memory } from "./layout.ts";
+import { and, conjunctsOf, FALSE, not, or, TRUE } from "./logic.ts";
+import { assume, begin, demand, exit, never, refuse, run } from "./machine.ts";
+import { specArguments } from "./messages.ts";
+import { actionOf, placeOf, tagsOf } from "./source.ts";
+import { loops } from "./statements.ts";
+import { DEAD, type ObjectRef, UNDEFINED, type Value } from "./values.ts";
+
+/** Whether a function has `@step`. */
+export function isStep(node: ts.Node): boolean {
+  return ts.isFunctionDeclaration(node) && tagsOf(node, "step").length > 0;
+}
+
+/** One execution for each sequence of calls and loops that the function may get to. */
+export function executeStep(
+  subject: Subject,
+  node: ts.FunctionDeclaration,
+  messageType?: string,
+): Execution[] {
+  const prefixes: boolean[][] = [[]];
+  const executions: Execution[] = [];
+  // An execution adds the prefixes at which others part from it, and the loop reaches them too.
+  for (const prefix of prefixes) {
+    executions.push(new StepExecution(subject, node, prefix, prefixes).execute(messageType));
+  }
+  return executions;
+}
+
+class StepExecution {
+  readonly #subject: Subject;
+  readonly #top: ts.FunctionDeclaration;
+  readonly #contracts: Contracts;
+  /** Whether it gets to each of the first calls and loops that it may get to. */
+  readonly #prefix: readonly boolean[];
+  readonly #others: boolean[][];
+  readonly #decisions: boolean[] = [];
+  /** The conditions that the decisions have assumed. */
+  readonly #sure = new Set<string>();
+  readonly #server: ObjectRef;
+  /** The name of the server's unknowns. */
+  #name = "server";
+  /** The state of the spec after the last step, and the server as it was then. */
+  #state: State;
+  #last: V.Value = V.NOTHING;
+  #isInside = false;
+  /** The message that has arrived. */
+  #message: Value | undefined;
+
+  constructor(
+    subject: Subject,
+    top: ts.FunctionDeclaration,
+    prefix: boolean[],
+    others: boolean[][],
+  ) {
+    this.#subject = subject;
+    this.#top = top;
+    this.#prefix = prefix;
+    this.#others = others;
+    this.#contracts = new Contracts(subject);
+    begin({
+      commands: subject.spec.commands,
+      leavesSomeOpen: true,
+      call: (node, args, self, inline) => this.#call({ node, args, self }, inline),
+    });
+    loops.begin = this.#beginLoop;
+    run.place = placeOf(top);
+    this.#server = this.#contracts.any(SERVER, this.#name) as ObjectRef;
+    this.#state = subject.spec.anyState("v");
+  }
+
+  execute(messageType: string | undefined): Execution {
+    const { spec } = this.#subject;
+    const contracts = this.#contracts;
+    const parameters = parametersOf(this.#top, messageType);
+    const args = parameters.map(({ layout, name }, k) =>
+      k === 0 ? this.#server : contracts.any(layout, `the-${name}`),
+    );
+    const call = { node: this.#top, args };
+    assumeConstants(spec);
+    this.#enter(this.#state);
+    for (const [k, parameter] of parameters.entries()) {
+      if (!Object.hasOwn(MESSAGES, parameter.type)) continue;
+      this.#message = args[k];
+      assume(
+        ...isDelivered(spec, specArguments(contracts, [parameter], args.slice(k)), this.#state),
+      );
+    }
+    contracts.assume(call, "requires");
+    const old = contracts.keep(this.#server);
+    const result = runTop(call);
+    if (run.pc !== FALSE) {
+      this.#checkpoint();
+      contracts.demandEnsured(call, result, old);
+    }
+    const returns = run.pc;
+    run.pc = TRUE;
+    demand("never throws ActionNotEnabled", not(run.notEnabled));
+    return finish(returns);
+  }
+
+  /** Whether this execution is one that gets here. From now on that is assumed, or its opposite. */
+  #isReached(): boolean {
+    const conditions = conjunctsOf(run.pc);
+    if (conditions.every(({ text }) => this.#sure.has(text))) return true;
+    const decided = this.#decisions.length;
+    if (decided >= this.#prefix.length) this.#others.push([...this.#decisions, false]);
+    const isTaken = this.#prefix[decided] ?? true;
+    this.#decisions.push(isTaken);
+    // The execution from which this one parts has the same obligations up to here.
+    if (decided < this.#prefix.length) run.obligations = [];
+    run.given = [...run.given, isTaken ? run.pc : not(run.pc)];
+    if (isTaken) for (const { text } of conditions) this.#sure.add(text);
+    else exit();
+    return isTaken;
+  }
+
+  /** Runs `f` as on all paths. Only after `#isReached`, which has assumed the present ones. */
+  #everywhere(f: () => void): void {
+    const { pc } = run;
+    run.pc = TRUE;
+    try {
+      f();
+    } finally {
+      run.pc = pc;
+    }
+  }
+
+  #enter(state: State): void {
+    this.#state = state;
+    this.#contracts.state = state;
+    this.#last = new Memory(this.#subject.program).view(SERVER, this.#server, "server");
+    assumeRepresents(this.#subject.spec, this.#last, state);
+  }
+
+  /** Demands that nothing but hints has changed since the last step. */
+  #checkpoint(): V.Value {
+    const { spec } = this.#subject;
+    const d = this.#contracts.view(SERVER, this.#server, "server");
+    for (const part of partsOf(this.#server)) {
+      if (part.kind !== "bag") continue;
+      for (const { guard } of part.added) never(guard, "sends a message outside of an action");
+    }
+    const goals = [
+      ...spec.conjuncts("Represents", [d], this.#state),
+      ...spec.conjuncts("TellsHost", [this.#last, d]),
+      ...spec.conjuncts("AnswersNoRead", [this.#last, d]),
+    ];
+    demandNew(goals.map(([name, f]) => [`${name}, outside of an action`, f]));
+    return d;
+  }
+
+  /** Steps are taken: the server becomes any that represents the state. */
+  #forget(state: State): void {
+    for (const part of partsOf(this.#server).slice(1)) part.isStale = true;
+    this.#name = `server${++run.unknowns}`;
+    this.#everywhere(() => {
+      const next = this.#contracts.any(SERVER, this.#name) as ObjectRef;
+      writing(this.#server).fields = next.fields;
+      this.#enter(state);
+    });
+  }
+
+  #anyState(): State {
+    return this.#subject.spec.anyState(`v${++run.unknowns}`);
+  }
+
+  #call(call: Call, inline: () => Value): Value {
+    const { node, args } = call;
+    if (node === this.#top && !this.#isInside) {
+      this.#isInside = true;
+      return inline();
+    }
+    const action = ts.isFunctionDeclaration(node) ? actionOf(node) : undefined;
+    if (action === undefined && !isStep(node)) return this.#contracts.callPlain(call, inline);
+    if (args[0] !== this.#server || action === INIT || action === NO_ACTION) {
+      refuse(`this call of ${node.name?.getText()}`);
+    }
+    if (run.loop !== null) refuse("a loop that takes steps without an @invariant");
+    if (!this.#isReached()) return DEAD;
+    const c = this.#checkpoint();
+    const old = this.#contracts.keep(this.#server);
+    if (action === undefined) this.#callStep(call);
+    else this.#callAction(call, action, c);
+    const result = this.#contracts.any(resultOf(node), `result${++run.unknowns}`);
+    this.#contracts.assume(call, "ensures", { old, result });
+    return result;
+  }
+
+  #callStep(call: Call): void {
+    // The function is proved for arguments of its types, so its default values must have them too.
+    const scope = scopeOfCall(call.node, scopeAround(call.node), call.args, UNDEFINED);
+    for (const { layout, name, type } of parametersOf(call.node).slice(1)) {
+      const argument = scope.find(name).value;
+      if (Object.hasOwn(MESSAGES, type)) refuse("a message that is given to a @step");
+      this.#contracts.view(layout, this.#contracts.having(layout, argument), name);
+    }
+    this.#contracts.demandRequired(call);
+    this.#forget(this.#anyState());
+  }
+
+  #callAction(call: Call, action: string, c: V.Value): void {
+    const { spec } = this.#subject;
+    const args = specArguments(this.#contracts, parametersOf(call.node), call.args);
+    const now = withNetwork(this.#state, args);
+    if (args.received.length > 0 && call.args[1] !== this.#message) {
+      refuse("a handler that gets another message than the one that has arrived");
+    }
+    this.#contracts.demandRequired(call);
+    demand(
+      `${action} gets a message or a read of this server`,
+      areOwn(args, call.args, this.#name),
+    );
+    demandNew(isDelivered(spec, args, now).map((f) => ["MessageFacts", f]));
+    for (const read of args.reads) {
+      // This is a part of being enabled. z3 needs it as a step of its own.
+      const isConfirmed = spec.holds("IsConfirmedRead", [read], now);
+      demand("IsConfirmedRead", isConfirmed);
+      assume(isConfirmed, spec.holds("ReadFacts", [read], now));
+    }
+    demand(`${action} is enabled`, spec.isEnabled(action, args.values, now));
+
+    const branches = spec.branches(action, args.values, now);
+    const after = (name: string, old: V.Value) =>
+      branches
+        .map(({ guard, next }) => ({ guard, value: next.get(name) ?? old }))
+        .reduce((rest, { guard, value }) => V.choice(guard, value, rest), V.NOTHING as V.Value);
+    const areApart = branches.flatMap(({ guard }, k) =>
+      branches.slice(0, k).map((other) => not(and(guard, other.guard))),
+    );
+    demand(`${action} has one next state`, and(...areApart));
+    assume(or(...branches.map(({ guard }) => guard)));
+    this.#forget(new Map([...this.#state].map(([name, old]) => [name, after(name, old)])));
+    assume(spec.holds("KeepsPeers", [c, this.#last]));
+  }
+
+  /** A loop of the function itself takes steps. One of a function that it calls does not. */
+  readonly #beginLoop: BeginLoop = (node, scope) => {
+    if (ts.findAncestor(node, ts.isFunctionLike) !== this.#top) {
+      return this.#contracts.beginPlainLoop(node, scope);
+    }
+    if (!this.#isReached()) return undefined;
+    this.#checkpoint();
+    const old = this.#contracts.keep(this.#server);
+    return {
+      changing: () => partsOf(this.#server),
+      holds: (text) => this.#contracts.holds(text, scope, { old }),
+      forget: () => this.#forget(this.#anyState()),
+      end: () => void this.#checkpoint(),
+    };
+  };
+}

@@ -1,0 +1,194 @@
+/** The methods of Sets of servers, of Maps from servers to numbers, and of arrays of servers. */
+import { NIL, servers } from "../prover/values.ts";
+import type { Methods } from "./arrays.ts";
+import { isTruthy } from "./equality.ts";
+import { allocate, changingOnly, current, effect, isOuter, reading } from "./heap.ts";
+import {
+  and,
+  eq,
+  FALSE,
+  forall,
+  implies,
+  named,
+  not,
+  ONE,
+  serversWhere,
+  sizeOf,
+  substitute,
+  type Term,
+  variable,
+  ZERO,
+} from "./logic.ts";
+import {
+  assume,
+  branch,
+  invoke,
+  merge,
+  never,
+  refuse,
+  run,
+  split,
+  termOf,
+  unknown,
+} from "./machine.ts";
+import { callBack, pureTerm, update } from "./turns.ts";
+import {
+  describe,
+  type List,
+  type MapIterator,
+  opaque,
+  type TableRef,
+  UNDEFINED,
+  type Value,
+} from "./values.ts";
+
+const keyOf = (value: Value | undefined) => termOf("Node", value);
+
+/** Call this before a table is read at one key. A loop may read its own key before it changes it. */
+export function readingAt(table: TableRef, key: Term): TableRef {
+  const { loop } = run;
+  const isOwn = loop?.x === key && loop.effects.every(({ target }) => target !== table);
+  return isOwn ? current(table) : reading(table);
+}
+
+function put(table: TableRef, key: Term, isPresent: boolean, value?: Term): Value {
+  never(eq(key, NIL), "uses null as a key");
+  const { pc } = run;
+  if (isOuter(table)) effect({ kind: "put", target: table, key, isPresent, value });
+  else update(table, (each) => and(pc, eq(each, key)), isPresent, value && (() => value));
+  return opaque("the result of a change of a Map or a Set");
+}
+
+const TABLE: Methods<TableRef> = {
+  has: [1, (table, key) => readingAt(table, keyOf(key)).has(keyOf(key))],
+  delete: [1, (table, key) => put(table, keyOf(key), false)],
+  clear: [
+    0,
+    (table) => {
+      const { pc } = run;
+      update(table, () => pc, false);
+      return UNDEFINED;
+    },
+  ],
+};
+
+export const SET: Methods<TableRef> = {
+  ...TABLE,
+  add: [1, (set, key) => put(set, keyOf(key), true)],
+};
+
+function iterator(table: TableRef, of: MapIterator["of"]): MapIterator {
+  return { kind: "iterator", ...allocate(), table, of, isUsed: false };
+}
+
+export const MAP: Methods<TableRef> = {
+  ...TABLE,
+  get: [
+    1,
+    (map, value) => {
+      const key = keyOf(value);
+      const { has, get } = readingAt(map, key);
+      return merge(has(key), get?.(key) ?? UNDEFINED, UNDEFINED);
+    },
+  ],
+  set: [2, (map, key, value) => put(map, keyOf(key), true, termOf("Int", value))],
+  keys: [0, (map) => iterator(map, "keys")],
+  values: [0, (map) => iterator(map, "values")],
+};
+
+/** The array of the servers in a term of the sort Servers. */
+export function listOf(term: Term): List {
+  return { kind: "list", has: servers(term).has, term };
+}
+
+/** A value as an array of servers, if it is one. An empty array is one too. */
+export function asList(value: Value): List | undefined {
+  if (value.kind === "list") return value;
+  const isEmpty = value.kind === "array" && reading(value).length.literal === 0;
+  return isEmpty ? { kind: "list", has: () => FALSE } : undefined;
+}
+
+/** The servers of an array without repetitions, as one term. */
+export function serversOf(value: Value): Term {
+  const terms = split(value, (each) => {
+    const list = asList(each) ?? refuse(`${describe(each)} in place of an array of servers`);
+    if (list.mayRepeat) refuse("an array that may have a server twice");
+    return list.term ?? serversWhere(list.has);
+  });
+  return termOf("Servers", terms);
+}
+
+/** `list.length`. */
+export function lengthOfList(list: List): Term {
+  return sizeOf(serversOf(list));
+}
+
+/** `list[0]`: any of its servers, or undefined if it has none. */
+export function firstOf(list: List): Value {
+  if (run.loop !== null) refuse("an element of an array of servers in a loop");
+  const [first, any] = [unknown("Node"), variable("Node")];
+  assume(forall([any], implies(list.has(any), list.has(first))));
+  return merge(list.has(first), first, UNDEFINED);
+}
+
+/** Whether a server of the list passes the test. */
+function passing(list: List, f: Value | undefined): (server: Term) => Term {
+  const x = variable("Node");
+  const holds = pureTerm(x, list.has(x), () => isTruthy(callBack(f, x)));
+  return (server) => substitute(holds, x, server);
+}
+
+function forAll(list: List, holds: (server: Term) => Term): Term {
+  const x = variable("Node");
+  return named(forall([x], implies(list.has(x), holds(x))));
+}
+
+/** The order is not known, so a sort changes nothing. Its comparison must only not throw. */
+function sort(list: List, compare: Value = UNDEFINED): Value {
+  if (!list.isCopy || run.loop !== null) refuse("a sort of anything but a copy");
+  const pair = [unknown("Node"), unknown("Node")];
+  changingOnly([], "a callback that changes something", () =>
+    branch(
+      and(...pair.map(list.has)),
+      () => termOf("Int", invoke(compare, pair, UNDEFINED)),
+      () => UNDEFINED,
+    ),
+  );
+  return list;
+}
+
+export const LIST: Methods<List> = {
+  includes: [1, (list, key) => list.has(keyOf(key))],
+  join: [1, () => opaque("a text")],
+  sort: [1, sort],
+  every: [1, (list, f) => forAll(list, passing(list, f))],
+  some: [
+    1,
+    (list, f) => {
+      const passes = passing(list, f);
+      return not(forAll(list, (server) => not(passes(server))));
+    },
+  ],
+  filter: [
+    1,
+    (list, f) => {
+      const passes = passing(list, f);
+      const has = (server: Term) => and(list.has(server), passes(server));
+      return { kind: "list", has, mayRepeat: list.mayRepeat === true };
+    },
+  ],
+  map: [
+    1,
+    (list, f) => {
+      const x = variable("Node");
+      const value = pureTerm(x, list.has(x), () => {
+        const pair = callBack(f, x);
+        if (pair.kind !== "array" || pair.length.literal !== 2 || pair.at(ZERO) !== x) {
+          refuse("a map of servers to anything but [server, number]");
+        }
+        return termOf("Int", pair.at(ONE));
+      });
+      return { kind: "pairs", has: list.has, get: (server) => substitute(value, x, server) };
+    },
+  ],
+};

@@ -1,0 +1,192 @@
+/**
+ * Loops whose turns do not depend on each other. The body runs once, for any turn. Its changes of
+ * what is outside of it are collected as effects, and are then applied for all turns at once.
+ */
+import { inTurn, reading, writing } from "./heap.ts";
+import {
+  and,
+  bool,
+  conjunctsOf,
+  isWithin,
+  ite,
+  lt,
+  max,
+  minus,
+  named,
+  ONE,
+  plus,
+  type Range,
+  serversWhere,
+  sizeOf,
+  substitute,
+  type Term,
+  variable,
+  ZERO,
+} from "./logic.ts";
+import { attempt, demand, here, invoke, merge, refuse, run, termOf } from "./machine.ts";
+import { selection } from "./searches.ts";
+import {
+  type ArrayRef,
+  DEAD,
+  type Effect,
+  type Elements,
+  type Loop,
+  opaque,
+  type TableRef,
+  UNDEFINED,
+  type Value,
+} from "./values.ts";
+
+/** Calls the callback of a method of arrays. */
+export function callBack(f: Value | undefined, element: Value): Value {
+  const args = [element, opaque("the position in a callback"), opaque("the array in a callback")];
+  return invoke(f ?? UNDEFINED, args, UNDEFINED);
+}
+
+/** Runs a body for any `x` with `isInRange`. */
+export function allTurns(
+  x: Term,
+  isInRange: Term,
+  body: () => Value,
+): { loop: Loop; result: Value } {
+  if (run.loop !== null) refuse("a loop in a loop");
+  const { pc } = run;
+  const loop: Loop = { x, before: pc, entry: and(pc, isInRange), effects: [], reads: new Set() };
+  run.loop = loop;
+  run.pc = loop.entry;
+  const result = attempt(body);
+  run.loop = null;
+  run.pc = pc;
+  if (loop.effects.some(({ target }) => loop.reads.has(target))) {
+    refuse("a loop that reads what it changes: give it an @invariant");
+  }
+  return { loop, result };
+}
+
+/** The term that a callback gives for any `x`. It must change nothing. */
+export function pureTerm(x: Term, isInRange: Term, body: () => Term): Term {
+  const { loop, result } = allTurns(x, isInRange, body);
+  if (loop.effects.length > 0) refuse("a callback that changes something");
+  // No turn ends, and it must be proved that none begins.
+  if (result === DEAD) refuse("a callback that never returns");
+  return result.kind === "term" ? result : refuse("this callback");
+}
+
+/** The condition of an effect, on the paths that reach the loop. */
+function conditionOf({ before }: Loop, guard: Term): Term {
+  const known = new Set(conjunctsOf(before).map(({ text }) => text));
+  return and(...conjunctsOf(guard).filter(({ text }) => !known.has(text)));
+}
+
+/** Changes a table at the keys that are hit. */
+export function update(
+  table: TableRef,
+  isHit: (key: Term) => Term,
+  isPresent: boolean,
+  valueAt?: (key: Term) => Term,
+): void {
+  const { has, get } = writing(table);
+  table.has = (key) => ite(isHit(key), bool(isPresent), has(key));
+  if (valueAt && get) table.get = (key) => ite(isHit(key), valueAt(key), get(key));
+}
+
+/** Runs a body for each server of a set. `over` is the table that has them. */
+export function forEachServer(
+  has: (server: Term) => Term,
+  body: (server: Term) => Value,
+  over?: TableRef,
+): void {
+  const x = variable("Node");
+  const { loop } = allTurns(x, has(x), () => body(x));
+  for (const effect of loop.effects) {
+    const isHit = (key: Term) => substitute(effect.guard, x, key);
+    const condition = conditionOf(loop, effect.guard);
+    const hits = () => sizeOf(serversWhere((key) => substitute(condition, x, key)));
+    if (effect.kind === "count") {
+      const count = termOf("Int", effect.target.value);
+      effect.target.value = here(plus(count, hits()), count);
+    } else if (effect.kind === "put") {
+      const { target, key, isPresent, value } = effect;
+      if (key !== x) refuse("a loop over servers that changes another server's key");
+      // A key that is deleted and added again would get another turn.
+      if (target === over && !isPresent) refuse("a loop that deletes from its own table");
+      update(target, isHit, isPresent, value && ((each) => substitute(value, x, each)));
+    } else if (effect.target.kind === "bag") {
+      const { target, guard, value } = effect;
+      target.added.push({ vars: [x], guard, value: inTurn(loop, value, x) });
+      // How many messages there are decides nothing that is proved.
+      target.length = here(plus(target.length, hits()), target.length);
+    } else refuse("a loop over servers that fills an array");
+  }
+}
+
+/** The elements of one array after those of another. */
+export function joined({ length, at }: Elements, { length: more, at: next }: Elements): Elements {
+  if (length.literal === 0) return { length: more, at: next };
+  return {
+    length: named(plus(length, more)),
+    at: (i) => merge(lt(i, length), at(i), next(minus(i, length))),
+  };
+}
+
+/** Appends elements to an array. */
+export function append(array: ArrayRef, more: Elements): void {
+  const { length, at } = joined(writing(array), more);
+  array.length = here(length, array.length);
+  array.at = at;
+  array.isArbitrary = false;
+}
+
+/** Applies the effects of a loop over a range: it may push to each array once in a turn. */
+export function applyPushes(loop: Loop, range: Range): void {
+  const { i, low, high } = range;
+  for (const effect of loop.effects) {
+    if (effect.kind !== "push" || effect.target.kind !== "array") {
+      refuse("a loop over an array that does more than push to arrays");
+    }
+    const { target, guard, value } = effect;
+    if (pushesTo(loop, target).length > 1) refuse("a loop that pushes twice to one array");
+    // This refuses now what cannot leave the loop.
+    inTurn(loop, value, i);
+    if (isInEachTurn(loop, effect)) {
+      const length = max(ZERO, minus(high, low));
+      const { pc } = run;
+      run.pc = named(and(pc, ...conjunctsOf(guard).filter(({ free }) => free.length === 0)));
+      append(target, { length, at: (k) => inTurn(loop, value, plus(low, k)) });
+      run.pc = pc;
+    } else {
+      const { count, position } = selection(range, conditionOf(loop, guard));
+      append(target, { length: count, at: (k) => inTurn(loop, value, position(k)) });
+    }
+  }
+}
+
+function pushesTo(loop: Loop, array: ArrayRef): Effect[] {
+  return loop.effects.filter(({ target }) => target === array);
+}
+
+/** Whether an effect is in all turns or in none. */
+function isInEachTurn(loop: Loop, { guard }: Effect): boolean {
+  return conjunctsOf(conditionOf({ ...loop, before: loop.entry }, guard)).every(
+    ({ free }) => free.length === 0,
+  );
+}
+
+const ranges = new WeakMap<Term, Range>();
+
+/** Runs a body for each number of a range. */
+export function allNumbers(range: Range, body: () => Value): Loop {
+  ranges.set(range.i, range);
+  return allTurns(range.i, isWithin(range), body).loop;
+}
+
+/** The length of an array. A loop may read it after the push that each of its turns makes. */
+export function lengthOf(array: ArrayRef): Term {
+  const { loop } = run;
+  const [push] = loop === null ? [] : pushesTo(loop, array);
+  const range = loop === null ? undefined : ranges.get(loop.x);
+  if (!loop || !push || !range) return reading(array).length;
+  const what = "a loop that reads the length of an array that only some turns fill";
+  demand(what, isInEachTurn(loop, push) ? push.guard : bool(false), true);
+  return plus(array.length, minus(plus(range.i, ONE), range.low));
+}

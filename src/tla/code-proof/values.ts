@@ -1,0 +1,217 @@
+/**
+ * The values of JavaScript in a symbolic execution. A number, a boolean, a string, a server or a
+ * command is one term. In a server or a command, null is the spec's Nil or NoOp.
+ */
+import type { Term } from "./logic.ts";
+
+export type Value =
+  | Term
+  | typeof NULL
+  | typeof UNDEFINED
+  | typeof DEAD
+  | Either
+  | Opaque
+  | List
+  | MapIterator
+  | Pairs
+  | MembersText
+  | FunctionValue
+  | ClassValue
+  | ObjectRef
+  | ArrayRef
+  | TableRef
+  | BagRef;
+
+export const NULL = { kind: "null" } as const;
+export const UNDEFINED = { kind: "undefined" } as const;
+
+/** The value on paths that have ended. */
+export const DEAD = { kind: "dead" } as const;
+
+/** `c ? a : b`, where the two cannot be made one term. */
+export interface Either {
+  readonly kind: "either";
+  readonly c: Term;
+  readonly a: Value;
+  readonly b: Value;
+}
+
+/** Neither null nor undefined. It may be passed on, and any other use of it is refused. */
+export interface Opaque {
+  readonly kind: "opaque";
+  readonly what: string;
+  /** It is an object, so it may also be a condition. */
+  readonly isObject?: boolean;
+}
+
+/** An array of servers that never changes. Its order is not known. */
+export interface List {
+  readonly kind: "list";
+  readonly has: (server: Term) => Term;
+  /** Its servers as one term, if there is a simple one. */
+  readonly term?: Term | undefined;
+  /** Without this, no server is in it twice. */
+  readonly mayRepeat?: boolean;
+  /** A spread has made it, so it may be sorted. */
+  readonly isCopy?: boolean;
+}
+
+/** `map.keys()` or `map.values()`. */
+export interface MapIterator {
+  readonly kind: "iterator";
+  readonly table: TableRef;
+  readonly of: "keys" | "values";
+  readonly born: Loop | null;
+  readonly serial: number;
+  isUsed: boolean;
+}
+
+/** `servers.map((server) => [server, number])`, for a new Map. */
+export interface Pairs {
+  readonly kind: "pairs";
+  readonly has: (server: Term) => Term;
+  readonly get: (server: Term) => Term;
+}
+
+/** The JSON in the command of a configuration. */
+export interface MembersText {
+  readonly kind: "members";
+  readonly command: Term;
+}
+
+export interface FunctionValue {
+  readonly kind: "function";
+  readonly apply: (args: readonly Value[], self: Value) => Value;
+}
+
+export interface ClassValue {
+  readonly kind: "class";
+  readonly name: string;
+  readonly members: ReadonlyMap<string, { readonly f: FunctionValue; readonly isGetter: boolean }>;
+  readonly construct: (args: readonly Value[]) => Value;
+}
+
+/** What has an identity, and may change. */
+export interface Allocated {
+  /** The loop in whose body it was made. */
+  readonly born: Loop | null;
+  /** A later one has a larger serial. */
+  readonly serial: number;
+  /** A change of it is refused. Others may have the same one. */
+  isFrozen?: boolean;
+  /** It was a part of the server before an action, so nothing is known of it any more. */
+  isStale?: boolean;
+}
+
+export interface ObjectRef extends Allocated {
+  readonly kind: "object";
+  fields: Map<string, Value>;
+  readonly of?: ClassValue | undefined;
+  /** It has more fields than are known. */
+  readonly isPartial?: boolean;
+  /** It stands for an element of an array, and each look at that element gives a new one. */
+  readonly isElement?: boolean;
+  /** Two objects with keys are the same object exactly if their keys are equal. */
+  readonly key?: readonly Term[];
+}
+
+/** A length and the elements below it. There are no holes. */
+export interface Elements {
+  length: Term;
+  at: (position: Term) => Value;
+}
+
+export interface ArrayRef extends Allocated, Elements {
+  readonly kind: "array";
+  /** Its elements are unknowns, also beyond its length. */
+  isArbitrary?: boolean;
+}
+
+/** A Set of servers. With `get` it is a Map from servers to numbers. */
+export interface TableRef extends Allocated {
+  readonly kind: "table";
+  has: (server: Term) => Term;
+  get?: ((server: Term) => Term) | undefined;
+}
+
+/** The messages of the output: an array that is only pushed to. Only what is added is known. */
+export interface BagRef extends Allocated {
+  readonly kind: "bag";
+  length: Term;
+  readonly added: {
+    readonly vars: readonly Term[];
+    readonly guard: Term;
+    readonly value: Value;
+  }[];
+}
+
+/** A local variable or a constant. */
+export interface Cell extends Allocated {
+  readonly kind: "variable";
+  value: Value;
+}
+
+export type Ref = ObjectRef | ArrayRef | TableRef | BagRef | Cell;
+
+/** A loop whose body runs once, for any value of `x`. */
+export interface Loop {
+  readonly x: Term;
+  /** The paths on which the loop is reached. */
+  readonly before: Term;
+  /** The paths on which a turn begins. */
+  readonly entry: Term;
+  /** How the body changes what was there before the loop, in order. */
+  readonly effects: Effect[];
+  readonly reads: Set<Ref>;
+}
+
+export type Effect = { readonly guard: Term } & Change;
+
+export type Change =
+  | { readonly kind: "count"; readonly target: Cell }
+  | { readonly kind: "push"; readonly target: ArrayRef | BagRef; readonly value: Value }
+  | {
+      readonly kind: "put";
+      readonly target: TableRef;
+      readonly key: Term;
+      readonly isPresent: boolean;
+      readonly value: Term | undefined;
+    };
+
+/** A function that is not in the source. */
+export function native(apply: FunctionValue["apply"]): FunctionValue {
+  return { kind: "function", apply };
+}
+
+/** A value of which nothing is known. */
+export function opaque(what: string): Opaque {
+  return { kind: "opaque", what };
+}
+
+/** A value in the words of a refusal. */
+export function describe(value: Value): string {
+  if (value.kind === "opaque") return value.what;
+  if (value.kind === "term") return SORT_WORDS[value.sort] ?? value.sort;
+  return KIND_WORDS[value.kind] ?? `${/^[aeio]/.test(value.kind) ? "an" : "a"} ${value.kind}`;
+}
+
+const SORT_WORDS: Readonly<Record<string, string>> = {
+  Int: "a number",
+  Bool: "a boolean",
+  Str: "a string",
+  Node: "a server's name",
+  Cmd: "a command",
+};
+
+const KIND_WORDS: Readonly<Record<string, string>> = {
+  null: "null",
+  undefined: "undefined",
+  list: "an array of servers",
+  table: "a Map or a Set",
+  bag: "the messages of the output",
+};
+
+/** A sort in the words of a refusal. */
+export function describeSort(sort: string): string {
+  return SORT_WORDS[sort] ?? sort;
+}
