@@ -237,7 +237,10 @@ SnapshotIsSaved(c, d) ==
       /\ d.snapshotIndex # c.snapshotIndex => is.isSet /\ SameStoredSnapshot(is.value, SnapshotOf(d))
 
 \* Two steps on the way to SnapshotHasMembers, where the snapshot stays.
-KeepsPlaced(c, d) == d.snapshotIndex = c.snapshotIndex /\ c.snapshotIndex > 0 => SameStoredSnapshot(SnapshotOf(d), SnapshotOf(c))
+KeepsPlaced(c, d) ==
+  LET was == SnapshotOf(c).configuration
+      is  == SnapshotOf(d).configuration
+  IN  d.snapshotIndex = c.snapshotIndex => is.isSet = was.isSet /\ (was.isSet => SameConfiguration(is.value, was.value))
 
 KeepsIncluded(before, after) ==
   LET i == LatestWithMembers(before)

@@ -58,8 +58,8 @@ export const memberDefects: readonly Defect[] = [
     planted: [
       {
         file: "src/core/log.ts",
-        find: "    while ((this.#configurations.at(-1)?.index ?? 0) > lastKept) this.#configurations.pop();\n",
-        by: "",
+        find: "    this.#configurations.length = last + 1;\n",
+        by: "    void last;\n",
       },
     ],
     seenBy: "trace check",
