@@ -131,6 +131,7 @@ export const commitmentDefects: readonly Defect[] = [
       {
         file: "src/core/commitment.ts",
         find: `  let highest = isCommittable(server, server.log.lastIndex) ? server.log.lastIndex : 0;
+  // @invariant highest === 0 || isCommittable(server, highest)
   for (const match of server.matchIndex.values()) {
     if (match > highest && isCommittable(server, match)) highest = match;
   }
