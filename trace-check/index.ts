@@ -23,7 +23,7 @@ export { type CheckTracesOptions, checkTraces, type TraceLines } from "./library
 export { lintFile } from "./lint.ts";
 export { encodingOf } from "./reading/lines.ts";
 export { isTraceFile, listTraces } from "./reading/list.ts";
-export { firstValueOf, type Section, sectionsOf } from "./reading/sections.ts";
+export { executionsOf, type Section, sectionsOf } from "./reading/sections.ts";
 export { allowedLines, isCoveredByProof, joinAllowed, proofWarning } from "./reporting/allowed.ts";
 export { githubReport } from "./reporting/github.ts";
 export { htmlReport, type PicturedDivergence } from "./reporting/html.ts";

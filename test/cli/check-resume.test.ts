@@ -2,7 +2,7 @@
  * `lockstep check --resume`: an interrupted check continues, and gives the same result as a whole
  * one.
  */
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -141,4 +141,27 @@ describe("lockstep check --resume", () => {
     expect(after.result.invalid).toBe(whole.result.invalid - 1);
     expect(after.result).toEqual((await report()).result);
   });
+});
+
+test("--resume keeps the files of an execution together, also if it is second in a file", async () => {
+  const own = join(folder, "second");
+  const header = (execution: string) =>
+    JSON.stringify({
+      format: "lockstep-raft-handlers",
+      version: 1,
+      servers: ["n1", "n2"],
+      execution,
+    });
+  const idle = (server: string) => JSON.stringify({ server, state: { currentTerm: 0 } });
+  await mkdir(own);
+  await writeFile(
+    join(own, "a.ndjson"),
+    [header("one"), idle("n1"), header("two"), idle("n1")].join("\n"),
+  );
+  await writeFile(join(own, "z.ndjson"), [header("two"), idle("n2")].join("\n"));
+  for (let number = 0; number < FILES; number++)
+    await writeFile(join(own, `m${number}.ndjson`), [header(`m${number}`), idle("n1")].join("\n"));
+  const journal = join(folder, "second.journal");
+  const { stdout } = await check("--json", "--engine", "compiled", "--resume", journal, own);
+  expect(JSON.parse(stdout).valid).toBe(FILES + 2);
 });

@@ -34,9 +34,9 @@ export function isEmptyEntry({ command, fields }: LoggedEntry): boolean {
 
 /** Whether an entry may be skipped, but is neither `"command":null` nor a bare change of members. */
 export function looksEmpty(entry: LoggedEntry): boolean {
-  const { command = "null", fields, names, configuration } = entry;
+  const { command = "null", fields, names, types, configuration } = entry;
   if (!maySkip(entry)) return false;
-  if (names !== undefined || !hasNoContent({ fields })) return true;
+  if (names !== undefined || types !== undefined || !hasNoContent({ fields })) return true;
   return configuration === undefined ? command !== "null" : !isBareChange(command);
 }
 

@@ -85,6 +85,11 @@ export class AppliedGaps {
     this.#committed.noteNeeded(index);
   }
 
+  /** Whether the empty entry at an index may be a client's command. */
+  isDoubtful(index: number): boolean {
+    return this.#committed.isDoubtful(index);
+  }
+
   noteUnshown(index: number): void {
     this.#unshown.add(index);
   }

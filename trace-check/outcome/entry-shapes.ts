@@ -3,18 +3,35 @@
  * both have, and may have judged an entry before a line showed all of it.
  */
 import type { LoggedEntry } from "../handlers/call.ts";
+import { maySkip, namedIndexOf } from "../handlers/entries.ts";
+import type { Indexing } from "../handlers/indexing.ts";
 
 export class EntryShapes {
   /** Whether an entry had fields in one line that it lacked in another. */
   areUneven = false;
+  /** Whether any entry has `$types`. */
+  hasTypes = false;
+  /** Whether an entry without a command has a field `index` that is not its position. */
+  hasEmptyWithIndex = false;
+  readonly #indexing: Indexing;
   /** By term and index. Nearly all entries have the same few shapes. */
   readonly #shapes = new Map<number | undefined, string[]>();
   readonly #interned = new Map<string, string>();
 
+  constructor(indexing: Indexing) {
+    this.#indexing = indexing;
+  }
+
   /** A log or a message shows these entries, committed or not. */
   take(from: number, entries: readonly LoggedEntry[]): void {
-    for (let offset = 0; offset < entries.length && !this.areUneven; offset++) {
+    for (let offset = 0; offset < entries.length; offset++) {
       const entry = entries[offset] as LoggedEntry;
+      this.hasTypes ||= entry.types !== undefined;
+      if (
+        entry.fields?.has("index") &&
+        namedIndexOf(entry) + this.#indexing.shift !== from + offset
+      )
+        this.hasEmptyWithIndex ||= maySkip(entry);
       const shapes = this.#ofTerm(entry.term);
       const shape = this.#shapeOf(entry);
       const known = shapes[from + offset];

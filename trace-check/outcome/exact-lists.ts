@@ -89,7 +89,9 @@ export class ExactLists {
     }
     if (start > end || count !== values.length) return false;
     // `StateMachine` follows a line without values, whose list may come later.
-    if (count > 0) for (const index of skipped) this.#gaps.noteSkipped(index, this.#log.at(index));
+    if (count > 0) {
+      for (const index of skipped) this.#gaps.noteSkipped(index, this.#log.at(index));
+    } else if (skipped.some((index) => this.#gaps.isDoubtful(index))) this.#inferences.add("empty");
     return true;
   }
 }

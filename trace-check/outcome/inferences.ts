@@ -36,6 +36,8 @@ const LINES = {
   types: "the types in a command that only some logs, requests or applied values show",
   quiet: "what a server applied whose last commits have neither applied nor lastApplied",
   initial: "the values of applied in an initial line (log only lastApplied there)",
+  lateInitial:
+    "whether an initial state that comes late has a refused command, or lacks an acknowledged one (log all initial states before the first call)",
   restarted: "what a state machine really holds after a restart",
   values: "the values that answers return",
 } as const;
@@ -53,6 +55,11 @@ export class Inferences {
 
   add(inference: Inference): void {
     this.#made.add(inference);
+  }
+
+  /** Whether some list was matched by a search, which compares no types. */
+  get hasInexactLists(): boolean {
+    return this.#made.has("unindexed") || this.#made.has("uneven");
   }
 
   /** @param hasLists whether any line had the field `applied` */

@@ -64,7 +64,7 @@ export class OutcomeJudge {
   readonly #committed = new Committed();
   readonly #answers: Answers;
   readonly #inferences = new Inferences();
-  readonly #shapes = new EntryShapes();
+  readonly #shapes: EntryShapes;
   /** How the program numbered its entries when the first commit or answer was judged. */
   #numbering: number | undefined;
   readonly #kept = new Kept();
@@ -93,6 +93,7 @@ export class OutcomeJudge {
       onPending,
     );
     this.#undecided = undecided;
+    this.#shapes = new EntryShapes(indexing);
     this.#witnesses = new Set(header.witnesses);
     this.#indexing = indexing;
   }
@@ -130,7 +131,10 @@ export class OutcomeJudge {
       for (const { machine } of this.#servers.values())
         if (machine?.skipped) all.push(machine.skipped.violation);
     }
-    return all.sort((a, b) => a.call.line - b.call.line)[0] ?? null;
+    // An initial state is no call that could fail, and must not hide one that does.
+    const ofCalls = all.filter(({ call }) => !call.isInitial);
+    if (ofCalls.length < all.length) this.#inferences.add("lateInitial");
+    return ofCalls.sort((a, b) => a.call.line - b.call.line)[0] ?? null;
   }
 
   /** The lowest index at which a server's lists of applied commands may end. */
@@ -161,6 +165,9 @@ export class OutcomeJudge {
       this.#inferences.add("renumbered");
     if (this.#shapes.areUneven || this.#committed.hasGrown) this.#inferences.add("narrower");
     if (this.#committed.lacksTypes) this.#inferences.add("types");
+    if (this.#shapes.hasTypes && this.#inferences.hasInexactLists && hasLists)
+      this.#inferences.add("types");
+    if (this.#shapes.hasEmptyWithIndex) this.#inferences.add("empty");
     if (this.#committed.hasChange && hasRequests) this.#inferences.add("members");
     if (servers.some((it) => it.machine !== null && it.isQuiet)) this.#inferences.add("quiet");
     return [

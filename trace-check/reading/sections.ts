@@ -42,6 +42,9 @@ const RARE_KEYS = /(?:rmat|tial|roup)"/;
 
 const READ_KEY = /read"/i;
 
+/** A key may have such an escape for a letter, and is then found only by parsing. */
+const ESCAPED_LETTER = /\\u00[4-7]/;
+
 /** A cheap test, so that most lines need not be parsed to find headers and initial states. */
 const mayBeHeaderOrInitial = (text: string) =>
   text.includes('format"') || (text.includes('nitial"') && /nitial"\s*:\s*true/.test(text));
@@ -70,6 +73,19 @@ export async function firstValueOf(source: Source): Promise<unknown> {
   return undefined;
 }
 
+/** The executions that the headers of a file name. */
+export async function executionsOf(source: Source): Promise<readonly string[]> {
+  try {
+    const all = (await sectionsOf(source)).map(({ header }) => Object(header.value).execution);
+    return all.filter((execution) => execution !== undefined).map(String);
+  } catch (error) {
+    // The check of the file reports what is wrong with it, and needs the other files of its run.
+    if (!(error instanceof TraceFormatError)) throw error;
+    const { execution } = Object(await firstValueOf(source));
+    return execution === undefined ? [] : [String(execution)];
+  }
+}
+
 /** Finds the sections of a file. It parses only lines that may be headers. @throws TraceFormatError */
 export async function sectionsOf(input: Source): Promise<readonly Section[]> {
   const { file } = input;
@@ -87,10 +103,12 @@ export async function sectionsOf(input: Source): Promise<readonly Section[]> {
     for (const each of lines) {
       const { text, line } = each;
       first ??= each;
-      mayHaveReads ||= READ_KEY.test(text);
-      if (begun.length > 0 && !RARE_KEYS.test(text)) continue;
-      mayHaveGroups ||= text.includes('roup"');
-      if (begun.length > 0 && !mayBeHeaderOrInitial(text)) continue;
+      const mayHaveAnyKey = text.includes("\\u") && ESCAPED_LETTER.test(text);
+      const mustParse = mayHaveAnyKey || begun.length === 0;
+      mayHaveReads ||= mayHaveAnyKey || READ_KEY.test(text);
+      if (!mustParse && !RARE_KEYS.test(text)) continue;
+      mayHaveGroups ||= mayHaveAnyKey || text.includes('roup"');
+      if (!mustParse && !mayBeHeaderOrInitial(text)) continue;
       const last = begun.at(-1);
       const value = atLine(file, line, () => objectIn(text));
       const { initial, Initial, execution } = Object(value);

@@ -35,7 +35,8 @@ export function basisOf(judge: CallJudge): Basis {
     ...(header.notCompared ?? []),
     ...outcome.notCompared(seen.applied > 0),
     commands.lacksConfiguration && "configurations that only some logs show",
-    header.witnesses !== undefined && "the commands that witnesses receive or store",
+    header.witnesses !== undefined &&
+      "the commands that witnesses receive or store, and the members in their entries",
     hasSnapshots && "the contents of snapshots",
     seen.bareReplies > 0 && "which request a reply without matchIndex or id answers",
     ...clients.notCompared,

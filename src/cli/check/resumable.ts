@@ -6,7 +6,7 @@ import {
   type CheckResult,
   checkPaths,
   emptyRuleCounts,
-  firstValueOf,
+  executionsOf,
   listTraces,
   type PicturedDivergence,
   Tally,
@@ -113,15 +113,27 @@ function withoutRepeats(parts: readonly Part[]): readonly Part[] {
 }
 
 /**
- * The units that must be judged together, in order: the files of one execution, or a single file.
+ * The units that must be judged together, in order: files that share an execution, or a single file.
+ * A file with several executions joins their units.
  */
 async function unitsOf(files: readonly string[]): Promise<readonly (readonly string[])[]> {
-  const units = new Map<string, string[]>();
-  for (const file of files) {
-    const execution = await executionOf(file);
-    const key = execution === null ? `file ${file}` : `execution ${execution}`;
-    units.set(key, [...(units.get(key) ?? []), file]);
+  /** By the position of a file, an earlier file of its unit, or itself. */
+  const links = files.map((_, position) => position);
+  const firstOf = (position: number): number => {
+    const link = links[position] ?? position;
+    return link === position ? position : firstOf(link);
+  };
+  const byExecution = new Map<string, number>();
+  for (const [position, file] of files.entries()) {
+    for (const execution of await executionsOf({ file })) {
+      const firsts = [firstOf(position), firstOf(byExecution.get(execution) ?? position)];
+      links[Math.max(...firsts)] = Math.min(...firsts);
+      byExecution.set(execution, position);
+    }
   }
+  const units = new Map<number, string[]>();
+  for (const [position, file] of files.entries())
+    units.set(firstOf(position), [...(units.get(firstOf(position)) ?? []), file]);
   return [...units.values()];
 }
 
@@ -143,12 +155,6 @@ function groupsOf(units: readonly (readonly string[])[]): readonly (readonly str
 
 function sizeOf(file: string): number {
   return statSync(file, { throwIfNoEntry: false })?.size ?? 0;
-}
-
-/** The execution that a file's header names. Null if it names none, or the file has no header. */
-async function executionOf(file: string): Promise<string | null> {
-  const execution: unknown = Reflect.get(Object(await firstValueOf({ file })), "execution");
-  return execution === undefined ? null : String(execution);
 }
 
 async function checkPart(

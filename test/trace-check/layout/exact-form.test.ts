@@ -310,3 +310,13 @@ test.each([1, 2, 3])("the lists of our core are exact, seed %i", async (seed) =>
     /^0\+0( unasked)?( repeated)?( members)?( jumped)?( restarted)?$/,
   );
 });
+
+test("a key with an escaped letter means what it spells", async () => {
+  const text = written().lines.map((line) => JSON.stringify(line));
+  const verdictWith = async (key: string) => {
+    const lines = [[...text, `{"server":"n2","${key}":"json","state":{}}`].join("\n")];
+    return verdictOf(await checkTraces({ lines }, { engine: "compiled" }));
+  };
+  expect(await verdictWith("format")).not.toBe("passes");
+  expect(await verdictWith("\\u0066orma\\u0074")).toBe(await verdictWith("format"));
+});

@@ -159,3 +159,27 @@ test.each([
   expect(verdict(line(upTo(1), more), shows)).toContain("only a later line shows as committed");
   expect(verdict(line({ log, ...upTo(1) }, more), shows)).not.toContain("only a later line");
 });
+
+test.each([
+  [{ $types: { command: "Tick" } }, {}, true],
+  [{ index: 7 }, {}, true],
+  [{}, { asked: [{ id: "c", command: null }] }, true],
+  [{ index: 1 }, {}, false],
+])("a null with %j and %j that a state machine passes", (fields, more, isNamed) => {
+  const passes = line({ log: logOf({ command: null, ...fields }), ...upTo(1) }, more);
+  expect(verdict(passes).includes("an entry that looks empty is a command")).toBe(isNamed);
+});
+
+test("a late initial state does not hide the violation of a call", () => {
+  const { judge, take } = secondJudge({ isInTimeOrder: false });
+  const refuses = (id: string) =>
+    line({}, { asked: [{ id, command: id }], answered: [{ id, refused: true }] });
+  const log = logOf({ command: "a" }, { command: "b" });
+  take(refuses("a"));
+  take({ server: "n2", initial: true, state: { currentTerm: 1, log: [log[0]], commitIndex: 1 } });
+  expect(judge.end()).toBeNull();
+  expect(`${judge.notCompared(true)}`).toContain("an initial state that comes late");
+  take(refuses("b"));
+  take(line({ log, commitIndex: 2 }));
+  expect(judge.end()).toMatchObject({ property: "RefusedNeverRuns", call: { line: 5 } });
+});
