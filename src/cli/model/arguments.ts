@@ -31,8 +31,8 @@ export const CUSTOM_MODEL_OPTIONS = {
 export const COMMON_OPTIONS = {
   "new NAME": "write NAME.tla and NAME.cfg, a model on Raft.tla to begin with",
   "engine tlc|compiled|both": `what explores the states: TLC (the default), or the spec compiled to
-    JavaScript, which needs no Java and refuses what it does not cover, such as liveness; or, for a
-    model of your own, both, which must agree`,
+    JavaScript, which refuses what it does not cover, such as liveness, and needs Java only to read
+    rare syntax, such as proofs; or, for a model of your own, both, which must agree`,
   "size smoke|full|deep": "the models of this size: seconds, minutes, hours (smoke)",
   "workers N": `how many threads TLC works with (one a core; models whose figures hold at one worker
     are run with one)`,

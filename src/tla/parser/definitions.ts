@@ -82,6 +82,9 @@ export class Definitions {
 
   operator(node: Syntax, { place, isLocal }: Start): void {
     const { name, parameters: list } = headOf(node);
+    const namesake = list.find((each) => each.name === name);
+    if (namesake !== undefined)
+      mistake(namesake.place, `${name} has a parameter of the same name.`, "Choose another name.");
     const arities = list.map(({ arity }) => arity);
     const awaited = this.#awaited.get(name);
     if (awaited !== undefined && isLocal) unread("LOCAL after RECURSIVE", place);
@@ -89,7 +92,11 @@ export class Definitions {
       const advice = "Give RECURSIVE one _ for each parameter.";
       mistake(place, `${name} has other parameters than RECURSIVE declares.`, advice);
     }
-    // RECURSIVE cannot say which parameters are operators.
+    // RECURSIVE cannot say which parameters are operators. SANY checks only the last one.
+    if (awaited !== undefined && (arities.at(-1) ?? 0) > 0) {
+      const message = `${name} is recursive, so its last parameter may not be an operator.`;
+      mistake(place, message, "Put the recursion into a LET inside it.");
+    }
     if (awaited) this.scope.own.set(name, this.#meaning(awaited.id, awaited, arities, false));
     const { inner, parameters } = this.withParameters(list);
     const body = this.expressions.of(partAt(node, -1), inner);

@@ -78,6 +78,9 @@ export class Expressions {
     if (group.kind === "operand") return this.#operand(group.node, scope);
     if (group.kind === "selection") {
       const { base, node } = group;
+      // SANY reads `f[x \in S]` as the start of a function.
+      if (node.parts.slice(1).some(beginsLikeBound))
+        unread("x \\in S as the argument of a function, without parentheses,", place);
       const selected = this.#grouped(base, scope);
       return node.type === "record_value"
         ? builtin("$RcdSelect", place, [selected, fieldName(partAt(node, 1))])
@@ -253,6 +256,11 @@ function beginsLikeBound(node: Syntax): boolean {
   return isIntro ? partAt(node, 1).type === "in" : beginsLikeBound(left);
 }
 
+/** Whether `\in` is one of the operators of a row. */
+function hasMembership({ type, parts }: Syntax): boolean {
+  return type === "in" || (/^bound_(in|pre)fix_op$/.test(type) && parts.some(hasMembership));
+}
+
 /** Refuses the forms for which SANY chooses a reading before it has seen all of them. */
 function requireUnambiguous(node: Syntax): void {
   const { type, place } = node;
@@ -260,6 +268,8 @@ function requireUnambiguous(node: Syntax): void {
   const isSet = type === "finite_set_literal" && node.parts.length > 0;
   if ((isInBrackets || isSet) && beginsLikeBound(partAt(node, 0)))
     unread(`x \\in S directly after ${node.token.text}, without parentheses,`, place);
+  if (type === "set_map" && hasMembership(partAt(node, 0)))
+    unread("\\in before the colon of a set, without parentheses,", place);
   if (type !== "fairness" && !type.startsWith("step_expr")) return;
   const subscript = partAt(node, type === "fairness" ? 0 : -1);
   if (!SUBSCRIPTS.has(subscript.type)) unread("this subscript", subscript.place);

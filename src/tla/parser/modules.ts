@@ -18,7 +18,7 @@ import { Levels } from "./levels.ts";
 import { MissingModuleError, mistake, unread } from "./mistake.ts";
 import { ModuleScope, plainArities, Scope, Tables } from "./names.ts";
 import { nameOf } from "./references.ts";
-import { ONLY_IN_TLC, STANDARD_TEXTS } from "./standard-modules.ts";
+import { ONLY_IN_TLC, STANDARD_TEXTS, USED_BY_STANDARD_MODULES } from "./standard-modules.ts";
 import { type ModuleParser, partAt, partsOfType, type Syntax } from "./syntax.ts";
 
 /** The text of the module with a name. Undefined if there is none. */
@@ -77,6 +77,7 @@ class Modules {
     const known = this.#scopes.get(name);
     if (known === null) mistake(place, `Module ${name} depends on itself.`);
     if (known !== undefined) return known;
+    if (STANDARD_TEXTS.has(name)) this.#refuseNamesakes(name, place);
     const text = this.#textOf(name) ?? STANDARD_TEXTS.get(name);
     if (text === undefined) {
       if (ONLY_IN_TLC.has(name)) unread(`the module ${name}`, place);
@@ -94,6 +95,14 @@ class Modules {
     const scope = new ModuleResolver(node, this.tables, this.#levels, findModule).resolve();
     this.#scopes.set(name, scope);
     return scope;
+  }
+
+  /** SANY prefers a user's file to a standard module, also inside the other standard modules. */
+  #refuseNamesakes(standard: string, place: Syntax["place"]): void {
+    for (const name of [standard, ...USED_BY_STANDARD_MODULES]) {
+      if (this.#textOf(name) !== undefined)
+        unread(`your own ${name}.tla in place of the standard module`, place);
+    }
   }
 }
 

@@ -51,7 +51,7 @@ class Row {
         break;
       }
       case "bound_prefix_op":
-        this.#pending.push({ ...written(PREFIX, partAt(node, 0)), arity: 1 });
+        this.#prefix(partAt(node, 0));
         this.read(partAt(node, 1));
         break;
       case "bound_postfix_op": {
@@ -76,11 +76,22 @@ class Row {
     }
   }
 
+  /** SANY takes any prefix operator after a stronger one, except the minus. */
+  #prefix(node: Syntax): void {
+    const { symbol, token } = written(PREFIX, node);
+    const before = this.#pending.at(-1);
+    if (token.text === "-" && before !== undefined && before.symbol.low > symbol.high) {
+      const { text } = before.token;
+      mistake(token.place, `${text} and - have a precedence conflict.`, `Write a ${text} (-b).`);
+    }
+    this.#pending.push({ symbol, token, arity: 1 });
+  }
+
   #operand(node: Syntax): void {
     this.#last = node;
     // The grammar may take `~(a)` for a call. Then it would bind more tightly than `~(a) = b` does.
     if (node.type === "bound_nonfix_op" && partAt(node, 0).type === "prefix_op_symbol") {
-      this.#pending.push({ ...written(PREFIX, partAt(node, 0)), arity: 1 });
+      this.#prefix(partAt(node, 0));
       const inner = { ...node, type: "parentheses", parts: [partAt(node, 1)] };
       this.#operands.push({ kind: "operand", node: inner, place: node.second });
     } else {

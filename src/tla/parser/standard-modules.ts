@@ -70,6 +70,9 @@ export const STANDARD_TEXTS: ReadonlyMap<string, string> = new Map(
   Object.entries(BODIES).map(([name, body]) => [name, `---- MODULE ${name} ----${body}\n====`]),
 );
 
+/** TLC's texts of the standard modules have a LOCAL INSTANCE of these. Ours do not need them. */
+export const USED_BY_STANDARD_MODULES: readonly string[] = ["Naturals", "Sequences", "FiniteSets"];
+
 /** The other modules in TLC's jar. */
 export const ONLY_IN_TLC: ReadonlySet<string> = new Set([
   "Reals",

@@ -48,7 +48,11 @@ function parse(parser: Parser, tokens: readonly Token[]): Syntax {
   if (tree === null) throw new Error("Tree-sitter has no grammar.");
   const cursor = tree.walk();
   try {
-    if (tree.rootNode.hasError) throw syntaxMistake(tokens, firstWrongToken(parser, text, tokens));
+    if (tree.rootNode.hasError) {
+      const wrong = firstWrongToken(parser, text, tokens);
+      refuseEndOfList(tokens, wrong);
+      throw syntaxMistake(tokens, wrong);
+    }
     const [module] = new Converter(tokens, cursor).node().parts;
     if (module?.type !== "module") throw syntaxMistake(tokens, 0);
     return module;
@@ -98,6 +102,16 @@ function firstWrongToken(parser: Parser, text: string, tokens: readonly Token[])
   parser.setLogger(null);
   const index = tokens.findIndex(({ place }) => isAhead(place));
   return index < 0 ? tokens.length : index;
+}
+
+/** SANY ends a list at the `[]` of `CASE a -> /\ b [] …`. The grammar fails there. */
+function refuseEndOfList(tokens: readonly Token[], wrong: number): void {
+  const token = tokens[wrong];
+  if (token?.text !== "[]") return;
+  const before = tokens.slice(0, wrong).map(({ text }) => text);
+  const bullet = tokens[before.lastIndexOf("->") + 1];
+  if (before.includes("CASE") && (bullet?.text === "/\\" || bullet?.text === "\\/"))
+    unread(`[] to the right of the ${bullet.text} of the arm before it`, token.place);
 }
 
 /** The nodes that are one token, although the grammar gives them children. */
@@ -165,9 +179,18 @@ class Converter {
     const continuesItem =
       column > place.column && after.kind === "symbol" && !CLOSERS.has(after.text);
     const isNextItem = column === place.column && after.text === text;
-    if (continuesItem || isNextItem || items.some((item) => item.place.column !== place.column))
+    const continuesCase = after.text === "[]" && endsInOpenCase(items.at(-1));
+    const isCrooked = items.some((item) => item.place.column !== place.column);
+    if (continuesItem || isNextItem || continuesCase || isCrooked)
       unread(`this layout of a list with ${text}`, place);
   }
+}
+
+/** Whether a `[]` after the node could begin one more arm of a CASE in it. */
+function endsInOpenCase(node: Syntax | undefined): boolean {
+  if (node === undefined || node.type === "parentheses") return false;
+  const last = node.parts.at(-1);
+  return (node.type === "case" && last?.type === "case_arm") || endsInOpenCase(last);
 }
 
 /** The part at a position; a negative one counts from the end. The grammar guarantees it. */

@@ -58,6 +58,11 @@ export function tokensOf(module: string, written: string): readonly Token[] {
     if (PROOF_WORDS.has(token.text)) unread("a proof", token.place);
     if (token.text === "MODULE" && tokens.length > 1 && tokens.at(-1)?.kind === "rule")
       unread("a module inside a module", token.place);
+    const previous = tokens.at(-1);
+    if (token.kind === "keyword" && previous?.text === ".")
+      unread(`the keyword ${token.text} as a field`, token.place);
+    if (previous?.kind === "keyword" && (token.text === "|->" || token.text === ":"))
+      unread(`the keyword ${previous.text} as a field`, previous.place);
     tokens.push(token);
     if (token.kind === "end") break;
   }
@@ -145,8 +150,17 @@ const ESCAPES: Readonly<Record<string, string>> = {
   "\\": "\\",
 };
 
+/** Beyond ASCII, SANY looks only at the low byte of each UTF-16 unit. */
+function isAllowedInString(character: string): boolean {
+  const units = character.split("").map((each) => each.charCodeAt(0));
+  return character !== "`" && units.every((unit) => unit < 0x80 || (unit & 0x80) !== 0);
+}
+
 /** The value of a string token. */
 export function stringOf({ text, place }: Token): string {
+  const wrong = [...text].find((each) => !isAllowedInString(each));
+  if (wrong !== undefined)
+    mistake(place, `A string cannot contain ${wrong}.`, "Use ASCII characters other than `.");
   const advice = "Write \\\\ for a backslash.";
   return text
     .slice(1, -1)

@@ -1,5 +1,6 @@
 /** Compares the front end with SANY on one root module. */
-import { basename, dirname } from "node:path";
+import { basename, dirname, join } from "node:path";
+import { packageFolder } from "../../../src/support/environment.ts";
 import { standardOperator } from "../../../src/tla/compiler/operators.ts";
 import { readSpec } from "../../../src/tla/compiler/read.ts";
 import { exportXml, ParseError } from "../../../src/tla/compiler/sany.ts";
@@ -15,6 +16,7 @@ import type { SourceLocation } from "../../../src/tla/engine/errors.ts";
 import { readTree } from "../../../src/tla/parser/in-node.ts";
 import { MistakeError, UnreadError } from "../../../src/tla/parser/mistake.ts";
 import { STANDARD_TEXTS } from "../../../src/tla/parser/standard-modules.ts";
+import { JvmPool } from "../../../src/tla/setup/jvm-pool.ts";
 
 /** Our standard modules have other lines than TLC's. */
 function placeText({ module, line, column }: SourceLocation): string {
@@ -43,7 +45,9 @@ export function linesOf(tree: SpecTree): readonly string[] {
         const bounds = node.bounds.map(({ parameters, isTuple, domain }) => {
           return `[${parameters.map(named)} ${isTuple} ${domain && text(domain)}]`;
         });
-        return `${operatorText(node.operator)}${bounds}(${node.operands.map(text)})`;
+        const name = operatorText(node.operator);
+        // SANY puts the tuple of `![a, b].c` at another step of the path.
+        return `${name}${bounds}(${node.operands.map(name === "$Seq" ? contents : text)})`;
       }
       case "operator":
         return operatorText(node.operator);
@@ -92,7 +96,7 @@ export function linesOf(tree: SpecTree): readonly string[] {
 }
 
 export interface Comparison {
-  /** The last two are faults of the front end. */
+  /** The last three are faults of the front end. */
   readonly outcome:
     | "same tree"
     | "both reject"
@@ -113,6 +117,32 @@ export function sanyOf(tools: { java: string; jar: string }): Sany {
       if (error instanceof ParseError) return error;
       throw error;
     });
+}
+
+/** SANY in one warm JVM. `exportXml` would start two more to explain each rejected module. */
+export function warmSanyOf({ java, jar }: { java: string; jar: string }): Sany {
+  const pool = new JvmPool({
+    java,
+    classPath: [jar],
+    flags: ["-Xmx1g", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dfile.encoding=UTF-8"],
+    program: join(packageFolder(), "src", "tla", "compiler", "SanyLoop.java"),
+  });
+  return async (file, libraries) => {
+    const folders = [dirname(file), ...libraries].flatMap((each) => ["-I", each]);
+    let written = "";
+    const done = await pool.run(() => ["-o", ...folders, file].join("\t"), {
+      onText: (text) => {
+        written += text;
+      },
+      onError: () => undefined,
+    });
+    if (done === null) throw new Error("This Java cannot keep SANY warm. Install a JDK.");
+    const start = written.indexOf("<?xml");
+    const messages = start < 0 ? written : written.slice(0, start);
+    if (done.code !== 0 || start < 0 || messages.includes("*** Errors:"))
+      return new ParseError(messages);
+    return readSpec(written.slice(start, written.lastIndexOf(">") + 1));
+  };
 }
 
 export async function compare(

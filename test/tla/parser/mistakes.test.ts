@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { packageFolder } from "../../../src/support/environment.ts";
 import { checkTexts } from "../../../src/tla/model-check/texts/check-texts.ts";
 import { parserInNode } from "../../../src/tla/parser/in-node.ts";
+import { moduleText } from "./hard-cases.ts";
 
 const parser = await parserInNode();
 
@@ -43,12 +44,37 @@ test.each([
   ["t =", "Complete the expression"],
   ["copy'' = copy", "Remove one prime."],
   ["\\E t \\in 1..2 : TRUE", "Choose another name."],
+  ["LET F(F) == 1 IN TRUE", "Choose another name."],
+  ["t * -1 = 0", "Write a * (-b)."],
+  ['t = "漢"', "Use ASCII"],
+  ['t = "`"', "Use ASCII"],
+  ["LET RECURSIVE R(_) R(P(_)) == 1 IN TRUE", "Put the recursion into a LET"],
 ])("%s shows its line, and says what to write", (guard, advice) => {
   expect(checkWith(guard)).toMatchObject({
     result: "error",
     place: { module: "M", line: 6, text: `  /\\ ${guard}` },
     advice: expect.stringContaining(advice),
   });
+});
+
+test.each([
+  ["copy[t \\in {}] = 0", "as the argument of a function"],
+  ["{u + 1 \\in {} : u \\in {}} = {}", "before the colon"],
+  ["CASE TRUE -> /\\ CASE TRUE -> TRUE\n       [] FALSE -> TRUE", "this layout"],
+  ["CASE TRUE -> /\\ TRUE [] OTHER -> TRUE", "[] to the right"],
+  ["copy.STATE = 0", "the keyword STATE"],
+  ["[STATE |-> 0] = copy", "the keyword STATE"],
+])("%s is left to SANY", (guard, what) => {
+  expect(checkWith(guard)).toMatchObject({
+    kind: "refused",
+    message: expect.stringContaining(what),
+  });
+});
+
+test.each(["Sequences", "Naturals"])("a user's own %s.tla is left to SANY", (name) => {
+  const modules = { M: moduleText("M", "EXTENDS Sequences"), [name]: moduleText(name, "") };
+  const result = checkTexts(parser, { root: "M", modules, configuration: "INIT Init NEXT Next" });
+  expect(result).toMatchObject({ kind: "refused", message: expect.stringContaining(name) });
 });
 
 test("a correct guard holds", () => {

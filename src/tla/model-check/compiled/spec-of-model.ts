@@ -1,12 +1,14 @@
 /** A model of the manifest as the compiled engine runs it. */
 import { readFile } from "node:fs/promises";
+import { EnvironmentError } from "../../../support/environment-error.ts";
 import { parseConfiguration } from "../../compiler/configuration.ts";
 import { generate } from "../../compiler/generate.ts";
+import { ParseError } from "../../compiler/sany.ts";
 import type { SpecTree } from "../../compiler/tree.ts";
 import { constantsOf, loadSpec, ModelValues } from "../../engine/load.ts";
 import type { CompiledSpec } from "../../engine/spec.ts";
 import { readTree } from "../../parser/in-node.ts";
-import { MissingModuleError, UnreadError } from "../../parser/mistake.ts";
+import { MissingModuleError, MistakeError, UnreadError } from "../../parser/mistake.ts";
 import { specFile, specFolders } from "../../setup/spec-folders.ts";
 import type { ModelChecker } from "../check-model.ts";
 import type { Model } from "../manifest.ts";
@@ -19,7 +21,7 @@ export class ModelCompiler {
   readonly #trees = new Map<string, Promise<SpecTree>>();
   #parsed: Promise<ParsedModels | null> | null = null;
 
-  /** `parser` is called only for a module that needs SANY, such as one with a proof. */
+  /** `parser` is called only for a module that our own parser does not read, or rejects. */
   constructor(parser: (why: Error) => Promise<ModelChecker>, folders = specFolders()) {
     this.#folders = folders;
     this.#parser = parser;
@@ -53,8 +55,19 @@ export class ModelCompiler {
       return await readTree(module, this.#folders);
     } catch (error) {
       // A missing module may be in a jar, where only SANY finds it.
-      if (!(error instanceof UnreadError || error instanceof MissingModuleError)) throw error;
-      return await parseModule(module, await this.#parser(error), this.#folders);
+      if (error instanceof UnreadError || error instanceof MissingModuleError)
+        return await this.#readWithSany(module, error);
+      if (!(error instanceof MistakeError)) throw error;
+      // SANY takes some incorrect TLA+, such as a variable that is declared twice.
+      return await this.#readWithSany(module, error).catch((failure: unknown) => {
+        throw failure instanceof ParseError || failure instanceof EnvironmentError
+          ? error
+          : failure;
+      });
     }
+  }
+
+  async #readWithSany(module: string, why: Error): Promise<SpecTree> {
+    return await parseModule(module, await this.#parser(why), this.#folders);
   }
 }
