@@ -152,6 +152,39 @@ export function readStopped(value: unknown, mayStop: boolean): boolean {
   );
 }
 
+/** Reads what the seed has chosen. Null if the answer does not say. */
+export function readSettings(value: unknown): Fields | null {
+  if (value === undefined || value === null) return null;
+  if (isObject(value)) return value;
+  throw new AdapterError(
+    `"settings" is ${excerpt(JSON.stringify(value))}. Give an object, such as {"preVote":true}.`,
+  );
+}
+
+/** Reads the call in the library's own words. Null if the answer has none. */
+export function readNote(value: unknown): string | null {
+  if (value === undefined || value === null || value === "") return null;
+  if (typeof value === "string") return value;
+  throw new AdapterError(`"note" is ${excerpt(JSON.stringify(value))}. Give a string.`);
+}
+
+/**
+ * Whether an answer says that nothing has happened, so that it needs no state. It may have the
+ * fields that an adapter writes in every answer, if they are empty.
+ */
+export function showsNothing(answer: Fields): boolean {
+  if (answer.state !== undefined && answer.state !== null) return false;
+  for (const name of ["sent", "applied", "answered", "disk", "machine", "service"]) {
+    const value = answer[name];
+    if (value === undefined || value === null) continue;
+    if (name !== "disk" && Array.isArray(value) && value.length === 0) continue;
+    throw new AdapterError(
+      `The answer has "${name}", but no object "state". Give the state too, since the server has done something.`,
+    );
+  }
+  return true;
+}
+
 /** The adapter's own names for what a call reached. */
 export function readCoverage(value: unknown): readonly (number | string)[] {
   const isName = (each: unknown) => typeof each === "number" || typeof each === "string";

@@ -7,10 +7,13 @@ import {
   readAnswered,
   readCoverage,
   readMessages,
+  readNote,
   readPending,
+  readSettings,
   readStopped,
   readSummary,
   type Summary,
+  showsNothing,
   withId,
 } from "./answer.ts";
 import type { AdvisedViolation, ExtraJudge } from "./extra-judge.ts";
@@ -25,7 +28,6 @@ import { type Situation, SituationObserver } from "./situations.ts";
 import type { Subject } from "./subject.ts";
 
 const NO_PACKETS: readonly Packet[] = [];
-const OUTSIDE_THE_TRACE = ["coverage", "offers", "note", "stopped"];
 
 /** Everything that an adapter's answers have shown in one run, and the verdict on them. */
 export class ClusterRecord {
@@ -125,6 +127,10 @@ export class ClusterRecord {
     const { host } = record;
     if (answer.coverage !== undefined && answer.coverage !== null)
       record.coverage = concatenated(record.coverage, readCoverage(answer.coverage));
+    const note = readNote(answer.note);
+    if (note !== null) record.note = note;
+    const settings = readSettings(answer.settings);
+    this.settings ??= settings;
     if (answer.error) {
       const text = typeof answer.error === "string" ? answer.error : JSON.stringify(answer.error);
       this.fail({
@@ -133,18 +139,19 @@ export class ClusterRecord {
       });
       return true;
     }
-    if (typeof answer.note === "string") record.note = answer.note;
-    if (answer.settings !== undefined) this.settings ??= answer.settings;
     const before = host.state;
     if (readStopped(answer.stopped, host.mayStop)) record.hasStopped = true;
+    const { pendingWrites, pendingApplies } = host;
     const mayBeEmpty =
       record.call?.do === "tick" || record.call?.do === "failStorage" || record.hasStopped;
-    if (mayBeEmpty && isEmptyAnswer(answer)) {
+    if (mayBeEmpty && showsNothing(answer)) {
       record.state = before;
-      record.pendingWrites = host.pendingWrites;
-      return false;
+      this.#takeStorage(record, {
+        pendingWrites: answer.pendingWrites ?? pendingWrites,
+        pendingApplies: answer.pendingApplies ?? pendingApplies,
+      });
+      return host.pendingWrites > pendingWrites;
     }
-    const { pendingWrites, pendingApplies } = host;
     const state = readSummary(answer.state, record.call?.do === "start" ? null : before);
     record.state = host.state = state;
     const sent = this.#takeMessages(record, answer.sent);
@@ -271,10 +278,4 @@ function concatenated<Item>(
   more: readonly Item[],
 ): readonly Item[] {
   return earlier === undefined ? more : [...earlier, ...more];
-}
-
-/** The answer to a call in which nothing happened that the trace would show. */
-function isEmptyAnswer(answer: Fields): boolean {
-  for (const name in answer) if (!OUTSIDE_THE_TRACE.includes(name)) return false;
-  return true;
 }

@@ -60,6 +60,33 @@ export function loopIn(records: readonly MoveRecord[]): Loop {
   return { leadIn: records.slice(0, start), round, all };
 }
 
+const MAX_MOVES_BEFORE_LOOP = 30;
+const MAX_MOVES_OF_LOOP = 30;
+const MAX_EARLIER_REQUESTS = 6;
+const REQUESTS: readonly unknown[] = ["read", "handover", "change"];
+
+/**
+ * The moves of a loop that a story shows. A phase can have thousands. The last requests are always
+ * among them, since the failure may be that one of them got no answer.
+ */
+export function shownOf({ leadIn, round }: Pick<Loop, "leadIn" | "round">) {
+  const requests = leadIn
+    .slice(0, -MAX_MOVES_BEFORE_LOOP)
+    .filter(({ move }) => REQUESTS.includes(move?.type))
+    .slice(-MAX_EARLIER_REQUESTS);
+  const shown = {
+    leadIn: [...requests, ...leadIn.slice(-MAX_MOVES_BEFORE_LOOP)],
+    round: round.filter(
+      ({ move }, index) => index < MAX_MOVES_OF_LOOP || REQUESTS.includes(move?.type),
+    ),
+  };
+  const leftOut = {
+    leadIn: leadIn.length - shown.leadIn.length,
+    round: round.length - shown.round.length,
+  };
+  return { ...shown, leftOut };
+}
+
 function isCause({ move }: MoveRecord): boolean {
   return move?.type !== "deliver" && move?.type !== "flush" && move?.type !== "apply";
 }
@@ -82,7 +109,8 @@ export function diagnosisOf(records: readonly MoveRecord[]): string | null {
   return repeated.length === 0 ? null : repeated.slice(0, 4).join(" ");
 }
 
-function symptomsOf({ host, received, sent = [], state }: MoveRecord): readonly string[] {
+function symptomsOf(record: MoveRecord): readonly string[] {
+  const { host, received, sent = [], state, pendingWrites = 0 } = record;
   if (received === undefined) return [];
   const replies = sent
     .filter(({ to }) => to === received.from)
@@ -99,6 +127,8 @@ function symptomsOf({ host, received, sent = [], state }: MoveRecord): readonly 
     return [
       `${host.id} refuses the same ${request} again and again: its prevLogIndex stays ${previous}.`,
     ];
+  // The reply may wait for the write.
+  if (replies.length === 0 && pendingWrites > 0) return [];
   if (replies.length === 0) return [`${host.id} ignores the ${request} again and again.`];
   if (state === undefined || !(state.commitIndex < Math.min(Number(commit), Number(previous))))
     return [];

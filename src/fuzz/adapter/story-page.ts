@@ -1,4 +1,4 @@
-/** The HTML report of a failure. It lists all moves, and is far smaller than the explorer. */
+/** The HTML report of a failure. It is far smaller than the explorer. */
 import { escapeXml } from "../../support/xml.ts";
 import {
   consequenceLines,
@@ -46,7 +46,11 @@ export function storyPage(story: Story): string {
   const all = [...story.moves, ...(story.ending?.moves ?? [])];
   const skipped = Math.max(0, all.length - MAX_MOVES);
   const moves = all.slice(skipped);
-  const reasons = [story.explanation, ...consequenceLines(story), ...reasonLines(story)]
+  const cut =
+    skipped === 0
+      ? []
+      : [`This page begins at move ${moves[0]?.number}. The report in text has the earlier moves.`];
+  const reasons = [story.explanation, ...consequenceLines(story), ...reasonLines(story), ...cut]
     .map((line) => `<p>${escapeXml(line)}</p>`)
     .join("");
   const title = escapeXml(`FAILED: ${story.property}`);

@@ -5,7 +5,7 @@ import { failureText, moveLine } from "../sim/driver/report.ts";
 import { formatSchedule } from "../sim/schedule-file.ts";
 import { excerpt, writeExactly } from "./protocol.ts";
 import { scheduleOf } from "./replay.ts";
-import { diagnosisOf, type Loop, loopIn, repeatsIn } from "./story-loops.ts";
+import { diagnosisOf, type Loop, loopIn, repeatsIn, shownOf } from "./story-loops.ts";
 import { describeMove, type MoveText, stateText } from "./story-moves.ts";
 import { type Drawing, drawingOf } from "./story-recording.ts";
 import type { AdapterWorld, MoveRecord } from "./world.ts";
@@ -66,6 +66,10 @@ export interface Story {
     readonly moves: readonly StoryMove[];
     /** How many of `moves` come before the loop. */
     readonly loopStart: number;
+    /** False if the failure is one event, and nothing repeats. */
+    readonly hasLoop: boolean;
+    /** How many moves before the loop, and of its round, are only in the trace. */
+    readonly leftOut: { readonly leadIn: number; readonly round: number };
     readonly states: readonly string[];
   } | null;
   /** What goes wrong again and again in the last moves; null if nothing stands out. */
@@ -82,10 +86,6 @@ export interface Story {
   /** The text of a file for `lockstep check`. */
   readonly trace: string;
 }
-
-const MAX_MOVES_BEFORE_LOOP = 30;
-const MAX_MOVES_OF_LOOP = 30;
-const MAX_MOVES_PRINTED = 150;
 
 /** The story of a world that has failed. */
 export async function storyOf(world: AdapterWorld): Promise<Story> {
@@ -110,13 +110,14 @@ export async function storyOf(world: AdapterWorld): Promise<Story> {
   const inMoves = (text: string) =>
     firstWrongStep === null ? text : withMovesForLines(excerpt(text, 2000), moveAt);
   let loop: Loop | null = null;
+  const hasLoop = world.violation?.property !== "TransfersGoToVoters";
   if (schedule.adapter?.heals) {
     // `records` keeps only the moves of the schedule. The others are shown as the ending.
-    const faultFree = records.splice(schedule.moves.length);
-    loop = loopIn(faultFree.filter((record) => !isSilentTick(record)));
+    const faultFree = records.splice(schedule.moves.length).filter((each) => !isSilentTick(each));
+    loop = hasLoop ? loopIn(faultFree) : { leadIn: faultFree, round: [], all: [] };
   }
-  const leadIn = loop?.leadIn.slice(-MAX_MOVES_BEFORE_LOOP) ?? [];
-  const ending = [...leadIn, ...(loop?.round.slice(0, MAX_MOVES_OF_LOOP) ?? [])];
+  const { leadIn, round, leftOut } = shownOf(loop ?? { leadIn: [], round: [] });
+  const ending = [...leadIn, ...round];
   const moves = records.map(describe);
   const advice = world.violation?.advice;
   const last = ending.at(-1) ?? records.at(-1);
@@ -146,6 +147,8 @@ export async function storyOf(world: AdapterWorld): Promise<Story> {
     ending: loop && {
       moves: ending.map(describe),
       loopStart: leadIn.length,
+      hasLoop,
+      leftOut,
       states: statesOf(world),
     },
     diagnosis: diagnosisOf(loop?.all ?? finalRepeatOf(records, moves)),
@@ -268,27 +271,32 @@ function foldedLines(moves: readonly StoryMove[]): readonly string[] {
     const note = `      ${what} ${times - 1} more times with the same result, up to move ${end}.`;
     blocks.splice(start + length, length * (times - 1), [note]);
   }
-  const hidden = blocks.length - MAX_MOVES_PRINTED;
-  const skipped = hidden > 0 ? ["   … (--json and --open have the earlier moves)"] : [];
-  return [...skipped, ...blocks.slice(-MAX_MOVES_PRINTED).flat()];
+  return blocks.flat();
+}
+
+function leftOutLines(count: number, kind: string): readonly string[] {
+  return count === 0 ? [] : [`   … (only the trace has ${counted(count, kind)})`];
 }
 
 function endingLines(ending: NonNullable<Story["ending"]>, movesBefore: number): readonly string[] {
-  const { moves, loopStart, states } = ending;
+  const { moves, loopStart, hasLoop, leftOut, states } = ending;
   const leadIn = moves.slice(0, loopStart);
   const round = moves.slice(loopStart);
-  const isCut = leadIn.length === MAX_MOVES_BEFORE_LOOP;
-  return [
-    movesBefore > 0
-      ? "The messages under way are lost. From here on, every message arrives."
-      : "From the start, every message arrives.",
-    ...(isCut ? ["   …"] : []),
-    ...foldedLines(leadIn),
+  const loop = [
     "",
     round.length === 0
       ? "Then no server sends anything."
       : "This loop then repeats to the end. Each of its moves is shown once:",
     ...round.flatMap(moveLines),
+    ...leftOutLines(leftOut.round, "later move"),
+  ];
+  return [
+    movesBefore > 0
+      ? "The messages under way are lost. From here on, every message arrives."
+      : "From the start, every message arrives.",
+    ...leftOutLines(leftOut.leadIn, "earlier move"),
+    ...foldedLines(leadIn),
+    ...(hasLoop ? loop : []),
     "",
     "At the end:",
     ...states.map((state) => `  ${state}`),
