@@ -11,8 +11,8 @@ import { type EntryTypes, hasTypes, readTypes } from "./entry-types.ts";
 /** The first of these that an entry has is its command. */
 const COMMAND_NAMES = ["command", "data", "value", "op", "cmd"];
 
-/** The fields of the format. Their spelling is no part of a command. */
-const OWN_NAMES = new Set(["term", "index", "command", "configuration", "types"]);
+/** The fields of the format. Their case is no part of a command. */
+const OWN_NAMES = new Set(["term", "index", "command", "configuration"]);
 
 const CONFIGURATION = new Spelling("a configuration", "voters newVoters learners");
 
@@ -59,11 +59,12 @@ function readWithOtherFields(object: Record<string, unknown>, termOf: TermReader
     fields ??= new Map();
     fields.set(name, canonicalJson(value));
   };
-  for (const key in object) {
+  for (const key of keysOf(object)) {
     const value = object[key];
     if (value === undefined) continue;
     const name = normalizeName(key);
-    if (name !== key && !OWN_NAMES.has(name)) names.push(key);
+    const isOwn = OWN_NAMES.has(key.toLowerCase()) || hasTypes(key, value);
+    if (name !== key && !isOwn) names.push(key);
     if (hasTypes(key, value)) types = readTypes(value);
     else if (name === "term" && term === undefined) term = value;
     else if (name === "command" && command === undefined) command = canonicalJson(value);
@@ -71,9 +72,11 @@ function readWithOtherFields(object: Record<string, unknown>, termOf: TermReader
       name === "configuration" &&
       configuration === undefined &&
       (value === null || fieldNamed(Object(value), "voters") !== undefined)
-    )
+    ) {
       configuration = inField(name, () => readConfiguration(value ?? {}, keep));
-    else keep(name === "" || fields?.has(name) ? `"${key}"` : name, value);
+      // A command may have a field of this name. Then a list without voters is not its null.
+      if (configuration === undefined && value !== null) names.push(key);
+    } else keep(name === "" || fields?.has(name) ? `"${key}"` : name, value);
   }
   if (command === undefined && fields !== undefined) {
     const name = COMMAND_NAMES.find((each) => fields?.has(each)) ?? "";
@@ -88,6 +91,14 @@ function readWithOtherFields(object: Record<string, unknown>, termOf: TermReader
   const renamed = names.length === 0 ? undefined : JSON.stringify(names.sort());
   const entry = { term: termOf(term), command, fields, configuration, names: renamed };
   return types === undefined ? entry : { ...entry, types };
+}
+
+/** If two keys have one normalized name, their order in the line must not decide which gets it. */
+function keysOf(object: object): readonly string[] {
+  const keys = Object.keys(object);
+  const isPlain = (key: string) => normalizeName(key) === key;
+  if (keys.every(isPlain) || new Set(keys.map(normalizeName)).size === keys.length) return keys;
+  return [...keys.filter(isPlain), ...keys.filter((key) => !isPlain(key)).sort()];
 }
 
 /**

@@ -72,5 +72,20 @@ async function* unzipped(open: () => Bytes, file: string, notices?: Set<string>)
   if (notices === undefined) return;
   // An error discards a stream's buffer. So a second stream checks whether the file is complete.
   const notice = incompleteGzipNotice(file);
-  await finished(gunzip(constants.Z_FINISH).resume()).catch(() => notices.add(notice));
+  const whole = gunzip(constants.Z_FINISH);
+  try {
+    await finished(whole.resume(), { writable: false });
+  } catch {
+    notices.add(notice);
+    return;
+  }
+  // zlib ends without an error at a zero byte after a member, whatever follows it.
+  let size = 0;
+  for await (const bytes of open()) size += bytes.length;
+  if (whole.bytesWritten < size) {
+    const rest = `the last ${size - whole.bytesWritten} bytes were not read`;
+    notices.add(
+      `${file}: ${rest}, because zeros come before them. Unpack the file, and check that`,
+    );
+  }
 }

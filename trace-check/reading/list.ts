@@ -45,6 +45,8 @@ export async function listTraces(paths: readonly (string | Source)[]) {
     for (const entry of entries.sort((a, b) => (a.name < b.name ? -1 : 1))) {
       const file = join(folder, entry.name);
       if (entry.isDirectory()) await walk(file, files, others);
+      else if (entry.isSymbolicLink() && statsOf(file)?.isDirectory())
+        notes.push(`${file}: not read, because it is a link to a folder. Name it to check it`);
       else if (await isTraceFile(file)) files.push(file);
       else if (hasTraceExtension(file)) others.push(file);
     }
@@ -61,7 +63,7 @@ export async function listTraces(paths: readonly (string | Source)[]) {
     const names = others.map((file, position) =>
       position < MAX_NAMES ? relative(path, file) : "…",
     );
-    const unread = `${counted(others.length, "file")} not read, without the header of a trace`;
+    const unread = `${counted(others.length, "file")} not read, as a compressed copy or without the header of a trace`;
     if (others.length > 0) notes.push(`${path}: ${unread}: ${[...new Set(names)].join(", ")}`);
     return files;
   }

@@ -29,6 +29,8 @@ interface Content {
 export class Commands {
   /** Whether a log showed an entry that changes the members without its configuration. */
   lacksConfiguration = false;
+  /** Whether a line showed an entry that is known only as a part of an initial snapshot. */
+  hasHiddenEntry = false;
   readonly #contents: (Content | undefined)[] = [undefined];
 
   /** The number for a new entry. */
@@ -61,7 +63,10 @@ export class Commands {
   shows(entry: Value, logged: LoggedEntry, isInLog: boolean): boolean {
     if (logged.term !== undefined && logged.term !== termOf(entry)) return false;
     const content = this.#contents[commandOf(entry)];
-    if (content === undefined) return true;
+    if (content === undefined) {
+      this.hasHiddenEntry = true;
+      return true;
+    }
     content.isSeen ||= logged.term !== undefined;
     const count = isInLog ? Number(logged.command !== undefined) + (logged.fields?.size ?? 0) : 0;
     const isShown = isInLog && logged.term !== undefined;

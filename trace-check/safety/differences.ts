@@ -24,7 +24,12 @@ function noteElectionDifferences({ cluster, call, s, before, request }: TakenCal
   const { notes } = cluster;
   const { received, sent, state, isRestart } = call;
   if (received !== null && received.term > s.term && sent.length > 0) notes.add("TermIsLarger");
-  if (s.campaigned > before.campaigned && s.vote !== s.id) notes.add("LeaderVotedForItself");
+  // After a line without its term, the mapping guesses an election that no line need show.
+  const showsElection =
+    (state.role ?? "Follower") !== "Follower" ||
+    sent.some((it) => it.type === "RequestVoteRequest");
+  if (showsElection && s.campaigned > before.campaigned && s.vote !== s.id)
+    notes.add("LeaderVotedForItself");
   else if (!isRestart && s.vote !== s.id) {
     const isNewTerm = s.term > before.term;
     const heardTerm = (received ?? call.otherReceived)?.term;

@@ -34,6 +34,8 @@ export function basisOf(judge: CallJudge): Basis {
     commands.unknown > 0 && "entries whose commands are not logged",
     ...(header.notCompared ?? []),
     ...outcome.notCompared(seen.applied > 0),
+    commands.hasHiddenEntry &&
+      "the commands that a server sends or stores behind an initial snapshot, until it shows them as committed (log the retained entries in an initial log)",
     commands.lacksConfiguration && "configurations that only some logs show",
     header.witnesses !== undefined &&
       "the commands that witnesses receive or store, and the members in their entries",

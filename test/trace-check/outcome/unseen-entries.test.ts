@@ -183,3 +183,15 @@ test("a late initial state does not hide the violation of a call", () => {
   take(line({ log, commitIndex: 2 }));
   expect(judge.end()).toMatchObject({ property: "RefusedNeverRuns", call: { line: 5 } });
 });
+
+test("the order of the keys of an entry does not matter, and their spelling does", () => {
+  const both = (...entries: object[]) =>
+    verdict(...entries.map((entry) => line({ log: logOf(entry), commitIndex: 1 })));
+  expect(both({ id: 1, _id: 2 }, { _id: 2, id: 1 })).not.toBe("OneEntryPerIndex");
+  expect(both({ command: "a", _command: "b" }, { _command: "a", command: "b" })).toBe(
+    "OneEntryPerIndex",
+  );
+  expect(
+    both({ op: "set", configuration: { voters: [] } }, { op: "set", configuration: null }),
+  ).toContain("different names");
+});

@@ -1,0 +1,69 @@
+/** What the check does not read, or cannot know at the start of a trace, a pass must name. */
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { afterAll, expect, test } from "vitest";
+import { checkTraces } from "../../../src/check.ts";
+import { written } from "../clients/cases.ts";
+import { HEADER } from "../handlers/lines.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "lockstep-unread-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const textOf = (lines: readonly object[]) => lines.map((it) => `${JSON.stringify(it)}\n`).join("");
+
+async function passOf(traces: Parameters<typeof checkTraces>[0]): Promise<string> {
+  const report = await checkTraces(traces, { engine: "compiled", strict: true });
+  expect(report.passed).toBe(true);
+  return JSON.stringify([report.notes, report.basis.notCompared]);
+}
+
+test.each([0, 8])("two members of gzip with %i zeros between them", async (zeros) => {
+  const { lines } = written();
+  const file = join(folder, `${zeros}.ndjson.gz`);
+  const [first, second] = [gzipSync(textOf(lines.slice(0, 3))), gzipSync(textOf(lines.slice(3)))];
+  writeFileSync(file, Buffer.concat([first, Buffer.alloc(zeros), second]));
+  expect((await passOf(file)).includes("bytes were not read")).toBe(zeros > 0);
+});
+
+test("a link to a folder", async () => {
+  const traces = join(folder, "traces");
+  mkdirSync(traces);
+  writeFileSync(join(traces, "a.ndjson"), textOf(written().lines));
+  symlinkSync(folder, join(traces, "more"), "junction");
+  expect(await passOf(traces)).toContain("it is a link to a folder");
+});
+
+const initial = (server: string, state: object) => ({
+  server,
+  initial: true,
+  state: { currentTerm: 1, commitIndex: 1, ...state },
+});
+const LOG = [{ term: 1, command: "x" }];
+const ask = { type: "RequestVote", from: "n1", to: "n2", term: 2, lastLogIndex: 1, lastLogTerm: 1 };
+const vote = { type: "VoteReply", from: "n2", to: "n1", term: 2, voteGranted: true };
+const ELECTION = [
+  { server: "n1", sent: [ask], state: { currentTerm: 2, role: "Candidate" } },
+  { server: "n2", received: ask, sent: [vote], state: { currentTerm: 2, role: "Follower" } },
+  { server: "n1", received: vote, state: { currentTerm: 2, role: "Leader" } },
+];
+
+test("an idle line is no election, also with --strict", async () => {
+  const start = [HEADER, initial("n1", { log: LOG }), initial("n2", { log: LOG })];
+  const idle = { server: "n2", state: {} };
+  expect(await passOf({ lines: [...start, idle, ...ELECTION] })).toBe(
+    await passOf({ lines: [...start, ...ELECTION] }),
+  );
+});
+
+test.each([
+  [{ snapshotIndex: 1, snapshotTerm: 1, log: [] }, true],
+  [{ log: LOG }, false],
+])("an entry that is sent from the initial state %j", async (state, isNamed) => {
+  const position = { prevLogIndex: 0, prevLogTerm: 0 };
+  const sent = [{ type: "AppendEntriesRequest", to: "n3", term: 2, ...position, entries: LOG }];
+  const start = [HEADER, initial("n1", state), initial("n2", state)];
+  const lines = [...start, ...ELECTION, { server: "n1", sent, state: { currentTerm: 2 } }];
+  expect((await passOf({ lines })).includes("behind an initial snapshot")).toBe(isNamed);
+});
