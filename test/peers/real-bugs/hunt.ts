@@ -107,7 +107,7 @@ async function searchOnce(plan: Hunt, seed: number, budget: number) {
 /** The rule that a schedule breaks, or null. */
 async function brokenRule(plan: Hunt, variant: Variant, schedule: string): Promise<string | null> {
   const { exitCode, stdout, stderr } = await runMetered(
-    fuzzArguments(plan, variant, "--replay", schedule, "--json"),
+    fuzzArguments(plan, variant, "--replay", schedule, "--json", "--harm-moves", "0"),
     { cwd: plan.folder, env: { ...process.env, [PLANTED]: variant.planted } },
   );
   if (exitCode !== 0 && exitCode !== 1)

@@ -1,0 +1,5 @@
+// Repeats the measurement of docs/blind-test.md: which old bugs of canonical/raft `fuzz --exec` finds.
+// @ts-check
+import { runTypeScript } from "../run-typescript.mjs";
+
+await runTypeScript("test/peers/canonical-raft/measure.ts", "canonical-raft");
