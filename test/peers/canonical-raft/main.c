@@ -186,14 +186,14 @@ static void dispatch(const char *call, raft_id id)
 }
 
 /* Does what the library's event loop would do before the next call. */
-static void settle(void)
+static void settle(bool endsWrites)
 {
     while (self->raft.state != RAFT_UNAVAILABLE) {
         if (!self->sendsLater) endSends();
         if (self->hasJoined) {
             self->hasJoined = false;
             goOnJoining();
-        } else if (self->writes && !self->writesLater && !self->storageFails && self->writes->kind != PUT) {
+        } else if (self->writes && endsWrites && !self->storageFails && self->writes->kind != PUT) {
             /* A write that may remove entries gets a call of its own, so that an answer shows them first. */
             endWrite();
         } else {
@@ -209,8 +209,10 @@ static void handle(const char *call)
     answer.length = sent.length = answered.length = coverage.length = 0;
     put(&answer, "{");
     bool wouldFail = self->storageFails;
+    /* Writes that an answer has shown as pending end only one by one, at flush. */
+    bool hadWrites = self->writes != NULL;
     dispatch(call, id);
-    settle();
+    settle(!self->writesLater && !hadWrites);
     if (self->raft.state == RAFT_UNAVAILABLE && !self->startsLater) {
         if (!wouldFail || self->storageFails) __assert_fail("the library shuts down only if its storage fails", "", 0, __func__);
         put(&answer, "\"stopped\":true,");

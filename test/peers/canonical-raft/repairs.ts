@@ -101,4 +101,12 @@ export const REPAIRS: Readonly<Record<string, readonly Edit[]>> = {
       "result->last_log_index = ",
     ),
   ],
+  // A leader removes a committed entry whose write failed, and keeps its commit index. Here it stops.
+  "committed-unstored": [
+    insert(
+      "replication.c",
+      "if (index <= logLastIndex(r->log)) {",
+      "if (r->state == RAFT_UNAVAILABLE) return; if (index <= r->commit_index) return convertToUnavailable(r);",
+    ),
+  ],
 };
