@@ -113,8 +113,30 @@ function checkConsistency(state: InitialState): void {
   }
 }
 
+/** The committed entries are one log, so no term before the end of a snapshot is above that one's. */
+function checkSnapshots(states: Readonly<Record<string, InitialState>>): void {
+  for (const [server, { snapshotIndex, snapshotTerm }] of Object.entries(states)) {
+    if (!snapshotIndex || !snapshotTerm) continue;
+    for (const [other, state] of Object.entries(states)) {
+      const [from, entries] = state.log;
+      const termAt = (index: number) =>
+        index < from ? state.snapshotTerm : entries[index - from]?.term;
+      const committed = initiallyCommitted(state);
+      const index = Math.max(from - 1, Math.min(snapshotIndex, committed));
+      const term = index === 0 ? undefined : termAt(index);
+      if (term === undefined || index > snapshotIndex || term <= snapshotTerm) continue;
+      throw new FormatError(
+        `${server}.snapshotTerm`,
+        `the snapshot of ${server} ends at index ${snapshotIndex} in term ${snapshotTerm}, and ${other} has committed index ${index} in the later term ${term}`,
+        "No execution of Raft leads to that: trace it from its first start to see where it went wrong",
+      );
+    }
+  }
+}
+
 /** In every execution of Raft, all servers have the same committed entries. */
 function checkCommitted(states: Readonly<Record<string, InitialState>>): void {
+  checkSnapshots(states);
   const known = new Map<number, { readonly server: string; readonly entry: TraceEntry }>();
   for (const [server, state] of Object.entries(states)) {
     const [from, entries] = state.log;

@@ -38,6 +38,7 @@ export class AppliedGaps {
   readonly #unshown = new Set<number>();
   readonly #unlisted = new Set<number>();
   readonly #notInSnapshot = new Set<number>();
+  readonly #readings = new Set<"command" | "entry">();
   #resumedAt = 0;
   #hasExtras = false;
   #hasPartial = false;
@@ -88,6 +89,14 @@ export class AppliedGaps {
   /** Whether the empty entry at an index may be a client's command. */
   isDoubtful(index: number): boolean {
     return this.#committed.isDoubtful(index);
+  }
+
+  /** `{"command":"x"}` may be a command, or an entry without its term. One trace means one of them. */
+  noteReading({ json, entry: whole }: AppliedValue, { command }: LoggedEntry): void {
+    if (json === command) this.#readings.add("command");
+    else if (whole?.term === undefined && json === `{"command":${command}}`)
+      this.#readings.add("entry");
+    this.hasRenamed ||= this.#readings.size > 1;
   }
 
   noteUnshown(index: number): void {
@@ -158,6 +167,9 @@ function hasExtras({ json, entry: whole }: AppliedValue, entry: LoggedEntry) {
 
 function isPartial({ json, entry: whole }: AppliedValue, { command, fields }: LoggedEntry) {
   if (fields === undefined) return false;
+  // One value cannot stand for two fields, even if they are equal.
+  if ([...fields].filter(([name, value]) => name !== "index" && value === json).length > 1)
+    return true;
   const isLacking = ([name, value]: readonly [string, string]) =>
     json === command || (value !== json && !whole?.fields?.has(name));
   return [...fields].some((field) => field[0] !== "index" && isLacking(field));

@@ -101,6 +101,8 @@ export class Copies {
     const { fields, types } = entry;
     const isWhole = flat !== undefined && flat !== entry.command;
     const asked = isWhole ? commandAsValue(flat).entry : undefined;
+    // An entry does not keep a configuration that is null, and a command may have such a field.
+    if (isWhole && /"configuration":null/i.test(flat)) this.#inferences.add("unasked");
     if (flat === undefined && !hasNoContent({ fields })) this.#inferences.add("wider");
     if (!haveSameTypes(asked?.types, types)) this.#inferences.add("types");
     // A client does not know the term of its entry. So its `term` is data, and the entry lacks it.

@@ -4,11 +4,14 @@
  */
 import type { LoggedEntry } from "../handlers/call.ts";
 import { maySkip, namedIndexOf } from "../handlers/entries.ts";
+import { type EntryTypes, haveSameTypes } from "../handlers/entry-types.ts";
 import type { Indexing } from "../handlers/indexing.ts";
 
 export class EntryShapes {
   /** Whether an entry had fields in one line that it lacked in another. */
   areUneven = false;
+  /** Whether an entry had `$types` in one line, and others or none in another. */
+  haveUnevenTypes = false;
   /** Whether any entry has `$types`. */
   hasTypes = false;
   /** Whether an entry without a command has a field `index` that is not its position. */
@@ -16,6 +19,8 @@ export class EntryShapes {
   readonly #indexing: Indexing;
   /** By term and index. Nearly all entries have the same few shapes. */
   readonly #shapes = new Map<number | undefined, string[]>();
+  /** By term and index, the types of the entries that had some when they were first shown. */
+  readonly #types = new Map<string, EntryTypes>();
   readonly #interned = new Map<string, string>();
 
   constructor(indexing: Indexing) {
@@ -35,9 +40,16 @@ export class EntryShapes {
       const shapes = this.#ofTerm(entry.term);
       const shape = this.#shapeOf(entry);
       const known = shapes[from + offset];
+      if (this.hasTypes) this.#compareTypes(entry, from + offset, known === undefined);
       if (known === undefined) shapes[from + offset] = shape;
       else if (known !== shape) this.areUneven = true;
     }
+  }
+
+  #compareTypes({ term, types }: LoggedEntry, index: number, isFirst: boolean): void {
+    const key = `${term} ${index}`;
+    if (!isFirst) this.haveUnevenTypes ||= !haveSameTypes(this.#types.get(key), types);
+    else if (types !== undefined) this.#types.set(key, types);
   }
 
   #ofTerm(term: number | undefined): string[] {
@@ -46,12 +58,12 @@ export class EntryShapes {
     return shapes;
   }
 
-  #shapeOf({ command = "null", fields, configuration }: LoggedEntry): string {
+  #shapeOf({ command = "null", fields, names, configuration }: LoggedEntry): string {
     // Many encoders leave out a command that is null.
     const commandPart = command === "null" ? "" : "command";
-    if (fields === undefined && configuration === undefined) return commandPart;
-    const names = [...(fields?.keys() ?? [])].sort();
-    const shape = JSON.stringify([commandPart, configuration !== undefined, names]);
+    if ((fields ?? configuration ?? names) === undefined) return commandPart;
+    const keys = [...(fields?.keys() ?? [])].sort();
+    const shape = JSON.stringify([commandPart, configuration !== undefined, keys, names]);
     if (!this.#interned.has(shape)) this.#interned.set(shape, shape);
     return this.#interned.get(shape) ?? shape;
   }

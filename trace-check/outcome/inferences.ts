@@ -15,7 +15,7 @@ const LINES = {
   renumbered:
     "the indexes of commits, reads and answers before a line that counts entries in another way (count from 0 or from 1 in all lines)",
   narrower:
-    "fields of an entry that only some logs and messages show, and whether a read or a state machine lacks them (log an entry alike in logs and messages)",
+    "fields of an entry that only some logs and messages show or that they spell differently, and whether a read or a state machine lacks them (log an entry alike in logs and messages)",
   renamed:
     "whether fields with different names are the same part of a command (spell the fields of an entry alike in logs, messages and applied)",
   rounded:
@@ -33,7 +33,7 @@ const LINES = {
     "whether a change of members is the one that a client asked for, ran after a refusal, or is missing from a read or a state machine",
   jumped:
     "whether a state machine has the effect of every entry that a snapshot or a restart stands for",
-  types: "the types in a command that only some logs, requests or applied values show",
+  types: "the types in a command that only some logs, messages, requests or applied values show",
   quiet: "what a server applied whose last commits have neither applied nor lastApplied",
   initial: "the values of applied in an initial line (log only lastApplied there)",
   lateInitial:

@@ -164,7 +164,7 @@ export class OutcomeJudge {
     if ((this.#numbering ?? this.#indexing.numbering) !== this.#indexing.numbering)
       this.#inferences.add("renumbered");
     if (this.#shapes.areUneven || this.#committed.hasGrown) this.#inferences.add("narrower");
-    if (this.#committed.lacksTypes) this.#inferences.add("types");
+    if (this.#committed.lacksTypes || this.#shapes.haveUnevenTypes) this.#inferences.add("types");
     if (this.#shapes.hasTypes && this.#inferences.hasInexactLists && hasLists)
       this.#inferences.add("types");
     if (this.#shapes.hasEmptyWithIndex) this.#inferences.add("empty");

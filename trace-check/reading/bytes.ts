@@ -85,7 +85,7 @@ async function* unzipped(open: () => Bytes, file: string, notices?: Set<string>)
   if (whole.bytesWritten < size) {
     const rest = `the last ${size - whole.bytesWritten} bytes were not read`;
     notices.add(
-      `${file}: ${rest}, because zeros come before them. Unpack the file, and check that`,
+      `${file}: ${rest}, because zeros come before them. Compress the original lines again, and check those`,
     );
   }
 }

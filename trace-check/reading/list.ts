@@ -11,6 +11,9 @@ import type { MalformedTrace } from "./traces.ts";
 /** A note names at most this many files. */
 const MAX_NAMES = 3;
 
+/** What a program that rotates logs adds to the name of an older part. */
+const ROTATED = /\.\d+(\.gz)?$/;
+
 /**
  * Whether a file is a trace. In a folder its name counts too, and a compressed copy beside the
  * original is left out.
@@ -48,7 +51,7 @@ export async function listTraces(paths: readonly (string | Source)[]) {
       else if (entry.isSymbolicLink() && statsOf(file)?.isDirectory())
         notes.push(`${file}: not read, because it is a link to a folder. Name it to check it`);
       else if (await isTraceFile(file)) files.push(file);
-      else if (hasTraceExtension(file)) others.push(file);
+      else if (hasTraceExtension(file.replace(ROTATED, ""))) others.push(file);
     }
   }
   async function filesAt(path: string): Promise<readonly string[]> {
@@ -63,7 +66,7 @@ export async function listTraces(paths: readonly (string | Source)[]) {
     const names = others.map((file, position) =>
       position < MAX_NAMES ? relative(path, file) : "…",
     );
-    const unread = `${counted(others.length, "file")} not read, as a compressed copy or without the header of a trace`;
+    const unread = `${counted(others.length, "file")} not read, as a compressed copy, as a rotated part or without the header of a trace`;
     if (others.length > 0) notes.push(`${path}: ${unread}: ${[...new Set(names)].join(", ")}`);
     return files;
   }

@@ -35,7 +35,7 @@ export function basisOf(judge: CallJudge): Basis {
     ...(header.notCompared ?? []),
     ...outcome.notCompared(seen.applied > 0),
     commands.hasHiddenEntry &&
-      "the commands that a server sends or stores behind an initial snapshot, until it shows them as committed (log the retained entries in an initial log)",
+      "the commands that a server sends or stores behind an initial snapshot, until it shows them as committed (log an initial log from index 1, without snapshotIndex)",
     commands.lacksConfiguration && "configurations that only some logs show",
     header.witnesses !== undefined &&
       "the commands that witnesses receive or store, and the members in their entries",

@@ -184,6 +184,7 @@ const CASES: readonly (readonly [name: string, lines: () => readonly object[], o
   ["a jump in a restart to a snapshot that was ignored", () => followed(committed("b"), leaderAt(2), at(1, "c1"), ...installed(2, {}), restart({ lastApplied: 2, commitIndex: 2 })), "0+0 jumped restarted"],
   ["an id with two serial numbers", () => committed(NUMBERED).write("n1", "w0", { ...NUMBERED, seq: 2 }).lines, "0+0 repeated"],
   ["a request with another sign before a name of the format", () => flat({ op: "alter", "+types": 1 }, { op: "alter", "-types": 1 }), "1+0 unasked contained"],
+  ["a request with a configuration that is null", () => flat({ op: "set", configuration: null }, { op: "set" }), "0+0 unasked"],
   ["an entry without a request", () => written().append("n1", "b").commit("n1", "n2").lines, "0+0 unasked"],
   ["a request with the fields of its entry", () => flat({ X: 1 }, { X: 1 }, at(2, "c1", { X: 1 })), "0+0"],
   ["a request with a name in another case", () => flat({ x: 1 }, { X: 1 }), "1+0 unasked contained"],

@@ -27,12 +27,14 @@ test.each([0, 8])("two members of gzip with %i zeros between them", async (zeros
   expect((await passOf(file)).includes("bytes were not read")).toBe(zeros > 0);
 });
 
-test("a link to a folder", async () => {
+test("a link to a folder, and a rotated part", async () => {
   const traces = join(folder, "traces");
   mkdirSync(traces);
   writeFileSync(join(traces, "a.ndjson"), textOf(written().lines));
   symlinkSync(folder, join(traces, "more"), "junction");
+  writeFileSync(join(traces, "a.ndjson.1"), textOf(written().lines));
   expect(await passOf(traces)).toContain("it is a link to a folder");
+  expect(await passOf(traces)).toContain("a.ndjson.1");
 });
 
 const initial = (server: string, state: object) => ({
@@ -66,4 +68,14 @@ test.each([
   const start = [HEADER, initial("n1", state), initial("n2", state)];
   const lines = [...start, ...ELECTION, { server: "n1", sent, state: { currentTerm: 2 } }];
   expect((await passOf({ lines })).includes("behind an initial snapshot")).toBe(isNamed);
+});
+
+test.each([
+  [2, 1],
+  [1, 0],
+])("a snapshot of term 1 behind an initial entry of term %i", async (term, refusals) => {
+  const snapshot = { snapshotIndex: 2, snapshotTerm: 1, log: [], commitIndex: 2 };
+  const log = { currentTerm: 2, log: [{ term, command: "x" }] };
+  const lines = [HEADER, initial("n1", snapshot), initial("n2", log), { server: "n1", state: {} }];
+  expect((await checkTraces({ lines }, { engine: "compiled" })).malformed).toHaveLength(refusals);
 });

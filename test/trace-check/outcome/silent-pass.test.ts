@@ -25,7 +25,7 @@ function admitted(calls: readonly object[]): string {
 
 // biome-ignore format: one case a line
 const TWINS: readonly (readonly [string, string, (isExact: boolean) => readonly object[]])[] = [
-  ["an added index", "their requests lack", (isExact) => commits({ op: "clear" }, { op: "clear", _index: isExact ? 1 : "users" })],
+  ["an added index", "their requests lack", (isExact) => commits({ op: "clear" }, { op: "clear", index: isExact ? 1 : "users" })],
   ["a changed index", "no earlier request", (isExact) => commits(lset(3), lset(isExact ? 3 : 7))],
   ["an index that is not applied", "applied values lack", (isExact) => applies(lset(isExact ? 1 : 7), { op: "lset" })],
   ["a lastApplied that is 0 again", "each command once", (isExact) => [...applies({ command: "a" }, "a"), leader([{ command: "a" }], { lastApplied: isExact ? 1 : 0 })]],

@@ -195,3 +195,25 @@ test("the order of the keys of an entry does not matter, and their spelling does
     both({ op: "set", configuration: { voters: [] } }, { op: "set", configuration: null }),
   ).toContain("different names");
 });
+
+test.each([
+  [{ "+key": 1 }, { "-key": 1 }, "spell differently"],
+  [{ command: [], $types: { command: "set" } }, { command: [] }, "the types in a command"],
+])("a pass names two uncommitted copies, %j and %j", (first, second, text) => {
+  const stores = (entry: object) => line({ log: logOf(entry) });
+  expect(verdict(stores(first), stores(second))).toContain(text);
+  expect(verdict(stores(first), stores(first))).not.toContain(text);
+});
+
+test.each([
+  [[{ x: 1, y: 1 }], [1], "that their applied values lack"],
+  [
+    [{ command: { command: "x" } }, { command: "x" }],
+    [{ command: "x" }, { command: "x" }],
+    "different names",
+  ],
+])("a pass says that %j may not be the applied values %j", (entries, applied, text) => {
+  expect(verdict(line({ log: logOf(...entries), ...upTo(applied.length) }, { applied }))).toContain(
+    text,
+  );
+});
