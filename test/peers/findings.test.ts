@@ -2,7 +2,7 @@
 import { execFile } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { delimiter, join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { lockstep } from "../cli/program.ts";
 import { ROOT, readDocument } from "../docs/documents.ts";
@@ -10,7 +10,7 @@ import { nightly } from "../nightly.ts";
 
 const PAGE = readDocument("docs/findings.md");
 const FINDINGS = join(import.meta.dirname, "findings");
-const LIBRARIES = ["etcd", "raft-rs", "hashicorp", "dragonboat"];
+const LIBRARIES = ["etcd", "raft-rs", "hashicorp", "dragonboat", "ratis"];
 
 /** The arguments of each replay on the page. The last is its file. */
 const REPLAYS = [...PAGE.matchAll(/`npx lockstep ([^`]+)`/g)].map(([, command = ""]) =>
@@ -45,7 +45,7 @@ function expectQuotedOutput(library: string, output: string) {
 /** Each control passes. Each other test fails, and by the harm, not by a mistake in its set-up. */
 async function expectHarm(library: string, names: string[], command: (name: string) => string[]) {
   const harm =
-    /HARM: |term should be set|getting unapplied entries|raft\.rs:[\d:]+\nassertion `left == right`/;
+    /HARM: |BROKEN RULE: |term should be set|getting unapplied entries|raft\.rs:[\d:]+\nassertion `left == right`/;
   expect(names).not.toEqual([]);
   let printed = "";
   for (const name of names) {
@@ -57,6 +57,20 @@ async function expectHarm(library: string, names: string[], command: (name: stri
     printed += output;
   }
   expectQuotedOutput(library, printed);
+}
+
+/** Returns the path of the program that it has built from a library's folder. */
+async function buildGo(library: string, ...command: string[]) {
+  const program = join(home, `${library}.${command[0]}`);
+  const built = await run(join(FINDINGS, library), "go", ...command, "-trimpath", "-o", program);
+  expect(built.failed, built.output).toBe(false);
+  return program;
+}
+
+async function buildGoTests(library: string) {
+  const program = await buildGo(library, "test", "-c");
+  const names = (await run(home, program, "-test.list=.")).output.match(/^Test\w+/gm) ?? [];
+  return { names, command: (name: string) => [program, `-test.run=^${name}$`] };
 }
 
 // These two stand for the nightly tests below, whose builds take minutes.
@@ -86,19 +100,8 @@ describe("the findings", { timeout: 3_600_000 }, () => {
   });
 
   nightly.each(["etcd", "hashicorp"])("do harm in %s alone", async (library) => {
-    const program = join(home, `${library}.test`);
-    const built = await run(
-      join(FINDINGS, library),
-      "go",
-      "test",
-      "-trimpath",
-      "-c",
-      "-o",
-      program,
-    );
-    expect(built.failed, built.output).toBe(false);
-    const names = (await run(home, program, "-test.list=.")).output.match(/^Test\w+/gm) ?? [];
-    await expectHarm(library, names, (name) => [program, `-test.run=^${name}$`]);
+    const { names, command } = await buildGoTests(library);
+    await expectHarm(library, names, command);
   });
 
   nightly("do harm in raft-rs alone", async () => {
@@ -110,18 +113,26 @@ describe("the findings", { timeout: 3_600_000 }, () => {
   });
 
   nightly("do harm in dragonboat alone", async () => {
-    const program = join(home, "dragonboat");
-    const built = await run(
-      join(FINDINGS, "dragonboat"),
-      "go",
-      "build",
-      "-trimpath",
-      "-o",
-      program,
-    );
-    expect(built.failed, built.output).toBe(false);
-    await expectHarm("dragonboat", ["harm", "control"], (name) =>
-      name === "control" ? [program, "after"] : [program],
-    );
+    const program = await buildGo("dragonboat", "build");
+    const { names, command } = await buildGoTests("dragonboat");
+    const ofMain: Record<string, string[]> = { harm: [program], control: [program, "after"] };
+    const all = [...Object.keys(ofMain), ...names];
+    await expectHarm("dragonboat", all, (name) => ofMain[name] ?? command(name));
+  });
+
+  nightly("do harm in Ratis alone", async () => {
+    const [lib, classes] = [join(home, "lib"), join(home, "classes")];
+    const classPath = [classes, join(lib, "*")].join(delimiter);
+    for (const [program = "", ...args] of [
+      ["mvn", "-B", "-q", "dependency:copy-dependencies", `-DoutputDirectory=${lib}`],
+      ["javac", "-proc:none", "-cp", classPath, "-d", classes, "Findings.java"],
+    ]) {
+      const built = await run(join(FINDINGS, "ratis"), program, ...args);
+      expect(built.failed, built.output).toBe(false);
+    }
+    const faults = ["late-snapshot", "members-forgotten", "joint-phase"];
+    const names = faults.flatMap((name) => [name, `${name} control`]);
+    const java = ["java", "-cp", classPath, "Findings"];
+    await expectHarm("ratis", names, (name) => [...java, ...name.split(" ")]);
   });
 });

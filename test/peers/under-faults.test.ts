@@ -32,6 +32,7 @@ test.each([
   ["hashicorp-verify-leader", false],
   ["hashicorp-old-term", false],
   ["hashicorp-conflict-kept", false],
+  ["hashicorp-late-snapshot", false],
 ])("the recorded run %s passes: %s", async (name, passed) => {
   const file = join(import.meta.dirname, "recorded", `${name}.ndjson.gz`);
   expect(await checkTraces(file, name === "etcd-tracer" ? FROM_ETCD : {})).toMatchObject({
