@@ -126,6 +126,12 @@ describe("raft-rs", LONG, () => {
     await expectKnownFaults(await buildRaftRs(newFolder()), "raft-rs");
   });
 
+  nightly("counts as deterministic if a flush is queued behind a silent tick", async () => {
+    const program = await buildRaftRs(newFolder());
+    const { failures } = await fuzz(program, ["--servers", "3", "--runs", "1"], "", "-lease");
+    expect(failures).toEqual([]);
+  });
+
   nightly("needs --allow if a pre-vote tells it a commit of a later term", async () => {
     const program = await buildRaftRs(newFolder());
     for (const schedule of schedulesOf("raft-rs", "still-accused")) {

@@ -9,6 +9,16 @@ const BE_DETERMINISTIC =
 /** The warning for a failure that a replay does not show. */
 export const DID_NOT_REPEAT = `The adapter is not deterministic: the failure did not repeat.\n${BE_DETERMINISTIC}`;
 
+function resultOf(record: MoveRecord | undefined): string {
+  if (record === undefined) return "no answer";
+  // Here the count may be our own, and it depends on how many flushes were queued behind the move.
+  const isOurCount =
+    record.move?.type === "crash" ||
+    record.call?.do === "tick" ||
+    record.call?.do === "failStorage";
+  return describeMove(isOurCount ? { ...record, pendingWrites: 0 } : record).result;
+}
+
 /** Makes the same moves again. @returns a message about the first different answer, or null */
 export async function differenceOnRepeat(
   subject: Subject,
@@ -24,8 +34,6 @@ export async function differenceOnRepeat(
     extraJudge?.clients || violation !== null ? subject : { ...subject, judging: "off" },
     { parameters, moves, forgotten: null, adapter: { seed, heals: false } },
   );
-  const resultOf = (record: MoveRecord | undefined) =>
-    record === undefined ? "no answer" : describeMove(record).result;
   const firstDifference = records.findIndex(
     (record, index) => resultOf(record) !== resultOf(again.records[index]),
   );
