@@ -5,7 +5,13 @@ import { join } from "node:path";
 import { packageFolder } from "../support/environment.ts";
 import { EnvironmentError } from "../support/environment-error.ts";
 import { statsOf } from "../support/folders.ts";
-import { HOST_CONTRACT, THEOREM, TRUSTED } from "../tla/code-proof/host-contract.ts";
+import {
+  HOST_CONTRACT,
+  HOST_REQUIRES,
+  OWN_SERVER,
+  TRUSTED,
+  theoremAbout,
+} from "../tla/code-proof/host-contract.ts";
 import type { CodeOptions, CodeResult, FunctionResult } from "../tla/code-proof/prove-code.ts";
 import type { ModelChecker } from "../tla/model-check/check-model.ts";
 import { readProof } from "../tla/prover/modules.ts";
@@ -37,6 +43,8 @@ export interface CodeRun extends Omit<CodeOptions, "cache" | "onFunction"> {
 }
 
 export interface CodeProof extends CodeResult {
+  /** The folder that was read. */
+  readonly core: string;
   readonly seconds: number;
 }
 
@@ -72,7 +80,8 @@ export async function runCodeProof(
   });
   if (inputs && core === CORE && result.holds && result.isComplete)
     records.writeRecord(inputs, result);
-  return { ...result, seconds: (performance.now() - begin) / 1000 };
+  const folder = core === CORE ? "src/core" : quoted(core);
+  return { ...result, core: folder, seconds: (performance.now() - begin) / 1000 };
 }
 
 function lostOf({ functions }: CodeResult) {
@@ -96,8 +105,16 @@ export function codeDocument(proof: CodeProof) {
     ...each,
     lost: each.lost.map(({ name, place, isRefusal }) => ({ name, place, isRefusal })),
   }));
-  const theorem = isWhole(proof) ? THEOREM.replaceAll("\n", " ") : null;
-  return { ...proof, functions, theorem, hostContract: HOST_CONTRACT, reliesOn: TRUSTED };
+  const theorem = isWhole(proof) ? theoremAbout(proof.core) : null;
+  return {
+    ...proof,
+    functions,
+    theorem,
+    hostContract: HOST_CONTRACT,
+    hostRequires: HOST_REQUIRES,
+    ownServer: OWN_SERVER,
+    reliesOn: TRUSTED,
+  };
 }
 
 /** The lines that say what is not proved. `flags` repeat the run. */
@@ -150,12 +167,15 @@ export function codeReport(proof: CodeProof, flags: string, io: CommandIo): stri
   return [
     ...head,
     `${CODE} proves, together with lockstep prove RaftComplete:`,
-    wrapped("  ", `THEOREM ${THEOREM.replaceAll("\n", " ")}`),
+    wrapped("  ", `THEOREM ${theoremAbout(proof.core)}`),
     "The contract of a host:",
     ...HOST_CONTRACT.map((rule, k) => wrapped(`  ${k + 1}. `, rule)),
+    "The @requires of rule 2, with names from spec/proofs/Code.tla:",
+    ...HOST_REQUIRES.map((each) => wrapped("  - ", each)),
     "It trusts:",
     ...[...TRUSTED, ...trusted].map((each) => wrapped("  - ", each)),
     "",
+    wrapped("", OWN_SERVER),
     styled(io, "green", "PROVED for every host that keeps this contract."),
     "",
   ].join("\n");

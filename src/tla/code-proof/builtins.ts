@@ -5,7 +5,7 @@ import { ARRAY, BAG, elementAt, type Methods } from "./arrays.ts";
 import { COMMAND, lengthOfCommand, parse, STRING, stringify } from "./commands.ts";
 import { newObject, newTable, reading, setField } from "./heap.ts";
 import { eq, FALSE, int, max, min, serversWhere, sizeOf, type Term } from "./logic.ts";
-import { fail, invoke, never, refuse, split, termOf } from "./machine.ts";
+import { cases, fail, invoke, never, refuse, split, termOf } from "./machine.ts";
 import { asList, firstOf, LIST, lengthOfList, MAP, SET } from "./tables.ts";
 import { lengthOf } from "./turns.ts";
 import {
@@ -84,6 +84,20 @@ export function ownFields(value: Value): (readonly [string, Value])[] {
   return refuse(`a spread of ${describe(value)}`);
 }
 
+/** The fields that replace older ones. An absent field is modelled as undefined, but replaces none. */
+export function replacingFields(
+  value: Value,
+  isThere: (name: string) => boolean,
+): (readonly [string, Value])[] {
+  const fields = ownFields(value);
+  for (const [name, part] of fields) {
+    if (isThere(name) && cases(part).some(([, each]) => each === UNDEFINED)) {
+      refuse(`a copy of ${name}, which may be absent, over another value: use ??`);
+    }
+  }
+  return fields;
+}
+
 /** `a / b` or `a % b`. A quotient may only go to Math.floor. */
 export function divided(operator: "div" | "mod", a: Term, b: Term): Term {
   if (typeof b.literal !== "number" || b.literal <= 0) refuse("a division by this number");
@@ -135,7 +149,8 @@ export function globals(): Record<string, Value> {
     Object: namespace({
       assign: native(([target, source, ...more]) => {
         if (!target || !source || more.length > 0) refuse("this Object.assign");
-        for (const [name, value] of ownFields(source)) setField(target, name, value);
+        for (const [name, value] of replacingFields(source, () => true))
+          setField(target, name, value);
         return target;
       }),
     }),

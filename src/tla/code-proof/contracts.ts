@@ -14,7 +14,8 @@ import type { BeginLoop } from "./invariants.ts";
 import { type Layout, Memory } from "./layout.ts";
 import { FALSE, not, type Term } from "./logic.ts";
 import { assume, attempt, demand, refuse, run } from "./machine.ts";
-import { notUnderstood, type Program } from "./program.ts";
+import type { Program } from "./program.ts";
+import { notUnderstood, usesAssignment } from "./restrictions.ts";
 import type { Scope } from "./scope.ts";
 import { parseFile, placeOf, syntaxErrorOf, tagsOf } from "./source.ts";
 import type { Spec } from "./spec.ts";
@@ -113,6 +114,7 @@ export class Contracts {
       if (syntaxErrorOf(file) || other || !statement || !ts.isExpressionStatement(statement)) {
         refuse(`the contract ${text}`);
       }
+      if (usesAssignment(statement)) refuse("an assignment in a contract");
       const scope = outer.inner();
       for (const [name, each] of Object.entries(more)) if (each) scope.declare(name, each, true);
       for (const [name] of text.matchAll(/\b[A-Z]\w*(?=\()/g)) {
@@ -121,7 +123,11 @@ export class Contracts {
       const { hooks, called } = run;
       // A contract does not count as a use of a function, and it takes no step.
       run.called = new Set();
-      run.hooks = { ...hooks, call: (_node, _args, _self, inline) => inline() };
+      run.hooks = {
+        ...hooks,
+        call: (_node, _args, _self, inline) => inline(),
+        hidesIdentity: more.old !== undefined || more.result !== undefined,
+      };
       try {
         return changingOnly([], "a contract that changes something", () =>
           isTruthy(scope.evaluate(statement.expression)),

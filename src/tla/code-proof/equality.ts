@@ -1,7 +1,7 @@
 /** `===`, and what counts as true. */
 import { isFrozen } from "./heap.ts";
 import { and, bool, eq, FALSE, forall, or, type Term, TRUE, variable } from "./logic.ts";
-import { nullLike, refuse, split, termOf, unknown } from "./machine.ts";
+import { nullLike, refuse, run, split, termOf, unknown } from "./machine.ts";
 import { describe, NULL, type ObjectRef, UNDEFINED, type Value } from "./values.ts";
 
 /** Whether a condition holds. A number or a string as a condition is refused. */
@@ -44,6 +44,8 @@ function compare(a: Value, b: Value): Term {
 }
 
 function compareObjects(a: ObjectRef, b: ObjectRef): Term {
+  if (run.hooks.hidesIdentity)
+    refuse("a comparison of objects in a contract: compare their fields");
   if (a === b) return TRUE;
   const { key } = b;
   if (a.key && key) return and(...a.key.map((part, k) => eq(part, key[k] ?? part)));

@@ -1,7 +1,7 @@
 /** The value of an expression. Syntax that is not listed here is refused by name. */
 import { ts } from "ts-morph";
 import { elementsOf, setLength } from "./arrays.ts";
-import { divided, element, ownFields, property } from "./builtins.ts";
+import { divided, element, property, replacingFields } from "./builtins.ts";
 import { concatenated } from "./commands.ts";
 import { isNullish, isSame, isTruthy } from "./equality.ts";
 import { closure, nameOf } from "./functions.ts";
@@ -161,8 +161,9 @@ function objectLiteral(
 ): Value {
   if (first === undefined) return newObject(fields);
   if (ts.isSpreadAssignment(first)) {
+    const isThere = (name: string) => fields.some(([other]) => other === name);
     return split(scope.evaluate(first.expression), (each) =>
-      objectLiteral(rest, [...fields, ...ownFields(each)], scope),
+      objectLiteral(rest, [...fields, ...replacingFields(each, isThere)], scope),
     );
   }
   if (!ts.isPropertyAssignment(first) && !ts.isShorthandPropertyAssignment(first)) {

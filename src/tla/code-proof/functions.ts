@@ -111,10 +111,20 @@ export function closure(node: ts.FunctionLikeDeclaration, outer: Scope): Functio
     run.place = place;
     return returns.reduceRight((rest, { guard, value }) => merge(guard, value, rest), last);
   };
-  return native((args, self) => {
+  const f = native((args, self) => {
     const { call } = run.hooks;
     return call ? call(node, args, self, () => inline(args, self)) : inline(args, self);
   });
+  const isBare = node.parameters.length === 0 && node.modifiers === undefined;
+  if (isBare && node.body?.kind === ts.SyntaxKind.FalseKeyword) idle.add(f);
+  return f;
+}
+
+const idle = new WeakSet<Value>();
+
+/** Whether a function is `() => false`. */
+export function doesNothing(f: Value): boolean {
+  return idle.has(f);
 }
 
 function isPlainMember(member: ts.ClassElement): boolean {

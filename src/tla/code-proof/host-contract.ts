@@ -1,28 +1,117 @@
 /** The theorem about the code, and all that it assumes. This is the one place that states them. */
 
-/** What `lockstep prove Code` proves, together with `lockstep prove RaftComplete`. */
-export const THEOREM = `Every cluster of servers of src/core, under hosts that keep the contract, is safe. It takes
-only steps of RaftComplete.tla, for any number of servers, terms, entries and changes of the members.
-So a term has at most one leader, a committed entry is never lost, no two servers execute different
-commands at one index, and a read sees all that was committed before it was requested.`;
+/** What `lockstep prove Code` proves of the core in a folder, together with `lockstep prove RaftComplete`. */
+export function theoremAbout(folder: string): string {
+  return [
+    `Every cluster of servers of ${folder}, under hosts that keep the contract, is safe.`,
+    "It takes only steps of RaftComplete.tla, for any number of servers, terms, entries and changes of the members.",
+    "So a term has at most one leader, a committed entry is never lost, no two servers execute different commands at one index, and a read sees all that was committed before it was requested.",
+  ].join(" ");
+}
+
+/** Why the theorem does not yet cover `lockstep serve`. */
+export const OWN_SERVER =
+  "Lockstep's own server is not yet shown to keep this contract. It calls `changeMembers` to change only addresses, against rule 2. Nothing checks that it keeps rule 5.";
 
 /** What a host must do. The rules are cited by their numbers, from 1. */
 export const HOST_CONTRACT: readonly string[] = [
   "It creates a server once for each name, and later only restarts it. At most one runs at a time. All first voters get the same `servers`, and each other server `joins`. It gives no `rules`.",
-  "It changes a server only by the exported functions with `@action` or `@step`, and by `takeOutput`, one at a time. Each call meets the function's `@requires`: no command begins with `§members `, and `changeMembers` changes the voters or the learners. Otherwise it writes only `knownLeader`, `observer`, `getsSnapshot` and the `id` of a message.",
-  "It gives `receive` only messages that a server of this cluster has sent, unchanged. It may lose, repeat, delay and reorder them.",
+  "It changes a server only by the functions with `@action` or `@step` that index.ts exports, and by `takeOutput`, one at a time. Each call meets all the function's `@requires`, which are listed below. For example, no command begins with `§members `, and `changeMembers` changes the voters or the learners. Otherwise it writes only `knownLeader`, `observer`, `getsSnapshot` and the `id` of a message.",
+  "It gives `receive` and each `handle…` function only messages that a server of this cluster has sent, unchanged. It may lose, repeat, delay and reorder them. A `handle…` function gets only messages of its type whose `to` is that server. A function that takes a read gets only an object from that server's present `reads`.",
   "It makes the term, the vote, the snapshot and the log of an output durable before it sends, executes or answers anything of that output or of a later one.",
   "It gives `restart` the term, the vote, the snapshot and the log as they were after one and the same step. That step is not before the last one of which it has sent, executed or answered anything.",
   "It executes the entries that the outputs name, once and in order. It restores its state machine from a snapshot after `restart`, and when an output says so. It gives `compactLog` the state after exactly that index.",
   "It answers a read only when an output has it in `answeredReads`, after it has executed the entries of that output.",
-  "Its arguments have their types: numbers are whole, and no array names a server twice. It does not change them later. Its callbacks change nothing of a server and throw nothing. `makeEntries` gives an empty container that behaves as `EntryArray` does.",
+  "Its arguments have their types: objects are plain and have no other fields, numbers are whole, and no array names a server twice. It does not change them later. Its callbacks change nothing of a server and throw nothing. `makeEntries` gives an empty container that behaves as `EntryArray` does.",
 ];
+
+/**
+ * The functions that a host may call, each with its action or `@step`, and its contract. The proof
+ * refuses a core that has other ones.
+ */
+export const HOST_CALLS: Readonly<Record<string, readonly string[]>> = {
+  changeMembers: ["@step", "@requires IsChange(server, members)"],
+  advanceCommitIndex: ["AdvanceCommitIndex"],
+  apply: ["Apply"],
+  timeout: ["Timeout", "@requires KnowsMembers(server)"],
+  handleRequestVoteRequest: ["HandleRequestVoteRequest"],
+  handleRequestVoteResponse: [
+    "HandleRequestVoteResponse",
+    "@requires server.matchIndex.has(message.from)",
+  ],
+  becomeLeader: ["BecomeLeader"],
+  sendTimeoutNow: ["SendTimeoutNow", "@requires peer !== server.id"],
+  handleTimeoutNow: ["HandleTimeoutNow", "@requires KnowsMembers(server)"],
+  stepDown: ["StepDown"],
+  changeConfiguration: ["ChangeConfiguration", "@requires IsWellFormed(next)"],
+  readRequest: [
+    "ReadRequest",
+    "@ensures result.round === old.round + 1 && result.index === old.commitIndex",
+  ],
+  confirmLeadership: ["ConfirmLeadership"],
+  handleConfirmLeadershipRequest: ["HandleConfirmLeadershipRequest"],
+  handleConfirmLeadershipResponse: [
+    "HandleConfirmLeadershipResponse",
+    "@requires server.matchIndex.has(message.from)",
+  ],
+  answerRead: ["AnswerRead"],
+  clientRequest: [
+    "ClientRequest",
+    "@requires !HasMembers(command)",
+    "@ensures result === server.log.lastIndex",
+  ],
+  appendNoOp: ["AppendNoOp"],
+  sendAppendEntries: [
+    "SendAppendEntries",
+    "@requires server.matchIndex.has(peer)",
+    "@requires count >= 0 && prevLogIndex + count <= server.log.lastIndex",
+  ],
+  handleAppendEntriesRequest: ["HandleAppendEntriesRequest"],
+  handleAppendEntriesResponse: [
+    "HandleAppendEntriesResponse",
+    "@requires server.matchIndex.has(message.from)",
+  ],
+  takeOutput: ["Stuttering", "@ensures IsOutputOf(old, result) && OutputIsEmpty(server)"],
+  hasOutput: ["Stuttering", "@ensures result || HasNoWork(server)"],
+  compactLog: ["CompactLog", "@ensures server.snapshotData === data"],
+  sendInstallSnapshot: ["SendInstallSnapshot", "@requires server.matchIndex.has(peer)"],
+  handleInstallSnapshotRequest: [
+    "HandleInstallSnapshotRequest",
+    "@ensures server.snapshotIndex === old.snapshotIndex || server.snapshotData === message.data",
+  ],
+  createServer: ["Init", "@requires AreOptionsOf(options)"],
+  restart: [
+    "Restart",
+    "@requires AreOptionsOf(options) && WasStored(stored)",
+    "@ensures result.snapshotData === (stored.snapshot?.data ?? null)",
+  ],
+  leaderTimeout: ["@step"],
+  transferLeadership: ["@step"],
+  requestRead: [
+    "@step",
+    "@ensures result === null || (result.round === old.round + 1 && result.index === old.commitIndex)",
+  ],
+  electionTimeout: ["@step"],
+  heartbeat: ["@step"],
+  propose: [
+    "@step",
+    "@requires commands.every((command) => !HasMembers(command))",
+    "@ensures result === null || result === old.log.lastIndex + 1",
+  ],
+  receive: ["@step"],
+};
+
+/** The `@requires` of rule 2, one line for each. Code.tla defines the names with a capital letter. */
+export const HOST_REQUIRES: readonly string[] = Object.entries(HOST_CALLS).flatMap(([name, tags]) =>
+  tags.filter((tag) => tag.startsWith("@requires ")).map((tag) => `${name} ${tag.slice(1)}`),
+);
 
 /** What the proof relies on, and does not prove. */
 export const TRUSTED: readonly string[] = [
   "the translations of TypeScript and of TLA+, their parsers, z3 and Node",
-  "numbers stay below 2^53, memory suffices, and JSON.parse undoes JSON.stringify",
+  "numbers stay below 2^53, memory and the depth of the stack suffice, and JSON.parse undoes JSON.stringify",
   "the five facts at the end of Code.tla, about sizes of sets and about Configurations",
+  "that functions end: a call that never returns, or that overflows the stack, is not covered",
   "the induction from single calls to whole runs of a cluster",
   "PackedEntries, the real server's container of entries: tests compare it with EntryArray",
 ];

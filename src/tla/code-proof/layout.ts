@@ -4,6 +4,7 @@
  * change is reached twice.
  */
 import * as V from "../prover/values.ts";
+import { doesNothing } from "./functions.ts";
 import { allocate, isFrozen, newArray, newObject, newTable } from "./heap.ts";
 import {
   and,
@@ -140,11 +141,22 @@ export const limit: Layout = {
   },
 };
 
-/** A function of the host, which must change nothing. */
+/** A function of the host, which must change nothing. One of the core fits only if it does nothing. */
 export function callback(result: (program: Program) => Value): Layout {
+  const ofHost = new WeakSet<Value>();
   return {
-    make: ({ program }) => native(() => result(program)),
-    view: (_, value) => (value.kind === "function" ? TRUE : undefined),
+    make({ program }) {
+      const f = native(() => result(program));
+      ofHost.add(f);
+      return f;
+    },
+    view(memory, value, path, guard) {
+      if (value.kind !== "function") return undefined;
+      if (!ofHost.has(value) && !doesNothing(value)) {
+        memory.misfit(guard, `${path} is not the host's function: let only the host set it`);
+      }
+      return TRUE;
+    },
   };
 }
 

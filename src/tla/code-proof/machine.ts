@@ -64,6 +64,8 @@ export interface Hooks {
   write?: ((ref: Ref) => void) | undefined;
   /** The result of `some` is left open: it only decides when to act. */
   leavesSomeOpen?: boolean;
+  /** `old` and `result` are copies in one proof and not in another, so their identity means nothing. */
+  hidesIdentity?: boolean;
 }
 
 export interface Run {

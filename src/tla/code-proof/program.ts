@@ -6,6 +6,7 @@ import { evaluate } from "./expressions.ts";
 import { classOf, closure, nameOf } from "./functions.ts";
 import { allocate, freezeAll } from "./heap.ts";
 import { begin, Refusal, refuse, run } from "./machine.ts";
+import { checkRestrictions, notUnderstood } from "./restrictions.ts";
 import { Scope } from "./scope.ts";
 import { parseFile, placeOf, type Sources, syntaxErrorOf } from "./source.ts";
 import { execute } from "./statements.ts";
@@ -18,11 +19,6 @@ export interface Program {
   readonly functions: ReadonlyMap<string, ts.FunctionDeclaration>;
   /** The value of a name at the top of a file. */
   find(file: string, name: string): Value;
-}
-
-/** The error for code that the proof does not understand. */
-export function notUnderstood(what: string, place: string): RefusedError {
-  return new RefusedError(`The proof of the code does not understand ${what} (${place}).`);
 }
 
 /** Loads files, each of which may import the others by `./name`. @throws RefusedError */
@@ -53,6 +49,7 @@ export function load(sources: Sources): Program {
       });
     }
   }
+  checkRestrictions(files);
   for (const compute of constants) compute();
   const find = (file: string, name: string) => {
     if (scopes.get(file)?.declares(name)) return scopeOf(file).find(name).value;

@@ -11,6 +11,7 @@ import type { ProofTree } from "../prover/syntax.ts";
 import { digest } from "../prover/terms.ts";
 import type { Subject } from "./contracts.ts";
 import { proveFacts } from "./facts.ts";
+import { checkHostCalls } from "./host-calls.ts";
 import { and } from "./logic.ts";
 import type { Obligation } from "./machine.ts";
 import { load } from "./program.ts";
@@ -73,6 +74,7 @@ export async function proveCode(
 ): Promise<CodeResult> {
   const { only, stopsEarly, onFunction } = options;
   const subject: Subject = { program: load(sources), spec: new Spec(tree) };
+  checkHostCalls(subject.program);
   const isChosen = ({ name, action = name }: Pick<Target, "name" | "action">) =>
     only === undefined || only.test(name) || only.test(action);
   const targets = targetsOf(subject).filter(isChosen);

@@ -12,7 +12,7 @@ import {
 import { isSummarized, type Subject } from "./contracts.ts";
 import { MESSAGES } from "./core-layout.ts";
 import { Refusal, run } from "./machine.ts";
-import { notUnderstood } from "./program.ts";
+import { notUnderstood } from "./restrictions.ts";
 import { actionOf, placeOf, tagsOf } from "./source.ts";
 import { executeStep, isStep } from "./steps.ts";
 
@@ -82,7 +82,10 @@ export interface PlacedFunction {
   readonly place: string;
 }
 
-/** The functions whose bodies have not run: those with `@trusted`, and the others. */
+/**
+ * The functions whose bodies have not run: those with `@trusted`, and the others. It does not look
+ * at a function inside another one.
+ */
 export function functionsLeftOut(
   files: readonly ts.SourceFile[],
   called: ReadonlySet<ts.Node>,

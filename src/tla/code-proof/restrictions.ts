@@ -1,0 +1,123 @@
+/** What the source may not have, because the symbolic execution would get it wrong. */
+import { ts } from "ts-morph";
+import { RefusedError } from "../engine/errors.ts";
+import { actionOf, placeOf, tagsOf } from "./source.ts";
+
+/** The error for code that the proof does not understand. */
+export function notUnderstood(what: string, place: string): RefusedError {
+  return new RefusedError(`The proof of the code does not understand ${what} (${place}).`);
+}
+
+function reject(node: ts.Node, what: string): never {
+  throw notUnderstood(what, placeOf(node));
+}
+
+/** The file from which a host imports. */
+export const INDEX = "index.ts";
+
+/** Whether a node, or one inside it, uses the value of an assignment. That value is not modelled. */
+export function usesAssignment(node: ts.Node): boolean {
+  return isUsedAssignment(node) || node.forEachChild(usesAssignment) === true;
+}
+
+function isUsedAssignment(node: ts.Node): boolean {
+  if (!ts.isBinaryExpression(node)) return false;
+  const { kind } = node.operatorToken;
+  if (kind < ts.SyntaxKind.FirstAssignment || kind > ts.SyntaxKind.LastAssignment) return false;
+  const { parent } = node;
+  const isInHeader = ts.isForStatement(parent) && parent.condition !== node;
+  return !ts.isExpressionStatement(parent) && !isInHeader;
+}
+
+/** Refuses such source, also where it is never reached. @throws RefusedError */
+export function checkRestrictions(files: readonly ts.SourceFile[]): void {
+  const walk = (node: ts.Node): void => {
+    if (isUsedAssignment(node)) {
+      reject(node, "the value of an assignment: make the assignment a statement of its own");
+    }
+    if (ts.isFunctionLike(node)) checkSignature(node);
+    node.forEachChild(walk);
+  };
+  for (const file of files) walk(file);
+  checkNames(files.flatMap((file) => [...file.statements]));
+}
+
+/** Results that cannot change later. A caller takes the result of a contract for a new value. */
+const PLAIN_RESULTS = [
+  "void",
+  "boolean",
+  "number",
+  "Index",
+  "Index | null",
+  "ServerId",
+  "Command",
+  "SnapshotData",
+  "Read",
+  "Read | null",
+];
+
+/** No call of these is replaced by a contract. */
+const OTHER_RESULTS = new Map([
+  ["createServer", "Server"],
+  ["restart", "Server"],
+  ["takeOutput", "Output"],
+]);
+
+function checkSignature(node: ts.SignatureDeclaration): void {
+  const has = (tag: "step" | "requires" | "ensures") => tagsOf(node, tag).length > 0;
+  const isProvedAlone = actionOf(node) !== undefined || has("step") || has("ensures");
+  if (!isProvedAlone && !has("requires")) return;
+  for (const parameter of node.parameters) {
+    // A contract evaluates the default once more, and the function's own proof never does.
+    if (!ts.isIdentifier(parameter.name) || !hasPlainDefault(parameter)) {
+      reject(
+        parameter,
+        "this parameter of a function with a contract: give it a plain name, and as its default only a number",
+      );
+    }
+    if (!isProvedAlone) continue;
+    if (parameter.questionToken) {
+      reject(parameter, "an optional parameter of a function with a contract: remove the ?");
+    }
+    if (parameter.type?.getText() === "Output") {
+      reject(parameter, "an Output given to a function with a contract: remove the contract");
+    }
+  }
+  const result = node.type?.getText() ?? "void";
+  const isKnown = OTHER_RESULTS.get(node.name?.getText() ?? "") === result;
+  if (isProvedAlone && !isKnown && !PLAIN_RESULTS.includes(result)) {
+    reject(
+      node,
+      `the result ${result} of a function with a contract, which may be shared: remove the contract`,
+    );
+  }
+}
+
+/** A whole number, or a limit of the server that is always one. */
+const PLAIN_DEFAULT =
+  /^(\d{1,15}|server\.max(RequestsInFlight|EntriesPerRequest|EntriesPerApply))$/;
+
+function hasPlainDefault({ initializer, type }: ts.ParameterDeclaration): boolean {
+  if (initializer === undefined) return true;
+  const isNumber = ["number", "Index"].includes(type?.getText() ?? "number");
+  return isNumber && PLAIN_DEFAULT.test(initializer.getText());
+}
+
+/** The name of a function means that function in every file, and to the host. */
+function checkNames(statements: readonly ts.Statement[]): void {
+  const functions = statements.filter(ts.isFunctionDeclaration).map(({ name }) => name?.text);
+  for (const node of statements) {
+    const names = ts.isVariableStatement(node)
+      ? node.declarationList.declarations.map(({ name }) => name.getText())
+      : [ts.isClassDeclaration(node) ? node.name?.text : undefined];
+    const twice = names.find((name) => name !== undefined && functions.includes(name));
+    if (twice) reject(node, `a second ${twice} beside the function: give it another name`);
+    const isInIndex = node.getSourceFile().fileName === INDEX;
+    if (ts.isExportDeclaration(node) && !node.isTypeOnly && !isInIndex) {
+      reject(node, `this export: only ${INDEX} may export what another file declares`);
+    }
+    if (ts.isImportDeclaration(node) && node.moduleSpecifier.getText().includes(`./${INDEX}`)) {
+      reject(node, `an import of ${INDEX}: import from the file that declares the name`);
+    }
+  }
+}

@@ -1,0 +1,217 @@
+/** Each of these cores is wrong when it runs, and only a refusal keeps the proof from passing it. */
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import type { CommandIo } from "../../../src/cli/command.ts";
+import { codeDocument, codeReport } from "../../../src/cli/prove-code.ts";
+import {
+  becomeLeader,
+  createServer,
+  handleRequestVoteResponse,
+  receive,
+  takeOutput,
+  timeout,
+} from "../../../src/core/index.ts";
+import { packageFolder } from "../../../src/support/environment.ts";
+import { checkHostCalls } from "../../../src/tla/code-proof/host-calls.ts";
+import { HOST_CONTRACT } from "../../../src/tla/code-proof/host-contract.ts";
+import { load } from "../../../src/tla/code-proof/program.ts";
+import { proveCode } from "../../../src/tla/code-proof/prove-code.ts";
+import { readSources } from "../../../src/tla/code-proof/source.ts";
+import { nightly } from "../../nightly.ts";
+import { treeOf, Z3 } from "../prover/tools.ts";
+
+const core = readSources(join(packageFolder(), "src", "core"));
+
+/** Without a text to find, it adds to the end of the file. */
+type Edit = readonly [file: string, find: string | null, by: string];
+
+function edited(edits: readonly Edit[]): Map<string, string> {
+  const sources = new Map(core);
+  for (const [file, find, by] of edits) {
+    const text = sources.get(file) ?? "";
+    if (find !== null) expect(text.split(find)).toHaveLength(2);
+    sources.set(file, find === null ? `${text}\n${by}\n` : text.replace(find, () => by));
+  }
+  return sources;
+}
+
+const END = '  completeStep(server, "Timeout", {});';
+const HEAD = " */\nexport function electionTimeout(server: Server): void {";
+const inTimeout = (text: string): Edit => ["election.ts", END, `${text}\n${END}`];
+const requiring = (text: string): Edit => ["step.ts", HEAD, ` * @requires ${text}\n${HEAD}`];
+const added = (text: string): Edit => ["election.ts", null, text];
+
+const AT_ONCE: [name: string, refusal: RegExp, edits: Edit[]][] = [
+  [
+    "a helper that changes an output",
+    /an Output given to .*election.ts:\d+/,
+    [
+      added(
+        "/** @ensures true */\nfunction tidy(output: Output): void { output.voteChanged = false; }",
+      ),
+    ],
+  ],
+  [
+    "a helper that returns its argument",
+    /may be shared.*election.ts:\d+/,
+    [
+      added(
+        "/** @ensures true */\nfunction same(list: readonly Entry[]): readonly Entry[] { return list; }",
+      ),
+    ],
+  ],
+  [
+    "an optional parameter",
+    /an optional parameter.*step.ts:\d+/,
+    [["step.ts", HEAD, HEAD.replace("Server)", "Server, delay?: number)")]],
+  ],
+  [
+    "a default that runs code",
+    /as its default only a number.*step.ts:\d+/,
+    [
+      [
+        "step.ts",
+        "leadIfElected(server: Server)",
+        "leadIfElected(server: Server, n: number = crown(server))",
+      ],
+    ],
+  ],
+  [
+    "the value of an assignment",
+    /the value of an assignment.*election.ts:\d+/,
+    [inTimeout("if ((server.knownLeader = null) === null) server.commitIndex = 7;")],
+  ],
+  [
+    "an export of another declaration",
+    /a second electionTimeout.*other.ts:\d+/,
+    [
+      [
+        "index.ts",
+        "export { electionTimeout, ",
+        'export { electionTimeout } from "./other.ts";\nexport { ',
+      ],
+      [
+        "other.ts",
+        null,
+        'import { beginElection } from "./election.ts";\nexport const electionTimeout = beginElection;',
+      ],
+    ],
+  ],
+  [
+    "an export that passes a name on",
+    /only index.ts may export/,
+    [added('export { raftRules } from "./rules.ts";')],
+  ],
+  [
+    "a @requires that nothing meets",
+    /exports electionTimeout .*step.ts:\d+.*HOST_CALLS/,
+    [requiring("!PeersAreMembers(server)")],
+  ],
+  [
+    "a @requires that leaves a case out",
+    /exports electionTimeout .*HOST_CALLS/,
+    [requiring("server.currentTerm > 0")],
+  ],
+  [
+    "takeOutput without its promise",
+    /exports takeOutput .*HOST_CALLS/,
+    [["server.ts", " * @ensures IsOutputOf(old, result) && OutputIsEmpty(server)\n", ""]],
+  ],
+];
+
+test.each(AT_ONCE)("%s is refused", (_, refusal, edits) => {
+  expect(() => checkHostCalls(load(edited(edits)))).toThrow(refusal);
+});
+
+test("the core itself is not refused", () => {
+  expect(() => checkHostCalls(load(core))).not.toThrow();
+});
+
+const OPTIONS = "    sentBefore: 0,\n";
+
+const WHERE_REACHED: [name: string, only: RegExp, refusal: RegExp, edits: Edit[]][] = [
+  [
+    "a comparison with old",
+    /^leadIfElected$/,
+    /a comparison of objects/,
+    [
+      [
+        "step.ts",
+        " */\nfunction leadIfElected",
+        " * @ensures server !== old\n */\nfunction leadIfElected",
+      ],
+    ],
+  ],
+  [
+    "an observer of the core",
+    /^timeout$/,
+    /observer is not the host's/,
+    [["election.ts", END, `${END}\nserver.observer = (s) => { s.votedFor = null; };`]],
+  ],
+  [
+    "a getsSnapshot of the core",
+    /^timeout$/,
+    /getsSnapshot is not the host's/,
+    [inTimeout("server.getsSnapshot = () => { server.votedFor = null; return false; };")],
+  ],
+  [
+    "a spread of an absent field",
+    /^createServer$/,
+    /may be absent/,
+    [
+      [
+        "start.ts",
+        OPTIONS,
+        "sentBefore: { maxEntriesPerApply: 1, ...options }.maxEntriesPerApply === options.maxEntriesPerApply ? 0 : 7,\n",
+      ],
+    ],
+  ],
+];
+
+// These need z3. `npm test` has the refusals above, which need only the source.
+nightly.each(WHERE_REACHED)(
+  "%s is refused",
+  { timeout: 600_000 },
+  async (_, only, refusal, edits) => {
+    const tree = await treeOf(join(packageFolder(), "spec", "proofs", "CodeLemmas.tla"));
+    const { holds, functions } = await proveCode(edited(edits), tree, { ...Z3, only, attempts: 1 });
+    const refused = functions.flatMap(({ lost }) => lost).filter(({ isRefusal }) => isRefusal);
+    expect(holds).toBe(false);
+    expect(refused.map(({ name }) => name).join("\n")).toMatch(refusal);
+  },
+);
+
+test("a vote that a handler gets for another server makes two leaders, so rule 3 forbids it", () => {
+  const start = (id: string) => createServer({ id, servers: ["a", "b", "c"] });
+  const [a, b, c] = [start("a"), start("b"), start("c")];
+  timeout(a);
+  timeout(b);
+  for (const request of takeOutput(a).messages) receive(c, request);
+  const [vote] = takeOutput(c).messages;
+  if (vote?.type !== "RequestVoteResponse") throw new Error("c has not voted");
+  receive(a, vote);
+  handleRequestVoteResponse(b, vote);
+  becomeLeader(b);
+  expect([a.role, b.role, a.currentTerm]).toEqual(["Leader", "Leader", b.currentTerm]);
+  expect(HOST_CONTRACT[2]).toContain("whose `to` is that server");
+});
+
+test("the report names the folder that was proved, each @requires, and what our server lacks", () => {
+  const proof = {
+    functions: [],
+    holds: true,
+    isComplete: true,
+    trusted: [],
+    missed: [],
+    seconds: 1,
+    core: "my-core",
+  };
+  const io = { env: {} } as CommandIo;
+  const report = codeReport(proof, "", io).replace(/\s+/g, " ");
+  for (const text of [report, JSON.stringify(codeDocument(proof))]) {
+    expect(text).toContain("servers of my-core,");
+    expect(text).not.toContain("src/core");
+    expect(text).toContain("timeout requires KnowsMembers(server)");
+    expect(text).toContain("own server is not yet shown to keep this contract");
+  }
+});
