@@ -12,7 +12,8 @@ import { actionOf, placeOf, tagsOf } from "./source.ts";
 function isExported({ files }: Program, node: ts.FunctionDeclaration): boolean {
   if (!node.modifiers?.some(({ kind }) => kind === ts.SyntaxKind.ExportKeyword)) return false;
   const { fileName } = node.getSourceFile();
-  const statements = files.find((file) => file.fileName === INDEX)?.statements ?? [];
+  const statements: readonly ts.Statement[] =
+    files.find((file) => file.fileName === INDEX)?.statements ?? [];
   const exportsIt = ({ exportClause, moduleSpecifier }: ts.ExportDeclaration) =>
     exportClause && ts.isNamedExports(exportClause)
       ? exportClause.elements.some(({ name }) => name.text === node.name?.text)

@@ -79,6 +79,10 @@ function checkSignature(node: ts.SignatureDeclaration): void {
     if (parameter.questionToken) {
       reject(parameter, "an optional parameter of a function with a contract: remove the ?");
     }
+    // The proof takes two arguments for two objects, but a caller may give one server twice.
+    if (parameter.type?.getText() === "Server" && parameter !== node.parameters[0]) {
+      reject(parameter, "this Server of a function with a contract: give it only one, first");
+    }
     if (parameter.type?.getText() === "Output") {
       reject(parameter, "an Output given to a function with a contract: remove the contract");
     }

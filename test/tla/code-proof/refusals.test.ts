@@ -66,6 +66,11 @@ const AT_ONCE: [name: string, refusal: RegExp, edits: Edit[]][] = [
     [["step.ts", HEAD, HEAD.replace("Server)", "Server, delay?: number)")]],
   ],
   [
+    "a second server",
+    /give it only one.*step.ts:\d+/,
+    [["step.ts", HEAD, HEAD.replace("Server)", "Server, other: Server)")]],
+  ],
+  [
     "a default that runs code",
     /as its default only a number.*step.ts:\d+/,
     [
