@@ -130,7 +130,9 @@ export function codeFailures(proof: CodeResult, flags: string, io: CommandIo): s
     ({ name, place }) =>
       `${styled(io, "red", "NOT PROVED")}  no proved function calls ${name} (${place}). Give it @step or @trusted.`,
   );
-  return [...new Set(lines), ...missed];
+  const needsNative = lostOf(proof).some(({ of, isRefusal }) => of === "answerRead" && !isRefusal);
+  const hint = "npm's z3 does not prove answerRead, even unchanged. Name a native one with --z3.";
+  return [...new Set(lines), ...missed, ...(needsNative ? [hint] : [])];
 }
 
 const KINDS = { action: "action", step: "step function", helper: "helper" } as const;

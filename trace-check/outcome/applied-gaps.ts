@@ -38,7 +38,10 @@ export class AppliedGaps {
   readonly #unshown = new Set<number>();
   readonly #unlisted = new Set<number>();
   readonly #notInSnapshot = new Set<number>();
-  readonly #readings = new Set<"command" | "entry">();
+  /** What the applied values have stood for: an entry, or its field of some name. */
+  readonly #readings = new Set<string>();
+  /** Whether an applied object has stood for a command, and for an entry without its term. */
+  readonly #objectIsCommand = new Set<boolean>();
   #resumedAt = 0;
   #hasExtras = false;
   #hasPartial = false;
@@ -92,11 +95,17 @@ export class AppliedGaps {
   }
 
   /** `{"command":"x"}` may be a command, or an entry without its term. One trace means one of them. */
-  noteReading({ json, entry: whole }: AppliedValue, { command }: LoggedEntry): void {
-    if (json === command) this.#readings.add("command");
+  noteReading({ json, entry: whole }: AppliedValue, entry: LoggedEntry): void {
+    const { command, fields, names } = entry;
+    // The value of a field does not show the name of that field, which may be the operation.
+    if (json !== command) this.hasRenamed ||= [...(fields?.values() ?? [])].includes(json);
+    if (json === command && maySkip(entry)) return;
+    if (json === command) this.#readings.add(`the field ${names ?? "command"}`);
     else if (whole?.term === undefined && json === `{"command":${command}}`)
       this.#readings.add("entry");
-    this.hasRenamed ||= this.#readings.size > 1;
+    if (whole !== undefined && (json === command || whole.term === undefined))
+      this.#objectIsCommand.add(json === command);
+    this.hasRenamed ||= this.#readings.size > 1 || this.#objectIsCommand.size > 1;
   }
 
   noteUnshown(index: number): void {

@@ -38,6 +38,7 @@ const LINES = {
   initial: "the values of applied in an initial line (log only lastApplied there)",
   lateInitial:
     "whether an initial state that comes late has a refused command, or lacks an acknowledged one (log all initial states before the first call)",
+  bareTerm: "snapshotTerm in a line without snapshotIndex (log both)",
   restarted: "what a state machine really holds after a restart",
   values: "the values that answers return",
 } as const;

@@ -221,6 +221,7 @@ export class OutcomeJudge {
   /** What a pass must account for, whichever of the checks has looked at it. */
   #noteShown({ server, state, isInitial, answered, otherSent }: Call): void {
     const { log, commitIndex = 0, lastApplied = 0, snapshotIndex = 0 } = state;
+    if (state.snapshotTerm && state.snapshotIndex === undefined) this.#inferences.add("bareTerm");
     if (isInitial) this.#committed.noteInitialSnapshot(snapshotIndex);
     this.#committed.noteCommitted(Math.max(commitIndex, lastApplied, snapshotIndex));
     if (answered !== undefined)

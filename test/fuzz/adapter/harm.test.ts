@@ -60,18 +60,21 @@ test("a search that finds no harm says so", async () => {
   expect(text).toContain("A search of 1 more move has found no harm from it.");
 });
 
-test("only a search without harm suggests a safe design, and a replay can make that search", async () => {
-  const raft = smallRaft("serves reads without a quorum");
-  const { story, text } = await failureOf(raft, { harmMoves: 0 });
-  const replay = story.schedule;
-  for (const each of [text, (await failureOf(raft, { replay })).text]) {
-    expect(each).toContain("No search for harm was made.");
-    expect(each).not.toContain("By design?");
-  }
-  expect((await failureOf(raft, { replay, harmMoves: 1 })).text).toContain("By design?");
-  const { harm } = (await failureOf(raft, { replay, harmMoves: 100_000 })).story;
-  expect(harm?.property).toBe("ReadsAreFresh");
-});
+nightly(
+  "only a search without harm suggests a safe design, and a replay can make that search",
+  async () => {
+    const raft = smallRaft("serves reads without a quorum");
+    const { story, text } = await failureOf(raft, { harmMoves: 0 });
+    const replay = story.schedule;
+    for (const each of [text, (await failureOf(raft, { replay })).text]) {
+      expect(each).toContain("No search for harm was made.");
+      expect(each).not.toContain("By design?");
+    }
+    expect((await failureOf(raft, { replay, harmMoves: 1 })).text).toContain("By design?");
+    const { harm } = (await failureOf(raft, { replay, harmMoves: 100_000 })).story;
+    expect(harm?.property).toBe("ReadsAreFresh");
+  },
+);
 
 test("a story shows the adapter's settings and notes", async () => {
   const raft = alone();

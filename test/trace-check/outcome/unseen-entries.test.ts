@@ -206,6 +206,8 @@ test.each([
 });
 
 test.each([
+  [[{ op: "k" }, { data: "k" }], ["k", "k"], "different names"],
+  [[{ data: { x: 1 } }, { x: 1 }], [{ x: 1 }, { x: 1 }], "different names"],
   [[{ x: 1, y: 1 }], [1], "that their applied values lack"],
   [
     [{ command: { command: "x" } }, { command: "x" }],
@@ -216,4 +218,18 @@ test.each([
   expect(verdict(line({ log: logOf(...entries), ...upTo(applied.length) }, { applied }))).toContain(
     text,
   );
+});
+
+test("a pass names a value, a request and a term that stand for more than they show", () => {
+  const undoes = { log: logOf({ undo: { incr: "k" } }), ...upTo(1) };
+  expect(verdict(line(undoes, { applied: [{ incr: "k" }] }))).toContain("different names");
+  expect(verdict(line(undoes, { applied: [{ undo: { incr: "k" } }] }))).toBe("");
+  const asks = (command: unknown) =>
+    line(
+      { log: logOf({ command: "x" }), ...upTo(1) },
+      { asked: [{ id: "c", command }], applied: ["x"] },
+    );
+  expect(verdict(asks({ command: "x" }))).toContain("equals no earlier request");
+  expect(verdict(asks("x"))).toBe("");
+  expect(verdict(line({ snapshotTerm: 2 }))).toContain("without snapshotIndex");
 });
