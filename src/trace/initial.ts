@@ -127,7 +127,7 @@ function checkSnapshots(states: Readonly<Record<string, InitialState>>): void {
       if (term === undefined || index > snapshotIndex || term <= snapshotTerm) continue;
       throw new FormatError(
         `${server}.snapshotTerm`,
-        `the snapshot of ${server} ends at index ${snapshotIndex} in term ${snapshotTerm}, and ${other} has committed index ${index} in the later term ${term}`,
+        `the snapshot of ${server} ends at index ${snapshotIndex} in term ${snapshotTerm}, and ${other} has committed an entry of the later term ${term} at index ${index}`,
         "No execution of Raft leads to that: trace it from its first start to see where it went wrong",
       );
     }

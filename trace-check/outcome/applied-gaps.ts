@@ -99,10 +99,10 @@ export class AppliedGaps {
     const { command, fields, names } = entry;
     // The value of a field does not show the name of that field, which may be the operation.
     if (json !== command) this.hasRenamed ||= [...(fields?.values() ?? [])].includes(json);
-    if (json === command && maySkip(entry)) return;
+    if (json === command && isEmptyCommand(command)) return;
+    const isWrapper = whole?.command !== undefined && whole.names === undefined;
     if (json === command) this.#readings.add(`the field ${names ?? "command"}`);
-    else if (whole?.term === undefined && json === `{"command":${command}}`)
-      this.#readings.add("entry");
+    else if (whole?.term === undefined && isWrapper) this.#readings.add("entry");
     if (whole !== undefined && (json === command || whole.term === undefined))
       this.#objectIsCommand.add(json === command);
     this.hasRenamed ||= this.#readings.size > 1 || this.#objectIsCommand.size > 1;

@@ -102,7 +102,8 @@ export class Copies {
     const isWhole = flat !== undefined && flat !== entry.command;
     const asked = isWhole ? commandAsValue(flat).entry : undefined;
     // `{"command":"x"}` may be a command of its own, and not the entry of "x".
-    if (flat === `{"command":${entry.command}}`) this.#inferences.add("unasked");
+    if (isWhole && hasNoContent({ fields }) && (entry.names ?? entry.configuration) === undefined)
+      this.#inferences.add("unasked");
     // An entry does not keep a configuration that is null, and a command may have such a field.
     if (isWhole && /"configuration":null/i.test(flat)) this.#inferences.add("unasked");
     if (flat === undefined && !hasNoContent({ fields })) this.#inferences.add("wider");

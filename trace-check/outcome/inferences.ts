@@ -8,7 +8,7 @@ const LINES = {
   unindexed:
     "the indexes of applied commands, which are inferred from their order (log lastApplied with each list, and in each restart)",
   uneven:
-    "whether a state machine got each command once, where a list is not the entries up to its lastApplied (list each entry in the line that applies it, and log snapshotIndex)",
+    "whether a state machine got each command once, and before a read, where a list is not the entries up to its lastApplied (list each entry in the line that applies it, and log snapshotIndex)",
   unshown:
     "the commands of committed entries that no log or message had shown as committed (log the whole log in the line that commits them)",
   late: "whether an answer or a state machine has the whole of an entry that only a later line shows as committed (log the whole log in the line that commits it)",

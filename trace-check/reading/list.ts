@@ -51,7 +51,7 @@ export async function listTraces(paths: readonly (string | Source)[]) {
       else if (entry.isSymbolicLink() && statsOf(file)?.isDirectory())
         notes.push(`${file}: not read, because it is a link to a folder. Name it to check it`);
       else if (await isTraceFile(file)) files.push(file);
-      else if (hasTraceExtension(file.replace(ROTATED, ""))) others.push(file);
+      else if (hasTraceExtension(file.replace(ROTATED, "").toLowerCase())) others.push(file);
     }
   }
   async function filesAt(path: string): Promise<readonly string[]> {
@@ -66,7 +66,7 @@ export async function listTraces(paths: readonly (string | Source)[]) {
     const names = others.map((file, position) =>
       position < MAX_NAMES ? relative(path, file) : "…",
     );
-    const unread = `${counted(others.length, "file")} not read, as a compressed copy, as a rotated part or without the header of a trace`;
+    const unread = `${counted(others.length, "file")} not read, because of the name or without the header of a trace`;
     if (others.length > 0) notes.push(`${path}: ${unread}: ${[...new Set(names)].join(", ")}`);
     return files;
   }

@@ -150,7 +150,7 @@ test("in a folder, traces of other names are read, and the other files counted",
   const report = await reportOf(inside);
   expect(report).toMatchObject({ traces: 4, valid: 4, malformed: [] });
   expect(report.notes).toEqual([
-    `${inside}: 1 file not read, as a compressed copy, as a rotated part or without the header of a trace: server.log`,
+    `${inside}: 1 file not read, because of the name or without the header of a trace: server.log`,
   ]);
 });
 

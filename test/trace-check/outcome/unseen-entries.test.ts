@@ -208,6 +208,7 @@ test.each([
 test.each([
   [[{ op: "k" }, { data: "k" }], ["k", "k"], "different names"],
   [[{ data: { x: 1 } }, { x: 1 }], [{ x: 1 }, { x: 1 }], "different names"],
+  [[{ command: "x" }, { command: "y" }], ["x", { Command: "y" }], "different names"],
   [[{ x: 1, y: 1 }], [1], "that their applied values lack"],
   [
     [{ command: { command: "x" } }, { command: "x" }],
@@ -230,6 +231,7 @@ test("a pass names a value, a request and a term that stand for more than they s
       { asked: [{ id: "c", command }], applied: ["x"] },
     );
   expect(verdict(asks({ command: "x" }))).toContain("equals no earlier request");
+  expect(verdict(asks({ Command: "x" }))).toContain("equals no earlier request");
   expect(verdict(asks("x"))).toBe("");
   expect(verdict(line({ snapshotTerm: 2 }))).toContain("without snapshotIndex");
 });
