@@ -76,6 +76,8 @@ function readWithOtherFields(object: Record<string, unknown>, termOf: TermReader
       configuration = inField(name, () => readConfiguration(value ?? {}, keep));
       // A command may have a field of this name. Then a list without voters is not its null.
       if (configuration === undefined && value !== null) names.push(key);
+      // Encoders write the null beside `command`. Among the fields of a command, it is one of them.
+      if (value === null && fieldNamed(object, "command") === undefined) names.push(`${key}:null`);
     } else keep(name === "" || fields?.has(name) ? `"${key}"` : name, value);
   }
   if (command === undefined && fields !== undefined) {

@@ -132,7 +132,7 @@ export class AppliedGaps {
   /** Notes the fields that only one of an entry and its applied value has. */
   noteFields(value: AppliedValue, entry: LoggedEntry): void {
     this.#hasExtras ||= hasExtras(value, entry);
-    this.#hasPartial ||= isPartial(value, entry);
+    this.#hasPartial ||= isPartial(value, entry) || lacksMembers(value, entry);
     this.hasRenamed ||= isRenamed(value, entry);
   }
 
@@ -172,6 +172,12 @@ function hasExtras({ json, entry: whole }: AppliedValue, entry: LoggedEntry) {
   const added = command === undefined ? (whole.command ?? "null") : "null";
   if (added !== "null" && !(isEmptyCommand(added) && maySkip(entry))) return true;
   return [...(whole.fields?.keys() ?? [])].some((name) => name !== "index" && !fields?.has(name));
+}
+
+/** Without its members, the value of a change may be another entry's. */
+function lacksMembers({ entry: whole }: AppliedValue, { configuration }: LoggedEntry): boolean {
+  if (configuration === undefined || whole === undefined) return false;
+  return whole.configuration === undefined && whole.fields?.has("voters") !== true;
 }
 
 function isPartial({ json, entry: whole }: AppliedValue, { command, fields }: LoggedEntry) {

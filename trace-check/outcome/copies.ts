@@ -104,8 +104,6 @@ export class Copies {
     // `{"command":"x"}` may be a command of its own, and not the entry of "x".
     if (isWhole && hasNoContent({ fields }) && (entry.names ?? entry.configuration) === undefined)
       this.#inferences.add("unasked");
-    // An entry does not keep a configuration that is null, and a command may have such a field.
-    if (isWhole && /"configuration":null/i.test(flat)) this.#inferences.add("unasked");
     if (flat === undefined && !hasNoContent({ fields })) this.#inferences.add("wider");
     if (!haveSameTypes(asked?.types, types)) this.#inferences.add("types");
     // A client does not know the term of its entry. So its `term` is data, and the entry lacks it.

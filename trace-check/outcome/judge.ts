@@ -22,7 +22,6 @@ interface Server {
   readonly log: ShownLog;
   /** Null for a witness, which has no commands. */
   readonly machine: StateMachine | null;
-  showsRole: boolean;
   /** The highest commitIndex of its lines. */
   committedUpTo: number;
   /** Whether that has risen since its last line with `applied` or `lastApplied`. */
@@ -185,7 +184,6 @@ export class OutcomeJudge {
     if (this.pendingViolations.length > 0) this.pendingViolations.length = 0;
     const { role } = call.state;
     if (call.isRounded) this.#inferences.add("rounded");
-    server.showsRole ||= role !== undefined;
     const { commitIndex = 0, lastApplied } = call.state;
     if ((call.applied ?? lastApplied) !== undefined) server.isQuiet = false;
     else if (commitIndex > server.committedUpTo) server.isQuiet = true;
@@ -202,7 +200,7 @@ export class OutcomeJudge {
     for (const message of call.sent) {
       this.#message(message, call);
       if (message.type !== "AppendEntriesRequest") continue;
-      if (!server.showsRole) this.#leads(message.term, call);
+      if (role === undefined) this.#leads(message.term, call);
       log.takeSent(this.#hasContents(message) ? message : { ...message, entries: undefined }, call);
     }
     machine?.take(call);
@@ -238,7 +236,6 @@ export class OutcomeJudge {
     const server = {
       log,
       machine,
-      showsRole: false,
       committedUpTo: 0,
       isQuiet: false,
       term: undefined,

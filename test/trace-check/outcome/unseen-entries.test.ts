@@ -95,7 +95,7 @@ test("a pass names a client's null that a list lacks, although it has a leader's
 
 test.each([
   ["a term that the entry lacks", [{ op: "loan", term: 36 }]],
-  ["two commands that fit one entry", [{ op: "loan" }, { op: "loan", configuration: null }]],
+  ["two commands that fit one entry", [{ op: "loan" }, { op: "loan", term: 7 }]],
 ])("a pass names a request with %s", (_, commands) => {
   const asks = (all: object[]) =>
     line({ log: [] }, { asked: all.map((command, id) => ({ id: `r${id}`, command })) });
@@ -234,4 +234,13 @@ test("a pass names a value, a request and a term that stand for more than they s
   expect(verdict(asks({ Command: "x" }))).toContain("equals no earlier request");
   expect(verdict(asks("x"))).toBe("");
   expect(verdict(line({ snapshotTerm: 2 }))).toContain("without snapshotIndex");
+});
+
+test("a pass names the members and the null that an applied entry lacks", () => {
+  const applies = (entry: object, value: object) =>
+    verdict(line({ log: logOf(entry), ...upTo(1) }, { applied: logOf(value) }));
+  const members = { command: "x", ...change({}) };
+  expect(applies(members, { command: "x" })).toContain("that their applied values lack");
+  expect(applies(members, members)).toBe("");
+  expect(applies({ op: "set", configuration: null }, { op: "set" })).toContain("different names");
 });
