@@ -73,6 +73,8 @@ export class Requests {
   readonly #flat = new Map<string, string>();
   readonly #release: (read: Read) => void;
   #count = 0;
+  /** A new iterator must pass over all that was deleted. An idle one keeps all that in memory. */
+  #oldest: Iterator<Request> | undefined;
 
   /** @param release is called for each read of a request that is dropped from memory */
   constructor(release: (read: Read) => void) {
@@ -118,6 +120,7 @@ export class Requests {
   ask(asked: Asked, { server, file, line }: Call, lastEntry: number): Request {
     const { id, command } = asked;
     let request = this.get(id);
+    if (request !== undefined) this.#oldest = undefined;
     if (request !== undefined && request.command !== command) {
       if (this.#open.has(id)) {
         const problem = `the id ${describeValue(id)} names another request on ${request.asked.file}:${request.asked.line}, which is not answered`;
@@ -142,7 +145,8 @@ export class Requests {
     this.#answered.set(request.id, request);
     if (this.#answered.size <= REMEMBERED_REQUESTS) return true;
     this.hasForgotten = true;
-    this.#forget(this.#answered.values().next().value as Request);
+    this.#oldest ??= this.#answered.values();
+    this.#forget(this.#oldest.next().value as Request);
     return true;
   }
 

@@ -53,7 +53,11 @@ export class Commands {
 
   /** An entry of the spec, as far as lines have shown it. */
   logged(entry: Value): LoggedEntry {
-    return { ...this.#contents[commandOf(entry)], term: termOf(entry) };
+    const term = termOf(entry);
+    const content = this.#contents[commandOf(entry)];
+    if (content === undefined) return { term };
+    const { command, fields, names, types, configuration } = content;
+    return { term, command, fields, names, types, configuration };
   }
 
   /**
