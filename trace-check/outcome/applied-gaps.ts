@@ -1,15 +1,9 @@
 /** Where a list of applied commands matches the log only by a guess. A pass names each of these. */
 import type { AppliedValue, LoggedEntry } from "../handlers/call.ts";
-import {
-  carries,
-  hasNoContent,
-  isEmptyCommand,
-  looksEmpty,
-  maySkip,
-  namedIndexOf,
-} from "../handlers/entries.ts";
+import { carries, hasNoContent, isEmptyCommand, looksEmpty, maySkip } from "../handlers/entries.ts";
 import { LOOKAHEAD, type Log } from "./applied-list.ts";
 import type { Committed } from "./committed.ts";
+import { isPlainValue } from "./plain-spelling.ts";
 
 const LEFT_OUT =
   'whether a state machine had to get an entry that looks empty or changes the members (list each entry in applied, or log an empty one with only "command":null)';
@@ -29,8 +23,8 @@ export class AppliedGaps {
   hasListed = false;
   /** Whether any line has had a lastApplied above 0. */
   hasCounted = false;
-  /** Whether a value has other names for its fields than its entry. */
-  hasRenamed = false;
+  /** Whether a value was neither the command of its entry, nor that entry with its term. */
+  hasOtherSpelling = false;
   readonly #committed: Committed;
   /** By index, the entries that a state machine did not get, since they seem to have no command. */
   readonly #leftOut = new Map<number, LoggedEntry>();
@@ -38,10 +32,6 @@ export class AppliedGaps {
   readonly #unshown = new Set<number>();
   readonly #unlisted = new Set<number>();
   readonly #notInSnapshot = new Set<number>();
-  /** What the applied values have stood for: an entry, or its field of some name. */
-  readonly #readings = new Set<string>();
-  /** Whether an applied object has stood for a command, and for an entry without its term. */
-  readonly #objectIsCommand = new Set<boolean>();
   #resumedAt = 0;
   #hasExtras = false;
   #hasPartial = false;
@@ -94,20 +84,6 @@ export class AppliedGaps {
     return this.#committed.isDoubtful(index);
   }
 
-  /** `{"command":"x"}` may be a command, or an entry without its term. One trace means one of them. */
-  noteReading({ json, entry: whole }: AppliedValue, entry: LoggedEntry): void {
-    const { command, fields, names } = entry;
-    // The value of a field does not show the name of that field, which may be the operation.
-    if (json !== command) this.hasRenamed ||= [...(fields?.values() ?? [])].includes(json);
-    if (json === command && isEmptyCommand(command)) return;
-    const isWrapper = whole?.command !== undefined && whole.names === undefined;
-    if (json === command) this.#readings.add(`the field ${names ?? "command"}`);
-    else if (whole?.term === undefined && isWrapper) this.#readings.add("entry");
-    if (whole !== undefined && (json === command || whole.term === undefined))
-      this.#objectIsCommand.add(json === command);
-    this.hasRenamed ||= this.#readings.size > 1 || this.#objectIsCommand.size > 1;
-  }
-
   noteUnshown(index: number): void {
     this.#unshown.add(index);
   }
@@ -133,13 +109,7 @@ export class AppliedGaps {
   noteFields(value: AppliedValue, entry: LoggedEntry): void {
     this.#hasExtras ||= hasExtras(value, entry);
     this.#hasPartial ||= isPartial(value, entry) || lacksMembers(value, entry);
-    this.hasRenamed ||= isRenamed(value, entry);
-  }
-
-  /** A field `index` that is not the entry's position is a part of its command. */
-  noteIndex({ json, entry: whole }: AppliedValue, entry: LoggedEntry, position: number): void {
-    if (!entry.fields?.has("index") || namedIndexOf(entry) === position) return;
-    this.#hasPartial ||= json === entry.command || !whole?.fields?.has("index");
+    this.hasOtherSpelling ||= !isPlainValue(value, entry) && carries(entry, value);
   }
 
   get #lost(): readonly number[] {
@@ -188,9 +158,4 @@ function isPartial({ json, entry: whole }: AppliedValue, { command, fields }: Lo
   const isLacking = ([name, value]: readonly [string, string]) =>
     json === command || (value !== json && !whole?.fields?.has(name));
   return [...fields].some((field) => field[0] !== "index" && isLacking(field));
-}
-
-function isRenamed({ json, entry: whole }: AppliedValue, { command, fields, names }: LoggedEntry) {
-  if (whole === undefined || json === command || whole.names === names) return false;
-  return ![...(fields?.values() ?? [])].includes(json);
 }

@@ -260,7 +260,7 @@ export class Committed {
     const slot = this.#slots[index] ?? this.#add(index, UNKNOWN, call);
     if (slot === undefined) return;
     this.noteNeeded(index);
-    const claimed = { ...originOf(call), value, isAnswer };
+    const claimed = { file: call.file, line: call.line, server: call.server, value, isAnswer };
     const known = this.at(index);
     const origin = this.originAt(index) as Origin;
     if (!holds(known, claimed) && slot.claimed?.value.json !== value.json)

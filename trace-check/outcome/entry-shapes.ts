@@ -3,9 +3,9 @@
  * both have, and may have judged an entry before a line showed all of it.
  */
 import type { LoggedEntry } from "../handlers/call.ts";
-import { maySkip, namedIndexOf } from "../handlers/entries.ts";
 import { type EntryTypes, haveSameTypes } from "../handlers/entry-types.ts";
 import type { Indexing } from "../handlers/indexing.ts";
+import { isPlainEntry } from "./plain-spelling.ts";
 
 export class EntryShapes {
   /** Whether an entry had fields in one line that it lacked in another. */
@@ -14,8 +14,8 @@ export class EntryShapes {
   haveUnevenTypes = false;
   /** Whether any entry has `$types`. */
   hasTypes = false;
-  /** Whether an entry without a command has a field `index` that is not its position. */
-  hasEmptyWithIndex = false;
+  /** Whether an entry lacks the plain spelling. */
+  hasOtherSpelling = false;
   readonly #indexing: Indexing;
   /** By term and index. Nearly all entries have the same few shapes. */
   readonly #shapes = new Map<number | undefined, string[]>();
@@ -32,11 +32,7 @@ export class EntryShapes {
     for (let offset = 0; offset < entries.length; offset++) {
       const entry = entries[offset] as LoggedEntry;
       this.hasTypes ||= entry.types !== undefined;
-      if (
-        entry.fields?.has("index") &&
-        namedIndexOf(entry) + this.#indexing.shift !== from + offset
-      )
-        this.hasEmptyWithIndex ||= maySkip(entry);
+      this.hasOtherSpelling ||= !isPlainEntry(entry, from + offset - this.#indexing.shift);
       const shapes = this.#ofTerm(entry.term);
       const shape = this.#shapeOf(entry);
       const known = shapes[from + offset];

@@ -75,9 +75,7 @@ export class ExactLists {
         count++;
       } else if (value !== undefined && carries(entry, value)) {
         this.#gaps.noteMatched(index);
-        this.#gaps.noteReading(value, entry);
         this.#gaps.noteFields(value, entry);
-        this.#gaps.noteIndex(value, entry, index - this.#log.shift);
         // Types inside a command are compared as a part of it.
         const types = value.json === entry.command ? undefined : value.entry?.types;
         if (!haveSameTypes(types, entry.types)) this.#inferences.add("types");

@@ -16,8 +16,8 @@ const LINES = {
     "the indexes of commits, reads and answers before a line that counts entries in another way (count from 0 or from 1 in all lines)",
   narrower:
     "fields of an entry that only some logs and messages show or that they spell differently, and whether a read or a state machine lacks them (log an entry alike in logs and messages)",
-  renamed:
-    "whether fields with different names are the same part of a command (spell the fields of an entry alike in logs, messages and applied)",
+  spelled:
+    'whether a request or an applied value is the very command of its entry, where they are matched by the names of their fields (log each entry as {"term":…,"command":…}, with no field term or command inside the command, and list the commands in applied)',
   rounded:
     "the last digits of numbers that a double cannot hold, and the sign of a zero (log such a number as a string)",
   empty:

@@ -157,7 +157,10 @@ export class OutcomeJudge {
     const { hasRequests, hasRepeatedRead } = this.#answers;
     const servers = [...this.#servers.values()];
     const isUnlisted = () => hasUnlisted || servers.some(({ machine }) => machine?.hasUnlisted);
-    if (gaps.hasRenamed || this.#committed.hasRenamed) this.#inferences.add("renamed");
+    const comparesValues = hasLists || hasRequests;
+    if (gaps.hasOtherSpelling || (comparesValues && this.#shapes.hasOtherSpelling))
+      this.#inferences.add("spelled");
+    if (this.#committed.hasRenamed) this.#inferences.add("narrower");
     if (this.#committed.lacksEntries(!this.#shapes.areUneven)) this.#inferences.add("unshown");
     if (this.#committed.hasLateEntry) this.#inferences.add("late");
     if ((this.#numbering ?? this.#indexing.numbering) !== this.#indexing.numbering)
@@ -166,8 +169,7 @@ export class OutcomeJudge {
     if (this.#committed.lacksTypes || this.#shapes.haveUnevenTypes) this.#inferences.add("types");
     if (this.#shapes.hasTypes && this.#inferences.hasInexactLists && hasLists)
       this.#inferences.add("types");
-    if (this.#shapes.hasEmptyWithIndex) this.#inferences.add("empty");
-    if (this.#committed.hasChange && hasRequests) this.#inferences.add("members");
+    if (this.#committed.hasChange && comparesValues) this.#inferences.add("members");
     if (servers.some((it) => it.machine !== null && it.isQuiet)) this.#inferences.add("quiet");
     return [
       !hasLists && "applied commands",

@@ -13,7 +13,7 @@ import { filesOf, verdictOf } from "../handlers/lines.ts";
 const LINES = {
   unindexed: "inferred from their order",
   uneven: "got each command once",
-  renamed: "fields with different names",
+  spelled: "the very command",
   rounded: "the last digits",
   empty: "where a list or a read lacks it",
   unasked: "equals no earlier request",
@@ -156,7 +156,7 @@ const CASES: readonly (readonly [name: string, lines: () => readonly object[], o
   ["the same with lastApplied", () => readAfter(committed("i", "i"), [...replayed, n2(["i"])], 3, { lastApplied: 2 }), "ReadsAreApplied"],
   ["a read that lacks a client's empty value", () => readAfter(committed(""), [], 1), "1+0 empty read"],
   ["a list that lacks a bare empty entry", () => followed(written().append("n1", null).commit("n1", "n2").round("n1", "n2"), at(2, "c1")), "0+0"],
-  ["a list that lacks an entry that looks empty", () => followed(written().append("n1", "").commit("n1", "n2").round("n1", "n2"), at(2, "c1")), "0+0 empty"],
+  ["a list that lacks an entry that looks empty", () => followed(written().append("n1", "").commit("n1", "n2").round("n1", "n2"), at(2, "c1")), "0+0 spelled empty"],
   ["a batch, command by command", () => followed(batch(), at(2, "c1", "x", "y")), "0+0 uneven"],
   ["a batch in another order", () => followed(batch(), at(2, "c1", "y", "x")), "applied"],
   ["a part of a batch", () => followed(batch(), at(2, "c1", "x")), "applied"],
@@ -175,7 +175,7 @@ const CASES: readonly (readonly [name: string, lines: () => readonly object[], o
   ["a forwarded attempt, acknowledged at two indexes", () => twice("i", "n2").answer("n1", "c", 3).lines, "1+0 forwarded doubled"],
   ["a batch without its retry", () => followed(retryInBatch(), at(3, "c1", NUMBERED, "y")), "0+0 uneven repeated"],
   ["a batch without its new command", () => followed(retryInBatch(), at(3, "c1", NUMBERED, NUMBERED)), "applied"],
-  ["a dropped retry with its fields beside the term", () => withEntry(followed(twice("E"), at(3, "c1", NUMBERED)), NUMBERED).map(asksFor(NUMBERED)), "0+0 uneven repeated"],
+  ["a dropped retry with its fields beside the term", () => withEntry(followed(twice("E"), at(3, "c1", NUMBERED)), NUMBERED).map(asksFor(NUMBERED)), "0+0 uneven spelled repeated"],
   ["the same without a serial number", () => withEntry(followed(twice("E"), at(3, "c1", { x: 1 })), { x: 1 }).map(asksFor({ x: 1 })), "applied"],
   ["a request after its entry is committed", () => written().append("n1", "b").commit("n1", "n2").call("n1", asks("d", "b")).lines, "0+0 unasked"],
   ["a change of members", () => flat(CHANGE, CHANGE), "0+0 members"],
@@ -183,16 +183,16 @@ const CASES: readonly (readonly [name: string, lines: () => readonly object[], o
   ["a restart from a snapshot that no line showed before", () => followed(committed("b"), at(1, "c1"), restart({ snapshotIndex: 2, snapshotTerm: 1, lastApplied: 2, commitIndex: 2 })), "0+0 jumped restarted"],
   ["a jump in a restart to a snapshot that was ignored", () => followed(committed("b"), leaderAt(2), at(1, "c1"), ...installed(2, {}), restart({ lastApplied: 2, commitIndex: 2 })), "0+0 jumped restarted"],
   ["an id with two serial numbers", () => committed(NUMBERED).write("n1", "w0", { ...NUMBERED, seq: 2 }).lines, "0+0 repeated"],
-  ["a request with another sign before a name of the format", () => flat({ op: "alter", "+types": 1 }, { op: "alter", "-types": 1 }), "1+0 unasked contained"],
-  ["a request with a configuration that is null", () => flat({ op: "set", configuration: null }, { op: "set" }), "1+0 unasked contained"],
+  ["a request with another sign before a name of the format", () => flat({ op: "alter", "+types": 1 }, { op: "alter", "-types": 1 }), "1+0 spelled unasked contained"],
+  ["a request with a configuration that is null", () => flat({ op: "set", configuration: null }, { op: "set" }), "1+0 spelled unasked contained"],
   ["an entry without a request", () => written().append("n1", "b").commit("n1", "n2").lines, "0+0 unasked"],
-  ["a request with the fields of its entry", () => flat({ X: 1 }, { X: 1 }, at(2, "c1", { X: 1 })), "0+0"],
-  ["a request with a name in another case", () => flat({ x: 1 }, { X: 1 }), "1+0 unasked contained"],
-  ["a request with another name for the command", () => flat({ value: "a" }, { op: "a" }), "1+0 unasked contained"],
-  ["a request that lacks a field", () => flat("del", { op: "del", id: 5 }), "0+0 wider"],
-  ["an applied name in another case", () => flat({ X: 1 }, { X: 1 }, at(2, "c1", { x: 1 })), "0+0 renamed"],
-  ["a logged name in another case", () => flat({ X: 1 }, { X: 1 }, n2(undefined, { log: [2, [{ term: 1, x: 1 }]] })), "0+0 renamed"],
-  ["an applied value that lacks a 0", () => flat({ op: "cas", old: 0 }, { op: "cas", old: 0 }, at(2, "c1", { op: "cas" })), "0+0 partial"],
+  ["a request with the fields of its entry", () => flat({ X: 1 }, { X: 1 }, at(2, "c1", { X: 1 })), "0+0 spelled"],
+  ["a request with a name in another case", () => flat({ x: 1 }, { X: 1 }), "1+0 spelled unasked contained"],
+  ["a request with another name for the command", () => flat({ value: "a" }, { op: "a" }), "1+0 spelled unasked contained"],
+  ["a request that lacks a field", () => flat("del", { op: "del", id: 5 }), "0+0 spelled wider"],
+  ["an applied name in another case", () => flat({ X: 1 }, { X: 1 }, at(2, "c1", { x: 1 })), "0+0 spelled"],
+  ["a logged name in another case", () => flat({ X: 1 }, { X: 1 }, n2(undefined, { log: [2, [{ term: 1, x: 1 }]] })), "0+0 spelled"],
+  ["an applied value that lacks a 0", () => flat({ op: "cas", old: 0 }, { op: "cas", old: 0 }, at(2, "c1", { op: "cas" })), "0+0 spelled partial"],
 ];
 
 test.each(CASES)("%s", async (_, run, outcome) => {
@@ -249,7 +249,7 @@ test("a refusal does not accuse an entry whose names differ in case", async () =
     .call("n1", asks("d", { X: 1 }))
     .call("n1", asks("c", { x: 1 }));
   const { lines } = run.refuse("n1", "c").append("n1", "E").commit("n1", "n2");
-  expect(await outcomeOf({ lines: withEntry(lines, { X: 1 }) })).toBe("0+0");
+  expect(await outcomeOf({ lines: withEntry(lines, { X: 1 }) })).toBe("0+0 spelled");
   expect(await outcomeOf({ lines: withEntry(lines, { x: 1 }) })).toBe("RefusedStaysOut");
 });
 

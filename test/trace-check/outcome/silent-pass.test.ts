@@ -27,7 +27,11 @@ function admitted(calls: readonly object[]): string {
 const TWINS: readonly (readonly [string, string, (isExact: boolean) => readonly object[]])[] = [
   ["an added index", "their requests lack", (isExact) => commits({ op: "clear" }, { op: "clear", index: isExact ? 1 : "users" })],
   ["a changed index", "no earlier request", (isExact) => commits(lset(3), lset(isExact ? 3 : 7))],
-  ["an index that is not applied", "applied values lack", (isExact) => applies(lset(isExact ? 1 : 7), { op: "lset" })],
+  ["an index that is not applied", "the very command", (isExact) => applies({ command: "lset", index: isExact ? 1 : 7 }, "lset")],
+  ["a field beside the command", "the very command", (isExact) => applies({ command: "x", ...(isExact ? {} : { type: 0 }) }, "x")],
+  ["a command under another name", "the very command", (isExact) => commits("x", isExact ? { command: "x" } : { data: "x" })],
+  ["a command that is like an entry", "the very command", (isExact) => { const command = { [isExact ? "determined" : "Te_rm"]: 1 }; return applies({ command }, command); }],
+  ["an applied entry without its term", "the very command", (isExact) => applies({ command: "x" }, { command: "x", term: isExact ? 1 : undefined })],
   ["a lastApplied that is 0 again", "each command once", (isExact) => [...applies({ command: "a" }, "a"), leader([{ command: "a" }], { lastApplied: isExact ? 1 : 0 })]],
   ["a batch with an operation", "their requests lack", (isExact) => commits("x", { command: ["x"], ...(isExact ? {} : { op: "del" }) })],
   ["a no-op with a command", "no earlier request", (isExact) => commits("x", { command: "x" }, { type: "noop", command: isExact ? null : "y" })],
