@@ -159,6 +159,7 @@ export async function replayReport(
   const made = (world.healedAt ?? world.records.length) - world.hosts.length;
   const total = schedule.moves.length;
   const notes = made < total ? [`Only ${made} of ${total} moves could be made.`] : [];
+  notes.push(...world.progressNotes.map(({ text }) => text));
   if (world.progressExcuse !== null)
     notes.push(`Progress was not demanded: ${world.progressExcuse}.`);
   return { verdict: "holds", ...totals, notes, failures: [] };

@@ -22,6 +22,7 @@ import { JudgedTrace } from "./judged-trace.ts";
 import { StateMachines } from "./machines.ts";
 import { Members } from "./members.ts";
 import type { MoveRecord, Packet } from "./move-record.ts";
+import { PendingWork } from "./pending-work.ts";
 import { type AdapterOffers, type ClientAnswer, excerpt } from "./protocol.ts";
 import { type ClientRequest, ClientRequests } from "./requests.ts";
 import { type Situation, SituationObserver } from "./situations.ts";
@@ -37,6 +38,7 @@ export class ClusterRecord {
   readonly hosts: readonly AdapterHost[];
   readonly members: Members;
   readonly requests = new ClientRequests();
+  readonly pendingWork = new PendingWork();
   readonly messages: SentMessages<Packet>;
   /** By server: whether a call has reset its election timer. The reader clears the flag. */
   readonly timerReset: boolean[];
@@ -117,8 +119,9 @@ export class ClusterRecord {
     if (record.received !== undefined)
       record.move = this.messages.deliveryOf(record.received, false);
     if (record.move?.type === "crash") record.pendingWrites = record.host.pendingWrites;
-    if (record.move?.type === "failStorage") record.host.mayStop = true;
-    if (record.move?.type === "restart") record.host.mayStop = false;
+    if (record.move?.type === "failStorage") record.host.storageFaults++;
+    if (record.move?.type === "restart") record.host.storageFaults = 0;
+    this.pendingWork.beforeMove(record);
     this.#observer.beforeMove(record);
   }
 
@@ -146,6 +149,7 @@ export class ClusterRecord {
       record.call?.do === "tick" || record.call?.do === "failStorage" || record.hasStopped;
     if (mayBeEmpty && showsNothing(answer)) {
       record.state = before;
+      this.pendingWork.noteCounts(record, answer, false);
       this.#takeStorage(record, {
         pendingWrites: answer.pendingWrites ?? pendingWrites,
         pendingApplies: answer.pendingApplies ?? pendingApplies,
@@ -168,6 +172,7 @@ export class ClusterRecord {
     this.violation ??= this.extraJudge?.judge(record, before, answer) ?? null;
     if (answer.machine !== undefined)
       this.violation ??= this.#machines.compare(host, answer.machine);
+    this.pendingWork.noteCounts(record, answer, true);
     this.#takeStorage(record, answer);
     this.#trackTimer(record, before, answer.timerReset);
     this.requests.noteCommits(host, before, record.asked);

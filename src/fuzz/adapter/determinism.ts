@@ -19,6 +19,17 @@ function resultOf(record: MoveRecord | undefined): string {
   return describeMove(isOurCount ? { ...record, pendingWrites: 0 } : record).result;
 }
 
+/** Why this run cannot be repeated, although its adapter may be deterministic; null if it can. */
+export function shortfallOf(world: AdapterWorld): string | null {
+  const { shortfall } = world.pendingWork;
+  return shortfall && `${nameOf(world, shortfall.record)} ${shortfall.text}`;
+}
+
+function nameOf({ records, hosts, seed }: AdapterWorld, record: MoveRecord): string {
+  const number = Math.max(0, records.indexOf(record) + 1 - hosts.length);
+  return `Move ${number} of seed ${seed} (${describeMove(record).move})`;
+}
+
 /** Makes the same moves again. @returns a message about the first different answer, or null */
 export async function differenceOnRepeat(
   subject: Subject,
@@ -39,9 +50,12 @@ export async function differenceOnRepeat(
   );
   const record = records[firstDifference];
   if (record === undefined) return null;
+  const { shortfall } = world.pendingWork;
+  if (shortfall !== null && world.records.indexOf(shortfall.record) < firstDifference)
+    return shortfallOf(world);
   const output = await subject.adapter.takeOutput();
   return [
-    `The adapter is not deterministic. Move ${Math.max(0, firstDifference + 1 - parameters.servers)} of seed ${seed} (${describeMove(record).move}) had two results:`,
+    `The adapter is not deterministic. ${nameOf(world, record)} had two results:`,
     `  ${resultOf(record)}`,
     `  ${resultOf(again.records[firstDifference])}`,
     BE_DETERMINISTIC,

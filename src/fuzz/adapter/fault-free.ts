@@ -28,6 +28,8 @@ export class FaultFreeRun {
   lastElectionAt = 0;
   /** When the servers had sent so many messages that the links began to drop some; null before. */
   stormSince: number | null = null;
+  /** How many messages have arrived. */
+  deliveries = 0;
   /** The longest election timeout. */
   readonly electionTimeout: number;
   /** The servers that take part: those that are up, without the removed ones that were stopped. */
@@ -37,7 +39,10 @@ export class FaultFreeRun {
   readonly #world: AdapterWorld;
   readonly #random: Random;
   readonly #maxCalls: number;
-  #deliveries = 0;
+  /** When a link last dropped a message. */
+  #lastDropAt = 0;
+  /** Whether no message arrived in this unit of time. */
+  #isSilent = false;
   /** The writes and applies in this unit of time. */
   #work = 0;
   /** The server whose clock runs at half speed while no server leads. */
@@ -80,6 +85,11 @@ export class FaultFreeRun {
     return this.#work > this.#maxCalls;
   }
 
+  /** Whether no message is under way, or the links have carried all for an election timeout. */
+  get isCalm(): boolean {
+    return this.#isSilent || this.now - this.#lastDropAt > this.electionTimeout;
+  }
+
   /** Makes the moves that the caller has queued, and lets one unit of time pass. */
   async step(): Promise<void> {
     const world = this.#world;
@@ -90,7 +100,7 @@ export class FaultFreeRun {
       const isRunning = this.running.some(
         ({ serverIndex }) => serverIndex === serverIndexOf(packet.to),
       );
-      if (isRunning && world.deliver(packet)) this.#deliveries++;
+      if (isRunning && world.deliver(packet)) this.deliveries++;
     }
     // Each flush is a wait for the adapter. Unlike a timer, a tick does not depend on the deliveries.
     if (!world.isIdle && !world.offers.ticks) await this.#flush();
@@ -106,11 +116,12 @@ export class FaultFreeRun {
 
   /**
    * The messages that arrive now. In a storm, each link drops most of them, as a real one would. So
-   * time still passes, and only a lack of progress is a failure.
+   * time still passes, and the storm can end.
    */
   #arrivals(): readonly Packet[] {
     const sent = this.#world.takeSent();
-    if (this.stormSince === null && this.#deliveries + sent.length <= this.#maxCalls) return sent;
+    this.#isSilent = sent.length === 0;
+    if (this.stormSince === null && this.deliveries + sent.length <= this.#maxCalls) return sent;
     this.stormSince ??= this.now;
     const links = new Map<string, Packet[]>();
     for (const packet of sent) {
@@ -119,6 +130,7 @@ export class FaultFreeRun {
       link.push(packet);
     }
     return [...links.values()].flatMap((link) => {
+      if (link.length > LINK_CAPACITY) this.#lastDropAt = this.now;
       // The newest message always arrives, and each other one has the same chance.
       const kept = new Set([link.length - 1]);
       while (kept.size < Math.min(LINK_CAPACITY, link.length))

@@ -22,7 +22,8 @@ export function findOf(subject: Subject, unshrunk: Story, harmMoves?: number): F
     repeat: async () => {
       if (unshrunk.property === "NeverHangs") return { story: unshrunk };
       const world = await replay(subject, parseSchedule(unshrunk.schedule));
-      if (world.violation === null) return { story: { ...unshrunk, warning: DID_NOT_REPEAT } };
+      if (world.violation === null)
+        return { story: { ...unshrunk, warning: unshrunk.warning ?? DID_NOT_REPEAT } };
       const seekHarm = (story: Story) => ({
         repeat: () => harmAfter(subject, story, scheduleOf(world), harmMoves),
       });

@@ -9,8 +9,8 @@ export class AdapterHost {
   disk: unknown = null;
   pendingWrites = 0;
   pendingApplies = 0;
-  /** Whether it got `failStorage` since its last start. It may then stop in any call. */
-  mayStop = false;
+  /** How often it got `failStorage` since its last start. Nobody sees when such a fault strikes. */
+  storageFaults = 0;
   /** The voters of the last configuration in its log. */
   voters: readonly string[];
   /** The applied index at which it was last asked for a snapshot. */
@@ -24,6 +24,11 @@ export class AdapterHost {
 
   get leads(): boolean {
     return this.isUp && this.state.role === "Leader";
+  }
+
+  /** Whether it may stop in any call, because its storage fails. */
+  get mayStop(): boolean {
+    return this.storageFaults > 0;
   }
 
   get applied(): number {

@@ -46,9 +46,9 @@ export class Members {
     const terms = this.#terms[serverIndex] ?? [];
     this.#terms[serverIndex] = terms;
     if (snapshotTerm !== undefined) terms[state.snapshotIndex] = snapshotTerm;
-    const changes = (this.#uncommitted[serverIndex] ?? []).filter(
-      ({ index }) => index < from && index > state.snapshotIndex,
-    );
+    // This call may have committed a change, and compacted it at once.
+    const changes = (this.#uncommitted[serverIndex] ?? []).filter(({ index }) => index < from);
+    const commitIndex = Math.max(state.commitIndex, state.snapshotIndex);
     entries.forEach(({ term = 0, configuration }, offset) => {
       terms[from + offset] = term;
       if (configuration === undefined) return;
@@ -59,12 +59,12 @@ export class Members {
       changes.push({ index: from + offset, voterSets, learners, members });
     });
     for (const change of changes) {
-      if (change.index <= this.#commitIndex || change.index > state.commitIndex) continue;
+      if (change.index <= this.#commitIndex || change.index > commitIndex) continue;
       this.#committed.push(change);
       this.#latest = change;
     }
-    this.#commitIndex = Math.max(this.#commitIndex, state.commitIndex);
-    this.#uncommitted[serverIndex] = changes.filter(({ index }) => index > state.commitIndex);
+    this.#commitIndex = Math.max(this.#commitIndex, commitIndex);
+    this.#uncommitted[serverIndex] = changes.filter(({ index }) => index > commitIndex);
   }
 
   /** The last configuration in a server's log. */

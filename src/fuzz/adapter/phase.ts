@@ -40,12 +40,15 @@ export class Phase {
   #proposedAt = Number.NEGATIVE_INFINITY;
   #proposedInTerm = -1;
   #isOver = false;
+  /** The faults of the storage that may still strike, and that nothing was blamed on yet. */
+  #storageFaults: number;
 
   constructor(world: AdapterWorld, limits: ProgressLimits) {
     this.world = world;
     this.#limits = limits;
     this.run = new FaultFreeRun(world, limits.calls);
     this.#up = world.hosts.filter(({ isUp }) => isUp);
+    this.#storageFaults = this.#up.reduce((sum, host) => sum + host.storageFaults, 0);
     // A leader may go back by one entry a heartbeat, and then send one entry a heartbeat.
     const entries = Math.max(...world.hosts.map(({ state }) => state.lastIndex));
     this.#duration = limits.timeouts * this.run.electionTimeout + 4 * entries * HEARTBEAT;
@@ -56,9 +59,25 @@ export class Phase {
     return !this.#isOver && canJudgeProgress(this.world) && this.#up.every(({ isUp }) => isUp);
   }
 
-  /** Whether nothing can lose a single request: no storm, and no storage that may still fail. */
+  /** Whether every message arrives. In a storm, a link may drop that of a single request. */
   get isReliable(): boolean {
-    return this.run.stormSince === null && !this.#up.some(({ mayStop }) => mayStop);
+    return this.run.stormSince === null;
+  }
+
+  /**
+   * Blames a lost request on a fault of the storage, if one may have struck. Each fault strikes once,
+   * so it excuses one attempt. The caller then makes another.
+   *
+   * @param loss what has happened, as a sentence
+   */
+  blameStorage(loss: string): boolean {
+    if (this.#storageFaults === 0) return false;
+    this.#storageFaults--;
+    this.renewDeadline();
+    const { progressNotes } = this.world;
+    const text = `${loss} That was not counted as a failure, because a failed write or load may be the cause. The request was made again`;
+    if (!progressNotes.some(({ kind }) => kind === loss)) progressNotes.push({ kind: loss, text });
+    return true;
   }
 
   /** Gives the cluster its whole time again. */
@@ -79,16 +98,23 @@ export class Phase {
 
   /** The same, but the client does not write. */
   async expectWithoutWrites(property: string, missing: () => string | null, ask?: () => void) {
+    const problem = await this.runUntil(property, missing, ask);
+    if (problem !== null) this.failLate(property, problem);
+  }
+
+  /** The same, but it does not fail. @returns what is still missing at the deadline, or null */
+  async runUntil(property: string, missing: () => string | null, ask?: () => void) {
     const { run } = this;
     while (this.goesOn) {
       const problem = missing();
       this.#isOver = problem === null && property === this.#limits.lastProperty;
-      if (problem === null) return;
+      if (problem === null) return null;
       const deadline = Math.max(this.#start, run.stormSince ?? 0) + this.#duration;
-      if (run.now > deadline || run.isOverworked) return this.#failLate(property, problem);
+      if (run.now > deadline || run.isOverworked) return problem;
       ask?.();
       await run.step();
     }
+    return null;
   }
 
   /** Lets time pass without a write, until `isDone` or for at most `time`. */
@@ -159,7 +185,8 @@ export class Phase {
     this.commands.push(this.world.propose(leader));
   }
 
-  #failLate(property: string, problem: string): void {
+  /** Ends the run, because something is still missing at the deadline. */
+  failLate(property: string, problem: string): void {
     const { world, run } = this;
     const hasChanged = world.members.committed.index > 0;
     if (

@@ -4,13 +4,30 @@ import { expectEachRead, expectReads } from "./progress-reads.ts";
 import { expectNoTransferToLearner, expectTransfers } from "./progress-transfers.ts";
 import type { AdapterWorld } from "./world.ts";
 
+/** A storm may have so many times the messages with which it counts as one. */
+const LONGEST_STORM = 5;
+
 /** Runs one phase without faults. It ends early if a server stops. */
 export async function judgePhase(world: AdapterWorld, limits: ProgressLimits): Promise<void> {
   const phase = new Phase(world, limits);
   await expectProgress(phase);
+  if (phase.run.stormSince === null) return;
+  await expectCalm(phase, LONGEST_STORM * limits.calls);
   // Each further phase could cost as much as this one.
-  if (phase.run.stormSince !== null && phase.goesOn)
-    world.progressExcuse = `the servers sent more than ${limits.calls} messages in one phase without faults. The cluster made progress in that phase, and the run ended there`;
+  if (phase.goesOn)
+    world.progressExcuse = `the servers sent more than ${limits.calls} messages in one phase without faults. The links then dropped what they could not carry, the cluster made progress, and the storm ended. The run ended there. Single reads and whom a transfer elects were not judged in the storm`;
+}
+
+/** Our links slow a storm down. So its time begins only after `deliveries` messages. */
+async function expectCalm(phase: Phase, deliveries: number): Promise<void> {
+  const { run } = phase;
+  await phase.wait(Infinity, () => run.isCalm || run.isOverworked || run.deliveries > deliveries);
+  phase.renewDeadline();
+  await phase.expectWithoutWrites("StormsEnd", () =>
+    run.isCalm
+      ? null
+      : `the storm goes on. No client asks for anything, and more than ${deliveries} messages have arrived`,
+  );
 }
 
 async function expectProgress(phase: Phase): Promise<void> {

@@ -31,9 +31,19 @@ export async function expectReads(phase: Phase): Promise<void> {
  * must serve or refuse both, unless its term ends or its members change.
  */
 export async function expectEachRead(phase: Phase): Promise<void> {
+  const problem = await readTwice(phase);
+  if (problem === null) return;
+  if (phase.blameStorage("A stable leader neither served nor refused a read."))
+    return await expectEachRead(phase);
+  phase.failLate("ReadsAreAnswered", problem);
+}
+
+/** @returns the problem, if a read has no answer at the deadline */
+async function readTwice(phase: Phase): Promise<string | null> {
   const { world } = phase;
   const { leader } = phase.run;
-  if (!world.offers.everyRead || world.parameters.clients === 0 || leader === undefined) return;
+  if (!world.offers.everyRead || world.parameters.clients === 0 || leader === undefined)
+    return null;
   const { term } = leader.state;
   const { index } = world.members.inUse(leader);
   const isStable = () =>
@@ -41,7 +51,7 @@ export async function expectEachRead(phase: Phase): Promise<void> {
     leader.state.term === term &&
     world.members.inUse(leader).index === index;
   const reads: ClientRequest[] = [];
-  await phase.expectWithoutWrites(
+  return await phase.runUntil(
     "ReadsAreAnswered",
     () => {
       const open = reads.find(({ answer }) => answer === null);

@@ -19,11 +19,12 @@ export async function expectTransfers(phase: Phase): Promise<void> {
 }
 
 async function expectToReachTarget(phase: Phase, attempt: Attempt): Promise<void> {
+  let misses = 0;
   for (let number = 0; phase.goesOn; number++) {
     const miss = await attempt(phase, number);
     if (miss === null || !phase.goesOn || !phase.isReliable) return;
-    if (number + 1 === MAX_MISSES) {
-      const explanation = `without faults, ${MAX_MISSES} transfers in a row did not elect their target. In the last one, ${miss}`;
+    if (++misses >= MAX_MISSES && !phase.blameStorage("Transfers missed their target.")) {
+      const explanation = `without faults, ${misses} transfers in a row did not elect their target. In the last one, ${miss}`;
       return phase.world.fail({ property: "TransfersComplete", explanation });
     }
     phase.renewDeadline();
@@ -108,6 +109,9 @@ export async function expectNoTransferToLearner(phase: Phase): Promise<void> {
   const isServing = () => leader.state.lastIndex > lastIndex || leader.state.term !== term;
   await phase.wait(2 * HEARTBEAT, isServing);
   if (isServing() || !leader.leads || !phase.goesOn || !phase.isReliable) return;
+  // Only the leader's own storage can keep it from appending.
+  if (leader.mayStop && phase.blameStorage("A leader took no command in a transfer to a learner."))
+    return await expectNoTransferToLearner(phase);
   const explanation = `without faults, ${leader.id} begins a transfer to the learner ${learner.id}, which cannot be elected. Meanwhile it does not take the command ${command.command}`;
   world.fail({ property: "TransfersGoToVoters", explanation });
 }

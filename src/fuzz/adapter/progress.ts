@@ -29,6 +29,7 @@ export const PROGRESS_PROPERTIES = [
   "ChangesComplete",
   "LeadersStay",
   "TransfersComplete",
+  "StormsEnd",
 ];
 
 /**

@@ -2,7 +2,7 @@
 import type { AllowedRule } from "../../../trace-check/index.ts";
 import type { FaultCounts } from "../sim/faults.ts";
 import type { Outcome, Plan, Runner } from "../sim/search/search.ts";
-import { differenceOnRepeat } from "./determinism.ts";
+import { differenceOnRepeat, shortfallOf } from "./determinism.ts";
 import { AdapterError } from "./protocol.ts";
 import { runPlan } from "./run.ts";
 import { type Story, storyOf } from "./story.ts";
@@ -93,9 +93,9 @@ async function summarize(
     situations,
     hasDisk,
     progressExcuse,
-    notes: run.hasFailed ? [] : trace.notes(),
+    notes: run.hasFailed ? [] : [...trace.notes(), ...world.progressNotes],
     trace: keepsTraces ? trace.text() : null,
-    story: run.hasFailed ? await storyOf(world) : null,
+    story: run.hasFailed ? { ...(await storyOf(world)), warning: shortfallOf(world) } : null,
   };
 }
 

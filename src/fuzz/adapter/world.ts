@@ -22,6 +22,8 @@ export class AdapterWorld extends ClusterRecord {
   healedAt: number | null = null;
   /** Why progress could not be demanded in this run; null if it could. */
   progressExcuse: string | null = null;
+  /** What went wrong in a phase without faults, and was not counted as a failure. */
+  readonly progressNotes: { readonly kind: string; readonly text: string }[] = [];
   /** Is called after each move. */
   onMove: ((record: MoveRecord) => void) | null = null;
   readonly #subject: Subject;

@@ -45,3 +45,21 @@ test("the old voters count only for a server that began its election with them",
   expect(voterSetsAt(0, "Follower")).not.toContainEqual(FIRST);
   expect(voterSetsAt(1, "Candidate")).toEqual([["s2"]]);
 });
+
+test("a change counts if one call commits and compacts it, and not if a snapshot replaces it", () => {
+  const membersAfter = (isCommittedElsewhere: boolean) => {
+    const members = new Members(FIRST, "append");
+    const [host, other] = FIRST.map((id, index) => new AdapterHost(id, index, FIRST));
+    const note = (each = host, state: object, from: number, entries: { term: number }[]) => {
+      if (each === undefined) throw new Error("There are two hosts.");
+      each.state = { ...NEW_SERVER, lastIndex: 1, ...state };
+      members.note(each, { log: { from, entries } });
+    };
+    note(host, {}, 1, [REMOVAL]);
+    if (isCommittedElsewhere) note(other, { commitIndex: 1 }, 1, [{ term: 2 }]);
+    note(host, { commitIndex: 1, snapshotIndex: 1 }, 2, []);
+    return members.committed.members;
+  };
+  expect(membersAfter(false)).toEqual(["s2"]);
+  expect(membersAfter(true)).toEqual(FIRST);
+});

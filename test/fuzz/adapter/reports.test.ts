@@ -4,6 +4,7 @@ import { type AdapterAnswer, type FuzzReport, fuzzRaft } from "../../../src/chec
 import type { Story } from "../../../src/fuzz/adapter/story.ts";
 import { storyPage } from "../../../src/fuzz/adapter/story-page.ts";
 import { nightly } from "../../nightly.ts";
+import { withNoise } from "./noise.ts";
 import { type Flaw, type Request, smallRaft } from "./small-raft.ts";
 
 type Raft = (request: Request) => AdapterAnswer;
@@ -55,19 +56,21 @@ nightly(
   },
 );
 
+const ROUND = [
+  "deliver s1 to s2 AppendEntriesRequest",
+  "flush s2",
+  "deliver s2 to s1 AppendEntriesResponse",
+];
+const WITH_LEARNER = [
+  ...["timeout s1", "flush s1", "deliver s1 to s2 RequestVoteRequest", "flush s2", "flush s2"],
+  ...["deliver s2 to s1 RequestVoteResponse", "flush s1", ...ROUND],
+  ...["change s1 to s1,s2,s3 with s4", "flush s1", ...ROUND],
+];
+const FOUR_SERVERS = { servers: 4, firstVoters: 3 };
+
 test("a transfer to a learner is told without a loop", async () => {
-  const round = [
-    "deliver s1 to s2 AppendEntriesRequest",
-    "flush s2",
-    "deliver s2 to s1 AppendEntriesResponse",
-  ];
-  const moves = [
-    ...["timeout s1", "flush s1", "deliver s1 to s2 RequestVoteRequest", "flush s2", "flush s2"],
-    ...["deliver s2 to s1 RequestVoteResponse", "flush s1", ...round],
-    ...["change s1 to s1,s2,s3 with s4", "flush s1", ...round],
-  ];
   const raft = smallRaft("begins a transfer to a learner");
-  const { text } = await failureOf(raft, moves, true, { servers: 4, firstVoters: 3 });
+  const { text } = await failureOf(raft, WITH_LEARNER, true, FOUR_SERVERS);
   expect(text).toMatch(/^TransfersGoToVoters.*handover s1 to s4/s);
   expect(text).not.toMatch(/loop|no server sends/);
 });
@@ -107,17 +110,70 @@ test("the call that throws keeps its note", async () => {
   expect((await failureOf(raft, ["timeout s1"])).text).toContain(": Step(MsgHup)");
 });
 
-nightly("a replay that passes after an endless storm says so", async () => {
-  const noise = (from: string, to: string) => ({ type: "Noise", from, to });
+test.each([
+  ["flush", "pendingWrites"],
+  ["apply", "pendingApplies"],
+] as const)("an adapter whose %s ends all work is told so", async (kind, field) => {
   const raft = smallRaft();
-  const storming: Raft = (call) => {
-    if (call.do !== "receive") return raft(call);
-    const { from, to, type } = call.message;
-    const isNoise = (type as string) === "Noise";
-    const answer = isNoise ? { state: {} } : raft(call);
-    const more = isNoise || type === "RequestVoteRequest" ? [1, 2, 3] : [];
-    return { ...answer, sent: [...(answer.sent ?? []), ...more.map(() => noise(to, from))] };
+  const left = new Map<string, number>();
+  const hasty: Raft = (call) => {
+    if (call.do === kind && left.get(call.server) === 0) return { state: {} };
+    let answer = raft(call);
+    while (call.do === kind && !answer.stopped && (answer[field] ?? 0) > 0) {
+      const { sent = [], applied = [], answered = [] } = answer;
+      const next = raft(call);
+      answer = {
+        ...next,
+        sent: [...sent, ...(next.sent ?? [])],
+        applied: [...applied, ...(next.applied ?? [])],
+        answered: [...answered, ...(next.answered ?? [])],
+      };
+    }
+    if (answer.state !== undefined) left.set(call.server, answer[field] ?? 0);
+    return answer;
   };
-  const { notes } = await play(storming, [], true, { handoverEvery: 0 });
-  expect(notes.join()).toContain("more than 40000 messages");
+  const error = await fuzzRaft(hasty, { runs: 1, servers: [3] }).catch((thrown) => thrown);
+  expect(error.message).toMatch(new RegExp(`\\(${kind} s\\d\\) lowered "${field}" from \\d+ to 0`));
+  expect(error.message).not.toContain("deterministic");
+});
+
+/** The small Raft, but its storage never fails, and it ignores its first reads. */
+function losingReads(count: number): Raft {
+  const raft = smallRaft();
+  let lost = 0;
+  return (call) => {
+    const isIgnored = call.do === "failStorage" || (call.do === "read" && lost++ < count);
+    return isIgnored ? { state: {}, pendingWrites: 0 } : raft(call);
+  };
+}
+
+test("a fault of the storage excuses one lost read, and the pass says so", async () => {
+  const fault = ["failStorage s1"];
+  expect((await play(losingReads(0), fault, true)).notes).toEqual([]);
+  expect((await play(losingReads(1), fault, true)).notes.join()).toMatch(
+    /neither served nor refused a read.*a failed write or load may be the cause/,
+  );
+  expect((await failureOf(losingReads(3), fault, true)).story.property).toBe("ReadsAreAnswered");
+});
+
+test.each([
+  ["forwards a transfer to itself", "TransfersComplete", /7 transfers in a row/],
+  ["begins a transfer to a learner", "TransfersGoToVoters", /learner s4/],
+] as const)("a Raft that %s fails also after failStorage", async (flaw, property, text) => {
+  const raft = smallRaft(flaw);
+  const surviving: Raft = (call) => (call.do === "failStorage" ? {} : raft(call));
+  const hasLearner = property === "TransfersGoToVoters";
+  const moves = [...(hasLearner ? WITH_LEARNER : []), "failStorage s1"];
+  const { story } = await failureOf(surviving, moves, true, hasLearner ? FOUR_SERVERS : {});
+  expect(story.property).toBe(property);
+  expect(story.explanation).toMatch(text);
+});
+
+// world.test.ts has both storms with smaller limits.
+nightly("a replay says whether a storm has ended", async () => {
+  const dials = { handoverEvery: 0 };
+  const { notes } = await play(withNoise(smallRaft(), 74_487), [], true, dials);
+  expect(notes.join()).toMatch(/more than 40000 messages.*the storm ended/);
+  const { text } = await failureOf(withNoise(smallRaft(), Infinity), [], true, dials);
+  expect(text).toMatch(/^StormsEnd: after a storm of 40000 messages.*This loop then repeats/s);
 });

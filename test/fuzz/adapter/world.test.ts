@@ -10,6 +10,7 @@ import { storyOf, storyText } from "../../../src/fuzz/adapter/story.ts";
 import { repeatsIn } from "../../../src/fuzz/adapter/story-loops.ts";
 import type { AdapterWorld, Subject } from "../../../src/fuzz/adapter/world.ts";
 import { formatSchedule, parseSchedule } from "../../../src/fuzz/sim/schedule-file.ts";
+import { withNoise } from "./noise.ts";
 import { type Flaw, type Request, smallRaft } from "./small-raft.ts";
 
 type Raft = (request: Request) => AdapterAnswer;
@@ -272,13 +273,16 @@ describe("progress", () => {
     );
   });
 
-  test("a storm of messages is a failure only if there is no progress after it", async () => {
+  test("a storm of messages is a failure only if it does not end, or no progress follows", async () => {
     const ends = await play(smallRaft("resends in a storm"), []);
     await judgeProgress(ends, { choose: () => [] }, { timeouts: 10, calls: 100 });
     expect(ends).toMatchObject({
       violation: null,
-      progressExcuse: expect.stringMatching(/100 messages/),
+      progressExcuse: expect.stringMatching(/100 messages.*the storm ended/),
     });
+    const endless = await play(withNoise(smallRaft(), Infinity), []);
+    await judgeProgressAsLeft(endless, { timeouts: 5, calls: 100 });
+    expect(endless.violation?.property).toBe("StormsEnd");
     const stuck = await play(smallRaft("needs s2 to commit"), ["crash s2"]);
     await judgeProgressAsLeft(stuck, { timeouts: 10, calls: 20 });
     expect(stuck.violation?.explanation).toMatch(/storm of 20 messages and 10 election timeouts/);

@@ -125,6 +125,16 @@ function tooFewHolders(context: CallContext): Diagnosis {
 const knownCommitText = ({ s }: CallContext) =>
   `What it received shows entries up to index ${s.commitIndex} to be committed.`;
 
+/** Applies if the entry is committed, and the server has lost it in this call. */
+function lostCommittedEntry({ who, s, before, call, args }: CallContext): Diagnosis | null {
+  const index = args.at(-1) ?? 0;
+  if (index !== call.state.commitIndex || index > before.commitIndex || index <= s.lastIndex)
+    return null;
+  const lost = entriesText(s.lastIndex + 1, index);
+  const facts = `${who} no longer has ${lost}, which it knew to be committed. Its log ends at index ${s.lastIndex}, but its commitIndex is still ${index}.`;
+  return ["IsCommitted", facts, `keep ${lost}, or lower its commit index to ${s.lastIndex}`];
+}
+
 function notCommitted(context: CallContext): Diagnosis {
   const { who, s, call, received, args, step } = context;
   const { commitIndex, snapshotIndex } = call.state;
@@ -206,12 +216,18 @@ export const REPLICATION_DIAGNOSERS: Diagnosers = {
   AcknowledgedIndex: [wronglyAccepted, keptConflict, acknowledgesTooMuch],
   MatchIndexIsTrue: [miscountedReply, unacknowledgedMatch],
   MayCommit: [miscountedReply, tooFewHolders],
-  IsCommitted: notCommitted,
+  IsCommitted: [lostCommittedEntry, notCommitted],
   CommitIsNotAhead: requestOfOtherTerm,
   MayFollow: invalidChange,
   MayBeOverwritten: [requestOfOtherTerm, leaderErases],
   EntryIsOfThisTerm({ who, s, args: [index = 0] }) {
     const facts = `Entry ${index} is of term ${s.termAt(index)}, and ${who} leads term ${s.term}.`;
+    const [voters, newVoters] = voterSets(s.configuration());
+    if ([...voters, ...newVoters].every((id) => id === s.id)) {
+      const alone = `${who} is the only voter. The proof does not cover a single voter that commits such an entry before all servers have it.`;
+      const should = `append an entry of term ${s.term}, and commit that`;
+      return ["EntryIsOfThisTerm", `${facts} ${alone}`, should];
+    }
     return ["EntryIsOfThisTerm", facts, `wait until a majority has an entry of term ${s.term}`];
   },
   CommandIsStored({ args: [index] }) {

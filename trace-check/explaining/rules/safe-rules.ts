@@ -35,7 +35,8 @@ export const SAFE_RULES: Readonly<Record<string, DescribedRule>> = {
   },
   IsCommitted: {
     section: "5.3",
-    sentence: "An index is committed only if a leader has counted a majority for it.",
+    sentence:
+      "A server calls an entry committed only if it has that entry, and knows that a leader has counted a majority for it.",
     form: "requires",
     facts: null,
     safeDesign: COMMITS_ITSELF,
