@@ -20,6 +20,8 @@ const PROGRESS_FIELDS = ["commitIndex", "lastApplied", "leaderCommit", "commit",
 
 /** Infers the numbering from the first lines of an execution, while the logs are still empty. */
 export class Indexing {
+  /** Whether a log with a placeholder has shown entries up to its snapshotIndex. */
+  hasSkippedEntries = false;
   #needsConverting = false;
   #hasMinusOne = false;
   #hasMinusOneProgress = false;
@@ -112,6 +114,7 @@ export class Indexing {
     const start = this.#hasPlaceholder ? (state.snapshotIndex ?? 0) + 1 : 1;
     const isOverwritten = start === 1 && first === 0 && Boolean(state.log.entries[0]?.term);
     const skipped = isOverwritten ? 0 : Math.max(0, start - first);
+    this.hasSkippedEntries ||= start > 1 && skipped > 0;
     return { ...state, log: { from: first + skipped, entries: state.log.entries.slice(skipped) } };
   }
 

@@ -3,6 +3,7 @@
  * both have, and may have judged an entry before a line showed all of it.
  */
 import type { LoggedEntry } from "../handlers/call.ts";
+import { namedIndexOf } from "../handlers/entries.ts";
 import { type EntryTypes, haveSameTypes } from "../handlers/entry-types.ts";
 import type { Indexing } from "../handlers/indexing.ts";
 import { isPlainEntry } from "./plain-spelling.ts";
@@ -16,6 +17,8 @@ export class EntryShapes {
   hasTypes = false;
   /** Whether an entry lacks the plain spelling. */
   hasOtherSpelling = false;
+  /** Whether an entry has a field `index` that is not its position. */
+  hasOtherIndex = false;
   readonly #indexing: Indexing;
   /** By term and index. Nearly all entries have the same few shapes. */
   readonly #shapes = new Map<number | undefined, string[]>();
@@ -32,7 +35,9 @@ export class EntryShapes {
     for (let offset = 0; offset < entries.length; offset++) {
       const entry = entries[offset] as LoggedEntry;
       this.hasTypes ||= entry.types !== undefined;
-      this.hasOtherSpelling ||= !isPlainEntry(entry, from + offset - this.#indexing.shift);
+      const position = from + offset - this.#indexing.shift;
+      this.hasOtherSpelling ||= !isPlainEntry(entry, position);
+      if (entry.fields?.has("index")) this.hasOtherIndex ||= namedIndexOf(entry) !== position;
       const shapes = this.#ofTerm(entry.term);
       const shape = this.#shapeOf(entry);
       const known = shapes[from + offset];

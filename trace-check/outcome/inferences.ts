@@ -38,6 +38,10 @@ const LINES = {
   initial: "the values of applied in an initial line (log only lastApplied there)",
   lateInitial:
     "whether an initial state that comes late has a refused command, or lacks an acknowledged one (log all initial states before the first call)",
+  replaced:
+    "whether a log lost or kept entries, an acknowledged one too, where a snapshot or a new leader may have replaced them and no line shows that (log snapshotIndex in each line, and the log when it changes; the whole log if snapshotIndex goes back)",
+  placeholder: "the placeholder at the start of a log after a snapshot, and the entries before it",
+  misplaced: "the field index of an entry, where it is not the position of the entry",
   bareTerm: "snapshotTerm in a line without snapshotIndex (log both)",
   restarted: "what a state machine really holds after a restart",
   values: "the values that answers return",

@@ -3,7 +3,13 @@
  * spec/Outcome.tla. It knows no rule of Raft and nothing of the mapping to SafeRaft. So it finds
  * only harm that has already happened. No option turns it off.
  */
-import type { Call, HandlerHeader, LoggedEntry, LoggedMessage } from "../handlers/call.ts";
+import type {
+  Call,
+  HandlerHeader,
+  LoggedEntry,
+  LoggedMessage,
+  OtherMessage,
+} from "../handlers/call.ts";
 import type { Indexing } from "../handlers/indexing.ts";
 import { REPEATED_READ, Undecided } from "../handlers/undecided.ts";
 import { Answers } from "./answers.ts";
@@ -169,6 +175,9 @@ export class OutcomeJudge {
     if (this.#committed.lacksTypes || this.#shapes.haveUnevenTypes) this.#inferences.add("types");
     if (this.#shapes.hasTypes && this.#inferences.hasInexactLists && hasLists)
       this.#inferences.add("types");
+    if (this.#shapes.hasOtherIndex) this.#inferences.add("misplaced");
+    if (this.#indexing.hasSkippedEntries) this.#inferences.add("placeholder");
+    if (servers.some(({ log }) => log.hasGuessed)) this.#inferences.add("replaced");
     if (this.#committed.hasChange && comparesValues) this.#inferences.add("members");
     if (servers.some((it) => it.machine !== null && it.isQuiet)) this.#inferences.add("quiet");
     return [
@@ -199,6 +208,8 @@ export class OutcomeJudge {
       this.#numbering ??= this.#indexing.numbering;
     log.take(call);
     if (call.received !== null) this.#message(call.received, call);
+    if (call.otherReceived) this.#otherMessage(call.otherReceived, call);
+    if (call.otherSent) for (const message of call.otherSent) this.#otherMessage(message, call);
     for (const message of call.sent) {
       this.#message(message, call);
       if (message.type !== "AppendEntriesRequest") continue;
@@ -219,15 +230,13 @@ export class OutcomeJudge {
   }
 
   /** What a pass must account for, whichever of the checks has looked at it. */
-  #noteShown({ server, state, isInitial, answered, otherSent }: Call): void {
+  #noteShown({ server, state, isInitial, answered }: Call): void {
     const { log, commitIndex = 0, lastApplied = 0, snapshotIndex = 0 } = state;
     if (state.snapshotTerm && state.snapshotIndex === undefined) this.#inferences.add("bareTerm");
     if (isInitial) this.#committed.noteInitialSnapshot(snapshotIndex);
     this.#committed.noteCommitted(Math.max(commitIndex, lastApplied, snapshotIndex));
     if (answered !== undefined)
       for (const { index } of answered) this.#committed.noteCommitted(index ?? 0);
-    if (otherSent !== undefined)
-      for (const { commit } of otherSent) this.#committed.noteCommitted(commit ?? 0);
     if (log !== undefined && !this.#witnesses.has(server)) this.#shapes.take(log.from, log.entries);
   }
 
@@ -257,6 +266,13 @@ export class OutcomeJudge {
 
   #hasContents({ from, to }: LoggedMessage): boolean {
     return this.#witnesses.size === 0 || !(this.#witnesses.has(to) || this.#witnesses.has(from));
+  }
+
+  /** A message of an unknown type may name one committed entry. */
+  #otherMessage({ commit, commitTerm }: OtherMessage, call: Call): void {
+    if (!commit || !commitTerm) return;
+    this.#committed.show(commit, { term: commitTerm }, false, call);
+    this.#committed.noteCommitted(commit);
   }
 
   /** A message shows committed entries: those up to leaderCommit, or the last one of a snapshot. */

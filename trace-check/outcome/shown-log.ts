@@ -42,6 +42,8 @@ class Entries {
 const ALL = Number.POSITIVE_INFINITY;
 
 export class ShownLog {
+  /** Whether entries were taken to be replaced, or to come back, without a line that shows it. */
+  hasGuessed = false;
   readonly #committed: Committed;
   readonly #hasContents: boolean;
   /** The entries that are not known to be committed: from its log, and from what it sent as leader. */
@@ -56,7 +58,9 @@ export class ShownLog {
   /** The last term in which a line showed its log while it led. */
   #ledTerm = -1;
   #snapshotIndex = 0;
-  /** The index of the last snapshot that it received. */
+  /** The last snapshotIndex that a line showed, also before a restart. */
+  #compacted = 0;
+  /** The index of the last whole snapshot that it received. */
   #received = 0;
 
   /** The end of its log; undefined if no line has shown it since the log may have changed. */
@@ -114,6 +118,7 @@ export class ShownLog {
 
   /** @throws Violation */
   take(call: Call): void {
+    this.#noteRegained(call);
     if (this.#saysNothingNew(call)) return;
     this.#noteEnd(call);
     const { log, commitIndex = 0, lastApplied = 0, snapshotIndex = 0, role } = call.state;
@@ -125,7 +130,7 @@ export class ShownLog {
       if (role === "Leader") this.#ledTerm = this.#term;
       this.#dropped.remove(from, ALL);
       // A snapshot may have replaced the entries before these, although the line does not say so.
-      if (from - 1 === this.#received) this.#stored.remove(1, from - 1);
+      if (from - 1 === this.#received) this.#replaceUpTo(from - 1, snapshotIndex);
       const end = from + entries.length - 1;
       if (this.#stored.end > end) this.#stored.remove(end + 1, ALL);
       if (this.#stored.end >= from && from <= decided) this.#stored.remove(from, decided);
@@ -163,6 +168,7 @@ export class ShownLog {
     this.#sent.remove(first, index, (at, entry) => committed.show(at, entry, false, call));
     this.#dropped.remove(first, index, (at, entry) => {
       if (this.#hasContents && !hasNoContent(entry)) committed.noteNeeded(at);
+      this.hasGuessed ||= entry.term !== committed.at(at).term;
     });
   }
 
@@ -203,13 +209,28 @@ export class ShownLog {
       this.#decided = 0;
       this.#snapshotIndex = 0;
     }
-    if (received?.type === "InstallSnapshotRequest") {
+    if (received?.type === "InstallSnapshotRequest" && received.done !== false) {
       this.#received = received.lastIncludedIndex ?? 0;
-      this.#stored.remove(1, received.lastIncludedIndex ?? ALL);
+      this.#replaceUpTo(received.lastIncludedIndex ?? ALL, state.snapshotIndex ?? 0);
     }
     if (state.log !== undefined) return;
     const lastTerm = this.#stored.get(this.#stored.end)?.term ?? 0;
     if (isRestart || (lastTerm < term && this.#ledTerm < term)) this.#dropUpTo(ALL);
+  }
+
+  /** Takes a received snapshot to replace the entries up to its index. */
+  #replaceUpTo(last: number, snapshotIndex: number): void {
+    this.#stored.remove(1, last, (index) => {
+      this.hasGuessed ||= index > snapshotIndex;
+    });
+  }
+
+  /** If a snapshot gets shorter, only a line that shows its entries again says that they are kept. */
+  #noteRegained({ state: { snapshotIndex, log } }: Call): void {
+    if (snapshotIndex === undefined) return;
+    const isShown = log !== undefined && log.from <= snapshotIndex + 1;
+    this.hasGuessed ||= snapshotIndex < this.#compacted && !isShown;
+    this.#compacted = snapshotIndex;
   }
 
   #dropUpTo(last: number): void {

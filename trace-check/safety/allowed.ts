@@ -49,6 +49,11 @@ export class Allowed {
     return [...this.#rules.values()];
   }
 
+  /** Whether an allowed rule was false in the line that is being judged. */
+  get isLineWaived(): boolean {
+    return this.#inCurrentLine.size > 0;
+  }
+
   has(rule: string): boolean {
     return this.#rules.has(rule);
   }

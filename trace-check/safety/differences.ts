@@ -49,7 +49,7 @@ function noteElectionDifferences({ cluster, call, s, before, request }: TakenCal
 }
 
 function noteReplicationDifferences({
-  cluster: { notes },
+  cluster: { notes, allowed },
   call,
   s,
   before,
@@ -58,7 +58,8 @@ function noteReplicationDifferences({
 }: TakenCall): void {
   const isRequest = request?.type === "Entries" && request.term === s.term;
   const follows = isRequest && before.termAt(request.index) === request.indexTerm;
-  if (kept < before.lastIndex && kept === s.lastIndex) {
+  // These notes say that the loss was safe. Behind an allowed rule, nothing shows that.
+  if (kept < before.lastIndex && kept === s.lastIndex && !allowed.isLineWaived) {
     const cause = isRequest && !follows ? "CutsAtRefusal" : "EntriesAgree";
     notes.add(call.isRestart ? "RecoveredLog" : cause);
   }

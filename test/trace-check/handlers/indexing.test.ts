@@ -90,3 +90,18 @@ test("an empty list may be null, as Go writes an empty slice", async () => {
     .replaceAll('"log":[]', '"log":null');
   expect(await verdictOf(nulls)).toBeNull();
 });
+
+test.each([0, 1])("a pass names the placeholder at snapshotIndex %i", async (snapshotIndex) => {
+  const header = { format: "lockstep-raft-handlers", version: 1, servers: ["n1"] };
+  const log = [{ term: 0 }, { term: 1, command: "x" }];
+  const leads = { role: "Leader", currentTerm: 1 };
+  const states = [
+    { log: log.slice(0, 1) },
+    { ...leads, log, commitIndex: 1, lastApplied: 1 },
+    { ...leads, snapshotIndex, log: log.slice(snapshotIndex) },
+  ];
+  const lines = [header, ...states.map((state) => ({ server: "n1", state }))];
+  const { passed, basis } = await checkTraces({ lines }, { engine: "compiled" });
+  expect(passed).toBe(true);
+  expect(basis.notCompared.join().includes("the placeholder")).toBe(snapshotIndex > 0);
+});

@@ -1,7 +1,7 @@
 /** Each case has a form that passes in silence, and a twin whose pass must say what it left open. */
 import { expect, test } from "vitest";
 import { parseJson, roundedIn } from "../../../trace-check/reading/json.ts";
-import { secondJudge } from "./second-judge.ts";
+import { outcomeOf, secondJudge } from "./second-judge.ts";
 
 const leader = (entries: readonly object[], state: object = {}, more: object = {}) => {
   const log = entries.map((entry) => ({ term: 1, ...entry }));
@@ -15,6 +15,15 @@ const applies = (entry: object, value: unknown) => [
 ];
 const typed = (path: string) => ({ command: [1], $types: { [path]: "set" } });
 const lset = (index: number) => ({ op: "lset", index });
+
+const compacted = { server: "n1", state: { snapshotIndex: 1, log: [] } };
+const stale = { server: "n2", state: { currentTerm: 1, log: [{ term: 1, command: "z" }] } };
+
+function getsSnapshot(done: boolean, state: object) {
+  const snapshot = { type: "InstallSnapshotRequest", term: 2, lastIncludedIndex: 1, done };
+  const received = { ...snapshot, from: "n1", to: "n2" };
+  return { server: "n2", received, state: { currentTerm: 2, log: [2, []], ...state } };
+}
 
 function admitted(calls: readonly object[]): string {
   const { judge, take, undecided } = secondJudge();
@@ -32,6 +41,10 @@ const TWINS: readonly (readonly [string, string, (isExact: boolean) => readonly 
   ["a command under another name", "the very command", (isExact) => commits("x", isExact ? { command: "x" } : { data: "x" })],
   ["a command that is like an entry", "the very command", (isExact) => { const command = { [isExact ? "determined" : "Te_rm"]: 1 }; return applies({ command }, command); }],
   ["an applied entry without its term", "the very command", (isExact) => applies({ command: "x" }, { command: "x", term: isExact ? 1 : undefined })],
+  ["an index that is not the position", "not the position", (isExact) => [leader([{ command: "x", index: isExact ? 1 : 2 }])]],
+  ["a snapshot that is gone", "lost or kept entries", (isExact) => [leader([{ command: "x" }]), compacted, { server: "n1", restarted: true, state: { snapshotIndex: 0, log: isExact ? [] : [2, []] } }]],
+  ["a snapshot that may not be installed", "lost or kept entries", (isExact) => [stale, getsSnapshot(true, isExact ? { snapshotIndex: 1, log: [] } : {})]],
+  ["an old entry that may be replaced", "lost or kept entries", (isExact) => [leader([{ term: 2, command: "x" }], { currentTerm: 2 }), stale, { server: "n2", state: { currentTerm: 2, commitIndex: 1, log: isExact ? [{ term: 2, command: "x" }] : undefined } }]],
   ["a lastApplied that is 0 again", "each command once", (isExact) => [...applies({ command: "a" }, "a"), leader([{ command: "a" }], { lastApplied: isExact ? 1 : 0 })]],
   ["a batch with an operation", "their requests lack", (isExact) => commits("x", { command: ["x"], ...(isExact ? {} : { op: "del" }) })],
   ["a no-op with a command", "no earlier request", (isExact) => commits("x", { command: "x" }, { type: "noop", command: isExact ? null : "y" })],
@@ -46,6 +59,24 @@ test.each(TWINS)("a pass names %s", (_, text, linesOf) => {
   expect(admitted(linesOf(true))).not.toContain(text);
   expect(admitted(linesOf(false))).toContain(text);
 });
+
+test("a part of a snapshot replaces no entry", () => {
+  const commits = { server: "n2", state: { commitIndex: 1, log: [2, []] } };
+  const calls = [leader([{ command: "x" }]), stale, getsSnapshot(false, {}), commits];
+  expect(outcomeOf(calls)).toBe("OneEntryPerIndex");
+});
+
+test.each([
+  [1, null],
+  [7, "OneEntryPerIndex"],
+])(
+  "a message of an unknown type that arrives with commitTerm %i gives %s",
+  (commitTerm, property) => {
+    const received = { type: "ReadIndexReply", from: "n1", to: "n2", commit: 1, commitTerm };
+    const calls = [leader([{ command: "x" }]), { server: "n2", received, state: {} }];
+    expect(outcomeOf(calls)).toBe(property);
+  },
+);
 
 test.each(["9007199254740993e0", "12345678901234567891E-9", "1e400", "-1e400", "1e-400", "3e-324"])(
   "%s is noted as rounded",
