@@ -19,6 +19,7 @@ import { badInput, type CommandIo, EXIT, type ExitCode } from "./command.ts";
 import { mark, styled } from "./io.ts";
 import { counted, duration, markedTable, progressReporter } from "./progress.ts";
 import { quoted } from "./quoted.ts";
+import { tuneV8 } from "./tune-v8.ts";
 
 /** The name of this proof. */
 export const CODE = "Code";
@@ -35,7 +36,7 @@ export function canProveCode(): boolean {
   }
 }
 
-export interface CodeRun extends Omit<CodeOptions, "cache" | "onFunction"> {
+export interface CodeRun extends Omit<CodeOptions, "cache" | "earlier" | "onFunction"> {
   /** Another copy of src/core. */
   readonly core?: string | undefined;
   /** Skips what the record has. A whole proof of src/core then writes the record. */
@@ -72,10 +73,13 @@ export async function runCodeProof(
   ]);
   const sources = readSources(core);
   const inputs = record ? records.inputsOf(sources) : undefined;
+  const known = record ? records.readRecord() : undefined;
   const report = progressReporter(io, 5);
+  tuneV8();
   const result = await proveCode(sources, tree, {
     ...run,
-    cache: inputs && records.cacheOf(records.readRecord(), inputs),
+    cache: inputs && records.cacheOf(known, inputs),
+    earlier: inputs && records.earlierOf(known, inputs),
     onFunction: ({ name }) => report(() => `${CODE}: ${name}`),
   });
   if (inputs && core === CORE && result.holds && result.isComplete)
@@ -101,7 +105,7 @@ export function isWhole(proof: CodeResult): boolean {
 
 /** The proof for `--json`. */
 export function codeDocument(proof: CodeProof) {
-  const functions = proof.functions.map((each) => ({
+  const functions = proof.functions.map(({ footprint: _, ...each }) => ({
     ...each,
     lost: each.lost.map(({ name, place, isRefusal }) => ({ name, place, isRefusal })),
   }));
@@ -130,9 +134,7 @@ export function codeFailures(proof: CodeResult, flags: string, io: CommandIo): s
     ({ name, place }) =>
       `${styled(io, "red", "NOT PROVED")}  no proved function calls ${name} (${place}). Give it @step or @trusted.`,
   );
-  const needsNative = lostOf(proof).some(({ of, isRefusal }) => of === "answerRead" && !isRefusal);
-  const hint = "npm's z3 does not prove answerRead, even unchanged. Name a native one with --z3.";
-  return [...new Set(lines), ...missed, ...(needsNative ? [hint] : [])];
+  return [...new Set(lines), ...missed];
 }
 
 const KINDS = { action: "action", step: "step function", helper: "helper" } as const;

@@ -75,8 +75,8 @@ ${optionsHelp(RUN_OPTIONS)}
 While you write a proof:
 ${optionsHelp(WRITING_OPTIONS)}
 
-Code proves the TypeScript of src/core. It needs a clone, and a native z3 for answerRead.
-Its --only selects functions:
+Code proves the TypeScript of src/core. It needs a clone. Its --only selects functions, and its
+--attempts are 3 by default:
 ${optionsHelp(CODE_OPTIONS)}
 
 Examples:

@@ -74,11 +74,13 @@ export function runTop({ node, args }: Call): Value {
 
 /** Assumes that a server of the code stands for SELF in a reachable state of the spec. */
 export function assumeRepresents(spec: Spec, c: V.Value, state: State): void {
-  const names = ["Represents", "AlsoRepresents"].map((name) => spec.holds(name, [c], state));
-  const facts = ["ServerFacts", "ConfigurationIsWellFormed"].map((name) =>
-    spec.holds(name, [], state),
-  );
-  assume(...[...names, ...facts].flatMap(conjuncts));
+  const all = [
+    ...["Represents", "AlsoRepresents"].flatMap((name) => spec.conjuncts(name, [c], state)),
+    ...["ServerFacts", "ConfigurationIsWellFormed"].flatMap((name) =>
+      spec.conjuncts(name, [], state),
+    ),
+  ];
+  assume(...all.flatMap(([, f]) => conjuncts(f)));
 }
 
 /** Assumes what holds of SELF before any step. */
@@ -223,6 +225,12 @@ export function executeAction(
   }
   demandFit(after);
   demand("it returns or throws ActionNotEnabled", ends);
+  for (const read of specArgs.reads) {
+    // This is a part of being enabled. As a step of its own, it spares the others all counting.
+    const isConfirmed = implies(returns, spec.holds("IsConfirmedRead", [read], state));
+    demand("it returns only if the read is confirmed", isConfirmed);
+    assume(isConfirmed);
+  }
   const tells = outbox && !takesOutput ? spec.conjuncts("TellsHost", [c, d]) : [];
   const answers: Conjunct[] =
     outbox && !takesOutput ? [["AnswersNoRead", spec.holds("AnswersNoRead", [c, d])]] : [];
@@ -333,7 +341,7 @@ function compare(spec: Spec, action: string, args: SpecArguments, now: State, st
 }
 
 /** The conjuncts of Represents. One of them is too hard for z3 without two steps before it. */
-function withSnapshotKept(spec: Spec, { c, d }: Step, now: State, next: State): Conjunct[] {
+function withSnapshotKept(spec: Spec, { c, d }: Step, now: State, next: State) {
   const goals = spec.conjuncts("Represents", [d], next);
   if (next.get("log") === now.get("log")) return goals;
   const included = [now, next].map((state) => spec.value("EntriesIncluded", [], state));

@@ -98,6 +98,7 @@ export function closure(node: ts.FunctionLikeDeclaration, outer: Scope): Functio
     }
     const { pc, exits, place } = run;
     run.called.add(node);
+    bodiesRun.add(node);
     const scope = scopeOfCall(node, outer, args, self);
     const last = attempt(() => {
       run.place = placeOf(body);
@@ -118,6 +119,15 @@ export function closure(node: ts.FunctionLikeDeclaration, outer: Scope): Functio
   const isBare = node.parameters.length === 0 && node.modifiers === undefined;
   if (isBare && node.body?.kind === ts.SyntaxKind.FalseKeyword) idle.add(f);
   return f;
+}
+
+let bodiesRun = new Set<ts.Node>();
+
+/** The functions whose bodies have run since the last call: in code, contracts or constants. */
+export function takeBodiesRun(): ReadonlySet<ts.Node> {
+  const taken = bodiesRun;
+  bodiesRun = new Set();
+  return taken;
 }
 
 const idle = new WeakSet<Value>();

@@ -11,6 +11,7 @@ import type { ProofTree } from "../prover/syntax.ts";
 import { digest } from "../prover/terms.ts";
 import type { Subject } from "./contracts.ts";
 import { proveFacts } from "./facts.ts";
+import { type Footprint, Footprints } from "./footprints.ts";
 import { checkHostCalls } from "./host-calls.ts";
 import { and } from "./logic.ts";
 import type { Obligation } from "./machine.ts";
@@ -20,12 +21,12 @@ import { placeOf, type Sources } from "./source.ts";
 import { Spec } from "./spec.ts";
 import { functionsLeftOut, type PlacedFunction, type Target, targetsOf } from "./targets.ts";
 
-export const DEFAULT_CODE_ATTEMPTS = 12;
+export const DEFAULT_CODE_ATTEMPTS = 3;
 
 /** The name under which the facts of CodeLemmas.tla are proved. */
 export const FACTS = "CodeLemmas";
 
-export interface CodeOptions extends Pick<SolveOptions, "onAnswer"> {
+export interface CodeOptions extends Pick<SolveOptions, "onAnswer" | "proved"> {
   readonly z3: Z3Command;
   readonly workers: number;
   readonly seed?: number | undefined;
@@ -36,14 +37,20 @@ export interface CodeOptions extends Pick<SolveOptions, "onAnswer"> {
   readonly stopsEarly?: boolean | undefined;
   /** The digests of the functions' obligations that are taken as proved. */
   readonly cache?: ReadonlySet<string> | undefined;
+  /** What was proved of another core with the same tools. It counts where the code is the same. */
+  readonly earlier?: Readonly<Record<string, ProvedFunction>> | undefined;
   readonly onFunction?: ((result: FunctionResult) => void) | undefined;
 }
 
-export interface FunctionResult extends Pick<Target, "name" | "kind" | "action"> {
-  readonly place: string;
+export interface ProvedFunction {
   readonly obligations: number;
   /** The digest of its obligations. */
   readonly digest: string;
+  readonly footprint?: Footprint | undefined;
+}
+
+export interface FunctionResult extends ProvedFunction, Pick<Target, "name" | "kind" | "action"> {
+  readonly place: string;
   readonly isCached: boolean;
   /** The obligations that z3 has not proved. */
   readonly lost: readonly Obligation[];
@@ -73,7 +80,8 @@ export async function proveCode(
   options: CodeOptions,
 ): Promise<CodeResult> {
   const { only, stopsEarly, onFunction } = options;
-  const subject: Subject = { program: load(sources), spec: new Spec(tree) };
+  const subject: Subject = { program: load(sources), spec: specOf(tree) };
+  const footprints = new Footprints(subject.program.files);
   checkHostCalls(subject.program);
   const isChosen = ({ name, action = name }: Pick<Target, "name" | "action">) =>
     only === undefined || only.test(name) || only.test(action);
@@ -89,7 +97,7 @@ export async function proveCode(
   const work = async (solver: Solver) => {
     for (const [k, target] of queue) {
       if (stopsEarly && isLost()) return;
-      const result = await proveTarget(subject, target, called, solver, options);
+      const result = await proveTarget(subject, target, { called, footprints }, solver, options);
       functions[k] = result;
       onFunction?.(result);
     }
@@ -111,16 +119,33 @@ export async function proveCode(
   return { functions, holds, isComplete, trusted, missed: isComplete && !isLost() ? missed : [] };
 }
 
+const specs = new WeakMap<ProofTree, Spec>();
+
+/** A spec keeps what it has translated, so all proofs with one tree share one. */
+export function specOf(tree: ProofTree): Spec {
+  const spec = specs.get(tree) ?? new Spec(tree);
+  specs.set(tree, spec);
+  return spec;
+}
+
 async function proveTarget(
   { spec }: Subject,
   target: Target,
-  called: Set<ts.Node>,
+  { called, footprints }: { called: Set<ts.Node>; footprints: Footprints },
   solver: Solver,
   options: CodeOptions,
 ): Promise<FunctionResult> {
-  const { seed = 0, attempts = DEFAULT_CODE_ATTEMPTS, cache, stopsEarly, onAnswer } = options;
+  const { seed = 0, attempts = DEFAULT_CODE_ATTEMPTS, cache, stopsEarly } = options;
+  const earlier = options.earlier?.[target.name];
+  if (earlier?.footprint && footprints.hasSame(earlier.footprint)) {
+    for (const node of footprints.calledIn(earlier.footprint)) called.add(node);
+    return resultOf(target, { ...earlier, isCached: true, lost: [] });
+  }
+  footprints.begin();
   const executions = target.execute();
-  for (const node of executions.flatMap((each) => [...each.called])) called.add(node);
+  const calledHere = new Set(executions.flatMap((each) => [...each.called]));
+  for (const node of calledHere) called.add(node);
+  const footprint = footprints.take(calledHere);
   const obligations = executions.flatMap((each) => each.obligations);
   const groups = groupsOf(obligations);
   const scripts = groups.map((group) =>
@@ -131,7 +156,7 @@ async function proveTarget(
   const lost: Obligation[] = [];
   for (const group of isCached ? [] : groups) {
     if (stopsEarly && lost.length > 0) break;
-    lost.push(...(await lostOf(spec, group, solver, { seed, attempts, stopsEarly, onAnswer })));
+    lost.push(...(await lostOf(spec, group, solver, { ...options, seed, attempts })));
   }
   if (!isCached && lost.length === 0) {
     // Hypotheses that contradict each other would prove everything.
@@ -142,16 +167,15 @@ async function proveTarget(
     const [first] = executions;
     if (isVacuous && first) lost.push({ ...first.neverReturns, name: "some call of it returns" });
   }
+  const proof = { obligations: obligations.length, digest: whole, footprint };
+  return resultOf(target, { ...proof, isCached, lost });
+}
+
+function resultOf(
+  target: Target,
+  proof: Omit<FunctionResult, keyof Target | "place">,
+): FunctionResult {
   const { name, kind, action, node } = target;
   const place = node ? placeOf(node) : "Code.tla";
-  return {
-    name,
-    kind,
-    ...(action && { action }),
-    place,
-    obligations: obligations.length,
-    digest: whole,
-    isCached,
-    lost,
-  };
+  return { name, kind, ...(action && { action }), place, ...proof };
 }

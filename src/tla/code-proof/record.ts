@@ -6,7 +6,7 @@ import { packageFolder } from "../../support/environment.ts";
 import { digest } from "../prover/terms.ts";
 import { readModules } from "../setup/read-modules.ts";
 import { specFolders } from "../setup/spec-folders.ts";
-import type { CodeResult } from "./prove-code.ts";
+import type { CodeResult, ProvedFunction } from "./prove-code.ts";
 import { digestOfSources, readSources, type Sources } from "./source.ts";
 
 /** The digests of all that the result rests on. Comments have no part in those of code. */
@@ -22,6 +22,8 @@ export interface Inputs {
 export interface CodeRecord extends Inputs {
   /** The digest of each function's obligations. */
   readonly functions: Readonly<Record<string, string>>;
+  /** For each function, the count of its obligations and the part of the core that they rest on. */
+  readonly footprints?: Readonly<Record<string, Omit<ProvedFunction, "digest">>>;
 }
 
 export const RECORD_FILE = join(packageFolder(), "test", "tla", "code-proof", "proved.json");
@@ -68,9 +70,27 @@ export function cacheOf(record: CodeRecord | undefined, inputs: Inputs): Set<str
   return new Set(record?.solver === inputs.solver ? Object.values(record.functions) : []);
 }
 
+/** What need not even be executed again if its code is the same: the `earlier` of `proveCode`. */
+export function earlierOf(
+  record: CodeRecord | undefined,
+  inputs: Inputs,
+): Record<string, ProvedFunction> {
+  const tools = (Object.keys(inputs) as (keyof Inputs)[]).filter((name) => name !== "core");
+  if (record === undefined || tools.some((name) => record[name] !== inputs[name])) return {};
+  return Object.fromEntries(
+    Object.entries(record.functions).flatMap(([name, digest]) => {
+      const known = record.footprints?.[name];
+      return known === undefined ? [] : [[name, { ...known, digest }]];
+    }),
+  );
+}
+
 /** Writes the record of a result. @throws Error if that is not a whole proof */
 export function writeRecord(inputs: Inputs, result: CodeResult, file = RECORD_FILE): void {
   if (!result.holds || !result.isComplete) throw new Error("Only a whole proof has a record.");
   const functions = Object.fromEntries(result.functions.map((each) => [each.name, each.digest]));
-  writeFileSync(file, `${JSON.stringify({ ...inputs, functions }, null, 2)}\n`);
+  const footprints = Object.fromEntries(
+    result.functions.map(({ name, obligations, footprint }) => [name, { obligations, footprint }]),
+  );
+  writeFileSync(file, `${JSON.stringify({ ...inputs, functions, footprints }, null, 2)}\n`);
 }

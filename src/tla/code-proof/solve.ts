@@ -1,8 +1,17 @@
 /** Gives obligations to z3. */
 import { scriptOf } from "../prover/script.ts";
 import type { Solver } from "../prover/solver.ts";
-import { clauses } from "../prover/terms.ts";
-import { and, conjunctsOf, FALSE, not, type Term, visitSubterms } from "./logic.ts";
+import { clauses, digest } from "../prover/terms.ts";
+import {
+  and,
+  conjunctsOf,
+  FALSE,
+  forall,
+  implies,
+  not,
+  type Term,
+  visitSubterms,
+} from "./logic.ts";
 import type { Obligation } from "./machine.ts";
 import { factsOfSets } from "./sizes.ts";
 import type { Spec } from "./spec.ts";
@@ -51,12 +60,37 @@ function nearest(given: readonly Term[], goals: readonly Term[]): Term[] {
   });
 }
 
+/** A way to put a question to z3. */
+interface Way {
+  /** Few hypotheses are mostly enough, and z3 is much faster with them. */
+  readonly isNear: boolean;
+  readonly withPairs: boolean;
+  /** Without its search for models, z3 gives up early where a hypothesis is missing. */
+  readonly seeksModels: boolean;
+  /** Which of z3's solvers for arithmetic. 6 is slower at first, and better with many indexes. */
+  readonly arithmetic: 2 | 6;
+}
+
+const AT_ONCE: Way = { isNear: false, withPairs: true, seeksModels: true, arithmetic: 2 };
+const QUICK: Way = { isNear: true, withPairs: true, seeksModels: false, arithmetic: 6 };
+
+/** One attempt goes through these. */
+const WAYS: readonly Way[] = [
+  QUICK,
+  { isNear: false, withPairs: true, seeksModels: true, arithmetic: 6 },
+  { isNear: true, withPairs: false, seeksModels: true, arithmetic: 2 },
+];
+
 const NAMES_TOGETHER = 5;
 
 export interface SolveOptions {
   readonly seed: number;
-  /** How often z3 may try each goal. */
+  /** How often z3 may try each goal, in each of three ways. */
   readonly attempts: number;
+  /** Ends at the first obligation that is lost. */
+  readonly stopsEarly?: boolean | undefined;
+  /** The digests of obligations that are proved. They are skipped, and the new ones are added. */
+  readonly proved?: Set<string> | undefined;
   /** Is called after each question to z3. */
   readonly onAnswer?:
     | ((about: readonly Obligation[], isProved: boolean, steps: number, script: string) => void)
@@ -75,58 +109,108 @@ export async function lostOf(
   spec: Spec,
   group: readonly Obligation[],
   solver: Solver,
-  options: SolveOptions & { readonly stopsEarly?: boolean | undefined },
+  options: SolveOptions,
 ): Promise<Obligation[]> {
-  const { seed, attempts, onAnswer, stopsEarly } = options;
+  const { seed, attempts, onAnswer, stopsEarly, proved } = options;
   const given = group[0]?.given ?? [];
-  const proves = async (
+  const ask = async (
     about: readonly Obligation[],
     goals: readonly Term[],
-    tries: readonly number[],
+    way: Way,
+    number = 0,
   ) => {
-    const near = nearest(given, goals);
-    for (const each of tries) {
-      // Few hypotheses are mostly enough, and z3 is much faster with them.
-      const script = scriptFor(spec, each % 3 === 2 ? given : near, goals, each % 3 > 0);
-      // Without its search for models, z3 gives up early where a hypothesis is missing.
-      const search = `(set-option :smt.mbqi ${each !== 1 && each !== 4})`;
-      const { isRefuted, steps } = await solver.refute(`${search}\n${script}`, {
-        seed,
-        number: Math.floor(each / 3),
-      });
-      onAnswer?.(about, isRefuted, steps, script);
-      if (isRefuted) return true;
+    const script = scriptFor(
+      spec,
+      way.isNear ? nearest(given, goals) : given,
+      goals,
+      way.withPairs,
+    );
+    const settings = `(set-option :smt.mbqi ${way.seeksModels})(set-option :smt.arith.solver ${way.arithmetic})`;
+    const { isRefuted, steps } = await solver.refute(`${settings}\n${script}`, { seed, number });
+    onAnswer?.(about, isRefuted, steps, script);
+    return isRefuted;
+  };
+  const lost: Obligation[] = [];
+  const provesClause = async (about: Obligation, clause: Term) => {
+    // One loss decides the verdict, and each failed attempt takes seconds.
+    for (let number = 0; number < (lost.length > 0 ? 1 : attempts); number++) {
+      for (const way of WAYS) if (await ask([about], [clause], way, number)) return true;
     }
     return false;
   };
-  const all = group.map(({ goal }) => goal);
-  if (group.length > 1 && (await proves(group, all, [2]))) return [];
-  const lost: Obligation[] = [];
-  const tries = Array.from({ length: 3 * attempts }, (_, k) => k);
-  // A question has a cost of its own, so obligations go together while that succeeds.
-  const open: Obligation[] = [];
-  const names = [...new Set(group.map((each) => each.name))];
-  const together = async (some: readonly string[]) => {
-    const alike = group.filter((each) => some.includes(each.name));
-    const goals = alike.map(({ goal }) => goal);
-    if (alike.length > 1 && (await proves(alike, goals, [0]))) return;
-    if (some.length === 1) open.push(...alike);
-    else for (const name of some) await together([name]);
-  };
-  for (let k = 0; k < names.length; k += NAMES_TOGETHER) {
-    await together(names.slice(k, k + NAMES_TOGETHER));
-  }
-  for (const each of open) {
+  const provesAlone = async (each: Obligation) => {
     const parts = clauses(each.goal);
-    if (parts.length > 1 && (await proves([each], [each.goal], [0, 1]))) continue;
+    if (parts.length > 1 && (await ask([each], [each.goal], QUICK))) return true;
     for (const part of parts) {
-      if (await proves([each], [part], tries)) continue;
-      lost.push(each);
-      break;
+      const cases = casesOf(part);
+      if (cases.length > 1 && (await ask([each], [part], QUICK))) continue;
+      for (const one of cases) if (!(await provesClause(each, one))) return false;
     }
-    if (stopsEarly && lost.length > 0) break;
-  }
+    return true;
+  };
+  const open = group.filter((each) => !proved?.has(digestOf(each)));
+  // A question has a cost of its own, so obligations go together while that succeeds.
+  const prove = async (some: readonly Obligation[], way: Way): Promise<void> => {
+    const [first, second] = some;
+    if (first === undefined || (stopsEarly && lost.length > 0)) return;
+    const goals = some.map(({ goal }) => goal);
+    if (await (second === undefined ? provesAlone(first) : ask(some, goals, way))) {
+      for (const each of some) proved?.add(digestOf(each));
+    } else if (second === undefined) lost.push(first);
+    else for (const part of partsOf(some)) await prove(part, QUICK);
+  };
+  await prove(open, AT_ONCE);
   return lost;
+}
+
+/** Smaller lists: of a few names each, or of one name each, or of one obligation each. */
+function partsOf(obligations: readonly Obligation[]): Obligation[][] {
+  const names = [...new Set(obligations.map(({ name }) => name))];
+  if (names.length === 1) return obligations.map((each) => [each]);
+  const size = names.length > NAMES_TOGETHER ? NAMES_TOGETHER : 1;
+  return Array.from({ length: Math.ceil(names.length / size) }, (_, k) =>
+    obligations.filter(({ name }) => Math.floor(names.indexOf(name) / size) === k),
+  );
+}
+
+const MOST_SPLITS = 3;
+
+/**
+ * Formulas that together say what a clause says. If it is about each index of an array that has
+ * changed, they tell the old elements from the new ones.
+ */
+function casesOf(clause: Term): Term[] {
+  const {
+    vars,
+    args: [body],
+  } = clause;
+  if (vars === undefined || body === undefined) return [clause];
+  const conditions = new Map<string, Term>();
+  const find = ({ op, args }: Term): void => {
+    const [c] = op === "ite" ? args : [];
+    if (c && c.free.length > 0 && c.free.every((each) => vars.includes(each))) {
+      conditions.set(c.text, c);
+    }
+    for (const each of args) find(each);
+  };
+  find(body);
+  return [...conditions.values()]
+    .slice(0, MOST_SPLITS)
+    .reduce((all, c) => all.flatMap((f) => [implies(c, f), implies(not(c), f)]), [body])
+    .map((f) => forall(vars, f));
+}
+
+const digests = new WeakMap<object, string>();
+
+/** Obligations with the same digest are the same formula. */
+function digestOf(obligation: Obligation): string {
+  const of = (key: object, script: () => string) => {
+    const known = digests.get(key) ?? digest(script());
+    digests.set(key, known);
+    return known;
+  };
+  const { given, goal } = obligation;
+  return of(given, () => scriptOf(given, [])) + of(obligation, () => scriptOf([], [goal]));
 }
 
 /** Whether a goal follows from the hypotheses without quantifiers. That is decided quickly. */

@@ -66,8 +66,21 @@ export function actionOf(node: ts.Node): string | undefined {
 
 /** A digest of all that the proof reads. Layout and comments have no part in it, except the tags. */
 export function digestOfSources(sources: Sources): string {
+  const words = [...sources].flatMap(([name, text]) => {
+    const file = parseFile(name, text);
+    return [name, syntaxErrorOf(file) ?? "", digestOfNode(file)];
+  });
+  return digest(words.join(" "));
+}
+
+/** The same of a part of a file, without some parts of that. */
+export function digestOfNode(top: ts.Node, skipped?: ReadonlySet<ts.Node>): string {
   const words: string[] = [];
   const walk = (node: ts.Node): void => {
+    if (skipped?.has(node)) {
+      words.push("()");
+      return;
+    }
     words.push(`(${node.kind} ${node.flags & ts.NodeFlags.BlockScoped}`);
     if (ts.isFunctionLike(node) || ts.isIterationStatement(node, false)) {
       const contract = TAGS.slice(2, 5).map((tag) => tagsOf(node, tag));
@@ -82,10 +95,6 @@ export function digestOfSources(sources: Sources): string {
     node.forEachChild(walk);
     words.push(")");
   };
-  for (const [name, text] of sources) {
-    const file = parseFile(name, text);
-    words.push(name, syntaxErrorOf(file) ?? "");
-    walk(file);
-  }
+  walk(top);
   return digest(words.join(" "));
 }

@@ -16,6 +16,7 @@ import {
 import { canonical, digest } from "../prover/terms.ts";
 import { Translator } from "../prover/translator.ts";
 import * as V from "../prover/values.ts";
+import { fingerprintOf } from "./fingerprint.ts";
 import { and, call, FALSE, implies, type Term, TRUE } from "./logic.ts";
 import { type Commands, type Members, refuse as refuseCode } from "./machine.ts";
 
@@ -31,11 +32,16 @@ interface ActionCall {
   readonly around: readonly ReturnType<typeof binders>[number][];
 }
 
+const MOST_KEPT = 500;
+
 export class Spec {
   readonly syntax: Syntax;
   readonly #translator: Translator;
   /** The actions of CompleteNext, by their names without `Do`. */
   readonly #calls = new Map<string, ActionCall>();
+  /** Steps ask for the same conjuncts again and again, and `Represents` is long. */
+  readonly #conjuncts = new Map<string, readonly Conjunct[]>();
+  readonly #states = new Map<string, State>();
   /** The ASSUMEs of the spec. */
   readonly assumptions: readonly Term[];
 
@@ -88,9 +94,15 @@ export class Spec {
 
   /** Any state of the spec, without messages and without the variables of proofs. */
   anyState(name: string): State {
+    const known = this.#states.get(name);
+    if (known !== undefined) return known;
     const { shapes, ghosts } = this.#translator;
     const variables = [...shapes].filter(([each]) => each !== "messages" && !ghosts.has(each));
-    return new Map(variables.map(([each, shape]) => [each, anyValue(shape, `${name}-${each}`)]));
+    const state = new Map(
+      variables.map(([each, shape]) => [each, anyValue(shape, `${name}-${each}`)]),
+    );
+    this.#states.set(name, state);
+    return state;
   }
 
   /** A definition, applied. A first parameter with the name `s` is the server that takes the step. */
@@ -117,7 +129,20 @@ export class Spec {
   }
 
   /** The conjuncts of a definition. */
-  conjuncts(name: string, args: readonly V.Value[], now?: State): Conjunct[] {
+  conjuncts(name: string, args: readonly V.Value[], now?: State): readonly Conjunct[] {
+    const fingerprints = [...args, now ?? V.NOTHING].map(fingerprintOf);
+    if (fingerprints.includes(undefined)) return this.#translateConjuncts(name, args, now);
+    const key = `${name} ${fingerprints.join()}`;
+    const known = this.#conjuncts.get(key) ?? this.#translateConjuncts(name, args, now);
+    // The map keeps its keys in the order of their last use.
+    this.#conjuncts.delete(key);
+    this.#conjuncts.set(key, known);
+    const [oldest = key] = this.#conjuncts.keys();
+    if (this.#conjuncts.size > MOST_KEPT) this.#conjuncts.delete(oldest);
+    return known;
+  }
+
+  #translateConjuncts(name: string, args: readonly V.Value[], now?: State): Conjunct[] {
     const flat = (expr: ScopedExpr): ScopedExpr[] =>
       this.syntax.operator(expr) === "\\land" ? operands(expr).flatMap(flat) : [expr];
     return flat(this.#applied(name, args)).map((each) => [

@@ -46,7 +46,9 @@ export function call(
   args: readonly Term[] = [],
   facts: () => readonly Term[] = () => [],
 ): Term {
-  return { ...apply(name, sort, ...args), facts };
+  // A spread would take several times as long, and translations make millions of terms.
+  const { text, free } = apply(name, sort, ...args);
+  return { kind: "term", op: name, sort, args, text, free, facts };
 }
 
 let variables = 0;
@@ -73,24 +75,33 @@ export const FALSE = apply("false", "Bool");
 /** A whole number. */
 export function int(literal: number): Term {
   if (!Number.isSafeInteger(literal)) uncovered("a number of this size");
-  return { ...apply(literal < 0 ? `(- ${-literal})` : `${literal}`, "Int"), literal };
+  const text = literal < 0 ? `(- ${-literal})` : `${literal}`;
+  return { kind: "term", op: text, sort: "Int", args: [], text, free: [], literal };
 }
+
+const strings = new Map<string, Term>();
 
 /** A string. Different strings get different names. */
 export function string(literal: string): Term {
+  const known = strings.get(literal);
+  if (known !== undefined) return known;
   // SANY reads all such bytes as the same character.
   if (literal.includes("\uFFFD")) uncovered("a string that is not in UTF-8");
   const name = literal.replace(/[^A-Za-z0-9]/g, (each) => `_${each.charCodeAt(0)}_`);
-  return { ...call(`text-${name}`, "Str"), literal };
+  const term = { ...call(`text-${name}`, "Str"), literal };
+  strings.set(literal, term);
+  return term;
 }
 
 function junction(op: string, unit: Term, zero: Term) {
   return (...all: readonly Term[]): Term => {
-    const flat = all
-      .filter((each) => each !== unit)
-      .flatMap((each) => (each.op === op ? each.args : [each]));
-    if (flat.includes(zero)) return zero;
-    const args = flat.filter((each, k) => flat.findIndex(({ text }) => text === each.text) === k);
+    if (all.includes(zero)) return zero;
+    const args: Term[] = [];
+    for (const term of all) {
+      for (const each of term.op === op ? term.args : [term]) {
+        if (each !== unit && !args.some(({ text }) => text === each.text)) args.push(each);
+      }
+    }
     return args.length > 1 ? apply(op, "Bool", ...args) : (args[0] ?? unit);
   };
 }

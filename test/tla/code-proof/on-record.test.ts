@@ -6,7 +6,7 @@ import { proveCode } from "../../../src/tla/code-proof/prove-code.ts";
 import { inputsOf, readRecord } from "../../../src/tla/code-proof/record.ts";
 import { digestOfSources, readSources } from "../../../src/tla/code-proof/source.ts";
 import { ACTIONS } from "../../../src/trace/format.ts";
-import { isLong, nightly } from "../../nightly.ts";
+import { nightly } from "../../nightly.ts";
 import { treeOf, Z3 } from "../prover/tools.ts";
 
 const core = readSources(join(packageFolder(), "src", "core"));
@@ -35,10 +35,7 @@ test("code and contracts make the record stale, and other comments do not", () =
   expect(isStale("reads.ts", "server.round++", "server.round--")).toBe(true);
 });
 
-// npm's z3 does not prove answerRead, so the long run needs a native one.
-const withNativeZ3 = isLong && !process.env.LOCKSTEP_Z3 ? test.skip : nightly;
-
-withNativeZ3.each([0, 1, 2])("the core is proved with the seed %i", AN_HOUR, async (seed) => {
+nightly.each([0, 1, 2])("the core is proved with the seed %i", AN_HOUR, async (seed) => {
   const { functions, holds, missed, trusted } = await proveCode(core, await tree(), {
     ...Z3,
     seed,
