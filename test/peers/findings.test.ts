@@ -4,13 +4,24 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { checkTraces } from "../../trace-check/index.ts";
 import { lockstep } from "../cli/program.ts";
 import { ROOT, readDocument } from "../docs/documents.ts";
 import { nightly } from "../nightly.ts";
+import { buildDriver, drive, hashicorpWithLoggers } from "./go-driver.ts";
 
 const PAGE = readDocument("docs/findings.md");
 const FINDINGS = join(import.meta.dirname, "findings");
-const LIBRARIES = ["etcd", "raft-rs", "hashicorp", "dragonboat", "ratis"];
+const LIBRARIES = ["etcd", "raft-rs", "hashicorp", "dragonboat", "ratis", "openraft"];
+
+const RATIS_FAULTS = [
+  "late-append",
+  "conflict-kept",
+  "late-snapshot",
+  "members-forgotten",
+  "heartbeat",
+  "joint-phase",
+];
 
 /** The arguments of each replay on the page. The last is its file. */
 const REPLAYS = [...PAGE.matchAll(/`npx lockstep ([^`]+)`/g)].map(([, command = ""]) =>
@@ -73,12 +84,37 @@ async function buildGoTests(library: string) {
   return { names, command: (name: string) => [program, `-test.run=^${name}$`] };
 }
 
-// These two stand for the nightly tests below, whose builds take minutes.
+/** Returns the arguments of `java` that run the tests with this version of Ratis. */
+async function buildRatisTests(version: string) {
+  const [lib, classes] = [join(home, `lib-${version}`), join(home, `classes-${version}`)];
+  const classPath = [classes, join(lib, "*")].join(delimiter);
+  const fetch = ["dependency:copy-dependencies", `-DoutputDirectory=${lib}`];
+  for (const [program = "", ...args] of [
+    ["mvn", "-B", "-q", `-Dratis.version=${version}`, ...fetch],
+    ["javac", "-proc:none", "-cp", classPath, "-d", classes, "Findings.java", "Register.java"],
+  ]) {
+    const built = await run(join(FINDINGS, "ratis"), program, ...args);
+    expect(built.failed, built.output).toBe(false);
+  }
+  return ["-cp", classPath, "Findings"];
+}
+
+// These stand for the nightly tests below, whose builds take minutes.
 test("the page replays each known fault, and only files that exist", () => {
   const files = REPLAYS.map((args) => args.at(-1) ?? "");
   for (const file of files) expect(existsSync(join(ROOT, file)), file).toBe(true);
   for (const name of readdirSync(join(import.meta.dirname, "known-faults")))
     expect(files).toContain(`test/peers/known-faults/${name}`);
+});
+
+test("each finding has a replay and a test", () => {
+  const parts = PAGE.slice(PAGE.indexOf("\n### ")).split(/\n(?=#|\*\*)/);
+  const findings = parts.filter((part) => /^(###|\*\*)/.test(part));
+  expect(findings.length).toBeGreaterThan(20);
+  for (const finding of findings) {
+    expect(finding).toMatch(/^- \*\*Replay.*`npx lockstep /m);
+    expect(finding).toMatch(/^- \W*Test.*\(\.\.\/test\/peers\/findings\/\S+\.(go|rs|java)\)/m);
+  }
 });
 
 test("the page links to each report", () => {
@@ -104,12 +140,12 @@ describe("the findings", { timeout: 3_600_000 }, () => {
     await expectHarm(library, names, command);
   });
 
-  nightly("do harm in raft-rs alone", async () => {
+  nightly.each(["raft-rs", "openraft"])("do harm in %s alone", async (library) => {
     const args = ["test", "--locked", "--lib", "--"];
-    const listed = await run(join(FINDINGS, "raft-rs"), "cargo", ...args, "--list");
+    const listed = await run(join(FINDINGS, library), "cargo", ...args, "--list");
     expect(listed.failed, listed.output).toBe(false);
     const names = listed.output.match(/^\S+(?=: test$)/gm) ?? [];
-    await expectHarm("raft-rs", names, (name) => ["cargo", ...args, "--exact", name]);
+    await expectHarm(library, names, (name) => ["cargo", ...args, "--exact", name]);
   });
 
   nightly("do harm in dragonboat alone", async () => {
@@ -121,18 +157,38 @@ describe("the findings", { timeout: 3_600_000 }, () => {
   });
 
   nightly("do harm in Ratis alone", async () => {
-    const [lib, classes] = [join(home, "lib"), join(home, "classes")];
-    const classPath = [classes, join(lib, "*")].join(delimiter);
-    for (const [program = "", ...args] of [
-      ["mvn", "-B", "-q", "dependency:copy-dependencies", `-DoutputDirectory=${lib}`],
-      ["javac", "-proc:none", "-cp", classPath, "-d", classes, "Findings.java"],
-    ]) {
-      const built = await run(join(FINDINGS, "ratis"), program, ...args);
-      expect(built.failed, built.output).toBe(false);
-    }
-    const faults = ["late-snapshot", "members-forgotten", "joint-phase"];
-    const names = faults.flatMap((name) => [name, `${name} control`]);
-    const java = ["java", "-cp", classPath, "Findings"];
-    await expectHarm("ratis", names, (name) => [...java, ...name.split(" ")]);
+    const [old, current] = [await buildRatisTests("3.1.3"), await buildRatisTests("3.3.0")];
+    const names = RATIS_FAULTS.flatMap((name) => [name, `${name} control`]);
+    await expectHarm("ratis", names, (name) => [
+      "java",
+      ...(name.startsWith("heartbeat") ? old : current),
+      ...name.split(" "),
+    ]);
+    expect(await run(home, "java", ...current, "heartbeat")).toMatchObject({ failed: false });
+  });
+
+  nightly("can be recorded again with openraft", async () => {
+    const record = async (name: string) => {
+      const trace = join(home, `${name}.ndjson`);
+      const command = ["cargo", "test", "--locked", "--lib", name];
+      await run(join(FINDINGS, "openraft"), "env", `TRACE=${trace}`, ...command);
+      return checkTraces(trace);
+    };
+    expect((await record("leader_resumes")).divergences).toMatchObject([
+      { property: "LogMatching" },
+    ]);
+    expect(await record("control")).toMatchObject({ passed: true });
+  });
+
+  nightly("can be recorded again with a non-voter of hashicorp/raft", async () => {
+    const program = await buildDriver(home, hashicorpWithLoggers(join(home, "recorder")));
+    const record = async (script: string) => {
+      const out = join(home, script);
+      await drive(program, out, ["-script", script, "-runs", "1"]);
+      return out;
+    };
+    const stale = await checkTraces(await record("nonvoter"), { allow: ["LeaderIsConfirmed"] });
+    expect(stale.divergences).toMatchObject([{ property: "ReadsAreFresh" }]);
+    expect(await checkTraces(await record("nonvoter-control"))).toMatchObject({ passed: true });
   });
 });

@@ -30,6 +30,8 @@ test.each([
   ["hashicorp", true],
   ["hashicorp-clients", true],
   ["hashicorp-verify-leader", false],
+  ["hashicorp-nonvoter", false],
+  ["openraft-leader-resumes", false],
   ["hashicorp-old-term", false],
   ["hashicorp-conflict-kept", false],
   ["hashicorp-late-snapshot", false],

@@ -16,6 +16,7 @@ import (
 type cluster struct {
 	*rand.Rand
 	membersChange bool
+	slowServer    string // its timers are ten times as slow
 	config        raft.Config
 	trace         *rafttrace.Trace
 	names         []string
@@ -26,23 +27,29 @@ type cluster struct {
 }
 
 func (c *cluster) run(path string) {
-	c.begin(path)
+	c.config = chooseConfig(c.Rand)
+	c.begin(path, 3+c.Intn(3))
 	for ; c.lines < *lines && c.now < 20_000; c.now++ {
-		time.Sleep(time.Millisecond)
-		c.settle(nil)
-		for {
-			at := slices.IndexFunc(c.network, func(p packet) bool { return p.due <= c.now })
-			if at < 0 {
-				break
-			}
-			due := c.network[at]
-			c.network = slices.Delete(c.network, at, at+1)
-			c.deliver(due)
-		}
+		c.tick()
 		c.disturb(c.pick())
 		c.settle(nil)
 	}
 	must(c.trace.Close())
+}
+
+// tick lets one millisecond pass, and delivers what is due.
+func (c *cluster) tick() {
+	time.Sleep(time.Millisecond)
+	c.settle(nil)
+	for {
+		at := slices.IndexFunc(c.network, func(p packet) bool { return p.due <= c.now })
+		if at < 0 {
+			break
+		}
+		due := c.network[at]
+		c.network = slices.Delete(c.network, at, at+1)
+		c.deliver(due)
+	}
 }
 
 func chooseConfig(random *rand.Rand) raft.Config {
@@ -56,11 +63,18 @@ func chooseConfig(random *rand.Rand) raft.Config {
 	return config
 }
 
-func (c *cluster) begin(path string) {
-	c.config = chooseConfig(c.Rand)
+func (c *cluster) configOf(name string) raft.Config {
+	config := c.config
+	if name == c.slowServer {
+		config.HeartbeatTimeout, config.ElectionTimeout, config.LeaderLeaseTimeout = 10*timeout, 10*timeout, 10*timeout
+	}
+	return config
+}
+
+func (c *cluster) begin(path string, size int) {
 	c.servers = map[string]*server{}
 	var members raft.Configuration
-	for place := range 3 + c.Intn(3) {
+	for place := range size {
 		name := fmt.Sprint("n", place+1)
 		c.names = append(c.names, name)
 		c.servers[name] = &server{name: name, store: raft.NewInmemStore(), snapshots: &snapshots{}}
@@ -78,7 +92,7 @@ func (c *cluster) begin(path string) {
 			c.config.LocalID = raft.ServerID(name)
 			must(raft.BootstrapCluster(&c.config, &s.log, s.store, s.snapshots, nil, members))
 		}
-		s.start(c.config, c.counts)
+		s.start(c.configOf(name), c.counts)
 		must(c.trace.Initial(name, s.state()))
 	}
 }
@@ -92,7 +106,7 @@ func (c *cluster) disturb(s *server) {
 	switch chance := c.Intn(1000); {
 	case node == nil:
 		if chance < 60 {
-			s.start(c.config, c.counts)
+			s.start(c.configOf(s.name), c.counts)
 			c.trace.Restarted(s.name)
 			c.settle(s)
 			c.counts["restart"]++

@@ -21,6 +21,7 @@ var (
 	lines  = flag.Int("lines", 1000, "how many lines a trace has")
 	verify = flag.Bool("verify", false, "serve reads with VerifyLeader, and not each with a barrier")
 	wire   = flag.Bool("wire", false, "let the library's goroutines run freely, and log a wire trace")
+	script = flag.String("script", "", "nonvoter or nonvoter-control: follow that script in place of random crashes and partitions")
 )
 
 func must(err error) {
@@ -35,7 +36,14 @@ func runOne(*testing.T) {
 		counts = runOnWire(path, *only)
 	} else {
 		c := &cluster{Rand: rand.New(rand.NewSource(int64(*only))), counts: counts, membersChange: *only%2 == 0}
-		c.run(path)
+		switch *script {
+		case "":
+			c.run(path)
+		case "nonvoter", "nonvoter-control":
+			c.runNonvoter(path, *script == "nonvoter-control")
+		default:
+			panic("-script takes nonvoter or nonvoter-control")
+		}
 	}
 	must(json.NewEncoder(os.Stdout).Encode(counts))
 	os.Exit(0)
