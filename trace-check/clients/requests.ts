@@ -5,6 +5,7 @@ import { FormatError } from "../../src/trace/error.ts";
 import { describeValue } from "../../src/trace/shape.ts";
 import type { Asked, Call, LoggedEntry } from "../handlers/call.ts";
 import { flatNameOf } from "../handlers/entries.ts";
+import type { RelayedRefusals } from "../handlers/relayed-refusals.ts";
 import type { Moment } from "./deliveries.ts";
 import type { Read } from "./evidence.ts";
 
@@ -47,6 +48,8 @@ export interface Request extends Asked {
   readonly attempts: Attempts[];
   /** Where its last attempt was refused; null unless all were. */
   refusal: Pick<Call, "server" | "file" | "line"> | null;
+  /** Only for a command in separate files. */
+  relayed?: RelayedRefusals;
   /** Whether any attempt was refused. */
   wasRefused: boolean;
   /** The entries with its command, but for those that a refusal has shown to be lost. */

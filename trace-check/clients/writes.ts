@@ -7,6 +7,7 @@ import type { SetValue, Value } from "../../src/tla/engine/values.ts";
 import type { Call } from "../handlers/call.ts";
 import { hasMoreThanCommand } from "../handlers/empty-entries.ts";
 import { isEmptyEntry, mayHideCommand, maySkip } from "../handlers/entries.ts";
+import { RelayedRefusals } from "../handlers/relayed-refusals.ts";
 import type { Undecided } from "../handlers/undecided.ts";
 import type { Server } from "../safety/cluster.ts";
 import { type Moment, precedes } from "./deliveries.ts";
@@ -69,13 +70,16 @@ export class Writes {
   }
 
   /** Records one more attempt of a request. */
-  ask({ s, call: { line }, moment }: Line, request: Request): void {
+  ask({ s, call, moment }: Line, request: Request): void {
+    const { line } = call;
     const own = request.attempts.find(({ server }) => server === s.id);
     if (own === undefined) request.attempts.push({ server: s.id, line, openSince: line, open: 1 });
     else if (own.open++ === 0) own.openSince = line;
     this.#unmatched.ask(request);
     this.#unmatchedChanges.ask(request);
     if (moment === null || request.command === null) return;
+    request.relayed ??= new RelayedRefusals();
+    request.relayed.ask(call.server);
     this.suspects.clear(request.command, moment);
     const appended = this.#unassigned.get(request.command);
     if (appended !== undefined && this.#requests.withCommand(request.command).size === 1)
@@ -165,6 +169,7 @@ export class Writes {
    */
   refuse(line: Line, request: Request): boolean {
     const { s, call, moment } = line;
+    if (request.relayed?.mayRepeat(call.server)) return false;
     const isOpen = ({ open }: Attempts) => open > 0;
     const open = request.attempts.filter(isOpen);
     const refused = open.find(({ server }) => server === s.id) ?? open[0];

@@ -6,6 +6,7 @@ import type { Answered, Asked, Call, HandlerHeader } from "../handlers/call.ts";
 import { flatNameOf, isEmptyEntry } from "../handlers/entries.ts";
 import type { Indexing } from "../handlers/indexing.ts";
 import { commandAsValue } from "../handlers/read-entry.ts";
+import { RelayedRefusals } from "../handlers/relayed-refusals.ts";
 import type { Undecided } from "../handlers/undecided.ts";
 import { type Answer, AnsweredBefore, answerText } from "./answered-before.ts";
 import type { Committed } from "./committed.ts";
@@ -36,6 +37,10 @@ interface Request {
   /** How many times it was asked, and how many of those are not refused. */
   asks: number;
   attempts: number;
+  /** How many answers it has got, refusals included. */
+  answers: number;
+  /** Null for a read, and in one file. */
+  readonly relayed: RelayedRefusals | null;
   /** The indexes at which it was acknowledged. */
   readonly indexes: number[];
   isAnswered: boolean;
@@ -167,6 +172,7 @@ export class Answers {
       this.#behind.clear(id);
     }
     request.attempts++;
+    request.relayed?.ask(call.server);
     request.mayBeForwarded ||= call.state.role !== "Leader";
     if (++request.asks >= request.indexes.length || request.mayBeForwarded) this.#doubled.clear(id);
     this.hasRepeatedRead ||= command === null && request.isAnswered;
@@ -201,6 +207,8 @@ export class Answers {
       forgottenUpTo,
       asks: 0,
       attempts: 0,
+      answers: 0,
+      relayed: command === null || this.#hasTime ? null : new RelayedRefusals(),
       indexes: [],
       isAnswered: false,
     };
@@ -210,7 +218,12 @@ export class Answers {
   #answer({ id, index }: Answered, call: Call, machine: StateMachine | null): void {
     const request = this.#requests.get(id);
     const command = request?.command ?? null;
+    if (request !== undefined && ++request.answers > request.asks) this.#inferences.add("twice");
     if (index === null) {
+      if (request?.relayed?.mayRepeat(call.server)) {
+        this.#undecided.add(id, "retry");
+        return;
+      }
       if (request === undefined || request.attempts === 0) return;
       if (--request.attempts === 0 || request.isAnswered) this.#requests.close(id, request);
       if (command !== null) {

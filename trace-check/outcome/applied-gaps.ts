@@ -1,9 +1,9 @@
 /** Where a list of applied commands matches the log only by a guess. A pass names each of these. */
 import type { AppliedValue, LoggedEntry } from "../handlers/call.ts";
 import { carries, hasNoContent, isEmptyCommand, looksEmpty, maySkip } from "../handlers/entries.ts";
+import { isPlainValue } from "../handlers/plain-spelling.ts";
 import { LOOKAHEAD, type Log } from "./applied-list.ts";
 import type { Committed } from "./committed.ts";
-import { isPlainValue } from "./plain-spelling.ts";
 
 const LEFT_OUT =
   'whether a state machine had to get an entry that looks empty or changes the members (list each entry in applied, or log an empty one with only "command":null)';

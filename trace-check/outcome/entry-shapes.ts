@@ -6,7 +6,7 @@ import type { LoggedEntry } from "../handlers/call.ts";
 import { namedIndexOf } from "../handlers/entries.ts";
 import { type EntryTypes, haveSameTypes } from "../handlers/entry-types.ts";
 import type { Indexing } from "../handlers/indexing.ts";
-import { isPlainEntry } from "./plain-spelling.ts";
+import { isPlainEntry } from "../handlers/plain-spelling.ts";
 
 export class EntryShapes {
   /** Whether an entry had fields in one line that it lacked in another. */

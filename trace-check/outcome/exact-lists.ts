@@ -34,8 +34,9 @@ export class ExactLists {
       if (isRestart) this.#inferences.add("restarted");
       this.#snapshotAtStart = this.#snapshots.own;
       this.#position = values.length === 0 ? state.lastApplied : this.#snapshotAtStart;
-      // A restart that shows no position may have kept any.
-      const kept = this.#position ?? (isRestart ? Number.POSITIVE_INFINITY : 0);
+      // A start that shows no position may have kept any.
+      const mayHaveKept = isRestart || (state.commitIndex ?? 0) > 0;
+      const kept = this.#position ?? (mayHaveKept ? Number.POSITIVE_INFINITY : 0);
       if (kept > 0 || this.#snapshotAtStart > 0) this.#inferences.add("jumped");
     }
     if (received?.type === "InstallSnapshotRequest") this.#inferences.add("jumped");

@@ -38,6 +38,8 @@ const LINES = {
   initial: "the values of applied in an initial line (log only lastApplied there)",
   lateInitial:
     "whether an initial state that comes late has a refused command, or lacks an acknowledged one (log all initial states before the first call)",
+  twice: "whether the answers agree, where a request has more answers than attempts",
+  start: "whether a correct Raft can reach the initial states, and what happened before them",
   replaced:
     "whether a log lost or kept entries, an acknowledged one too, where a snapshot or a new leader may have replaced them and no line shows that (log snapshotIndex in each line, and the log when it changes; the whole log if snapshotIndex goes back)",
   placeholder: "the placeholder at the start of a log after a snapshot, and the entries before it",

@@ -65,8 +65,9 @@ export class ShownLog {
 
   /** The end of its log; undefined if no line has shown it since the log may have changed. */
   #shownEnd: number | undefined = 0;
-  /** Its snapshot, or its state machine, has the entries up to this index. */
-  #absorbed = 0;
+  /** The last lastApplied and snapshotIndex that lines have shown since its last start. */
+  #inMachine = 0;
+  #inSnapshot = 0;
   /** Whether the line that showed the end also showed the entries. */
   #showsEntries = false;
   /** Whether it has restarted, and no line since has shown its log. */
@@ -76,6 +77,11 @@ export class ShownLog {
   constructor(committed: Committed, hasContents: boolean) {
     this.#committed = committed;
     this.#hasContents = hasContents;
+  }
+
+  /** Its snapshot, or its state machine, has the entries up to this index. */
+  get #absorbed(): number {
+    return Math.max(this.#inMachine, this.#inSnapshot);
   }
 
   /** No uncommitted entry that it is known to have is above this index. */
@@ -119,6 +125,7 @@ export class ShownLog {
   /** @throws Violation */
   take(call: Call): void {
     this.#noteRegained(call);
+    this.#noteAbsorbed(call);
     if (this.#saysNothingNew(call)) return;
     this.#noteEnd(call);
     const { log, commitIndex = 0, lastApplied = 0, snapshotIndex = 0, role } = call.state;
@@ -184,14 +191,18 @@ export class ShownLog {
 
   #noteEnd(call: Call): void {
     const { state, isRestart } = call;
-    const { log, lastLogIndex, lastApplied = 0, snapshotIndex = 0 } = state;
+    const { log, lastLogIndex } = state;
     const end = log === undefined ? lastLogIndex : log.from + log.entries.length - 1;
     if (end !== undefined || mayAddEntries(call, this.#shownEnd ?? 0)) {
       this.#shownEnd = end;
       this.#showsEntries = log !== undefined;
     }
     this.#isUnseen = end === undefined && (isRestart || this.#isUnseen);
-    this.#absorbed = Math.max(isRestart ? 0 : this.#absorbed, lastApplied, snapshotIndex);
+  }
+
+  #noteAbsorbed({ state, isRestart }: Call): void {
+    this.#inMachine = state.lastApplied ?? (isRestart ? 0 : this.#inMachine);
+    this.#inSnapshot = state.snapshotIndex ?? (isRestart ? 0 : this.#inSnapshot);
   }
 
   #showStored(index: number, entry: LoggedEntry, call: Call): void {

@@ -46,6 +46,17 @@ const minority = () => {
   return run.round("n1", "n2").read("n1", "r").round("n1", "n2");
 };
 
+function refusedTwice(): ScriptedRun {
+  const run = written().call("n2", asks("a"));
+  const received = run.message("Forward", "n2", "n3");
+  const refuses = { received, answered: [{ id: "a", refused: true }] };
+  run
+    .call("n2", { sent: [received] })
+    .call("n3", refuses)
+    .call("n3", refuses);
+  return run.write("n1", "a").commit("n1", "n2").answer("n1", "a", 2);
+}
+
 const NUMBERED = { client: 7, seq: 1, op: "incr" };
 
 const put = () => written().write("n1", "c2", { op: "put", key: "x" });
@@ -58,6 +69,7 @@ type Case = readonly [name: string, lines: () => readonly object[], one: string,
 
 // biome-ignore format: one run a line
 const CASES: readonly Case[] = [
+  ["a forwarded request that is repeated, and refused twice", () => refusedTwice().lines, "passes", "1 not decided"],
   ["a reply without an id", () => withoutIds(oldReply().lines), "1 not decided", "1 not decided"],
   ["an old reply behind many others", () => lateReply(600).lines, "LeaderIsConfirmed", "LeaderIsConfirmed"],
   ["an old reply that is forgotten", () => lateReply(2 * KEPT_BY_ID).lines, "1 not decided", "1 not decided"],

@@ -45,6 +45,8 @@ const TWINS: readonly (readonly [string, string, (isExact: boolean) => readonly 
   ["a snapshot that is gone", "lost or kept entries", (isExact) => [leader([{ command: "x" }]), compacted, { server: "n1", restarted: true, state: { snapshotIndex: 0, log: isExact ? [] : [2, []] } }]],
   ["a snapshot that may not be installed", "lost or kept entries", (isExact) => [stale, getsSnapshot(true, isExact ? { snapshotIndex: 1, log: [] } : {})]],
   ["an old entry that may be replaced", "lost or kept entries", (isExact) => [leader([{ term: 2, command: "x" }], { currentTerm: 2 }), stale, { server: "n2", state: { currentTerm: 2, commitIndex: 1, log: isExact ? [{ term: 2, command: "x" }] : undefined } }]],
+  ["an initial state", "reach the initial states", (isExact) => [{ server: "n1", initial: true, state: { currentTerm: isExact ? 0 : 1 } }]],
+  ["a second answer", "more answers than attempts", (isExact) => [asks({ read: true }), ...Array(isExact ? 1 : 2).fill(leader([], {}, { answered: [{ id: "a", refused: true }] }))]],
   ["a lastApplied that is 0 again", "each command once", (isExact) => [...applies({ command: "a" }, "a"), leader([{ command: "a" }], { lastApplied: isExact ? 1 : 0 })]],
   ["a batch with an operation", "their requests lack", (isExact) => commits("x", { command: ["x"], ...(isExact ? {} : { op: "del" }) })],
   ["a no-op with a command", "no earlier request", (isExact) => commits("x", { command: "x" }, { type: "noop", command: isExact ? null : "y" })],
@@ -58,6 +60,15 @@ const TWINS: readonly (readonly [string, string, (isExact: boolean) => readonly 
 test.each(TWINS)("a pass names %s", (_, text, linesOf) => {
   expect(admitted(linesOf(true))).not.toContain(text);
   expect(admitted(linesOf(false))).toContain(text);
+});
+
+test.each([
+  [1, null],
+  [0, "AcknowledgedIsKept"],
+])("an acknowledged entry and a last snapshotIndex of %i give %s", (snapshotIndex, property) => {
+  const answered = leader([{ command: "x" }], {}, { answered: [{ id: "a", index: 1 }] });
+  const last = { server: "n1", state: { snapshotIndex, log: [] } };
+  expect(outcomeOf([asks({ command: "x" }), answered, compacted, last])).toBe(property);
 });
 
 test("a part of a snapshot replaces no entry", () => {

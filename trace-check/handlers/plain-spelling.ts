@@ -2,10 +2,11 @@
  * The one spelling in which a command can be read in only one way. The judges accept many others,
  * and then match fields by their names. Such a match may be wrong, so a pass says that it made one.
  */
-import type { AppliedValue, LoggedEntry } from "../handlers/call.ts";
-import { namedIndexOf } from "../handlers/entries.ts";
+
 import { fieldNamed } from "../lenient-decoding/spelling.ts";
 import { parseJson } from "../reading/json.ts";
+import type { AppliedValue, LoggedEntry } from "./call.ts";
+import { namedIndexOf } from "./entries.ts";
 
 /** Most commands have neither word, and need not be parsed. A name may have other signs in it. */
 const MAY_NAME_ENTRY_FIELD = new RegExp(

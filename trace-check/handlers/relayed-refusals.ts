@@ -1,0 +1,19 @@
+/**
+ * A server may refuse an attempt that another server has forwarded, and the network may repeat that
+ * attempt. In separate files, the second refusal cannot be told from that of a later attempt.
+ */
+export class RelayedRefusals {
+  /** By server: its attempts of one request, less its refusals. */
+  readonly #open = new Map<string, number>();
+
+  ask(server: string): void {
+    this.#open.set(server, Math.max(0, this.#open.get(server) ?? 0) + 1);
+  }
+
+  /** Takes a refusal, and returns whether it may be a copy of the server's last one. */
+  mayRepeat(server: string): boolean {
+    const open = this.#open.get(server) ?? 0;
+    this.#open.set(server, open - 1);
+    return open < 0;
+  }
+}
