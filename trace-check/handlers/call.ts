@@ -126,6 +126,8 @@ export interface Answered {
    * read. Null for a refusal: the command will never run.
    */
   readonly index: number | null;
+  /** Whether a refusal also names an entry. */
+  readonly hasIgnoredIndex?: true;
 }
 
 /** One call of a handler, and where it is written. */

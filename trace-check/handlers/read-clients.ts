@@ -69,8 +69,11 @@ export function readAnswered(
   readIndex: (value: unknown) => number | undefined,
 ): Answered {
   const id = readId(fields.id);
-  // A Go struct logs an index of 0 together with "refused":true.
-  if (readOptional(fields.refused, "refused", boolean) === true) return { id, index: null };
+  if (readOptional(fields.refused, "refused", boolean) === true) {
+    // A Go struct logs an index of 0 together with "refused":true.
+    const isPlain = !(Number(fields.index) > 0);
+    return isPlain ? { id, index: null } : { id, index: null, hasIgnoredIndex: true };
+  }
   const index = readIndex(fields.index);
   if (index !== undefined) return { id, index };
   throw new FormatError(

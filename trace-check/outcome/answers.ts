@@ -215,10 +215,15 @@ export class Answers {
   }
 
   /** An answer to an unknown request only counts as earlier than later requests. */
-  #answer({ id, index }: Answered, call: Call, machine: StateMachine | null): void {
+  #answer(
+    { id, index, hasIgnoredIndex }: Answered,
+    call: Call,
+    machine: StateMachine | null,
+  ): void {
     const request = this.#requests.get(id);
     const command = request?.command ?? null;
     if (request !== undefined && ++request.answers > request.asks) this.#inferences.add("twice");
+    if (hasIgnoredIndex) this.#inferences.add("refusedIndex");
     if (index === null) {
       if (request?.relayed?.mayRepeat(call.server)) {
         this.#undecided.add(id, "retry");

@@ -64,6 +64,8 @@ class LogView implements Log {
 export class OutcomeJudge {
   /** The violations of the last line that a later line may still clear. `end` reports one that stays. */
   readonly pendingViolations: Violation[] = [];
+  /** Whether a server that is no witness has had the field `applied`. */
+  hasLists = false;
   readonly #witnesses: ReadonlySet<string>;
   readonly #indexing: Indexing;
   readonly #committed = new Committed();
@@ -217,6 +219,7 @@ export class OutcomeJudge {
       log.takeSent(this.#hasContents(message) ? message : { ...message, entries: undefined }, call);
     }
     machine?.take(call);
+    this.hasLists ||= machine !== null && call.applied !== undefined;
     if (machine?.skipped?.violation.call === call)
       this.pendingViolations.push(machine.skipped.violation);
     if (machine !== null && call.applied?.length && !call.isInitial)
@@ -232,7 +235,7 @@ export class OutcomeJudge {
   /** What a pass must account for, whichever of the checks has looked at it. */
   #noteShown({ server, state, isInitial, answered }: Call): void {
     const { log, commitIndex = 0, lastApplied = 0, snapshotIndex = 0 } = state;
-    if (state.snapshotTerm && state.snapshotIndex === undefined) this.#inferences.add("bareTerm");
+    if (state.snapshotTerm && !state.snapshotIndex) this.#inferences.add("bareTerm");
     if (isInitial) this.#committed.noteInitialSnapshot(snapshotIndex);
     const reach = Math.max(log?.entries.length ?? 0, state.lastLogIndex ?? 0, snapshotIndex);
     if (isInitial && (reach > 0 || state.currentTerm)) this.#inferences.add("start");

@@ -89,7 +89,7 @@ export class CallJudge {
   /** The actions of Raft that the calls stand for. A call that stands for none counts as one. */
   events = 0;
   /** How many messages and lists of applied commands the calls had. */
-  readonly seen = { messages: 0, bareReplies: 0, applied: 0 };
+  readonly seen = { messages: 0, bareReplies: 0 };
   readonly #options: JudgeOptions;
   #recent: JudgedCall[] = [];
   /** By server, the last call that changed its term or vote. */
@@ -320,10 +320,9 @@ export class CallJudge {
   }
 
   #count(taken: TakenCall): TraceAction | undefined {
-    const { received, sent, applied } = taken.call;
+    const { received, sent } = taken.call;
     const { rules } = this;
     this.seen.messages += sent.length + Number(received !== null);
-    if (applied !== undefined) this.seen.applied++;
     if (received?.success === true && (received.matchIndex ?? received.id) === undefined)
       this.seen.bareReplies++;
     const actions = actionsOf(taken);

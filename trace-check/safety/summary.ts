@@ -33,12 +33,12 @@ export function basisOf(judge: CallJudge): Basis {
     ...CORE_VARIABLES.filter((name) => !active.every((s) => shows(s, name))),
     commands.unknown > 0 && "entries whose commands are not logged",
     ...(header.notCompared ?? []),
-    ...outcome.notCompared(seen.applied > 0),
+    ...outcome.notCompared(outcome.hasLists),
     commands.hasHiddenEntry &&
       "the commands that a server sends or stores behind an initial snapshot, until it shows them as committed (log an initial log from index 1, without snapshotIndex)",
     commands.lacksConfiguration && "configurations that only some logs show",
     header.witnesses !== undefined &&
-      "the commands that witnesses receive or store, and the members in their entries",
+      "the commands that witnesses receive or store, what they apply, and the members in their entries",
     hasSnapshots && "the contents of snapshots",
     seen.bareReplies > 0 && "which request a reply without matchIndex or id answers",
     ...clients.notCompared,

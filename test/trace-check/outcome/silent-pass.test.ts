@@ -47,6 +47,8 @@ const TWINS: readonly (readonly [string, string, (isExact: boolean) => readonly 
   ["an old entry that may be replaced", "lost or kept entries", (isExact) => [leader([{ term: 2, command: "x" }], { currentTerm: 2 }), stale, { server: "n2", state: { currentTerm: 2, commitIndex: 1, log: isExact ? [{ term: 2, command: "x" }] : undefined } }]],
   ["an initial state", "reach the initial states", (isExact) => [{ server: "n1", initial: true, state: { currentTerm: isExact ? 0 : 1 } }]],
   ["a second answer", "more answers than attempts", (isExact) => [asks({ read: true }), ...Array(isExact ? 1 : 2).fill(leader([], {}, { answered: [{ id: "a", refused: true }] }))]],
+  ["a refusal with an index", "that is a refusal", (isExact) => [asks({ command: "x" }), leader([], {}, { answered: [{ id: "a", refused: true, index: isExact ? 0 : 1 }] })]],
+  ["a term of no snapshot", "missing or 0", (isExact) => [leader([], { snapshotIndex: 0, snapshotTerm: isExact ? 0 : 5 })]],
   ["a lastApplied that is 0 again", "each command once", (isExact) => [...applies({ command: "a" }, "a"), leader([{ command: "a" }], { lastApplied: isExact ? 1 : 0 })]],
   ["a batch with an operation", "their requests lack", (isExact) => commits("x", { command: ["x"], ...(isExact ? {} : { op: "del" }) })],
   ["a no-op with a command", "no earlier request", (isExact) => commits("x", { command: "x" }, { type: "noop", command: isExact ? null : "y" })],
@@ -69,6 +71,15 @@ test.each([
   const answered = leader([{ command: "x" }], {}, { answered: [{ id: "a", index: 1 }] });
   const last = { server: "n1", state: { snapshotIndex, log: [] } };
   expect(outcomeOf([asks({ command: "x" }), answered, compacted, last])).toBe(property);
+});
+
+test.each([
+  ["n2", true],
+  ["n3", false],
+])("a list of %s counts as compared: %s, where n3 is a witness", (server, isCompared) => {
+  const { judge, take } = secondJudge({ header: { witnesses: ["n3"] } });
+  expect(take({ server, applied: [], state: {} })).toBeNull();
+  expect(judge.hasLists).toBe(isCompared);
 });
 
 test("a part of a snapshot replaces no entry", () => {

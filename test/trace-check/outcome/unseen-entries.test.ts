@@ -234,7 +234,7 @@ test("a pass names a value, a request and a term that stand for more than they s
   expect(verdict(asks({ command: "x" }))).toContain("equals no earlier request");
   expect(verdict(asks({ Command: "x" }))).toContain("equals no earlier request");
   expect(verdict(asks("x"))).toBe("");
-  expect(verdict(line({ snapshotTerm: 2 }))).toContain("without snapshotIndex");
+  expect(verdict(line({ snapshotTerm: 2 }))).toContain("missing or 0");
 });
 
 test("a pass names the members and the null that an applied entry lacks", () => {
