@@ -71,9 +71,11 @@ export function positionsOf({ length }: Elements): Range {
   return { i: variable("Int"), low: ZERO, high: length };
 }
 
-type Test = (element: Value) => Term;
+type Test = (element: Value, position?: Term) => Term;
 
-const testOf = (f: Value | undefined) => (element: Value) => isTruthy(callBack(f, element));
+function testOf(f: Value | undefined): Test {
+  return (element, position) => isTruthy(callBack(f, element, position));
+}
 
 /** Whether the element at any position passes the test. */
 function passes(array: ArrayRef, test: Test): { range: Range; holds: Term } {
@@ -81,7 +83,7 @@ function passes(array: ArrayRef, test: Test): { range: Range; holds: Term } {
   if (array.length.literal === 0) return { range, holds: FALSE };
   return {
     range,
-    holds: pureTerm(range.i, isWithin(range), () => test(reading(array).at(range.i))),
+    holds: pureTerm(range.i, isWithin(range), () => test(reading(array).at(range.i), range.i)),
   };
 }
 

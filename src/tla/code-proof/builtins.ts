@@ -62,7 +62,10 @@ function builtIn(value: Value, name: string): Value {
 
 function method<T extends Value>(methods: Methods<T>, value: T, name: string): Value {
   const found = Object.hasOwn(methods, name) ? methods[name] : undefined;
-  const [most, f] = found ?? refuse(`${name} of ${describe(value)}`);
+  const known = Object.keys(methods).join(", ");
+  const advice =
+    known === "" ? "" : `: use ${value.kind === "term" ? "" : "for … of, or "}${known}`;
+  const [most, f] = found ?? refuse(`${name} of ${describe(value)}${advice}`);
   return native((args, self) =>
     self === value && args.length <= most ? f(value, ...args) : refuse(`this call of ${name}`),
   );

@@ -29,6 +29,8 @@ export const FACTS = "CodeLemmas";
 export interface CodeOptions extends Pick<SolveOptions, "onAnswer" | "proved"> {
   readonly z3: Z3Command;
   readonly workers: number;
+  /** A z3 that is running already, in place of the workers. It is left running. */
+  readonly solver?: Solver | undefined;
   readonly seed?: number | undefined;
   readonly attempts?: number | undefined;
   /** Selects by the name of the function, or of its action. */
@@ -92,7 +94,8 @@ export async function proveCode(
   const functions: FunctionResult[] = [];
   const called = new Set<ts.Node>();
   const isLost = () => functions.some(({ lost }) => lost.length > 0);
-  const solvers = Array.from({ length: options.workers }, () => new Solver(options.z3));
+  const length = options.solver ? 0 : options.workers;
+  const solvers = Array.from({ length }, () => new Solver(options.z3));
   const queue = targets.entries();
   const work = async (solver: Solver) => {
     for (const [k, target] of queue) {
@@ -103,7 +106,7 @@ export async function proveCode(
     }
   };
   try {
-    await Promise.all(solvers.map(work));
+    await Promise.all((options.solver ? [options.solver] : solvers).map(work));
   } finally {
     await Promise.all(solvers.map((solver) => solver.close()));
   }

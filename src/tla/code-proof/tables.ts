@@ -138,6 +138,12 @@ function passing(list: List, f: Value | undefined): (server: Term) => Term {
   return (server) => substitute(holds, x, server);
 }
 
+function filtered(list: List, f: Value | undefined): List {
+  const passes = passing(list, f);
+  const has = (server: Term) => and(list.has(server), passes(server));
+  return { kind: "list", has, mayRepeat: list.mayRepeat === true };
+}
+
 function forAll(list: List, holds: (server: Term) => Term): Term {
   const x = variable("Node");
   return named(forall([x], implies(list.has(x), holds(x))));
@@ -169,14 +175,8 @@ export const LIST: Methods<List> = {
       return not(forAll(list, (server) => not(passes(server))));
     },
   ],
-  filter: [
-    1,
-    (list, f) => {
-      const passes = passing(list, f);
-      const has = (server: Term) => and(list.has(server), passes(server));
-      return { kind: "list", has, mayRepeat: list.mayRepeat === true };
-    },
-  ],
+  filter: [1, filtered],
+  find: [1, (list, f) => firstOf(filtered(list, f))],
   map: [
     1,
     (list, f) => {

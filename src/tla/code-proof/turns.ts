@@ -38,8 +38,12 @@ import {
 } from "./values.ts";
 
 /** Calls the callback of a method of arrays. */
-export function callBack(f: Value | undefined, element: Value): Value {
-  const args = [element, opaque("the position in a callback"), opaque("the array in a callback")];
+export function callBack(f: Value | undefined, element: Value, position?: Term): Value {
+  const args = [
+    element,
+    position ?? opaque("the position in a callback"),
+    opaque("the array in a callback"),
+  ];
   return invoke(f ?? UNDEFINED, args, UNDEFINED);
 }
 
