@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { runLoop } from "../../src/cli/start/loop.ts";
 import { summaryText } from "../../src/cli/start/summary.ts";
+import { FALSE } from "../../src/tla/code-proof/logic.ts";
 import { createCompiledEngine } from "../../trace-check/index.ts";
 import { TLC_MILLISECONDS, tlcForTests } from "../trace-check/tlc.ts";
 
@@ -42,6 +43,30 @@ test.each([
   const sizes = [3, 5];
   const quiet = { modelEngine: null, judges: [], onStage: () => {} };
   const result = await runLoop({ ...quiet, runs: 20, seed: 1, sizes, prover });
+  expect(result.verdict).toBe(verdict);
+  const io = { stdout: () => {}, stderr: () => {}, env: {}, color: false };
+  expect(summaryText({ result, sizes, leftOut: [], seconds: 1 }, io)).toMatch(text);
+});
+
+test.each([
+  [[], "holds", /✓ the code's proof .*1 action in src\/core .*: 16 obligations proved/],
+  [
+    ["SameLog"],
+    "violated",
+    /✗ the code's proof[\s\S]*NOT PROVED +apply: SameLog[\s\S]*prove Code --only/,
+  ],
+])("with the obligations %j of the code lost, the verdict is: %s", async (names, verdict, text) => {
+  const place = "commitment.ts:85";
+  const lost = names.map((name) => ({ name, place, isRefusal: false, given: [], goal: FALSE }));
+  const proof = { obligations: 16, digest: "", isCached: false, lost };
+  const codeProver = async () => ({
+    ...{ holds: lost.length === 0, isComplete: false, trusted: [], missed: [] },
+    ...{ core: "src/core", seconds: 1 },
+    functions: [{ name: "apply", kind: "action" as const, place, ...proof }],
+  });
+  const sizes = [3, 5];
+  const quiet = { modelEngine: null, judges: [], onStage: () => {} };
+  const result = await runLoop({ ...quiet, runs: 20, seed: 1, sizes, codeProver });
   expect(result.verdict).toBe(verdict);
   const io = { stdout: () => {}, stderr: () => {}, env: {}, color: false };
   expect(summaryText({ result, sizes, leftOut: [], seconds: 1 }, io)).toMatch(text);

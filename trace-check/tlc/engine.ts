@@ -13,6 +13,8 @@ export interface TlcEngineOptions extends Partial<WorkspaceOptions> {
   readonly eventsPerRun?: number;
   /** Further flags for Java. */
   readonly javaFlags?: readonly string[];
+  /** All runs take turns in one JVM. That takes longer, and less CPU time. */
+  readonly inOneJvm?: boolean;
   /** Is called after each run. */
   readonly onRun?: (run: TlcOutput) => void;
 }
@@ -47,7 +49,7 @@ export function createTlcEngine(
       }
     };
     const ends = await Promise.allSettled(
-      [1, 2].map(() => work().finally(() => waiting.splice(0))),
+      (options.inOneJvm ? [1] : [1, 2]).map(() => work().finally(() => waiting.splice(0))),
     );
     for (const end of ends) if (end.status === "rejected") throw end.reason;
     return traces.map((trace) => all.get(trace) as Answer);

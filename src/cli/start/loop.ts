@@ -1,6 +1,7 @@
 /**
- * The whole loop once: an engine explores the smoke model of the spec, z3 proves the spec, the
- * implementation runs under simulated faults, and each engine checks its steps against the spec.
+ * The whole loop once: an engine explores the smoke model of the spec, z3 proves the spec and the
+ * code of its actions, the implementation runs under simulated faults, and each engine checks its
+ * steps against the spec.
  */
 import type { Divergence, Engine } from "../../../trace-check/index.ts";
 import { type CampaignResult, type ExecutionTrace, runCampaign } from "../../fuzz/sim/campaign.ts";
@@ -12,6 +13,7 @@ import type { ProofResult } from "../../tla/prover/prove.ts";
 import { ACTIONS, type TraceAction } from "../../trace/format.ts";
 import { type RunVerdict, runVerdict } from "../command.ts";
 import { counted, withCommas } from "../progress.ts";
+import type { CodeProof } from "../prove-code.ts";
 
 export interface LoopOptions {
   readonly runs: number;
@@ -21,6 +23,8 @@ export interface LoopOptions {
   readonly modelEngine: ModelEngine | null;
   /** Proves Raft.tla. Absent: Java or z3 is missing, and the proof is left out. */
   readonly prover?: (() => Promise<TimedProof>) | undefined;
+  /** Proves the code of Raft.tla's actions. Absent, or with the result null: it is left out. */
+  readonly codeProver?: (() => Promise<CodeProof | null>) | undefined;
   /** The engines that check the traces. Without any, only the simulator's own checks run. */
   readonly judges: readonly Judge[];
   readonly onStage: (line: string) => void;
@@ -57,6 +61,7 @@ export interface LoopResult {
   /** Null: it was left out. */
   readonly model: ModelVerdict | null;
   readonly proof: TimedProof | null;
+  readonly code: CodeProof | null;
   readonly campaign: CampaignResult<Divergence>;
   readonly fuzzSeconds: number;
   readonly engines: readonly EngineResult[];
@@ -73,8 +78,12 @@ export const SMOKE_MODEL = "Smoke";
 /** Runs the stages one after another. A failure in one does not stop the others. */
 export async function runLoop(options: LoopOptions): Promise<LoopResult> {
   const modelAndRuns = async () => [await checkSmokeModel(options), await fuzz(options)] as const;
-  // Each stage leaves a core idle for much of its time, so the proof runs beside the others.
-  const [[model, fuzzed], proof = null] = await Promise.all([modelAndRuns(), options.prover?.()]);
+  // Each stage leaves a core idle for much of its time, so the proofs run beside the others.
+  const [[model, fuzzed], proof = null, code = null] = await Promise.all([
+    modelAndRuns(),
+    options.prover?.(),
+    options.codeProver?.(),
+  ]);
   const { faults, actions } = fuzzed.campaign;
   const faultsNotSeen = FAULT_KINDS.filter((kind) => faults[kind] === 0);
   const actionsNotTaken = ACTIONS.filter((action) => actions[action] === 0);
@@ -85,11 +94,12 @@ export async function runLoop(options: LoopOptions): Promise<LoopResult> {
   const isFaultless =
     (model?.ok ?? true) &&
     (proof === null || proof.notProved.length === 0) &&
+    (code?.holds ?? true) &&
     fuzzed.campaign.failure === null &&
     isComplete &&
     everyEventJudged;
   const verdict = runVerdict(isFaultless, fuzzed.campaign.undecided);
-  return { model, proof, ...fuzzed, faultsNotSeen, actionsNotTaken, verdict };
+  return { model, proof, code, ...fuzzed, faultsNotSeen, actionsNotTaken, verdict };
 }
 
 async function checkSmokeModel(options: LoopOptions): Promise<ModelVerdict | null> {

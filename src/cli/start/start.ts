@@ -21,6 +21,7 @@ import { JSON_OPTION, optionsHelp, parseFlags } from "../option-table.ts";
 import { integerOption } from "../options.ts";
 import { counted, progressReporter } from "../progress.ts";
 import { PROOF_WORKERS, throwAsBadInput } from "../prove.ts";
+import { canProveCode, codeDocument } from "../prove-code.ts";
 import { tuneV8 } from "../tune-v8.ts";
 import {
   type Judge,
@@ -30,6 +31,7 @@ import {
   runLoop,
   SMOKE_MODEL,
 } from "./loop.ts";
+import { proveRaftActions } from "./raft-actions.ts";
 import { summaryText } from "./summary.ts";
 
 /** Enough to meet every kind of fault, and to be over in well under a minute. */
@@ -44,10 +46,10 @@ const OPTIONS = {
   ...JSON_OPTION,
 };
 
-const HELP = `Checks everything once: TLC explores the smoke model of the spec; z3 proves Raft.tla; the
-implementation runs in simulated clusters of 3 and 5 servers under every kind of fault; and each of
-its steps is compared with the spec. TLC gives a second opinion on every fourth run. Ends with a
-table. In a clone, npm start does this.
+const HELP = `Checks everything once: TLC explores the smoke model of the spec; z3 proves Raft.tla, and
+the code of its actions; the implementation runs in simulated clusters of 3 and 5 servers under
+every kind of fault; and each of its steps is compared with the spec. TLC gives a second opinion on
+every fourth run. Ends with a table. In a clone, npm start does this.
 
 Usage: lockstep start [OPTIONS]
 
@@ -59,8 +61,8 @@ Examples:
   npm start -- --seed 42
   lockstep start --runs 1000 --json
 
-Without Java, the spec compiled to JavaScript replaces TLC. The proof needs Java and z3. The table
-says what was left out.
+Without Java, the spec compiled to JavaScript replaces TLC. The proofs need Java and z3, and that
+of the code needs a clone. The table says what was left out.
 
 Exit codes: 0 everything that was checked holds; 1 something does not; 2 bad usage; 3 nothing wrong
 was found, but a history is too large to check for linearizability.
@@ -90,9 +92,10 @@ export const startCommand: Command = {
   },
 };
 
-interface Tools extends Pick<LoopOptions, "prover"> {
+interface Tools extends Pick<LoopOptions, "prover" | "codeProver"> {
   readonly modelEngine: ModelEngine | null;
   readonly judges: readonly Judge[];
+  /** The proof of the code may add to it while it runs. */
   readonly leftOut: readonly string[];
 }
 
@@ -101,7 +104,10 @@ async function findTools(io: CommandIo, report: (line: string) => void): Promise
   const compiled: Judge = { engine: createCompiledEngine(), oneIn: 1 };
   try {
     const installation = await locateTlcInstallation(io.env, report);
-    const tlc: Judge = { engine: createTlcEngine(installation), oneIn: TLC_ONE_IN };
+    const tlc: Judge = {
+      engine: createTlcEngine(installation, { inOneJvm: true }),
+      oneIn: TLC_ONE_IN,
+    };
     return {
       modelEngine: tlcOn(installation),
       judges: [tlc, compiled],
@@ -118,16 +124,21 @@ async function findTools(io: CommandIo, report: (line: string) => void): Promise
         isLeftOut
           ? "the spec's smoke model, whose text was changed, and a second opinion on the steps: TLC does both"
           : "a second opinion on the smoke model and on the steps: TLC, an engine that others made, gives it",
-        "the proof: Java parses its modules",
+        "the proofs: Java parses their modules",
         `why, and what to do: ${error.message}`,
       ],
     };
   }
 }
 
-function findProver(sany: ModelChecker, io: CommandIo): Pick<Tools, "prover" | "leftOut"> {
+function findProver(
+  sany: ModelChecker,
+  io: CommandIo,
+): Pick<Tools, "prover" | "codeProver" | "leftOut"> {
   try {
     const z3 = locateZ3(io.env.LOCKSTEP_Z3);
+    // Two proofs share the cores. Each further z3 needs seconds until it runs at full speed.
+    const workers = canProveCode() ? Math.ceil(PROOF_WORKERS / 2) : PROOF_WORKERS;
     const prover = async () => {
       io.stderr("prove: z3 proves Raft.tla for any number of servers, terms and entries\n");
       const begin = performance.now();
@@ -138,13 +149,19 @@ function findProver(sany: ModelChecker, io: CommandIo): Pick<Tools, "prover" | "
         report(() => `prove: ${counted(count, "obligation")}`);
       };
       const tree = await readProof(proofFile("Raft"), sany);
-      const result = await prove(tree, { z3, workers: PROOF_WORKERS, stopsEarly: true, onOutcome });
+      const result = await prove(tree, { z3, workers, stopsEarly: true, onOutcome });
       return { ...result, seconds: (performance.now() - begin) / 1000 };
     };
-    return { prover: () => prover().catch(throwAsBadInput), leftOut: [] };
+    const leftOut: string[] = [];
+    const onLeftOut = (why: string) => leftOut.push(`the proof of the code: ${why}`);
+    return {
+      prover: () => prover().catch(throwAsBadInput),
+      codeProver: () => proveRaftActions({ z3, workers }, sany, io, onLeftOut),
+      leftOut,
+    };
   } catch (error) {
     if (!(error instanceof EnvironmentError)) throw error;
-    return { leftOut: [`the proof. ${error.message}`] };
+    return { leftOut: [`the proofs. ${error.message}`] };
   }
 }
 
@@ -180,7 +197,7 @@ function documentOf(
   seed: number,
   seconds: number,
 ): string {
-  const { model, proof, campaign, fuzzSeconds, engines, verdict } = result;
+  const { model, proof, code, campaign, fuzzSeconds, engines, verdict } = result;
   const { runs, events, commands, faults, actions, failure, undecided } = campaign;
   const document = {
     version: version(),
@@ -190,6 +207,7 @@ function documentOf(
     seconds,
     model,
     proof,
+    code: code && codeDocument(code),
     fuzz: {
       seed,
       runs,

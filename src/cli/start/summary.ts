@@ -7,6 +7,7 @@ import type { CommandIo } from "../command.ts";
 import { replayBySeed } from "../fuzz/options.ts";
 import { mark, styled, verdictSentence } from "../io.ts";
 import { counted, duration, markedTable, table, withCommas } from "../progress.ts";
+import { codeFailures } from "../prove-code.ts";
 import type { LoopResult } from "./loop.ts";
 
 export interface Summary {
@@ -44,7 +45,7 @@ function verdictText({ result, leftOut }: Summary, io: CommandIo): string {
 }
 
 function stageTable({ result, sizes }: Summary, io: CommandIo): string {
-  const { model, proof, campaign, fuzzSeconds, engines } = result;
+  const { model, proof, code, campaign, fuzzSeconds, engines } = result;
   const rows: string[][] = [];
   if (model !== null) {
     const states = withCommas(model.distinctStates ?? 0);
@@ -61,6 +62,14 @@ function stageTable({ result, sizes }: Summary, io: CommandIo): string {
         ? `Raft.tla is safe for any number of servers: ${counted(obligations, "obligation")} proved`
         : "an obligation of Raft.tla is not proved";
     rows.push([mark(io, notProved.length === 0), "the proof", what, duration(seconds)]);
+  }
+  if (code !== null) {
+    const actions = code.functions.filter(({ kind }) => kind === "action").length;
+    const obligations = code.functions.reduce((sum, each) => sum + each.obligations, 0);
+    const what = code.holds
+      ? `Raft.tla's ${counted(actions, "action")} in src/core keep to the spec: ${counted(obligations, "obligation")} proved`
+      : "an obligation of src/core is not proved";
+    rows.push([mark(io, code.holds), "the code's proof", what, duration(code.seconds)]);
   }
   const { runs, events, commands, failure } = campaign;
   rows.push([
@@ -107,6 +116,7 @@ function problemLines({ result, sizes }: Summary, io: CommandIo): string[] {
     add(`not proved: ${claimOf(outcome)}`);
     lines.push(`  To repeat: lockstep prove Raft --only ${outcome.lemma}:${outcome.action}`);
   }
+  if (result.code !== null) lines.push(...codeFailures(result.code, "", io));
   const { failure } = result.campaign;
   if (failure !== null) {
     add(

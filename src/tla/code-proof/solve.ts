@@ -72,6 +72,7 @@ interface Way {
 }
 
 const AT_ONCE: Way = { isNear: false, withPairs: true, seeksModels: true, arithmetic: 2 };
+const TOGETHER: Way = { isNear: true, withPairs: true, seeksModels: false, arithmetic: 2 };
 const QUICK: Way = { isNear: true, withPairs: true, seeksModels: false, arithmetic: 6 };
 
 /** One attempt goes through these. */
@@ -82,6 +83,9 @@ const WAYS: readonly Way[] = [
 ];
 
 const NAMES_TOGETHER = 5;
+
+/** In characters. z3 runs out of steps on longer goals, so that question is not even asked. */
+const LONGEST_AT_ONCE = 90_000;
 
 export interface SolveOptions {
   readonly seed: number;
@@ -157,9 +161,11 @@ export async function lostOf(
     if (await (second === undefined ? provesAlone(first) : ask(some, goals, way))) {
       for (const each of some) proved?.add(digestOf(each));
     } else if (second === undefined) lost.push(first);
-    else for (const part of partsOf(some)) await prove(part, QUICK);
+    else for (const part of partsOf(some)) await prove(part, TOGETHER);
   };
-  await prove(open, AT_ONCE);
+  const length = open.reduce((sum, { goal }) => sum + goal.text.length, 0);
+  if (length <= LONGEST_AT_ONCE) await prove(open, AT_ONCE);
+  else for (const part of partsOf(open)) await prove(part, TOGETHER);
   return lost;
 }
 

@@ -41,8 +41,8 @@ function evidenceOf({ proof, theorems = [], model, onlyTested }: Row["claim"]): 
 /** A function, with its file below src/. `lockstep prove Code` covers every function of the core. */
 function placeOf({ symbol, file }: Tagged): string {
   const path = relative("src", file);
-  const proved = path.startsWith("core/") ? ", [proved](../docs/code-proof.md)" : "";
-  return `\`${symbol}\` (${path}${proved})`;
+  const proved = path.startsWith("core/") ? "[proved](../docs/code-proof.md)" : "only tested";
+  return `\`${symbol}\` (${path}, ${proved})`;
 }
 
 /** The table that the page has. */

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { packageFolder } from "../../../src/support/environment.ts";
 import { proveCode } from "../../../src/tla/code-proof/prove-code.ts";
-import { inputsOf, readRecord } from "../../../src/tla/code-proof/record.ts";
+import { earlierOf, inputsOf, readRecord } from "../../../src/tla/code-proof/record.ts";
 import { digestOfSources, readSources } from "../../../src/tla/code-proof/source.ts";
 import { ACTIONS } from "../../../src/trace/format.ts";
 import { nightly } from "../../nightly.ts";
@@ -57,4 +57,13 @@ nightly("a function that nothing proves is found", AN_HOUR, async () => {
     holds: false,
     missed: [{ name: "more", place: "more.ts:1" }],
   });
+});
+
+test("the record spares no execution once a module or the prover has changed", () => {
+  const record = readRecord();
+  const { functions: _, footprints: __, ...inputs } = record ?? expect.unreachable();
+  expect(earlierOf(record, { ...inputs, core: "other" })).toHaveProperty("apply.footprint");
+  for (const name of Object.keys(inputs).filter((each) => each !== "core")) {
+    expect(earlierOf(record, { ...inputs, [name]: "other" }), name).toEqual({});
+  }
 });
