@@ -47,6 +47,7 @@ const ELSEWHERE: readonly (readonly [command: RegExp, test: string])[] = [
   [/^npx lockstep restore /, "test/cli/serve-restore.test.ts"],
   [/^LOCKSTEP_MEASURE=.* test\/mutants/, "test/mutants/mutants.test.ts"],
   [/^npm run test:mutations/, "test/mutants/random/mutations.test.ts"],
+  [/^npm run test:code-proof/, "test/mutants/proof/rewrites.test.ts"],
   [/^npx lockstep check --history/, "test/cli/check-history.test.ts"],
   [/^npx lockstep fuzz --maelstrom/, "test/cli/fuzz-maelstrom.test.ts"],
   [/^go build -C test\/peers|^cargo install/, "test/peers/findings.test.ts"],

@@ -74,7 +74,9 @@ function changeable<T extends Ref>(ref: T): T {
 /** Call this before `ref` is changed. */
 export function writing<T extends Ref>(ref: T): T {
   if (isOuter(ref)) {
-    refuse("a loop whose turns may depend on each other: give it an @invariant");
+    refuse(
+      "a loop whose turns may depend on each other: use find, filter or some, or give it an @invariant",
+    );
   }
   return changeable(ref);
 }
@@ -151,7 +153,8 @@ export function inTurn(loop: Loop, value: Value, x: Term): Value {
   if (isRef(value) && value.born !== loop && !(value.kind === "object" && value.isElement)) {
     return value;
   }
-  if (value.kind !== "object" || value.key) refuse(`${describe(value)} that leaves a loop`);
+  if (value.kind !== "object" || value.key)
+    refuse(`${describe(value)} that leaves a loop: use find or filter`);
   const fields = [...value.fields].map(([name, part]) => [name, at(part)] as const);
   return { ...newObject(fields, value.of), born: null, isFrozen: true, isElement: true };
 }
