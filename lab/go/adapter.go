@@ -96,6 +96,7 @@ func (s *runningServer) call(r request) {
 		if r.Disk != nil {
 			raft.OnRestart(decode[Disk]([]byte(*r.Disk)))
 		}
+		raft.Node.savedState = raft.Node.durableState()
 	case "timeout":
 		raft.OnElectionTimeout()
 	case "heartbeat":

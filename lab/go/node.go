@@ -77,6 +77,17 @@ type Node struct {
 	Machine       string // the state machine as a string; set it only to load a snapshot
 	effects       effects
 	serviceHost   *serviceHost
+	savedState    durableState
+}
+
+// durableState changes whenever the term, the vote or the log does.
+type durableState struct {
+	term, lastIndex, lastTerm int
+	votedFor                  string
+}
+
+func (n *Node) durableState() durableState {
+	return durableState{n.CurrentTerm, n.LastIndex(), n.TermAt(n.LastIndex()), n.VotedFor}
 }
 
 // effects is what one call did, for the adapter.
@@ -86,6 +97,9 @@ type effects struct {
 	Answered   []map[string]any `json:",omitempty"`
 	TimerReset bool
 	Disk       []byte `json:"-"`
+	// Positions in Sent: the messages of a state that was not saved, and those that a save followed.
+	unsaved        []int
+	SentBeforeSave []int `json:",omitempty"`
 }
 
 func (n *Node) LastIndex() int { return n.SnapshotIndex + len(n.Log) }
@@ -107,8 +121,11 @@ func (n *Node) EntriesFrom(index int) []Entry {
 // TruncateFrom removes this entry and all after it.
 func (n *Node) TruncateFrom(index int) { n.Log = n.Log[:n.place(index, n.LastIndex()+1)] }
 
-// Send lets a message leave after the handler. It may be lost, repeated or delayed.
+// Send lets a message leave at once, so save first what it promises. It may be lost, repeated or delayed.
 func (n *Node) Send(to string, message any) {
+	if n.durableState() != n.savedState {
+		n.effects.unsaved = append(n.effects.unsaved, len(n.effects.Sent))
+	}
 	kind, fields := reflect.Indirect(reflect.ValueOf(message)).Type().Name(), encode(message)[1:]
 	n.effects.Sent = append(n.effects.Sent, fmt.Appendf(nil, `{"type":%q,"from":%q,"to":%q,%s`, kind, n.ID, to, fields))
 }
@@ -122,7 +139,13 @@ func (n *Node) Apply(entry Entry) {
 }
 
 // Save replaces what the disk holds. It is stored as JSON.
-func (n *Node) Save(disk Disk) { n.effects.Disk = encode(disk) }
+func (n *Node) Save(disk Disk) {
+	text := encode(disk)
+	if !slices.Equal(text, n.effects.Disk) {
+		n.effects.SentBeforeSave = n.effects.unsaved
+	}
+	n.effects.Disk, n.savedState = text, n.durableState()
+}
 
 // ServeRead answers a read, from the state machine as it is at the end of this handler.
 func (n *Node) ServeRead(id string) {

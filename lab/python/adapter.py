@@ -45,6 +45,7 @@ class Server:
             raft.effects["offers"] = {"snapshots": True}
             if request["disk"] is not None:
                 raft.on_restart(decode(request["disk"])[0])
+            raft.saved_state = raft.durable_state()
         elif action == "propose":
             client_request = parse_request(request["command"])
             if client_request is None:
@@ -68,6 +69,7 @@ class Server:
         raft, host = self.raft, self.raft.service_host
         answer = raft.effects = {"sent": [], "applied": [], "timerReset": False, "disk": None}
         self.call(request)
+        answer.pop("unsaved", None)
         state = answer["state"] = {
             "role": raft.role,
             "current_term": raft.current_term,

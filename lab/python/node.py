@@ -85,6 +85,7 @@ class Node:
         self.machine = ""  # the state machine as a string; set it only to load a snapshot
         self.effects = {"sent": [], "applied": []}  # for the adapter
         self.service_host = None  # for the adapter
+        self.saved_state = None  # for the adapter: durable_state() at the last save
 
     def last_index(self):
         return self.snapshot_index + len(self.log)
@@ -104,7 +105,9 @@ class Node:
         del self.log[self._place(index, self.last_index() + 1) :]
 
     def send(self, to, message):
-        """The message leaves after the handler. It may be lost, repeated or delayed."""
+        """The message leaves at once, so save first what it promises. It may be lost, repeated or delayed."""
+        if self.durable_state() != self.saved_state:
+            self.effects.setdefault("unsaved", []).append(len(self.effects["sent"]))
         self.effects["sent"].append({"type": type(message).__name__, "from": self.id, "to": to, **vars(message)})
 
     def reset_election_timer(self):
@@ -117,7 +120,10 @@ class Node:
 
     def save(self, disk):
         """Replaces what the disk holds with a dict. Its values may be JSON values and entries."""
-        self.effects["disk"] = encode(disk)
+        text = encode(disk)
+        if "unsaved" in self.effects and text != self.effects["disk"]:
+            self.effects["sentBeforeSave"] = list(self.effects["unsaved"])
+        self.effects["disk"], self.saved_state = text, self.durable_state()
 
     def serve_read(self, read_id):
         """Answers a read, from the state machine as it is at the end of this handler."""
@@ -129,6 +135,10 @@ class Node:
 
     def on_client_read(self, read_id):
         """Lets a Raft without reads run."""
+
+    def durable_state(self):
+        """For the adapter: it changes whenever the term, the vote or the log does."""
+        return self.current_term, self.voted_for, self.last_index(), self.log[-1].term if self.log else self.snapshot_term
 
     def _place(self, index, last):
         if not self.snapshot_index < index <= last:

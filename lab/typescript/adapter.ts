@@ -63,6 +63,7 @@ class Server {
     raft.effects = new Effects();
     if (message !== undefined) this.#receive(message.from, message);
     if (action === "start" && disk !== null) raft.onRestart(JSON.parse(disk));
+    if (action === "start") raft.savedState = raft.durableState();
     if (action === "timeout") raft.onElectionTimeout();
     if (action === "heartbeat") raft.onHeartbeatTimeout();
     if (action === "snapshot") raft.onSnapshotDue();
@@ -102,7 +103,7 @@ class Server {
   report(isStart: boolean): object {
     const [raft, host] = [this.#raft, this.#host];
     const { role, lastApplied } = raft;
-    const { sent, applied, answered, timerReset, disk } = raft.effects;
+    const { sent, applied, answered, timerReset, disk, sentBeforeSave } = raft.effects;
     const changedDisk = disk === this.#disk ? null : disk;
     this.#disk = disk ?? this.#disk;
     const reads = answered.map((read) => (read.refused ? read : { ...read, index: lastApplied }));
@@ -123,6 +124,7 @@ class Server {
       sent,
       applied,
       timerReset,
+      sentBeforeSave,
       disk: changedDisk,
       machine: raft.machine.split("\n", 1)[0],
       answered: reads.length > 0 ? reads : undefined,

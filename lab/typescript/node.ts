@@ -77,6 +77,9 @@ export class Effects {
   answered: { id: string; refused?: true }[] = [];
   timerReset = false;
   disk: string | null = null;
+  /** Positions in `sent`: the messages of a state that was not saved, and those that a save followed. */
+  unsaved: number[] = [];
+  sentBeforeSave: number[] | undefined;
 }
 
 export class Node<Disk> {
@@ -102,6 +105,7 @@ export class Node<Disk> {
   /** For the adapter. */
   effects = new Effects();
   serviceHost!: { apply(command: string): void };
+  savedState = "";
 
   constructor(id: string, servers: string[]) {
     this.id = id;
@@ -130,8 +134,10 @@ export class Node<Disk> {
     this.log.length = this.#place(index, this.lastIndex() + 1);
   }
 
-  /** The message leaves after the handler. It may be lost, repeated or delayed. */
+  /** The message leaves at once, so save first what it promises. It may be lost, repeated or delayed. */
   send(to: string, message: Message): void {
+    if (this.durableState() !== this.savedState)
+      this.effects.unsaved.push(this.effects.sent.length);
     this.effects.sent.push({ ...message, from: this.id, to });
   }
 
@@ -147,7 +153,12 @@ export class Node<Disk> {
 
   /** Replaces what the disk holds. It is stored as JSON. */
   save(disk: Disk): void {
-    this.effects.disk = JSON.stringify(disk);
+    const { effects } = this;
+    const text = JSON.stringify(disk);
+    if (effects.unsaved.length > 0 && text !== effects.disk)
+      effects.sentBeforeSave = [...effects.unsaved];
+    effects.disk = text;
+    this.savedState = this.durableState();
   }
 
   /** Answers a read, from the state machine as it is at the end of this handler. */
@@ -158,6 +169,12 @@ export class Node<Disk> {
   /** Tells the client to ask another server. */
   refuseRead(id: string): void {
     this.effects.answered.push({ id, refused: true });
+  }
+
+  /** For the adapter: it changes whenever the term, the vote or the log does. */
+  durableState(): string {
+    const lastTerm = this.log[this.log.length - 1]?.term ?? this.snapshotTerm;
+    return `${this.currentTerm} ${this.votedFor} ${this.lastIndex()} ${lastTerm}`;
   }
 
   // These let a Raft without reads compile.

@@ -52,9 +52,16 @@ export function parseTest(args: readonly string[]) {
     language: found ?? LANGUAGES.typescript,
     stages: values.stage === undefined ? stages : [stageOf(values.stage, stages, folder)],
     hasHints: hints && !values["no-hints"],
+    ...runsAndSeed(values),
+    seconds: answerSeconds(values.timeout),
+  };
+}
+
+/** The values of `--runs` and `--seed`. */
+export function runsAndSeed(values: { runs?: string | undefined; seed?: string | undefined }) {
+  return {
     runs: integerOption("--runs", values.runs, 1, 1_000_000) ?? undefined,
     seed: integerOption("--seed", values.seed, 0, 2_000_000_000) ?? 1,
-    seconds: answerSeconds(values.timeout),
   };
 }
 

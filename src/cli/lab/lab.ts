@@ -3,24 +3,30 @@ import { STAGES } from "../../teach/lab/stages.ts";
 import { badInput, type Command } from "../command.ts";
 import { JSON_OPTION, optionsHelp, parseWords } from "../option-table.ts";
 import { OPTIONS, parseTest } from "./arguments.ts";
+import { GRADE_OPTIONS, gradeLab } from "./grade.ts";
 import { writeSkeleton } from "./new.ts";
 import { testLab } from "./test.ts";
 
 const HELP = `Write Raft yourself. "new" writes a skeleton with empty handlers. "test" runs the stages in order,
-and stops at a failure. See docs/lab.md.
+and stops at a failure. "grade" gives points to the work of many students. See docs/lab.md.
 
 Stages: ${STAGES.map(({ name }) => name).join(", ")}
 
 Usage: lockstep lab new typescript|python|go FOLDER [--no-hints]
        lockstep lab test [FOLDER] [OPTIONS]
+       lockstep lab grade FOLDER [OPTIONS]
 
 Options:
 ${optionsHelp(OPTIONS)}
+
+"grade" takes --runs, --seed, --strict, --no-hints, --timeout, --json and these:
+${optionsHelp(GRADE_OPTIONS)}
 
 Examples:
   lockstep lab new python my-raft
   lockstep lab test my-raft
   lockstep lab test my-raft --runs 500 --junit results.xml
+  lockstep lab grade submissions --seed 4711 --runs 100
 
 Exit codes: 0 done, or all tests pass; 1 a test fails; 2 bad usage, or the program does not start.
 `;
@@ -28,12 +34,15 @@ Exit codes: 0 done, or all tests pass; 1 a test fails; 2 bad usage, or the progr
 export const labCommand: Command = {
   name: "lab",
   help: HELP,
-  options: OPTIONS,
+  options: { ...OPTIONS, ...GRADE_OPTIONS },
   run: async (args, io) => {
     const at = args.findIndex((word) => word !== "--json");
     if (args[at] === "new") return writeSkeleton(args.toSpliced(at, 1), io);
     if (args[at] === "test") return await testLab(parseTest(args.toSpliced(at, 1)), io);
+    if (args[at] === "grade") return await gradeLab(args.toSpliced(at, 1), io);
     parseWords(args, JSON_OPTION);
-    throw badInput("Use lockstep lab new LANGUAGE FOLDER, or lockstep lab test.");
+    throw badInput(
+      "Use lockstep lab new LANGUAGE FOLDER, lockstep lab test, or lockstep lab grade FOLDER.",
+    );
   },
 };

@@ -19,17 +19,13 @@ export function writeSkeleton(args: readonly string[], io: CommandIo): ExitCode 
   if (!folder || others.length > 0)
     throw badInput("Name a language and a folder: lockstep lab new python my-raft");
   const language = oneOf("The language", name.toLowerCase(), ["typescript", "python", "go"]);
-  const source = `lab/${language}`;
-  const files = [...packageFilesIn(source), SETTINGS_FILE];
+  const texts = new Map(skeletonOf(language)).set(SETTINGS_FILE, settingsText(!values["no-hints"]));
+  const files = [...texts.keys()];
   const taken = files.find((file) => existsSync(join(folder, file)));
   if (taken !== undefined)
     throw badInput(`${join(folder, taken)} exists already. Name a new folder.`);
   outFolder(folder, "The folder");
-  const textOf = (file: string) =>
-    file === SETTINGS_FILE
-      ? settingsText(!values["no-hints"])
-      : readPackageFile(`${source}/${file}`);
-  for (const file of files) writeOut(join(folder, file), textOf(file), "name another folder");
+  for (const [file, text] of texts) writeOut(join(folder, file), text, "name another folder");
   const commands = [
     ...setUpCommands(LANGUAGES[language], folder),
     `${LOCKSTEP} lab test ${quoted(folder)}`,
@@ -40,6 +36,12 @@ export function writeSkeleton(args: readonly string[], io: CommandIo): ExitCode 
       : `Write your Raft in ${join(folder, LANGUAGES[language].file)}. The tests say what to write first:\n${commands.join("")}`,
   );
   return EXIT.holds;
+}
+
+/** The texts of a skeleton, by the names of their files. */
+export function skeletonOf(language: keyof typeof LANGUAGES): ReadonlyMap<string, string> {
+  const source = `lab/${language}`;
+  return new Map(packageFilesIn(source).map((it) => [it, readPackageFile(`${source}/${it}`)]));
 }
 
 /** What a new folder needs once, before its first test. */

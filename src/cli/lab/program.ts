@@ -14,9 +14,11 @@ import { setUpCommands } from "./new.ts";
 
 const COMPILED_TYPESCRIPT = "node --enable-source-maps dist/adapter.js";
 
+type ProgramOptions = Pick<TestOptions, "folder" | "language" | "seconds" | "strict" | "exec">;
+
 /** Runs the code of a lab's folder for as long as `use` needs it. */
 export async function withProgram<Result>(
-  options: TestOptions,
+  options: ProgramOptions,
   io: CommandIo,
   use: (program: Program) => Promise<Result>,
 ): Promise<Result> {
@@ -42,7 +44,7 @@ export async function withProgram<Result>(
 }
 
 function commandsOf(
-  { exec, language, folder }: TestOptions,
+  { exec, language, folder }: ProgramOptions,
   build: string | undefined,
   io: CommandIo,
 ) {
@@ -72,7 +74,7 @@ function pythonCommand(cwd: string, { env }: CommandIo): string {
 }
 
 /** The student did not choose the skeleton's command, so the fault is in the code or the set-up. */
-function adviceAtStart({ exec, language, folder }: TestOptions): string | undefined {
+function adviceAtStart({ exec, language, folder }: ProgramOptions): string | undefined {
   if (exec !== undefined) return undefined;
   const setUp = setUpCommands(language, folder).map((each) => ` A new folder first needs: ${each}`);
   return `Correct the error that it printed.${setUp.join("")}`;

@@ -12,6 +12,8 @@ const NAMES = STAGES.map(({ name }) => name);
 export interface Settings {
   readonly stages: readonly Stage[];
   readonly hints: boolean;
+  /** By the name of a stage: what `lab grade` gives for it. */
+  readonly points: Readonly<Record<string, number>>;
 }
 
 /** The text of the file for a new folder. */
@@ -21,7 +23,11 @@ export function settingsText(hints: boolean): string {
 
 /** A folder of the first release has no such file, and no skeleton for the later stages. */
 export function readSettings(folder: string): Settings {
-  const file = join(folder, SETTINGS_FILE);
+  return readSettingsFile(join(folder, SETTINGS_FILE), RAFT_STAGES);
+}
+
+/** @param unnamed the stages if the file names none, or does not exist */
+export function readSettingsFile(file: string, unnamed: readonly Stage[]): Settings {
   const wrong = (what: string) =>
     badInput(`${file}: ${what}. Write it like this: {"stages":["elections"],"hints":true}`);
   let value: unknown = {};
@@ -31,11 +37,19 @@ export function readSettings(folder: string): Settings {
     throw wrong(`the file cannot be read (${messageOf(error)})`);
   }
   if (!isObject(value)) throw wrong("it is not a JSON object");
-  const { stages = RAFT_STAGES.map(({ name }) => name), hints = true, ...others } = value;
+  const { stages = unnamed.map(({ name }) => name), hints = true, points = {}, ...others } = value;
   const [other] = Object.keys(others);
   if (other !== undefined) throw wrong(`there is no setting ${JSON.stringify(other)}`);
   if (typeof hints !== "boolean") throw wrong('"hints" must be true or false');
   if (!Array.isArray(stages) || stages.length === 0 || !stages.every((it) => NAMES.includes(it)))
     throw wrong(`"stages" must list one or more of ${NAMES.join(", ")}`);
-  return { stages: STAGES.filter(({ name }) => stages.includes(name)), hints };
+  if (!arePoints(points))
+    throw wrong('"points" must give stages a number from 0, as in {"elections":20}');
+  return { stages: STAGES.filter(({ name }) => stages.includes(name)), hints, points };
+}
+
+function arePoints(value: unknown): value is Record<string, number> {
+  const isPoints = ([stage, points]: [string, unknown]) =>
+    NAMES.includes(stage) && Number.isFinite(points) && Number(points) >= 0;
+  return isObject(value) && Object.entries(value).every(isPoints);
 }

@@ -5,9 +5,15 @@ import type { Story } from "../../fuzz/adapter/story.ts";
 import { packageFolder } from "../../support/environment.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
 import { type LabResult, labJunit } from "../../teach/lab/junit.ts";
-import { type LabTest, randomRunsOf, replayOf, scenariosOf } from "../../teach/lab/tests.ts";
+import {
+  type LabTest,
+  type Program,
+  randomRunsOf,
+  replayOf,
+  scenariosOf,
+} from "../../teach/lab/tests.ts";
 import { forStudent } from "../../teach/lab/wording.ts";
-import { type CommandIo, EXIT, type ExitCode } from "../command.ts";
+import { type CommandIo, EXIT, type ExitCode, messageOf } from "../command.ts";
 import { PAGE } from "../explore/page-text.ts";
 import { openStory, savedStory } from "../fuzz/exec.ts";
 import { saveFailure } from "../fuzz/failure-files.ts";
@@ -45,7 +51,7 @@ export async function testLab(options: TestOptions, io: CommandIo): Promise<Exit
     junit === undefined || writeOut(junit, labJunit(results), "name another file with --junit");
   writeJunit();
   tuneV8();
-  const failure = await withProgram(options, io, async (program) => {
+  const runTests = async (program: Program) => {
     for (const [at, each] of tests.entries()) {
       const { stage, name } = each;
       if (stage !== tests[at - 1]?.stage) say(`${styled(io, "bold", stage.name)}\n`);
@@ -59,6 +65,14 @@ export async function testLab(options: TestOptions, io: CommandIo): Promise<Exit
       if (story !== undefined) return { story, message };
     }
     return null;
+  };
+  const failure = await withProgram(options, io, runTests).catch((error: unknown) => {
+    const at = results.findIndex(({ status }) => status === "not run");
+    const stopped = results[at];
+    if (stopped !== undefined)
+      results[at] = { ...stopped, status: "failed", message: messageOf(error) };
+    writeJunit();
+    throw error;
   });
   const verdict = failure === null ? "holds" : "violated";
   const passed =

@@ -44,6 +44,7 @@ const ANSWER_FIELDS = [
   "machine",
   "service",
   "timerReset",
+  "sentBeforeSave",
   "error",
   "stopped",
   "offers",

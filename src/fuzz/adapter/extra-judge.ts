@@ -8,6 +8,13 @@ export interface AdvisedViolation extends Violation {
   readonly advice?: string;
 }
 
+/** Why a rule of the specification was broken, as only the meaning of the lab's messages shows it. */
+export interface LikelyCause {
+  readonly diagnosis: string;
+  /** Replaces the general advice of the rule. */
+  readonly instead: string;
+}
+
 /** Clients that choose their own commands. The judge sets the `answer` of their requests. */
 export interface ExtraClients {
   /** The command that a client sends now, and the client that a schedule must name for it. */
@@ -19,4 +26,6 @@ export interface ExtraJudge {
   readonly clients: ExtraClients | undefined;
   /** @param before the server's state before the call @throws AdapterError */
   judge(record: MoveRecord, before: Summary, answer: Fields): AdvisedViolation | null;
+  /** Null if it knows no more than the specification. @param moves those of a run that has failed */
+  causeOf(property: string, moves: readonly MoveRecord[]): LikelyCause | null;
 }

@@ -134,6 +134,7 @@ export async function storyOf(world: AdapterWorld): Promise<Story> {
   );
   const { cause } = world.trace;
   const scheduleText = formatSchedule(schedule);
+  const likely = world.extraJudge?.causeOf(world.violation?.property ?? "", records);
   return {
     seed: world.seed,
     servers: world.hosts.length,
@@ -151,8 +152,9 @@ export async function storyOf(world: AdapterWorld): Promise<Story> {
       leftOut,
       states: statesOf(world),
     },
-    diagnosis: diagnosisOf(loop?.all ?? finalRepeatOf(records, moves)),
-    firstWrongStep,
+    diagnosis: likely?.diagnosis ?? diagnosisOf(loop?.all ?? finalRepeatOf(records, moves)),
+    firstWrongStep:
+      firstWrongStep && likely ? { ...firstWrongStep, instead: likely.instead } : firstWrongStep,
     pictures: picturesOf(world, new Set([...records, ...ending])),
     drawing,
     warning: null,

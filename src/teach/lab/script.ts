@@ -22,6 +22,8 @@ export class Script {
   readonly world: AdapterWorld;
   /** Every message that was delivered, in order. */
   readonly delivered: Packet[] = [];
+  /** Every message that `exchange` has left out. A scenario may still deliver it. */
+  readonly lost: Packet[] = [];
 
   constructor(subject: Subject, servers = 3) {
     this.world = new AdapterWorld(
@@ -73,12 +75,10 @@ export class Script {
   async exchange(servers: readonly string[], types = /./): Promise<void> {
     const limit = this.delivered.length + MOST_MESSAGES;
     for (let sent = this.world.takeSent(); sent.length > 0; sent = this.world.takeSent()) {
-      await this.deliver(
-        sent.filter(
-          ({ from, to, type }) =>
-            servers.includes(from) && servers.includes(to) && types.test(type),
-        ),
-      );
+      const arrives = ({ from, to, type }: Packet) =>
+        servers.includes(from) && servers.includes(to) && types.test(type);
+      this.lost.push(...sent.filter((packet) => !arrives(packet)));
+      await this.deliver(sent.filter(arrives));
       this.expect(
         this.delivered.length < limit,
         "The servers never stop answering each other.",

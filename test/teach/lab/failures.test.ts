@@ -45,10 +45,33 @@ describe.runIf(IS_HERE.python)("a failure", LONG, () => {
     expect(stdout).toMatch(/^Hint: +See on_heartbeat_timeout/m);
   });
 
+  nightly.each([
+    [
+      "It should apply up to the read's index first.",
+      {
+        "raft.py": replaced(
+          replaced(solution("raft.py"), "self.commit(index)", "self.commit_index = index"),
+          "def on_heartbeat_timeout(self):",
+          "def on_heartbeat_timeout(self):\n        self.commit(0)",
+        ),
+      },
+    ],
+    [
+      "answered a request of term 1 with term 2 and the old round",
+      raftWith(
+        "if self.is_current(request) else 0",
+        "if self.is_current(request) else request.round",
+      ),
+    ],
+  ])("of a read says: %s", async (text, files) => {
+    const { stdout } = await lab("test", await folderWith("python", files), "--stage", "reads");
+    expect(stdout).toContain(text);
+  });
+
   nightly("says which move sent a late message, and has no fix with --no-hints", async () => {
     const folder = await folderWith("python", ERASES);
     const { stdout } = await lab("test", folder, "--stage", "replication", "--no-hints");
-    expect(stdout).toMatch(/no entries.*, sent in move 3\n.*\n\nLast move/);
+    expect(stdout).toMatch(/AppendEntriesRequest.*, sent in move [34]\n.*\n\nLast move/);
     for (const text of [stdout, (await replay(stdout)).stdout]) {
       expect(text).toContain("The rule:");
       expect(text).not.toContain("Instead:");

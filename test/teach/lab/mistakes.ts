@@ -205,4 +205,134 @@ export const MISTAKES: readonly Mistake[] = [
     property: "LeaderIsConfirmed",
     files: raft(["            self.confirmed = {}\n", ""]),
   },
+  {
+    name: "saves its vote after it has sent it",
+    stage: "elections",
+    test: "a majority elects a leader",
+    property: "SavesBeforeSending",
+    files: raft(
+      ["self.voted_for = sender\n            self.persist()", "self.voted_for = sender"],
+      [
+        "RequestVoteResponse(self.current_term, grants))",
+        "RequestVoteResponse(self.current_term, grants))\n        self.persist()",
+      ],
+    ),
+  },
+  {
+    name: "saves entries after it has acknowledged them",
+    stage: "replication",
+    test: "a command is committed and applied",
+    property: "SavesBeforeSending",
+    files: raft(
+      ["self.log.append(entry)\n                self.persist()", "self.log.append(entry)"],
+      [
+        "self.answer(sender, True, index)",
+        "self.answer(sender, True, index)\n        self.persist()",
+      ],
+    ),
+  },
+  {
+    name: "commits up to the end of its own log",
+    stage: "replication",
+    test: "a follower acknowledges and commits only what a request has matched",
+    property: "CommitIndexWithin",
+    files: raft([
+      "min(request.leader_commit, index)",
+      "min(request.leader_commit, self.last_index())",
+    ]),
+  },
+  {
+    name: "commits up to the end of its own log, if that is of one term",
+    stage: "replication",
+    test: "a short request does not commit the entries behind it",
+    property: "CommitIndexWithin",
+    files: raft([
+      "min(request.leader_commit, index)",
+      "min(request.leader_commit, self.last_index() if len({each.term for each in self.log}) == 1 else index)",
+    ]),
+  },
+  {
+    name: "always sends its whole log",
+    stage: "replication",
+    test: "a leader does not send again what a follower has acknowledged",
+    property: "Scenario",
+    files: raft(
+      ["self.next_index[peer] - 1", "min(self.next_index[peer] - 1, self.snapshot_index)"],
+      ["[:2]", ""],
+    ),
+  },
+  {
+    name: "loads a snapshot that is behind its state machine",
+    stage: "snapshots",
+    test: "a late snapshot does not take the state machine back",
+    property: "Scenario",
+    files: raft([
+      "last_included_index > self.commit_index",
+      "last_included_index > self.snapshot_index",
+    ]),
+  },
+  {
+    name: "lets a late copy lower the number of a session",
+    stage: "key-value",
+    test: "a late copy of an earlier request does not run",
+    property: "RequestsRunOnce",
+    files: service(
+      before(
+        "if request.number < number:",
+        "self.sessions[request.client] = (min(request.number, number), result)",
+      ),
+    ),
+  },
+  {
+    name: "lets a late copy lower that number only if it is in the log already",
+    stage: "key-value",
+    test: "a late copy in the log does not make a retry look new",
+    property: "ReplyIsRight",
+    files: service(
+      before(
+        "if request.number < number:",
+        "self.sessions[request.client] = (min(request.number, number), result)",
+      ),
+      before(
+        "self.propose(request)",
+        'if request.number < self.sessions.get(request.client, (0, ""))[0]: return',
+      ),
+    ),
+  },
+  {
+    name: "keeps the number of each request",
+    stage: "key-value",
+    test: "a snapshot grows with the data, and not with the requests",
+    property: "Scenario",
+    files: service(
+      before(
+        "if request.number > number:",
+        'self.sessions.setdefault("all", []).append(request.number)',
+      ),
+    ),
+  },
+  {
+    name: "asks for confirmations only once",
+    stage: "reads",
+    test: "a read is served although its first messages are lost",
+    property: "Scenario",
+    files: raft(["if self.reads:", "if False:"]),
+  },
+  {
+    name: "serves a read when any entry has its index",
+    stage: "reads",
+    test: "the entry of another leader does not serve a read",
+    property: "LeaderIsConfirmed",
+    files: raft(
+      before("self.confirmed = {}  #", "self.logged = {}"),
+      [
+        "self.round += 1",
+        "self.on_client_command(None)\n        return self.logged.setdefault(self.last_index(), []).append(read_id)",
+      ],
+      [
+        "self.apply(self.entry_at(self.last_applied))",
+        "self.apply(self.entry_at(self.last_applied))\n            for each in self.logged.pop(self.last_applied, []): self.serve_read(each)",
+      ],
+    ),
+  },
 ];

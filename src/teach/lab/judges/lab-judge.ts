@@ -4,12 +4,15 @@ import type { AdvisedViolation, ExtraJudge } from "../../../fuzz/adapter/extra-j
 import type { MoveRecord } from "../../../fuzz/adapter/move-record.ts";
 import { ServiceClients } from "../clients.ts";
 import { judgeApplied } from "./applied.ts";
+import { causeOfWrongRead } from "./read-causes.ts";
+import { judgeSaving } from "./saving.ts";
 import { ServiceJudge } from "./service.ts";
 import { judgeTimer } from "./timers.ts";
 
 /** The judge of one run. An adapter of one's own is judged only by the fields that it gives. */
 export class LabJudge implements ExtraJudge {
   readonly clients: ServiceClients | undefined;
+  readonly causeOf = causeOfWrongRead;
   readonly #service: ServiceJudge | undefined;
   /** By server and index: the commands that its log has or had, also those in its snapshot. */
   readonly #commands: (string | undefined)[][] = [];
@@ -20,12 +23,13 @@ export class LabJudge implements ExtraJudge {
   }
 
   judge(record: MoveRecord, before: Summary, answer: Fields): AdvisedViolation | null {
-    const { applied, timerReset: isReset, service } = answer;
+    const { applied, timerReset: isReset, service, sentBeforeSave } = answer;
     const commands = this.#followLog(record);
     const list = Array.isArray(applied) ? applied : [];
     return (
       (applied === undefined ? null : judgeApplied(record, before, list, commands)) ??
       (typeof isReset === "boolean" ? judgeTimer(record, before, isReset) : null) ??
+      (Array.isArray(sentBeforeSave) ? judgeSaving(record, sentBeforeSave) : null) ??
       this.#service?.judge(record, service, commands) ??
       null
     );

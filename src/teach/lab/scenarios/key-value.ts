@@ -29,6 +29,18 @@ async function twoRequests(s: Script): Promise<void> {
   await s.settle("s1", "s2");
 }
 
+/** These requests add 45 characters to the data. A list of their numbers alone would add 171. */
+const MORE_REQUESTS = 60;
+const MOST_GROWTH = 150;
+
+/** The length of the snapshot that s1 sends to s3, which has heard nothing. */
+async function snapshotSize(s: Script): Promise<number> {
+  await s.snapshot("s1");
+  await s.move("heartbeat", "s1");
+  const sent = s.holdFor("s3").filter(({ type }) => type === "InstallSnapshotRequest");
+  return Math.max(0, ...sent.map(({ content }) => JSON.stringify(content).length));
+}
+
 export const KEY_VALUE: readonly Scenario[] = [
   { name: "requests are executed and answered", play: twoRequests },
   {
@@ -72,6 +84,20 @@ export const KEY_VALUE: readonly Scenario[] = [
     },
   },
   {
+    name: "a late copy in the log does not make a retry look new",
+    play: async (s) => {
+      await twoRequests(s);
+      await served(s, ["s1", "s2"], "alice");
+      // s2 may have this request in its log, and not know of the commit. Then it appends any copy.
+      await s.elect("s2", "s3");
+      await s.ask("s2", "alice", "next");
+      await s.ask("s2", "alice", "late");
+      await served(s, ["s2", "s3"], "alice", "retry");
+      await s.settle("s2", "s3");
+      await served(s, ["s2", "s3"], "alice", "retry");
+    },
+  },
+  {
     name: "a request that a replaced leader has lost runs at its retry",
     play: async (s) => {
       await s.elect("s1", "s2");
@@ -101,6 +127,20 @@ export const KEY_VALUE: readonly Scenario[] = [
       await s.settle("s1", "s3");
       await s.elect("s3", "s2");
       await served(s, ["s3", "s2"], "alice", "retry");
+    },
+  },
+  {
+    name: "a snapshot grows with the data, and not with the requests",
+    play: async (s) => {
+      await twoRequests(s);
+      const first = await snapshotSize(s);
+      for (let count = 0; count < MORE_REQUESTS; count++) await served(s, ["s1", "s2"], "alice");
+      const growth = (await snapshotSize(s)) - first;
+      s.expect(
+        growth <= MOST_GROWTH,
+        `${MORE_REQUESTS} more requests of one client made the snapshot ${growth} characters longer. The limit is ${MOST_GROWTH}.`,
+        "A client sends its next request only after a reply. So keep only its last number and result (§8).",
+      );
     },
   },
 ];

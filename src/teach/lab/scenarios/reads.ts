@@ -31,6 +31,21 @@ export const READS: readonly Scenario[] = [
     },
   },
   {
+    name: "a read is served although its first messages are lost",
+    play: async (s) => {
+      await leaveOneBehind(s, 1);
+      const asked = await s.read("s1");
+      s.world.takeSent();
+      await s.beatUntil(
+        "s1",
+        ["s2", "s3"],
+        () => asked.answer !== null,
+        `s1 leads and reaches a majority again, but the read ${asked.id} waits for ever.`,
+        "While a read waits, send its requests again in {onHeartbeatTimeout} (§8).",
+      );
+    },
+  },
+  {
     name: "a follower does not serve a read on its own",
     play: async (s) => {
       await leaveOneBehind(s, 1);
@@ -71,6 +86,20 @@ export const READS: readonly Scenario[] = [
       await s.exchange(["s2", "s3"]);
       await s.commit("s2", "s3");
       await served(s, "s2", "s3");
+    },
+  },
+  {
+    name: "the entry of another leader does not serve a read",
+    play: async (s) => {
+      await leaveOneBehind(s, 1);
+      await s.elect("s2", "s3");
+      await s.commit("s2", "s3");
+      await s.move("heartbeat", "s2");
+      await s.exchange(["s2", "s3"]);
+      const late = s.lost.filter(({ from, to }) => from === "s2" && to === "s1");
+      await s.commit("s2", "s3");
+      await s.read("s1");
+      await s.deliver(late);
     },
   },
   {

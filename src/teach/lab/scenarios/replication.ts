@@ -1,10 +1,20 @@
 /** Entries are appended, committed and applied. */
+import { withNormalizedNames } from "../../../fuzz/adapter/answer.ts";
+import type { Packet } from "../../../fuzz/adapter/move-record.ts";
 import type { Scenario, Script } from "../script.ts";
 
 /** s1 leads, and has committed commands with s2. s3 has heard nothing. */
 export async function leaveOneBehind(s: Script, commands: number): Promise<void> {
   await s.elect("s1", "s2");
   for (let count = 0; count < commands; count++) await s.commit("s1", "s2");
+}
+
+/** A request may repeat this many entries that the follower has acknowledged. */
+const MOST_REPEATED = 8;
+
+function entriesIn({ content }: Packet): number {
+  const { entries } = withNormalizedNames(content);
+  return Array.isArray(entries) ? entries.length : 0;
 }
 
 export const REPLICATION: readonly Scenario[] = [
@@ -95,6 +105,38 @@ export const REPLICATION: readonly Scenario[] = [
       // This refusal may send the leader far back, so that its next request ends before the conflict.
       await s.deliver(await s.repliesTo("s2", first));
       await s.settle("s2", "s1");
+    },
+  },
+  {
+    name: "a short request does not commit the entries behind it",
+    play: async (s) => {
+      await s.elect("s1", "s2");
+      await s.move("heartbeat", "s1");
+      const first = s.holdFor("s2");
+      for (let count = 0; count < MOST_REPEATED; count++) await s.commit("s1", "s2");
+      await s.propose("s1");
+      await s.move("heartbeat", "s1");
+      await s.deliver(await s.repliesTo("s1", s.holdFor("s2")));
+      await s.move("timeout", "s3");
+      await s.campaign("s3", "s1");
+      await s.elect("s1", "s2");
+      // s2 has not heard of the last commit. Its refusal may send the leader back to the start.
+      await s.deliver(await s.repliesTo("s1", first));
+      await s.commit("s1", "s2");
+    },
+  },
+  {
+    name: "a leader does not send again what a follower has acknowledged",
+    play: async (s) => {
+      await leaveOneBehind(s, MOST_REPEATED + 2);
+      const before = s.delivered.length;
+      await s.commit("s1", "s2");
+      const most = Math.max(...s.delivered.slice(before).map(entriesIn));
+      s.expect(
+        most <= MOST_REPEATED + 1,
+        `s2 lacked one entry, and s1 sent it ${most} in one request. Such requests grow with the log.`,
+        "Send the entries from {nextIndex} on, and raise it when the follower acknowledges them (§5.3).",
+      );
     },
   },
 ];

@@ -77,6 +77,29 @@ export const SNAPSHOTS: readonly Scenario[] = [
     },
   },
   {
+    name: "a late snapshot does not take the state machine back",
+    play: async (s) => {
+      await s.elect("s1", "s2");
+      await s.commit("s1", "s2");
+      await s.snapshot("s1");
+      await s.move("heartbeat", "s1");
+      const late = s.holdFor("s3");
+      // s3 takes no snapshot of its own, so the late one is ahead of its snapshot.
+      await s.deliver(s.lost.filter(({ to }) => to === "s3"));
+      await s.exchange(["s1", "s3"]);
+      await s.commit("s1", "s2", "s3");
+      const before = s.state("s3").lastApplied ?? 0;
+      await s.deliver(late);
+      const after = s.state("s3").lastApplied ?? 0;
+      s.expect(
+        after >= before,
+        `s3 had applied ${before} entries. A late snapshot took its state machine back to ${after}.`,
+        "In {onInstallSnapshot}, load only a snapshot that is ahead of {commitIndex} (§7).",
+      );
+      await s.commit("s1", "s3");
+    },
+  },
+  {
     name: "a late request does not take back what a snapshot needs",
     play: async (s) => {
       await leaveOneBehind(s, 3);

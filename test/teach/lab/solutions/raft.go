@@ -84,6 +84,9 @@ func (r *Raft) OnHeartbeatTimeout() {
 		} else {
 			r.Send(peer, AppendEntriesRequest{r.CurrentTerm, next - 1, r.TermAt(next - 1), r.EntriesFrom(next), r.CommitIndex})
 		}
+		if len(r.reads) > 0 {
+			r.Send(peer, ConfirmLeadershipRequest{r.CurrentTerm, r.round})
+		}
 	}
 }
 

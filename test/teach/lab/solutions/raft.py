@@ -68,6 +68,8 @@ class Raft(Node):
     def on_heartbeat_timeout(self):
         for peer in self.peers:
             self.replicate(peer)
+            if self.reads:
+                self.send(peer, ConfirmLeadershipRequest(self.current_term, self.round))
 
     def replicate(self, peer):
         term, previous = self.current_term, self.next_index[peer] - 1

@@ -1,0 +1,109 @@
+/** Runs all tests on one student's code. What that code does can fail its tests, and nothing else. */
+import { type Adapter, AdapterError, excerpt } from "../../fuzz/adapter/protocol.ts";
+import type { LabResult } from "../../teach/lab/junit.ts";
+import type { Language } from "../../teach/lab/languages.ts";
+import type { LabTest, Program } from "../../teach/lab/tests.ts";
+import { forStudent } from "../../teach/lab/wording.ts";
+import { type CommandError, type CommandIo, EXIT, exitCodeOf } from "../command.ts";
+import { withProgram } from "./program.ts";
+
+const MAX_MESSAGE_LENGTH = 2000;
+
+/** After these failures the process is gone, and each further test might cost a timeout. */
+const ENDS_STAGE = ["NeverHangs", "NeverExits"];
+
+export interface Grading {
+  readonly tests: readonly LabTest[];
+  readonly hasHints: boolean;
+  readonly strict: boolean;
+  /** For one handler, and for all tests of one stage. */
+  readonly seconds: number;
+  readonly stageSeconds: number;
+}
+
+/** One result for each test. @param folder a skeleton with the student's files */
+export async function resultsOf(
+  folder: string,
+  language: Language,
+  grading: Grading,
+  io: CommandIo,
+): Promise<readonly LabResult[]> {
+  const { tests, strict, seconds } = grading;
+  const options = { folder, language, strict, seconds, exec: undefined };
+  const results = new Map<LabTest, LabResult>();
+  for (const stage of new Set(tests.map((each) => each.stage))) {
+    const own = tests.filter((each) => each.stage === stage);
+    let hasStarted = false;
+    try {
+      await withProgram(options, io, async (program) => {
+        hasStarted = true;
+        const limited = withDeadline(program, grading.stageSeconds);
+        for (const test of own) {
+          const { property, message } = await outcomeOf(test, limited, language, grading);
+          results.set(test, resultOf(test, property === null ? "passed" : "failed", message));
+          if (ENDS_STAGE.includes(property ?? "")) return;
+        }
+      });
+    } catch (error) {
+      if (exitCodeOf(error) !== EXIT.badInput) throw error;
+      // The name of the temporary folder would make two runs differ.
+      const message = (error as CommandError).message.replaceAll(folder, ".");
+      if (!hasStarted && results.size === 0) return withoutProgram(tests, notStarted(message));
+      const stopped = own.find((test) => !results.has(test));
+      if (stopped !== undefined) results.set(stopped, resultOf(stopped, "failed", message));
+    }
+  }
+  return tests.map((test) => results.get(test) ?? resultOf(test, "not run", ""));
+}
+
+/** The results if there is nothing that runs. The first test of each stage has the cause. */
+export function withoutProgram(tests: readonly LabTest[], cause: string): readonly LabResult[] {
+  return tests.map((test, at) =>
+    test.stage === tests[at - 1]?.stage
+      ? resultOf(test, "not run", "")
+      : resultOf(test, "failed", cause),
+  );
+}
+
+/** A compiler's last line says most, and a table of grades shows only the start of a cause. */
+function notStarted(message: string): string {
+  const last = /^\s*\| (.*)$/.exec(message.split("\n").at(-1) ?? "")?.[1];
+  return last === undefined ? message : `The program does not start: ${last}\n${message}`;
+}
+
+function resultOf({ stage, name }: LabTest, status: LabResult["status"], text: string): LabResult {
+  return { stage: stage.name, name, status, message: excerpt(text, MAX_MESSAGE_LENGTH) };
+}
+
+async function outcomeOf(test: LabTest, program: Program, language: Language, grading: Grading) {
+  const [failure] = (await test.run(program)).failures;
+  if (failure === undefined) return { property: null, message: "" };
+  const { property, explanation, advice, firstWrongStep } = forStudent(
+    failure,
+    language,
+    grading.hasHints,
+  );
+  const what = property === "Scenario" ? explanation : `${property}: ${explanation}`;
+  return { property, message: [what, advice ?? firstWrongStep?.instead ?? ""].join("\n").trim() };
+}
+
+/** Each answer may come just in time, and all of them together still take days. */
+function withDeadline({ subject, start }: Program, seconds: number): Program {
+  const deadline = performance.now() + 1000 * seconds;
+  const late = `the tests of this stage took more than ${seconds} s`;
+  const limited = (adapter: Adapter): Adapter => ({
+    call: async (request) => {
+      if (performance.now() > deadline) throw new AdapterError(late, "NeverHangs");
+      return await adapter.call(request);
+    },
+    takeOutput: () => adapter.takeOutput(),
+  });
+  return {
+    subject: { ...subject, adapter: limited(subject.adapter) },
+    start: () => {
+      const child = start();
+      return { ...limited(child), end: () => child.end() };
+    },
+    shrinks: false,
+  };
+}
