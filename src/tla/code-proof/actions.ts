@@ -18,7 +18,18 @@ import { CONFIGURATION, generationOf, SERVER } from "./core-layout.ts";
 import { scopeAround } from "./functions.ts";
 import { Memory } from "./layout.ts";
 import { and, eq, FALSE, implies, named, not, or, type Term, TRUE } from "./logic.ts";
-import { assume, attempt, begin, cases, demand, invoke, type Obligation, run } from "./machine.ts";
+import {
+  assume,
+  attempt,
+  begin,
+  cases,
+  demand,
+  invoke,
+  type Mark,
+  markOf,
+  type Obligation,
+  run,
+} from "./machine.ts";
 import { agree, field, type SpecArguments, sentBy, specArguments, without } from "./messages.ts";
 import { placeOf } from "./source.ts";
 import { type Conjunct, SELF, type Spec } from "./spec.ts";
@@ -32,11 +43,12 @@ export interface Execution {
   readonly neverReturns: Obligation;
   /** The functions whose bodies have run. */
   readonly called: ReadonlySet<ts.Node>;
+  readonly trail: readonly Mark[];
 }
 
 /** The end of the execution that is under way. */
 export function finish(returns: Term): Execution {
-  const { obligations, given, called, place } = run;
+  const { obligations, given, called, place, trail } = run;
   const neverReturns = {
     name: "never returns",
     place,
@@ -44,7 +56,7 @@ export function finish(returns: Term): Execution {
     given,
     goal: not(returns),
   };
-  return { obligations, neverReturns, called };
+  return { obligations, neverReturns, called, trail };
 }
 
 /** Begins an execution in which the functions that are called run by their bodies. */
@@ -172,6 +184,7 @@ export function outcomeOf(
   const result = runTop(call);
   const outbox = first?.kind === "bag" ? first : undefined;
   const { pc: returns, notEnabled } = run;
+  run.trail.push(markOf("returns", args, { result }), markOf("refuses", args, { pc: notEnabled }));
   return { call, parameters, result, server: given ?? result, outbox, returns, notEnabled };
 }
 

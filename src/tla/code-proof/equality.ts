@@ -29,14 +29,16 @@ export function isSame(left: Value, right: Value): Term {
   );
 }
 
+/** Two texts may stand for one command of the spec, and the term of a quotient is rounded. */
+const COMPARED = ["Int", "Bool", "Str", "Node"];
+
 function compare(a: Value, b: Value): Term {
   if (a === NULL || a === UNDEFINED) {
     const none = a === NULL ? nullLike(b) : undefined;
     return none !== undefined && b.kind === "term" ? eq(b, none) : bool(a === b);
   }
   if (b === NULL || b === UNDEFINED) return compare(b, a);
-  // Two texts may stand for one command of the spec, so commands cannot be compared.
-  if (a.kind === "term" && b.kind === "term" && a.sort === b.sort && a.sort !== "Cmd") {
+  if (a.kind === "term" && b.kind === "term" && a.sort === b.sort && COMPARED.includes(a.sort)) {
     return eq(a, b);
   }
   if (a.kind === "object" && b.kind === "object") return compareObjects(a, b);

@@ -117,6 +117,9 @@ function call(node: ts.CallExpression, scope: Scope): Value {
   let callee: ts.Expression = node.expression;
   // These keep the object before the dot as `this`.
   while (isTransparent(callee)) callee = callee.expression;
+  // Brackets end a chain, so `(a?.f)()` throws where `a?.f()` does nothing.
+  if (callee !== node.expression && ts.isOptionalChain(callee))
+    refuse("a call of a?.f in brackets");
   const apply = (f: Value, self: Value) =>
     unlessNullish(node, f, (each) =>
       invoke(

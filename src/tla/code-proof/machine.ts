@@ -3,6 +3,7 @@
  * present statement is reached, and a write keeps the old value on the others.
  */
 import type { ts } from "ts-morph";
+import type { State } from "../prover/states.ts";
 import { NIL, NO_OP } from "../prover/values.ts";
 import {
   and,
@@ -68,6 +69,22 @@ export interface Hooks {
   hidesIdentity?: boolean;
 }
 
+/** A point that an execution gets to. */
+export interface Mark {
+  /** A call of an action or a step function, a loop, the end of its turn, or an end of the function. */
+  readonly kind: "call" | "loop" | "turn" | "returns" | "refuses";
+  /** The name of the function that is called, or the place of the loop. */
+  readonly name?: string;
+  readonly pc: Term;
+  /** How many facts have been assumed before it. */
+  readonly given: number;
+  /** The arguments of the call, or else the server, as they are there. */
+  readonly args: readonly Value[];
+  readonly result?: Value;
+  /** The unknowns that stand for the server and for the spec's state afterwards. */
+  readonly after?: { readonly server: Value; readonly state: State };
+}
+
 export interface Run {
   pc: Term;
   place: string;
@@ -82,8 +99,8 @@ export interface Run {
   loop: Loop | null;
   /** How many unknowns have been made. */
   unknowns: number;
-  /** The arms of the branches, for a test of coverage. */
-  arms: { readonly guard: Term; readonly place: string }[];
+  /** Only tests read it. They compare it with real runs. */
+  trail: Mark[];
   /** The functions of the source whose bodies have run. */
   called: Set<ts.Node>;
   hooks: Hooks;
@@ -99,7 +116,7 @@ function newRun(hooks: Hooks): Run {
     exits: 0,
     loop: null,
     unknowns: 0,
-    arms: [],
+    trail: [],
     called: new Set(),
     hooks,
   };
@@ -111,6 +128,11 @@ export const run = newRun({});
 /** Begins a new execution. */
 export function begin(hooks: Hooks = {}): void {
   Object.assign(run, newRun(hooks));
+}
+
+/** A mark for this point of the execution. */
+export function markOf(kind: Mark["kind"], args: readonly Value[], more: Partial<Mark> = {}): Mark {
+  return { kind, pc: run.pc, given: run.given.length, args, ...more };
 }
 
 /** The execution has met something that it does not understand. */
@@ -224,7 +246,6 @@ export function branch(condition: Term, yes: () => Value, no: () => Value): Valu
   const take = (side: Term, arm: () => Value) => {
     run.pc = named(and(pc, side));
     run.place = place;
-    run.arms.push({ guard: run.pc, place });
     return { value: attempt(arm), pc: run.pc };
   };
   const [a, b] = [take(c, yes), take(not(c), no)];

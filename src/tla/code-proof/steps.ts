@@ -25,11 +25,22 @@ import {
 import { type Call, Contracts, parametersOf, resultOf, type Subject } from "./contracts.ts";
 import { MESSAGES, SERVER } from "./core-layout.ts";
 import { scopeAround, scopeOfCall } from "./functions.ts";
-import { partsOf, writing } from "./heap.ts";
+import { allocate, copyOf, partsOf, writing } from "./heap.ts";
 import type { BeginLoop } from "./invariants.ts";
 import { Memory } from "./layout.ts";
 import { and, conjunctsOf, FALSE, not, or, TRUE } from "./logic.ts";
-import { assume, begin, demand, exit, never, refuse, run } from "./machine.ts";
+import {
+  assume,
+  begin,
+  cases,
+  demand,
+  exit,
+  type Mark,
+  markOf,
+  never,
+  refuse,
+  run,
+} from "./machine.ts";
 import { specArguments } from "./messages.ts";
 import { actionOf, placeOf, tagsOf } from "./source.ts";
 import { loops } from "./statements.ts";
@@ -71,6 +82,8 @@ class StepExecution {
   /** The state of the spec after the last step, and the server as it was then. */
   #state: State;
   #last: V.Value = V.NOTHING;
+  /** What has a smaller serial was made before the last step. */
+  #lastStep = 0;
   #isInside = false;
   /** The message that has arrived. */
   #message: Value | undefined;
@@ -89,6 +102,12 @@ class StepExecution {
     begin({
       commands: subject.spec.commands,
       leavesSomeOpen: true,
+      write: (ref) => {
+        const isPart = (ref.kind === "object" || ref.kind === "array") && ref !== this.#server;
+        // The server may have it in an array, of which nothing is known any more.
+        if (isPart && ref.serial < this.#lastStep)
+          refuse("a change of what was made before a step");
+      },
       call: (node, args, self, inline) => this.#call({ node, args, self }, inline),
     });
     loops.begin = this.#beginLoop;
@@ -118,6 +137,7 @@ class StepExecution {
     const old = contracts.keep(this.#server);
     const result = runTop(call);
     if (run.pc !== FALSE) {
+      run.trail.push(markOf("returns", args, { result }));
       this.#checkpoint();
       contracts.demandEnsured(call, result, old);
     }
@@ -181,6 +201,7 @@ class StepExecution {
   /** Steps are taken: the server becomes any that represents the state. */
   #forget(state: State): void {
     for (const part of partsOf(this.#server).slice(1)) part.isStale = true;
+    this.#lastStep = allocate().serial;
     this.#name = `server${++run.unknowns}`;
     this.#everywhere(() => {
       const next = this.#contracts.any(SERVER, this.#name) as ObjectRef;
@@ -208,11 +229,20 @@ class StepExecution {
     if (!this.#isReached()) return DEAD;
     const c = this.#checkpoint();
     const old = this.#contracts.keep(this.#server);
+    const mark = markOf("call", [old, ...args.slice(1)], { name: node.name?.getText() ?? "" });
     if (action === undefined) this.#callStep(call);
     else this.#callAction(call, action, c);
+    // The server may have kept an argument.
+    for (const part of args.slice(1).flatMap(partsOf)) part.isFrozen = true;
     const result = this.#contracts.any(resultOf(node), `result${++run.unknowns}`);
     this.#contracts.assume(call, "ensures", { old, result });
+    this.#leave({ ...mark, result });
     return result;
+  }
+
+  /** Adds a call or a loop to the trail, once the server is forgotten. */
+  #leave(mark: Mark): void {
+    run.trail.push({ ...mark, after: { server: copyOf(this.#server), state: this.#state } });
   }
 
   #callStep(call: Call): void {
@@ -233,6 +263,13 @@ class StepExecution {
     const now = withNetwork(this.#state, args);
     if (args.received.length > 0 && call.args[1] !== this.#message) {
       refuse("a handler that gets another message than the one that has arrived");
+    }
+    for (const [k, { type }] of parametersOf(call.node).entries()) {
+      // The action looks for the very object, and the spec only for its numbers.
+      for (const [where, read] of type === "Read" ? cases(call.args[k] ?? UNDEFINED) : []) {
+        if (read.kind === "object" && read.key) continue;
+        demand("a read that is a copy: pass the one in server.reads", not(where), true);
+      }
     }
     this.#contracts.demandRequired(call);
     demand(
@@ -270,11 +307,19 @@ class StepExecution {
     if (!this.#isReached()) return undefined;
     this.#checkpoint();
     const old = this.#contracts.keep(this.#server);
+    const name = placeOf(node);
     return {
       changing: () => partsOf(this.#server),
       holds: (text) => this.#contracts.holds(text, scope, { old }),
-      forget: () => this.#forget(this.#anyState()),
-      end: () => void this.#checkpoint(),
+      forget: () => {
+        const mark = markOf("loop", [old], { name });
+        this.#forget(this.#anyState());
+        this.#leave(mark);
+      },
+      end: () => {
+        run.trail.push(markOf("turn", [copyOf(this.#server)], { name }));
+        this.#checkpoint();
+      },
     };
   };
 }

@@ -201,6 +201,7 @@ const SORT_WORDS: Readonly<Record<string, string>> = {
   Str: "a string",
   Node: "a server's name",
   Cmd: "a command",
+  Quotient: "a quotient without Math.floor",
 };
 
 const KIND_WORDS: Readonly<Record<string, string>> = {
