@@ -13,11 +13,13 @@ import {
   theoremAbout,
 } from "../tla/code-proof/host-contract.ts";
 import type { CodeOptions, CodeResult, FunctionResult } from "../tla/code-proof/prove-code.ts";
+import type { Explanation } from "../tla/code-replay/counterexample.ts";
 import type { ModelChecker } from "../tla/model-check/check-model.ts";
 import { readProof } from "../tla/prover/modules.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode } from "./command.ts";
 import { mark, styled } from "./io.ts";
 import { counted, duration, markedTable, progressReporter } from "./progress.ts";
+import { explanationLines } from "./prove-counterexample.ts";
 import { quoted } from "./quoted.ts";
 import { tuneV8 } from "./tune-v8.ts";
 
@@ -47,6 +49,8 @@ export interface CodeProof extends CodeResult {
   /** The folder that was read. */
   readonly core: string;
   readonly seconds: number;
+  /** For each function that is not proved. */
+  readonly explanations?: Readonly<Record<string, Explanation>>;
 }
 
 /** Proves the code. @throws EnvironmentError outside of a clone */
@@ -85,7 +89,18 @@ export async function runCodeProof(
   if (inputs && core === CORE && result.holds && result.isComplete)
     records.writeRecord(inputs, result);
   const folder = core === CORE ? "src/core" : quoted(core);
-  return { ...result, core: folder, seconds: (performance.now() - begin) / 1000 };
+  const explanations: Record<string, Explanation> = {};
+  const lost = result.functions.filter((each) => each.lost.length > 0);
+  if (lost.length > 0) {
+    const { explainerOf } = await import("../tla/code-replay/counterexample.ts");
+    const explain = explainerOf(sources, tree, run.seed ?? 0);
+    for (const each of lost) {
+      report(() => `${CODE}: a state for ${each.name}`);
+      const explanation = explain(each);
+      if (explanation !== undefined) explanations[each.name] = explanation;
+    }
+  }
+  return { ...result, explanations, core: folder, seconds: (performance.now() - begin) / 1000 };
 }
 
 function lostOf({ functions }: CodeResult) {
@@ -122,19 +137,33 @@ export function codeDocument(proof: CodeProof) {
 }
 
 /** The lines that say what is not proved. `flags` repeat the run. */
-export function codeFailures(proof: CodeResult, flags: string, io: CommandIo): string[] {
-  const lines = lostOf(proof).map(({ of, name, place, isRefusal }) => {
-    const verdict = isRefusal
-      ? `${styled(io, "yellow", "REFUSED")}  ${of}: the proof does not understand`
-      : `${styled(io, "red", "NOT PROVED")}  ${of}:`;
+export function codeFailures(
+  proof: CodeResult & Pick<CodeProof, "explanations">,
+  flags: string,
+  io: CommandIo,
+): string[] {
+  const lines = proof.functions.flatMap(({ name: of, lost }) => {
+    if (lost.length === 0) return [];
+    const explanation = proof.explanations?.[of];
+    const claims = lost.map(({ name, place, isRefusal }) => {
+      const verdict = isRefusal
+        ? `${styled(io, "yellow", "REFUSED")}  ${of}: the proof does not understand`
+        : `${styled(io, "red", "NOT PROVED")}  ${of}:`;
+      const about = explanation?.variables[name]?.join(" and ");
+      return `${verdict} ${name}${about ? `, about ${about}` : ""} (${place})`;
+    });
     const only = quoted(`^${of.replace(/[()]/g, ".")}$`);
-    return `${verdict} ${name} (${place})\n  To repeat: lockstep prove ${CODE}${flags} --only ${only}`;
+    return [
+      ...new Set(claims),
+      ...(explanation ? explanationLines(explanation) : []),
+      `  To repeat: lockstep prove ${CODE}${flags} --only ${only}`,
+    ];
   });
   const missed = proof.missed.map(
     ({ name, place }) =>
       `${styled(io, "red", "NOT PROVED")}  no proved function calls ${name} (${place}). Give it @step or @trusted.`,
   );
-  return [...new Set(lines), ...missed];
+  return [...lines, ...missed];
 }
 
 const KINDS = { action: "action", step: "step function", helper: "helper" } as const;

@@ -19,6 +19,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   "src/tla/model-check": ["src/tla/setup", "src/tla/parser", "src/tla/compiler", "src/tla/engine"],
   "src/tla/prover": ["src/tla/setup", "src/tla/compiler", "src/tla/engine"],
   "src/tla/code-proof": ["src/tla/prover", "src/tla/setup", "src/tla/engine"],
+  "src/tla/code-replay": ["src/tla/code-proof", "src/tla/prover", "src/core", "src/fuzz/sim"],
   "src/server/state-machine": ["src/core"],
   "src/server": ["src/core", "src/server/state-machine", "src/trace"],
   "trace-check": ["src/trace", "src/tla/engine", "src/tla/setup"],

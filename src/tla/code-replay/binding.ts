@@ -1,0 +1,122 @@
+/** Gives the unknowns of the proof the values of a real server, and those of the spec's state too. */
+import type { Entry, Read, Server } from "../../core/index.ts";
+import { int, variable } from "../code-proof/logic.ts";
+import type { ArrayRef, Value } from "../code-proof/values.ts";
+import { argument } from "../prover/terms.ts";
+import { logOf, type Scene } from "./scenes.ts";
+import type { World } from "./world.ts";
+
+const ANY_SERVER = variable("Node");
+
+/** Makes a value that `Contracts.any` has made equal to a real one. */
+export function bind(world: World, value: Value, real: unknown): void {
+  if (value.kind === "term") {
+    if (value.facts && value.literal === undefined) world.set(value, real);
+  } else if (value.kind === "either") {
+    const isFirst = fits(value.a, real);
+    world.set(value.c, isFirst);
+    bind(world, isFirst ? value.a : value.b, real);
+  } else if (value.kind === "list" && value.term) world.set(value.term, real);
+  else if (value.kind === "table") {
+    const table = real as Map<string, number>;
+    world.set(argument(value.has(ANY_SERVER), 1), table.keys());
+    const at = value.get?.(ANY_SERVER);
+    if (at) for (const [key, number] of table) world.set(at, number, key);
+  } else if (value.kind === "array" || value.kind === "bag") {
+    const parts = real as unknown[];
+    bind(world, value.length, parts.length);
+    if (value.kind === "array") parts.forEach((x, k) => void bind(world, elementOf(value, k), x));
+  } else if (value.kind === "object") {
+    for (const [name, part] of value.fields) bind(world, part, fieldOf(real, name));
+  }
+}
+
+const elements = new WeakMap<ArrayRef, Value[]>();
+
+/** It takes long to make the terms of an element, so they are kept. */
+export function elementOf(array: ArrayRef, k: number): Value {
+  const made = elements.get(array) ?? [];
+  elements.set(array, made);
+  made[k] ??= array.at(int(k));
+  return made[k];
+}
+
+/** The field of a real object that has this name in the source. */
+export function fieldOf(real: unknown, name: string): unknown {
+  return (real as Record<string, unknown>)[name[0] === "#" ? `$${name.slice(1)}` : name];
+}
+
+/** Whether a real value is this alternative of a layout. */
+function fits(value: Value, real: unknown): boolean {
+  if (value.kind === "null") return real === null;
+  if (value.kind === "undefined") return real === undefined;
+  if (real === null || real === undefined) return false;
+  if (value.kind === "either") return fits(value.a, real) || fits(value.b, real);
+  if (value.kind === "array" && value.length.literal !== undefined) {
+    return (real as unknown[]).length === value.length.literal;
+  }
+  const success = value.kind === "object" && value.fields.get("success");
+  return !success || (success.kind === "term" && success.op === `${fieldOf(real, "success")}`);
+}
+
+/** The variables of the spec for one server. */
+export type Variables = ReturnType<typeof variablesOf>;
+
+/** The state of the spec for which a server stands. */
+export function variablesOf(server: Server, compacted: readonly Entry[], all: readonly string[]) {
+  const { currentTerm, votedFor, role, commitIndex, lastApplied, snapshotIndex, round } = server;
+  const byPeer = (table: ReadonlyMap<string, number>, first: number): Record<string, number> =>
+    Object.fromEntries(all.map((peer) => [peer, table.get(peer) ?? first]));
+  const { $snapshotIndex, $entries } = logOf(server);
+  return {
+    ...{ role, currentTerm, votedFor },
+    log: [...compacted.slice(0, $snapshotIndex), ...$entries.$entries],
+    ...{ snapshotIndex, commitIndex, lastApplied },
+    votesGranted: [...server.votesGranted],
+    nextIndex: byPeer(server.nextIndex, role === "Leader" ? server.nextIndexAtElection : 1),
+    matchIndex: byPeer(server.matchIndex, 0),
+    round,
+    confirmedRound: byPeer(server.confirmedRound, 0),
+    reads: server.reads.map((read) => ({ ...read, committedBefore: read.index })),
+  };
+}
+
+/** Makes the spec's state with this name that of a server. */
+export function bindState(world: World, name: string, id: string, variables: Variables): void {
+  // The other servers are in their first state. What is not given here is 0 or empty.
+  const nextIndex = Object.fromEntries(world.servers.map((peer) => [peer, 1]));
+  const first: Record<string, unknown> = { role: "Follower", votedFor: null, nextIndex };
+  const ofOthers = (each: string) =>
+    each in first && Object.fromEntries(world.servers.map((other) => [other, first[each]]));
+  for (const [each, value] of Object.entries(variables)) {
+    world.roots.set(`${name}-${each}`, { ...ofOthers(each), [id]: value });
+  }
+  world.records.push(...variables.reads);
+}
+
+/** Gives a scene to the unknowns for the constants, the spec's state and the arguments. */
+export function bindScene(world: World, scene: Scene, args: readonly Value[]): void {
+  const { server, compacted, servers } = scene;
+  world.roots.set("self", server.id);
+  world.roots.set("c-InitialVoters", scene.initialVoters);
+  world.roots.set("received-included", scene.included);
+  bindState(world, "v", server.id, variablesOf(server, compacted, servers));
+  for (const [k, value] of args.entries()) {
+    bind(world, value, scene.args[k]);
+    const generation = value.kind === "object" && value.key?.[0];
+    // The reads of the server have the generation 0.
+    if (generation) world.set(generation, server.reads.includes(scene.args[k] as Read) ? 0 : 1);
+  }
+}
+
+/** The entries that the snapshot of a server stands for, after some steps from a scene. */
+export function compactedOf(server: Server, scene: Scene): Entry[] {
+  const { log } = variablesOf(scene.server, scene.compacted, []);
+  const { $snapshotIndex } = logOf(server);
+  const isInstalled = $snapshotIndex > scene.compacted.length && scene.args.some(isSnapshot);
+  return (isInstalled ? scene.included : log).slice(0, $snapshotIndex);
+}
+
+function isSnapshot(argument: unknown): boolean {
+  return fieldOf(argument, "type") === "InstallSnapshotRequest";
+}

@@ -1,0 +1,151 @@
+/**
+ * The main file of the help with a lost obligation. It runs the real function (real-core.ts) on
+ * random small states (scenes.ts), until a call differs from the spec (judge.ts).
+ */
+import type { Server } from "../../core/index.ts";
+import { Random } from "../../fuzz/sim/random.ts";
+import { INIT } from "../code-proof/actions.ts";
+import { load } from "../code-proof/program.ts";
+import { type FunctionResult, specOf } from "../code-proof/prove-code.ts";
+import type { Sources } from "../code-proof/source.ts";
+import type { ProofTree } from "../prover/syntax.ts";
+import { type Difference, type Judge, judgeOf, wordsAfter, wordsOf } from "./judge.ts";
+import { type RealCall, RealCore } from "./real-core.ts";
+import { randomScene, type Scene } from "./scenes.ts";
+import { wordsFor } from "./words.ts";
+
+/** A real call that the spec does not allow, in words. */
+export interface Counterexample {
+  /** The name of the server, and its variables before the call. */
+  readonly server: string;
+  readonly state: Readonly<Record<string, string>>;
+  readonly call: string;
+  /** The actions and step functions that it has called. */
+  readonly calls: readonly string[];
+  /** `place` is the line that has last changed the variable, or that has thrown. */
+  readonly differences: readonly (Difference & { readonly place: string | null })[];
+  /** What else the call has changed, with the new values. */
+  readonly changes: Readonly<Record<string, string>>;
+}
+
+/** What helps with the lost obligations of one function. */
+export interface Explanation {
+  /** The variables that an obligation is about, by its name. */
+  readonly variables: Readonly<Record<string, readonly string[]>>;
+  readonly counterexample: Counterexample | null;
+  /** On how many states the function was run. */
+  readonly tried: number;
+  /** Why the search could not go on. */
+  readonly failure: string | null;
+}
+
+/** How many states are tried for one function. */
+const STATES = 3000;
+
+/** After the first find, so many more are tried for a simpler one. */
+const MORE_STATES = 300;
+
+/** Explains the results of a proof. It has no explanation for a lemma, in which no code runs. */
+export function explainerOf(sources: Sources, tree: ProofTree, seed: number) {
+  const subject = { program: load(sources), spec: specOf(tree) };
+  let core: RealCore | undefined;
+  return (result: Pick<FunctionResult, "name" | "lost">): Explanation | undefined => {
+    const [name = "", messageType] = result.name.split(/[()]/);
+    const node = subject.program.functions.get(name);
+    if (node === undefined) return undefined;
+    try {
+      core ??= new RealCore(sources);
+      const judge = judgeOf(subject, node, messageType);
+      const variables = result.lost.map(({ name }) => [name, judge.variablesIn(name)]);
+      const found = search(name, judge, core, namedTerms(sources), seed);
+      return { variables: Object.fromEntries(variables), ...found, failure: null };
+    } catch (error) {
+      // A core may keep its state in another form. That must not hide the verdict.
+      return { variables: {}, counterexample: null, tried: 0, failure: `${error}` };
+    }
+  };
+}
+
+/** A fault may wait for one term, which the source then compares with. */
+function namedTerms(sources: Sources): number[] {
+  const texts = [...sources.values()].join().match(/(?<=(==|[<>]=?) )\d[\d_]*/g) ?? [];
+  return texts.map((text) => Number(text.replaceAll("_", ""))).filter((term) => term > 3);
+}
+
+function search(name: string, judge: Judge, core: RealCore, terms: number[], seed: number) {
+  const random = new Random(seed);
+  let best: Counterexample | null = null;
+  let tried = 0;
+  for (let k = 0, end = STATES; k < end; k++) {
+    const size = 1 + random.below(Math.min(5, 1 + Math.floor(k / 100)));
+    const isLate = terms.length > 0 && k > 500 && random.happens(300);
+    const firstTerm = isLate ? random.pick(terms) - random.below(3) : 1;
+    const options = { size, firstTerm, isNew: judge.action === INIT };
+    const scene = randomScene(core, judge.parameters, random, options);
+    const call = core.run(name, scene.args);
+    if (call === undefined) continue;
+    tried++;
+    const differences = judge.differences(scene, call);
+    if (differences.length === 0 || !judge.allows(scene)) continue;
+    const found = described(core, scene, call, differences);
+    if (best === null) end = k + MORE_STATES;
+    if (best === null || JSON.stringify(found).length < JSON.stringify(best).length) best = found;
+  }
+  return { counterexample: best, tried };
+}
+
+/** The variables of the spec, the members, and the parts of the output. */
+function allWords(server: Server, scene: Scene): Map<string, string> {
+  const { messages, ...output } = server.output;
+  const isFirst = server === scene.server;
+  return new Map([
+    ...(isFirst ? wordsOf(server, scene.compacted, scene, []) : wordsAfter(server, scene, false)),
+    ["members", wordsFor(server.configuration)],
+    ...Object.entries(output).map(([name, part]) => [`output.${name}`, wordsFor(part)] as const),
+  ]);
+}
+
+/** The values with which a server begins. They are left out of a state. */
+const FIRST_VALUE = /^(0|false|nothing|\[\]|\{\})$/;
+
+function described(
+  core: RealCore,
+  scene: Scene,
+  call: RealCall,
+  differences: readonly Difference[],
+): Counterexample {
+  const { server, args } = scene;
+  const before = allWords(server, scene);
+  const places = new Map<string, string>();
+  let now = before;
+  core.run(call.name, args, (place, changed) => {
+    if (call.error) places.set("outcome", place);
+    if (args[0] !== server) return;
+    const last = now;
+    now = allWords(changed, scene);
+    for (const [name, words] of now) if (words !== last.get(name)) places.set(name, place);
+  });
+  if (call.error instanceof TypeError) places.delete("outcome");
+  const isShown = ([name, words]: readonly [string, string]) => {
+    if (/^(nextIndex|matchIndex|confirmedRound)$/.test(name)) return server.role === "Leader";
+    if (name.startsWith("output.") && words === "none") return false;
+    return /^(currentTerm|log)$/.test(name) || !FIRST_VALUE.test(words);
+  };
+  const isChanged = ([name, words]: readonly [string, string]) =>
+    words !== before.get(name) && differences.every(({ what }) => what !== name);
+  const wordsOfCall = (name: string, given: readonly unknown[]) => {
+    const words = given.map((each, k) =>
+      k === 0 && args[0] === server ? server.id : wordsFor(each),
+    );
+    return `${name}(${words.join(", ")})`;
+  };
+  const inner = call.events.flatMap((each) => ("name" in each && args[0] === server ? each : []));
+  return {
+    server: server.id,
+    state: Object.fromEntries([...before].filter(isShown)),
+    call: wordsOfCall(call.name, args),
+    calls: inner.map((each) => wordsOfCall(each.name, each.args)),
+    differences: differences.map((each) => ({ ...each, place: places.get(each.what) ?? null })),
+    changes: Object.fromEntries([...now].filter(isChanged)),
+  };
+}

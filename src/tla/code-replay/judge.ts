@@ -1,0 +1,288 @@
+/**
+ * Compares a real call with the spec and with Code.tla. It does not use the symbolic execution of
+ * the function, so each fault that it finds is one of the code that ran.
+ */
+import type { ts } from "ts-morph";
+import type { Entry, Message, Server } from "../../core/index.ts";
+import {
+  areOwn,
+  assumeConstants,
+  assumeRepresents,
+  beginPlain,
+  INIT,
+  isDelivered,
+  NO_ACTION,
+  withNetwork,
+} from "../code-proof/actions.ts";
+import { type Parameter, parametersOf, resultOf, type Subject } from "../code-proof/contracts.ts";
+import { MESSAGES, SERVER } from "../code-proof/core-layout.ts";
+import { Memory } from "../code-proof/layout.ts";
+import { type Term, visitSubterms } from "../code-proof/logic.ts";
+import { assume, run } from "../code-proof/machine.ts";
+import { specArguments } from "../code-proof/messages.ts";
+import { actionOf } from "../code-proof/source.ts";
+import { type Conjunct, SELF } from "../code-proof/spec.ts";
+import type { Value } from "../code-proof/values.ts";
+import type { Branch } from "../prover/branches.ts";
+import * as V from "../prover/values.ts";
+import { bind, bindScene, bindState, compactedOf, variablesOf } from "./binding.ts";
+import type { RealCall } from "./real-core.ts";
+import { type Scene, snapshotOf } from "./scenes.ts";
+import { wordsFor, wordsForVariables } from "./words.ts";
+import { World } from "./world.ts";
+
+/** Something in which a real call differs from what is allowed. */
+export interface Difference {
+  /** A variable of the spec, `sends`, `outcome`, or the name of a condition. */
+  readonly what: string;
+  readonly code: string;
+  readonly spec: string;
+}
+
+const SKIPPED = ["RequestVoteRequest", "ConfirmLeadershipRequest"];
+
+/** The judge of one function. */
+export class Judge {
+  readonly parameters: readonly Parameter[];
+  readonly action: string | undefined;
+  readonly #subject: Subject;
+  /** Unknowns for the arguments, for the server before and after, and for the result. */
+  readonly #unknowns: { args: Value[]; before: Value; after: Value; result: Value };
+  readonly #hypotheses: readonly Term[];
+  readonly #requires: readonly Conjunct[];
+  readonly #ensures: readonly Conjunct[];
+  /** What Code.tla says of the server after a step, and of its output. */
+  readonly #represents: readonly Conjunct[];
+  readonly #tells: readonly Conjunct[];
+  readonly #branches: readonly Branch[];
+  readonly #received: number;
+
+  constructor(subject: Subject, node: ts.FunctionDeclaration, messageType?: string) {
+    const { spec, program } = subject;
+    const contracts = beginPlain(subject, node);
+    const state = spec.anyState("v");
+    const parameters = parametersOf(node, messageType);
+    const action = actionOf(node);
+    const [before, after] = [contracts.any(SERVER, "server"), contracts.any(SERVER, "after")];
+    const c = new Memory(program).view(SERVER, before, "server");
+    const d = new Memory(program).view(SERVER, after, "after");
+    const args = parameters.map(({ layout, name }) =>
+      layout === SERVER ? before : contracts.any(layout, `the-${name}`),
+    );
+    const isOfSpec = ({ type }: Parameter) =>
+      action ? parameters[0]?.type === "Server" : Object.hasOwn(MESSAGES, type);
+    const ofSpec = specArguments(
+      contracts,
+      parameters.filter(isOfSpec),
+      args.filter((_, k) => isOfSpec(parameters[k] as Parameter)),
+    );
+    assumeConstants(spec);
+    assumeRepresents(spec, c, state);
+    assume(areOwn(ofSpec, args, "server"), ...isDelivered(spec, ofSpec, state));
+    this.#hypotheses = run.given;
+    contracts.state = state;
+    this.#requires = contracts.of({ node, args }, "requires");
+    const result = resultOf(node) === SERVER ? after : contracts.any(resultOf(node), "result");
+    contracts.state = spec.anyState("w");
+    const later = args.map((each) => (each === before ? after : each));
+    this.#ensures = contracts.of({ node, args: later }, "ensures", { old: before, result });
+    this.#represents = spec.conjuncts("Represents", [d], contracts.state);
+    const answers = ofSpec.reads.flatMap((read) => spec.conjuncts("AnswersTheRead", [c, d, read]));
+    this.#tells =
+      result === after || node.type?.getText() === "Output"
+        ? spec.conjuncts("OutputIsEmpty", [d])
+        : [
+            ...spec.conjuncts("TellsHost", [c, d]),
+            ...(answers[0] ? answers : spec.conjuncts("AnswersNoRead", [c, d])),
+          ];
+    const hasStep = action !== undefined && action !== INIT && action !== NO_ACTION;
+    this.#branches = hasStep
+      ? spec.branches(action, ofSpec.values, withNetwork(state, ofSpec))
+      : [];
+    this.#received = ofSpec.received.length;
+    this.#unknowns = { args, before, after, result };
+    this.#subject = subject;
+    this.parameters = parameters;
+    this.action = action;
+  }
+
+  /** The variables of the spec, or else the parts of the output, that an obligation is about. */
+  variablesIn(obligation: string): string[] {
+    const conditions = [
+      ...this.#represents.filter(([name]) => name.startsWith("Same")),
+      ...this.#tells,
+    ];
+    const names = new Set<string>();
+    visitSubterms(
+      conditions.filter(([name]) => name === obligation.split(",")[0]).map(([, f]) => f),
+      ({ op }) => names.add(/^(?:w-|after\.(?=output))((?:output\.)?\w+)/.exec(op)?.[1] ?? ""),
+    );
+    return [...names].filter((name) => name !== "");
+  }
+
+  #worldOf(scene: Scene): World {
+    const world = new World(scene.servers);
+    bindScene(world, scene, this.#unknowns.args);
+    // A restart has a server before it too: the one that has crashed.
+    if (scene.args[0] !== scene.server) bind(world, this.#unknowns.before, scene.server);
+    return world;
+  }
+
+  /** Whether the proof of the function is about this scene. */
+  allows(scene: Scene): boolean {
+    const world = this.#worldOf(scene);
+    return [...this.#requires.map(([, f]) => f), ...this.#hypotheses].every((f) => world.holds(f));
+  }
+
+  /** The differences of a call, if the scene is allowed. */
+  differences(scene: Scene, call: RealCall): Difference[] {
+    const { error, result } = call;
+    const world = this.#worldOf(scene);
+    const steps = this.#branches.flatMap((branch) =>
+      world.each(branch.parameters, branch.guard, () => this.#stepOf(branch, world, scene)),
+    );
+    const isDisabled = this.#branches.length > 0 && steps.length === 0;
+    const isRefused = error?.name === "ActionNotEnabled";
+    const inner = this.action === undefined ? this.#betweenSteps(scene, call) : [];
+    if (inner.length > 0) return inner;
+    if (error ? !(isRefused && isDisabled) : isDisabled) {
+      const code = error ? `throws ${error.name}: ${error.message}` : "takes a step";
+      const spec = isDisabled ? "has no such step" : steps[0] ? "takes a step" : "throws nothing";
+      return [{ what: "outcome", code, spec }];
+    }
+    const isNew = this.#unknowns.result === this.#unknowns.after;
+    if (!isNew && this.parameters[0]?.type !== "Server") return this.#unensured(world, result);
+    const after = (isNew ? result : call.after) as Server;
+    if (this.action === undefined) {
+      this.#bindAfter(world, scene, after);
+      return this.#unensured(world, result);
+    }
+    const tells = error ? this.#tells.filter(([name]) => !name.startsWith("Answers")) : this.#tells;
+    const broken = this.#broken(scene, after, tells, world);
+    const unensured = error ? [] : this.#unensured(world, result);
+    // Where the spec has a choice, the step that is nearest to the code's counts.
+    const [nearest = []] = (steps[0] ? steps : [wordsOf(scene.server, scene.compacted, scene, [])])
+      .map((step) => differing(wordsAfter(after, scene, isNew), step))
+      .sort((a, b) => a.length - b.length);
+    return [...nearest, ...broken, ...unensured];
+  }
+
+  #unensured(world: World, result: unknown): Difference[] {
+    bind(world, this.#unknowns.result, result);
+    const [first] = falseAmong(this.#ensures, world, "@ensures ");
+    return first
+      ? [{ ...first, code: `false${result ? `: result is ${wordsFor(result)}` : ""}` }]
+      : [];
+  }
+
+  /** The variables and the messages after a step of the spec. */
+  #stepOf({ next }: Branch, world: World, scene: Scene): Map<string, string> {
+    const { server, compacted, servers } = scene;
+    const now = Object.entries(variablesOf(server, compacted, servers)).map(([name, old]) => {
+      const later = next.get(name);
+      return [name, later ? world.read(V.as("function", later).at(SELF)) : old];
+    });
+    const network = V.as("set", next.get("messages") ?? V.enumerated([]));
+    const added = V.set(network.has, () => network.parts().slice(this.#received));
+    const sent = (world.read(added) as (Message & { included?: Entry[] })[]).map(
+      ({ included, ...rest }) => ({
+        ...(included && snapshotOf(included, server.snapshotData)),
+        ...rest,
+      }),
+    );
+    return withSent(wordsForVariables(Object.fromEntries(now), server.id), sent, server);
+  }
+
+  #bindAfter(world: World, scene: Scene, after: Server): void {
+    bind(world, this.#unknowns.after, after);
+    bindState(world, "w", after.id, variablesOf(after, compactedOf(after, scene), scene.servers));
+  }
+
+  /** The conditions of Code.tla that a server breaks, after steps from a scene. */
+  #broken(scene: Scene, after: Server, tells: readonly Conjunct[], world = this.#worldOf(scene)) {
+    this.#bindAfter(world, scene, after);
+    return falseAmong([...tells, ...this.#represents], world);
+  }
+
+  /** A step function changes the protocol's state only in its calls, and meets their `@requires`. */
+  #betweenSteps(first: Scene, call: RealCall): Difference[] {
+    if (this.parameters[0]?.type !== "Server") return [];
+    let scene = first;
+    const at = (server: Server) => ({
+      ...first,
+      server,
+      compacted: compactedOf(server, first),
+      args: [server, ...first.args.slice(1)],
+    });
+    const changes = (server: Server) => [
+      ...differing(
+        wordsAfter(server, scene, false),
+        wordsOf(scene.server, scene.compacted, scene, []),
+      ),
+      ...this.#broken(scene, server, this.#tells),
+    ];
+    for (const inner of call.events) {
+      if ("place" in inner) continue;
+      const server = inner.args[0] as Server;
+      const found = changes(server);
+      if (found.length > 0) return found;
+      const node = this.#subject.program.functions.get(inner.name);
+      const callee = judgeOf(this.#subject, node as ts.FunctionDeclaration);
+      const world = callee.#worldOf({ ...at(server), args: inner.args });
+      const unmet = falseAmong(callee.#requires, world, `${inner.name} requires `);
+      if (unmet.length > 0 || inner.error) return unmet;
+      scene = at(inner.after as Server);
+      // If the function that was called has spoilt the server, this one is not to blame.
+      if (this.#broken(scene, scene.server, []).length > 0) return [];
+    }
+    return call.error ? [] : changes(call.after as Server);
+  }
+}
+
+const judges = new WeakMap<ts.Node, Map<string | undefined, Judge>>();
+
+/** The judge of a function. One that takes any message has a judge for each type. */
+export function judgeOf(
+  subject: Subject,
+  node: ts.FunctionDeclaration,
+  messageType?: string,
+): Judge {
+  const byType = judges.get(node) ?? new Map<string | undefined, Judge>();
+  const judge = byType.get(messageType) ?? new Judge(subject, node, messageType);
+  judges.set(node, byType.set(messageType, judge));
+  return judge;
+}
+
+function falseAmong(conditions: readonly Conjunct[], world: World, prefix = ""): Difference[] {
+  const names = conditions.filter(([, f]) => !world.holds(f)).map(([name]) => prefix + name);
+  return [...new Set(names)].map((what) => ({ what, code: "false", spec: "true" }));
+}
+
+/** The variables of a server, and the messages that it has sent. */
+export function wordsOf(
+  server: Server,
+  compacted: readonly Entry[],
+  scene: Scene,
+  sent: readonly Message[],
+): Map<string, string> {
+  const variables = variablesOf(server, compacted, scene.servers);
+  return withSent(wordsForVariables(variables, server.id), sent, scene.server);
+}
+
+/** The same after steps from a scene. */
+export function wordsAfter(server: Server, scene: Scene, isNew: boolean): Map<string, string> {
+  const sent = server.output.messages.slice(isNew ? 0 : scene.server.output.messages.length);
+  return wordsOf(server, compactedOf(server, scene), scene, sent);
+}
+
+/** The code need not ask a server that is no member. */
+function withSent(words: Map<string, string>, sent: readonly Message[], { peers }: Server) {
+  const due = sent.filter(({ type, to }) => !SKIPPED.includes(type) || peers.includes(to));
+  return words.set("sends", [...new Set(due.map(wordsFor))].sort().join(" and ") || "nothing");
+}
+
+function differing(code: Map<string, string>, spec: Map<string, string>): Difference[] {
+  return [...code]
+    .filter(([what, words]) => words !== spec.get(what))
+    .map(([what, words]) => ({ what, code: words, spec: spec.get(what) ?? "" }));
+}

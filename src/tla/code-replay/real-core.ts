@@ -1,0 +1,181 @@
+/** A copy of the core as JavaScript, which runs for real and tells what it does on the way. */
+import { ts } from "ts-morph";
+import type { Server } from "../../core/index.ts";
+import { actionOf, parseFile, placeOf, type Sources, tagsOf } from "../code-proof/source.ts";
+import { isStep } from "../code-proof/steps.ts";
+
+/** One call. It has copies of all that may change later. */
+export interface RealCall {
+  readonly name: string;
+  /** The arguments as they were before the call. */
+  readonly args: readonly unknown[];
+  /** The first argument as it was after the call. */
+  readonly after: unknown;
+  readonly result: unknown;
+  readonly error: Error | undefined;
+  /** Its own calls of actions and step functions, and the heads of its loops with an invariant. */
+  readonly events: readonly (RealCall | LoopHead)[];
+}
+
+/** A loop is about to begin, or has ended a turn. */
+export interface LoopHead {
+  readonly place: string;
+  readonly server: Server;
+}
+
+/** A test may add code of its own, which calls `$.note(…)`. */
+export interface Probe {
+  rewrite(node: ts.Node, text: string): string;
+  /** `depth` is 1 in the function that was called, and more in its actions and step functions. */
+  note(depth: number, ...what: unknown[]): unknown;
+}
+
+const MOST_TURNS = 2000;
+
+export class RealCore {
+  /** The functions and classes at the top of the files. */
+  readonly #top: Record<string, (...args: unknown[]) => unknown> = {};
+  #events: (RealCall | LoopHead)[] = [];
+  #server: unknown;
+  #entering: string | undefined;
+  #depth = 0;
+  #turns = 0;
+  #onLine: ((place: string, server: Server) => void) | undefined;
+
+  constructor(sources: Sources, probe?: Probe) {
+    const $ = {
+      top: this.#top,
+      call: (name: string, args: unknown[], body: () => unknown) => {
+        // `run` itself observes the call that it makes.
+        const isObserved = name === this.#entering;
+        this.#entering = undefined;
+        if (isObserved) return body();
+        const call = this.#observe(name, args, body);
+        if (call.error) throw call.error;
+        return call.result;
+      },
+      head: (place: string) => this.#events.push({ place, server: copy(this.#server) as Server }),
+      line: (place: string) => this.#onLine?.(place, this.#server as Server),
+      turn: () => {
+        if (++this.#turns > MOST_TURNS) throw new Endless();
+      },
+      note: (...what: unknown[]) => probe?.note(this.#depth, ...what),
+    };
+    const modules = new Map<string, object>();
+    const load = (path: string) => {
+      const name = path.replace("./", "");
+      if (modules.has(name)) return modules.get(name);
+      modules.set(name, {});
+      const text = javaScriptOf(rewritten(parseFile(name, sources.get(name) ?? ""), probe));
+      new Function("exports", "require", "$", text)(modules.get(name), load, $);
+      return modules.get(name);
+    };
+    for (const name of sources.keys()) load(name);
+  }
+
+  /** An object of a class. A private field `#x` has the name `$x`, so it can be set to anything. */
+  instance<T>(className: string, fields: object): T {
+    return Object.assign(Object.create(this.#top[className]?.prototype), fields);
+  }
+
+  /**
+   * Calls a function with a copy of the arguments. Undefined: it does not end soon.
+   *
+   * @param onLine is called after each statement that may change something, and before a `throw`
+   */
+  run(
+    name: string,
+    given: readonly unknown[],
+    onLine?: (place: string, server: Server) => void,
+  ): RealCall | undefined {
+    const args = copy([...given]);
+    [this.#server, this.#events, this.#turns, this.#onLine] = [args[0], [], 0, onLine];
+    this.#entering = name;
+    const call = this.#observe(name, args, () => this.#top[name]?.(...args));
+    return call.error instanceof Endless ? undefined : call;
+  }
+
+  #observe(name: string, args: unknown[], body: () => unknown): RealCall {
+    const [before, outer, events] = [copy(args), this.#events, []];
+    let [result, error]: [unknown, Error | undefined] = [undefined, undefined];
+    this.#events = events;
+    this.#depth++;
+    try {
+      result = body();
+    } catch (thrown) {
+      error = thrown instanceof Error ? thrown : new Error(`${thrown}`);
+    }
+    this.#depth--;
+    this.#events = outer;
+    const call = { name, args: before, after: copy(args[0]), result, error, events };
+    outer.push(call);
+    return call;
+  }
+}
+
+class Endless extends Error {}
+
+/** A deep copy, in which the same parts are shared. */
+export function copy<T>(value: T, copies = new Map<unknown, unknown>()): T {
+  if (typeof value !== "object" || value === null) return value;
+  if (value instanceof Set) return new Set(value) as T;
+  if (value instanceof Map) return new Map(value) as T;
+  if (copies.has(value)) return copies.get(value) as T;
+  const twin = Array.isArray(value) ? [] : Object.create(Object.getPrototypeOf(value));
+  copies.set(value, twin);
+  for (const [key, part] of Object.entries(value)) {
+    twin[key] = key === "rules" ? part : copy(part, copies);
+  }
+  return twin;
+}
+
+const compiled = new Map<string, string>();
+
+function javaScriptOf(text: string): string {
+  const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022 };
+  const script = compiled.get(text) ?? ts.transpileModule(text, { compilerOptions }).outputText;
+  compiled.set(text, script);
+  return script;
+}
+
+/** The text of a node, with the calls of `$`. */
+function rewritten(node: ts.Node, probe: Probe | undefined): string {
+  const source = node.getSourceFile().text;
+  let [text, end] = ["", node.getStart()];
+  node.forEachChild((child) => {
+    text += source.slice(end, child.getStart()) + rewritten(child, probe);
+    end = child.end;
+  });
+  text += source.slice(end, node.end);
+  return watched(node, probe?.rewrite(node, text) ?? text);
+}
+
+function watched(node: ts.Node, text: string): string {
+  const { parent } = node;
+  if (ts.isSourceFile(node)) return text;
+  if (ts.isPrivateIdentifier(node)) return text.replace("#", "$");
+  if (ts.isFunctionDeclaration(node) || ts.isClassDeclaration(node)) {
+    return `${text}\n$.top.${node.name?.text} = ${node.name?.text};`;
+  }
+  if (ts.isFunctionDeclaration(parent) && parent.body === node) {
+    if (!isStep(parent) && actionOf(parent) === undefined) return text;
+    return `{ return $.call("${parent.name?.text}", [...arguments], () => ${text}); }`;
+  }
+  if (!ts.isStatement(node)) return text;
+  const line = `$.line(${JSON.stringify(placeOf(node))});`;
+  let inner = text;
+  if (ts.isExpressionStatement(node) && !text.startsWith("super")) inner = `{ ${text}; ${line} }`;
+  else if (ts.isThrowStatement(node)) inner = `{ ${line} ${text} }`;
+  else if (ts.isContinueStatement(node)) inner = `{ ${headOf(node)} ${text} }`;
+  else if (ts.isIterationStatement(node, false)) inner = `{ ${headOf(node)} ${text} }`;
+  const isTurn = ts.isIterationStatement(parent, false);
+  return isTurn ? `{ $.turn(); ${inner} ${headOf(parent)} }` : inner;
+}
+
+/** The note for the loop around a node, if it is one in which a step function takes steps. */
+function headOf(node: ts.Node): string {
+  const loop = ts.findAncestor(node, (each) => ts.isIterationStatement(each, false));
+  const owner = ts.findAncestor(loop, ts.isFunctionLike);
+  if (!loop || !owner || !isStep(owner) || tagsOf(loop, "invariant").length === 0) return "";
+  return `$.head(${JSON.stringify(placeOf(loop))});`;
+}

@@ -1,0 +1,274 @@
+/** The values of terms in one small world, in which each unknown has a value. No solver is needed. */
+import { PREFIX } from "../code-proof/commands.ts";
+import { type Sort, type Term, TRUE, variable, visitSubterms } from "../code-proof/logic.ts";
+import { argument, conjuncts } from "../prover/terms.ts";
+import type * as V from "../prover/values.ts";
+
+/** Nil and NoOp are null. A set of servers is a number with one bit for each. */
+export type Datum = number | boolean | string | null | object;
+
+const LOWEST = -3;
+
+/** A quantifier over numbers is about indexes, and no log here leaves this range. */
+const NUMBERS = Array.from({ length: 20 }, (_, k) => LOWEST + k);
+
+const SETS = ["voters", "newVoters", "learners"];
+
+const OF_NUMBERS: Readonly<Record<string, (a: number, b: number) => Datum>> = {
+  "=": (a, b) => a === b,
+  "<=": (a, b) => a <= b,
+  "+": (a, b) => a + b,
+  "-": (a, b) => a - b,
+  "*": (a, b) => a * b + 0,
+  div: (a, b) => Math.floor(a / b),
+  mod: (a, b) => a - b * Math.floor(a / b),
+  both: (a, b) => a & b,
+  either: (a, b) => a | b,
+  without: (a, b) => a & ~b,
+  size: (a) => a.toString(2).replaceAll("0", "").length,
+};
+
+export class World {
+  readonly servers: readonly string[];
+  /** Values of TLA+, by the name with which their symbols begin. A set of records is an array. */
+  readonly roots = new Map<string, unknown>();
+  /** The records in those sets. */
+  readonly records: object[] = [];
+  readonly #symbols = new Map<string, Map<Datum | undefined, Datum>>();
+  readonly #variables = new Map<Term, Datum>();
+  protected readonly known = new Map<Term | string, Datum>();
+
+  constructor(servers: readonly string[]) {
+    this.servers = servers;
+  }
+
+  /** Gives an unknown its value, as the code has it. It has at most one argument. */
+  set({ op, sort, args }: Term, real: unknown, at = args[0] && this.value(args[0])): void {
+    const values = this.#symbols.get(op) ?? new Map();
+    this.#symbols.set(op, values.set(at, this.datumOf(sort, real)));
+  }
+
+  /** A value of the code as one of a sort. */
+  datumOf(sort: Sort, real: unknown): Datum {
+    if (sort === "Servers") {
+      return [...(real as string[])].reduce((bits, each) => bits | this.#bitOf(each), 0);
+    }
+    if (sort === "Cmd" && hasMembers(real)) {
+      // Two texts may stand for one command of the spec.
+      return this.#commandOf(SETS.map((name) => this.datumOf("Servers", membersIn(real)[name])));
+    }
+    return real === Number.POSITIVE_INFINITY ? Number.MAX_SAFE_INTEGER : (real as Datum);
+  }
+
+  #bitOf(server: Datum): number {
+    return server === null ? 0 : 1 << this.servers.indexOf(server as string);
+  }
+
+  #commandOf(sets: readonly Datum[]): string {
+    const lists = sets.map((bits) => this.servers.filter((p) => Number(bits) & this.#bitOf(p)));
+    return PREFIX + JSON.stringify(Object.fromEntries(SETS.map((name, k) => [name, lists[k]])));
+  }
+
+  /** All values of a sort. */
+  domain(sort: Sort): readonly Datum[] {
+    if (sort === "Int") return NUMBERS;
+    if (sort === "Bool") return [false, true];
+    if (sort === "Node") return [...this.servers, null];
+    if (sort === "Servers") return Array.from({ length: 2 ** this.servers.length }, (_, k) => k);
+    if (sort === "Str") return ["x", "y"];
+    return sort === "Cmd" ? ["x", null, this.#commandOf([1, 0, 0])] : this.records;
+  }
+
+  /** Runs `f` where a variable has this value. */
+  where<T>(variable: Term, datum: Datum, f: () => T): T {
+    const outer = this.#variables.get(variable);
+    this.#variables.set(variable, datum);
+    const result = f();
+    if (outer === undefined) this.#variables.delete(variable);
+    else this.#variables.set(variable, outer);
+    return result;
+  }
+
+  /** Whether a test passes for some values of the variables. It must fail outside of the guard. */
+  some([first, ...rest]: readonly Term[], test: () => boolean, guard = TRUE): boolean {
+    if (first === undefined) return test();
+    const all =
+      first.sort === "Int" && !rest[0] ? this.#numbers(first, guard) : this.domain(first.sort);
+    return all.some((x) => this.where(first, x, () => this.some(rest, test, guard)));
+  }
+
+  /** The numbers that the bounds in a guard leave for a variable. This only saves time. */
+  #numbers(x: Term, guard: Term): readonly number[] {
+    let [low, high] = [0, NUMBERS.length];
+    for (const {
+      op,
+      args: [a, b],
+    } of conjuncts(guard)) {
+      if (op !== "<=" || !a || !b) continue;
+      if (b === x && !a.free.includes(x)) low = Math.max(low, Number(this.value(a)) - LOWEST);
+      if (a === x && !b.free.includes(x)) high = Math.min(high, Number(this.value(b)) - LOWEST + 1);
+    }
+    return low < high ? NUMBERS.slice(low, high) : [];
+  }
+
+  /** What `f` gives for all values of the variables at which the guard holds. */
+  each<T>(vars: readonly Term[], guard: Term, f: () => T): T[] {
+    const found: T[] = [];
+    this.some(
+      vars,
+      () => {
+        if (this.holds(guard)) found.push(f());
+        return false;
+      },
+      guard,
+    );
+    return found;
+  }
+
+  holds(f: Term): boolean {
+    return this.value(f) === true;
+  }
+
+  value(term: Term): Datum {
+    if (term.literal !== undefined) return term.literal;
+    if (term.free.length === 0) return this.closed(term, term.definition ? term.op : term);
+    const bound = this.#variables.get(term);
+    return bound === undefined ? this.compute(term) : bound;
+  }
+
+  /** The value of a term without variables, which is computed once. */
+  protected closed(term: Term, key: Term | string): Datum {
+    const known = this.known.get(key);
+    if (known !== undefined) return known;
+    const datum = this.compute(term);
+    this.known.set(key, datum);
+    return datum;
+  }
+
+  protected compute(term: Term): Datum {
+    const { op, args, vars, definition, search, selects } = term;
+    switch (op) {
+      case "true":
+      case "false":
+        return op === "true";
+      case "Nil":
+      case "NoOp":
+        return null;
+      case "not":
+        return !this.holds(argument(term, 0));
+      case "and":
+        return args.every((each) => this.holds(each));
+      case "or":
+        return args.some((each) => this.holds(each));
+      case "=>":
+        return !this.holds(argument(term, 0)) || this.holds(argument(term, 1));
+      case "ite":
+        return this.value(argument(term, this.holds(argument(term, 0)) ? 1 : 2));
+    }
+    if (vars) {
+      const body = argument(term, 0);
+      return !this.some(vars, () => !this.holds(body), body.op === "=>" ? body.args[0] : TRUE);
+    }
+    if (definition) return this.value(definition);
+    if (search) {
+      const [low, high] = [Number(this.value(search.low)), Number(this.value(search.high))];
+      const found = this.selected(search);
+      if (search.direction === "up") return found[0] ?? Math.max(low, high);
+      return found.at(-1) ?? Math.min(low, high) - 1;
+    }
+    const data = args.map((each) => this.value(each));
+    const [a = null, b] = data;
+    if (selects) {
+      const found = this.selected(selects);
+      return data.length === 0 ? found.length : (found[Number(a) - 1] ?? 0);
+    }
+    if (term.meaning) return this.#defined(term.sort, term.meaning, data);
+    if (Object.hasOwn(OF_NUMBERS, op)) return OF_NUMBERS[op]?.(a as number, b as number) ?? null;
+    if (op === "member") return (this.#bitOf(a) & Number(b)) !== 0;
+    if (op === "isRecord") return hasMembers(a);
+    if (op.startsWith("Cmd.")) {
+      return hasMembers(a) ? this.datumOf("Servers", membersIn(a)[op.slice(4)]) : 0;
+    }
+    if (op.startsWith("command-")) return this.#commandOf(setsOf(term).map((x) => this.value(x)));
+    const found = this.#symbols.get(op)?.get(data[0]);
+    return found === undefined ? this.unknown(term, data) : found;
+  }
+
+  /** The numbers of a range at which a formula holds. */
+  protected selected({ i, low, high, holds }: NonNullable<Term["selects"]>): number[] {
+    const [first, end] = [Number(this.value(low)), Number(this.value(high))];
+    const all = Array.from({ length: end - first }, (_, k) => first + k);
+    return all.filter((x) => this.where(i, x, () => this.holds(holds)));
+  }
+
+  /** A symbol of the prover's `define`: a truth value, a set of servers, or the greatest number. */
+  #defined(sort: Sort, { bound, body }: NonNullable<Term["meaning"]>, data: Datum[]): Datum {
+    const free = body.free.filter((each) => !bound.includes(each));
+    const from = (k: number): Datum => {
+      const [parameter, x] = [free[k], bound[0]];
+      if (parameter) return this.where(parameter, data[k] ?? null, () => from(k + 1));
+      if (x === undefined) return this.holds(body);
+      const found = this.each(bound, body, () => this.value(x));
+      return sort === "Servers" ? this.datumOf(sort, found) : (found.at(-1) ?? 0);
+    };
+    return from(0);
+  }
+
+  /** The name of a symbol is the path to a part of a root. Where there is none, any value will do. */
+  protected unknown({ op, sort }: Term, data: readonly Datum[]): Datum {
+    const [root = "", ...path] = op.split(".");
+    const args = [...data];
+    let part = root.startsWith("Record-") ? args.shift() : this.roots.get(root);
+    for (const name of path) {
+      const key = name === "at" || name === "in" ? args.shift() : name;
+      if (name === "in") part = Array.isArray(part) && part.includes(key);
+      else if (name === "at" && Array.isArray(part)) part = part[Number(key) - 1];
+      else part = (part as Record<string, unknown> | undefined)?.[`${key}`];
+    }
+    if (part !== undefined) return this.datumOf(sort, part);
+    return sort === "Int" ? 0 : (this.domain(sort)[0] ?? null);
+  }
+
+  /** A value of TLA+ as plain data. A set or a sequence is an array. */
+  read(value: V.Value): unknown {
+    if (value.kind === "term") return this.value(value);
+    if (value.kind === "nothing") return undefined;
+    if (value.kind === "set") {
+      return value
+        .parts()
+        .flatMap((part) => this.each(part.vars, part.guard, () => this.read(part.value)));
+    }
+    if (value.kind === "record") {
+      const fields = [...value.fields].filter(([, { present }]) => this.holds(present));
+      return Object.fromEntries(fields.map(([name, field]) => [name, this.read(field.value)]));
+    }
+    const x = variable(value.kind === "sequence" ? "Int" : "Node");
+    const part = value.at(x);
+    const at = (key: Datum) => this.where(x, key, () => this.read(part));
+    if (value.kind === "function") return Object.fromEntries(this.servers.map((p) => [p, at(p)]));
+    return Array.from({ length: Number(this.value(value.length)) }, (_, k) => at(k + 1));
+  }
+}
+
+/** Whether a command is that of a configuration. */
+export function hasMembers(command: unknown): command is string {
+  return typeof command === "string" && command.startsWith(PREFIX);
+}
+
+/** The configuration in such a command. */
+export function membersIn(command: string): Record<string, string[]> {
+  return JSON.parse(command.slice(PREFIX.length));
+}
+
+const setsByCommand = new WeakMap<Term, Term[]>();
+
+/** The symbol for the command of a configuration has its three sets only in its facts. */
+function setsOf(command: Term): Term[] {
+  const sets = setsByCommand.get(command) ?? [];
+  visitSubterms(sets.length > 0 ? [] : [command], ({ op, args: [field, set] }) => {
+    if (op !== "=" || !set || field?.args[0]?.op !== command.op) return;
+    sets[SETS.indexOf(field.op.slice(4))] = set;
+  });
+  setsByCommand.set(command, sets);
+  return sets;
+}

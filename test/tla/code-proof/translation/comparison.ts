@@ -1,0 +1,233 @@
+/**
+ * Compares a real call with the executions from which the obligations of its function are made.
+ *
+ * An execution knows nothing of a step that it calls, or of earlier turns of a loop. It has new
+ * unknowns for the server afterwards. They get the values of the real run, and all else must follow.
+ */
+import type { ts } from "ts-morph";
+import type { Server } from "../../../../src/core/index.ts";
+import type { Random } from "../../../../src/fuzz/sim/random.ts";
+import type { Execution } from "../../../../src/tla/code-proof/actions.ts";
+import {
+  type Parameter,
+  parametersOf,
+  type Subject,
+} from "../../../../src/tla/code-proof/contracts.ts";
+import { SERVER } from "../../../../src/tla/code-proof/core-layout.ts";
+import { Memory } from "../../../../src/tla/code-proof/layout.ts";
+import { type Term, visitSubterms } from "../../../../src/tla/code-proof/logic.ts";
+import type { Mark, Obligation } from "../../../../src/tla/code-proof/machine.ts";
+import { SELF } from "../../../../src/tla/code-proof/spec.ts";
+import type { Value } from "../../../../src/tla/code-proof/values.ts";
+import {
+  bind,
+  bindScene,
+  bindState,
+  compactedOf,
+  variablesOf,
+} from "../../../../src/tla/code-replay/binding.ts";
+import type { RealCall } from "../../../../src/tla/code-replay/real-core.ts";
+import type { Scene } from "../../../../src/tla/code-replay/scenes.ts";
+import * as V from "../../../../src/tla/prover/values.ts";
+import { type Check, OpenWorld } from "./open-world.ts";
+import { sameness } from "./same.ts";
+
+/** What a real run has in the place of a mark. */
+interface Point {
+  readonly kind: Mark["kind"] | "throws";
+  readonly name?: string;
+  readonly args: readonly unknown[];
+  readonly result?: unknown;
+  readonly after?: unknown;
+}
+
+/** The ways through a function that a call has gone: one for each turn of a loop, and one to its end. */
+function pathsOf({ events, error, args, after, result }: RealCall, isStep: boolean): Point[][] {
+  const paths: Point[][] = [];
+  let path: Point[] = [];
+  for (const event of isStep ? events : []) {
+    if ("place" in event) {
+      const { place: name, server } = event;
+      const k = path.findIndex((point) => point.kind === "loop" && point.name === name);
+      if (k >= 0) paths.push([...path, { kind: "turn", name, args: [server] }]);
+      const loop: Point = path[k] ?? { kind: "loop", name, args: [server] };
+      path = [...(k >= 0 ? path.slice(0, k) : path), { ...loop, after: server }];
+    } else if (event.error)
+      return [...paths, [...path, { kind: "call", name: event.name, args: event.args }]];
+    else path.push({ ...event, kind: "call" });
+  }
+  const refuses = error?.name === "ActionNotEnabled" && !isStep;
+  const kind = error === undefined ? "returns" : refuses ? "refuses" : "throws";
+  return [...paths, [...path, { kind, args: [after, ...args.slice(1)], result }]];
+}
+
+/** An obligation that says that the execution is not to be believed where it fails. */
+const isNever = ({ name, isRefusal }: Obligation) =>
+  isRefusal || /^never (?!throws ActionNotEnabled)/.test(name);
+
+export class Comparison {
+  readonly parameters: readonly Parameter[];
+  readonly #executions: readonly Execution[];
+  readonly #isStep: boolean;
+  readonly #server: Value;
+  readonly #args: readonly Value[];
+
+  constructor(
+    { program }: Subject,
+    node: ts.FunctionDeclaration,
+    executions: readonly Execution[],
+    { isStep = false, messageType = undefined as string | undefined } = {},
+  ) {
+    const memory = new Memory(program);
+    this.parameters = parametersOf(node, messageType);
+    this.#executions = executions;
+    this.#isStep = isStep;
+    this.#server = memory.make(SERVER, "server");
+    this.#args = this.parameters.map(({ layout, name }) =>
+      layout === SERVER ? this.#server : memory.make(layout, `the-${name}`),
+    );
+  }
+
+  /** An execution beside a path, as far as the two have the same calls and loops. */
+  #beside(execution: Execution, path: readonly Point[], scene: Scene, random: Random) {
+    const world = new OpenWorld(scene.servers, random);
+    const steps = execution.trail.filter(({ after }) => after !== undefined);
+    const checks: Check[] = [];
+    const bindings: (() => void)[] = [];
+    let [sent, next, isWhole] = [scene.server.output.messages.length, 0, true];
+    let given = Number.POSITIVE_INFINITY;
+    for (const point of path) {
+      const isStep = point.kind === "call" || point.kind === "loop";
+      const isIt = (mark: Mark) => mark.kind === point.kind && mark.name === point.name;
+      const mark = (isStep ? steps.slice(next, next + 1) : execution.trail).find(isIt);
+      if (mark === undefined || (!isStep && next < steps.length)) {
+        [isWhole, given] = [false, steps[next]?.given ?? given];
+        break;
+      }
+      const [same, where] = [sameness(world, sent), `${point.kind} ${point.name ?? ""}`];
+      checks.push(() =>
+        world.holds(mark.pc) ? undefined : `the translation does not get to: ${where}`,
+      );
+      // Only a call has other arguments than the server that could have changed.
+      const args = isStep || this.#args[0] === this.#server ? mark.args : [];
+      for (const [k, value] of args.slice(0, isStep ? undefined : 1).entries()) {
+        checks.push(...same(value, point.args[k], `${where}: argument ${k}`));
+      }
+      if (point.kind === "returns" && mark.result)
+        checks.push(...same(mark.result, point.result, "result"));
+      if (mark.after === undefined || point.after === undefined) continue;
+      const [server, after] = [point.after as Server, mark.after];
+      bindings.push(() => {
+        bind(world, after.server, server);
+        if (mark.result) bind(world, mark.result, point.result);
+        // After an action the state is not unknown: the spec computes it.
+        const term = V.as("term", V.as("function", after.state.get("round") ?? V.NOTHING).at(SELF));
+        const [, name] = /^(v\d+)-/.exec(term.op) ?? [];
+        if (name === undefined || world.roots.has(`${name}-round`)) return;
+        bindState(
+          world,
+          name,
+          server.id,
+          variablesOf(server, compactedOf(server, scene), scene.servers),
+        );
+      });
+      [sent, next] = [server.output.messages.length, next + 1];
+    }
+    const prepare = () => {
+      bind(world, this.#server, scene.server);
+      bindScene(world, scene, this.#args);
+      for (const each of bindings) each();
+      return world;
+    };
+    const obligations = execution.obligations.filter((each) => each.given.length <= given);
+    return { execution, isWhole, checks, obligations, prepare };
+  }
+
+  /**
+   * Compares a call. "excused": the translation differs, but an obligation says so.
+   *
+   * @param isAllowed the proof is about this scene, so all hypotheses and all obligations must hold
+   * @throws Error with what differs
+   */
+  compare(scene: Scene, call: RealCall, random: Random, isAllowed: boolean): "same" | "excused" {
+    for (const path of pathsOf(call, this.#isStep)) {
+      const all = this.#executions.map((each) => this.#beside(each, path, scene, random));
+      const wrongs: string[] = [];
+      const isSame = all.some(({ execution, isWhole, checks, obligations, prepare }) => {
+        if (!isWhole) return false;
+        const world = prepare();
+        const { given } = execution.neverReturns;
+        const wrong = world.settle([...checks, ...(isAllowed ? hypotheses(world, given) : [])]);
+        const lost =
+          wrong ?? (isAllowed ? obligations.find((each) => isFalse(world, each))?.name : undefined);
+        if (lost !== undefined) wrongs.push(wrong ?? `the obligation ${lost} is false`);
+        return lost === undefined;
+      });
+      if (isSame) continue;
+      const isExcused = all.some(({ obligations, prepare }) => {
+        const world = prepare();
+        const nevers = obligations.filter(isNever);
+        return !world.settle(
+          [() => (nevers.some((each) => isFalse(world, each)) ? undefined : "it holds")],
+          50,
+        );
+      });
+      if (isExcused && !isAllowed) return "excused";
+      const way = path.map(({ kind, name }) => name ?? kind).join(", ");
+      throw new Error(
+        `${call.name} (${way}): ${wrongs.join("; ") || `no execution has this: ${call.error}`}`,
+      );
+    }
+    return "same";
+  }
+
+  /** The obligations that are false of a real call, while all their hypotheses are true. */
+  refuted(scene: Scene, call: RealCall, random: Random, wanted: RegExp): string[] {
+    return pathsOf(call, this.#isStep).flatMap((path) =>
+      this.#executions.flatMap((execution) => {
+        const { obligations, prepare } = this.#beside(execution, path, scene, random);
+        const candidates = obligations.filter(({ name }) => wanted.test(name));
+        const world = candidates.length > 0 ? prepare() : undefined;
+        const isRefuted = (each: Obligation) =>
+          world &&
+          !world.settle(
+            [
+              () => (isFalse(world, each) ? undefined : "it holds"),
+              ...hypotheses(world, each.given),
+            ],
+            60,
+          );
+        return candidates.filter(isRefuted).map(({ name }) => name);
+      }),
+    );
+  }
+
+  /** The facts that z3 gets with a symbol must be true of its meaning. Returns a symbol with a false one. */
+  falseFact(scene: Scene, random: Random): string | undefined {
+    for (const execution of this.#executions.slice(0, 1)) {
+      const world = this.#beside(execution, [], scene, random).prepare();
+      const symbols = new Map<string, Term>();
+      const { obligations, neverReturns } = execution;
+      visitSubterms([...neverReturns.given, ...obligations.map(({ goal }) => goal)], (term) => {
+        if (term.facts && !term.definition) symbols.set(term.op, term);
+        if (term.selects) world.selections.set(term.op.replace(/^\w+/, "rank"), term.selects);
+      });
+      for (const [name, symbol] of symbols) {
+        if (!symbol.facts?.().every((f) => world.holds(f))) return name;
+      }
+    }
+    return undefined;
+  }
+}
+
+function hypotheses(world: OpenWorld, given: readonly Term[]): Check[] {
+  return given.map(
+    (f) => () => (world.holds(f) ? undefined : `this is assumed: ${f.text.slice(0, 400)}`),
+  );
+}
+
+/** A variable that only the goal has may have any value. */
+function isFalse(world: OpenWorld, { given, goal }: Obligation): boolean {
+  const own = goal.free.filter((x) => !given.some(({ free }) => free.includes(x)));
+  return world.some(own, () => !world.holds(goal));
+}

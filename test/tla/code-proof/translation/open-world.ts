@@ -1,0 +1,73 @@
+/**
+ * A world that also finds values for what an execution leaves open, such as the element that a turn
+ * of a loop gets. The proof holds for all of them, so a real run must agree with one.
+ */
+import type { Random } from "../../../../src/fuzz/sim/random.ts";
+import type { Term } from "../../../../src/tla/code-proof/logic.ts";
+import { type Datum, World } from "../../../../src/tla/code-replay/world.ts";
+
+/** Says what is wrong, if anything is. */
+export type Check = () => string | undefined;
+
+export class OpenWorld extends World {
+  readonly #random: Random;
+  readonly #choices = new Map<string, Datum>();
+  /** The values of the terms that rest on a choice. */
+  readonly #unsteady = new Map<Term | string, Datum>();
+  readonly #asked = new Set<string>();
+  #looks = 0;
+  /** The selections, by the names of their symbols for ranks. */
+  readonly selections = new Map<string, NonNullable<Term["selects"]>>();
+
+  constructor(servers: readonly string[], random: Random) {
+    super(servers);
+    this.#random = random;
+  }
+
+  protected override closed(term: Term, key: Term | string): Datum {
+    if (this.#unsteady.has(key)) {
+      this.#looks++;
+      return this.#unsteady.get(key) as Datum;
+    }
+    const looks = this.#looks;
+    const datum = super.closed(term, key);
+    if (this.#looks > looks) {
+      this.known.delete(key);
+      this.#unsteady.set(key, datum);
+    }
+    return datum;
+  }
+
+  protected override unknown(term: Term, data: readonly Datum[]): Datum {
+    const selection = this.selections.get(term.op);
+    if (selection) return this.selected(selection).indexOf(Number(data[0])) + 1;
+    // A free variable is a choice of the spec. A result is that of a function with `@ensures`.
+    if (!term.isOpen && !/^(\?|result\d)/.test(term.op)) return super.unknown(term, data);
+    const key = `${term.op} ${data}`;
+    this.#looks++;
+    this.#asked.add(key);
+    if (!this.#choices.has(key)) {
+      const all = this.domain(term.sort);
+      const isSmall = term.sort === "Int" && this.#random.happens(600);
+      this.#choices.set(key, isSmall ? this.#random.below(4) : this.#random.pick(all));
+    }
+    return this.#choices.get(key) as Datum;
+  }
+
+  /** Looks for choices with which all checks pass. If it finds none, it says what is wrong. */
+  settle(checks: readonly Check[], tries = 1500): string | undefined {
+    let left = tries;
+    for (;;) {
+      const failing = checks.find((check) => check() !== undefined);
+      if (failing === undefined) return undefined;
+      for (;;) {
+        this.#unsteady.clear();
+        this.#asked.clear();
+        const wrong = failing();
+        if (wrong === undefined) break;
+        if (this.#asked.size === 0 || left-- <= 0) return wrong;
+        for (const key of this.#asked) if (this.#random.happens(600)) this.#choices.delete(key);
+      }
+    }
+  }
+}

@@ -1,0 +1,41 @@
+import { join } from "node:path";
+import { expect } from "vitest";
+import { packageFolder } from "../../../../src/support/environment.ts";
+import type { Subject } from "../../../../src/tla/code-proof/contracts.ts";
+import { load } from "../../../../src/tla/code-proof/program.ts";
+import { specOf } from "../../../../src/tla/code-proof/prove-code.ts";
+import { readSources, type Sources } from "../../../../src/tla/code-proof/source.ts";
+import { targetsOf } from "../../../../src/tla/code-proof/targets.ts";
+import { treeOf } from "../../prover/tools.ts";
+import { Comparison } from "./comparison.ts";
+
+export const CORE = readSources(join(packageFolder(), "src", "core"));
+
+export async function subjectOf(sources: Sources): Promise<Subject> {
+  const spec = specOf(await treeOf(join(packageFolder(), "spec", "proofs", "CodeLemmas.tla")));
+  return { program: load(sources), spec };
+}
+
+/** A function of the proof, with the very executions that z3 gets. */
+export function targetOf(subject: Subject, name: string) {
+  const { node, kind, action, execute } =
+    targetsOf(subject).find((each) => each.name === name) ?? {};
+  if (!node || !execute) throw new Error(`The proof has no function ${name}.`);
+  const [plainName = "", messageType] = name.split(/[()]/);
+  const isStep = kind === "step";
+  const comparison = new Comparison(subject, node, execute(), { isStep, messageType });
+  return { node, plainName, messageType, isStep, isNew: action === "Init", comparison };
+}
+
+/** A text that a file has once, and what takes its place. */
+export type Edit = readonly [file: string, find: string, by: string];
+
+export function edited(...edits: readonly Edit[]): Sources {
+  const sources = new Map(CORE);
+  for (const [file, find, by] of edits) {
+    const pieces = sources.get(file)?.split(find);
+    expect(pieces, `${file} has once: ${find}`).toHaveLength(2);
+    sources.set(file, pieces?.join(by) ?? "");
+  }
+  return sources;
+}
