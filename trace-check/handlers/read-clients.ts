@@ -35,13 +35,8 @@ export function readAsked(fields: Fields): Asked {
 
 function flatNameOfCommand(command: unknown): string | undefined {
   if (typeof command !== "object" || command === null || Array.isArray(command)) return undefined;
-  try {
-    return flatNameOf(readApplied([command])[0]?.entry ?? {});
-  } catch (error) {
-    // A command may have any field. If it cannot be read as an entry, no entry has its fields.
-    if (error instanceof FormatError) return undefined;
-    throw error;
-  }
+  const entry = readApplied([command])[0]?.entry;
+  return entry && flatNameOf(entry);
 }
 
 const CLIENT = /^(client|clerk|session)(id)?$/;

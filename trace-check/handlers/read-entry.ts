@@ -1,4 +1,5 @@
 /** Reads entries. Every field of an entry is kept, so that every field is compared. */
+import { FormatError } from "../../src/trace/error.ts";
 import type { TraceConfiguration } from "../../src/trace/format.ts";
 import { asObject } from "../../src/trace/shape.ts";
 import { fieldNamed, normalizeName, Spelling } from "../lenient-decoding/spelling.ts";
@@ -33,8 +34,18 @@ export function readApplied(all: unknown): readonly AppliedValue[] {
   };
   return listOf(all, "what was applied", (value) => {
     const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
-    return { json: canonicalJson(value), entry: isObject ? readEntry(value, termOf) : undefined };
+    return { json: canonicalJson(value), entry: isObject ? asEntry(value, termOf) : undefined };
   });
+}
+
+/** A command may have any field. If it cannot be read as an entry, it is only a command. */
+function asEntry(value: object, termOf: TermReader): LoggedEntry | undefined {
+  try {
+    return readEntry(value, termOf);
+  } catch (error) {
+    if (error instanceof FormatError) return undefined;
+    throw error;
+  }
 }
 
 type TermReader = (term: unknown) => number | undefined;

@@ -238,7 +238,8 @@ export class OutcomeJudge {
     if (state.snapshotTerm && !state.snapshotIndex) this.#inferences.add("bareTerm");
     if (isInitial) this.#committed.noteInitialSnapshot(snapshotIndex);
     const reach = Math.max(log?.entries.length ?? 0, state.lastLogIndex ?? 0, snapshotIndex);
-    if (isInitial && (reach > 0 || state.currentTerm)) this.#inferences.add("start");
+    if (isInitial && (reach > 0 || state.currentTerm || state.lastLogTerm))
+      this.#inferences.add("start");
     this.#committed.noteCommitted(Math.max(commitIndex, lastApplied, snapshotIndex));
     if (answered !== undefined)
       for (const { index } of answered) this.#committed.noteCommitted(index ?? 0);

@@ -7,6 +7,7 @@ import type { Call, HandlerHeader, LoggedEntry, LoggedState } from "../handlers/
 import { Indexing } from "../handlers/indexing.ts";
 import { Allowed } from "./allowed.ts";
 import { Commands } from "./commands.ts";
+import { HarmlessValues } from "./harmless-values.ts";
 import { Notes } from "./notes.ts";
 import { type Moment, SafeSpec } from "./spec.ts";
 import { Start } from "./start.ts";
@@ -178,6 +179,7 @@ export class Cluster {
   readonly commands = new Commands();
   readonly indexing = new Indexing();
   readonly notes = new Notes();
+  readonly harmless = new HarmlessValues();
   readonly servers: Server[] = [];
   leaders = 0;
   /** How many entries were appended by calls that do not log them. */

@@ -21,7 +21,7 @@ import { noteDifferences, type TakenCall } from "./differences.ts";
 import { type Fault, LineFails, type Refused } from "./faults.ts";
 import { noteGuesses, refuseIfGuessed } from "./guesses.ts";
 import { waitOf } from "./order.ts";
-import { sentAs } from "./receiving.ts";
+import { isRefusal, sentAs } from "./receiving.ts";
 import { continueLeadership } from "./start-leader.ts";
 import type { ServerView } from "./state.ts";
 import type { Sent } from "./wire.ts";
@@ -322,6 +322,9 @@ export class CallJudge {
   #count(taken: TakenCall): TraceAction | undefined {
     const { received, sent } = taken.call;
     const { rules } = this;
+    const { harmless } = this.cluster;
+    if ((received !== null && isRefusal(received)) || sent.some(isRefusal)) harmless.add("refusal");
+    harmless.takeCounts(taken.call, taken.s.role === "Leader");
     this.seen.messages += sent.length + Number(received !== null);
     if (received?.success === true && (received.matchIndex ?? received.id) === undefined)
       this.seen.bareReplies++;

@@ -80,6 +80,7 @@ export function receive(s: Server, call: Call, found: Sent | undefined): Message
 }
 
 function sendUnlogged(cluster: Cluster, logged: LoggedMessage): Sent {
+  cluster.harmless.add("unlogged");
   if (isUnloggedBallot(cluster, logged)) {
     const send = logged.type === "RequestVoteRequest" ? voteRequestOf : grantedVoteOf;
     const message = send(cluster.server(logged.from), cluster.server(logged.to), logged.term);

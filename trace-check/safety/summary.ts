@@ -41,6 +41,7 @@ export function basisOf(judge: CallJudge): Basis {
       "the commands that witnesses receive or store, what they apply, and the members in their entries",
     hasSnapshots && "the contents of snapshots",
     seen.bareReplies > 0 && "which request a reply without matchIndex or id answers",
+    ...cluster.harmless.notCompared,
     ...clients.notCompared,
     ...undecided.reasons,
   ].filter((what) => what !== false);
