@@ -190,6 +190,11 @@ impl Server {
         if message.msg_type == MessageType::MsgSnapshot && is_too_old && flags::avoids("snapshot-older-than-request") {
             return;
         }
+        if self.must_answer_old_candidate(&message) {
+            let mut refusal = Message { to: message.from, from: message.to, reject: true, ..Default::default() };
+            (refusal.msg_type, refusal.term) = (MessageType::MsgRequestVoteResponse, self.node.raft.term);
+            return self.node.raft.msgs.push(refusal);
+        }
         // raft drops a proposal that it cannot take, and a reply of a server that it does not know.
         let was_pre_candidate = self.node.raft.state == StateRole::PreCandidate;
         let check_quorum = self.node.raft.check_quorum;
@@ -206,6 +211,15 @@ impl Server {
         let is_old_leader = message.msg_type == MessageType::MsgHeartbeat && message.term < raft.term;
         let would_ask = raft.promotable() && raft.prs().conf().voters().contains(message.from);
         is_old_leader && !would_ask && flags::avoids("old-leader-ignored")
+    }
+
+    /// The crate ignores a candidate of an earlier term too. If this server campaigns and never asks that
+    /// candidate, both raise their terms at the same pace, and the candidate may stay behind for a long time.
+    fn must_answer_old_candidate(&self, message: &Message) -> bool {
+        let raft = &self.node.raft;
+        let is_old_candidate = message.msg_type == MessageType::MsgRequestVote && message.term < raft.term;
+        let asks_others = raft.promotable() && !raft.pre_vote && !raft.prs().conf().voters().contains(message.from);
+        is_old_candidate && asks_others && flags::avoids("old-leader-ignored")
     }
 
     pub fn propose(&mut self, id: Option<&str>, command: &str) {
