@@ -1,6 +1,6 @@
 -------------------------------- MODULE Code --------------------------------
 (***************************************************************************)
-(* What it means that src/core implements RaftComplete.tla.                *)
+(* What it means that src/core implements RaftAddresses.tla.               *)
 (* `lockstep prove Code` proves it from the TypeScript source.             *)
 (*                                                                         *)
 (* c and d are a server of the code before and after a call, as records    *)
@@ -8,7 +8,7 @@
 (* Set of servers is a set.  A Map is [keys, at].  What may be null is     *)
 (* [isSet, value].  s is the server of the spec that takes the step.       *)
 (***************************************************************************)
-EXTENDS RaftComplete
+EXTENDS RaftAddresses
 
 SameSet(A, B) == A \subseteq B /\ B \subseteq A
 
@@ -309,11 +309,44 @@ WasStored(s, stored) ==
       /\ \A i \in (snapshotIndex[s] + 1) .. Len(log[s]) : stored.log[i - snapshotIndex[s]] = log[s][i]
       /\ \A k \in 1 .. Len(stored.log) : stored.log[k].command = log[s][k + snapshotIndex[s]].command
 
-\* There is a voter, no voter is a learner, and the voters or the learners change.
-IsChange(c, members) ==
+\* There is a voter, and no voter is a learner.
+AreMembers(members) ==
   LET learners == {p \in Server : members.learners.isSet /\ p \in members.learners.value}
-  IN  /\ ~IsEmpty(members.voters) /\ \A p \in members.voters : p \notin learners
-      /\ ~(SameSet(members.voters, c.configuration.voters) /\ SameSet(learners, c.configuration.learners))
+  IN  ~IsEmpty(members.voters) /\ \A p \in members.voters : p \notin learners
+
+\* The command has the members that the server has, and no change is under way.
+RepeatsMembers(c, command) ==
+  /\ SameConfiguration(MembersIn(command), c.configuration) /\ IsEmpty(c.configuration.newVoters)
+  /\ Len(Placed(c)) = 0 \/ LastPlaced(c).index <= c.commitIndex
+
+-----------------------------------------------------------------------------
+(***************************************************************************)
+(* Steps that a crash takes back                                           *)
+(*                                                                         *)
+(* No message of such a step was sent, so no other server depends on it.   *)
+(* But its host may have executed entries.  They stay committed in the     *)
+(* behavior without these steps.  host-freedoms.ts proves three things:    *)
+(*                                                                         *)
+(* 1. Only AdvanceCommitIndex changes Committed.  So what a server has     *)
+(*    learned from its leader needs none of its own steps.                 *)
+(* 2. Only AdvanceCommitIndex and HandleAppendEntriesResponse change the   *)
+(*    Counts of a server that Leads before and after.                      *)
+(* 3. A leader with the same Counts, whose log LacksOnlyCommands, can take *)
+(*    these two steps up to the end of that log, and gets the same Counts. *)
+(*                                                                         *)
+(* So the behavior keeps these two kinds of steps, and drops the others.   *)
+(***************************************************************************)
+
+Committed       == committed
+Leads(s)        == role[s] = Leader
+OwnLog(s)       == log[s]
+LatestChange(s) == LatestConfigurationIndex(log[s])
+
+Counts(s) == [role |-> role[s], term |-> currentTerm[s], commit |-> commitIndex[s], match |-> matchIndex[s]]
+
+LacksOnlyCommands(s, durable) ==
+  /\ Len(durable) <= Len(log[s]) /\ LatestChange(s) <= Len(durable)
+  /\ \A i \in 1 .. Len(durable) : durable[i] = log[s][i]
 
 -----------------------------------------------------------------------------
 (* What the proof of the code takes from the spec.  CodeLemmas proves it of all reachable states. *)

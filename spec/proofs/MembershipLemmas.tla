@@ -110,14 +110,15 @@ FixedMembersStay ==
 
 OneApart(v, w) == Cardinality((v \ w) \cup (w \ v)) <= 1
 
-\* Each change ends a joint phase, begins one, or moves one voter.
+\* Each change ends a joint phase, begins one, or moves at most one voter.
 ChangesFollowRules ==
   \A t \in Terms, n \in Indexes : Point(t, n) /\ at[t][n].index > 0 =>
     LET a == at[t][n]
     IN  IF IsJoint(a.before) THEN a.now.voters = a.before.newVoters
         ELSE IF IsJoint(a.now) THEN a.now.voters = a.before.voters
-        ELSE /\ OneApart(a.before.voters, a.now.voters)
-             /\ ByApplied \/ TermAt(termLog[t], a.base) = termLog[t][a.index].term
+        ELSE \/ a.now.voters = a.before.voters
+             \/ /\ OneApart(a.before.voters, a.now.voters)
+                /\ ByApplied \/ TermAt(termLog[t], a.base) = termLog[t][a.index].term
 
 \* The base of a change was committed when the change was appended.
 BasesAreCommitted == \A t \in Terms, n \in Indexes : Point(t, n) => CommittedBy(at[t][n].base, t)
@@ -284,7 +285,7 @@ SiblingsOfOneTermAreOne ==
   \A t, u \in Terms, n, m \in Indexes :
     Siblings(t, n, u, m) /\ TermOfChange(t, n) = TermOfChange(u, m) => at[t][n].now = at[u][m].now
 
-\* Appended configurations are near: they are equal, successive, or siblings of which one is joint.
+\* Appended configurations are near: they are equal, successive, or siblings of which one keeps the voters.
 AppendedAreNear ==
   ~ByApplied => \A t, u \in Terms, n, m \in Indexes :
     Share(t, n, u, m, at[t][n].base) /\ Share(t, n, u, m, at[u][m].base) => Near(at[t][n].now, at[u][m].now)

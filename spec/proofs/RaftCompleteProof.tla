@@ -3,20 +3,22 @@
 (* What is proved of RaftComplete.tla.  RaftLemmas has elections and logs, *)
 (* and MembershipLemmas has changing members.  This module adds snapshots  *)
 (* and reads.  A transfer of leadership needs no lemma: it is a Timeout.   *)
+(* The theorems are about AddressesSpec, which has every behavior of       *)
+(* CompleteSpec, and also those in which addresses change.                 *)
 (***************************************************************************)
-EXTENDS MembershipLemmas, ForgottenSnapshotRules, ForgottenReadRules, ForgottenMembershipRules
+EXTENDS MembershipLemmas, RaftAddresses, ForgottenSnapshotRules, ForgottenReadRules, ForgottenMembershipRules
 
 THEOREM Safety ==
-  CompleteSpec => /\ [](ElectionSafety /\ LogMatching /\ LeaderCompleteness /\ StateMachineSafety)
-                  /\ [][ElectionSafetyStep /\ LeaderAppendOnlyStep]_completeVars
+  AddressesSpec => /\ [](ElectionSafety /\ LogMatching /\ LeaderCompleteness /\ StateMachineSafety)
+                   /\ [][ElectionSafetyStep /\ LeaderAppendOnlyStep]_completeVars
 
 THEOREM Snapshots ==
-  CompleteSpec => /\ [](SnapshotIsApplied /\ SnapshotIsCommitted /\ CompactedEntriesAgree)
-                  /\ [][SnapshotGrowsStep]_completeVars
+  AddressesSpec => /\ [](SnapshotIsApplied /\ SnapshotIsCommitted /\ CompactedEntriesAgree)
+                   /\ [][SnapshotGrowsStep]_completeVars
 
-THEOREM Reads == CompleteSpec => []ReadsSeeWhatWasCommitted
+THEOREM Reads == AddressesSpec => []ReadsSeeWhatWasCommitted
 
-THEOREM Members == CompleteSpec => []CommittedIsDurable /\ [][SuccessiveMajoritiesMeetStep]_completeVars
+THEOREM Members == AddressesSpec => []CommittedIsDurable /\ [][SuccessiveMajoritiesMeetStep]_completeVars
 
 VARIABLE
   successor  \* [t]: the term after t that was the first in time to be won, or 0
@@ -109,7 +111,7 @@ ForgottenEveryChangeIsApplied(s)       == TRUE
 (* The outline, and the hints for z3 *)
 
 ProofInit == CompleteInit
-ProofNext == CompleteNext
+ProofNext == AddressesNext
 
 Shapes ==
   /\ RaftShapes /\ MembershipShapes

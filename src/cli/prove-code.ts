@@ -8,7 +8,6 @@ import { statsOf } from "../support/folders.ts";
 import {
   HOST_CONTRACT,
   HOST_REQUIRES,
-  OWN_SERVER,
   TRUSTED,
   theoremAbout,
 } from "../tla/code-proof/host-contract.ts";
@@ -131,7 +130,6 @@ export function codeDocument(proof: CodeProof) {
     theorem,
     hostContract: HOST_CONTRACT,
     hostRequires: HOST_REQUIRES,
-    ownServer: OWN_SERVER,
     reliesOn: TRUSTED,
   };
 }
@@ -166,7 +164,12 @@ export function codeFailures(
   return [...lines, ...missed];
 }
 
-const KINDS = { action: "action", step: "step function", helper: "helper" } as const;
+const KINDS = {
+  action: "action",
+  step: "step function",
+  helper: "helper",
+  container: "PackedEntries method",
+} as const;
 
 function rowOf(kind: FunctionResult["kind"], proof: CodeResult, io: CommandIo): string[][] {
   const all = proof.functions.filter((each) => each.kind === kind);
@@ -188,7 +191,9 @@ function wrapped(first: string, text: string): string {
 
 /** The report. It has the theorem only if all was proved in this run. */
 export function codeReport(proof: CodeProof, flags: string, io: CommandIo): string {
-  const rows = (["action", "step", "helper"] as const).flatMap((kind) => rowOf(kind, proof, io));
+  const rows = (["action", "step", "helper", "container"] as const).flatMap((kind) =>
+    rowOf(kind, proof, io),
+  );
   const head = [markedTable(rows, [2]), `  in ${duration(proof.seconds)}`, ""];
   if (!proof.holds) return [...head, ...codeFailures(proof, flags, io), ""].join("\n");
   if (!isWhole(proof)) {
@@ -208,7 +213,6 @@ export function codeReport(proof: CodeProof, flags: string, io: CommandIo): stri
     "It trusts:",
     ...[...TRUSTED, ...trusted].map((each) => wrapped("  - ", each)),
     "",
-    wrapped("", OWN_SERVER),
     styled(io, "green", "PROVED for every host that keeps this contract."),
     "",
   ].join("\n");

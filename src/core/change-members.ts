@@ -34,7 +34,7 @@ export interface Members {
  * @returns the index of the first configuration of the change; null if this server does not lead,
  * an earlier change is in progress, or nothing would change
  * @step
- * @requires IsChange(server, members)
+ * @requires AreMembers(members)
  */
 export function changeMembers(server: Server, members: Members): Index | null {
   const { voters, learners = [], addresses, left } = members;
@@ -51,7 +51,7 @@ export function changeMembers(server: Server, members: Members): Index | null {
   if (isSameConfiguration(now, alone)) {
     const [said, next] = [now, alone].map((one) => JSON.stringify([one.addresses, one.left]));
     if (said === next) return null;
-    // Only the host's fields change. To Raft this is an ordinary command.
+    // Only the host's fields change, so the entry repeats the members: see RaftAddresses.tla.
     clientRequest(server, commandOf(alone));
   } else {
     const joint: Configuration = { ...alone, voters: now.voters, newVoters: voters };

@@ -34,7 +34,7 @@ import type {
  * @returns the index of the new entry
  * @throws ActionNotEnabled on a server that is not the leader
  * @throws RangeError for a command that would change the members
- * @requires !HasMembers(command)
+ * @requires !HasMembers(command) || RepeatsMembers(server, command)
  * @ensures result === server.log.lastIndex
  */
 export function clientRequest(server: Server, command: Command): Index {

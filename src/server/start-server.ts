@@ -1,15 +1,9 @@
 import { dirname, isAbsolute, relative, resolve, sep } from "node:path";
-import {
-  createServer,
-  type Message,
-  restart,
-  type Server,
-  type ServerId,
-  type ServerOptions,
-} from "../core/index.ts";
+import type { Message, Server, ServerId, ServerOptions } from "../core/index.ts";
 import { sameServers } from "../trace/same-servers.ts";
 import { textOf } from "./codec/index.ts";
 import { ClientEndpoints } from "./endpoints/client-endpoints.ts";
+import { calls } from "./host/core-calls.ts";
 import { Host } from "./host/host.ts";
 import type { HostOptions } from "./host/host-options.ts";
 import { restoreTo } from "./host/machine-calls.ts";
@@ -278,9 +272,9 @@ function createCore(
     observer: trace === null ? null : (server, step) => trace.observe(server, step),
     ...(options.rules === undefined ? {} : { rules: options.rules }),
   };
-  if (opened.isNew) return createServer(coreOptions);
+  if (opened.isNew) return calls.createServer(coreOptions);
   const { currentTerm, votedFor, snapshot, entries } = opened.state;
-  return restart(coreOptions, { currentTerm, votedFor, snapshot, log: entries });
+  return calls.restart(coreOptions, { currentTerm, votedFor, snapshot, log: entries });
 }
 
 async function openTransport(

@@ -26,6 +26,8 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   "src/fuzz/history": ["src/server/state-machine"],
   "src/fuzz/sim": ["src/core", "src/server/state-machine", "src/trace", "src/fuzz/history"],
   "src/fuzz/whole-servers": [
+    "src/core",
+    "src/tla/code-proof",
     "src/server/state-machine",
     "src/server",
     "src/fuzz/sim",

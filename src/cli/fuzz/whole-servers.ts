@@ -36,6 +36,9 @@ interface Summary {
   readonly tasks: Record<string, number>;
   readonly faults: Record<string, number>;
   readonly outcomes: Record<string, number>;
+  /** The hard cases of the host's contract, and those outside of it. */
+  readonly hardCases: Record<string, number>;
+  readonly outside: Record<string, number>;
   /** Runs whose history was too large to check. */
   readonly undecided: string[];
   failure: Failure | null;
@@ -53,6 +56,8 @@ export async function fuzzWholeServers(options: Options, io: CommandIo): Promise
     tasks: {},
     faults: {},
     outcomes: {},
+    hardCases: {},
+    outside: {},
     undecided: [],
     failure: null,
   };
@@ -86,6 +91,8 @@ async function runNext(simulator: Simulator, options: Options, traces: string, s
   for (const task of result.tasks) summary.tasks[task] = (summary.tasks[task] ?? 0) + 1;
   addCounts(summary.faults, result.faults);
   addCounts(summary.outcomes, result.outcomes);
+  addCounts(summary.hardCases, result.hardCases);
+  addCounts(summary.outside, result.outside);
   if (result.isUndecided) summary.undecided.push(`seed ${seed}`);
   const violation =
     result.violation ?? (result.isTraced ? await checkTraces(traces, summary) : null);
@@ -143,6 +150,8 @@ function textOf(summary: Summary): string {
     `The operator's tasks:\n${countsTable(tasks)}`,
     `The faults that occurred:\n${countsTable(summary.faults)}`,
     `What the servers did about bad disks:\n${countsTable(summary.outcomes)}`,
+    `The servers kept the contract of a host, also in these cases:\n${countsTable(summary.hardCases)}`,
+    `Where the operator or a damaged disk left that contract:\n${countsTable(summary.outside)}`,
   ].join("\n");
 }
 

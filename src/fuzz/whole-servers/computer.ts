@@ -5,6 +5,8 @@ import { encodeQuery } from "../../server/state-machine/index.ts";
 import { type AnyStateMachine, KeyValueMachine } from "../../server/state-machine.ts";
 import type { Files } from "../../server/storage/files.ts";
 import { Process } from "./clock.ts";
+import type { Cluster } from "./contract/cluster.ts";
+import type { Life } from "./contract/life.ts";
 import { Disk } from "./disk.ts";
 import { MemoryFiles } from "./memory-files.ts";
 import { messageOf, type World } from "./world.ts";
@@ -16,11 +18,13 @@ export const SEGMENT_BYTES = 4096;
 /** What a server logs when it has written a file again from memory. */
 const REPAIRS = ["replaced the damaged snapshot", "server.json was damaged or missing"];
 
-/** The flags that an operator gives a server. */
+const TORN = "cut the torn end of the log";
+
+/** The flags that an operator gives a server, and the cluster that they are meant for. */
 export type Flags = Pick<
   NodeServerOptions,
   "servers" | "joins" | "founding" | "traceFile" | "traceMembers"
->;
+> & { readonly cluster: Cluster };
 
 /** A computer with a disk, on which one server may run. */
 export class Computer {
@@ -44,6 +48,8 @@ export class Computer {
   remedy = "";
   /** Whether its disk gives the server a reason to stop by itself. */
   mayFail = false;
+  /** Whether its files have damage that no server can notice, as the manual says. */
+  hasHiddenDamage: () => boolean = () => false;
   /** The message of a server that stopped by itself or refused to start; null after a start. */
   failure: string | null = null;
   /** Its `server.json` after the first start on this disk. */
@@ -94,14 +100,21 @@ export class Computer {
     this.failure = null;
     this.store = new KeyValueMachine();
     this.remedy = "";
+    const { cluster, ...flags } = this.flags;
+    const life = world.monitor.watch(this.process, {
+      ...{ cluster, files: this.disk.stored, path: folder },
+      mayLoseLock: () => this.mayFail,
+      hasHiddenDamage: () => this.hasHiddenDamage(),
+    });
     const options: NodeServerOptions = {
-      ...{ ...this.flags, id, clusterId: CLUSTER, folder, files, listen },
-      machine: this.#slow(this.store),
+      ...{ ...flags, id, clusterId: CLUSTER, folder, files, listen },
+      machine: this.#slow(this.store, life),
       segmentBytes: SEGMENT_BYTES,
       limits: { snapshotBytes: world.random.pick([1000, 1000, 4000, 100_000]) },
       log: (level, message, { pid: _, ...fields } = {}) => {
         if (typeof fields.remedy === "string") this.remedy = fields.remedy;
         if (REPAIRS.includes(message)) world.countOutcome(`a server logs: ${message}`);
+        if (message === TORN) world.monitor.count("a server starts from a torn batch");
         world.note(`  ${id} ${level}: ${message} ${JSON.stringify(fields)}`);
       },
     };
@@ -174,7 +187,7 @@ export class Computer {
   }
 
   /** The store, which is asynchronous while `machineMilliseconds` is set. */
-  #slow(store: KeyValueMachine): AnyStateMachine {
+  #slow(store: KeyValueMachine, life: Life): AnyStateMachine {
     const later = <Value>(method: "apply" | "snapshot" | "restore", act: () => Value) =>
       this.holdCall(method)?.then(act) ??
       (this.machineMilliseconds === 0
@@ -183,24 +196,30 @@ export class Computer {
     return {
       snapshotIsCopy: true,
       apply: (command, index, isAwaited) =>
-        later("apply", () => store.apply(command, index, isAwaited)),
+        later("apply", () => {
+          life.noteApply(command, index);
+          return store.apply(command, index, isAwaited);
+        }),
       query: (query) => store.query(query),
-      snapshot: () => later("snapshot", () => this.#snapshotOf(store)),
-      restore: (text) => later("restore", () => this.#restore(store, text)),
+      snapshot: () => later("snapshot", () => this.#snapshotOf(store, life)),
+      restore: (text) => later("restore", () => this.#restore(store, life, text)),
     };
   }
 
-  #snapshotOf(store: KeyValueMachine): readonly string[] {
+  #snapshotOf(store: KeyValueMachine, life: Life): readonly string[] {
     const pieces = [...store.snapshot()];
-    this.#world.snapshots.add(pieces.join(""));
+    const text = pieces.join("");
+    this.#world.snapshots.add(text);
+    life.executions.noteGiven(text);
     return pieces;
   }
 
   /** This finds a changed snapshot also where no client happens to read the changed part. */
-  #restore(store: KeyValueMachine, text: string): void {
+  #restore(store: KeyValueMachine, life: Life, text: string): void {
     if (!this.#world.snapshots.has(text)) {
       this.#world.fail("SnapshotsStayIntact", `${this.id} restores a state that no server has had`);
     }
+    life.executions.noteRestore(text);
     store.restore(text);
   }
 }

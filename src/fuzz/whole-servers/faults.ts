@@ -1,11 +1,14 @@
 import { expectStartAsAdvised } from "./advice.ts";
 import { type Computer, SEGMENT_BYTES } from "./computer.ts";
+import { isLogFile } from "./disk.ts";
 import type { World } from "./world.ts";
 
 /** Begins a fault. @returns what ends it */
 type Fault = (computer: Computer, world: World) => Promise<() => unknown> | (() => unknown);
 
 const SLOW_MILLISECONDS = 400;
+
+const TEARING_MILLISECONDS = 1500;
 
 /** A server that has just met an error stops within this time. */
 const STOPPING_MILLISECONDS = 200;
@@ -16,6 +19,11 @@ const FAULTS: Readonly<Record<string, Fault>> = {
     return () => computer.start();
   },
   "loses power": (computer) => {
+    computer.losePower();
+    return () => computer.start();
+  },
+  "loses power in the middle of a write": async (computer, world) => {
+    await untilWriteMayTear(computer, world);
     computer.losePower();
     return () => computer.start();
   },
@@ -55,6 +63,17 @@ const FAULTS: Readonly<Record<string, Fault>> = {
   },
   "has a bad disk": (computer, world) => world.random.pick([fillDisk, stallDisk])(computer, world),
 };
+
+/** Slows the disk down, so that batches grow. Resolves when a write of the log may tear, or late. */
+async function untilWriteMayTear({ disk }: Computer, { clock }: World): Promise<void> {
+  const before = disk.flushMilliseconds;
+  const deadline = clock.now + TEARING_MILLISECONDS;
+  const mayTear = () =>
+    [...disk.stored.durableFiles].some(([path, file]) => file.mayTear && isLogFile(path));
+  disk.flushMilliseconds = 60;
+  while (!mayTear() && clock.now < deadline) await clock.sleep(10);
+  disk.flushMilliseconds = before;
+}
 
 /** Leaves little or no room on the disk. */
 export function leaveNoRoom(world: World, { id, disk }: Computer, minBytes = 0): void {

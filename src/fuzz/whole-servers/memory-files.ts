@@ -22,6 +22,15 @@ export class MemoryFile {
     this.now = changed(this.now, change);
   }
 
+  /** Whether a loss of power may keep only a part of a write. */
+  get mayTear(): boolean {
+    return this.pending.some(
+      (change) =>
+        change.type === "write" &&
+        (change.position % SECTOR_BYTES) + change.bytes.length > SECTOR_BYTES,
+    );
+  }
+
   /** Whether an fsync has failed, so that some of `now` may never reach the disk. */
   #hasFailed = false;
 
@@ -66,6 +75,8 @@ export class MemoryFiles implements Files {
   opened = 0;
   /** Called before each operation. A test throws here to simulate a crash. */
   beforeCall: () => void = () => {};
+  /** The path of each fault of `lose` and `corrupt`. After a loss of power it is the same array. */
+  damaged: string[] = [];
   #now = new Map<string, MemoryFile>();
   #durable = new Map<string, MemoryFile>();
   #pending: FolderChange[] = [];
@@ -78,6 +89,11 @@ export class MemoryFiles implements Files {
   /** The files after a power loss that erases all unflushed data. */
   durableContents(): Map<string, Buffer> {
     return new Map([...this.#durable].map(([path, { durable }]) => [path, Buffer.from(durable)]));
+  }
+
+  /** The files whose names are flushed. */
+  get durableFiles(): ReadonlyMap<string, MemoryFile> {
+    return this.#durable;
   }
 
   static of(contents: ReadonlyMap<string, Buffer>): MemoryFiles {
@@ -99,7 +115,7 @@ export class MemoryFiles implements Files {
     for (const change of this.#pending.slice(0, survive)) applyTo(paths, change);
     const contents = new Map<string, Buffer>();
     for (const [path, file] of paths) contents.set(path, survivor(file, random));
-    return MemoryFiles.of(contents);
+    return Object.assign(MemoryFiles.of(contents), { damaged: this.damaged });
   }
 
   /** The file that has this name now. */
@@ -116,12 +132,14 @@ export class MemoryFiles implements Files {
 
   /** A fault: the file is removed durably. Open handles still work. */
   lose(path: string): void {
+    this.damaged.push(path);
     this.#change({ type: "remove", path });
     this.#commitFolder();
   }
 
   /** A fault: the bytes of a file change, both in the cache and on the disk. */
   corrupt(path: string, change: (bytes: Buffer) => Buffer): void {
+    this.damaged.push(path);
     const file = this.#now.get(path) ?? this.create(path);
     file.now = change(file.now);
     file.durable = change(file.durable);

@@ -3,6 +3,7 @@ import { type MemberChange, MembersError } from "../../server/members/types.ts";
 import { KeyValueMachine } from "../../server/state-machine.ts";
 import { Clients } from "./clients.ts";
 import { addressesOf, Computer, type Flags, holds } from "./computer.ts";
+import { Cluster } from "./contract/cluster.ts";
 import { disturb } from "./faults.ts";
 import type { World } from "./world.ts";
 
@@ -26,7 +27,7 @@ export class Operator {
   readonly world: World;
   readonly clients: Clients;
   /** The computers of the voters. */
-  members: Computer[];
+  members: Computer[] = [];
   /** Computers of other histories that still run. */
   readonly strangers: Computer[] = [];
   readonly #all: Computer[] = [];
@@ -59,7 +60,8 @@ export class Operator {
       traceFile: `${this.#traces}/${id}.ndjson`,
       traceMembers: { first, later },
     };
-    const flags: Flags = { servers: {}, joins: true, ...tracing };
+    const cluster = this.members[0]?.flags.cluster ?? new Cluster();
+    const flags: Flags = { cluster, servers: {}, joins: true, ...tracing };
     const computer = new Computer(this.world, id, this.newAddress(), flags);
     computer.machineMilliseconds = this.world.random.pick([0, 0, 5, 60]);
     computer.isInContainer = this.world.random.happens(500);
@@ -178,8 +180,9 @@ export class Operator {
 /** Gives the computers the flags of the first servers of a cluster. */
 export function asFounders(computers: Computer[], others: readonly Computer[] = []): Computer[] {
   const servers = addressesOf([...computers, ...others]);
+  const cluster = new Cluster();
   for (const computer of computers) {
-    computer.flags = { ...computer.flags, servers, joins: false, founding: true };
+    computer.flags = { ...computer.flags, cluster, servers, joins: false, founding: true };
   }
   return computers;
 }

@@ -1,4 +1,5 @@
 /** One run: a cluster is founded under faults, and its operator does a few tasks. */
+import { tap } from "./contract/monitor.ts";
 import { Operator } from "./operator.ts";
 import { enter } from "./platform.ts";
 import { BAD_DISKS } from "./tasks/bad-disks.ts";
@@ -33,6 +34,9 @@ export interface RunResult {
   /** How often each fault occurred, and what the servers did about those of their disks. */
   readonly faults: Readonly<Record<string, number>>;
   readonly outcomes: Readonly<Record<string, number>>;
+  /** How often the hard cases of the host's contract occurred, and those outside of it. */
+  readonly hardCases: Readonly<Record<string, number>>;
+  readonly outside: Readonly<Record<string, number>>;
   /** The clients' requests that were answered. */
   readonly answered: number;
   readonly story: readonly string[];
@@ -62,6 +66,7 @@ export async function run({ seed, sizes, traces }: RunRequest): Promise<RunResul
   const world = new World(seed);
   const { random, clock, network, kernel, story, log, faults, outcomes } = world;
   enter(network, kernel);
+  tap(world.monitor);
   kernel.hasFlock = random.happens(800);
   network.delay = random.pick([2, 2, 20]);
   const isTraced = random.happens(250);
@@ -81,7 +86,9 @@ export async function run({ seed, sizes, traces }: RunRequest): Promise<RunResul
   process.off("uncaughtException", crash);
   const { answered, isUndecided } = operator.clients;
   const { violation } = world;
-  return { violation, isUndecided, isTraced, tasks, faults, outcomes, answered, story, log };
+  const { hardCases, outside } = world.monitor;
+  const counts = { faults, outcomes, hardCases, outside, answered };
+  return { violation, isUndecided, isTraced, tasks, ...counts, story, log };
 }
 
 async function operate(operator: Operator, isTraced: boolean, names: string[]): Promise<void> {

@@ -1,6 +1,7 @@
 import { isLoopback } from "../../server/transport/address.ts";
 import { Random } from "../sim/random.ts";
 import { Clock } from "./clock.ts";
+import { Monitor } from "./contract/monitor.ts";
 import { Kernel } from "./kernel.ts";
 import { Network } from "./network.ts";
 
@@ -17,6 +18,7 @@ export type Property =
   | "NoNeedlessElections"
   | "OneProcessWrites"
   | "CommandsKeepTheirRules"
+  | "HostKeepsContract"
   | "TraceIsOfTheSpec";
 
 /** The first thing that went wrong in a run. */
@@ -34,6 +36,7 @@ export class World {
   readonly clock = new Clock();
   readonly kernel = new Kernel(this.clock);
   readonly network: Network;
+  readonly monitor: Monitor = new Monitor(this);
   /** How often each fault really occurred. */
   readonly faults: Record<string, number> = {};
   /** How often the servers dealt with a fault of a disk in each way. */

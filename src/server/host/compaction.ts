@@ -1,10 +1,4 @@
-import {
-  canCompactLog,
-  compactLog,
-  type Entry,
-  type Index,
-  type Server,
-} from "../../core/index.ts";
+import { canCompactLog, type Entry, type Index, type Server } from "../../core/index.ts";
 import type { Log } from "../monitoring/log.ts";
 import { Pace } from "../pace.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
@@ -17,6 +11,7 @@ import {
 } from "../storage/snapshots.ts";
 import type { LogBase, Storage } from "../storage/storage.ts";
 import type { TraceLog } from "../trace/trace-log.ts";
+import { calls } from "./core-calls.ts";
 import type { HeardPeers } from "./heard-peers.ts";
 import { snapshotOf } from "./machine-calls.ts";
 import type { MachineTurns } from "./machine-turns.ts";
@@ -148,7 +143,7 @@ export class Compaction {
     this.#phase = "idle";
     this.#growingBound = Math.min(BOUND_GROWTH * this.#growingBound, this.#options.snapshotBytes);
     this.#bytesBefore = 0;
-    if (canCompactLog(core, index)) compactLog(core, index, "");
+    if (canCompactLog(core, index)) calls.compactLog(core, index, "");
     this.#lastSize = this.#size;
   }
 

@@ -1,6 +1,7 @@
-import { type Server, type ServerId, transferLeadership } from "../../core/index.ts";
+import type { Server, ServerId } from "../../core/index.ts";
 import type { HandoverAnswer } from "../running-server.ts";
 import type { Transport } from "../transport/transport.ts";
+import { calls } from "./core-calls.ts";
 import type { Members } from "./members.ts";
 
 interface HandoverOptions {
@@ -57,7 +58,7 @@ export class Handover {
       () => this.abandon("no other server has taken over in time"),
       timeoutMs,
     );
-    transferLeadership(core, successor);
+    calls.transferLeadership(core, successor);
     return new Promise((resolve) => this.#waiting.push(resolve));
   }
 

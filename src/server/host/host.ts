@@ -1,11 +1,4 @@
-import {
-  type Command,
-  heartbeat,
-  type Message,
-  receive,
-  type Server,
-  type ServerId,
-} from "../../core/index.ts";
+import type { Command, Message, Server, ServerId } from "../../core/index.ts";
 import { refusalAtAddresses, refusalOf } from "../members/gate.ts";
 import type { ClusterMembers, MembersStep, MembersStepAnswer } from "../members/types.ts";
 import { type QuietLog, quietLog } from "../monitoring/log.ts";
@@ -15,6 +8,7 @@ import type { Admission } from "../transport/admission.ts";
 import type { LogEnd, Transport } from "../transport/transport.ts";
 import type { Backup } from "./backup.ts";
 import { assertKeepsCommitted } from "./committed-entries.ts";
+import { calls } from "./core-calls.ts";
 import { FollowerPace } from "./follower-pace.ts";
 import type { HostOptions } from "./host-options.ts";
 import { freeAfterLastCall } from "./last-call.ts";
@@ -94,7 +88,7 @@ export class Host implements RunningServer {
       if (this.#core.role !== "Leader") return;
       this.#step(() => {
         this.#parts.members.demoteLost();
-        heartbeat(this.#core);
+        calls.heartbeat(this.#core);
       });
     }, this.#options.timing.heartbeatMs);
     this.#schedule();
@@ -110,7 +104,7 @@ export class Host implements RunningServer {
     this.#step(() => {
       assertKeepsCommitted(this.#core, message);
       this.#parts.members.note(message);
-      receive(this.#core, message);
+      calls.receive(this.#core, message);
     });
   }
 
@@ -324,7 +318,10 @@ export class Host implements RunningServer {
     const { role, currentTerm, knownLeader } = this.#core;
     this.#parts.members.forget();
     if (role === "Candidate") this.counters.elections++;
-    if (role === "Leader") this.counters.leaderships++;
+    if (role === "Leader") {
+      this.counters.leaderships++;
+      this.#parts.persistence.noteLeads();
+    }
     this.#options.log("info", "role", { role, term: currentTerm, leader: knownLeader });
     this.#parts.intake.roleChanged();
   }

@@ -1,7 +1,8 @@
-import { propose, type Server, type Term } from "../../core/index.ts";
+import type { Server, Term } from "../../core/index.ts";
 import type { HostCounters } from "../monitoring/metrics.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
 import type { BatchPace } from "./batch-pace.ts";
+import { calls } from "./core-calls.ts";
 import type { Handover } from "./handover.ts";
 import type { Proposals } from "./proposals.ts";
 import { withTime } from "./timestamps.ts";
@@ -33,7 +34,7 @@ export class LogIntake {
     const time = Date.now();
     const commands =
       machine.timestamps === true ? queued.map((command) => withTime(command, time)) : queued;
-    const first = propose(core, commands);
+    const first = calls.propose(core, commands);
     if (first === null) {
       proposals.redirect(core.knownLeader);
       return;

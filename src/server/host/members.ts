@@ -1,14 +1,11 @@
 import {
   type Configuration,
-  changeMembers,
-  electionTimeout,
   type Index,
   isJoint,
   type Message,
   membersOf,
   type Server,
   type ServerId,
-  stepDown,
 } from "../../core/index.ts";
 import { replaceAdvice } from "../members/advice.ts";
 import { type Gate, refusalOf, type Traceable } from "../members/gate.ts";
@@ -16,6 +13,7 @@ import type { ClusterMembers, Member, MembersStep, MembersStepAnswer } from "../
 import type { Log, LogFields } from "../monitoring/log.ts";
 import type { ServerStatus } from "../running-server.ts";
 import type { Transport } from "../transport/transport.ts";
+import { calls } from "./core-calls.ts";
 import type { HeardPeers } from "./heard-peers.ts";
 
 export interface MembersOptions {
@@ -171,13 +169,13 @@ export class Members {
     );
     if (returning !== undefined) {
       // Its folder may be empty now. Only a new term also voids acknowledgements that arrive late.
-      stepDown(core);
-      electionTimeout(core);
+      calls.stepDown(core);
+      calls.electionTimeout(core);
       return { refusal: `the leader begins a new term, to forget what ${returning} had before` };
     }
     const { voters: before, left = [] } = core.configuration;
     const leaving = before.filter((voter) => !voters.includes(voter));
-    const index = changeMembers(core, {
+    const index = calls.changeMembers(core, {
       voters,
       learners,
       addresses,

@@ -1,5 +1,5 @@
 import { countWithin, type Entries, type Entry } from "../../core/index.ts";
-import { ByteReader, ByteWriter, entry as entryField } from "../codec/index.ts";
+import { bytesIn, capacityOf, entryIn, type Page, pack } from "./pages.ts";
 
 /** How many entries are packed together. */
 const PAGE_ENTRIES = 256;
@@ -9,34 +9,27 @@ const PAGE_ENTRIES = 256;
  */
 const MAX_UNPACKED_ENTRIES = 3 * PAGE_ENTRIES;
 
-/** The size of a page is a multiple of this, so that it can be reused for other entries. */
-const PAGE_BYTES = 16 * 1024;
-
 /** The limit of the total size of the pages that are kept for reuse. */
 const MAX_SPARE_BYTES = 32 * 1024 * 1024;
-
-/** Entries as bytes, PAGE_ENTRIES of them. */
-interface Page {
-  readonly bytes: Buffer;
-  /** Where in the bytes each entry begins, and where the last one ends. */
-  readonly offsets: Uint32Array;
-}
 
 /**
  * The entries of a log. Only the newest are objects. The others are needed only for slow followers,
  * and are kept as bytes outside the heap, where the garbage collector neither copies nor visits
  * them. As objects they would be most of the live heap of a busy leader.
+ *
+ * `lockstep prove Code` proves that each method does what that of `EntryArray` does. The comments
+ * of the fields are its invariant: see `src/tla/code-proof/container.ts`.
  */
 export class PackedEntries implements Entries {
-  /** The oldest entries. */
-  #pages: Page[] = [];
-  /** The number of dropped entries at the start of the first page; less than PAGE_ENTRIES. */
+  /** The oldest entries, PAGE_ENTRIES in each page. */
+  readonly #pages: Page[] = [];
+  /** The dropped entries at the start of the first page: fewer than it has, and 0 without one. */
   #dropped = 0;
   /** The entries after those of the pages. */
   #unpacked: Entry[] = [];
+  /** Pages for reuse. No page is here or in `#pages` twice, or in both. */
   readonly #spare: Page[] = [];
   #spareBytes = 0;
-  readonly #writer = new ByteWriter();
 
   get length(): number {
     return this.#packed + this.#unpacked.length;
@@ -50,12 +43,15 @@ export class PackedEntries implements Entries {
 
   slice(begin: number, end: number): Entry[] {
     const packed = this.#packed;
-    if (begin >= packed) return this.#unpacked.slice(begin - packed, end - packed);
+    const first = this.#clamped(begin);
+    const last = this.#clamped(end);
+    const newest = this.#unpacked.slice(Math.max(0, first - packed), Math.max(0, last - packed));
+    if (first >= packed) return newest;
     const entries: Entry[] = [];
-    for (let position = begin; position < Math.min(end, packed); position++) {
+    for (let position = first; position < Math.min(last, packed); position++) {
       entries.push(this.#unpack(position));
     }
-    if (end > packed) entries.push(...this.#unpacked.slice(0, end - packed));
+    entries.push(...newest);
     return entries;
   }
 
@@ -79,33 +75,28 @@ export class PackedEntries implements Entries {
 
   dropFirst(count: number): void {
     const packed = this.#packed;
-    const dropped = this.#dropped + Math.min(count, packed);
+    const first = this.#clamped(count);
+    const dropped = this.#dropped + Math.min(first, packed);
     this.#keepAsSpare(this.#pages.splice(0, Math.floor(dropped / PAGE_ENTRIES)));
     this.#dropped = dropped % PAGE_ENTRIES;
-    if (count > packed) this.#unpacked = this.#unpacked.slice(count - packed);
+    if (first > packed) this.#unpacked = this.#unpacked.slice(first - packed);
   }
 
   /** Uses the byte sizes of packed entries, so that none has to be decoded. */
   countWithin(begin: number, end: number, characters: number): number {
     const packed = this.#packed;
-    if (begin >= packed) {
+    if (begin < 0 || begin >= packed) {
       return countWithin(this.#unpacked, begin - packed, end - packed, characters);
     }
     let position = begin;
     let left = characters;
+    // @invariant begin <= position && (position <= end || position === begin)
     while (position < Math.min(end, packed)) {
-      left -= this.#bytesAt(position);
-      if (left < 0) return Math.max(1, position - begin);
+      left -= bytesIn(this.#pageOf(position), this.#placeInPage(position));
+      if (left < 0) break;
       position++;
     }
-    return position - begin;
-  }
-
-  #bytesAt(position: number): number {
-    const at = position + this.#dropped;
-    const { offsets } = this.#pages[Math.floor(at / PAGE_ENTRIES)] as Page;
-    const [begin = 0, end = 0] = offsets.subarray(at % PAGE_ENTRIES);
-    return end - begin;
+    return Math.max(1, position - begin);
   }
 
   /** The number of entries in the pages, without the dropped ones. */
@@ -113,41 +104,40 @@ export class PackedEntries implements Entries {
     return this.#pages.length * PAGE_ENTRIES - this.#dropped;
   }
 
-  #packOldest(): void {
-    const offsets: number[] = [];
-    const writer = this.#writer;
-    for (const entry of this.#unpacked.splice(0, PAGE_ENTRIES)) {
-      offsets.push(writer.length);
-      entryField.write(writer, entry);
-    }
-    const page = this.#pageFor(writer.length);
-    page.offsets.set([...offsets, writer.length]);
-    writer.written().copy(page.bytes);
-    writer.clear();
-    this.#pages.push(page);
+  /** A position as `slice` of an array reads it: a negative one counts from the end. */
+  #clamped(position: number): number {
+    const { length } = this;
+    return position < 0 ? Math.max(0, length + position) : Math.min(position, length);
   }
 
-  #pageFor(length: number): Page {
-    const spare = this.#spare.pop();
-    if (spare !== undefined) {
-      this.#spareBytes -= spare.bytes.length;
-      if (spare.bytes.length >= length) return spare;
-    }
-    const bytes = Buffer.allocUnsafeSlow(Math.ceil(length / PAGE_BYTES) * PAGE_BYTES);
-    return { bytes, offsets: new Uint32Array(PAGE_ENTRIES + 1) };
+  #packOldest(): void {
+    const [spare] = this.#spare.splice(-1);
+    if (spare !== undefined) this.#spareBytes -= capacityOf(spare);
+    this.#pages.push(pack(this.#unpacked.splice(0, PAGE_ENTRIES), spare));
   }
 
   #keepAsSpare(pages: readonly Page[]): void {
+    let count = 0;
+    let bytes = this.#spareBytes;
+    // @invariant count >= 0
     for (const page of pages) {
-      if (this.#spareBytes + page.bytes.length > MAX_SPARE_BYTES) return;
-      this.#spareBytes += page.bytes.length;
-      this.#spare.push(page);
+      if (bytes + capacityOf(page) > MAX_SPARE_BYTES) break;
+      bytes += capacityOf(page);
+      count++;
     }
+    this.#spareBytes = bytes;
+    this.#spare.push(...pages.slice(0, count));
   }
 
   #unpack(position: number): Entry {
-    const at = position + this.#dropped;
-    const { bytes, offsets } = this.#pages[Math.floor(at / PAGE_ENTRIES)] as Page;
-    return entryField.read(new ByteReader(bytes, offsets[at % PAGE_ENTRIES]));
+    return entryIn(this.#pageOf(position), this.#placeInPage(position));
+  }
+
+  #pageOf(position: number): Page {
+    return this.#pages[Math.floor((position + this.#dropped) / PAGE_ENTRIES)] as Page;
+  }
+
+  #placeInPage(position: number): number {
+    return (position + this.#dropped) % PAGE_ENTRIES;
   }
 }

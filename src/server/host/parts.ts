@@ -1,4 +1,3 @@
-import { electionTimeout, leaderTimeout } from "../../core/index.ts";
 import { HistoryKeeper } from "../history/keeper.ts";
 import { HostCounters } from "../monitoring/metrics.ts";
 import { tracedSize } from "../trace/entry-text.ts";
@@ -6,6 +5,7 @@ import { PeerTraces } from "../trace/peer-traces.ts";
 import { Backups } from "./backup.ts";
 import { BatchPace } from "./batch-pace.ts";
 import { Compaction } from "./compaction.ts";
+import { calls } from "./core-calls.ts";
 import { stallMilliseconds } from "./disk-stall.ts";
 import { ElectionTimer } from "./election-timer.ts";
 import { Execution } from "./execution.ts";
@@ -99,10 +99,10 @@ export function createParts(options: HostOptions, host: HostCalls) {
   });
   const preVote = new PreVote({
     ...{ core, heard, counters, electionTimeoutMs },
-    onWinnable: () => host.step(() => electionTimeout(core)),
+    onWinnable: () => host.step(() => calls.electionTimeout(core)),
   });
   const electionTimer = new ElectionTimer(timing, () => {
-    if (core.role === "Leader") host.step(() => leaderTimeout(core));
+    if (core.role === "Leader") host.step(() => calls.leaderTimeout(core));
     else {
       host.guarded(() => {
         // A stopping server would refuse all commands as a leader, and its last repair may be long.

@@ -1,16 +1,11 @@
 import { performance } from "node:perf_hooks";
-import {
-  type Index,
-  type Output,
-  type Server,
-  type Snapshot,
-  takeOutput,
-} from "../../core/index.ts";
+import type { Index, Output, Server, Snapshot, Term } from "../../core/index.ts";
 import type { HostCounters } from "../monitoring/metrics.ts";
 import { baseOf, type Snapshots } from "../storage/snapshots.ts";
 import type { Batch, Storage } from "../storage/storage.ts";
 import type { TraceLog } from "../trace/trace-log.ts";
 import type { Compaction } from "./compaction.ts";
+import { calls } from "./core-calls.ts";
 import type { Outbox } from "./outbox.ts";
 
 type Tracing = Pick<
@@ -42,6 +37,12 @@ export class Persistence {
   #persisting: Promise<void> | null = null;
   /** The durable log equals the log in memory up to this index. */
   #durableIndex: Index;
+  /** The term that is durable. */
+  #durableTerm: Term;
+  /** The last term that this server has led since its start; -1 for none. */
+  #ledTerm: Term = -1;
+  /** The entries up to here stay committed, whatever steps a crash takes back. */
+  #committed: Index;
   /** When the last batch began. */
   #beganAt = 0;
   #isClosed = false;
@@ -49,6 +50,8 @@ export class Persistence {
   constructor(options: PersistenceOptions) {
     this.#options = options;
     this.#durableIndex = options.core.log.lastIndex;
+    this.#durableTerm = options.core.currentTerm;
+    this.#committed = options.core.commitIndex;
   }
 
   start(outbox: Sending): void {
@@ -65,12 +68,30 @@ export class Persistence {
     return this.isWriting ? this.#beganAt : null;
   }
 
+  /** The server has become the leader. */
+  noteLeads(): void {
+    this.#ledTerm = this.#options.core.currentTerm;
+  }
+
   /** The last index that is committed, and whose entry in memory is also durable here. */
   get executable(): Index {
-    const { lastApplied, output } = this.#options.core;
+    const { commitIndex, lastApplied, output } = this.#options.core;
     const { logChangedFrom } = output;
     const unchanged = logChangedFrom === 0 ? this.#durableIndex : logChangedFrom - 1;
-    return Math.min(lastApplied, unchanged, this.#durableIndex);
+    const durable = Math.min(unchanged, this.#durableIndex);
+    if (this.#staysCommitted(durable)) this.#committed = commitIndex;
+    return Math.min(lastApplied, this.#committed, durable);
+  }
+
+  /**
+   * Whether the commit index need not wait for the batch of its step: rule 6 of the host's contract.
+   * Another leader has set it, or the term, the entries and the members that it rests on are durable.
+   */
+  #staysCommitted(durable: Index): boolean {
+    const { role, currentTerm, commitIndex, log } = this.#options.core;
+    if (role !== "Leader" && this.#ledTerm < this.#durableTerm) return true;
+    const counted = Math.max(commitIndex, log.configurations.at(-1)?.index ?? 0);
+    return currentTerm === this.#durableTerm && counted <= durable;
   }
 
   /**
@@ -82,7 +103,7 @@ export class Persistence {
     const { core, trace, onFailure } = this.#options;
     const mustPersist = this.#mustPersist;
     if (!mustPersist && core.output.messages.length === 0 && !isTraceDue) return;
-    const output = takeOutput(core);
+    const output = calls.takeOutput(core);
     if (mustPersist) {
       this.#persisting = this.#persist(output);
       this.#persisting.catch(onFailure);
@@ -117,7 +138,7 @@ export class Persistence {
 
   async #persist(output: Output): Promise<void> {
     const { core, storage, trace, counters, compaction, onDurable } = this.#options;
-    const { currentTerm, votedFor, log } = core;
+    const { currentTerm, votedFor, commitIndex, log } = core;
     const { logChangedFrom, snapshot } = output;
     const { lastIndex } = log;
     if (logChangedFrom > 0) this.#durableIndex = Math.min(this.#durableIndex, logChangedFrom - 1);
@@ -152,6 +173,8 @@ export class Persistence {
     this.#persisting = null;
     if (this.#isClosed) return;
     this.#durableIndex = lastIndex;
+    this.#durableTerm = currentTerm;
+    this.#committed = Math.max(this.#committed, commitIndex);
     if (base !== null) compaction.cleanUp(base);
     const traced = writable === null ? null : trace?.writeRecorded(writable);
     this.#outbox?.send(messages, traced ?? null);

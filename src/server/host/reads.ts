@@ -1,12 +1,7 @@
-import {
-  type Index,
-  type Read,
-  requestRead,
-  type Server,
-  type ServerId,
-} from "../../core/index.ts";
+import type { Index, Read, Server, ServerId } from "../../core/index.ts";
 import type { HostLimits } from "../settings/options.ts";
 import type { AnyStateMachine } from "../state-machine.ts";
+import { calls } from "./core-calls.ts";
 import { answerOf, type TurnBudget } from "./machine-calls.ts";
 import type { Done } from "./proposals.ts";
 
@@ -70,7 +65,7 @@ export class Reads {
       redirect(this.#takeQueue(), core.knownLeader);
       return;
     }
-    const read = requestRead(core);
+    const read = calls.requestRead(core);
     if (read === null) return;
     this.#enter(read);
     this.takeOutput();

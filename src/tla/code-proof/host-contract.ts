@@ -4,25 +4,39 @@
 export function theoremAbout(folder: string): string {
   return [
     `Every cluster of servers of ${folder}, under hosts that keep the contract, is safe.`,
-    "It takes only steps of RaftComplete.tla, for any number of servers, terms, entries and changes of the members.",
+    "It takes only steps of RaftAddresses.tla, for any number of servers, terms, entries and changes of the members and their addresses.",
     "So a term has at most one leader, a committed entry is never lost, no two servers execute different commands at one index, and a read sees all that was committed before it was requested.",
   ].join(" ");
 }
 
-/** Why the theorem does not yet cover `lockstep serve`. */
-export const OWN_SERVER =
-  "Lockstep's own server is not yet shown to keep this contract. It calls `changeMembers` to change only addresses, against rule 2. Nothing checks that it keeps rule 5.";
+/** The fields of a server that a host may write. Nothing that is proved depends on their values. */
+export const HOST_WRITES: readonly string[] = [
+  "knownLeader",
+  "observer",
+  "getsSnapshot",
+  "output.electionTimerReset",
+  "output.answeredReads",
+  "output.droppedReads",
+];
 
-/** What a host must do. The rules are cited by their numbers, from 1. */
+/** The fields that it may only set to null. */
+export const HOST_CLEARS: readonly string[] = ["successor"];
+
+const listed = (names: readonly string[]) => names.map((name) => `\`${name}\``).join(", ");
+
+/**
+ * What a host must do. The rules are cited by their numbers, from 1. The simulator of whole servers
+ * checks our own host against them: src/fuzz/whole-servers/contract.
+ */
 export const HOST_CONTRACT: readonly string[] = [
-  "It creates a server once for each name, and later only restarts it. At most one runs at a time. All first voters get the same `servers`, and each other server `joins`. It gives no `rules`.",
-  "It changes a server only by the functions with `@action` or `@step` that index.ts exports, and by `takeOutput`, one at a time. Each call meets all the function's `@requires`, which are listed below. For example, no command begins with `§members `, and `changeMembers` changes the voters or the learners. Otherwise it writes only `knownLeader`, `observer`, `getsSnapshot` and the `id` of a message.",
-  "It gives `receive` and each `handle…` function only messages that a server of this cluster has sent, unchanged. It may lose, repeat, delay and reorder them. A `handle…` function gets only messages of its type whose `to` is that server. A function that takes a read gets only an object from that server's present `reads`.",
-  "It makes the term, the vote, the snapshot and the log of an output durable before it sends, executes or answers anything of that output or of a later one.",
-  "It gives `restart` the term, the vote, the snapshot and the log as they were after one and the same step. That step is not before the last one of which it has sent, executed or answered anything.",
-  "It executes the entries that the outputs name, once and in order. It restores its state machine from a snapshot after `restart`, and when an output says so. It gives `compactLog` the state after exactly that index.",
-  "It answers a read only when an output has it in `answeredReads`, after it has executed the entries of that output.",
-  "Its arguments have their types: objects are plain and have no other fields, numbers are whole, and no array names a server twice. It does not change them later. Its callbacks change nothing of a server and throw nothing. `makeEntries` gives an empty container that behaves as `EntryArray` does.",
+  "It creates a server once for each name, and later only restarts it. A restart from the empty state may be the first call. At most one runs at a time. All first voters get the same `servers`, and each other server `joins`. It gives no `rules`.",
+  `It changes a server only by the functions with \`@action\` or \`@step\` that index.ts exports, and by \`takeOutput\`, one at a time. Each call meets all the function's \`@requires\`, which are listed below. For example, no client's command begins with \`§members \`. Otherwise it writes only ${listed(HOST_WRITES)} and the \`id\` of a message, and it may set ${listed(HOST_CLEARS)} to null.`,
+  "It gives `receive` and each `handle…` function only messages that a server of this cluster has sent, unchanged except for the `data` of a snapshot. It may lose, repeat, delay and reorder them. A `handle…` function gets only messages of its type whose `to` is that server. A function that takes a read gets only an object from that server's present `reads`.",
+  "It sends a message only when the step that made it is durable. A step is durable when the term, the vote, the snapshot and the log are stored as they were after that step, or after a later one.",
+  "It gives `restart` the term, the vote, the snapshot and the log as they were after one and the same step. That step is not before any that had to be durable for rule 4 or 6.",
+  "It executes the entries up to `lastApplied`, once and in order. If the server's own AdvanceCommitIndex has committed an entry, it first waits until that step is durable, or an earlier step of that term whose log has the new commit index and the latest configuration. After `restart`, and when an output says so, it gives its state machine the state after exactly the snapshot's index. The core only passes `data` on, so the host may keep that state elsewhere.",
+  "It answers a query only with a read that it requested after the query arrived. It waits until the core has put that read into `answeredReads`, and until it has executed the entries up to the read's `index`.",
+  "Its arguments have their types: objects are plain and have no other fields, numbers are whole, and no array names a server twice. It does not change them later. Its callbacks change nothing of a server and throw nothing. `makeEntries` gives a new `EntryArray` or `PackedEntries`, which only the server uses.",
 ];
 
 /**
@@ -30,7 +44,7 @@ export const HOST_CONTRACT: readonly string[] = [
  * refuses a core that has other ones.
  */
 export const HOST_CALLS: Readonly<Record<string, readonly string[]>> = {
-  changeMembers: ["@step", "@requires IsChange(server, members)"],
+  changeMembers: ["@step", "@requires AreMembers(members)"],
   advanceCommitIndex: ["AdvanceCommitIndex"],
   apply: ["Apply"],
   timeout: ["Timeout", "@requires KnowsMembers(server)"],
@@ -57,7 +71,7 @@ export const HOST_CALLS: Readonly<Record<string, readonly string[]>> = {
   answerRead: ["AnswerRead"],
   clientRequest: [
     "ClientRequest",
-    "@requires !HasMembers(command)",
+    "@requires !HasMembers(command) || RepeatsMembers(server, command)",
     "@ensures result === server.log.lastIndex",
   ],
   appendNoOp: ["AppendNoOp"],
@@ -112,6 +126,6 @@ export const TRUSTED: readonly string[] = [
   "numbers stay below 2^53, memory and the depth of the stack suffice, and JSON.parse undoes JSON.stringify",
   "the five facts at the end of Code.tla, about sizes of sets and about Configurations",
   "that functions end: a call that never returns, or that overflows the stack, is not covered",
-  "the induction from single calls to whole runs of a cluster",
-  "PackedEntries, the real server's container of entries: tests compare it with EntryArray",
+  "the induction from single calls to whole runs of a cluster, also over the steps that a crash takes back",
+  "the four functions of src/server/host/pages.ts: a page of bytes gives back the entries that were last packed into it, and `pack` changes no page but the spare one that it gets",
 ];

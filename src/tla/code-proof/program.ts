@@ -21,14 +21,26 @@ export interface Program {
   find(file: string, name: string): Value;
 }
 
+/** The exports of modules that are not read, by the paths that import them. */
+export type Outside = Readonly<Record<string, Readonly<Record<string, Value>>>>;
+
 /** Loads files, each of which may import the others by `./name`. @throws RefusedError */
-export function load(sources: Sources): Program {
+export function load(sources: Sources, outside: Outside = {}): Program {
   begin();
   const root = new Scope({ evaluate, execute });
   for (const [name, value] of Object.entries(globals())) root.declare(name, value, true);
   const files = [...sources].map(([name, text]) => parseFile(name, text));
   const scopes = new Map(files.map(({ fileName }) => [fileName, root.inner()]));
   const scopeOf = (file: string) => scopes.get(file) ?? refuse(`the file ${file}`);
+  const moduleAt = (path: string) => {
+    if (!Object.hasOwn(outside, path)) {
+      return path.startsWith("./") ? scopeOf(path.slice(2)) : refuse(`the import of "${path}"`);
+    }
+    const scope = new Scope({ evaluate, execute });
+    for (const [name, value] of Object.entries(outside[path] ?? {}))
+      scope.declare(name, value, true);
+    return scope;
+  };
   const functions = new Map<string, ts.FunctionDeclaration>();
   const constants: (() => void)[] = [];
   for (const file of files) {
@@ -38,7 +50,7 @@ export function load(sources: Sources): Program {
     for (const node of file.statements) {
       node.forEachChild(refuseHoisting);
       at(node, () => {
-        for (const [name, compute] of declarationsOf(node, scope, scopeOf)) {
+        for (const [name, compute] of declarationsOf(node, scope, moduleAt)) {
           if (scope.declares(name)) refuse(`a second ${name}`);
           scope.declareLazily(name, once(compute));
           constants.push(() => at(node, () => scope.find(name)));
@@ -88,12 +100,10 @@ type Declared = readonly [name: string, compute: () => Value];
 function declarationsOf(
   node: ts.Statement,
   scope: Scope,
-  scopeOf: (file: string) => Scope,
+  moduleAt: (path: string) => Scope,
 ): Declared[] {
-  const imported = (path: ts.Expression) => {
-    const isLocal = ts.isStringLiteral(path) && path.text.startsWith("./");
-    return isLocal ? scopeOf(path.text.slice(2)) : refuse(`the import of ${path.getText()}`);
-  };
+  const imported = (path: ts.Expression) =>
+    ts.isStringLiteral(path) ? moduleAt(path.text) : refuse(`the import of ${path.getText()}`);
   if (ts.isImportDeclaration(node)) {
     const from = imported(node.moduleSpecifier);
     const { name, namedBindings, phaseModifier } = node.importClause ?? refuse("this import");

@@ -9,6 +9,7 @@ import { scriptOf } from "../prover/script.ts";
 import { Solver, type Z3Command } from "../prover/solver.ts";
 import type { ProofTree } from "../prover/syntax.ts";
 import { digest } from "../prover/terms.ts";
+import { Container, readContainer } from "./container.ts";
 import type { Subject } from "./contracts.ts";
 import { proveFacts } from "./facts.ts";
 import { type Footprint, Footprints } from "./footprints.ts";
@@ -35,6 +36,8 @@ export interface CodeOptions extends Pick<SolveOptions, "onAnswer" | "proved"> {
   readonly attempts?: number | undefined;
   /** Selects by the name of the function, or of its action. */
   readonly only?: RegExp | undefined;
+  /** Another source of PackedEntries. */
+  readonly container?: Sources | undefined;
   /** Ends after the first function that is not proved. */
   readonly stopsEarly?: boolean | undefined;
   /** The digests of the functions' obligations that are taken as proved. */
@@ -87,7 +90,8 @@ export async function proveCode(
   checkHostCalls(subject.program);
   const isChosen = ({ name, action = name }: Pick<Target, "name" | "action">) =>
     only === undefined || only.test(name) || only.test(action);
-  const targets = targetsOf(subject).filter(isChosen);
+  const container = new Container(subject, options.container ?? readContainer());
+  const targets = [...targetsOf(subject), ...container.targets].filter(isChosen);
   if (targets.length === 0 && !isChosen({ name: FACTS })) {
     throw new RefusedError(`${only?.source} matches no function with @action or @step.`);
   }
@@ -117,7 +121,8 @@ export async function proveCode(
     onFunction?.(result);
   }
   const isComplete = only === undefined && !isStopped;
-  const { trusted, missed } = functionsLeftOut(subject.program.files, called);
+  const files = [...subject.program.files, ...container.program.files];
+  const { trusted, missed } = functionsLeftOut(files, called);
   const holds = !isLost() && (!isComplete || missed.length === 0);
   return { functions, holds, isComplete, trusted, missed: isComplete && !isLost() ? missed : [] };
 }
@@ -139,7 +144,8 @@ async function proveTarget(
   options: CodeOptions,
 ): Promise<FunctionResult> {
   const { seed = 0, attempts = DEFAULT_CODE_ATTEMPTS, cache, stopsEarly } = options;
-  const earlier = options.earlier?.[target.name];
+  // A footprint covers only the core.
+  const earlier = target.kind === "container" ? undefined : options.earlier?.[target.name];
   if (earlier?.footprint && footprints.hasSame(earlier.footprint)) {
     for (const node of footprints.calledIn(earlier.footprint)) called.add(node);
     return resultOf(target, { ...earlier, isCached: true, lost: [] });
@@ -179,6 +185,6 @@ function resultOf(
   proof: Omit<FunctionResult, keyof Target | "place">,
 ): FunctionResult {
   const { name, kind, action, node } = target;
-  const place = node ? placeOf(node) : "Code.tla";
+  const place = node ? placeOf(node) : (target.place ?? "Code.tla");
   return { name, kind, ...(action && { action }), place, ...proof };
 }

@@ -6,12 +6,15 @@ import { packageFolder } from "../../support/environment.ts";
 import { digest } from "../prover/terms.ts";
 import { readModules } from "../setup/read-modules.ts";
 import { specFolders } from "../setup/spec-folders.ts";
+import { readContainer } from "./container.ts";
 import type { CodeResult, ProvedFunction } from "./prove-code.ts";
 import { digestOfSources, readSources, type Sources } from "./source.ts";
 
 /** The digests of all that the result rests on. Comments have no part in those of code. */
 export interface Inputs {
   readonly core: string;
+  /** PackedEntries. */
+  readonly container: string;
   readonly modules: string;
   /** The code that makes the obligations. */
   readonly prover: string;
@@ -46,6 +49,7 @@ export function inputsOf(core: Sources): Inputs {
   const axioms = statement.slice(Math.max(0, statement.indexOf("\nSameSet(")));
   return {
     core: digestOfSources(core),
+    container: digestOfSources(readContainer()),
     modules: digest(texts.sort().join()),
     prover: digestOfSources(new Map(tools)),
     solver: digest(

@@ -17,7 +17,7 @@ import { canonical, digest } from "../prover/terms.ts";
 import { Translator } from "../prover/translator.ts";
 import * as V from "../prover/values.ts";
 import { fingerprintOf } from "./fingerprint.ts";
-import { and, call, FALSE, implies, type Term, TRUE } from "./logic.ts";
+import { and, call, FALSE, implies, or, type Term, TRUE } from "./logic.ts";
 import { type Commands, type Members, refuse as refuseCode } from "./machine.ts";
 
 /** The server of the spec that takes the step. */
@@ -37,8 +37,8 @@ const MOST_KEPT = 500;
 export class Spec {
   readonly syntax: Syntax;
   readonly #translator: Translator;
-  /** The actions of CompleteNext, by their names without `Do`. */
-  readonly #calls = new Map<string, ActionCall>();
+  /** The actions of the spec, by their names without `Do`. */
+  readonly #calls = new Map<string, ActionCall[]>();
   /** Steps ask for the same conjuncts again and again, and `Represents` is long. */
   readonly #conjuncts = new Map<string, readonly Conjunct[]>();
   readonly #states = new Map<string, State>();
@@ -55,14 +55,15 @@ export class Spec {
     }
     values.set(this.syntax.definition("GoesByApplied").id, FALSE);
     this.assumptions = assumptions.map((each) => this.#translator.truth(each, {}));
-    this.#findCalls(bodyOf(this.syntax.definition("CompleteNext")), []);
+    this.#findCalls(bodyOf(this.syntax.definition("ProofNext")), []);
   }
 
   #findCalls(expr: ScopedExpr, around: ActionCall["around"]): void {
     const name = this.syntax.named(expr)?.name;
     const operator = this.syntax.operator(expr);
     if (name?.startsWith("Do")) {
-      this.#calls.set(name.slice(2), { call: expr, around });
+      const action = name.slice(2);
+      this.#calls.set(action, [...(this.#calls.get(action) ?? []), { call: expr, around }]);
       this.#refuseReadsOfNetwork(expr);
     } else if (operator === "\\lor")
       for (const each of operands(expr)) this.#findCalls(each, around);
@@ -161,10 +162,12 @@ export class Spec {
     return enabled(this.#translator, this.#applied(`Do${action}`, args), now);
   }
 
-  /** Whether CompleteNext takes an action with these arguments. */
+  /** Whether the spec takes an action with these arguments. */
   isInNext(action: string, args: readonly V.Value[], now: State): Term {
-    const { call: taken, around } = this.#calls.get(action) ?? { call: undefined, around: [] };
-    if (taken === undefined) return FALSE;
+    return or(...(this.#calls.get(action) ?? []).map((each) => this.#allows(each, args, now)));
+  }
+
+  #allows({ call: taken, around }: ActionCall, args: readonly V.Value[], now: State): Term {
     const values = new Map(
       operands(taken).map((each, k) => [this.#boundIn(each), [SELF, ...args][k]]),
     );
@@ -172,7 +175,7 @@ export class Spec {
       around.reduce((e, { id }) => bind(e, id, values.get(id) ?? V.NOTHING), expr);
     return and(
       ...around.map(({ id, domain }) => {
-        const value = values.get(id) ?? refuse(`Do${action} lacks a parameter`, taken.e.place);
+        const value = values.get(id) ?? refuse("This action lacks a parameter", taken.e.place);
         return V.as("set", this.#translator.value(bound(domain), { now })).has(value);
       }),
     );

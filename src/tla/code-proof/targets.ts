@@ -11,6 +11,7 @@ import {
 } from "./actions.ts";
 import { isSummarized, type Subject } from "./contracts.ts";
 import { MESSAGES } from "./core-layout.ts";
+import { executeHostWrites, executeLostSteps } from "./host-freedoms.ts";
 import { Refusal, run } from "./machine.ts";
 import { notUnderstood } from "./restrictions.ts";
 import { actionOf, placeOf, tagsOf } from "./source.ts";
@@ -19,10 +20,12 @@ import { executeStep, isStep } from "./steps.ts";
 export interface Target {
   /** The name of the function; for `receive` also the type of the message. */
   readonly name: string;
-  readonly kind: "action" | "step" | "helper";
+  readonly kind: "action" | "step" | "helper" | "container";
   /** The action of the spec that it takes. */
   readonly action?: string;
   readonly node?: ts.FunctionDeclaration;
+  /** Where it stands, if it has no node. */
+  readonly place?: string;
   /** @throws RefusedError for code that is not understood wherever it is reached */
   execute(): Execution[];
 }
@@ -32,6 +35,8 @@ export function targetsOf(subject: Subject): Target[] {
   const { program, spec } = subject;
   const targets: Target[] = [
     { name: "Represents", kind: "helper", execute: () => [executeLemmas(subject)] },
+    { name: "HostWrites", kind: "helper", execute: () => [executeHostWrites(subject)] },
+    { name: "LostSteps", kind: "helper", execute: () => executeLostSteps(subject) },
   ];
   for (const [name, node] of program.functions) {
     const action = actionOf(node);
@@ -68,7 +73,8 @@ export function targetsOf(subject: Subject): Target[] {
   return targets.sort((a, b) => order.indexOf(a.kind) - order.indexOf(b.kind));
 }
 
-function refusing(execute: () => Execution[]): Execution[] {
+/** Runs executions. @throws RefusedError in place of a refusal */
+export function refusing(execute: () => Execution[]): Execution[] {
   try {
     return execute();
   } catch (error) {

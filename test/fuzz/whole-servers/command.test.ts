@@ -11,6 +11,9 @@ async function expectPassed(seed: number, runs: number): Promise<void> {
   expect(summary.checkedEvents).toBeGreaterThan(0);
   const faults = Object.keys(summary.faults);
   expect(faults.filter((fault) => fault.startsWith("damage"))).not.toEqual([]);
+  for (const hardCase of ["a restart takes steps back", "an entry changes the members"]) {
+    expect(summary.hardCases[hardCase]).toBeGreaterThan(0);
+  }
   expect(exitCode).toBe(0);
 }
 

@@ -1,7 +1,8 @@
 /** Defects of `src/server`, each of which the simulator of whole servers must find. */
 import type { Replacement } from "../../mutants/defect.ts";
 
-const at = (file: string, find: string, by: string): Replacement => ({
+/** A replacement in a file of `src/server`. */
+export const at = (file: string, find: string, by: string): Replacement => ({
   file: `src/server/${file}.ts`,
   find,
   by,

@@ -9,15 +9,17 @@ import type { Simulator } from "../../../src/fuzz/whole-servers/simulator.ts";
 import { ROOT } from "../../../src/support/prepare.mjs";
 import { plant } from "../../mutants/plant.ts";
 import { nightly } from "../../nightly.ts";
+import { BROKEN_HOSTS } from "./broken-hosts.ts";
 import { DEFECTS } from "./defects.ts";
 
-const FOLDERS = ["core", "fuzz", "server", "support", "trace"];
+const FOLDERS = ["core", "fuzz", "server", "support", "trace", "tla/code-proof"];
 
 /** More than a third of the runs are only about disks, and cannot find a defect of another part. */
 const RUNS = 320;
 
 function sourcesWith(name: string): ReadonlyMap<string, string> {
-  return plant({ name, planted: DEFECTS[name] ?? [] }, (file) =>
+  const [, ...ofHost] = BROKEN_HOSTS[name] ?? [0];
+  return plant({ name, planted: DEFECTS[name] ?? ofHost }, (file) =>
     readFileSync(join(ROOT, file), "utf8"),
   );
 }
@@ -54,6 +56,8 @@ async function expectFound(name: string): Promise<void> {
       const { user, system } = process.cpuUsage(cpuBefore);
       // A defect that is planted badly would fail for the wrong reason.
       expect(result.violation.what).not.toContain("throws");
+      const [rule] = BROKEN_HOSTS[name] ?? [];
+      if (rule !== undefined) expect(result.violation.what).toMatch(`rule ${rule}: `);
       await simulator.close();
       expect(await run(seed)).toEqual(result);
       if (process.env.LOCKSTEP_MEASURE) {
@@ -69,14 +73,17 @@ async function expectFound(name: string): Promise<void> {
   }
 }
 
-test.each(Object.keys(DEFECTS))("can be planted: %s", (name) => {
+const NAMES = Object.keys({ ...DEFECTS, ...BROKEN_HOSTS });
+
+test.each(NAMES)("can be planted: %s", (name) => {
   expect(sourcesWith(name).size).toBeGreaterThan(0);
 });
 
-const QUICK = ["a lost lock is not noticed"];
+/** Any seed finds these, so a change of the simulator does not make them slow. */
+const QUICK = ["the log is not flushed", "a restart forgets the vote"];
 
 test.each(QUICK)("is found, and again with the same seed: %s", expectFound);
-nightly.each(Object.keys(DEFECTS).filter((name) => !QUICK.includes(name)))(
+nightly.each(NAMES.filter((name) => !QUICK.includes(name)))(
   "is found: %s",
   { timeout: 1_200_000 },
   expectFound,

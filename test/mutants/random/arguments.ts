@@ -20,6 +20,7 @@ const PARTS = [
   "src/server/host/committed-entries.ts",
   "src/server/host/compaction.ts",
   "src/server/host/packed-entries.ts",
+  "src/server/host/pages.ts",
   "src/server/host/persistence.ts",
 ];
 

@@ -1,6 +1,16 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { describe, expect, test, vi } from "vitest";
-import { compactLog, type Message, propose, type Server } from "../../../src/core/index.ts";
+import {
+  changeMembers,
+  compactLog,
+  createServer,
+  electionTimeout,
+  type Message,
+  propose,
+  restart,
+  type Server,
+  stepDown,
+} from "../../../src/core/index.ts";
 import { Persistence } from "../../../src/server/host/persistence.ts";
 import { HostCounters } from "../../../src/server/monitoring/metrics.ts";
 import { WholeSnapshots } from "../../../src/server/storage/snapshots.ts";
@@ -206,6 +216,58 @@ describe("a committed entry is executed only when it is durable", () => {
     give(core, { ...HEARTBEAT, entries: entries(1), leaderCommit: 1 });
     persistence.flush(false);
     expect([happened, persistence.executable]).toEqual([["write"], 0]);
+  });
+});
+
+describe("a leader executes a durable entry that it has committed", () => {
+  const alone = () =>
+    restart({ id: "s1", servers: ["s1"] }, { currentTerm: 1, votedFor: null, log: entries(3) });
+
+  /** The leader of s1 and s2, whose log is durable up to 2 and committed up to 1. */
+  async function leading() {
+    const host = persisting(createServer({ id: "s1", servers: ["s1", "s2"] }));
+    const { core, persistence, finish } = host;
+    electionTimeout(core);
+    persistence.flush(false);
+    await finish();
+    give(core, { type: "RequestVoteResponse", from: "s2", term: 1, voteGranted: true });
+    persistence.noteLeads();
+    propose(core, ["first"]);
+    persistence.flush(false);
+    await finish();
+    acknowledge(core, 1);
+    expect(persistence.executable).toBe(1);
+    return host;
+  }
+
+  test("at once, although later commands wait for the disk", async () => {
+    const { core, persistence } = await leading();
+    propose(core, ["second"]);
+    persistence.flush(false);
+    acknowledge(core, 2);
+    expect([persistence.isWriting, persistence.executable]).toEqual([true, 2]);
+  });
+
+  test.each([false, true])(
+    "only when the members that it counts are durable (deposed: %s)",
+    async (isDeposed) => {
+      const { core, persistence, finish } = await leading();
+      changeMembers(core, { voters: ["s1"] });
+      if (isDeposed) stepDown(core);
+      persistence.flush(false);
+      expect([core.lastApplied, persistence.executable]).toEqual([3, 1]);
+      await finish();
+      expect(persistence.executable).toBe(3);
+    },
+  );
+
+  test("only when its term is durable", async () => {
+    const { core, persistence, finish } = persisting(alone());
+    electionTimeout(core);
+    persistence.flush(false);
+    expect([core.lastApplied, persistence.executable]).toEqual([4, 0]);
+    await finish();
+    expect(persistence.executable).toBe(4);
   });
 });
 

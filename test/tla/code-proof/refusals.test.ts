@@ -201,7 +201,7 @@ test("a vote that a handler gets for another server makes two leaders, so rule 3
   expect(HOST_CONTRACT[2]).toContain("whose `to` is that server");
 });
 
-test("the report names the folder that was proved, each @requires, and what our server lacks", () => {
+test("the report names the folder that was proved, each @requires, and what is trusted", () => {
   const proof = {
     functions: [],
     holds: true,
@@ -217,6 +217,6 @@ test("the report names the folder that was proved, each @requires, and what our 
     expect(text).toContain("servers of my-core,");
     expect(text).not.toContain("src/core");
     expect(text).toContain("timeout requires KnowsMembers(server)");
-    expect(text).toContain("own server is not yet shown to keep this contract");
+    expect(text).toContain("gives back the entries that were last packed into it");
   }
 });

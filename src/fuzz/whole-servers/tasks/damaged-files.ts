@@ -58,6 +58,7 @@ class Victim {
     this.computer = computer;
     this.#older = computer.disk.stored.contents();
     computer.mayFail = true;
+    computer.hasHiddenDamage = () => this.isOutsidePromise;
     // A server that founded the cluster alone would found it again in an emptied folder.
     if (Object.keys(computer.flags.servers).length === 1) {
       computer.flags = { ...computer.flags, founding: false };
@@ -233,6 +234,7 @@ async function settle(operator: Operator, victims: readonly Victim[]): Promise<v
     const isUnnoticed = !isStopped && unnoticeable.includes(victim);
     if (isStopped && (await startAsAdvised(world, computer))) await world.pause(1500, 2500);
     computer.mayFail = false;
+    computer.hasHiddenDamage = () => false;
     if (computer.server !== null && !isUnnoticed && !asksToBeReplaced(computer)) {
       world.countOutcome("a damaged server goes on, and catches up");
       continue;

@@ -5,6 +5,7 @@ import { SettingError } from "../../../server/settings/settings.ts";
 import { foundFolder } from "../../../server/storage/found-folder.ts";
 import { recoverFolder } from "../../../server/storage/recover-folder.ts";
 import { CLUSTER, type Computer, holds, SEGMENT_BYTES } from "../computer.ts";
+import { Cluster } from "../contract/cluster.ts";
 import { leaveNoRoom } from "../faults.ts";
 import { asFounders, type Operator, type TakenBackup } from "../operator.ts";
 import { messageOf, type World } from "../world.ts";
@@ -22,6 +23,7 @@ async function restore(
   const { id, files, folder, flags } = computer;
   const restoredFrom = createHash("sha256").update(backup.text).digest("hex");
   operator.world.narrate(`restore --id ${id}`);
+  operator.world.monitor.noteNewHistory(computer.disk.stored);
   try {
     await foundFolder({
       ...{ files, folder, segmentBytes: SEGMENT_BYTES, pieces: [backup.text] },
@@ -115,6 +117,8 @@ async function recover(operator: Operator): Promise<void> {
   const gone = world.shuffled(operator.members);
   const survivors = gone.splice(0, random.between(1, gone.length - 1));
   operator.members = survivors;
+  const cluster = new Cluster();
+  for (const computer of survivors) computer.flags = { ...computer.flags, cluster };
   operator.strangers.push(...gone);
   // The command announces the loss of what no survivor has.
   clients.acknowledged = clients.acknowledged.filter((key) =>
@@ -123,6 +127,7 @@ async function recover(operator: Operator): Promise<void> {
   const run = async (computer: Computer): Promise<void> => {
     const { id, files, folder } = computer;
     await computer.stop();
+    world.monitor.noteNewHistory(computer.disk.stored);
     const members = world.shuffled(survivors).map((survivor) => survivor.id);
     for (let tries = random.pick([0, 1, 3]); tries > 0; tries--) {
       await recoverOnFullDisk(world, computer, members);

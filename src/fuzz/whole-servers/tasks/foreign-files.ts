@@ -1,6 +1,7 @@
 /** An operator copies files into the folder of a stopped server. */
 import { startAsAdvised } from "../advice.ts";
 import { Computer } from "../computer.ts";
+import { Cluster } from "../contract/cluster.ts";
 import { isFlushMark, isLogFile } from "../disk.ts";
 import { asFounders, type Operator } from "../operator.ts";
 import type { World } from "../world.ts";
@@ -37,7 +38,7 @@ function put({ disk, folder }: Computer, name: string, bytes: Buffer): void {
 /** Runs a cluster with the same names and other values. @returns one of its stopped servers */
 async function serverOfOtherCluster(operator: Operator): Promise<Computer> {
   const { world } = operator;
-  const flags = { servers: {} };
+  const flags = { cluster: new Cluster(), servers: {} };
   const computers = asFounders(
     operator.members.map(({ id }) => new Computer(world, id, operator.newAddress(), flags)),
   );

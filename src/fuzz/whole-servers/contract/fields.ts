@@ -1,0 +1,60 @@
+/** Notices writes to a server that do not come from the core. */
+import type { Server } from "../../../core/index.ts";
+import { HOST_CLEARS, HOST_WRITES } from "../../../tla/code-proof/host-contract.ts";
+
+const FREE = new Set(HOST_WRITES);
+const FREE_IN_OUTPUT = new Set(HOST_WRITES.map((path) => path.split(".")[1]));
+
+type See = (name: string, value: unknown) => void;
+
+function visitValue(name: string, value: unknown, see: See): void {
+  see(name, value);
+  if (typeof value !== "object") return;
+  if (value instanceof Map) {
+    see(name, value.size);
+    for (const each of value.values()) see(name, each);
+  } else if (Array.isArray(value) || value instanceof Set) {
+    see(name, Array.isArray(value) ? value.length : value.size);
+    for (const each of value) see(name, each);
+  }
+}
+
+/** Visits what the host must not write. Of the log's entries it sees only how many there are. */
+function visit(server: Server, see: See): void {
+  const { output, log, configuration } = server;
+  for (const name in server) {
+    if (!FREE.has(name)) visitValue(name, server[name as keyof Server], see);
+  }
+  for (const name in output) {
+    if (!FREE_IN_OUTPUT.has(name)) visitValue(name, output[name as keyof typeof output], see);
+  }
+  see("log", log.lastIndex);
+  see("log", log.snapshotIndex);
+  visitValue("log", log.configurations, see);
+  visitValue("configuration", configuration.voters, see);
+  visitValue("configuration", configuration.newVoters, see);
+  visitValue("configuration", configuration.learners, see);
+}
+
+/** The fields of a server at one moment. */
+export class Fields {
+  readonly #values: unknown[] = [];
+
+  keep(server: Server): void {
+    let count = 0;
+    visit(server, (_, value) => {
+      this.#values[count++] = value;
+    });
+  }
+
+  /** The first field that has changed since `keep`, and that a host must not change; else null. */
+  changed(server: Server): string | null {
+    let count = 0;
+    let first: string | null = null;
+    visit(server, (name, value) => {
+      if (value === this.#values[count++] || (value === null && HOST_CLEARS.includes(name))) return;
+      first ??= name;
+    });
+    return first;
+  }
+}

@@ -1,0 +1,297 @@
+/**
+ * The proof of PackedEntries, in which the real server keeps its log. The proof of the core uses
+ * EntryArray. So each method runs in both classes, from any two states with the same entries. It
+ * must give the same result, leave the same entries, and keep the invariant.
+ */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { ts } from "ts-morph";
+import { packageFolder } from "../../support/environment.ts";
+import { RefusedError } from "../engine/errors.ts";
+import { apply } from "../prover/terms.ts";
+import { beginPlain, type Execution, finish } from "./actions.ts";
+import { property } from "./builtins.ts";
+import {
+  type Contracts,
+  demandFit,
+  isSummarized,
+  parametersOf,
+  type Subject,
+} from "./contracts.ts";
+import { entry } from "./core-layout.ts";
+import { newArray } from "./heap.ts";
+import { array, Memory, number, object } from "./layout.ts";
+import {
+  and,
+  call,
+  eq,
+  FALSE,
+  forall,
+  implies,
+  le,
+  lt,
+  minus,
+  not,
+  or,
+  plus,
+  type Term,
+  TRUE,
+  times,
+  variable,
+  ZERO,
+} from "./logic.ts";
+import { assume, attempt, cases, demand, invoke, merge, refuse, run, termOf } from "./machine.ts";
+import { type Contents, exportsOfPages, numberOf, PAGE, PageMemory } from "./page-memory.ts";
+import { load, type Program } from "./program.ts";
+import { placeOf, type Sources } from "./source.ts";
+import { refusing, type Target } from "./targets.ts";
+import { type Elements, UNDEFINED, type Value } from "./values.ts";
+
+const PACKED = ["packed-entries.ts", "PackedEntries"] as const;
+const PLAIN = ["entries.ts", "EntryArray"] as const;
+
+/** The source of PackedEntries. */
+export function readContainer(): Sources {
+  const [file] = PACKED;
+  const text = readFileSync(join(packageFolder(), "src", "server", "host", file), "utf8");
+  return new Map([[file, text]]);
+}
+
+const ENTRIES = array(entry, { mayChange: true });
+const PAGES = array(PAGE, { mayChange: true });
+
+const LAYOUT = object(
+  {
+    "#pages": PAGES,
+    "#dropped": number,
+    "#unpacked": ENTRIES,
+    "#spare": PAGES,
+    "#spareBytes": number,
+  },
+  { mayChange: true, of: PACKED },
+);
+
+/** A PackedEntries at one moment. */
+interface State extends Contents {
+  readonly pages: Elements;
+  readonly dropped: Term;
+  readonly unpacked: Elements;
+  readonly spare: Elements;
+  /** PAGE_ENTRIES. */
+  readonly size: Term;
+}
+
+const isIn = (i: Term, { length }: Elements) => and(le(ZERO, i), lt(i, length));
+const pageAt = ({ at }: Elements, i: Term) => numberOf(at(i)) ?? call("no-page", "Int");
+
+/** The invariant, for any two positions `i` and `j`. */
+function invariantOf(state: State, i: Term, j: Term): [name: string, f: Term][] {
+  const { pages, dropped, spare, size } = state;
+  const areSame = (a: Elements, b: Elements) =>
+    and(isIn(i, a), isIn(j, b), eq(pageAt(a, i), pageAt(b, j)));
+  return [
+    ["less than a page is dropped", and(le(ZERO, dropped), lt(dropped, size))],
+    ["nothing is dropped without a page", implies(eq(pages.length, ZERO), eq(dropped, ZERO))],
+    ["each page is full", implies(isIn(i, pages), eq(state.countIn(pageAt(pages, i)), size))],
+    ["no page is used twice", implies(areSame(pages, pages), eq(i, j))],
+    ["no page is spare twice", implies(areSame(spare, spare), eq(i, j))],
+    ["no spare page is in use", not(areSame(pages, spare))],
+  ];
+}
+
+/** The entries for which a state stands. */
+function entriesOf(state: State): Elements {
+  const { pages, dropped, unpacked, size } = state;
+  const packed = minus(times(pages.length, size), dropped);
+  const inPages = (i: Term) => {
+    const [page, position] = ["div", "mod"].map((op) => apply(op, "Int", plus(i, dropped), size));
+    return state.entryIn(pageAt(pages, page ?? ZERO), position ?? ZERO);
+  };
+  return {
+    length: plus(packed, unpacked.length),
+    at: (i) => merge(lt(i, packed), inPages(i), unpacked.at(minus(i, packed))),
+  };
+}
+
+/** The elements that an array has now. Of several arrays, each counts where it is the one. */
+function elementsIn(value: Value): Elements {
+  if (value.kind === "array") return { length: value.length, at: value.at };
+  if (value.kind !== "either") refuse("a field of the container that is not an array");
+  const [a, b] = [elementsIn(value.a), elementsIn(value.b)];
+  const length = termOf("Int", merge(value.c, a.length, b.length));
+  return { length, at: (i) => merge(value.c, a.at(i), b.at(i)) };
+}
+
+/** Any position. Nothing is assumed of it, so what is proved of it holds of all. */
+const ANY = call("any-position", "Int");
+
+function haveSameElements(a: Elements, b: Elements): Term {
+  return and(eq(a.length, b.length), implies(isIn(ANY, a), areAlike(a.at(ANY), b.at(ANY))));
+}
+
+/** Whether two values are equal. Entries may be copies: the proof of the core allows for that. */
+function areAlike(left: Value, right: Value): Term {
+  const alike = (a: Value, b: Value): Term => {
+    if (a.kind === "term" && b.kind === "term") return a.sort === b.sort ? eq(a, b) : FALSE;
+    if (a.kind === "array" && b.kind === "array") return haveSameElements(a, b);
+    if (a.kind !== "object" || b.kind !== "object") return a === b ? TRUE : FALSE;
+    if (a.fields.size !== b.fields.size || a.of !== b.of || a.isPartial || b.isPartial)
+      return FALSE;
+    return and(
+      ...[...a.fields].map(([key, part]) => areAlike(part, b.fields.get(key) ?? UNDEFINED)),
+    );
+  };
+  const pairs = cases(left).flatMap(([where, a]) =>
+    cases(right, where).map(([both, b]) => and(both, alike(a, b))),
+  );
+  return or(...pairs);
+}
+
+function classIn({ files }: Program, [file, name]: readonly [string, string]): ts.ClassDeclaration {
+  const statements = files.find(({ fileName }) => fileName === file)?.statements ?? [];
+  const found = [...statements].filter(ts.isClassDeclaration).find((c) => c.name?.text === name);
+  if (found === undefined) throw new RefusedError(`The proof needs the class ${name} in ${file}.`);
+  return found;
+}
+
+type Method = ts.MethodDeclaration | ts.GetAccessorDeclaration;
+
+function publicMethodsOf({ members }: ts.ClassDeclaration): Method[] {
+  return members
+    .filter((each) => ts.isMethodDeclaration(each) || ts.isGetAccessor(each))
+    .filter(({ name }) => !ts.isPrivateIdentifier(name));
+}
+
+/** The container, loaded beside a core. */
+export class Container {
+  readonly program: Program;
+  readonly #subject: Subject;
+  #pages: PageMemory | undefined;
+
+  /** @throws RefusedError for code that cannot be loaded */
+  constructor(subject: Subject, sources: Sources) {
+    this.#subject = subject;
+    this.program = load(sources, {
+      "../../core/index.ts": { countWithin: subject.program.find(PLAIN[0], "countWithin") },
+      "./pages.ts": exportsOfPages(() => this.#pages ?? refuse("a page outside of a method")),
+    });
+  }
+
+  /** The constructor, and each method of EntryArray. */
+  get targets(): Target[] {
+    const packed = classIn(this.program, PACKED);
+    const target = (name: string, execute: () => Execution): Target => ({
+      name: `${PACKED[1]}.${name}`,
+      kind: "container",
+      place: placeOf(packed.members.find((each) => each.name?.getText() === name) ?? packed),
+      execute: () => refusing(() => [execute()]),
+    });
+    return [
+      target("constructor", () => this.#executeConstructor()),
+      ...publicMethodsOf(classIn(this.#subject.program, PLAIN)).map((method) =>
+        target(method.name.getText(), () => this.#executeMethod(method)),
+      ),
+    ];
+  }
+
+  #begin(name: string): Contracts {
+    const packed = classIn(this.program, PACKED);
+    const contracts = beginPlain(this.#subject, packed);
+    run.place = placeOf(packed.members.find((each) => each.name?.getText() === name) ?? packed);
+    this.#pages = new PageMemory(this.program);
+    return contracts;
+  }
+
+  #executeConstructor(): Execution {
+    this.#begin("constructor");
+    const plain = construct(this.#subject.program, PLAIN);
+    const packed = attempt(() => construct(this.program, PACKED));
+    return this.#end(packed, plain, new Memory(this.program));
+  }
+
+  #executeMethod(method: Method): Execution {
+    const name = method.name.getText();
+    const contracts = this.#begin(name);
+    const { place } = run;
+    const before = new Memory(this.program);
+    const packed = before.make(LAYOUT, "container");
+    const state = this.#stateOf(packed);
+    const [i, j] = [variable("Int"), variable("Int")];
+    const invariant = invariantOf(state, i, j).map(([, f]) => forall([...f.free], f));
+    assume(...before.assumed, ...invariant);
+    const plain = construct(this.#subject.program, PLAIN);
+    if (plain.kind === "object") plain.fields.set("#entries", newArray(entriesOf(state)));
+    const args = parametersOf(method).map((each) => contracts.any(each.layout, `the-${each.name}`));
+    const callOn = (self: Value) =>
+      attempt(() => {
+        const member = property(self, name);
+        return ts.isGetAccessor(method) ? member : invoke(member, args, self);
+      });
+
+    const wanted = callOn(plain);
+    // The proof of the core has these at each call, such as that `truncate` makes no holes.
+    const ofCaller = run.obligations.splice(0).filter(({ goal }) => goal.free.length === 0);
+    assume(...ofCaller.map(({ goal }) => goal));
+    run.called.clear();
+    const result = callOn(packed);
+    run.place = place;
+
+    const after = new Memory(this.program);
+    if (name === "countWithin")
+      this.#demandCount(contracts, method, [fieldOf(plain, "#entries"), ...args], result);
+    else demand("it returns what EntryArray returns", areAlike(result, wanted));
+    // Who gets an array may keep it, so it must be no part of the container.
+    if (wanted.kind === "array") after.view(ENTRIES, result, "the result", run.pc);
+    return this.#end(packed, plain, after);
+  }
+
+  /** The two classes count different sizes. The proof of the core knows only this contract. */
+  #demandCount(contracts: Contracts, method: Method, args: readonly Value[], result: Value): void {
+    const node = this.#subject.program.functions.get("countWithin");
+    const names = method.parameters.map(({ name }) => name.getText());
+    const body = method.body?.statements.map((each) => each.getText().replace(/\s/g, "")).join("");
+    if (!node || !isSummarized(node) || body !== `returncountWithin(this.#entries,${names});`) {
+      refuse("an EntryArray.countWithin that does more than call countWithin by its contract");
+    }
+    contracts.demandEnsured({ node, args }, result);
+  }
+
+  #end(packed: Value, plain: Value, after: Memory): Execution {
+    const returns = run.pc;
+    if (returns !== FALSE) {
+      after.view(LAYOUT, packed, "the container", returns);
+      demandFit(after);
+      const state = this.#stateOf(packed);
+      const invariant = invariantOf(state, ANY, call("another-position", "Int"));
+      for (const [name, f] of invariant) demand(name, f);
+      const entries = elementsIn(fieldOf(plain, "#entries"));
+      demand("it has the entries of EntryArray", haveSameElements(entriesOf(state), entries));
+    }
+    run.pc = TRUE;
+    demand("never throws ActionNotEnabled", not(run.notEnabled));
+    return finish(returns);
+  }
+
+  #stateOf(packed: Value): State {
+    const size = termOf("Int", this.program.find(PACKED[0], "PAGE_ENTRIES"));
+    if (typeof size.literal !== "number" || size.literal <= 0) refuse("this PAGE_ENTRIES");
+    return {
+      ...(this.#pages ?? refuse("a page outside of a method")).contents,
+      pages: elementsIn(fieldOf(packed, "#pages")),
+      dropped: termOf("Int", fieldOf(packed, "#dropped")),
+      unpacked: elementsIn(fieldOf(packed, "#unpacked")),
+      spare: elementsIn(fieldOf(packed, "#spare")),
+      size,
+    };
+  }
+}
+
+function construct(program: Program, [file, name]: readonly [string, string]): Value {
+  const of = program.find(file, name);
+  return of.kind === "class" ? of.construct([]) : refuse(`this ${name}`);
+}
+
+function fieldOf(value: Value, name: string): Value {
+  const found = value.kind === "object" ? value.fields.get(name) : undefined;
+  return found ?? refuse(`a container without ${name}`);
+}

@@ -1,0 +1,141 @@
+/** Why the contract may leave a host two freedoms that a fast one needs. No code runs. */
+import type { State } from "../prover/states.ts";
+import * as V from "../prover/values.ts";
+import {
+  assumeConstants,
+  assumeRepresents,
+  demandNew,
+  type Execution,
+  finish,
+  withNetwork,
+} from "./actions.ts";
+import { Contracts, parametersOf, type Subject } from "./contracts.ts";
+import { SERVER } from "./core-layout.ts";
+import { HOST_CLEARS, HOST_WRITES } from "./host-contract.ts";
+import { Memory } from "./layout.ts";
+import { and, call, implies, le, type Term, TRUE } from "./logic.ts";
+import { assume, begin, demand, merge, refuse, run, unknown } from "./machine.ts";
+import { type SpecArguments, specArguments } from "./messages.ts";
+import { actionOf } from "./source.ts";
+import type { Spec } from "./spec.ts";
+import { NULL, type Value } from "./values.ts";
+
+function beginLemma(subject: Subject): Contracts {
+  begin({ commands: subject.spec.commands });
+  run.place = "Code.tla";
+  assumeConstants(subject.spec);
+  return new Contracts(subject);
+}
+
+function fieldsOf(value: Value | undefined): Map<string, Value> {
+  return value?.kind === "object" ? value.fields : refuse("a field that the host writes");
+}
+
+/** Rule 2: whatever a host writes to the fields of HOST_WRITES, the server stands for the same state. */
+export function executeHostWrites(subject: Subject, written = HOST_WRITES): Execution {
+  const { spec, program } = subject;
+  const contracts = beginLemma(subject);
+  const state = spec.anyState("v");
+  const [server, other] = [contracts.any(SERVER, "server"), contracts.any(SERVER, "other")];
+  const c = new Memory(program).view(SERVER, server, "server");
+  assumeRepresents(spec, c, state);
+  for (const path of written) {
+    const [name = "", inner] = path.split(".");
+    const [to, from] = [server, other].map((each) =>
+      inner === undefined ? fieldsOf(each) : fieldsOf(fieldsOf(each).get(name)),
+    );
+    to?.set(inner ?? name, from?.get(inner ?? name) ?? refuse(`the field ${path}`));
+  }
+  for (const name of HOST_CLEARS) {
+    const old = fieldsOf(server).get(name) ?? refuse(`the field ${name}`);
+    fieldsOf(server).set(name, merge(unknown("Bool"), NULL, old));
+  }
+  const d = new Memory(program).view(SERVER, server, "server");
+  demandNew([...spec.conjuncts("Represents", [d], state), ...spec.conjuncts("TellsHost", [c, d])]);
+  return finish(TRUE);
+}
+
+const COMMITS = "AdvanceCommitIndex";
+const COUNTS = "HandleAppendEntriesResponse";
+
+/** Any arguments of an action. */
+function argumentsOf({ program }: Subject, contracts: Contracts, action: string): SpecArguments {
+  const node = [...program.functions.values()].find((each) => actionOf(each) === action);
+  const all = node === undefined ? [] : parametersOf(node);
+  const parameters = all[0]?.type === "Server" ? all.slice(1) : [];
+  const args = parameters.map(({ layout, name }) => contracts.any(layout, `${action}-${name}`));
+  return specArguments(contracts, parameters, args);
+}
+
+/** The states after an action, each with its condition. */
+function successors(spec: Spec, action: string, args: SpecArguments, state: State) {
+  const now = withNetwork(state, args);
+  const branches = spec.branches(action, args.values, now);
+  return branches.map(({ guard, next }) => ({ guard, state: new Map([...now, ...next]) }));
+}
+
+function haveSame(spec: Spec, name: string, one: State, other: State): Term {
+  return V.equal(spec.value(name, [], one), spec.value(name, [], other));
+}
+
+/**
+ * Rule 6: what a host has executed stays committed when a crash takes back the last steps of its
+ * server. See "Steps that a crash takes back" in Code.tla.
+ */
+export function executeLostSteps(subject: Subject): Execution[] {
+  return [executeOtherActions(subject), ...[COUNTS, COMMITS].map((a) => executeAgain(subject, a))];
+}
+
+/** The other actions can be left out. */
+function executeOtherActions(subject: Subject): Execution {
+  const { spec } = subject;
+  const contracts = beginLemma(subject);
+  const now = spec.anyState("v");
+  for (const action of spec.actions.filter((each) => each !== COMMITS)) {
+    const args = argumentsOf(subject, contracts, action);
+    for (const { guard, state } of successors(spec, action, args, now)) {
+      demand(`${action} commits nothing`, implies(guard, haveSame(spec, "Committed", now, state)));
+      if (action === COUNTS) continue;
+      const leads = and(guard, spec.holds("Leads", [], now), spec.holds("Leads", [], state));
+      demand(`${action} keeps Counts`, implies(leads, haveSame(spec, "Counts", now, state)));
+    }
+  }
+  return finish(TRUE);
+}
+
+/** A leader that has only the durable part of its log can take this action too, with the same result. */
+function executeAgain(subject: Subject, action: string): Execution {
+  const { spec } = subject;
+  const contracts = beginLemma(subject);
+  const whole = spec.anyState("v");
+  const cut = new Map(spec.anyState("w"));
+  for (const name of ["role", "currentTerm", "matchIndex", "commitIndex"]) {
+    cut.set(name, whole.get(name) ?? refuse(`a spec without ${name}`));
+  }
+  const args = argumentsOf(subject, contracts, action);
+  const isEnabled = (state: State) => spec.isEnabled(action, args.values, withNetwork(state, args));
+  assume(
+    ...[whole, cut].map((state) => spec.holds("ServerFacts", [], state)),
+    ...args.received.map(({ ofSpec }) => spec.holds("MessageFacts", [ofSpec], cut)),
+    spec.holds("Leads", [], whole),
+    spec.holds("LacksOnlyCommands", [spec.value("OwnLog", [], cut)], whole),
+  );
+  if (action === COMMITS) {
+    const index = V.as("term", args.values[0] ?? call("no-index", "Int"));
+    assume(le(index, V.as("term", spec.value("LastIndex", [], cut))));
+    // z3 needs these as steps of their own.
+    for (const name of ["LatestChange", "ConfigurationOf"]) {
+      demand(`the same ${name}`, haveSame(spec, name, whole, cut));
+      assume(haveSame(spec, name, whole, cut));
+    }
+  }
+  assume(isEnabled(whole));
+  demand(`${action} is enabled without the lost entries`, isEnabled(cut));
+  for (const one of successors(spec, action, args, whole)) {
+    for (const other of successors(spec, action, args, cut)) {
+      const isSame = haveSame(spec, "Counts", one.state, other.state);
+      demand(`${action} gives the same Counts`, implies(and(one.guard, other.guard), isSame));
+    }
+  }
+  return finish(TRUE);
+}
