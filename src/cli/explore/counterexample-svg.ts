@@ -1,6 +1,6 @@
 /**
  * The counterexample of any model as an SVG file: one panel for each state, with a box for each server.
- * Each panel is a nested `svg` on one line, so the book can show the panels one at a time.
+ * The file also has the states as data, from which the site makes its own drawing.
  */
 import { wrapped } from "../../../trace-check/browser.ts";
 import { escapeXml } from "../../support/xml.ts";
@@ -51,10 +51,10 @@ export function counterexampleSvg(printed: readonly PrintedState[], verdict: str
   const states: State[] = [];
   for (const { text } of printed)
     states.push(text === "" ? (states.at(-1) ?? new Map()) : parseState(text));
-  const titles = explain(printed).map(({ action }, index) => `${index + 1}. ${action}`);
+  const actions = explain(printed).map(({ action }) => action);
   const panels = states.map((state, index) => {
     const isLast = index === states.length - 1;
-    const title = heading(titles[index] ?? "", 20, INK);
+    const title = heading(`${index + 1}. ${actions[index]}`, 20, INK);
     const { svg, bottom } = drawState(state, states[index - 1] ?? state);
     return { svg: title + svg + (isLast ? heading(verdict, bottom + 14, BAD) : ""), bottom };
   });
@@ -72,9 +72,18 @@ export function counterexampleSvg(printed: readonly PrintedState[], verdict: str
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img">`,
     `<title>${escapeXml(verdict)}</title>`,
+    `<metadata>${escapeXml(JSON.stringify(dataOf(actions, states)))}</metadata>`,
     ...lines,
     "</svg>\n",
   ].join("\n");
+}
+
+/** Each step as its action, and the value of each variable in TLA+. */
+function dataOf(actions: readonly string[], states: readonly State[]) {
+  return states.map((state, index) => [
+    actions[index],
+    Object.fromEntries([...state].map(([name, value]) => [name, showValue(value)])),
+  ]);
 }
 
 function heading(text: string, y: number, colour: string): string {
