@@ -86,6 +86,8 @@ export interface OtherMessage extends Logged<Record<"commit" | "commitTerm", num
 export interface LoggedLog {
   readonly from: number;
   readonly entries: readonly LoggedEntry[];
+  /** Whether the line has the whole log. Then `from` is not logged, and follows from the snapshot. */
+  readonly isWhole?: boolean;
 }
 
 /** A server's state after a call, as far as it was logged. */

@@ -3,7 +3,7 @@
  * give it index 0, and write -1 for "no entry". Others begin with a placeholder: an entry of term
  * 0.
  */
-import type { Call, LoggedMessage, LoggedState } from "./call.ts";
+import type { Call, LoggedLog, LoggedMessage, LoggedState } from "./call.ts";
 
 /** Fields for positions in the log. A program may number them differently from PROGRESS_FIELDS. */
 const POSITION_FIELDS = [
@@ -20,7 +20,7 @@ const PROGRESS_FIELDS = ["commitIndex", "lastApplied", "leaderCommit", "commit",
 
 /** Infers the numbering from the first lines of an execution, while the logs are still empty. */
 export class Indexing {
-  /** Whether a log with a placeholder has shown entries up to its snapshotIndex. */
+  /** Whether a log has shown a placeholder, or entries before it. */
   hasSkippedEntries = false;
   #needsConverting = false;
   #hasMinusOne = false;
@@ -109,13 +109,19 @@ export class Indexing {
         indexes && new Map([...indexes].map(([peer, index]) => [peer, index + this.shift]));
     }
     if (state.log === undefined) return state;
-    const first = state.log.from + Number(this.#hasLogFromZero) - Number(this.#hasPlaceholder);
+    const first = this.#startOf(state.log, logged) - Number(this.#hasPlaceholder);
     // After a snapshot, the placeholder stands at the index of the snapshot.
     const start = this.#hasPlaceholder ? (state.snapshotIndex ?? 0) + 1 : 1;
     const isOverwritten = start === 1 && first === 0 && Boolean(state.log.entries[0]?.term);
     const skipped = isOverwritten ? 0 : Math.max(0, start - first);
-    this.hasSkippedEntries ||= start > 1 && skipped > 0;
+    this.hasSkippedEntries ||= skipped > 0 && state.log.entries.length > 0;
     return { ...state, log: { from: first + skipped, entries: state.log.entries.slice(skipped) } };
+  }
+
+  /** The index of a log's first item, counted from 1. A whole log begins behind its snapshot. */
+  #startOf({ from, isWhole }: LoggedLog, { snapshotIndex }: LoggedState): number {
+    if (!isWhole) return from + Number(this.#hasLogFromZero);
+    return snapshotIndex === undefined ? 1 : Math.max(1, from + Math.max(0, this.shift));
   }
 
   #shifted<Fields extends object>(fields: Fields): Fields {

@@ -154,6 +154,10 @@ function mayBeInCommand(number: string, { state, applied, asked, sent, received 
 function readLog(value: unknown, snapshotIndex: number): LoggedLog {
   const list = asArray(value ?? [], "the log");
   if (list.length !== 2 || typeof list[0] !== "number")
-    return { from: snapshotIndex + 1, entries: readEntries(list) };
-  return { from: integer(list[0], ""), entries: inField("[1]", () => readEntries(list[1])) };
+    return { from: snapshotIndex + 1, entries: readEntries(list), isWhole: true };
+  return {
+    from: integer(list[0], ""),
+    entries: inField("[1]", () => readEntries(list[1])),
+    isWhole: false,
+  };
 }

@@ -42,7 +42,8 @@ const LINES = {
   start: "whether a correct Raft can reach the initial states, and what happened before them",
   replaced:
     "whether a log lost or kept entries, an acknowledged one too, where a snapshot or a new leader may have replaced them and no line shows that (log snapshotIndex in each line, and the log when it changes; the whole log if snapshotIndex goes back)",
-  placeholder: "the placeholder at the start of a log after a snapshot, and the entries before it",
+  placeholder:
+    "the placeholder at the start of a log, whether each log has one, and the entries before it",
   misplaced: "the field index of an entry, where it is not the position of the entry",
   bareTerm: "snapshotTerm in a line whose snapshotIndex is missing or 0 (log both)",
   refusedIndex: "the index of an answer that is a refusal (log one of the two)",

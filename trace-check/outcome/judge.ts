@@ -8,6 +8,7 @@ import type {
   HandlerHeader,
   LoggedEntry,
   LoggedMessage,
+  LoggedState,
   OtherMessage,
 } from "../handlers/call.ts";
 import type { Indexing } from "../handlers/indexing.ts";
@@ -237,9 +238,7 @@ export class OutcomeJudge {
     const { log, commitIndex = 0, lastApplied = 0, snapshotIndex = 0 } = state;
     if (state.snapshotTerm && !state.snapshotIndex) this.#inferences.add("bareTerm");
     if (isInitial) this.#committed.noteInitialSnapshot(snapshotIndex);
-    const reach = Math.max(log?.entries.length ?? 0, state.lastLogIndex ?? 0, snapshotIndex);
-    if (isInitial && (reach > 0 || state.currentTerm || state.lastLogTerm))
-      this.#inferences.add("start");
+    if (isInitial && !isBlank(state)) this.#inferences.add("start");
     this.#committed.noteCommitted(Math.max(commitIndex, lastApplied, snapshotIndex));
     if (answered !== undefined)
       for (const { index } of answered) this.#committed.noteCommitted(index ?? 0);
@@ -297,6 +296,13 @@ export class OutcomeJudge {
       this.#committed.show(prevLogIndex + 1 + offset, shown, false, call);
     }
   }
+}
+
+/** Whether a state shows only what a server has before it first runs. */
+function isBlank({ log, role = "Follower", ...others }: LoggedState): boolean {
+  const isSet = (value: unknown) =>
+    value instanceof Map || Array.isArray(value) ? [...value].length > 0 : Boolean(value);
+  return role === "Follower" && !log?.entries.length && !Object.values(others).some(isSet);
 }
 
 /**

@@ -153,7 +153,7 @@ function compareEnds(s: Server, state: LoggedState): void {
   if (lastLogIndex === undefined || lastLogIndex >= snapshotIndex) {
     compare("lastLogIndex", s.lastIndex, lastLogIndex);
     compare("lastLogTerm", s.termAt(s.lastIndex), lastLogTerm);
-  }
+  } else s.cluster.harmless.add("ends");
   if (snapshotIndex > 0) compare("snapshotTerm", s.termAt(snapshotIndex), snapshotTerm);
 }
 

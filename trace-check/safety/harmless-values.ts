@@ -8,6 +8,7 @@ const LINES = {
   refusal: "whether a refusal of a vote or of entries was sent as it arrives, and its term",
   unlogged:
     "whether a vote, its request or an acknowledgement was sent, where its sender could send it and only its receiver logs it",
+  ends: "lastLogIndex and lastLogTerm, where lastLogIndex is below snapshotIndex",
   counts:
     "votesGranted of a server that is no candidate, a leader's own matchIndex, and matchIndex and nextIndex of other servers",
 } as const;

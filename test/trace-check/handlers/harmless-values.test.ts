@@ -17,6 +17,7 @@ test.each([
   ["only its receiver logs it", { server: "n3", received: vote, state: {} }],
   ["is no candidate", { server: "n1", state: { role: "Leader", votesGranted: ["n3"] } }],
   ["own matchIndex", { server: "n1", state: { role: "Leader", matchIndex: { n1: 9 } } }],
+  ["is below snapshotIndex", { server: "n1", state: { snapshotIndex: 1, lastLogIndex: 0 } }],
   ["of other servers", { server: "n2", state: { matchIndex: { n1: 9 } } }],
 ])("a pass names: %s", async (text, line) => {
   const { lines } = written();

@@ -103,5 +103,23 @@ test.each([0, 1])("a pass names the placeholder at snapshotIndex %i", async (sna
   const lines = [header, ...states.map((state) => ({ server: "n1", state }))];
   const { passed, basis } = await checkTraces({ lines }, { engine: "compiled" });
   expect(passed).toBe(true);
-  expect(basis.notCompared.join().includes("the placeholder")).toBe(snapshotIndex > 0);
+  expect(basis.notCompared.join().includes("the placeholder")).toBe(true);
+});
+
+const X = { term: 1, command: "x" };
+
+test.each([
+  ["keeps", [X], "passes"],
+  ["loses", [], "RecoveredLog"],
+])("a whole log after a change from index 0 %s its entry", async (_, log, verdict) => {
+  const header = { format: "lockstep-raft-handlers", version: 1, servers: ["n1"] };
+  const leads = { role: "Leader", currentTerm: 1 };
+  const lines = [
+    header,
+    { server: "n1", state: { ...leads, log: [], commitIndex: -1 } },
+    { server: "n1", state: { ...leads, log: [0, [X]], commitIndex: 0 } },
+    { server: "n1", restarted: true, state: { currentTerm: 1, log, commitIndex: -1 } },
+  ];
+  const { divergences } = await checkTraces({ lines }, { engine: "compiled" });
+  expect(divergences[0]?.property ?? "passes").toBe(verdict);
 });
