@@ -269,6 +269,26 @@ HasNothingToDo(output) ==
 OutputIsEmpty(c) == HasNothingToDo(c.output) /\ ~c.output.snapshotInstalled
 
 -----------------------------------------------------------------------------
+(* An action reports its step to the observer, which writes the trace.  Safety does not need this. *)
+
+CountOfMessages(c) == c.output.messages
+
+\* A new server has this, and each function keeps it.
+HasReportedAll(c) == c.logChangedFrom = 0 /\ c.sentBefore = CountOfMessages(c)
+
+LeavesNothingToReport(c, d) == HasReportedAll(c) => HasReportedAll(d)
+
+\* The log is the same before the index `from`.  With 0, all of it is the same.
+ReportsTheChange(c, d, from) ==
+  /\ from >= 0
+  /\ \A i \in (d.snapshotIndex + 1) .. Max(EndOf(c), EndOf(d)) :
+       from = 0 \/ i < from => i <= Min(EndOf(c), EndOf(d)) /\ EntryOf(d, i) = EntryOf(c, i)
+  /\ from = 0 /\ d.snapshotIndex > c.snapshotIndex =>
+       d.snapshotIndex <= EndOf(c) /\ d.log.snapshotTerm = EntryOf(c, d.snapshotIndex).term
+
+ReportsTheWholeLog(d, from) == from = d.snapshotIndex + 1
+
+-----------------------------------------------------------------------------
 (* For the contracts in the code *)
 
 \* Each action ensures this.

@@ -31,6 +31,7 @@ import {
   run,
 } from "./machine.ts";
 import { agree, field, type SpecArguments, sentBy, specArguments, without } from "./messages.ts";
+import { demandReported, watchReports } from "./reports.ts";
 import { placeOf } from "./source.ts";
 import { type Conjunct, SELF, type Spec } from "./spec.ts";
 import { loops } from "./statements.ts";
@@ -200,6 +201,7 @@ export function executeAction(
 ): Execution {
   const { spec, program } = subject;
   const contracts = beginPlain(subject, node);
+  const reports = watchReports();
   const state = spec.anyState("v");
   contracts.state = state;
   assumeConstants(spec);
@@ -269,6 +271,11 @@ export function executeAction(
     demandNew(still, notEnabled);
   }
   demandNew(tells, ends);
+  demandReported(spec, reports, {
+    action: action === INIT || action === NO_ACTION ? undefined : action,
+    message: specArgs.received.length > 0 ? call.args[1] : undefined,
+    ...{ outcome, c: outbox && c, d },
+  });
   if (specArgs.reads.length === 0) demandNew(answers, returns);
   for (const read of specArgs.reads) {
     demand("AnswersTheRead", implies(returns, spec.holds("AnswersTheRead", [c, d, read])));

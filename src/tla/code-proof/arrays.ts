@@ -222,5 +222,11 @@ export const BAG: Methods<BagRef> = {
       return opaque("the result of push");
     },
   ],
-  slice: [2, () => opaque("earlier messages")],
+  slice: [
+    2,
+    (_, start = ZERO, end) => ({
+      ...opaque("earlier messages"),
+      ...(end === undefined && { start: termOf("Int", start) }),
+    }),
+  ],
 };

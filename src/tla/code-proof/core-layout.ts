@@ -25,7 +25,7 @@ import {
   text,
 } from "./layout.ts";
 import { call, FALSE, int, string, type Term, TRUE } from "./logic.ts";
-import { merge, refuse, termOf, unknown } from "./machine.ts";
+import { merge, refuse, run, termOf, unknown } from "./machine.ts";
 import { NULL, UNDEFINED, type Value } from "./values.ts";
 
 const literal = (value: Value) => exactly(() => value);
@@ -124,7 +124,10 @@ const output = object(
   { mayChange: true },
 );
 
-const observer = callback(() => UNDEFINED);
+const observer = callback((_, args) => {
+  run.hooks.observe?.(args);
+  return UNDEFINED;
+});
 
 export const SERVER = object(
   {

@@ -60,6 +60,10 @@ export function evaluate(node: ts.Expression, scope: Scope): Value {
   if (node.kind === K.ThisKeyword) return scope.find("this").value;
   if (node.kind === K.SuperKeyword) return scope.find("super").value;
   if (isTransparent(node)) return scope.evaluate(node.expression);
+  if (ts.isVoidExpression(node)) {
+    scope.evaluate(node.expression);
+    return UNDEFINED;
+  }
   if (ts.isArrowFunction(node)) return closure(node, scope);
   if (ts.isTemplateExpression(node)) return template(node, scope);
   if (ts.isElementAccessExpression(node)) {

@@ -142,11 +142,11 @@ export const limit: Layout = {
 };
 
 /** A function of the host, which must change nothing. One of the core fits only if it does nothing. */
-export function callback(result: (program: Program) => Value): Layout {
+export function callback(result: (program: Program, args: readonly Value[]) => Value): Layout {
   const ofHost = new WeakSet<Value>();
   return {
     make({ program }) {
-      const f = native(() => result(program));
+      const f = native((args) => result(program, args));
       ofHost.add(f);
       return f;
     },

@@ -63,6 +63,8 @@ export interface Hooks {
   ) => Value;
   /** Is called before a change, and may refuse it. */
   write?: ((ref: Ref) => void) | undefined;
+  /** Gets the arguments of each call of the server's observer. */
+  observe?: (args: readonly Value[]) => void;
   /** The result of `some` is left open: it only decides when to act. */
   leavesSomeOpen?: boolean;
   /** `old` and `result` are copies in one proof and not in another, so their identity means nothing. */

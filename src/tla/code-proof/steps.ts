@@ -193,6 +193,7 @@ class StepExecution {
       ...spec.conjuncts("Represents", [d], this.#state),
       ...spec.conjuncts("TellsHost", [this.#last, d]),
       ...spec.conjuncts("AnswersNoRead", [this.#last, d]),
+      ...spec.conjuncts("LeavesNothingToReport", [this.#last, d]),
     ];
     demandNew(goals.map(([name, f]) => [`${name}, outside of an action`, f]));
     return d;

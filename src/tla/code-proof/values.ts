@@ -42,6 +42,8 @@ export interface Opaque {
   readonly what: string;
   /** It is an object, so it may also be a condition. */
   readonly isObject?: boolean;
+  /** It is all messages of the output from this position on. */
+  readonly start?: Term;
 }
 
 /** An array of servers that never changes. Its order is not known. */

@@ -1,0 +1,99 @@
+/**
+ * The obligations about what an action reports to the server's observer. Safety does not need them.
+ * They say that a trace shows the step that was taken.
+ */
+import * as V from "../prover/values.ts";
+import type { Outcome } from "./actions.ts";
+import { property } from "./builtins.ts";
+import { isNullish } from "./equality.ts";
+import { and, eq, FALSE, implies, le, not, or, string, type Term, TRUE, ZERO } from "./logic.ts";
+import { cases, demand, refuse, run, termOf } from "./machine.ts";
+import type { Spec } from "./spec.ts";
+import { NULL, UNDEFINED, type Value } from "./values.ts";
+
+/** One call of the observer. */
+export interface Report {
+  readonly guard: Term;
+  readonly action: Term;
+  readonly logChangedFrom: Term;
+  readonly received: Value;
+  readonly sent: Value;
+}
+
+/** The calls of the observer in the execution that is under way. The list grows while it runs. */
+export function watchReports(): readonly Report[] {
+  const reports: Report[] = [];
+  run.hooks.observe = ([, step = UNDEFINED]) => {
+    if (run.loop !== null) refuse("a call of the observer in a loop");
+    reports.push({
+      guard: run.pc,
+      action: termOf("Str", property(step, "action")),
+      logChangedFrom: termOf("Int", property(step, "logChangedFrom")),
+      received: property(step, "received"),
+      sent: property(step, "sent"),
+    });
+  };
+  return reports;
+}
+
+export interface ReportedStep {
+  /** Undefined: the function takes no step of the spec. */
+  readonly action: string | undefined;
+  readonly outcome: Outcome;
+  /** The message that it handles. */
+  readonly message: Value | undefined;
+  /** The server before and after. A function that makes a server has none before it. */
+  readonly c: V.Value | undefined;
+  readonly d: V.Value;
+}
+
+/** Demands that a step is reported once and as it was, and that nothing else is reported. */
+export function demandReported(spec: Spec, reports: readonly Report[], step: ReportedStep): void {
+  const { action, outcome, message = NULL, c, d } = step;
+  const { returns, notEnabled, server } = outcome;
+  const before = c ? spec.holds("HasReportedAll", [c]) : TRUE;
+  const ends = and(before, or(returns, notEnabled));
+  demand("HasReportedAll", implies(ends, spec.holds("HasReportedAll", [d])));
+
+  const guards = reports.map(({ guard }) => guard);
+  const isObserved = or(
+    ...cases(server).map(([where, each]) => {
+      const observer = each.kind === "object" ? each.fields.get("observer") : undefined;
+      return and(where, not(isNullish(observer ?? NULL)));
+    }),
+  );
+  const twice = guards.flatMap((guard, k) => guards.slice(0, k).map((other) => and(guard, other)));
+  const isDue = action === undefined ? FALSE : and(returns, isObserved);
+  demand("it calls completeStep once for a step", and(eq(or(...guards), isDue), not(or(...twice))));
+
+  const countIn = (each: V.Value) => V.ofSort("Int", spec.value("CountOfMessages", [each]));
+  const [old, now] = [c ? countIn(c) : ZERO, countIn(d)];
+  const isAllSent = ([where, sent]: readonly [Term, Value]) => {
+    if (sent.kind === "opaque" && sent.start) return implies(where, eq(sent.start, old));
+    const isEmpty = sent.kind === "array" && sent.length.literal === 0;
+    return implies(where, isEmpty ? le(now, old) : FALSE);
+  };
+  for (const report of action === undefined ? [] : reports) {
+    const from = report.logChangedFrom;
+    const goals = {
+      action: eq(report.action, string(action ?? "")),
+      message: isIdentical(report.received, message),
+      "sent messages": and(...cases(report.sent).map(isAllSent)),
+      "change of the log": c
+        ? spec.holds("ReportsTheChange", [c, d, from])
+        : spec.holds("ReportsTheWholeLog", [d, from]),
+    };
+    for (const [what, goal] of Object.entries(goals)) {
+      demand(`the observer gets the step's ${what}`, implies(and(before, report.guard), goal));
+    }
+  }
+}
+
+/** Whether two values are the very same one. */
+function isIdentical(a: Value, b: Value): Term {
+  return or(
+    ...cases(a).flatMap(([inA, x]) =>
+      cases(b, inA).map(([inBoth, y]) => (x === y ? inBoth : FALSE)),
+    ),
+  );
+}
