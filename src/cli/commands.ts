@@ -48,6 +48,11 @@ export const COMMANDS: readonly ListedCommand[] = [
     load: async () => (await import("./explore/explore.ts")).exploreCommand,
   },
   {
+    name: "exercise",
+    summary: "Check your answer to an exercise of the book.",
+    load: async () => (await import("./exercise.ts")).exerciseCommand,
+  },
+  {
     name: "lab",
     summary: "Write Raft yourself: a skeleton, and tests in stages.",
     load: async () => (await import("./lab/lab.ts")).labCommand,

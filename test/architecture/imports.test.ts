@@ -44,7 +44,17 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   "src/fuzz/maelstrom": ["src/fuzz/adapter", "src/fuzz/sim", "src/fuzz/history", "trace-check"],
   "src/fuzz/replay": ["src/core", "src/trace", "src/tla/engine"],
   "src/teach/lab": ["src/fuzz/adapter", "src/fuzz/sim", "src/trace"],
+  "src/teach/exercises": [
+    "src/tla/model-check",
+    "src/tla/parser",
+    "src/tla/compiler",
+    "src/tla/engine",
+    "src/fuzz/replay",
+    "src/fuzz/sim",
+    "src/trace",
+  ],
   "src/teach/explorer": [
+    "src/teach/exercises",
     "src/core",
     "src/trace",
     "src/fuzz/sim",

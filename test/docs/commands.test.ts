@@ -30,10 +30,7 @@ const ELSEWHERE: readonly (readonly [command: RegExp, test: string])[] = [
     /^npx lockstep .*(My(Model|Scenario|Bounds)|Small)\b/,
     "test/tla/model-check/custom-models.test.ts",
   ],
-  [
-    /^cd docs\/book|^npx lockstep .*\b(Copies|Exercise\d+|mystery)\./,
-    "test/docs/book/commands.test.ts",
-  ],
+  [/^cd docs\/book|^npx lockstep (exercise |.*\bCopies\.)/, "test/docs/book/commands.test.ts"],
   [/^openssl |^curl --cacert|--tls-authority/, "test/cli/certificates.test.ts"],
   [/^curl -L .*Idempotency-Key/, "test/server/endpoints/http-api.test.ts"],
   [

@@ -1,8 +1,9 @@
 ---- MODULE Exercise1 ----
-EXTENDS Copies
+EXTENDS Copies, Integers, FiniteSets
 
 \* Your answer:
 MayAccept == TRUE
+\* End of your answer.
 
 CarefulAccept(s, v) == MayAccept /\ Accept(s, v)
 

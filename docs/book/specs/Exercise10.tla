@@ -5,6 +5,7 @@ VARIABLES old, new
 
 \* Your answer:
 IsSmallChange(a, b) == Cardinality(a \ b) <= 1 /\ Cardinality(b \ a) <= 1
+\* End of your answer.
 
 Majorities(members) ==
   {servers \in SUBSET members : 2 * Cardinality(servers) > Cardinality(members)}

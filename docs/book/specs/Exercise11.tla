@@ -1,8 +1,9 @@
 ---- MODULE Exercise11 ----
-EXTENDS FixedLeader
+EXTENDS FixedLeader, Integers, FiniteSets
 
 \* Your answer:
 Lemma == Agreement
+\* End of your answer.
 
 Start ==
   /\ copy \in [Server -> Value \cup {None}]

@@ -4,6 +4,7 @@ CONSTANT Big
 
 \* Your answer:
 Enough(voters) == Cardinality(voters) >= 2
+\* End of your answer.
 
 WinByWeight(c) == Enough(Voters(c)) /\ BecomeLeader(c)
 

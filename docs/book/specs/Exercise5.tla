@@ -3,6 +3,7 @@ EXTENDS Commits
 
 \* Your answer:
 Refuses(v, c) == LastTerm(v) > LastTerm(c)
+\* End of your answer.
 
 ElectUnlessRefused(c, voters, t) ==
   /\ \A v \in voters : ~Refuses(v, c)

@@ -1,13 +1,13 @@
 ---- MODULE Exercise6 ----
-EXTENDS Commits
+EXTENDS Acks
 
 \* Your answer:
 MayCommitOld(l, i) == IsMajority(Holders(l, i))
+\* End of your answer.
 
-CommitOld(l, i) == IsPending(l, i) /\ MayCommitOld(l, i) /\ MarkCommitted(l, i)
+IsOld(l, i) == IsPending(l, i) /\ log[l][i] < term[l]
 
-ExerciseNext ==
-  \/ \E l \in Server, i \in 1..MaxLen : CommitOld(l, i)
-  \/ Spread
-  \/ Election
+CommitOld(l, i) == IsOld(l, i) /\ MayCommitOld(l, i) /\ MarkCommitted(l, i)
+
+ExerciseNext == AcksNext \/ \E l \in Server, i \in 1..MaxLen : CommitOld(l, i)
 ====

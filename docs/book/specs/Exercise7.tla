@@ -6,6 +6,7 @@ Restart(s) ==
   /\ role' = [role EXCEPT ![s] = "follower"]
   /\ log' = [log EXCEPT ![s] = <<>>]
   /\ UNCHANGED <<term, committed>>
+\* End of your answer.
 
 ExerciseNext == AcksNext \/ \E s \in Server : Restart(s)
 ====

@@ -4,6 +4,7 @@ VARIABLE last
 
 \* Your answer:
 IsNew(r) == r # last
+\* End of your answer.
 
 ApplyByNumber ==
   /\ HasWork

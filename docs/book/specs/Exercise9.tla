@@ -3,6 +3,7 @@ EXTENDS Reads
 
 \* Your answer:
 MayServe(f, l) == MayRead(l)
+\* End of your answer.
 
 FollowerRead(f, l) == f # l /\ MayServe(f, l) /\ Answer(f)
 

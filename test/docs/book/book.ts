@@ -1,6 +1,7 @@
 /** Reads the book for its tests. */
 import { join } from "node:path";
 import { BOOK, readBook } from "../../../src/support/page.mjs";
+import { splitExercise } from "../../../src/teach/exercises/exercises.ts";
 import { type Block, blocksOf } from "../../../src/teach/explorer/page/book/markdown.ts";
 import { consoleBlocks } from "../documents.ts";
 
@@ -31,6 +32,8 @@ export interface Answer {
   readonly exercise: string;
   /** What the reader writes into the exercise's module; undefined if the answer is in the command. */
   readonly definition: string | undefined;
+  /** What the judge gets: that definition, or the last word of the command. */
+  readonly answer: string;
   /** The command of the exercise. */
   readonly command: string;
   /** That command, and those that the answer adds. */
@@ -40,12 +43,14 @@ export interface Answer {
 export const ANSWERS: readonly Answer[] = (FILES["answers.md"] ?? "")
   .split(/^## Exercise /m)
   .slice(1)
-  .map((section) => ({
-    exercise: section.slice(0, section.indexOf("\n")),
-    definition: codeIn(blocksOf(section), "tla")[0],
-    command: /^\$ (.+)$/m.exec(section)?.[1] ?? "",
-    commands: consoleBlocks(section).map(({ command }) => command),
-  }));
+  .map((section) => {
+    const [definition] = codeIn(blocksOf(section), "tla");
+    const commands = consoleBlocks(section).map(({ command }) => command);
+    const [command = ""] = commands;
+    const exercise = section.slice(0, section.indexOf("\n"));
+    const answer = definition ?? command.split(" ").at(-1) ?? "";
+    return { exercise, definition, answer, command, commands };
+  });
 
 /** The definition that a command of the page of answers runs with. */
 export function answerTo(command: string): string | undefined {
@@ -55,9 +60,19 @@ export function answerTo(command: string): string | undefined {
 /** The words of a command after `npx lockstep`. */
 export const argumentsOf = (command: string) => command.split(" ").slice(2);
 
+/** The files that a command names. `lockstep exercise` stands for the model of its exercise, if any. */
+export function namedFiles(command: string): readonly string[] {
+  const [subcommand, id, ...rest] = argumentsOf(command);
+  if (subcommand !== "exercise")
+    return [id ?? "", ...rest].filter((word) => /\.(tla|cfg)$/.test(word));
+  if (id === "1a") return ["Copies.tla", "OneValue.cfg"];
+  const model = `Exercise${id === "1b" ? 1 : id}.cfg`;
+  return `specs/${model}` in FILES ? [model] : [];
+}
+
 /** The text of each file that a command on a model reads, with a definition as the reader's answer. */
 export function filesOf(command: string, definition?: string): Readonly<Record<string, string>> {
-  const named = argumentsOf(command).filter((word) => /\.(tla|cfg)$/.test(word));
+  const named = namedFiles(command);
   const names = new Set([
     ...named,
     ...named.slice(0, 1).map((name) => name.replace(".cfg", ".tla")),
@@ -66,10 +81,8 @@ export function filesOf(command: string, definition?: string): Readonly<Record<s
   for (const name of names) {
     const text = FILES[`specs/${name}`];
     if (text === undefined) continue;
-    files[name] = text.replace(
-      /(?<=Your answer:\n)[\s\S]*?(?=\n\n)/,
-      (given) => definition ?? given,
-    );
+    const parts = splitExercise(text);
+    files[name] = parts ? parts.before + (definition ?? parts.answer) + parts.after : text;
     const extended = /^EXTENDS (.+)$/m.exec(text)?.[1]?.split(", ") ?? [];
     for (const module of extended) names.add(`${module}.tla`);
   }

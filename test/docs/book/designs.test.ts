@@ -120,14 +120,19 @@ nightly.each(CHECKS.map((check) => [JSON.stringify(check), check] as const))(
 );
 
 nightly.each([
-  ["OldVotes.cfg", "Terms.cfg"],
-  ["LostVote.cfg", "Restarts.cfg"],
-])("the failure of %s is found by as many random runs as %s gets", async (failing, safe) => {
-  const check = CHECKS.find(({ name, runs }) => name === safe && runs !== undefined);
-  if (check === undefined) throw new Error(`${safe} has no random runs.`);
-  const model = largerModel(named(failing), check, named(safe).holding);
-  expect(await search(model, check.runs)).toMatchObject({ violated: "OneLeaderPerTerm" });
-});
+  ["OldVotes.cfg", "Terms.cfg", "OneLeaderPerTerm"],
+  ["LostVote.cfg", "Restarts.cfg", "OneLeaderPerTerm"],
+  ["LateResponse.cfg", "Messages.cfg", "MatchIsTrue"],
+  ["LateRequest.cfg", "Messages.cfg", "MatchIsTrue"],
+])(
+  "the failure of %s is found by as many random runs as %s gets",
+  async (failing, safe, violated) => {
+    const check = CHECKS.find(({ name, runs }) => name === safe && runs !== undefined);
+    if (check === undefined) throw new Error(`${safe} has no random runs.`);
+    const model = largerModel(named(failing), check, named(safe).holding);
+    expect(await search(model, check.runs)).toMatchObject({ violated });
+  },
+);
 
 nightly("counting the servers that are alike gives as many states as SYMMETRY", async () => {
   const design = named("Exercise9.cfg");

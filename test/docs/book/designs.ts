@@ -1,6 +1,6 @@
 /** Finds the designs that the book calls safe, and makes larger models of them. */
 import { consoleBlocks } from "../documents.ts";
-import { answerTo, argumentsOf, FILES, filesOf, PAGE_FILES } from "./book.ts";
+import { answerTo, argumentsOf, FILES, filesOf, namedFiles, PAGE_FILES } from "./book.ts";
 
 /** A model that a command of the book checks. */
 export interface Design {
@@ -23,20 +23,23 @@ export interface Bounds {
   readonly entries: number | undefined;
 }
 
-/** The model of each `lockstep model` whose output these pages show. */
+/** The model of each `lockstep model` and `lockstep exercise` whose output these pages show. */
 export function designsIn(pages: readonly string[]): readonly Design[] {
   return pages.flatMap(consoleBlocks).flatMap(({ command, output }) => {
-    const [subcommand, first = "", ...rest] = argumentsOf(command);
-    if (subcommand !== "model") return [];
+    const [subcommand = "", , word = ""] = argumentsOf(command);
+    const [first, ...rest] = namedFiles(command);
+    if (!["model", "exercise"].includes(subcommand) || first === undefined) return [];
     const name = [first, ...rest].find((word) => word.endsWith(".cfg")) ?? "";
     const { [name]: configuration, ...modules } = filesOf(command, answerTo(command));
     if (configuration === undefined) throw new Error(`${command} names no .cfg of the book.`);
     const verdict = output.find((line) => /^[✓✗]/.test(line));
     if (verdict === undefined) throw new Error(`The book shows no verdict of ${command}.`);
-    const violated = /(\w+) is violated/.exec(verdict)?.[1];
     const invariants = [...configuration.matchAll(/^INVARIANTS? (.+)$/gm)].flatMap(
       ([, names = ""]) => names.split(" "),
     );
+    // The answer to exercises 3 and 4 is the invariant that is violated.
+    const violated =
+      /(\w+) is violated/.exec(verdict)?.[1] ?? invariants.find((each) => each === word);
     const holding = verdict.startsWith("✓") ? invariants.filter((each) => each !== violated) : [];
     const module = first.replace(/\.\w+$/, "");
     return [{ name, module, configuration, modules, violated, holding }];

@@ -21,6 +21,8 @@ export interface ModelTexts {
   readonly modules: Readonly<Record<string, string>>;
   /** The text of the `.cfg`. */
   readonly configuration: string;
+  /** A definition without parameters, to be evaluated in the last state of a counterexample. */
+  readonly shown?: string;
 }
 
 /** A state of a counterexample. The first has no action. */
@@ -50,6 +52,8 @@ export type TextResult =
       /** The name of the invariant or property, or "Deadlock". */
       readonly violated: string;
       readonly trace: readonly ShownStep[];
+      /** The value of the definition that `ModelTexts.shown` names. */
+      readonly shown?: PrintedValue;
     });
 
 /**
@@ -71,12 +75,17 @@ export function checkTexts(
   try {
     return search(parser, texts, configuration, onProgress);
   } catch (error) {
-    if (error instanceof MistakeError) return mistakeResult(error, texts);
-    if (error instanceof UndefinedNameError) return failure("configuration", error.message, texts);
-    if (error instanceof RefusedError) return failure("refused", error.message, texts);
-    if (error instanceof EvaluationError) return failure("evaluation", error.message, texts);
-    throw error;
+    return textErrorOf(error, texts);
   }
+}
+
+/** The result for an error of the parser, the compiler or the engine. It throws any other again. */
+export function textErrorOf(error: unknown, texts: ModelTexts): TextError {
+  if (error instanceof MistakeError) return mistakeResult(error, texts);
+  if (error instanceof UndefinedNameError) return failure("configuration", error.message, texts);
+  if (error instanceof RefusedError) return failure("refused", error.message, texts);
+  if (error instanceof EvaluationError) return failure("evaluation", error.message, texts);
+  throw error;
 }
 
 function search(
@@ -91,7 +100,8 @@ function search(
     if (modules.has(module)) used.add(module);
     return modules.get(module);
   };
-  const code = generate({ spec: resolveSpec(parser, texts.root, textOf), configuration });
+  const values = texts.shown === undefined ? [] : [texts.shown];
+  const code = generate({ spec: resolveSpec(parser, texts.root, textOf), configuration, values });
   const spec = loadSpec(code, constantsOf(configuration.constants, new ModelValues()));
   const { violation, actions, countsAsTlc, ...counts } = explore(spec, { onProgress });
   if (violation === null) {
@@ -103,13 +113,18 @@ function search(
   }
   const { kind, name } = violation;
   const trace = violation.trace.map(shownStep);
-  if (kind !== "error" && kind !== "assumption")
+  if (kind !== "error" && kind !== "assumption") {
+    const shown = values.map((each) =>
+      spec.operators[each]?.(violation.trace.at(-1)?.state as never),
+    );
     return {
       result: "violated",
       violated: kind === "deadlock" ? "Deadlock" : name,
       ...counts,
       trace,
+      ...(shown.length > 0 && { shown: parseValue(show(shown[0] as Value)) }),
     };
+  }
   const primed = primedPartIn(name, [...used], textOf);
   return { ...(primed ? mistakeResult(primed, texts) : failure("evaluation", name, texts)), trace };
 }

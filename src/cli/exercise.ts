@@ -1,0 +1,120 @@
+/** `lockstep exercise`: judges an answer to an exercise of the book, as the book's page does. */
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { packageFolder, readPackageFile } from "../support/environment.ts";
+import { CHECKSUMS } from "../teach/exercises/checksums.ts";
+import { EXERCISES, type Exercise, splitExercise } from "../teach/exercises/exercises.ts";
+import { type Judgement, judgeExercise } from "../teach/exercises/judge.ts";
+import { showValue } from "../tla/engine/printed-value.ts";
+import { changesBetween, showSteps } from "../tla/model-check/counterexample.ts";
+import type { ShownStep, TextError } from "../tla/model-check/texts/check-texts.ts";
+import { parserInNode } from "../tla/parser/in-node.ts";
+import { badInput, type Command, type CommandIo, EXIT } from "./command.ts";
+import { jsonText, styled } from "./io.ts";
+import { optionsHelp, parseWords } from "./option-table.ts";
+
+const OPTIONS = { json: "one JSON document: exercise, result, kind, message, details[], trace[]" };
+
+const SPECS = "docs/book/specs";
+
+const HELP = `Checks your answer to an exercise of the book. It needs no Java.
+Every answer passes that is safe in some small models, and does what the question asks.
+
+Usage: lockstep exercise ID [ANSWER] [--json]
+
+ID is one of ${EXERCISES.map(({ id }) => id).join(", ")}.
+ANSWER is a number or a name, if the exercise asks for one. Write any other answer into the
+exercise's .tla file, and run the command in the folder of that file: ${SPECS} in a clone.
+
+Options:
+${optionsHelp(OPTIONS)}
+
+Examples:
+  lockstep exercise 1a 12
+  lockstep exercise 5
+
+Exit codes: 0 the answer is right; 1 it is wrong; 2 it is missing, or is not correct TLA+.
+`;
+
+export const exerciseCommand: Command = {
+  name: "exercise",
+  help: HELP,
+  options: OPTIONS,
+  run: async (args, io) => {
+    const { values, positionals } = parseWords(args, OPTIONS);
+    const [id, ...words] = positionals;
+    const exercise = EXERCISES.find((each) => each.id === id);
+    if (exercise === undefined)
+      throw badInput(`name one of the exercises: ${EXERCISES.map((each) => each.id).join(", ")}.`);
+    const files = Object.fromEntries(Object.keys(CHECKSUMS).map((file) => [file, textOf(file)]));
+    const attempt = { id: exercise.id, answer: answerTo(exercise, words), files };
+    const judgement = judgeExercise(await parserInNode(), attempt);
+    if (judgement.result === "error") throw badInput(errorText(judgement));
+    const trace = judgement.trace.map(({ action, state }) => ({ action, state: shown(state) }));
+    io.stdout(
+      values.json
+        ? jsonText({ exercise: id, kind: null, ...judgement, trace })
+        : report(exercise, judgement, io),
+    );
+    return judgement.result === "right" ? EXIT.holds : EXIT.violated;
+  },
+};
+
+/** A file of the current folder comes first, so that a change of it is not silently ignored. */
+function textOf(file: string): string {
+  return existsSync(file) ? readFileSync(file, "utf8") : readPackageFile(`${SPECS}/${file}`);
+}
+
+function answerTo(exercise: Exercise, words: readonly string[]): string {
+  const command = `lockstep exercise ${exercise.id}`;
+  if (exercise.kind !== "definition") {
+    if (words.length === 1) return words.join();
+    const what = exercise.kind === "number" ? "a number" : `one of ${exercise.choices.join(", ")}`;
+    throw badInput(`write ${what} after ${command}.`);
+  }
+  const file = `${exercise.module}.tla`;
+  if (words.length > 0) throw badInput(`write your answer into ${file}, and run only ${command}.`);
+  if (!existsSync(file)) {
+    const from = join(packageFolder(), SPECS, file);
+    throw badInput(`this folder has no ${file}. Copy ${from} here, and write your answer into it.`);
+  }
+  // The judge reports a file that has lost its marks.
+  return splitExercise(textOf(file))?.answer ?? "";
+}
+
+const shown = (state: ShownStep["state"]): Record<string, string> =>
+  Object.fromEntries([...state].map(([name, value]) => [name, showValue(value)]));
+
+function report({ id }: Exercise, judgement: Exclude<Judgement, TextError>, io: CommandIo): string {
+  const mark = judgement.result === "right" ? styled(io, "green", "✓") : styled(io, "red", "✗");
+  const details = judgement.details.map((line) => `  ${line}`);
+  const first = `${mark} Exercise ${id}: ${judgement.message}`;
+  return `${[first, ...details, ...traceLines(judgement.trace)].join("\n")}\n`;
+}
+
+function traceLines(trace: readonly ShownStep[]): readonly string[] {
+  const last = trace.at(-1);
+  if (last === undefined) return [];
+  const state = Object.entries(shown(last.state)).map(([name, text]) => `      ${name} = ${text}`);
+  if (trace.length === 1) return ["  The state:", ...state];
+  const steps = trace.map(({ action, state }, index) => ({
+    number: index + 1,
+    action: action ?? "Init",
+    parameters: {},
+    changes: changesBetween(trace[index - 1]?.state ?? new Map(), state),
+  }));
+  return [`  In state ${trace.length}:`, ...state, "  The steps:", showSteps(steps)];
+}
+
+function errorText({ message, place, advice, trace }: TextError): string {
+  const margin = `  ${place?.line} | `;
+  const located =
+    place === null
+      ? [message]
+      : [
+          `${place.module}.tla, line ${place.line}, column ${place.column}: ${message}`,
+          `${margin}${place.text}`,
+          `${"| ".padStart(margin.length)}${"^".padStart(place.column)}`,
+        ];
+  return [...located, ...(advice === null ? [] : [advice]), ...traceLines(trace)].join("\n");
+}

@@ -1,0 +1,53 @@
+/** The form of a question whose answer is TLA+, and the parts from which criteria.ts builds them. */
+import type { Fault } from "./judgement.ts";
+import type { Knowledge } from "./knowledge.ts";
+
+/** One thing that must hold, in each of some small models. */
+export type Criterion = {
+  readonly fault: Fault;
+  /** The `CONSTANTS` of each model. */
+  readonly models: readonly string[];
+  /** The lines of a configuration that give the states. */
+  readonly steps: string;
+  /** Whether the steps only serve to make states, so that the reader sees only the last one. */
+  readonly isStateOnly?: boolean;
+  /** What a right answer is told. */
+  readonly checked: string;
+} & (
+  | { readonly invariants: string; readonly says?: string }
+  | { readonly property: string; readonly says: string }
+  | {
+      /** A set of tuples that must be empty in every state. */
+      readonly cases: string;
+      /** Describes one of them: $1 stands for its first element, and so on. */
+      readonly says: string;
+    }
+);
+
+export interface Question {
+  /** The operator that the reader defines. */
+  readonly defines: string;
+  /** Null for an action, which is compared step by step. */
+  readonly knowledge: Knowledge | null;
+  readonly definitions?: string;
+  readonly criteria: readonly Criterion[];
+}
+
+/** The constant `Server`, with this many servers. */
+export const servers = (count: number): string =>
+  `Server = {${Array.from({ length: count }, (_, index) => `s${index + 1}`).join(", ")}}`;
+
+/** The constants of a design with logs. */
+export const logs = (count: number, terms: number, entries: number): string =>
+  `${servers(count)} MaxTerm = ${terms} MaxLen = ${entries}`;
+
+/** The constants of a design with one value. */
+export const copies = (count: number): string => `${servers(count)} Value = {red, blue}`;
+
+/**
+ * A view that merges states which differ only in the names of the servers. It counts the servers
+ * that are alike, which is much faster than a symmetry. No value may name a server.
+ */
+export const alike = (ofServer: string, rest: string): string => String.raw`
+Alike_ == LET of_ == [s_ \in Server |-> <<${ofServer}>>]
+          IN  <<${rest}, {<<of_[s_], Cardinality({t_ \in Server : of_[t_] = of_[s_]})>> : s_ \in Server}>>`;

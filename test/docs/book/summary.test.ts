@@ -1,0 +1,80 @@
+/** Holds "Raft on one page" against spec/Raft.tla. */
+import { expect, test } from "vitest";
+import { checksumOf } from "../../../src/teach/exercises/unchanged.ts";
+import { readDocument } from "../documents.ts";
+import { blocksIn, FILES } from "./book.ts";
+
+const PAGE = FILES["summary.md"] ?? "";
+const SPEC = readDocument("spec/Raft.tla");
+
+const wordsOf = (text = ""): readonly string[] => text.match(/\w+/g) ?? [];
+const sorted = (names: Iterable<string>) => [...new Set(names)].sort();
+const quotedIn = (text = "") => [...text.matchAll(/`(\w+)`/g)].map(([, name = ""]) => name);
+
+/** The body of each definition, without comments. */
+const BODIES: ReadonlyMap<string, string> = new Map(
+  SPEC.replaceAll(/\\\*.*|^\(\*.*/gm, "")
+    .split(/^(?=\w)/m)
+    .flatMap((unit) => {
+      const [, name, body = ""] = /^(\w+)(?:\(.*?\))? +==([\s\S]*)/.exec(unit) ?? [];
+      return name === undefined ? [] : [[name, body] as const];
+    }),
+);
+
+const RULES: readonly string[] = JSON.parse(readDocument("spec/rules.json")).rules.map(
+  ({ name }: { name: string }) => name,
+);
+
+/** These definitions, and all that they use. */
+function reachedFrom(names: readonly string[]): readonly string[] {
+  const reached = new Set(names);
+  for (const name of reached) {
+    for (const word of wordsOf(BODIES.get(name))) if (BODIES.has(word)) reached.add(word);
+  }
+  return [...reached];
+}
+
+const [STATE = [], MESSAGES = []] = blocksIn("summary.md").flatMap((block) =>
+  block.kind === "table" ? [block.rows.slice(1)] : [],
+);
+
+const STEPS = [...PAGE.matchAll(/^### .+: (.+)\n([^#]*(?:#[^#\s][^#]*)*)/gm)].map(
+  ([, actions, text = ""]) => ({ actions: wordsOf(actions), text }),
+);
+
+test("it has the variables of a server, and says which are on disk", () => {
+  const kept = (where: string) =>
+    STATE.flatMap((row) => (row[1] === where ? quotedIn(row[0]) : []));
+  expect(kept("disk")).toEqual(wordsOf(BODIES.get("persistentVars")));
+  expect(kept("memory")).toEqual(wordsOf(BODIES.get("volatileVars")));
+});
+
+test("it has each message with the fields that the spec sends", () => {
+  const fields: Record<string, readonly string[]> = {};
+  for (const [, type = "", rest = ""] of SPEC.matchAll(/\[type +\|-> (\w+),([^}]*)/g)) {
+    const names = [...rest.matchAll(/(\w+) +\|->/g)].map(([, name = ""]) => name);
+    const own = names.filter((name) => !["from", "to", "term"].includes(name));
+    fields[type] = sorted([...(fields[type] ?? []), ...own]);
+  }
+  const shown = MESSAGES.map(([type, names]) => [quotedIn(type)[0], sorted(quotedIn(names))]);
+  expect(Object.fromEntries(shown)).toEqual(fields);
+});
+
+test("it has each action of Next", () => {
+  const actions = ["Next", "Receive", "SendSomeEntries"]
+    .flatMap((name) => [...(BODIES.get(name) ?? "").matchAll(/(\w+)\(s\b/g)])
+    .map(([, name = ""]) => name)
+    .filter((name) => !["Receive", "SendSomeEntries", "Peers", "LastIndex"].includes(name));
+  expect(sorted(STEPS.flatMap((step) => step.actions))).toEqual(sorted(actions));
+});
+
+test.each(STEPS)("$actions names exactly the rules that the spec uses there", (step) => {
+  const ofEveryMessage = quotedIn(/^\*\*Before anything else.*/m.exec(PAGE)?.[0]);
+  const rulesAmong = (names: readonly string[]) =>
+    sorted(names.filter((name) => RULES.includes(name) && !ofEveryMessage.includes(name)));
+  expect(rulesAmong(quotedIn(step.text))).toEqual(rulesAmong(reachedFrom(step.actions)));
+});
+
+test("it was read against this text of Raft.tla: after a change, read it again and renew the number", () => {
+  expect(checksumOf("Raft.tla", SPEC)).toMatchInlineSnapshot(`1235883988`);
+});

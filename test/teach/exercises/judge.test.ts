@@ -1,0 +1,144 @@
+/**
+ * Each exercise gets the book's answer, other right answers, and wrong ones. An exercise is judged
+ * again only if the judge, its files or its answers have changed. At night all are.
+ */
+import { createHash } from "node:crypto";
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { CHECKSUMS } from "../../../src/teach/exercises/checksums.ts";
+import { EXERCISES, type Exercise, splitExercise } from "../../../src/teach/exercises/exercises.ts";
+import { judgeExercise } from "../../../src/teach/exercises/judge.ts";
+import { checksumOf } from "../../../src/teach/exercises/unchanged.ts";
+import { parserInNode } from "../../../src/tla/parser/in-node.ts";
+import { ANSWERS, CHAPTER_FILES, FILES } from "../../docs/book/book.ts";
+import { isLong } from "../../nightly.ts";
+import { recordOfDigests } from "../../spec/on-record.ts";
+import { OTHER_ANSWERS } from "./answers.ts";
+
+const SOURCE = join(import.meta.dirname, "../../../src/teach/exercises");
+
+const files: Readonly<Record<string, string>> = Object.fromEntries(
+  Object.entries(FILES)
+    .filter(([path]) => /^specs\/(?!AnySize).+\.(tla|ndjson)$/.test(path))
+    .map(([path, text]) => [path.replace("specs/", ""), text]),
+);
+
+const parser = await parserInNode();
+
+const judge = (id: string, answer: string, changed: Readonly<Record<string, string>> = {}) =>
+  judgeExercise(parser, { id, answer, files: { ...files, ...changed } });
+
+const givenIn = (exercise: Exercise): string | undefined =>
+  exercise.kind === "definition"
+    ? splitExercise(files[`${exercise.module}.tla`] ?? "")?.answer
+    : undefined;
+
+test("checksums.ts has the book's files; `vitest --update` writes it", async () => {
+  const lines = Object.entries(files).map(
+    ([file, text]) => `  "${file}": ${checksumOf(file, text)},\n`,
+  );
+  await expect(
+    `/** Of the files of docs/book/specs; see unchanged.ts. test/teach/exercises/judge.test.ts writes it. */
+export const CHECKSUMS: Readonly<Record<string, number>> = {\n${lines.join("")}};\n`,
+  ).toMatchFileSnapshot(join(SOURCE, "checksums.ts"));
+});
+
+test("the list has the exercises of the chapters, and each has answers", () => {
+  const inChapters = CHAPTER_FILES.flatMap((chapter) =>
+    [...(FILES[chapter] ?? "").matchAll(/\*\*Exercise (\w+)\.\*\*/g)].map(([, id]) => [
+      id,
+      chapter,
+    ]),
+  );
+  expect(EXERCISES.map(({ id, chapter }) => [id, chapter])).toEqual(inChapters);
+  const ids = EXERCISES.map(({ id }) => id);
+  expect(ANSWERS.map(({ exercise }) => exercise)).toEqual(ids);
+  expect(Object.keys(OTHER_ANSWERS).sort()).toEqual(ids.sort());
+});
+
+const record = recordOfDigests(join(import.meta.dirname, "judge.on-record.json"), ["8", "12"]);
+const sources = readdirSync(SOURCE)
+  .sort()
+  .map((name) => readFileSync(join(SOURCE, name), "utf8"));
+
+test.each(EXERCISES)("exercise $id: right answers pass, and wrong ones fail", async (exercise) => {
+  const { id } = exercise;
+  const given = givenIn(exercise);
+  const ofBook = ANSWERS.find((each) => each.exercise === id)?.answer ?? "";
+  const { right = [], wrong = [] } = OTHER_ANSWERS[id] ?? {};
+  const whole = (text: string) => (given ? `${given.split("==")[0]}== ${text}` : text);
+  const all = JSON.stringify([sources, CHECKSUMS, given, ofBook, right, wrong]);
+  await record(id, isLong ? null : createHash("sha256").update(all).digest("hex"), async () => {
+    for (const answer of [ofBook, ...right.map(whole)])
+      expect(judge(id, answer), answer).toMatchObject({ result: "right" });
+    if (given) expect(judge(id, given)).toMatchObject({ result: "wrong" });
+    for (const [answer, kind, says = ""] of wrong) {
+      const judgement = judge(id, whole(answer));
+      expect(judgement, answer).toMatchObject({ result: "wrong", kind });
+      if (judgement.result !== "wrong") continue;
+      expect([judgement.message, ...judgement.details].join("\n"), answer).toContain(says);
+      if (given && kind !== "forbidden") expect(judgement.trace, answer).not.toEqual([]);
+      expect(structuredClone(judgement)).toEqual(judgement);
+    }
+  });
+});
+
+describe("around the answer", () => {
+  const RIGHT = "IsNew(r) == r > last";
+  const edited = (file: string, from: string | RegExp, to: string) => ({
+    [file]: (files[file] ?? "").replace(from, to),
+  });
+
+  test.each([
+    ["the property", edited("Retries.tla", /ExactlyOnce == .*/, "ExactlyOnce == TRUE")],
+    ["the steps", edited("Exercise8.tla", " \\/ ApplyByNumber", "")],
+    ["the column of a bullet", edited("Exercise8.tla", "  /\\ HasWork", " /\\ HasWork")],
+    ["a mark", edited("Exercise8.tla", "\\* End of your answer.", "")],
+  ])("a change of %s is refused", (_, changed) => {
+    expect(judge("8", RIGHT, changed)).toMatchObject({ result: "wrong", kind: "edited" });
+  });
+
+  test("a configuration without its invariant changes nothing", () => {
+    const changed = { "Exercise8.cfg": "CONSTANTS MaxLen = 4 INIT ExerciseInit NEXT ExerciseNext" };
+    expect(judge("8", "IsNew(r) == r # last", changed)).toMatchObject({ kind: "unsafe" });
+  });
+
+  test.each([
+    "IsNew(r) == TRUE\nExerciseInit == Init /\\ last = 0\nExerciseNext == FALSE\n====",
+    `${RIGHT}\nVARIABLE more`,
+    `${RIGHT}\nASSUME FALSE`,
+  ])("an answer may not change the model: %j", (answer) => {
+    expect(judge("8", answer)).toMatchObject({ result: "wrong", kind: "edited" });
+  });
+
+  test("comments, the line ends of Windows and definitions of one's own do no harm", () => {
+    const changed = {
+      ...edited("Retries.tla", "HasWork ==", "\\* my note\nHasWork =="),
+      ...edited("Exercise8.tla", /\n/g, "\r\n"),
+    };
+    const answer = "Cases == last\r\nn == Cases + 1\r\nIsNew(r) == r >= n \\* VARIABLE";
+    expect(judge("8", answer, changed)).toMatchObject({ result: "right" });
+  });
+
+  test.each([
+    "Seen == done\nIsNew(r) == r \\notin Seen",
+    "IsNew(r) == LET f[k \\in 0..1] == IF k = 0 THEN balance ELSE f[k - 1] IN r > f[1]",
+    "Ask(P(_), r) == P(r)\nIsNew(r) == Ask(LAMBDA k : k > balance, r)",
+  ])("a forbidden variable is found behind definitions: %j", (answer) => {
+    expect(judge("8", answer)).toMatchObject({ kind: "forbidden" });
+  });
+
+  test.each([
+    ["8", "IsNew(r) == r != last", { module: "Exercise8", line: 6 }],
+    ["8", "IsNew(r) == <<1>>[last] = r", { module: "Exercise8" }],
+    ["8", "", { module: "Exercise8" }],
+    ["1a", "eight", null],
+    ["3", "TRUE", null],
+    ["13", "", null],
+  ])("exercise %s with %j is an error", (id, answer, place) => {
+    const judgement = judge(id, answer);
+    expect(judgement).toMatchObject({ result: "error", place });
+    expect(judgement.message).not.toContain("Judge");
+  });
+});
