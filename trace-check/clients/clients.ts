@@ -15,7 +15,7 @@ import { Evidence, type Read } from "./evidence.ts";
 import { Likeness } from "./likeness.ts";
 import { type Basis, lacksDoubtfulEntry, nearestBasis, readStep, tryAnswer } from "./reads.ts";
 import { Reordering } from "./reordering.ts";
-import { type Request, Requests } from "./requests.ts";
+import { REMEMBERED_REQUESTS, type Request, Requests } from "./requests.ts";
 import { ClientSpec } from "./spec.ts";
 import { type Line, Writes } from "./writes.ts";
 
@@ -67,6 +67,8 @@ export class Clients {
   #calls = 0;
   #line = 0;
   #hasSent = false;
+  /** The commands that were appended before the first request for one. No request can have them. */
+  #beforeClients: ReadonlySet<string | undefined> | undefined;
   #answers = 0;
 
   constructor(cluster: Cluster, undecided: Undecided, options: ClientOptions) {
@@ -179,6 +181,10 @@ export class Clients {
     let read: Read | undefined;
     for (const asked of call.asked ?? []) {
       if (asked.command !== null && this.#isInOrder) this.#writes.catchUp(s);
+      if (asked.command !== null) {
+        this.#beforeClients ??= this.#cluster.commands.lastCommands(REMEMBERED_REQUESTS);
+        if (this.#beforeClients.has(asked.command)) this.#undecided.note("earlier");
+      }
       const request = this.#requests.ask(asked, call, this.#cluster.commands.last);
       const { reads, command } = request;
       this.#writes.ask(line, request);

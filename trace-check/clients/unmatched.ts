@@ -33,7 +33,8 @@ export class UnmatchedEntries {
   }
 
   /** A refused request is asked again, so it may run. */
-  ask({ id }: Request): void {
+  ask({ id, command }: Request): void {
+    if (command !== null && this.#commands.get(command)) this.#undecided.note("earlier");
     if (this.#refused.size > 0) this.#refused.delete(id);
   }
 

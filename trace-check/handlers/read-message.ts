@@ -139,6 +139,10 @@ export class MessageReader {
     if (fields.commit && commitTerm === undefined) this.ignore(`${type}.commit without commitTerm`);
     // A Go struct also logs the fields of a refusal, as 0, in a successful reply.
     const hasPosition = success !== true;
+    if (!hasPosition && fields.lastLogIndex) this.ignore(`${type}.lastLogIndex of a success`);
+    if (!hasPosition && fields.prevLogIndex) this.ignore(`${type}.prevLogIndex of a success`);
+    if (commitTerm !== undefined && !fields.commit)
+      this.ignore(`${type}.commitTerm without commit`);
     return {
       type,
       from: this.server(fields.from ?? (end === "from" ? server : null), "from"),

@@ -8,6 +8,7 @@ import type { Server } from "./cluster.ts";
 import { commitThrough, commitUpTo, reachCommit } from "./commits.ts";
 import { mismatch } from "./faults.ts";
 import { isTermUnknown, lowestTerm, passHiddenTerms, withoutVotes } from "./hidden-terms.ts";
+import { isIdle, repeatsOnly } from "./idle-lines.ts";
 import { followLog, propose } from "./logs.ts";
 import { receiveOther, sendOthers } from "./other-messages.ts";
 import { notePossibleVote } from "./past-terms.ts";
@@ -25,6 +26,7 @@ import type { Sent } from "./wire.ts";
  * @throws LineFails
  */
 export function takeSteps(s: Server, logged: Call, found: Sent | undefined): Message | null {
+  if (s.recovery === null && repeatsOnly(s, logged)) return null;
   const hidesTerm = isTermUnknown(s, logged);
   const call = hidesTerm ? withoutVotes(logged) : logged;
   const { state, received, sent } = call;
@@ -135,9 +137,11 @@ function hidesCommit({ type, leaderCommit, lastIncludedIndex }: LoggedMessage): 
   return type === "AppendEntriesRequest" && leaderCommit === undefined;
 }
 
-function claimCommit(s: Server, { state, sent }: Call): void {
+function claimCommit(s: Server, call: Call): void {
+  const { state, sent } = call;
   const { commitIndex, snapshotIndex = 0 } = state;
-  s.hidesCommitIndex = commitIndex === undefined;
+  const isOnlyLeftOut = isIdle(call) && s.shown.commitIndex !== undefined && !call.isRestart;
+  if (commitIndex !== undefined || !isOnlyLeftOut) s.hidesCommitIndex = commitIndex === undefined;
   if (commitIndex === undefined) {
     if (sent.some(hidesCommit)) commitUpTo(s, s.lastIndex);
   } else if (commitIndex > s.commitIndex) reachCommit(s, commitIndex);

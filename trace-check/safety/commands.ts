@@ -45,6 +45,12 @@ export class Commands {
     return this.#contents.length - 1;
   }
 
+  /** The commands of the last entries, but for empty ones. */
+  lastCommands(count: number): ReadonlySet<string | undefined> {
+    const all = this.#contents.slice(-count).filter((it) => it !== undefined && !maySkip(it));
+    return new Set(all.map((content) => content?.command));
+  }
+
   /** How many entries have a command that no line has shown. */
   get unknown(): number {
     return this.#contents.filter((content) => content !== undefined && hasNoContent(content))

@@ -20,6 +20,7 @@ import { actionsOf, answersOf } from "./coverage.ts";
 import { noteDifferences, type TakenCall } from "./differences.ts";
 import { type Fault, LineFails, type Refused } from "./faults.ts";
 import { noteGuesses, refuseIfGuessed } from "./guesses.ts";
+import { isIdle } from "./idle-lines.ts";
 import { waitOf } from "./order.ts";
 import { isRefusal, sentAs } from "./receiving.ts";
 import { continueLeadership } from "./start-leader.ts";
@@ -371,9 +372,4 @@ export class CallJudge {
       nextIndex: state.nextIndex,
     };
   }
-}
-
-function isIdle({ received, sent, otherReceived, otherSent, asked, answered }: Call): boolean {
-  const hasMessage = received !== null || sent.length > 0 || Boolean(otherReceived ?? otherSent);
-  return !hasMessage && !asked?.length && !answered?.length;
 }

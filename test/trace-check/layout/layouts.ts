@@ -3,7 +3,7 @@ import type { Line, Random } from "../damage/correct-runs.ts";
 
 const isClientLine = ({ asked, answered }: Line) => Boolean(asked?.length || answered?.length);
 
-/** Adds lines that only repeat the state of their server, in a few bursts. */
+/** Adds lines that only repeat the state of their server or a part of it, in a few bursts. */
 export function withIdleLines(lines: readonly Line[], count: number, random: Random): Line[] {
   const bursts = new Map<number, number>();
   for (let left = count; left > 0; ) {
@@ -13,7 +13,11 @@ export function withIdleLines(lines: readonly Line[], count: number, random: Ran
   }
   return lines.flatMap((line, position) => {
     const { server, state } = line;
-    return [line, ...Array.from({ length: bursts.get(position) ?? 0 }, () => ({ server, state }))];
+    const idle = {
+      server,
+      state: state && [state, {}, { currentTerm: state.currentTerm }][position % 3],
+    };
+    return [line, ...Array.from({ length: bursts.get(position) ?? 0 }, () => idle)];
   });
 }
 

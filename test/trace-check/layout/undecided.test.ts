@@ -127,3 +127,22 @@ test("a pass says if a refusal could not be compared with a new entry", async ()
   const { basis } = await checkTraces({ lines });
   expect(basis.notCompared).toContainEqual(expect.stringContaining("exactly as it stands there"));
 });
+
+test.each([{}, { currentTerm: 1 }, { log: [3, []] }])(
+  "an idle line with %j does not let a former leader commit",
+  async (state) => {
+    const { lines } = written().append("n1", "y").round("n1", "n2");
+    const later = [{ currentTerm: 2, role: "Follower", commitIndex: 1 }, { commitIndex: 2 }];
+    const calls = [state, ...later].map((each) => ({ server: "n1", state: each }));
+    expect(await outcomeOf({ lines: [...lines, ...calls] })).toBe("IsCommitted");
+  },
+);
+
+test.each([
+  ["a later request", written()],
+  ["the first request", new ScriptedRun().elect("n1", "n2")],
+])("a pass says that an entry is older than %s", async (_, run) => {
+  const { lines } = run.append("n1", "a").call("n3", asks("a")).commit("n1", "n2");
+  const { basis } = await checkTraces({ lines });
+  expect(basis.notCompared.join()).toContain("older than its request");
+});
