@@ -157,7 +157,11 @@ export class Comparison {
         if (!isWhole) return false;
         const world = prepare();
         const { given } = execution.neverReturns;
-        const wrong = world.settle([...checks, ...(isAllowed ? hypotheses(world, given) : [])]);
+        const wrong = world.settle([
+          ...checks,
+          ...(isAllowed ? hypotheses(world, given) : []),
+          world.falseFact,
+        ]);
         const lost =
           wrong ?? (isAllowed ? obligations.find((each) => isFalse(world, each))?.name : undefined);
         if (lost !== undefined) wrongs.push(wrong ?? `the obligation ${lost} is false`);
@@ -202,21 +206,16 @@ export class Comparison {
     );
   }
 
-  /** The facts that z3 gets with a symbol must be true of its meaning. Returns a symbol with a false one. */
+  /** `compare` checks the facts of the searches that it meets. This checks those of all symbols. */
   falseFact(scene: Scene, random: Random): string | undefined {
-    for (const execution of this.#executions.slice(0, 1)) {
-      const world = this.#beside(execution, [], scene, random).prepare();
-      const symbols = new Map<string, Term>();
-      const { obligations, neverReturns } = execution;
-      visitSubterms([...neverReturns.given, ...obligations.map(({ goal }) => goal)], (term) => {
-        if (term.facts && !term.definition) symbols.set(term.op, term);
-        if (term.selects) world.selections.set(term.op.replace(/^\w+/, "rank"), term.selects);
-      });
-      for (const [name, symbol] of symbols) {
-        if (!symbol.facts?.().every((f) => world.holds(f))) return name;
-      }
-    }
-    return undefined;
+    const [execution] = this.#executions;
+    if (execution === undefined) return "there is no execution";
+    const world = this.#beside(execution, [], scene, random).prepare();
+    const { obligations, neverReturns } = execution;
+    visitSubterms([...neverReturns.given, ...obligations.map(({ goal }) => goal)], (term) => {
+      if (term.facts && !term.definition) world.meet(term);
+    });
+    return world.falseFact();
   }
 }
 

@@ -116,7 +116,6 @@ function agreements(name: string): number {
     const scene = k % 4 === 3 ? spoilt(usual, random) : usual;
     const call = core.run(name, scene.args);
     if (call && comparison.compare(scene, call, random, false) === "same") same++;
-    if (k % 8 === 0) expect(comparison.falseFact(scene, random)).toBeUndefined();
   }
   return same;
 }

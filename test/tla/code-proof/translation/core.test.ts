@@ -37,7 +37,7 @@ const RARE: Readonly<Record<string, RegExp>> = {
   clientRequest: /^clientRequest:/,
   compactLog: /^compactTo:/,
   leadIfElected: /^leadIfElected:/,
-  continueChange: /^continueChange:/,
+  continueChange: /^(continueChange|readiestVoter):/,
 };
 
 /** Compares each function on `count` scenes of each kind: random, spoilt and reached. */

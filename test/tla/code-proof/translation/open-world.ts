@@ -16,8 +16,9 @@ export class OpenWorld extends World {
   readonly #unsteady = new Map<Term | string, Datum>();
   readonly #asked = new Set<string>();
   #looks = 0;
+  readonly #symbolsMet = new Map<string, Term>();
   /** The selections, by the names of their symbols for ranks. */
-  readonly selections = new Map<string, NonNullable<Term["selects"]>>();
+  readonly #selections = new Map<string, NonNullable<Term["selects"]>>();
 
   constructor(servers: readonly string[], random: Random) {
     super(servers);
@@ -38,8 +39,27 @@ export class OpenWorld extends World {
     return datum;
   }
 
+  protected override compute(term: Term): Datum {
+    if (term.search || term.selects) this.meet(term);
+    return super.compute(term);
+  }
+
+  /** Notes a symbol, for `falseFact`. */
+  meet(symbol: Term): void {
+    this.#symbolsMet.set(symbol.op, symbol);
+    if (symbol.selects) this.#selections.set(symbol.op.replace(/^\w+/, "rank"), symbol.selects);
+  }
+
+  /** The facts that z3 gets with a symbol must be true of its meaning. */
+  readonly falseFact: Check = () => {
+    for (const [name, symbol] of this.#symbolsMet) {
+      if (!symbol.facts?.().every((f) => this.holds(f))) return `a fact of ${name} is false`;
+    }
+    return undefined;
+  };
+
   protected override unknown(term: Term, data: readonly Datum[]): Datum {
-    const selection = this.selections.get(term.op);
+    const selection = this.#selections.get(term.op);
     if (selection) return this.selected(selection).indexOf(Number(data[0])) + 1;
     // A free variable is a choice of the spec. A result is that of a function with `@ensures`.
     if (!term.isOpen && !/^(\?|result\d)/.test(term.op)) return super.unknown(term, data);
