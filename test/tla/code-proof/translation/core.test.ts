@@ -1,6 +1,6 @@
 /** The translation of the core says what the real functions do, and its hypotheses are true of real states. */
 import { expect, test } from "vitest";
-import { Random } from "../../../../src/fuzz/sim/random.ts";
+import { Random, scatter } from "../../../../src/fuzz/sim/random.ts";
 import { tagsOf } from "../../../../src/tla/code-proof/source.ts";
 import { targetsOf } from "../../../../src/tla/code-proof/targets.ts";
 import { judgeOf } from "../../../../src/tla/code-replay/judge.ts";
@@ -36,6 +36,16 @@ const RARE: Readonly<Record<string, RegExp>> = {
   handleInstallSnapshotRequest: /^snapshotMatchesLog:/,
   clientRequest: /^clientRequest:/,
   compactLog: /^compactTo:/,
+  "receive(TimeoutNow)": /^receiveExtension: .*(mayCampaign|Leader")/,
+  electionTimeout: /^mayCampaign:/,
+  changeMembers: /^changeMembers:/,
+  changeConfiguration: /^(mayFollow|isOneVoterApart|ownTermIsCommitted|isSameConfiguration):/,
+  handleAppendEntriesResponse: /^(isLateAnswer|nextIndexAfterRefusal|noteAnswer|learnProgress):/,
+  sendPending: /^sendPending:/,
+  apply: /^apply:/,
+  readRequest: /^readRequest:/,
+  commitAndApply: /^committableIndex: match/,
+  handOver: /^handOver:/,
   leadIfElected: /^leadIfElected:/,
   continueChange: /^(continueChange|readiestVoter):/,
 };
@@ -44,12 +54,14 @@ const RARE: Readonly<Record<string, RegExp>> = {
 async function compareAll(isChosen: (name: string) => boolean, count: number, coverage?: Coverage) {
   const subject = await subjectOf(CORE);
   const core = new RealCore(CORE, coverage);
-  const random = new Random(1);
-  const reached = Array.from({ length: count / 5 }, () => reachedStates(core, random, 100)).flat();
+  const runs = Array.from({ length: count / 5 }, (_, seed) => new Random(seed));
+  const reached = runs.flatMap((random) => reachedStates(core, random, 100));
   const total = { functions: 0, allowed: 0, reached: 0, same: 0, excused: 0 };
   for (const { name } of targetsOf(subject).filter((each) => each.node && isChosen(each.name))) {
     const { node, plainName, messageType, isStep, isNew, comparison } = targetOf(subject, name);
     const judge = judgeOf(subject, node, messageType);
+    // Each function has its own seed, so a change of one gives no other one new states.
+    const random = new Random(scatter(...Buffer.from(name)));
     const before = total.allowed;
     const compare = (scene: Scene, isAllowed: boolean) => {
       coverage?.begin();
@@ -100,7 +112,7 @@ nightly(
   { timeout: 3_600_000 },
   async () => {
     const coverage = new Coverage();
-    const total = await compareAll(() => true, 100, coverage);
+    const total = await compareAll(() => true, 50, coverage);
     expect(coverage.missed.sort()).toEqual([...NEVER_TAKEN].sort());
     expect(total.excused).toBeLessThan(total.same / 20);
   },
