@@ -1,6 +1,6 @@
 /**
  * The entry file of the trace checker. Other folders import only this file, or `browser.ts`, the
- * part that a web page can bundle.
+ * part that a web page can bundle. The page's worker imports `shown.ts`.
  *
  * To check traces, call `checkPaths(["traces/"], { engine: createFileEngine(4), words: readWords()
  * })`. It reads the traces, lets the engine judge them, and explains the first divergence of each.
@@ -51,6 +51,7 @@ export {
 export { timelineOf } from "./reporting/timeline.ts";
 export { faultInAllowed, requireAllowable } from "./safety/allowable.ts";
 export type { AllowedRule } from "./safety/allowed.ts";
+export { judgeForViewer, recordingOfJudged } from "./shown.ts";
 export { judgeSteps, loadSteps, openSteps } from "./steps.ts";
 /** @internal Its module names types of Node, which users of the package may not have. */
 export { serveIfWorker } from "./threads.ts";

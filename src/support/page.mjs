@@ -4,15 +4,20 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { gzipSync } from "node:zlib";
+import { GRAMMAR_PACKAGE, PARSER_FOLDER, PARSER_IN_BROWSER } from "./parser-files.mjs";
 
 const ROOT = resolve(dirname(fileURLToPath(import.meta.url)), "../..");
 
 /** The path of the built page. */
 export const PAGE = join(ROOT, "dist", "src", "teach", "explorer", "page.html");
 
+const SOURCE = join(ROOT, "src", "teach", "explorer", "page");
+
 /** These replace Node's modules in the page, and the modules that need them. */
-const WITHOUT_NODE = join(ROOT, "src", "teach", "explorer", "page", "without-node.ts");
-const BYTES_IN_BROWSER = join(ROOT, "src", "teach", "explorer", "page", "bytes.ts");
+const WITHOUT_NODE = join(SOURCE, "without-node.ts");
+const WITHOUT_FILES = join(SOURCE, "lazy", "without-files.ts");
+const BYTES_IN_BROWSER = join(SOURCE, "bytes.ts");
 
 /** The modules of the spec that the page shows. */
 const MODULES = [
@@ -30,22 +35,79 @@ const MODULES = [
   "ForgottenMembershipRules",
 ];
 
-/** The pages of the manual that lessons lead to, as files. */
-export const MANUAL = ["running-a-cluster", "your-own-raft"].map((name) =>
-  join(ROOT, "docs", `${name}.md`),
-);
+/** The files of the manual, by their paths in the package. */
+export const MANUAL = [
+  "README.md",
+  ...readdirSync(join(ROOT, "docs"))
+    .filter((name) => /\.(md|svg)$/.test(name))
+    .sort()
+    .map((name) => `docs/${name}`),
+];
 
 /** The book, which the page shows together with the lessons. */
 export const BOOK = join(ROOT, "docs", "book");
 
 /** Bundles the page. Throws if esbuild fails. */
 export async function buildPage() {
+  const main = await bundled("main.tsx", { inject: [WITHOUT_NODE] });
+  const parts = Object.entries(await lazyParts()).map(
+    ([name, text]) =>
+      `<script id="part-${name}" type="text/plain">${gzipSync(text).toString("base64")}</script>`,
+  );
+  const script = textOf(main, ".js").replaceAll("</script", "<\\/script");
+  mkdirSync(dirname(PAGE), { recursive: true });
+  writeFileSync(
+    PAGE,
+    readFileSync(join(SOURCE, "shell.html"), "utf8")
+      .replace("<!-- parts -->", () => parts.join("\n"))
+      .replace("/* style */", () => textOf(main, ".css"))
+      .replace("/* script */", () => script),
+  );
+}
+
+/** The texts that the first screen does not need. src/teach/explorer/page/lazy/load.ts unpacks them. */
+async function lazyParts() {
+  /** @type {(entry: string, options: import("esbuild").BuildOptions) => Promise<string>} */
+  const script = async (entry, options) => textOf(await bundled(entry, options), ".js");
+  // The page draws a counterexample from the figure's data, so it needs no panel of the figure.
+  const book = Object.entries(readBook()).map(([path, text]) => [
+    path,
+    text.includes("<metadata>") ? text.replaceAll(/^<svg x=.*\n/gm, "") : text,
+  ]);
+  return {
+    book: JSON.stringify(Object.fromEntries(book)),
+    manual: JSON.stringify(readManual()),
+    editor: await script("lazy/editor.ts", {
+      globalName: "lockstepEditor",
+      banner: licenceOf("node_modules/@codemirror/view/LICENSE"),
+    }),
+    checker: await script("lazy/checker.ts", {
+      ...PARSER_IN_BROWSER,
+      banner: licenceOf("node_modules/web-tree-sitter/LICENSE", `${GRAMMAR_PACKAGE}/LICENSE`),
+    }),
+    traces: await script("lazy/traces.ts", {
+      inject: [WITHOUT_NODE, WITHOUT_FILES],
+      plugins: [checkerWithoutFiles(), modulesOfPage()],
+    }),
+  };
+}
+
+/** @param {...string} files */
+function licenceOf(...files) {
+  return { js: `/*\n${files.map((file) => read(file)).join("\n")}*/` };
+}
+
+/**
+ * @param {string} entry
+ * @param {import("esbuild").BuildOptions} options
+ */
+async function bundled(entry, options) {
   const { build } = await import("esbuild");
-  const result = await build({
-    entryPoints: [join(ROOT, "src", "teach", "explorer", "page", "main.tsx")],
+  const { outputFiles = [] } = await build({
+    entryPoints: [join(SOURCE, entry)],
     bundle: true,
     write: false,
-    outdir: join(ROOT, "dist", "src", "teach", "explorer"),
+    outdir: dirname(PAGE),
     format: "iife",
     target: "es2022",
     minify: true,
@@ -53,19 +115,10 @@ export async function buildPage() {
     jsxImportSource: "preact",
     legalComments: "none",
     logLevel: "warning",
-    inject: [WITHOUT_NODE],
     plugins: [modulesOfPage()],
+    ...options,
   });
-  const script = textOf(result.outputFiles, ".js");
-  const style = textOf(result.outputFiles, ".css");
-  const shell = readFileSync(join(ROOT, "src", "teach", "explorer", "page", "shell.html"), "utf8");
-  mkdirSync(dirname(PAGE), { recursive: true });
-  writeFileSync(
-    PAGE,
-    shell
-      .replace("/* style */", () => style)
-      .replace("/* script */", () => script.replaceAll("</script", "<\\/script")),
-  );
+  return outputFiles;
 }
 
 /**
@@ -107,13 +160,12 @@ export function readSources() {
     if (!name.endsWith(".ndjson")) continue;
     counterexamples[name.replace(".ndjson", "")] = read("spec", "counterexamples", name);
   }
-  const manual = MANUAL.map((file) => readFileSync(file, "utf8"));
   const { rules } = JSON.parse(read("spec", "rules.json"));
   const { version } = JSON.parse(read("package.json"));
-  return { spec, core, counterexamples, manual, rules, version };
+  return { spec, core, counterexamples, rules, version };
 }
 
-/** `lockstep:book`: every file of the book, by its path in the book's folder. */
+/** Every file of the book, by its path in the book's folder. */
 export function readBook() {
   const paths = readdirSync(BOOK, { recursive: true, encoding: "utf8" })
     .filter((path) => /\.(md|svg|tla|cfg|ndjson)$/.test(path))
@@ -123,26 +175,33 @@ export function readBook() {
   );
 }
 
-/** The book's figures repeat these texts hundreds of times. */
-const REPEATED = [
-  '</text><text x="',
-  '</text><rect x="',
-  '" font-weight="bold"',
-  '" rx="6" fill="#eef1f8"/><text x="',
-];
-
-/** The code of `lockstep:book`. To keep the page small, a control character stands for each such text. */
-function bookModule() {
-  /** @param {string} text */
-  const packed = (text) =>
-    REPEATED.reduce((all, each, code) => all.replaceAll(each, String.fromCharCode(code)), text);
-  const files = Object.entries(readBook()).map(([path, text]) => [path, packed(text)]);
-  return `
-    const repeated = ${JSON.stringify(REPEATED)};
-    const unpacked = (text) => text.replace(/[\\0-\\x03]/g, (code) => repeated[code.charCodeAt(0)]);
-    const files = ${JSON.stringify(files)};
-    export default Object.fromEntries(files.map(([path, text]) => [path, unpacked(text)]));`;
+/** Every file of the manual, by its path from the book's folder. */
+export function readManual() {
+  return Object.fromEntries(MANUAL.map((path) => [`../../${path}`, read(path)]));
 }
+
+/** `lockstep:parser`: the WebAssembly that the build has compressed. */
+function readParser() {
+  /** @param {string} name */
+  const packed = (name) => readFileSync(join(PARSER_FOLDER, `${name}.wasm.gz`), "base64");
+  return { runtime: packed("runtime"), grammar: packed("grammar") };
+}
+
+/** `lockstep:words`: the rules, and the lines on which the definitions of the spec begin. */
+function readWords() {
+  const modules = readdirSync(join(ROOT, "spec"))
+    .filter((name) => /^Raft\w*\.tla$/.test(name))
+    .sort()
+    .map((name) => [`spec/${name}`, read("spec", name).replaceAll(/^[^A-Z\n].*/gm, "")]);
+  return { ...Object.fromEntries(modules), "spec/rules.json": read("spec", "rules.json") };
+}
+
+/** @type {Record<string, () => unknown>} */
+const MADE_MODULES = {
+  "lockstep:sources": readSources,
+  "lockstep:parser": readParser,
+  "lockstep:words": readWords,
+};
 
 /** @param {...string} path */
 function read(...path) {
@@ -154,20 +213,30 @@ function modulesOfPage() {
   return {
     name: "modules-of-page",
     setup(build) {
-      build.onResolve({ filter: /^lockstep:(sources|book)$/ }, ({ path }) => ({
+      build.onResolve({ filter: /^lockstep:(sources|parser|words)$/ }, ({ path }) => ({
         path,
         namespace: "lockstep",
       }));
-      build.onLoad({ filter: /.*/, namespace: "lockstep" }, ({ path }) =>
-        path === "lockstep:book"
-          ? { contents: bookModule(), loader: "js" }
-          : { contents: JSON.stringify(readSources()), loader: "json" },
-      );
+      build.onLoad({ filter: /.*/, namespace: "lockstep" }, ({ path }) => ({
+        contents: JSON.stringify(MADE_MODULES[path]?.()),
+        loader: "json",
+      }));
       // The page shares the checker's decoder. Only the access to bytes differs.
       build.onResolve({ filter: /^node:(buffer|fs)$|\/heap\.ts$/ }, () => ({ path: WITHOUT_NODE }));
       build.onResolve({ filter: /^\.\/bytes\.ts$/ }, ({ resolveDir }) =>
         resolveDir === join(ROOT, "trace-check", "reading") ? { path: BYTES_IN_BROWSER } : null,
       );
+    },
+  };
+}
+
+/** @returns {import("esbuild").Plugin} */
+function checkerWithoutFiles() {
+  return {
+    name: "checker-without-files",
+    setup(build) {
+      const filter = /\/(reading\/list|threads|support\/environment)\.ts$/;
+      build.onResolve({ filter }, () => ({ path: WITHOUT_FILES }));
     },
   };
 }

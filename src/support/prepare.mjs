@@ -169,7 +169,7 @@ function sourceStamp() {
     join(ROOT, "tsconfig.json"),
     join(ROOT, "package.json"),
     join(ROOT, "package-lock.json"),
-    ...MANUAL,
+    ...MANUAL.map((path) => join(ROOT, path)),
     ...sources(),
     ...others,
   ]);

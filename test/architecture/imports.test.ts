@@ -55,6 +55,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   ],
   "src/teach/explorer": [
     "src/teach/exercises",
+    "src/tla/model-check",
     "src/core",
     "src/trace",
     "src/fuzz/sim",
@@ -137,8 +138,8 @@ describe("data flows one way", () => {
     },
   );
 
-  test("others use the trace checker by its doors alone: index.ts, and browser.ts in a page", () => {
-    const doors = ["trace-check/index.ts", "trace-check/browser.ts"];
+  test("others use the trace checker by its doors alone: index.ts, and two more in a page", () => {
+    const doors = ["trace-check/index.ts", "trace-check/browser.ts", "trace-check/shown.ts"];
     const faults = filesUnder("src").flatMap((file) =>
       importedFiles(file)
         .filter((target) => target.startsWith("trace-check/") && !doors.includes(target))

@@ -113,7 +113,7 @@ describe("lockstep explore", () => {
   test("--out makes the folders that are missing, and does not overwrite the trace", async () => {
     const file = join(folder, "new", "and new", "page.html");
     expect((await lockstepAgain(["explore", "--out", file])).exitCode).toBe(0);
-    expect(readFileSync(file, "utf8")).toContain("Lockstep explorer");
+    expect(readFileSync(file, "utf8")).toContain("<title>Lockstep");
     const trace = join(folder, "own.ndjson");
     copyFileSync(join(ROOT, "spec", "examples", "election.ndjson"), trace);
     const { exitCode, stderr } = await lockstepAgain(["explore", trace, "--out", trace]);
@@ -130,7 +130,7 @@ describe("lockstep explore", () => {
         child.stdout.once("data", (chunk) => resolve(JSON.parse(String(chunk)).url));
       });
       expect(url).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/$/);
-      expect(await (await fetch(url)).text()).toContain("Lockstep explorer");
+      expect(await (await fetch(url)).text()).toContain("<title>Lockstep");
       expect((await fetch(`${url}other`)).status).toBe(404);
       let stderr = "";
       child.stderr.on("data", (chunk) => {

@@ -6,7 +6,7 @@
 import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { listTraces, type MalformedTrace } from "../../../trace-check/index.ts";
 import { identityOf, statsOf } from "../../support/folders.ts";
 import { openAddress } from "../check/open.ts";
@@ -16,10 +16,11 @@ import { integerOption, oneOf, refuseEmpty, refuseEmptyPaths } from "../options.
 import { writeOut } from "../out-folder.ts";
 import { stopSignal } from "../signals.ts";
 import { type PageOfTraces, readPage, readPicture } from "./page.ts";
+import { siteOf } from "./site.ts";
 
 const OPTIONS = {
-  "out FILE": `write the page as one file, and do not serve it. With FOLDER/, write it as index.html
-    in a folder, for any web server: its links work for everybody. With FILE.svg, draw the
+  "out FILE": `write the page as one file, and do not serve it. With FOLDER/, write index.html and
+    its parts into a folder, for any web server: its links work for everybody. With FILE.svg, draw the
     divergence of a trace, or the counterexample of any model, in place of the page`,
   "from etcd-raft": "the traces are those of etcd's raft",
   "port N": "the port to serve it on; by default a free one; not with --out",
@@ -131,8 +132,11 @@ function writePage(
   isJson: boolean,
   io: CommandIo,
 ): void {
-  writeOut(file, page, "name another file", `--out ${file}`);
-  const bytes = Buffer.byteLength(page);
+  const { index, parts } = isSite ? siteOf(page) : { index: page, parts: [] };
+  writeOut(file, index, "name another file", `--out ${file}`);
+  for (const [name, text] of parts)
+    writeOut(join(dirname(file), name), text, "name another folder");
+  const bytes = Buffer.byteLength(index);
   if (isJson) {
     const document = { file: resolve(file), bytes, malformed: malformed.map(malformedJson) };
     io.stdout(`${JSON.stringify(document)}\n`);

@@ -1,16 +1,12 @@
 /** Makes the page or the picture for the traces or the model that the user has named. */
 
 import {
-  checkPaths,
-  createCompiledEngine,
-  type Judged,
+  judgeForViewer,
   listTraces,
   loadReadableSteps,
   type MalformedTrace,
   notesOf,
-  readWords,
-  recordingOf,
-  recordingOfMessages,
+  recordingOfJudged,
   timelineOf,
 } from "../../../trace-check/index.ts";
 import { statsOf } from "../../support/folders.ts";
@@ -46,21 +42,14 @@ export async function readPage(
     const { header, events } = parseTrace(text, found.name);
     return { page: withTrace(page, { ...found, header, events }), malformed: [] };
   }
-  const { judged, result } = await judge(traceFiles, from);
+  const { judged, result } = await judgeForViewer(traceFiles, from);
   const { malformed, traces } = result;
   if (judged === undefined) return await pageUpToErrors(page, traceFiles, malformed);
   const { name } = judged.loaded.trace;
   for (const note of notesOf(result)) io.stderr(`note  ${note}\n`);
   if (traces > 1) io.stderr(`lockstep explore: of ${traces} traces, the page shows ${name}\n`);
-  return { page: withTrace(page, shownOf(judged)), malformed };
-}
-
-function shownOf({ loaded, verdict, calls, explanation }: Judged) {
-  if (loaded.trace.isWire)
-    return recordingOfMessages(loaded, verdict.divergence?.event, explanation);
-  return calls === undefined
-    ? embeddedSteps(loaded.trace)
-    : recordingOf(loaded, calls, explanation);
+  const shown = recordingOfJudged(judged) ?? embeddedSteps(judged.loaded.trace);
+  return { page: withTrace(page, shown), malformed };
 }
 
 /** If no trace can be read to its end, the page shows the steps before the first error. */
@@ -100,26 +89,10 @@ export async function readPicture(
   const needs =
     "An SVG file shows a divergence: name a trace that fails, a model, or --out FILE.html.";
   if (traceFiles.length === 0) throw badInput(needs);
-  const { judged, result } = await judge(traceFiles, from);
+  const { judged, result } = await judgeForViewer(traceFiles, from);
   if (judged?.explanation == null || judged.verdict.divergence === null) {
     throw badInput(result.malformed[0]?.message ?? `No trace diverges. ${needs}`);
   }
   const timeline = timelineOf(judged.loaded.trace, judged.verdict.divergence.event);
   return { page: divergenceSvg(timeline, judged.explanation), malformed: result.malformed };
-}
-
-/** Reads as `lockstep check` does. Keeps the first trace that fails, or else the first one. */
-async function judge(paths: readonly string[], from: "etcd-raft" | undefined) {
-  const kept: { first?: Judged; failed?: Judged } = {};
-  const result = await checkPaths(paths, {
-    engine: createCompiledEngine(),
-    words: readWords(),
-    needsEvents: true,
-    ...(from && { from }),
-    onVerdict: (judged) => {
-      kept.first ??= judged;
-      if (judged.explanation !== null) kept.failed ??= judged;
-    },
-  });
-  return { judged: kept.failed ?? kept.first, result };
 }

@@ -124,7 +124,9 @@ describe("the site", () => {
     ["#chapters", "#book=README.md&at=chapters"],
     ["lessons.md#why", "#lesson=why"],
     ["https://learntla.com", "https://learntla.com"],
-    ["../lab.md", null],
+    ["../lab.md", "#manual=docs/lab.md"],
+    ["../../README.md#install", "#manual=README.md&at=install"],
+    ["../../spec/Raft.tla", null],
   ])("turns the link %s into %s", (target, address) => {
     expect(addressOf(target, "README.md")).toBe(address);
   });

@@ -1,8 +1,9 @@
-// Measures the explorer's page in Chromium: its start, a trace of 10,000 events, and scrubbing
-// through it. It is run by hand, since a time is not a test: node test/teach/explorer/measure.mjs
+// Measures the explorer's page in Chromium: its start, the book's checks, a trace of 10,000 events,
+// and scrubbing through it.
+// It is run by hand, since a time is not a test: node test/teach/explorer/measure.mjs
 // What `openTrace` and `scrub` do is done in the page.
 /// <reference lib="dom" />
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -35,9 +36,59 @@ try {
         `so up to ${(1000 / frameCpuMs).toFixed(0)} frames a second)`,
     );
   }
+  await timeChecks();
 } finally {
   await browser.close();
   rmSync(folder, { recursive: true });
+}
+
+/** Checks each model of the book, and the book's answer to each exercise. */
+async function timeChecks() {
+  const book = join(ROOT, "docs/book");
+  const answers = readFileSync(join(book, "answers.md"), "utf8").split(/^## Exercise /m);
+  const tab = await browser.newPage();
+  tab.setDefaultTimeout(0);
+  const devtools = await browser.newBrowserCDPSession();
+  // Of all the browser's processes, whatever else the machine does.
+  const cpuMs = async () => {
+    const { processInfo } = await devtools.send("SystemInfo.getProcessInfo");
+    return 1000 * processInfo.reduce((sum, { cpuTime }) => sum + cpuTime, 0);
+  };
+  const times = [];
+  for (const chapter of readdirSync(book).filter((name) => /^\d/.test(name))) {
+    await tab.goto(`${pathToFileURL(page).href}#book=${chapter}`);
+    // As for a reader who comes by a link, the first check of a chapter loads the parser.
+    await tab.reload();
+    await tab.locator(".book h1").waitFor();
+    for (const bench of await tab.locator(".workbench").all()) {
+      const name = (await bench.getAttribute("aria-label")) ?? "";
+      const answer = answers.find((text) => `Exercise ${text}`.startsWith(`${name}\n`)) ?? "";
+      const [, word, definition] = /exercise \w+ (\w+)\n|```tla\n(.*?)\n```/s.exec(answer) ?? [];
+      const choice = bench.getByRole("radio", { name: word ?? "", exact: true });
+      await bench.scrollIntoViewIfNeeded();
+      if ((await choice.count()) > 0) await choice.check();
+      else if (answer !== "") await bench.getByRole("textbox").fill(word ?? definition ?? "");
+      const before = await cpuMs();
+      times.push({ name, ...(await bench.evaluate(timeCheck)), cpu: (await cpuMs()) - before });
+    }
+  }
+  times.sort((one, other) => one.cpu - other.cpu);
+  const fast = times.filter(({ ms }) => ms <= 3000).length;
+  console.log(`checks              ${fast} of ${times.length} within 3 s`);
+  console.log(`  by CPU time       ${times.filter(({ cpu }) => cpu <= 3000).length}; the slowest:`);
+  for (const { name, ms, cpu, result } of times.slice(-8))
+    console.log(`  ${ms.toFixed(0).padStart(6)} ms (${cpu.toFixed(0)} of CPU)  ${name}: ${result}`);
+  await tab.close();
+}
+
+/** @param {Element} bench */
+async function timeCheck(bench) {
+  const started = performance.now();
+  bench.querySelector(".primary")?.dispatchEvent(new MouseEvent("click"));
+  while (bench.querySelector(".verdict-line") === null)
+    await new Promise((resolve) => setTimeout(resolve, 20));
+  const result = bench.querySelector(".result")?.getAttribute("data-result");
+  return { ms: performance.now() - started, result };
 }
 
 async function startMs() {

@@ -1,7 +1,9 @@
-import { join } from "node:path";
+import { readFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { CHROMIUM, WITHOUT_CHROMIUM } from "../../browser.ts";
 import { lockstepAgain } from "../../cli/program.ts";
+import { nightly } from "../../nightly.ts";
 import { shownPage } from "./shown-page.ts";
 
 describe.skipIf(CHROMIUM === null)(`a trace by handler in Chromium${WITHOUT_CHROMIUM}`, () => {
@@ -18,5 +20,22 @@ describe.skipIf(CHROMIUM === null)(`a trace by handler in Chromium${WITHOUT_CHRO
     await page.keyboard.press("ArrowLeft");
     await page.getByText("The spec allows this call").waitFor();
     expect(await voter.textContent()).toContain("voted for n1");
+  });
+
+  nightly.each([
+    ["docs/examples/votes-twice.ndjson", /does not allow call 4.*VoteIsFree is false/s],
+    ["docs/examples/wire-votes-twice.ndjson", /does not allow.*wire-votes-twice.ndjson:\d/s],
+    ["test/peers/recorded/etcd-tracer.ndjson.gz", /calls, and the spec allows each/],
+  ])("%s can be dropped on the front page", async (path, shown) => {
+    const page = await chromium.open("#home");
+    const drop = ([name = "", base64 = ""]: readonly string[]): void => {
+      const dataTransfer = new DataTransfer();
+      const bytes = Uint8Array.from(atob(base64), (letter) => letter.charCodeAt(0));
+      dataTransfer.items.add(new File([bytes], name));
+      document.body.dispatchEvent(new DragEvent("drop", { dataTransfer, bubbles: true }));
+    };
+    await page.evaluate(drop, [basename(path), readFileSync(path, "base64")]);
+    await page.locator(".banner:not(.note)").getByText(basename(path).replace(".gz", "")).waitFor();
+    expect(await page.locator(".app").innerText()).toMatch(shown);
   });
 });

@@ -162,14 +162,25 @@ describe.skipIf(CHROMIUM === null)(`the layout of the page in Chromium${WITHOUT_
     expect(await page.locator(".stage").isVisible()).toBe(true);
   });
 
-  test("a new visitor sees the first lesson, while its cluster runs", async () => {
+  test("a new visitor sees what this is, a failure in motion, and where to start", async () => {
     page = await chromium.openAt(PAGE_URL);
-    await page
-      .locator(".app.running .prose")
-      .getByText(/is called consensus/)
-      .waitFor();
-    await page.getByRole("button", { name: "skip the steps" }).click();
-    expect(await page.locator(".client").textContent()).toContain("x=1 → s1");
+    expect(await page.locator("h1").innerText()).toContain("Raft");
+    await page.getByRole("button", { name: "Pause" }).waitFor();
+    if (isLong) await page.getByText("Two leaders in one term").waitFor();
+    await page.getByRole("link", { name: "Start with chapter 1" }).click();
+    await page.getByRole("heading", { name: "1. Copies" }).waitFor();
+    await page.goBack();
+    await page.locator(".failure .server").first().waitFor();
+  });
+
+  test("the logs of Figure 8 are in sight on a phone", async () => {
+    for (const number of isLong ? [1, 2, 3, 4, 5, 6, 7, 8] : [6]) {
+      page = await chromium.open(`#lesson=figure-8&page=${number}`, { width: 390, height: 750 });
+      for (const part of await page.locator(".logs :is(.entry, tbody th)").all()) {
+        const { x = 0, y = 0, width = 0, height = 0 } = (await part.boundingBox()) ?? {};
+        expect([x > 0, x + width < 380, y + height < 750], `page ${number}`).not.toContain(false);
+      }
+    }
   });
 
   test("the first lesson has few controls and no property, and leaving it shows all", async () => {

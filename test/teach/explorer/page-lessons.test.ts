@@ -6,7 +6,7 @@ import { playLesson } from "../../../src/teach/explorer/model/script.ts";
 import { CHROMIUM, WITHOUT_CHROMIUM } from "../../browser.ts";
 import { isLong } from "../../nightly.ts";
 import { namesIn } from "./lesson-claims.ts";
-import { shownPage } from "./shown-page.ts";
+import { PAGE_URL, shownPage } from "./shown-page.ts";
 
 /** 1920 x 1080 at 150 %, as on a projector, is the first as well. */
 const SIZES = [
@@ -85,10 +85,8 @@ function look(): Seen {
 
 /** From here on, time passes only where a test says so, and the page notes each step that it shows. */
 async function prepare(page: Page): Promise<void> {
-  // The first lesson plays when the page loads. The installed clock cannot cancel that real timer,
-  // which would later stop another lesson. With reduced motion, nothing plays at first.
   await page.emulateMedia({ reducedMotion: "reduce" });
-  await page.reload();
+  await page.goto(`${PAGE_URL}#lesson=why`);
   await page.locator(".app").waitFor();
   await page.clock.install({ time: 0 });
   await page.clock.pauseAt(LONG_WAIT_MS);

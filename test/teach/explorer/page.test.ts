@@ -206,11 +206,9 @@ describe.skipIf(CHROMIUM === null)(`the page in Chromium${WITHOUT_CHROMIUM}`, ()
   test("the last lesson leads to the manual, which is in the page", async () => {
     const last = LESSONS.at(-1);
     page = await chromium.open(`#lesson=${last?.id}&page=${last?.pages.length}`);
-    const opened = page.context().waitForEvent("page");
     await page.getByRole("link", { name: "Running a cluster" }).press("Enter");
-    const manual = await opened;
-    expect(await manual.locator("body").innerText()).toContain("npx lockstep serve");
-    await manual.close();
+    await page.getByRole("heading", { name: "Running a cluster" }).waitFor();
+    expect(await page.locator("main").innerText()).toContain("npx lockstep serve");
   });
 
   test("faults: a message lost, a server down, a partition drawn by a line", async () => {
@@ -234,13 +232,15 @@ describe.skipIf(CHROMIUM === null)(`the page in Chromium${WITHOUT_CHROMIUM}`, ()
     await page.getByText("step 2 of 4").waitFor();
   });
 
-  test("is one file under 1.25 MB, book included, that makes no request", async () => {
+  test("is one file under 2.5 MB, with book, manual and checker, that makes no request", async () => {
     const text = await emptyPage();
-    expect(Buffer.byteLength(text)).toBeLessThan(1_250_000);
+    expect(Buffer.byteLength(text)).toBeLessThan(2_500_000);
     const file = join(chromium.folder, "page.html");
     writeFileSync(file, text);
     const asked: string[] = [];
     page = await chromium.openAt(`file://${file}`, (url) => asked.push(url));
+    await page.getByRole("link", { name: "Watch Raft run" }).click();
+    await page.locator(".lesson").waitFor();
     await page.keyboard.press("r");
     await page.getByRole("button", { name: "back to the lesson" }).waitFor();
     expect(asked.filter((url) => !url.startsWith("data:"))).toEqual([`file://${file}`]);

@@ -50,7 +50,7 @@ export function shownPage(prepare: (page: Page) => Promise<void> = async () => {
     faults.push(faultsOf(page));
     page.on("request", (request) => onRequest(request.url()));
     await page.goto(url);
-    await page.locator(".app").waitFor();
+    await page.locator("main").waitFor();
     return page;
   };
   beforeAll(async () => {

@@ -12,8 +12,6 @@ export interface Sources {
   readonly rules: readonly RuleWords[];
   /** Counterexamples of TLC as traces, by name. */
   readonly counterexamples: Readonly<Record<string, string>>;
-  /** Pages of the manual that lessons link to. Each is Markdown that begins with its title. */
-  readonly manual: readonly string[];
   readonly version: string;
 }
 

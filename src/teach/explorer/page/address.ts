@@ -8,11 +8,11 @@ import { formatLink, parseLink } from "../model/link.ts";
 import { RecordedPath } from "../model/recorded.ts";
 import { replayRecorded } from "../model/replay.ts";
 import { goTo, makeAll, movesTo, newSession, type Session } from "../model/session.ts";
-import { CONTENTS } from "./book/links.ts";
-import { openEmbedded } from "./files.ts";
+import { CONTENTS, pathFromBook } from "./book/links.ts";
+import { hasEmbedded, openEmbedded } from "./files.ts";
 import { readLesson } from "./lessons.ts";
 import { stopPlaying } from "./play.ts";
-import { store } from "./store.ts";
+import { type PageState, store } from "./store.ts";
 
 /** Some programs cut longer addresses. */
 const MAX_LINK_LENGTH = 8000;
@@ -27,7 +27,7 @@ export function linkOfPage(): string | null {
     return `lesson=${reading.lesson.id}&page=${reading.page + 1}`;
   }
   const { path, position } = session;
-  if (path instanceof CallsPath) return `at=${position}`;
+  if (path instanceof CallsPath) return recorded?.isEmbedded ? `at=${position}` : null;
   if (!(path instanceof RecordedPath)) return linkOf(session, seed);
   if (recorded?.isEmbedded) return `at=${position}`;
   const replayed = path.length > MAX_STEPS ? null : replayRecorded(path, position);
@@ -48,11 +48,11 @@ function linkOf({ path, position, spec }: Session, seed: number | null): string 
 
 /** Shows what an address encodes. @returns false if it encodes nothing */
 export function openAddress(hash: string): boolean {
-  const text = decodeURI(hash.replace(/^#/, ""));
-  const book = /^book(?:=([\w./-]+))?(?:&at=([\w-]+))?$/.exec(text);
+  const text = decoded(hash.replace(/^#/, ""));
+  const book = placeOf(text);
   if (book !== null) {
     stopPlaying();
-    store.set({ book: { file: book[1] ?? CONTENTS, heading: book[2] ?? null } });
+    store.set({ book });
     return true;
   }
   if (store.state.book !== null) store.set({ book: null });
@@ -76,6 +76,25 @@ export function openAddress(hash: string): boolean {
   }
   store.show(goTo(made, link.position), { seed: link.seed });
   return true;
+}
+
+/** A link that was cut off may end in the middle of an escape. */
+function decoded(text: string): string {
+  try {
+    return decodeURI(text);
+  } catch {
+    return text;
+  }
+}
+
+/** The page of text that an address names; null if it names none. */
+function placeOf(text: string): PageState["book"] {
+  if (text === "home" || (text === "" && !hasEmbedded())) return "front";
+  if (text.startsWith("work=")) return { file: CONTENTS, heading: null, work: text.slice(5) };
+  const [, part, file = CONTENTS, heading = null] =
+    /^(book|manual)(?:=([\w./-]+))?(?:&at=([\w-]+))?$/.exec(text) ?? [];
+  if (part === undefined) return null;
+  return { file: part === "book" ? file : pathFromBook(file), heading };
 }
 
 /** Copies the address of this moment, and says where the link works. */

@@ -5,6 +5,7 @@ import { frameOf } from "../model/session.ts";
 import { Book } from "./book/book.tsx";
 import { CallPanel } from "./call-panel.tsx";
 import { NetworkTools } from "./faults.tsx";
+import { Front } from "./front.tsx";
 import { Header } from "./header.tsx";
 import { showsControl } from "./introduced.ts";
 import { JointPhase } from "./joint-phase.tsx";
@@ -24,7 +25,8 @@ import { Time } from "./time.tsx";
 
 export function App() {
   const page = usePage();
-  return page.book === null ? <Explorer page={page} /> : <Book {...page.book} />;
+  if (page.book === null) return <Explorer page={page} />;
+  return page.book === "front" ? <Front /> : <Book {...page.book} />;
 }
 
 function Explorer({ page }: { readonly page: PageState }) {

@@ -9,31 +9,69 @@ import {
 } from "../../../../trace-check/browser.ts";
 import { counted } from "../../../support/counted.ts";
 import { CallsPath } from "../model/calls-path.ts";
-import { type Embedded, traceOfEmbedded } from "../model/embedded.ts";
+import { type Embedded, embeddedSteps, traceOfEmbedded } from "../model/embedded.ts";
 import { RecordedPath } from "../model/recorded.ts";
 import { droppedSources, sourceOf } from "./dropped.ts";
+import { startWorker } from "./lazy/load.ts";
+import type { JudgedDrop } from "./lazy/traces.ts";
 import { playTrace } from "./play.ts";
 import { store } from "./store.ts";
 
-/** Opens files in any form that `lockstep check` reads as a trace of steps. */
+/** Opens files in any form that `lockstep check` reads. */
 export async function openFiles(files: readonly File[]): Promise<void> {
-  await Promise.all(files.map((file) => sourceOf(file))).then(openSources, noteUnreadable);
+  await Promise.all(files.map((file) => sourceOf(file)))
+    .then(openSources)
+    .catch(noteUnreadable);
 }
 
 function noteUnreadable(error: unknown): void {
   const remedy = "Check its permissions, or run: lockstep explore PATH";
-  store.set({ note: `The browser cannot read this file or folder (${error}). ${remedy}` });
+  showNote(`The browser cannot read this file or folder (${error}). ${remedy}`);
 }
 
 async function openSources(sources: readonly Source[]): Promise<void> {
-  const { trace, traces, malformed, notes } = await loadReadableSteps(sources);
-  if (trace === null) {
-    store.set({ note: malformed[0]?.message ?? "There is no trace (*.ndjson) in this folder." });
+  const steps = await loadReadableSteps(sources);
+  // Other kinds of traces need all of the checker, which is loaded only now.
+  const other = steps.malformed.length === 0 ? null : await judgeInWorker(sources);
+  // Only `steps` has the beginning of a malformed trace of steps.
+  const isOther = other?.shown && ("calls" in other.shown || other.malformed.length === 0);
+  const shown = isOther ? other.shown : steps.trace && embeddedSteps(steps.trace);
+  if (!shown) {
+    showNote(
+      (other ?? steps).malformed[0]?.message ?? "There is no trace (*.ndjson) in this folder.",
+    );
     return;
   }
-  const choice = traces > 1 ? [`Of ${traces} traces, the page shows ${trace.name}.`] : [];
-  const notices = notes.slice(0, MAX_NOTES).map((note) => `${note}.`);
-  openSteps(trace, [...choice, ...errorNotes(malformed), ...notices], false);
+  const { traces, malformed, notes } = isOther ? other : steps;
+  const all = [
+    ...(traces > 1 ? [`Of ${traces} traces, the page shows ${shown.name}.`] : []),
+    ...(isOther ? messagesOf(malformed) : errorNotes(malformed)),
+    ...notes.slice(0, MAX_NOTES).map((note) => `${note}.`),
+  ];
+  leaveAddress();
+  if ("calls" in shown) openCalls(shown, all, false);
+  else openSteps(traceOfEmbedded(shown), all, false);
+}
+
+async function judgeInWorker(sources: readonly Source[]): Promise<JudgedDrop> {
+  showNote("Checking the trace …");
+  const worker = await startWorker("traces");
+  return await new Promise<JudgedDrop>((resolve, reject) => {
+    worker.onmessage = ({ data }) => resolve(JSON.parse(data));
+    worker.onerror = ({ message }) => reject(new Error(message));
+    worker.postMessage(sources);
+  }).finally(() => worker.terminate());
+}
+
+/** Only the view of the cluster has a place for notes. */
+function showNote(note: string): void {
+  leaveAddress();
+  store.set({ note, book: null });
+}
+
+/** A page of text gets its own entry in the history, so that Back and its links lead to it again. */
+function leaveAddress(): void {
+  if (store.state.book !== null) window.history.pushState(null, "", "#n=3");
 }
 
 /** A folder may have a notice for each of its files. */
@@ -54,7 +92,7 @@ function openSteps(trace: TraceToCheck, notes: readonly string[], isEmbedded: bo
   );
 }
 
-function openCalls(recording: Recording): void {
+function openCalls(recording: Recording, notes: readonly string[], isEmbedded: boolean): void {
   const path = new CallsPath(recording);
   const { divergesAt, spec } = path;
   let note = `The spec does not allow call ${divergesAt}.`;
@@ -63,15 +101,22 @@ function openCalls(recording: Recording): void {
     note = `${counted(recording.calls.length, "call")}, and the spec allows each.`;
   store.show(
     { spec, path, position: divergesAt ?? 0, branches: [] },
-    { recorded: { name: recording.name, note, isEmbedded: true }, announcement: note },
+    {
+      recorded: { name: recording.name, note, isEmbedded },
+      note: notes.join(" ") || null,
+      announcement: note,
+    },
   );
 }
 
 /** Says at which errors files were cut. */
 function errorNotes(malformed: readonly MalformedTrace[]): readonly string[] {
   if (malformed.length === 0) return [];
-  const errors = malformed.slice(0, MAX_NOTES).map(({ message }) => `${message}.`);
-  return [...errors, "What comes before is shown."];
+  return [...messagesOf(malformed), "What comes before is shown."];
+}
+
+function messagesOf(malformed: readonly MalformedTrace[]): readonly string[] {
+  return malformed.slice(0, MAX_NOTES).map(({ message }) => `${message}.`);
 }
 
 function outcome(path: RecordedPath, firstViolation: number | undefined): string {
@@ -92,6 +137,8 @@ function outcome(path: RecordedPath, firstViolation: number | undefined): string
 export function acceptDrops(): void {
   const root = document.documentElement;
   root.addEventListener("dragover", (event) => {
+    // Text may be dragged within the editor.
+    if (!event.dataTransfer?.types.includes("Files")) return;
     event.preventDefault();
     root.classList.add("dropping");
   });
@@ -103,17 +150,23 @@ export function acceptDrops(): void {
     root.classList.remove("dropping");
     const { dataTransfer } = event;
     if (dataTransfer?.files.length)
-      void droppedSources(dataTransfer).then(openSources, noteUnreadable);
+      void droppedSources(dataTransfer).then(openSources).catch(noteUnreadable);
   });
+}
+
+const embeddedText = () => document.getElementById("trace")?.textContent ?? "";
+
+/** Whether the command has put a trace or a counterexample into the page. */
+export function hasEmbedded(): boolean {
+  return embeddedText() !== "";
 }
 
 /** Opens the trace or counterexample that the command has embedded. @returns whether there is one */
 export function openEmbedded(): boolean {
-  const text = document.getElementById("trace")?.textContent ?? "";
-  if (text === "") return false;
-  const embedded: Embedded = JSON.parse(text);
+  if (!hasEmbedded()) return false;
+  const embedded: Embedded = JSON.parse(embeddedText());
   if ("calls" in embedded) {
-    openCalls(embedded);
+    openCalls(embedded, [], true);
     return true;
   }
   const { forgotten, malformed = [] } = embedded;

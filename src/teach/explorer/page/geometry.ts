@@ -10,6 +10,8 @@ export interface Point {
 /** `margin` is from a side to the middle of the nearest server. */
 export let STAGE = stageOfWindow();
 
+type Size = Omit<typeof STAGE, "radius">;
+
 /** A phone shows a narrow stage, so that its labels can be read. */
 function stageOfWindow() {
   return globalThis.matchMedia?.("(max-width: 640px)").matches
@@ -26,19 +28,22 @@ export function fitStage(): void {
 const LANE_OFFSET = 15;
 
 /** The centres of the servers on an ellipse. The first is at the top. */
-export function centresOf(servers: readonly ServerId[]): ReadonlyMap<ServerId, Point> {
-  return new Map(servers.map((server, i) => [server, onEllipse(i, servers.length, 1)]));
+export function centresOf(
+  servers: readonly ServerId[],
+  size: Size = STAGE,
+): ReadonlyMap<ServerId, Point> {
+  return new Map(servers.map((server, i) => [server, onEllipse(i, servers.length, 1, size)]));
 }
 
 /**
  * One of `count` evenly spaced points around the stage. `reach` is 0 at its centre, and 1 at the
  * servers.
  */
-function onEllipse(index: number, count: number, reach: number): Point {
-  const { width, height } = STAGE;
+function onEllipse(index: number, count: number, reach: number, size: Size = STAGE): Point {
+  const { width, height, margin } = size;
   const angle = -Math.PI / 2 + (2 * Math.PI * index) / count;
   return {
-    x: width / 2 + Math.cos(angle) * (width / 2 - STAGE.margin) * reach,
+    x: width / 2 + Math.cos(angle) * (width / 2 - margin) * reach,
     y: height / 2 + 4 + Math.sin(angle) * (height / 2 - 62) * reach,
   };
 }

@@ -7,6 +7,7 @@ import { bookAddress } from "./book/links.ts";
 import { exportSvg, exportTest, exportTrace } from "./exports.ts";
 import { openFiles } from "./files.ts";
 import { showsControl } from "./introduced.ts";
+import { ThemeButton } from "./site-header.tsx";
 import { type PageState, store } from "./store.ts";
 
 export function Header({ page }: { readonly page: PageState }) {
@@ -87,9 +88,7 @@ export function Header({ page }: { readonly page: PageState }) {
             </select>
           </label>
         )}
-        <button type="button" onClick={toggleTheme} title="Light or dark">
-          ◐<span class="hidden">Light or dark</span>
-        </button>
+        <ThemeButton />
       </div>
     </header>
   );
@@ -101,10 +100,3 @@ const EXPORTS: Readonly<Record<string, () => void>> = {
   test: exportTest,
   svg: exportSvg,
 };
-
-/** Switches between light and dark. Until then, the page follows the system's setting. */
-function toggleTheme(): void {
-  const { dataset } = document.documentElement;
-  const systemTheme = window.matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light";
-  dataset.theme = (dataset.theme ?? systemTheme) === "dark" ? "light" : "dark";
-}

@@ -19,7 +19,6 @@ import { Options } from "./options.tsx";
 import { playCounterexample } from "./play.ts";
 import { shuffled } from "./shuffled.ts";
 import { type PageState, type Reading, store } from "./store.ts";
-import { manual } from "./texts.ts";
 import { spaced, stepSentence } from "./words.ts";
 
 /** Names such as Election Safety. They are highlighted, because they look like ordinary words. */
@@ -154,13 +153,12 @@ export function LessonCard({ page, reading }: Props) {
 function Manual() {
   return (
     <ul>
-      {manual.map(({ title, address }) => (
-        <li key={title}>
-          <a href={address} target="_blank" rel="noreferrer">
-            {title}
-          </a>
-        </li>
-      ))}
+      <li>
+        <a href="#manual=docs/running-a-cluster.md">Running a cluster</a>
+      </li>
+      <li>
+        <a href="#manual=docs/your-own-raft.md">Check your own Raft</a>
+      </li>
     </ul>
   );
 }

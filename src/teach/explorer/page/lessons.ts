@@ -93,9 +93,3 @@ export function lessonPageAt({ reading, session }: PageState): LessonPage | unde
   const isThere = session.position === reading.positions[reading.page];
   return isThere ? reading.lesson.pages[reading.page] : undefined;
 }
-
-/** What a new visitor sees: the first lesson, with its cluster running. */
-export function welcome(): void {
-  advanceLesson();
-  if (!window.matchMedia("(prefers-reduced-motion: reduce)").matches) turnTo(0, 0);
-}

@@ -5,14 +5,12 @@ import { App } from "./app.tsx";
 import { acceptDrops, openEmbedded } from "./files.ts";
 import { fitStage } from "./geometry.ts";
 import { listenToKeys } from "./keyboard.ts";
-import { welcome } from "./lessons.ts";
 import { store } from "./store.ts";
 import "./style.css";
 
 const root = document.getElementById("page");
 if (root !== null) {
-  const { hash } = window.location;
-  if (!openAddress(hash) && !openEmbedded() && hash === "") welcome();
+  if (!openAddress(window.location.hash)) openEmbedded();
   window.addEventListener("hashchange", () => openAddress(window.location.hash));
   window.addEventListener("resize", () => {
     fitStage();

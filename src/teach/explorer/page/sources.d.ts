@@ -4,8 +4,14 @@ declare module "lockstep:sources" {
   export default sources;
 }
 
-/** Made by src/support/page.mjs from docs/book/: the text of each file, by its path there. */
-declare module "lockstep:book" {
+/** Made by src/support/page.mjs: the parser's WebAssembly, compressed and in base64. */
+declare module "lockstep:parser" {
+  const files: { readonly runtime: string; readonly grammar: string };
+  export default files;
+}
+
+/** Made by src/support/page.mjs: the files that explain a divergence, by their paths in the package. */
+declare module "lockstep:words" {
   const files: Readonly<Record<string, string>>;
   export default files;
 }

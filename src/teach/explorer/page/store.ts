@@ -40,6 +40,14 @@ export interface Reading {
   readonly answers: ReadonlyMap<number, number>;
 }
 
+export interface BookPlace {
+  /** By its path from docs/book. */
+  readonly file: string;
+  readonly heading: string | null;
+  /** What a link carries of a reader's work. It is shown in place of the file. */
+  readonly work?: string;
+}
+
 export interface PageState {
   readonly session: Session;
   /** A server or a message that was picked on the stage; null for none. */
@@ -48,8 +56,8 @@ export interface PageState {
   /** The selected property. */
   readonly property: string | null;
   readonly reading: Reading | null;
-  /** The file of the book that is shown in place of the cluster, and a heading in it. */
-  readonly book: { readonly file: string; readonly heading: string | null } | null;
+  /** What is shown in place of the cluster: the front page, or a page of the book or the manual. */
+  readonly book: BookPlace | "front" | null;
   readonly showsLessons: boolean;
   /** Whether a lesson has spec and code beside it. */
   readonly showsSource: boolean;

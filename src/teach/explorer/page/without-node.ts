@@ -47,5 +47,7 @@ export function createReadStream(): never {
   throw new Error("a page cannot open files by their paths");
 }
 
+export class HeapFullError extends Error {}
+
 /** A page cannot measure its heap. */
 export function requireHeap(): void {}

@@ -1,130 +1,87 @@
-/** A page of the book, or one of the files that it links to. */
-import files from "lockstep:book";
-import { useLayoutEffect } from "preact/hooks";
-import { Figure } from "./figure.tsx";
-import { addressOf, CONTENTS, packagePathOf } from "./links.ts";
-import { anchorOf, type Block, blocksOf, spansOf } from "./markdown.ts";
-
-interface Props {
-  readonly file: string;
-  readonly heading: string | null;
-}
+/** A page of the book or the manual, or one of the files that the book links to. */
+import { useEffect, useLayoutEffect, useMemo } from "preact/hooks";
+import { type Files, useFiles } from "../lazy/load.ts";
+import { SiteHeader } from "../site-header.tsx";
+import type { BookPlace } from "../store.ts";
+import { Blocks } from "./blocks.tsx";
+import { Code, languageOf } from "./code.tsx";
+import { isOfManual } from "./links.ts";
+import { blocksOf } from "./markdown.ts";
+import { LinkedWork } from "./work/linked-work.tsx";
+import { taskOfFile } from "./work/tasks.ts";
+import { OwnWorkbench } from "./work/workbench.tsx";
 
 /** How far each page was scrolled, so that a reader comes back from a lesson to the same line. */
 const scrolled = new Map<string, number>();
 
-export function Book({ file, heading }: Props) {
+export function Book({ file, heading, work }: BookPlace) {
+  const files = useFiles(isOfManual(file) ? "manual" : "book");
+  const key = work ?? file;
   useLayoutEffect(() => {
-    if (heading === null) window.scrollTo(0, scrolled.get(file) ?? 0);
+    if (files === null) return undefined;
+    if (heading === null) window.scrollTo(0, scrolled.get(key) ?? 0);
     else document.getElementById(heading)?.scrollIntoView();
-    const remember = (): void => void scrolled.set(file, window.scrollY);
+    const remember = (): void => void scrolled.set(key, window.scrollY);
     window.addEventListener("scroll", remember);
     return () => window.removeEventListener("scroll", remember);
-  }, [file, heading]);
+  }, [key, heading, files]);
+  useEffect(() => {
+    const { title } = document;
+    const own = document.querySelector(".book h1")?.textContent;
+    if (own) document.title = `${own} · Lockstep`;
+    return () => {
+      document.title = title;
+    };
+  }, [key, files]);
+  const content = () => {
+    if (files === null) return <p class="quiet">Loading …</p>;
+    if (files instanceof Error)
+      return <p role="alert">{files.message} Then load the page again.</p>;
+    return work === undefined ? (
+      <Page file={file} files={files} />
+    ) : (
+      <LinkedWork data={work} files={files} />
+    );
+  };
   return (
     <>
-      <header class="top book-top">
-        <b>Raft, one failure at a time</b>
-        <nav class="tools" aria-label="Book and lessons">
-          <a class="button" href="#book">
-            Contents
-          </a>
-          <a class="button" href="#lesson=why">
-            Lessons
-          </a>
-        </nav>
-      </header>
-      <main class="book" key={file}>
-        {pageOf(file).map((block, index) => (
-          <BlockView key={index} block={block} file={file} />
-        ))}
+      <SiteHeader />
+      <main class="book" key={key}>
+        {content()}
       </main>
     </>
   );
 }
 
-function pageOf(file: string): readonly Block[] {
-  const text = Object.hasOwn(files, file) ? files[file] : undefined;
+function Page({ file, files }: { readonly file: string; readonly files: Files }) {
+  const text = files[file];
+  const blocks = useMemo(() => (file.endsWith(".md") ? blocksOf(text ?? "") : null), [file, text]);
   if (text === undefined) {
-    return blocksOf(`# The book has no such page\n\nSee the [contents](${CONTENTS}).`);
-  }
-  if (file.endsWith(".md")) return blocksOf(text);
-  return [
-    { kind: "heading", level: 1, text: file },
-    { kind: "code", language: "tla", text },
-  ];
-}
-
-function BlockView({ block, file }: { readonly block: Block; readonly file: string }) {
-  const line = (text: string) => <Line text={text} file={file} />;
-  switch (block.kind) {
-    case "heading": {
-      const Heading = (["h1", "h2"] as const)[block.level - 1] ?? "h3";
-      return <Heading id={anchorOf(block.text)}>{line(block.text)}</Heading>;
-    }
-    case "paragraph":
-      return <p>{line(block.text)}</p>;
-    case "code":
-      return (
-        <pre class={block.language}>
-          {block.text.split("\n").map((text, index) => (
-            <code key={index} style={{ "--indent": `${text.search(/\S|$/) + 4}ch` }}>
-              {`${text}\n`}
-            </code>
-          ))}
-        </pre>
-      );
-    case "figure":
-      return <Figure svg={files[block.file] ?? ""} caption={block.caption} />;
-    case "list": {
-      const List = block.isNumbered ? "ol" : "ul";
-      return (
-        <List>
-          {block.items.map((item) => (
-            <li key={item}>{line(item)}</li>
-          ))}
-        </List>
-      );
-    }
-    case "table":
-      return (
-        <table>
-          <tbody>
-            {block.rows.map((cells, row) => {
-              const Cell = row === 0 ? "th" : "td";
-              return (
-                <tr key={row}>
-                  {cells.map((cell, column) => (
-                    <Cell key={column}>{line(cell)}</Cell>
-                  ))}
-                </tr>
-              );
-            })}
-          </tbody>
-        </table>
-      );
-  }
-}
-
-function Line({ text: line, file }: { readonly text: string; readonly file: string }) {
-  const parts = spansOf(line).map((span, index) => {
-    if (span.kind === "text") return span.text;
-    if (span.kind === "code") return <code key={index}>{span.text}</code>;
-    const content = <Line text={span.text} file={file} />;
-    if (span.kind !== "link") return <strong key={index}>{content}</strong>;
-    const address = addressOf(span.target, file);
-    if (address !== null) {
-      return (
-        <a key={index} href={address}>
-          {content}
-        </a>
-      );
-    }
     return (
-      <span key={index}>
-        {content} (<code>{packagePathOf(span.target)}</code>)
-      </span>
+      <>
+        <h1>There is no such page</h1>
+        <p>
+          See the <a href="#book">contents of the book</a>, or the <a href="#manual">manual</a>.
+        </p>
+      </>
     );
-  });
-  return <>{parts}</>;
+  }
+  if (blocks !== null) return <Blocks blocks={blocks} file={file} files={files} />;
+  const name = file.replace("specs/", "");
+  const task = taskOfFile(name, files);
+  return (
+    <>
+      <h1>{name}</h1>
+      {task === undefined ? (
+        <Code text={text.trimEnd()} language={languageOf(file)} />
+      ) : (
+        <>
+          <p>
+            Check runs {task.title}, of <a href={`#book=${task.page}`}>this chapter</a>.
+          </p>
+          <OwnWorkbench task={task} opensAt={{ file: name }} />
+        </>
+      )}
+    </>
+  );
 }

@@ -1,12 +1,14 @@
-/** Where the links of the book lead within the one page that holds book and lessons. */
+/** Where links lead within the one page that holds the book, the manual and the lessons. */
 import { CHAPTERS } from "../../lessons/index.ts";
 import type { Lesson } from "../../lessons/lesson.ts";
 
-/** The first page of the book. */
+/** The first page of the book. A file is named by its path from docs/book, also one of the manual. */
 export const CONTENTS = "README.md";
 
-/** In the book's files, a lesson is a heading of this page. On the site, the link opens the lesson. */
-const LESSON_LINK = /^lessons\.md#([\w-]+)$/;
+const BOOK_FOLDER = "docs/book/";
+
+/** The files of the package that the site has as its manual. */
+const MANUAL_PAGE = /^(README|docs\/[\w-]+)\.md$/;
 
 /** The address of the chapter that a lesson belongs to. Without a lesson, that of the contents. */
 export function bookAddress(lesson?: Lesson): string {
@@ -14,17 +16,28 @@ export function bookAddress(lesson?: Lesson): string {
   return chapter === undefined ? "#book" : `#book=${chapter.file}`;
 }
 
-/** The address for a link on a page of the book. Null if it leads to another file of the package. */
+/** The address for a link on a page. Null if it leads to a file that the site does not have. */
 export function addressOf(target: string, from: string): string | null {
   if (/^https?:/.test(target)) return target;
-  if (target.startsWith("../")) return null;
-  const lesson = LESSON_LINK.exec(target)?.[1];
-  if (lesson !== undefined) return `#lesson=${lesson}`;
-  const [file, heading] = target.split("#");
-  return `#book=${file || from}${heading === undefined ? "" : `&at=${heading}`}`;
+  const path = packagePathOf(target, from);
+  const heading = target.split("#")[1];
+  // In the book's files, a lesson is a heading of this page. On the site, the link opens the lesson.
+  if (path === `${BOOK_FOLDER}lessons.md` && heading !== undefined) return `#lesson=${heading}`;
+  const at = heading === undefined ? "" : `&at=${heading}`;
+  if (path.startsWith(BOOK_FOLDER)) return `#book=${path.slice(BOOK_FOLDER.length)}${at}`;
+  return MANUAL_PAGE.test(path) ? `#manual=${path}${at}` : null;
 }
 
-/** The path in the package of a file outside the book. */
-export function packagePathOf(target: string): string {
-  return new URL(target, "file:///docs/book/").pathname.slice(1);
+/** The path in the package of the file that a link names. */
+export function packagePathOf(target: string, from = CONTENTS): string {
+  return new URL(target, `file:///${BOOK_FOLDER}${from}`).pathname.slice(1);
+}
+
+/** The reverse of `packagePathOf`. */
+export function pathFromBook(path: string): string {
+  return path.startsWith(BOOK_FOLDER) ? path.slice(BOOK_FOLDER.length) : `../../${path}`;
+}
+
+export function isOfManual(file: string): boolean {
+  return file.startsWith("../");
 }

@@ -1,25 +1,30 @@
-/** Reads the part of Markdown that the book uses. A paragraph, a list item and a table row are one line each. */
+/** Reads the part of Markdown that the book and the manual use. A paragraph, a list item and a table row are one line each. */
 
 export type Block =
   | { readonly kind: "heading"; readonly level: number; readonly text: string }
   | { readonly kind: "paragraph"; readonly text: string }
   | { readonly kind: "code"; readonly language: string; readonly text: string }
   | { readonly kind: "figure"; readonly caption: string; readonly file: string }
-  | { readonly kind: "list"; readonly isNumbered: boolean; readonly items: readonly string[] }
+  /** `start` is the number of the first item; null if the items have no numbers. */
+  | { readonly kind: "list"; readonly start: number | null; readonly items: readonly string[] }
   | { readonly kind: "table"; readonly rows: readonly (readonly string[])[] };
 
 export type Span =
-  | { readonly kind: "text" | "code" | "strong"; readonly text: string }
+  | { readonly kind: "text" | "code" | "strong" | "emphasis"; readonly text: string }
   | { readonly kind: "link"; readonly text: string; readonly target: string };
 
-const BLOCK = /^```(\w*)\n([\s\S]*?)\n```$|^.+(?:\n.+)*/gm;
+/** Code in an item of a list is indented. A comment is no block. */
+const BLOCK = /^( *)```([\w-]*)\n([\s\S]*?)\n\1```$|^(?!<!--).+(?:\n(?! *```|<!--).+)*/gm;
 const LIST_MARK = /^(-|\d+\.) /;
-const SPAN = /(`[^`]+`|\*\*.+?\*\*|\[[^\]]+\]\([^)\s]+\))/;
+const SPAN = /(`[^`]+`|\*\*.+?\*\*|(?<![\w*])\*\w[^*`]*\*(?![\w*])|\[[^\]]+\]\([^)\s]+\))/;
 
 /** The blocks of a page, in their order. */
 export function blocksOf(page: string): readonly Block[] {
-  return [...page.replaceAll("\r\n", "\n").matchAll(BLOCK)].map(([text, language = "", code]) =>
-    code === undefined ? blockOf(text) : { kind: "code", language, text: code },
+  return [...page.replaceAll("\r\n", "\n").matchAll(BLOCK)].map(
+    ([text, indent, language = "", code]): Block =>
+      code === undefined
+        ? blockOf(text)
+        : { kind: "code", language, text: code.replaceAll(new RegExp(`^${indent}`, "gm"), "") },
   );
 }
 
@@ -31,7 +36,7 @@ function blockOf(text: string): Block {
   if (caption !== undefined) return { kind: "figure", caption, file };
   if (lines.every((line) => LIST_MARK.test(line))) {
     const items = lines.map((line) => line.replace(LIST_MARK, ""));
-    return { kind: "list", isNumbered: !text.startsWith("-"), items };
+    return { kind: "list", start: text.startsWith("-") ? null : Number.parseInt(text, 10), items };
   }
   if (lines.every((line) => line.startsWith("|"))) {
     return { kind: "table", rows: lines.filter((_line, index) => index !== 1).map(cellsOf) };
@@ -51,7 +56,8 @@ export function spansOf(line: string): readonly Span[] {
   return line.split(SPAN).map((text, index): Span => {
     if (index % 2 === 0) return { kind: "text", text };
     if (text.startsWith("`")) return { kind: "code", text: text.slice(1, -1) };
-    if (text.startsWith("*")) return { kind: "strong", text: text.slice(2, -2) };
+    if (text.startsWith("**")) return { kind: "strong", text: text.slice(2, -2) };
+    if (text.startsWith("*")) return { kind: "emphasis", text: text.slice(1, -1) };
     const [label = "", target = ""] = text.slice(1, -1).split("](");
     return { kind: "link", text: label, target };
   });

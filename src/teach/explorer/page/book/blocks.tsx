@@ -1,0 +1,136 @@
+/** Shows Markdown. A command that the page can run gets a workbench, and so does an excerpt of its spec. */
+import { useState } from "preact/hooks";
+import type { Files } from "../lazy/load.ts";
+import { Code } from "./code.tsx";
+import { Figure } from "./figure.tsx";
+import { addressOf, isOfManual, packagePathOf, pathFromBook } from "./links.ts";
+import { anchorOf, type Block, spansOf } from "./markdown.ts";
+import { type Task, taskOfCommand } from "./work/tasks.ts";
+import { OwnWorkbench } from "./work/workbench.tsx";
+
+interface Props {
+  readonly blocks: readonly Block[];
+  readonly file: string;
+  readonly files: Files;
+}
+
+export function Blocks({ blocks, file, files }: Props) {
+  const tasks = blocks.map((block) =>
+    block.kind === "code" && !isOfManual(file) ? taskOfCommand(block.text, file, files) : null,
+  );
+  const views = blocks.map((block, index) => {
+    if (block.kind !== "code")
+      return <BlockView key={index} block={block} file={file} files={files} />;
+    const task = tasks[index];
+    if (task) {
+      return (
+        <div key={index} class="runnable">
+          {task.exercise === undefined && <Code {...block} />}
+          <OwnWorkbench task={task} />
+        </div>
+      );
+    }
+    // The line above an excerpt links to its file. The next command with that file checks it.
+    const above = blocks[index - 1];
+    const label = above?.kind === "paragraph" ? above.text : "";
+    const spec = /^\[[^\]]+\]\(specs\/([\w.]+)\)$/.exec(label)?.[1] ?? "";
+    const nearest = [...tasks.slice(index), ...tasks.slice(0, index).reverse()];
+    const checked = nearest.find((each) => each?.given[spec] !== undefined);
+    if (!checked) return <Code key={index} {...block} />;
+    return <Excerpt key={index} {...block} spec={spec} task={checked} />;
+  });
+  return <>{views}</>;
+}
+
+interface ExcerptProps {
+  readonly text: string;
+  readonly language: string;
+  readonly spec: string;
+  readonly task: Task;
+}
+
+function Excerpt({ text, language, spec, task }: ExcerptProps) {
+  const [isEdited, setEdited] = useState(false);
+  const lines = task.given[spec]?.split("\n").map((line) => line.trim()) ?? [];
+  const line = lines.indexOf(text.split("\n", 1)[0]?.trim() ?? "") + 1;
+  return (
+    <div class="excerpt">
+      <button type="button" class="small" onClick={() => setEdited(!isEdited)}>
+        {isEdited ? "Back to the excerpt" : "Edit here"}
+      </button>
+      {isEdited ? (
+        <OwnWorkbench task={task} opensAt={{ file: spec, line }} />
+      ) : (
+        <Code text={text} language={language} />
+      )}
+    </div>
+  );
+}
+
+interface BlockProps extends Omit<Props, "blocks"> {
+  readonly block: Exclude<Block, { kind: "code" }>;
+}
+
+function BlockView({ block, file, files }: BlockProps) {
+  const line = (text: string) => <Line text={text} file={file} />;
+  switch (block.kind) {
+    case "heading": {
+      const Heading = (["h1", "h2"] as const)[block.level - 1] ?? "h3";
+      return <Heading id={anchorOf(block.text)}>{line(block.text)}</Heading>;
+    }
+    case "paragraph":
+      if (block.text.startsWith("> ")) return <blockquote>{line(block.text.slice(2))}</blockquote>;
+      return <p>{line(block.text)}</p>;
+    case "figure": {
+      const svg = files[pathFromBook(packagePathOf(block.file, file))] ?? "";
+      return <Figure svg={svg} caption={block.caption} />;
+    }
+    case "list": {
+      const items = block.items.map((item) => <li key={item}>{line(item)}</li>);
+      return block.start === null ? <ul>{items}</ul> : <ol start={block.start}>{items}</ol>;
+    }
+    case "table":
+      return (
+        <div class="table" tabindex={0} role="group" aria-label="Table">
+          <table>
+            <tbody>
+              {block.rows.map((cells, row) => (
+                <tr key={row}>
+                  {cells.map((cell, column) => {
+                    const Cell = row === 0 && cell !== "" ? "th" : "td";
+                    return <Cell key={column}>{line(cell)}</Cell>;
+                  })}
+                </tr>
+              ))}
+            </tbody>
+          </table>
+        </div>
+      );
+  }
+}
+
+function Line({ text: line, file }: { readonly text: string; readonly file: string }) {
+  const parts = spansOf(line).map((span, index) => {
+    if (span.kind === "text") return span.text;
+    if (span.kind === "code") return <code key={index}>{span.text}</code>;
+    const content = <Line text={span.text} file={file} />;
+    if (span.kind === "emphasis") return <em key={index}>{content}</em>;
+    if (span.kind !== "link") return <strong key={index}>{content}</strong>;
+    const address = addressOf(span.target, file);
+    if (address !== null) {
+      return (
+        <a key={index} href={address}>
+          {content}
+        </a>
+      );
+    }
+    const path = packagePathOf(span.target, file);
+    if (span.text.includes(path)) return content;
+    return (
+      <span key={index}>
+        {content} (<code>{path}</code>)
+      </span>
+    );
+  });
+  return <>{parts}</>;
+}

@@ -1,0 +1,16 @@
+/** What the page and the checker's worker say to each other. */
+import type { Progress } from "../../../../../tla/engine/search.ts";
+import type { ModelTexts, TextResult } from "../../../../../tla/model-check/texts/check-texts.ts";
+import type { judgeExercise } from "../../../../exercises/judge.ts";
+
+export type Job =
+  | { readonly model: ModelTexts }
+  | { readonly exercise: Parameters<typeof judgeExercise>[1] };
+
+export type Outcome =
+  | TextResult
+  | ReturnType<typeof judgeExercise>
+  /** The check was stopped, or could not go on. It has no verdict. */
+  | { readonly result: "unfinished"; readonly message: string };
+
+export type Report = { readonly progress: Progress } | { readonly outcome: Outcome };

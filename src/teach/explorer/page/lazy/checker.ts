@@ -1,0 +1,40 @@
+/** The worker that checks a model or judges an exercise. It has the parser, the compiler and the engine. */
+import wasm from "lockstep:parser";
+import type { Progress } from "../../../../tla/engine/search.ts";
+import { checkTexts, loadParser } from "../../../../tla/model-check/texts/check-texts.ts";
+import { judgeExercise } from "../../../exercises/judge.ts";
+import type { Job, Outcome, Report } from "../book/work/job.ts";
+import { unpack } from "./unpack.ts";
+
+const REPORT_EVERY_MS = 100;
+
+/** A browser closes the whole tab if a worker takes all memory. */
+const MAX_STATES = 1_000_000;
+
+const parser = Promise.all([unpack(wasm.runtime), unpack(wasm.grammar)]).then(
+  ([runtime, grammar]) => loadParser({ runtime, grammar }),
+);
+
+const report = (message: Report): void => self.postMessage(message);
+
+async function outcomeOf(job: Job): Promise<Outcome> {
+  let reportedAt = 0;
+  const onProgress = (progress: Progress): void => {
+    if (progress.distinctStates > MAX_STATES) {
+      const states = `The model has more than ${MAX_STATES.toLocaleString("en")} states.`;
+      throw new Error(`${states} Make it smaller, or check it with lockstep model.`);
+    }
+    if (performance.now() < reportedAt + REPORT_EVERY_MS) return;
+    reportedAt = performance.now();
+    report({ progress });
+  };
+  return "model" in job
+    ? checkTexts(await parser, job.model, onProgress)
+    : judgeExercise(await parser, job.exercise, onProgress);
+}
+
+self.onmessage = ({ data }: MessageEvent<Job>) =>
+  outcomeOf(data).then(
+    (outcome) => report({ outcome }),
+    (error) => report({ outcome: { result: "unfinished", message: Object(error).message } }),
+  );

@@ -1,0 +1,33 @@
+/** The header of the front page, the book and the manual. */
+
+export function SiteHeader() {
+  return (
+    <header class="top site-top">
+      <a class="home" href="#home">
+        Lockstep
+      </a>
+      <nav aria-label="The site">
+        <a href="#book">Book</a>
+        <a href="#lesson=why">Lessons</a>
+        <a href="#manual=docs/lab.md">Lab</a>
+        <a href="#manual">Manual</a>
+      </nav>
+      <ThemeButton />
+    </header>
+  );
+}
+
+export function ThemeButton() {
+  return (
+    <button type="button" onClick={toggleTheme} title="Light or dark">
+      ◐<span class="hidden">Light or dark</span>
+    </button>
+  );
+}
+
+/** Switches between light and dark. Until then, the page follows the system's setting. */
+function toggleTheme(): void {
+  const { dataset } = document.documentElement;
+  const systemTheme = window.matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light";
+  dataset.theme = (dataset.theme ?? systemTheme) === "dark" ? "light" : "dark";
+}
