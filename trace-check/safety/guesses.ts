@@ -39,6 +39,16 @@ const LOG_END_SUBJECTS = ["LogIsUpToDate", "ClaimsOwnLog", "lastLogIndex", "last
  */
 const LOG_CHANGE_SUBJECTS = ["TakesCommands", "IsCandidate"];
 
+/** These fail if a server leads, and no line has shown that. */
+const LEADER_SUBJECTS = ["TakesCommands", "ReadHasLeader"];
+
+/** A sole voter asks nobody for a vote. */
+function mayLeadUnseen({ cluster: { header }, name, role, shown }: Server, call: Call): boolean {
+  const voters = header.voters ?? header.servers;
+  const isSole = voters.length === 1 && voters[0] === name;
+  return isSole && role !== "Leader" && (call.state.role ?? shown.role) === undefined;
+}
+
 function refuseLog(s: Server, which: string): never {
   const problem = `this call cannot be judged: no line shows which entries ${s.name} ${which}`;
   throw new FormatError("state", problem, "Log its log, or lastLogIndex and lastLogTerm");
@@ -54,6 +64,11 @@ export function refuseIfGuessed({ s, call, fault }: { s: Server; call: Call; fau
   const showsChange = shownEnd(state) !== undefined && LOG_CHANGE_SUBJECTS.includes(subject);
   if (s.guesses.mayHaveOtherLog && (showsChange || LOG_END_SUBJECTS.includes(subject))) {
     refuseLog(s, "had");
+  }
+
+  if (LEADER_SUBJECTS.includes(subject) && mayLeadUnseen(s, call)) {
+    const problem = `this call cannot be judged: no message shows whether the sole voter ${s.name} leads`;
+    throw new FormatError("state", problem, "Log its role");
   }
 
   const isOfSnapshot = ["lastIncludedTerm", "IsCommitted", "notSent"].includes(subject);
