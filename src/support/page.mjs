@@ -47,6 +47,9 @@ export const MANUAL = [
 /** The book, which the page shows together with the lessons. */
 export const BOOK = join(ROOT, "docs", "book");
 
+/** The traces outside the book's folder that its commands check. */
+export const BOOK_TRACES = ["spec/examples/election.ndjson", "docs/examples/votes-twice.ndjson"];
+
 /** Bundles the page. Throws if esbuild fails. */
 export async function buildPage() {
   const main = await bundled("main.tsx", { inject: [WITHOUT_NODE] });
@@ -74,8 +77,9 @@ async function lazyParts() {
     path,
     text.includes("<metadata>") ? text.replaceAll(/^<svg x=.*\n/gm, "") : text,
   ]);
+  const traces = BOOK_TRACES.map((path) => [`../../${path}`, read(path)]);
   return {
-    book: JSON.stringify(Object.fromEntries(book)),
+    book: JSON.stringify(Object.fromEntries([...book, ...traces])),
     manual: JSON.stringify(readManual()),
     editor: await script("lazy/editor.ts", {
       globalName: "lockstepEditor",

@@ -16,7 +16,7 @@ import {
 } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
-import { MANUAL } from "./page.mjs";
+import { BOOK_TRACES, MANUAL } from "./page.mjs";
 import { writeParserFiles } from "./parser-files.mjs";
 
 /** The folder of the clone. */
@@ -169,7 +169,7 @@ function sourceStamp() {
     join(ROOT, "tsconfig.json"),
     join(ROOT, "package.json"),
     join(ROOT, "package-lock.json"),
-    ...MANUAL.map((path) => join(ROOT, path)),
+    ...[...MANUAL, ...BOOK_TRACES].map((path) => join(ROOT, path)),
     ...sources(),
     ...others,
   ]);

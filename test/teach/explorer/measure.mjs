@@ -42,7 +42,7 @@ try {
   rmSync(folder, { recursive: true });
 }
 
-/** Checks each model of the book, and the book's answer to each exercise. */
+/** Checks each model of the book, and each exercise as it is given and with the book's answer. */
 async function timeChecks() {
   const book = join(ROOT, "docs/book");
   const answers = readFileSync(join(book, "answers.md"), "utf8").split(/^## Exercise /m);
@@ -54,7 +54,13 @@ async function timeChecks() {
     const { processInfo } = await devtools.send("SystemInfo.getProcessInfo");
     return 1000 * processInfo.reduce((sum, { cpuTime }) => sum + cpuTime, 0);
   };
+  /** @type {{ name: string, ms: number, cpu: number, result: unknown }[]} */
   const times = [];
+  /** @type {(name: string, bench: import("playwright-core").Locator) => Promise<void>} */
+  const time = async (name, bench) => {
+    const before = await cpuMs();
+    times.push({ name, ...(await bench.evaluate(timeCheck)), cpu: (await cpuMs()) - before });
+  };
   for (const chapter of readdirSync(book).filter((name) => /^\d/.test(name))) {
     await tab.goto(`${pathToFileURL(page).href}#book=${chapter}`);
     // As for a reader who comes by a link, the first check of a chapter loads the parser.
@@ -66,10 +72,10 @@ async function timeChecks() {
       const [, word, definition] = /exercise \w+ (\w+)\n|```tla\n(.*?)\n```/s.exec(answer) ?? [];
       const choice = bench.getByRole("radio", { name: word ?? "", exact: true });
       await bench.scrollIntoViewIfNeeded();
+      if (definition !== undefined) await time(name, bench);
       if ((await choice.count()) > 0) await choice.check();
       else if (answer !== "") await bench.getByRole("textbox").fill(word ?? definition ?? "");
-      const before = await cpuMs();
-      times.push({ name, ...(await bench.evaluate(timeCheck)), cpu: (await cpuMs()) - before });
+      await time(name, bench);
     }
   }
   times.sort((one, other) => one.cpu - other.cpu);
@@ -85,8 +91,8 @@ async function timeChecks() {
 async function timeCheck(bench) {
   const started = performance.now();
   bench.querySelector(".primary")?.dispatchEvent(new MouseEvent("click"));
-  while (bench.querySelector(".verdict-line") === null)
-    await new Promise((resolve) => setTimeout(resolve, 20));
+  do await new Promise((resolve) => setTimeout(resolve, 20));
+  while (bench.querySelector(".verdict-line") === null);
   const result = bench.querySelector(".result")?.getAttribute("data-result");
   return { ms: performance.now() - started, result };
 }

@@ -38,4 +38,20 @@ describe.skipIf(CHROMIUM === null)(`a trace by handler in Chromium${WITHOUT_CHRO
     await page.locator(".banner:not(.note)").getByText(basename(path).replace(".gz", "")).waitFor();
     expect(await page.locator(".app").innerText()).toMatch(shown);
   });
+
+  nightly(
+    "each trace that chapter 12 checks opens from its command, and Back returns",
+    async () => {
+      const page = await chromium.open("#book=12-traces.md");
+      for (const [index, verdict] of [
+        "every one a step of the spec",
+        "not allow call 4",
+      ].entries()) {
+        await page.getByRole("button", { name: "Step through this trace" }).nth(index).click();
+        await page.locator(".banner").getByText(verdict).waitFor();
+        await page.goBack();
+      }
+      await page.getByRole("heading", { name: "From spec to code" }).waitFor();
+    },
+  );
 });

@@ -56,12 +56,13 @@ function look(): Seen {
   };
   const all = (selector: string): Element[] =>
     [...document.querySelectorAll(selector)].filter((each) => each.getClientRects().length > 0);
-  // On a phone, the reader scrolls to the logs. They must not lie over the drawing.
+  // On a phone, the reader may scroll to the logs. They must not lie over the drawing.
   const rows = window.innerWidth > 640 ? ".logs tbody tr, " : "";
-  const logsBegin = document.querySelector(".logs")?.getBoundingClientRect().top ?? 0;
-  const covered = all(".stage .server").filter(
-    (server) => server.getBoundingClientRect().bottom > logsBegin,
-  );
+  const logs = document.querySelector(".logs")?.getBoundingClientRect() ?? new DOMRect();
+  const covered = all(".stage .server").filter((server) => {
+    const box = server.getBoundingClientRect();
+    return box.bottom > logs.top && box.top < logs.bottom;
+  });
   const parts = all(`${rows}.turn button, .picks button, .options li > button`);
   const isBelow = (part: Element): boolean => part.closest(".left > .options") !== null;
   const labels = all(".stage text, .logs th, .logs td, .logs td > *");

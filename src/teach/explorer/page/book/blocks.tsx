@@ -1,5 +1,6 @@
 /** Shows Markdown. A command that the page can run gets a workbench, and so does an excerpt of its spec. */
 import { useState } from "preact/hooks";
+import { openFiles } from "../files.ts";
 import type { Files } from "../lazy/load.ts";
 import { Code } from "./code.tsx";
 import { Figure } from "./figure.tsx";
@@ -30,6 +31,9 @@ export function Blocks({ blocks, file, files }: Props) {
         </div>
       );
     }
+    const traced = /^\$ npx lockstep check .* (\S+\.ndjson)$/m.exec(block.text)?.[1] ?? "";
+    const trace = traced && files[pathFromBook(packagePathOf(traced, "specs/"))];
+    if (trace) return <TraceCommand key={index} code={block} path={traced} trace={trace} />;
     // The line above an excerpt links to its file. The next command with that file checks it.
     const above = blocks[index - 1];
     const label = above?.kind === "paragraph" ? above.text : "";
@@ -40,6 +44,27 @@ export function Blocks({ blocks, file, files }: Props) {
     return <Excerpt key={index} {...block} spec={spec} task={checked} />;
   });
   return <>{views}</>;
+}
+
+interface TraceProps {
+  readonly code: { readonly text: string; readonly language: string };
+  readonly path: string;
+  readonly trace: string;
+}
+
+/** A command that checks a trace. The page opens that trace as if it had been dropped. */
+function TraceCommand({ code, path, trace }: TraceProps) {
+  const open = () => openFiles([new File([trace], path.replace(/.*\//, ""))]);
+  return (
+    <div class="runnable">
+      <Code {...code} />
+      <p class="workbench">
+        <button type="button" class="primary" onClick={open}>
+          Step through this trace
+        </button>
+      </p>
+    </div>
+  );
 }
 
 interface ExcerptProps {

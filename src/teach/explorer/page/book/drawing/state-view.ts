@@ -46,7 +46,7 @@ export interface StateView {
 const MAX_SERVERS = 7;
 
 /** A longer label does not fit in a circle. */
-const MAX_LABEL_LENGTH = 12;
+const MAX_LABEL_LENGTH = 9;
 
 /** Every variable of the state is somewhere in the result. */
 export function viewOfState(state: State, before: State = state): StateView {
