@@ -38,6 +38,7 @@ const ELSEWHERE: readonly (readonly [command: RegExp, test: string])[] = [
     "test/docs/cluster-by-hand.test.ts",
   ],
   [/^npx lockstep prove (Raft|Availability)$/, "test/tla/prover/proofs.test.ts"],
+  [/^npx lockstep prove AnySizeProof/, "test/docs/book/broken-designs.test.ts"],
   [/^npx lockstep prove Raft --forget/, "test/tla/prover/forgotten-rules.test.ts"],
   [/^npx lockstep prove Code\b/, "test/tla/code-proof/on-record.test.ts"],
   [/^npx lockstep recover/, "test/server/advice.test.ts"],

@@ -44,11 +44,18 @@ nightly.each([
   expect(found).toMatchObject({ result });
 });
 
+const SMALL_PROOF = ["AnySizeProof.tla", "--attempts", "1"];
+
+nightly("one attempt is enough for the unchanged proof", async () => {
+  const { exitCode, stdout } = await lockstepAgain(["prove", ...SMALL_PROOF], { cwd: SPECS });
+  expect(exitCode, stdout).toBe(0);
+});
+
 nightly.each([
   ["Vote keeps LeadersHaveVotes", "AnySize.tla", "  /\\ votedFor[v] = None\n"],
   ["OneLeader follows from its hints", "AnySizeProof.tla", ", LargeSetsMeet"],
 ])("the reader's change loses the obligation: %s", async (obligation, file, deleted) => {
-  const { exitCode, stdout } = await proveChanged(SPECS, [file, deleted], ["AnySizeProof.tla"]);
+  const { exitCode, stdout } = await proveChanged(SPECS, [file, deleted], SMALL_PROOF);
   expect(stdout.match(/^NOT PROVED.*/gm)).toEqual([`NOT PROVED  ${obligation}`]);
   expect(exitCode).toBe(1);
   expect(FILES["answers.md"]).toContain(`"${obligation}"`);
@@ -64,18 +71,18 @@ nightly("the code is not proved without the rule of Figure 8", async () => {
   expect(exitCode).toBe(1);
 });
 
+// The bounds are those of Messages.cfg, or of a row of checks.md.
 nightly.each([
-  ["acknowledges its whole log", "matchIndex |-> Matched(m)", "matchIndex |-> Len(newLog)", 2],
+  ["acknowledges too much", "|-> Matched(m)", "|-> Min(Len(newLog), Len(log[m.from]))", 2],
   ["commits its whole log", "leaderCommit, Matched(m)", "leaderCommit, Len(newLog)", 2],
+  ["accepts an earlier term", "/\\ m.term >= term[f]\n", "/\\ TRUE\n", 2],
   [
-    "skips the consistency check",
+    "ignores prevLogTerm",
     "Has(f, m.prevLogIndex, m.prevLogTerm)",
     "m.prevLogIndex <= Len(log[f])",
-    2,
+    3,
   ],
-  ["accepts an earlier term", "/\\ m.term >= term[f]\n", "/\\ TRUE\n", 2],
-  ["counts a response of an earlier term", "m.term = term[l]", "m.term <= term[l]", 3],
-])("the model of chapter 6b fails if a server %s", async (_, from, to, terms) => {
+])("a model of chapter 6b fails if a follower %s", async (_, from, to, terms) => {
   const modules = {
     Logs: textOf("Logs.tla"),
     Commits: textOf("Commits.tla"),

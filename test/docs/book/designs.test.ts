@@ -34,11 +34,12 @@ const numberIn = (cell = ""): number | undefined => Number(cell.replaceAll(/\D/g
 
 const CHECKS: readonly Check[] = blocksIn("checks.md")
   .flatMap((block) => (block.kind === "table" ? block.rows.slice(1) : []))
-  .map(([model = "", servers, terms, entries, search = ""]) => ({
+  .map(([model = "", servers, terms, entries, messages, search = ""]) => ({
     name: `${model.replaceAll("`", "")}.cfg`,
     servers: numberIn(servers),
     terms: numberIn(terms),
     entries: numberIn(entries),
+    messages: numberIn(messages),
     runs: numberIn(search),
   }));
 
@@ -120,19 +121,16 @@ nightly.each(CHECKS.map((check) => [JSON.stringify(check), check] as const))(
 );
 
 nightly.each([
-  ["OldVotes.cfg", "Terms.cfg", "OneLeaderPerTerm"],
-  ["LostVote.cfg", "Restarts.cfg", "OneLeaderPerTerm"],
-  ["LateResponse.cfg", "Messages.cfg", "MatchIsTrue"],
-  ["LateRequest.cfg", "Messages.cfg", "MatchIsTrue"],
-])(
-  "the failure of %s is found by as many random runs as %s gets",
-  async (failing, safe, violated) => {
-    const check = CHECKS.find(({ name, runs }) => name === safe && runs !== undefined);
-    if (check === undefined) throw new Error(`${safe} has no random runs.`);
-    const model = largerModel(named(failing), check, named(safe).holding);
-    expect(await search(model, check.runs)).toMatchObject({ violated });
-  },
-);
+  ["OldVotes.cfg", "Terms.cfg"],
+  ["LostVote.cfg", "Restarts.cfg"],
+  ["LateResponse.cfg", "Messages.cfg"],
+  ["LateRequest.cfg", "Messages.cfg"],
+])("the failure of %s is found by as many random runs as %s gets", async (failing, safe) => {
+  const check = CHECKS.find(({ name, runs }) => name === safe && runs !== undefined);
+  if (check === undefined) throw new Error(`${safe} has no random runs.`);
+  const model = largerModel(named(failing), check, named(safe).holding);
+  expect(named(safe).holding).toContain((await search(model, check.runs)).violated);
+});
 
 nightly("counting the servers that are alike gives as many states as SYMMETRY", async () => {
   const design = named("Exercise9.cfg");

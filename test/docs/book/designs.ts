@@ -21,6 +21,7 @@ export interface Bounds {
   readonly servers: number | undefined;
   readonly terms: number | undefined;
   readonly entries: number | undefined;
+  readonly messages?: number | undefined;
 }
 
 /** The model of each `lockstep model` and `lockstep exercise` whose output these pages show. */
@@ -68,7 +69,12 @@ export function boundsOf(configuration: string): Bounds {
     return digits === undefined ? undefined : Number(digits);
   };
   const servers = new Set(configuration.match(/\bs\d+\b/g)).size;
-  return { servers: servers || undefined, terms: numberOf("MaxTerm"), entries: numberOf("MaxLen") };
+  return {
+    servers: servers || undefined,
+    terms: numberOf("MaxTerm"),
+    entries: numberOf("MaxLen"),
+    messages: numberOf("MaxMessages"),
+  };
 }
 
 /** One more term than its own model has, and than any failing model of a module that it extends. */
@@ -127,6 +133,7 @@ export function largerModel(
     .replace(/Server = .+/, `Server = {${servers.join(", ")}}`)
     .replace(/MaxTerm = \d+/, `MaxTerm = ${bounds.terms}`)
     .replace(/MaxLen = \d+/, `MaxLen = ${bounds.entries}`)
+    .replace(/MaxMessages = \d+/, `MaxMessages = ${bounds.messages}`)
     .replaceAll(/^(INVARIANTS?|SYMMETRY) .+\n/gm, "");
   return {
     ...design.modules,
