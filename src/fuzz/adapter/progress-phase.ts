@@ -15,7 +15,7 @@ export async function judgePhase(world: AdapterWorld, limits: ProgressLimits): P
   await expectCalm(phase, LONGEST_STORM * limits.calls);
   // Each further phase could cost as much as this one.
   if (phase.goesOn)
-    world.progressExcuse = `the servers sent more than ${limits.calls} messages in one phase without faults. The links then dropped what they could not carry, the cluster made progress, and the storm ended. The run ended there. Single reads and whom a transfer elects were not judged in the storm`;
+    world.progressExcuse = `the servers sent more than ${limits.calls} messages in one phase without faults. The links then dropped what they could not carry, and the cluster made progress. Then the links could carry all messages, which counts as the end of the storm, although some may go back and forth for ever. The run ended there. Single reads and whom a transfer elects were not judged in the storm`;
 }
 
 /** Our links slow a storm down. So its time begins only after `deliveries` messages. */

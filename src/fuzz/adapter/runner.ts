@@ -87,6 +87,8 @@ async function summarize(
     const difference = await differenceOnRepeat(subject, world);
     if (difference !== null) throw new AdapterError(difference);
   }
+  const shortfall = run.hasFailed ? shortfallOf(world) : null;
+  if (shortfall !== null && failedOnMissingWork(world)) throw new AdapterError(shortfall);
   return {
     ...run,
     ...countsOf(world),
@@ -95,8 +97,14 @@ async function summarize(
     progressExcuse,
     notes: run.hasFailed ? [] : [...trace.notes(), ...world.progressNotes],
     trace: keepsTraces ? trace.text() : null,
-    story: run.hasFailed ? { ...(await storyOf(world)), warning: shortfallOf(world) } : null,
+    story: run.hasFailed ? { ...(await storyOf(world)), warning: shortfall } : null,
   };
+}
+
+/** An adapter that has ended too much work may throw when it is asked for the rest. Its Raft has not. */
+function failedOnMissingWork({ violation, records }: AdapterWorld): boolean {
+  const failed = records.at(-1);
+  return violation?.property === "NeverThrows" && /^(flush|apply)$/.test(failed?.call?.do ?? "");
 }
 
 /** The numbers that one run adds to a report. */

@@ -111,31 +111,37 @@ test("the call that throws keeps its note", async () => {
 });
 
 test.each([
-  ["flush", "pendingWrites"],
-  ["apply", "pendingApplies"],
-] as const)("an adapter whose %s ends all work is told so", async (kind, field) => {
-  const raft = smallRaft();
-  const left = new Map<string, number>();
-  const hasty: Raft = (call) => {
-    if (call.do === kind && left.get(call.server) === 0) return { state: {} };
-    let answer = raft(call);
-    while (call.do === kind && !answer.stopped && (answer[field] ?? 0) > 0) {
-      const { sent = [], applied = [], answered = [] } = answer;
-      const next = raft(call);
-      answer = {
-        ...next,
-        sent: [...sent, ...(next.sent ?? [])],
-        applied: [...applied, ...(next.applied ?? [])],
-        answered: [...answered, ...(next.answered ?? [])],
-      };
-    }
-    if (answer.state !== undefined) left.set(call.server, answer[field] ?? 0);
-    return answer;
-  };
-  const error = await fuzzRaft(hasty, { runs: 1, servers: [3] }).catch((thrown) => thrown);
-  expect(error.message).toMatch(new RegExp(`\\(${kind} s\\d\\) lowered "${field}" from \\d+ to 0`));
-  expect(error.message).not.toContain("deterministic");
-});
+  ["flush", "pendingWrites", { state: {} }],
+  ["flush", "pendingWrites", { error: "no write is pending" }],
+  ["apply", "pendingApplies", { state: {} }],
+] as const)(
+  "an adapter whose %s ends all of %s, and then gives %j, is told so",
+  async (kind, field, idle) => {
+    const raft = smallRaft();
+    const left = new Map<string, number>();
+    const hasty: Raft = (call) => {
+      if (call.do === kind && left.get(call.server) === 0) return idle;
+      let answer = raft(call);
+      while (call.do === kind && !answer.stopped && (answer[field] ?? 0) > 0) {
+        const { sent = [], applied = [], answered = [] } = answer;
+        const next = raft(call);
+        answer = {
+          ...next,
+          sent: [...sent, ...(next.sent ?? [])],
+          applied: [...applied, ...(next.applied ?? [])],
+          answered: [...answered, ...(next.answered ?? [])],
+        };
+      }
+      if (answer.state !== undefined) left.set(call.server, answer[field] ?? 0);
+      return answer;
+    };
+    const error = await fuzzRaft(hasty, { runs: 1, servers: [3] }).catch((thrown) => thrown);
+    expect(error.message).toMatch(
+      new RegExp(`\\(${kind} s\\d\\) lowered "${field}" from \\d+ to 0`),
+    );
+    expect(error.message).not.toContain("deterministic");
+  },
+);
 
 /** The small Raft, but its storage never fails, and it ignores its first reads. */
 function losingReads(count: number): Raft {
@@ -173,7 +179,7 @@ test.each([
 nightly("a replay says whether a storm has ended", async () => {
   const dials = { handoverEvery: 0 };
   const { notes } = await play(withNoise(smallRaft(), 74_487), [], true, dials);
-  expect(notes.join()).toMatch(/more than 40000 messages.*the storm ended/);
+  expect(notes.join()).toMatch(/more than 40000 messages.*end of the storm/);
   const { text } = await failureOf(withNoise(smallRaft(), Infinity), [], true, dials);
   expect(text).toMatch(/^StormsEnd: after a storm of 40000 messages.*This loop then repeats/s);
 });

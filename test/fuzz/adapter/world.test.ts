@@ -278,7 +278,7 @@ describe("progress", () => {
     await judgeProgress(ends, { choose: () => [] }, { timeouts: 10, calls: 100 });
     expect(ends).toMatchObject({
       violation: null,
-      progressExcuse: expect.stringMatching(/100 messages.*the storm ended/),
+      progressExcuse: expect.stringMatching(/100 messages.*end of the storm/),
     });
     const endless = await play(withNoise(smallRaft(), Infinity), []);
     await judgeProgressAsLeft(endless, { timeouts: 5, calls: 100 });
