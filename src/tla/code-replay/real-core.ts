@@ -42,7 +42,8 @@ export class RealCore {
   #turns = 0;
   #onLine: ((place: string, server: Server) => void) | undefined;
 
-  constructor(sources: Sources, probe?: Probe) {
+  /** @param imports what the sources import from other files, by the path in the import */
+  constructor(sources: Sources, probe?: Probe, imports: Readonly<Record<string, object>> = {}) {
     const $ = {
       top: this.#top,
       call: (name: string, args: unknown[], body: () => unknown) => {
@@ -63,6 +64,7 @@ export class RealCore {
     };
     const modules = new Map<string, object>();
     const load = (path: string) => {
+      if (Object.hasOwn(imports, path)) return imports[path];
       const name = path.replace("./", "");
       if (modules.has(name)) return modules.get(name);
       modules.set(name, {});

@@ -168,15 +168,8 @@ export class Comparison {
         return lost === undefined;
       });
       if (isSame) continue;
-      const isExcused = all.some(({ obligations, prepare }) => {
-        const world = prepare();
-        const nevers = obligations.filter(isNever);
-        return !world.settle(
-          [() => (nevers.some((each) => isFalse(world, each)) ? undefined : "it holds")],
-          50,
-        );
-      });
-      if (isExcused && !isAllowed) return "excused";
+      if (!isAllowed && all.some(({ obligations, prepare }) => isExcused(prepare(), obligations)))
+        return "excused";
       const way = path.map(({ kind, name }) => name ?? kind).join(", ");
       throw new Error(
         `${call.name} (${way}): ${wrongs.join("; ") || `no execution has this: ${call.error}`}`,
@@ -219,14 +212,23 @@ export class Comparison {
   }
 }
 
-function hypotheses(world: OpenWorld, given: readonly Term[]): Check[] {
+/** Whether an obligation says that the execution is not to be believed in this world. */
+export function isExcused(world: OpenWorld, obligations: readonly Obligation[]): boolean {
+  const nevers = obligations.filter(isNever);
+  return !world.settle(
+    [() => (nevers.some((each) => isFalse(world, each)) ? undefined : "it holds")],
+    50,
+  );
+}
+
+export function hypotheses(world: OpenWorld, given: readonly Term[]): Check[] {
   return given.map(
     (f) => () => (world.holds(f) ? undefined : `this is assumed: ${f.text.slice(0, 400)}`),
   );
 }
 
 /** A variable that only the goal has may have any value. */
-function isFalse(world: OpenWorld, { given, goal }: Obligation): boolean {
+export function isFalse(world: OpenWorld, { given, goal }: Obligation): boolean {
   const own = goal.free.filter((x) => !given.some(({ free }) => free.includes(x)));
   return world.some(own, () => !world.holds(goal));
 }

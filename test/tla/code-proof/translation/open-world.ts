@@ -3,7 +3,7 @@
  * of a loop gets. The proof holds for all of them, so a real run must agree with one.
  */
 import type { Random } from "../../../../src/fuzz/sim/random.ts";
-import type { Term } from "../../../../src/tla/code-proof/logic.ts";
+import type { Sort, Term } from "../../../../src/tla/code-proof/logic.ts";
 import { type Datum, World } from "../../../../src/tla/code-replay/world.ts";
 
 /** Says what is wrong, if anything is. */
@@ -66,12 +66,13 @@ export class OpenWorld extends World {
     const key = `${term.op} ${data}`;
     this.#looks++;
     this.#asked.add(key);
-    if (!this.#choices.has(key)) {
-      const all = this.domain(term.sort);
-      const isSmall = term.sort === "Int" && this.#random.happens(600);
-      this.#choices.set(key, isSmall ? this.#random.below(4) : this.#random.pick(all));
-    }
+    if (!this.#choices.has(key)) this.#choices.set(key, this.choose(term.sort, this.#random));
     return this.#choices.get(key) as Datum;
+  }
+
+  protected choose(sort: Sort, random: Random): Datum {
+    const isSmall = sort === "Int" && random.happens(600);
+    return isSmall ? random.below(4) : random.pick(this.domain(sort));
   }
 
   /** Looks for choices with which all checks pass. If it finds none, it says what is wrong. */
