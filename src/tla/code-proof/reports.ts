@@ -3,7 +3,6 @@
  * They say that a trace shows the step that was taken.
  */
 import * as V from "../prover/values.ts";
-import type { Outcome } from "./actions.ts";
 import { property } from "./builtins.ts";
 import { isNullish } from "./equality.ts";
 import { and, eq, FALSE, implies, le, not, or, string, type Term, TRUE, ZERO } from "./logic.ts";
@@ -39,7 +38,8 @@ export function watchReports(): readonly Report[] {
 export interface ReportedStep {
   /** Undefined: the function takes no step of the spec. */
   readonly action: string | undefined;
-  readonly outcome: Outcome;
+  /** When the function returns, when it throws ActionNotEnabled, and its server. */
+  readonly outcome: { readonly returns: Term; readonly notEnabled: Term; readonly server: Value };
   /** The message that it handles. */
   readonly message: Value | undefined;
   /** The server before and after. A function that makes a server has none before it. */
