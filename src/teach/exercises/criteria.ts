@@ -137,7 +137,7 @@ Refused_ == {p_ \in Server \X (1..MaxLen) :
 };
 
 const REFUSALS = {
-  models: [`${logs(2, 1, 4)} MaxMessages = 1`],
+  models: [`${logs(3, 3, 4)} MaxMessages = 1`],
   steps: "INIT Refused_ NEXT Stay_",
 };
 
@@ -152,14 +152,16 @@ const JUMP_BACK: Question = {
   definitions: String.raw`
 L_ == CHOOSE s_ \in Server : TRUE
 F_ == CHOOSE s_ \in Server : s_ # L_
-Refused_ == \E len_ \in 0..MaxLen, last_ \in 0..(MaxLen + 1) :
+Refused_ == \E len_ \in 1..MaxLen, last_ \in 0..(MaxLen + 1) :
   \E match_ \in 0..len_ : \E next_ \in (match_ + 1)..(len_ + 1) :
-    /\ term = Each(2) /\ role = [Each("follower") EXCEPT ![L_] = "leader"]
-    /\ log = [s_ \in Server |-> SubSeq(<<1, 1, 1, 1, 1>>, 1, IF s_ = L_ THEN len_ ELSE Max(match_, last_))]
+    /\ term = Each(3) /\ role = [Each("follower") EXCEPT ![L_] = "leader"]
+    /\ log = [Each(<<>>) EXCEPT
+                ![L_] = SubSeq(<<1, 1, 1, 1>>, 1, match_) \o SubSeq(<<2, 2, 2, 2>>, 1, len_ - match_),
+                ![F_] = SubSeq(<<1, 1, 1, 1, 1>>, 1, Max(match_, last_))]
     /\ committed = <<>> /\ commitIndex = Each(0)
     /\ nextIndex = [Each(Each(1)) EXCEPT ![L_][F_] = next_]
     /\ matchIndex = [Each(Each(0)) EXCEPT ![L_][F_] = match_]
-    /\ network = {[type |-> "response", from |-> F_, to |-> L_, term |-> 2,
+    /\ network = {[type |-> "response", from |-> F_, to |-> L_, term |-> 3,
                    success |-> FALSE, lastLogIndex |-> last_]}
 Stay_ == UNCHANGED <<term, role, log, committed, commitIndex, nextIndex, matchIndex, network>>
 Tried_ == {<<NextAfterRefusal(L_, F_, m_.lastLogIndex), nextIndex[L_][F_], matchIndex[L_][F_],
