@@ -33,6 +33,8 @@ const SCREENS = {
   phone: { viewport: { width: 390, height: 844 }, isMobile: true, hasTouch: true },
 } as const;
 
+const WITH_MODELS = CHAPTER_FILES.filter((file) => FILES[file]?.includes("$ npx lockstep model"));
+
 const benchOf = (page: Page, name: string) => page.getByRole("group", { name, exact: true }).last();
 
 const press = (within: Locator | Page, name: string) =>
@@ -108,7 +110,7 @@ describe.skipIf(CHROMIUM === null)(`a new reader without a network${WITHOUT_CHRO
     });
   });
 
-  nightly.each(CHAPTER_FILES)("gets the book's verdict for each model of %s", async (chapter) => {
+  nightly.each(WITH_MODELS)("gets the book's verdict for each model of %s", async (chapter) => {
     const page = await visit(`${PAGE_URL}#book=${chapter}`);
     for (const { command, output } of consoleBlocks(FILES[chapter] ?? "")) {
       if (!command.startsWith("npx lockstep model")) continue;
