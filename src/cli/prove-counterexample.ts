@@ -30,7 +30,8 @@ export function explanationLines({ counterexample, tried, failure }: Explanation
   if (failure !== null)
     return indented([`No state was found: the search has failed (${failure}).`]);
   return indented([
-    `No state was found: on ${tried} small states the real function did not differ from the spec.`,
+    `No state was found: on ${tried} small states that meet the hypotheses of the proof,`,
+    "the real function did not differ from the spec.",
     "The fault may need a rare state or lie in a function that it calls, or a contract is too weak.",
   ]);
 }

@@ -48,6 +48,9 @@ export interface ServerOptions {
   readonly makeEntries?: () => Entries;
 }
 
+/** No log reaches it. The proof needs a whole number, whose sum with an index is still exact. */
+const NO_LIMIT = 1_000_000_000_000_000;
+
 /**
  * A new server: a follower of term 0 with an empty log.
  *
@@ -72,10 +75,10 @@ export function createServer(options: ServerOptions): Server {
     peers,
     rules,
     maxEntriesPerRequest: options.maxEntriesPerRequest ?? 64,
-    maxCharactersPerRequest: options.maxCharactersPerRequest ?? Number.POSITIVE_INFINITY,
+    maxCharactersPerRequest: options.maxCharactersPerRequest ?? NO_LIMIT,
     maxRequestsInFlight: options.maxRequestsInFlight ?? 64,
     appendsNoOp: options.appendsNoOp ?? true,
-    maxEntriesPerApply: options.maxEntriesPerApply ?? Number.MAX_SAFE_INTEGER,
+    maxEntriesPerApply: options.maxEntriesPerApply ?? NO_LIMIT,
     observer: options.observer ?? null,
     firstConfiguration: configuration,
     configuration,

@@ -14,7 +14,6 @@ import {
   NULL,
   native,
   type ObjectRef,
-  opaque,
   UNDEFINED,
   type Value,
 } from "./values.ts";
@@ -143,10 +142,7 @@ export function globals(): Record<string, Value> {
     undefined: UNDEFINED,
     Error: errorClass("Error"),
     RangeError: errorClass("RangeError"),
-    Number: namespace({
-      MAX_SAFE_INTEGER: int(Number.MAX_SAFE_INTEGER),
-      POSITIVE_INFINITY: opaque("Infinity"),
-    }),
+    Number: namespace({ MAX_SAFE_INTEGER: int(Number.MAX_SAFE_INTEGER) }),
     Math: namespace({ min: ofNumbers(min), max: ofNumbers(max), floor: ofOne(floor) }),
     JSON: namespace({ parse: ofOne(parse), stringify: ofOne(stringify) }),
     Object: namespace({

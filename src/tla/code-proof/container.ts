@@ -45,7 +45,7 @@ import { type Contents, exportsOfPages, numberOf, PAGE, PageMemory } from "./pag
 import { load, type Program } from "./program.ts";
 import { placeOf, type Sources } from "./source.ts";
 import { refusing, type Target } from "./targets.ts";
-import { type Elements, UNDEFINED, type Value } from "./values.ts";
+import { type Elements, NULL, UNDEFINED, type Value } from "./values.ts";
 
 const PACKED = ["packed-entries.ts", "PackedEntries"] as const;
 const PLAIN = ["entries.ts", "EntryArray"] as const;
@@ -147,6 +147,14 @@ function areAlike(left: Value, right: Value): Term {
   return or(...pairs);
 }
 
+/** Who gets an array may keep it and write to it, so no result may have a part of a container. */
+function viewResult(memory: Memory, result: Value, path: string): void {
+  for (const [where, each] of cases(result, run.pc)) {
+    if (each.kind === "term" || each === UNDEFINED || each === NULL) continue;
+    memory.view(each.kind === "array" ? ENTRIES : entry, each, path, where);
+  }
+}
+
 function classIn({ files }: Program, [file, name]: readonly [string, string]): ts.ClassDeclaration {
   const statements = files.find(({ fileName }) => fileName === file)?.statements ?? [];
   const found = [...statements].filter(ts.isClassDeclaration).find((c) => c.name?.text === name);
@@ -240,8 +248,8 @@ export class Container {
     if (name === "countWithin")
       this.#demandCount(contracts, method, [fieldOf(plain, "#entries"), ...args], result);
     else demand("it returns what EntryArray returns", areAlike(result, wanted));
-    // Who gets an array may keep it, so it must be no part of the container.
-    if (wanted.kind === "array") after.view(ENTRIES, result, "the result", run.pc);
+    viewResult(after, result, "the result");
+    viewResult(after, wanted, "the result of EntryArray: return a copy");
     return this.#end(packed, plain, after);
   }
 
@@ -260,6 +268,7 @@ export class Container {
     const returns = run.pc;
     if (returns !== FALSE) {
       after.view(LAYOUT, packed, "the container", returns);
+      after.view(ENTRIES, fieldOf(plain, "#entries"), "the array of EntryArray", returns);
       demandFit(after);
       const state = this.#stateOf(packed);
       const invariant = invariantOf(state, ANY, call("another-position", "Int"));

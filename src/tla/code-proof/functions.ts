@@ -1,6 +1,7 @@
 /** Functions, classes, and the binding of parameters and variables. */
 import { ts } from "ts-morph";
 import { element, ownFields, property } from "./builtins.ts";
+import { checkContainerCall } from "./container-calls.ts";
 import { newObject } from "./heap.ts";
 import { int, string } from "./logic.ts";
 import { attempt, invoke, merge, refuse, rejoin, run, split } from "./machine.ts";
@@ -113,6 +114,7 @@ export function closure(node: ts.FunctionLikeDeclaration, outer: Scope): Functio
     return returns.reduceRight((rest, { guard, value }) => merge(guard, value, rest), last);
   };
   const f = native((args, self) => {
+    checkContainerCall(node, args);
     const { call } = run.hooks;
     return call ? call(node, args, self, () => inline(args, self)) : inline(args, self);
   });

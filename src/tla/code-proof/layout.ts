@@ -132,15 +132,6 @@ export function exactly(get: (program: Program) => Value): Layout {
   };
 }
 
-/** A number or Infinity. Infinity is trusted to act like a large number that is counted down. */
-export const limit: Layout = {
-  make: number.make,
-  view(_, value) {
-    const isInfinity = value.kind === "opaque" && value.what === "Infinity";
-    return isInfinity || (value.kind === "term" && value.sort === "Int") ? TRUE : undefined;
-  },
-};
-
 /** A function of the host, which must change nothing. One of the core fits only if it does nothing. */
 export function callback(result: (program: Program, args: readonly Value[]) => Value): Layout {
   const ofHost = new WeakSet<Value>();

@@ -35,6 +35,9 @@ export function checkRestrictions(files: readonly ts.SourceFile[]): void {
     if (isUsedAssignment(node)) {
       reject(node, "the value of an assignment: make the assignment a statement of its own");
     }
+    if (ts.isIdentifier(node) && /^(Infinity|(POSITIVE|NEGATIVE)_INFINITY)$/.test(node.text)) {
+      reject(node, "Infinity, because it takes each number for a whole one: write a large number");
+    }
     if (ts.isFunctionLike(node)) checkSignature(node);
     node.forEachChild(walk);
   };

@@ -33,7 +33,7 @@ export interface Explanation {
   /** The variables that an obligation is about, by its name. */
   readonly variables: Readonly<Record<string, readonly string[]>>;
   readonly counterexample: Counterexample | null;
-  /** On how many states the function was run. */
+  /** On how many states that meet the hypotheses of the proof the function has ended. */
   readonly tried: number;
   /** Why the search could not go on. */
   readonly failure: string | null;
@@ -45,7 +45,7 @@ const STATES = 3000;
 /** After the first find, so many more are tried for a simpler one. */
 const MORE_STATES = 300;
 
-/** Explains the results of a proof. It has no explanation for a lemma, in which no code runs. */
+/** Explains the results of a proof. It has no explanation for a lemma, or for PackedEntries. */
 export function explainerOf(sources: Sources, tree: ProofTree, seed: number) {
   const subject = { program: load(sources), spec: specOf(tree) };
   let core: RealCore | undefined;
@@ -75,6 +75,7 @@ function namedTerms(sources: Sources): number[] {
 function search(name: string, judge: Judge, core: RealCore, terms: number[], seed: number) {
   const random = new Random(seed);
   let best: Counterexample | null = null;
+  let others: Record<string, string> = {};
   let tried = 0;
   for (let k = 0, end = STATES; k < end; k++) {
     const size = 1 + random.below(Math.min(5, 1 + Math.floor(k / 100)));
@@ -83,15 +84,17 @@ function search(name: string, judge: Judge, core: RealCore, terms: number[], see
     const options = { size, firstTerm, isNew: judge.action === INIT };
     const scene = randomScene(core, judge.parameters, random, options);
     const call = core.run(name, scene.args);
-    if (call === undefined) continue;
+    if (call === undefined || !judge.allows(scene)) continue;
     tried++;
     const differences = judge.differences(scene, call);
-    if (differences.length === 0 || !judge.allows(scene)) continue;
+    if (differences.length === 0) continue;
     const found = described(core, scene, call, differences);
     if (best === null) end = k + MORE_STATES;
-    if (best === null || JSON.stringify(found).length < JSON.stringify(best).length) best = found;
+    if (best !== null && JSON.stringify(found).length >= JSON.stringify(best).length) continue;
+    best = found;
+    others = otherWords(scene);
   }
-  return { counterexample: best, tried };
+  return { counterexample: best && { ...best, state: { ...best.state, ...others } }, tried };
 }
 
 /** The variables of the spec, the members, and the parts of the output. */
@@ -103,6 +106,29 @@ function allWords(server: Server, scene: Scene): Map<string, string> {
     ["members", wordsFor(server.configuration)],
     ...Object.entries(output).map(([name, part]) => [`output.${name}`, wordsFor(part)] as const),
   ]);
+}
+
+/** The fields that the variables and the members show, or that follow from them. */
+const IMPLIED = ["id", "servers", "peers", "rules", "configuration", "voterSets", "output"];
+
+/** The other fields of a server. The spec does not have them, but a fault may depend on them. */
+function otherWords(scene: Scene): Record<string, string> {
+  const { server, servers } = scene;
+  const shown = allWords(server, scene);
+  const others = {
+    ...server,
+    observer: server.observer !== null,
+    getsSnapshot: new Set(servers.filter((peer) => server.getsSnapshot(peer))),
+    "output.messages": server.output.messages,
+  };
+  const words = (value: unknown) => {
+    if (!(value instanceof Map)) return wordsFor(value);
+    return wordsFor(new Set([...value].filter(([, n]) => n !== 0).map((each) => each.join(" "))));
+  };
+  const all = Object.entries(others)
+    .filter(([name, value]) => !shown.has(name) && !IMPLIED.includes(name) && value !== null)
+    .map(([name, value]) => [name, words(value)] as const);
+  return Object.fromEntries(all.filter(([, text]) => !FIRST_VALUE.test(text)));
 }
 
 /** The values with which a server begins. They are left out of a state. */

@@ -193,7 +193,7 @@ function randomServer(core: RealCore, dice: Dice): { server: Server; log: Entry[
     firstConfiguration: first,
     voterSets: isFixed ? null : [voters, newVoters].filter(({ length }) => length > 0),
     maxEntriesPerRequest: random.pick([1, 2, 64]),
-    maxCharactersPerRequest: random.pick([1, Number.POSITIVE_INFINITY]),
+    maxCharactersPerRequest: random.pick([1, 1000]),
     maxRequestsInFlight: random.pick([1, 64]),
     maxEntriesPerApply: random.pick([1, 64]),
     appendsNoOp: random.happens(800),

@@ -57,7 +57,7 @@ export class World {
       // Two texts may stand for one command of the spec.
       return this.#commandOf(SETS.map((name) => this.datumOf("Servers", membersIn(real)[name])));
     }
-    return real === Number.POSITIVE_INFINITY ? Number.MAX_SAFE_INTEGER : (real as Datum);
+    return real as Datum;
   }
 
   #bitOf(server: Datum): number {

@@ -36,6 +36,19 @@ test("a stale vote is shown with its state, its call and its line", async () => 
   expect(text).toContain("spec:  {s1}");
 });
 
+test("a state has the fields that the spec does not have", async () => {
+  const end = "  server.commitIndex = index;";
+  const fault = "  server.commitIndex = server.successor === null ? index : index - 1;";
+  const found = await explained(edited(["commitment.ts", end, fault]), "advanceCommitIndex");
+  expect(found.counterexample?.state.successor).toMatch(/^s\d$/);
+});
+
+nightly("states outside the hypotheses are not counted", async () => {
+  const { tried } = await explained(CORE, "handleRequestVoteResponse");
+  expect(tried).toBeGreaterThan(0);
+  expect(tried).toBeLessThan(3000);
+});
+
 /** For each function: defects of test/mutants, each with a pattern for what must be shown to differ. */
 const SHOWN: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   timeout: { DoesNotVoteForItself: "votedFor" },

@@ -61,6 +61,11 @@ const AT_ONCE: [name: string, refusal: RegExp, edits: Edit[]][] = [
     ],
   ],
   [
+    "a limit of Infinity",
+    /Infinity.*write a large number.*start.ts:\d+/,
+    [["start.ts", "PerRequest ?? NO_LIMIT", "PerRequest ?? Number.POSITIVE_INFINITY"]],
+  ],
+  [
     "an optional parameter",
     /an optional parameter.*step.ts:\d+/,
     [["step.ts", HEAD, HEAD.replace("Server)", "Server, delay?: number)")]],

@@ -82,7 +82,7 @@ const options = plain({
   observer: optional(orNull(callback)),
   appendsNoOp: optional(boolean),
   maxEntriesPerRequest: optional(whole),
-  maxCharactersPerRequest: optional((value) => whole(value) || value === Infinity),
+  maxCharactersPerRequest: optional(whole),
   maxRequestsInFlight: optional(whole),
   maxEntriesPerApply: optional(whole),
   makeEntries: optional(callback),

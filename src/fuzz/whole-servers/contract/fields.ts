@@ -1,5 +1,5 @@
 /** Notices writes to a server that do not come from the core. */
-import type { Server } from "../../../core/index.ts";
+import type { Entries, Server } from "../../../core/index.ts";
 import { HOST_CLEARS, HOST_WRITES } from "../../../tla/code-proof/host-contract.ts";
 
 const FREE = new Set(HOST_WRITES);
@@ -12,7 +12,10 @@ function visitValue(name: string, value: unknown, see: See): void {
   if (typeof value !== "object") return;
   if (value instanceof Map) {
     see(name, value.size);
-    for (const each of value.values()) see(name, each);
+    for (const [key, each] of value) {
+      see(name, key);
+      see(name, each);
+    }
   } else if (Array.isArray(value) || value instanceof Set) {
     see(name, Array.isArray(value) ? value.length : value.size);
     for (const each of value) see(name, each);
@@ -39,8 +42,31 @@ function visit(server: Server, see: See): void {
 /** The fields of a server at one moment. */
 export class Fields {
   readonly #values: unknown[] = [];
+  #isLogWritten = false;
+
+  /** It would take too long to compare all entries at each call, so their writers are watched. */
+  watchLog(log: Server["log"]): void {
+    this.#watch(log, ["append", "truncateAfter", "compactTo", "replaceBySnapshot"]);
+  }
+
+  /** A host may keep the container that it has made, and write past the log. */
+  watchEntries(entries: Entries): void {
+    this.#watch(entries, ["push", "truncate", "dropFirst"]);
+  }
+
+  #watch<Owner extends object>(owner: Owner, methods: readonly (keyof Owner)[]): void {
+    for (const name of methods) {
+      const real = owner[name] as (...args: unknown[]) => unknown;
+      const value = (...args: unknown[]) => {
+        this.#isLogWritten = true;
+        return real.apply(owner, args);
+      };
+      Object.defineProperty(owner, name, { value, configurable: true });
+    }
+  }
 
   keep(server: Server): void {
+    this.#isLogWritten = false;
     let count = 0;
     visit(server, (_, value) => {
       this.#values[count++] = value;
@@ -50,7 +76,7 @@ export class Fields {
   /** The first field that has changed since `keep`, and that a host must not change; else null. */
   changed(server: Server): string | null {
     let count = 0;
-    let first: string | null = null;
+    let first: string | null = this.#isLogWritten ? "log" : null;
     visit(server, (name, value) => {
       if (value === this.#values[count++] || (value === null && HOST_CLEARS.includes(name))) return;
       first ??= name;

@@ -72,6 +72,7 @@ export class Life {
     stored: PersistentState | undefined,
     make: (options: ServerOptions) => Server,
   ): Server {
+    if (this.#states.now >= 0) throw new Error("the monitor follows only one server in a process");
     checkStart(this.#report, this.#place, options, stored);
     if (stored === undefined) this.#checkTypes("createServer", [options]);
     else this.#checkTypes("restart", [options, stored]);
@@ -80,6 +81,7 @@ export class Life {
       ...options,
       ...(makeEntries && { makeEntries: () => this.#checkedEntries(makeEntries()) }),
     });
+    this.#fields.watchLog(server.log);
     this.#place.folder.states = this.#states;
     this.#states.note(server, 1);
     this.#commitIndex = server.commitIndex;
@@ -93,7 +95,7 @@ export class Life {
   call(name: CallName, args: readonly unknown[], act: () => unknown): unknown {
     const server = args[0] as Server;
     if (this.#isInCall) this.#report.breaks(2, `calls ${name} during another call`);
-    this.#checkOnlyOneRuns();
+    this.#checkOnlyOneRuns(1, "runs beside a later server of its folder");
     const written = this.#fields.changed(server);
     if (written !== null) this.#report.breaks(2, `writes the field ${written} of its server`);
     this.#checkTypes(name, args);
@@ -118,10 +120,17 @@ export class Life {
   noteSend(message: Message): void {
     const text = textOf(message);
     const state = this.#made.get(text);
-    // Any other message breaks rule 3 when it arrives.
-    if (state === undefined) return;
-    this.#place.cluster.sent.add(text);
-    this.#relyOn(state, 4, `sends ${message.type} to ${message.to}`);
+    const { cluster, folder } = this.#place;
+    const what = `sends ${message.type} to ${message.to}`;
+    if (state === undefined) {
+      if (folder.unsent.has(text)) this.#report.breaks(5, `${what} from before a restart`);
+      // Any other message breaks rule 3 when it arrives.
+      return;
+    }
+    this.#checkOnlyOneRuns(5, `${what} after a restart`);
+    cluster.sent.add(text);
+    folder.unsent.delete(text);
+    this.#relyOn(state, 4, what);
     if (state < this.#states.now && this.#durable < this.#states.now) {
       this.#report.count("a message is sent while later steps wait for the disk");
     }
@@ -129,12 +138,22 @@ export class Life {
 
   /** The state machine executes a command. */
   noteApply(command: Command, index: Index): void {
+    this.#checkOnlyOneRuns(5, `executes entry ${index} after a restart`);
     const commit = this.executions.noteApply(command, index);
     if (commit === undefined) return;
     this.#relyOn(commit.needed, 6, `executes entry ${index}`);
     if (this.#isDurable(commit.state)) return;
     this.#report.count("an entry is executed before the step that commits it is durable");
     this.#states.executedFrom = commit.state;
+  }
+
+  /** A query arrives. Call the result when it is answered. */
+  noteQuery(): () => void {
+    const noteAnswer = this.executions.noteQuery();
+    return () => {
+      this.#checkOnlyOneRuns(7, "answers a query with a read from before a restart");
+      noteAnswer();
+    };
   }
 
   #noteStep(server: Server, step: Step): void {
@@ -144,6 +163,7 @@ export class Life {
     for (const message of step.sent) {
       const text = textOf(message);
       if (!this.#made.has(text)) this.#made.set(text, states.now);
+      if (!this.#place.cluster.sent.has(text)) this.#place.folder.unsent.add(text);
     }
     if (step.action === "AdvanceCommitIndex") this.#noteCommit(server);
     this.#commitIndex = server.commitIndex;
@@ -185,11 +205,12 @@ export class Life {
     );
   }
 
-  #checkOnlyOneRuns(): void {
-    if (this.#isReplaced || this.#place.folder.states === this.#states) return;
+  #checkOnlyOneRuns(rule: Rule, what: string): void {
+    const isStarted = this.#states.now >= 0;
+    if (!isStarted || this.#isReplaced || this.#place.folder.states === this.#states) return;
     this.#isReplaced = true;
     if (this.#place.mayLoseLock()) this.#report.countOutside("a server runs on without its lock");
-    else this.#report.breaks(1, "runs beside a later server of its folder");
+    else this.#report.breaks(rule, what);
   }
 
   #checkReceived(message: Message): void {
@@ -209,6 +230,7 @@ export class Life {
   #checkedEntries(entries: Entries): Entries {
     const isProved = [EntryArray, PackedEntries].some((each) => entries.constructor === each);
     if (!isProved || entries.length > 0) this.#report.breaks(8, "has another container of entries");
+    this.#fields.watchEntries(entries);
     return entries;
   }
 

@@ -71,6 +71,7 @@ export class Monitor {
   #folderOf({ damaged }: MemoryFiles): Folder {
     const folder = this.#folders.get(damaged) ?? {
       states: null,
+      unsent: new Set(),
       beginsHistory: false,
       isDamaged: () => damaged.length > 0,
     };
@@ -111,7 +112,7 @@ export function tap(monitor: Monitor): void {
   }
   for (const [name, real] of Object.entries(REAL.requests)) {
     const ask = function (this: Requests, ...args: unknown[]) {
-      const [done, noteAnswer] = [args.pop() as Done, monitor.current.executions.noteQuery()];
+      const [done, noteAnswer] = [args.pop() as Done, monitor.current.noteQuery()];
       const watched: Done = (outcome) => {
         if (outcome.status === "executed") noteAnswer();
         done(outcome);

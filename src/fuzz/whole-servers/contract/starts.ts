@@ -8,6 +8,8 @@ import { describe, type States, summaryOf } from "./states.ts";
 export interface Folder {
   /** Those of its last server; null if it has had none. */
   states: States | null;
+  /** The messages that its servers have made and not sent, by `textOf`. */
+  readonly unsent: Set<string>;
   /** Whether `restore` or `recover` has written it since. */
   beginsHistory: boolean;
   /** Whether a bad disk or the operator has ever changed one of its files. */
