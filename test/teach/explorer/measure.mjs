@@ -66,7 +66,7 @@ async function timeChecks() {
     // As for a reader who comes by a link, the first check of a chapter loads the parser.
     await tab.reload();
     await tab.locator(".book h1").waitFor();
-    for (const bench of await tab.locator(".workbench").all()) {
+    for (const bench of await tab.locator("section.workbench").all()) {
       const name = (await bench.getAttribute("aria-label")) ?? "";
       const answer = answers.find((text) => `Exercise ${text}`.startsWith(`${name}\n`)) ?? "";
       const [, word, definition] = /exercise \w+ (\w+)\n|```tla\n(.*?)\n```/s.exec(answer) ?? [];
