@@ -78,6 +78,8 @@ export interface AdapterAnswer {
   /** Only the lab reads it: the data and the replies of a key-value service. */
   readonly service?: unknown;
   readonly timerReset?: boolean;
+  /** For the lab: the positions in `sent` of messages that left before their state was saved. */
+  readonly sentBeforeSave?: readonly number[];
   readonly error?: string;
   /** After `failStorage`: the server has stopped in this call. That counts as a crash. */
   readonly stopped?: boolean;
