@@ -45,10 +45,11 @@ export function parseTest(args: readonly string[]) {
   }
   if (values.replay !== undefined && values.stage === undefined)
     throw badInput("--replay needs --stage. Copy the command that the failure printed.");
-  const { stages, hints } = readSettings(folder);
+  const { stages, hints, newerScenarios } = readSettings(folder);
   return {
     ...values,
     folder,
+    newerScenarios,
     language: found ?? LANGUAGES.typescript,
     stages: values.stage === undefined ? stages : [stageOf(values.stage, stages, folder)],
     hasHints: hints && !values["no-hints"],

@@ -13,7 +13,7 @@ import {
 } from "../../teach/lab/grades.ts";
 import type { LabResult } from "../../teach/lab/junit.ts";
 import { LANGUAGES } from "../../teach/lab/languages.ts";
-import { STAGES } from "../../teach/lab/stages.ts";
+import { EDITION, STAGES } from "../../teach/lab/stages.ts";
 import { randomRunsOf, scenariosOf } from "../../teach/lab/tests.ts";
 import { badInput, type CommandIo, EXIT, type ExitCode, messageOf } from "../command.ts";
 import { answerSeconds } from "../fuzz/options.ts";
@@ -68,7 +68,7 @@ function parseGrade(args: readonly string[]) {
   if (packages !== undefined && !existsSync(join(packages, "node_modules")))
     throw badInput(`--packages ${packages} has no node_modules. Run npm install there first.`);
   // A student's own lab.json is never read.
-  const { stages, hints, points } = readSettingsFile(file ?? "", STAGES);
+  const { stages, hints, points } = readSettingsFile(file ?? "", STAGES, EDITION);
   const { runs, seed } = runsAndSeed(values);
   const grading: Grading = {
     tests: stages.flatMap((stage) => [...scenariosOf(stage), randomRunsOf(stage, runs, seed)]),

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isObject } from "../../fuzz/adapter/answer.ts";
-import { RAFT_STAGES, STAGES, type Stage } from "../../teach/lab/stages.ts";
+import { EDITION, RAFT_STAGES, STAGES, type Stage } from "../../teach/lab/stages.ts";
 import { badInput, messageOf } from "../command.ts";
 import { jsonText } from "../io.ts";
 
@@ -12,22 +12,28 @@ const NAMES = STAGES.map(({ name }) => name);
 export interface Settings {
   readonly stages: readonly Stage[];
   readonly hints: boolean;
+  /** How many scenarios of its stages only a later edition has. */
+  readonly newerScenarios: number;
   /** By the name of a stage: what `lab grade` gives for it. */
   readonly points: Readonly<Record<string, number>>;
 }
 
 /** The text of the file for a new folder. */
 export function settingsText(hints: boolean): string {
-  return jsonText({ stages: NAMES, hints });
+  return jsonText({ stages: NAMES, hints, edition: EDITION });
 }
 
 /** A folder of the first release has no such file, and no skeleton for the later stages. */
 export function readSettings(folder: string): Settings {
-  return readSettingsFile(join(folder, SETTINGS_FILE), RAFT_STAGES);
+  return readSettingsFile(join(folder, SETTINGS_FILE), RAFT_STAGES, 1);
 }
 
-/** @param unnamed the stages if the file names none, or does not exist */
-export function readSettingsFile(file: string, unnamed: readonly Stage[]): Settings {
+/** The last two parameters hold if the file does not name them, or does not exist. */
+export function readSettingsFile(
+  file: string,
+  unnamed: readonly Stage[],
+  unnamedEdition: number,
+): Settings {
   const wrong = (what: string) =>
     badInput(`${file}: ${what}. Write it like this: {"stages":["elections"],"hints":true}`);
   let value: unknown = {};
@@ -37,7 +43,13 @@ export function readSettingsFile(file: string, unnamed: readonly Stage[]): Setti
     throw wrong(`the file cannot be read (${messageOf(error)})`);
   }
   if (!isObject(value)) throw wrong("it is not a JSON object");
-  const { stages = unnamed.map(({ name }) => name), hints = true, points = {}, ...others } = value;
+  const {
+    stages = unnamed.map(({ name }) => name),
+    hints = true,
+    points = {},
+    edition = unnamedEdition,
+    ...others
+  } = value;
   const [other] = Object.keys(others);
   if (other !== undefined) throw wrong(`there is no setting ${JSON.stringify(other)}`);
   if (typeof hints !== "boolean") throw wrong('"hints" must be true or false');
@@ -45,7 +57,16 @@ export function readSettingsFile(file: string, unnamed: readonly Stage[]): Setti
     throw wrong(`"stages" must list one or more of ${NAMES.join(", ")}`);
   if (!arePoints(points))
     throw wrong('"points" must give stages a number from 0, as in {"elections":20}');
-  return { stages: STAGES.filter(({ name }) => stages.includes(name)), hints, points };
+  if (edition !== 1 && edition !== EDITION) throw wrong(`"edition" must be 1 or ${EDITION}`);
+  const named = STAGES.filter(({ name }) => stages.includes(name));
+  const newer = named
+    .flatMap(({ scenarios }) => scenarios)
+    .filter((it) => (it.edition ?? 1) > edition);
+  const ofEdition = named.map((stage) => ({
+    ...stage,
+    scenarios: stage.scenarios.filter((scenario) => !newer.includes(scenario)),
+  }));
+  return { stages: ofEdition, hints, points, newerScenarios: newer.length };
 }
 
 function arePoints(value: unknown): value is Record<string, number> {

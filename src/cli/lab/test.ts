@@ -5,6 +5,7 @@ import type { Story } from "../../fuzz/adapter/story.ts";
 import { packageFolder } from "../../support/environment.ts";
 import { EnvironmentError } from "../../support/environment-error.ts";
 import { type LabResult, labJunit } from "../../teach/lab/junit.ts";
+import { EDITION } from "../../teach/lab/stages.ts";
 import {
   type LabTest,
   type Program,
@@ -25,6 +26,7 @@ import { LOCKSTEP, quotedAll } from "../quoted.ts";
 import { tuneV8 } from "../tune-v8.ts";
 import type { TestOptions } from "./arguments.ts";
 import { withProgram } from "./program.ts";
+import { SETTINGS_FILE } from "./settings.ts";
 
 /** Tests the code in a lab's folder. */
 export async function testLab(options: TestOptions, io: CommandIo): Promise<ExitCode> {
@@ -79,6 +81,10 @@ export async function testLab(options: TestOptions, io: CommandIo): Promise<Exit
     schedule === null
       ? stages.map(({ name }) => name).join(", ")
       : "these moves; now run all tests again";
+  if (failure === null && schedule === null && options.newerScenarios > 0)
+    say(
+      `\nnote: this folder's edition lacks newer scenarios. To run them, write "edition":${EDITION} into its ${SETTINGS_FILE}.\n`,
+    );
   say(`\n${verdictWord(io, verdict)}  ${failure?.message ?? `${passed}\n`}`);
   if (options.json) io.stdout(jsonText({ verdict, tests: results }));
   if (failure !== null && options.open) await openStory(failure.story, io);

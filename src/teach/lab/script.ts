@@ -11,6 +11,8 @@ import { type ClientName, clientNumber, type Sending } from "./clients.ts";
 export interface Scenario {
   readonly name: string;
   readonly servers?: number;
+  /** The first edition of the lab that has it. A folder keeps its edition, so that a course keeps its tests. */
+  readonly edition?: number;
   play(script: Script): Promise<void>;
 }
 

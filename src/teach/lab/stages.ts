@@ -23,6 +23,9 @@ export interface Stage {
   readonly clients?: "key-value" | "reads";
 }
 
+/** The edition of a new folder. */
+export const EDITION = 2;
+
 const NO_CRASHES = { crashEvery: 0, downForGood: 0, compactEvery: 0 };
 
 /** The stages of a folder that names none, as those of the first release. */

@@ -51,7 +51,7 @@ export function randomRunsOf(stage: Stage, runs = stage.runs, firstSeed = 1): La
     const parameters = adapterParameters(ADAPTER_SIZES, subject.offers);
     const { failures, notes } = await runAdapterCampaign(subject, {
       runs,
-      seed: firstSeed + STAGES.indexOf(stage) * runs,
+      seed: firstSeed + STAGES.findIndex(({ name }) => name === stage.name) * runs,
       parametersOf: (each) => ({ ...parameters(each), ...stage.parameters }),
       shrinks,
     });

@@ -6,6 +6,7 @@ import { LESSONS } from "../../../src/teach/explorer/lessons/index.ts";
 import { LANGUAGES } from "../../../src/teach/lab/languages.ts";
 import { STAGES } from "../../../src/teach/lab/stages.ts";
 import { isLong, nightly } from "../../nightly.ts";
+import { replaced, solution } from "./first-failure.ts";
 import { IS_HERE, LONG, labFolders } from "./folders.ts";
 
 const { cwd, lab, solve, folderWith } = labFolders();
@@ -31,7 +32,10 @@ describe.each(["typescript", "python", "go"] as const)("the skeleton in %s", LON
     solve(language, language);
     expect((await lab("new", language, language)).stderr).toContain("exists already");
     // Go starts fastest, so it runs all stages. The others run one of the last two.
-    const stages = JSON.stringify({ stages: [language === "python" ? "reads" : "key-value"] });
+    const stages = JSON.stringify({
+      stages: [language === "python" ? "reads" : "key-value"],
+      edition: 2,
+    });
     if (!isLong && language !== "go") writeFileSync(join(cwd, language, "lab.json"), stages);
     const runs = isLong ? [] : ["--runs", "1"];
     const solved = await lab("test", language, "--junit", "results.xml", ...runs);
@@ -61,6 +65,7 @@ test.each([
   ["[]", "it is not a JSON object"],
   ['{"hint":false}', 'there is no setting "hint"'],
   ['{"hints":"no"}', '"hints" must be true or false'],
+  ['{"edition":3}', '"edition" must be 1 or 2'],
   ['{"stages":[]}', '"stages" must list one or more of elections'],
   ['{"stages":["election"]}', '"stages" must list one or more of elections'],
   ['{"stages":["elections"]}', 'has no stage reads. Add it to "stages"'],
@@ -71,6 +76,17 @@ test.each([
   expect(await lab("test", "settings", "--stage", "reads")).toMatchObject({
     exitCode: 2,
     stderr: expect.stringContaining(message),
+  });
+});
+
+test.runIf(IS_HERE.python)("a folder without an edition keeps its scenarios", LONG, async () => {
+  const raft = replaced(solution("raft.py"), "if self.reads:", "if False:");
+  const folder = await folderWith("python", { "raft.py": raft });
+  expect((await lab("test", folder, "--stage", "reads")).stdout).toContain("waits for ever");
+  writeFileSync(join(cwd, folder, "lab.json"), '{"stages":["reads"]}');
+  expect(await lab("test", folder, "--runs", "1")).toMatchObject({
+    exitCode: 0,
+    stdout: expect.stringContaining("lacks newer scenarios"),
   });
 });
 

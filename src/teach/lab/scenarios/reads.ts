@@ -32,6 +32,7 @@ export const READS: readonly Scenario[] = [
   },
   {
     name: "a read is served although its first messages are lost",
+    edition: 2,
     play: async (s) => {
       await leaveOneBehind(s, 1);
       const asked = await s.read("s1");
@@ -90,6 +91,7 @@ export const READS: readonly Scenario[] = [
   },
   {
     name: "the entry of another leader does not serve a read",
+    edition: 2,
     play: async (s) => {
       await leaveOneBehind(s, 1);
       await s.elect("s2", "s3");

@@ -109,6 +109,7 @@ export const REPLICATION: readonly Scenario[] = [
   },
   {
     name: "a short request does not commit the entries behind it",
+    edition: 2,
     play: async (s) => {
       await s.elect("s1", "s2");
       await s.move("heartbeat", "s1");
@@ -127,6 +128,7 @@ export const REPLICATION: readonly Scenario[] = [
   },
   {
     name: "a leader does not send again what a follower has acknowledged",
+    edition: 2,
     play: async (s) => {
       await leaveOneBehind(s, MOST_REPEATED + 2);
       const before = s.delivered.length;
