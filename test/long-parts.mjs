@@ -47,7 +47,7 @@ export const PARTS = [
   { name: "trace-check", paths: ["trace-check/", "trace/"] },
   { name: "ratis", paths: ["peers/ratis"] },
   { name: "peers", paths: ["peers/"] },
-  ...cut("planted", "fuzz/whole-servers/planted", [/is found: .*(hung|stop|snapshot|successor)/]),
+  ...cut("planted", "fuzz/whole-servers/planted", [/is found: a /]),
   ...cut("whole-servers", "fuzz/whole-servers/command", [/seeds (1|501) to/]),
   { name: "fuzz", paths: ["fuzz/", "mutants/"] },
   { name: "docs", paths: ["docs/"] },

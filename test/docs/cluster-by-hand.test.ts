@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { lockstepAgain, MAIN, ROOT, runProgram } from "../cli/program.ts";
+import { until } from "../server/cluster.ts";
 import { readDocument } from "./documents.ts";
 
 const [, SECTION = ""] = readDocument("docs/running-a-cluster.md").split(
@@ -85,6 +86,8 @@ test("the cluster of the manual: a value survives the leader that took it", asyn
   const commands = (blocks("sh")[1] ?? "").trim().split("\n");
   expect(commands).toHaveLength(3);
   for (const command of commands) serve(command);
+  // Two servers can take the value, but the manual shows the status of three.
+  await until(async () => ((await followers()) === 2 ? true : null), 120);
   await runSession(0);
   const [join = "", add = ""] = withOwnPorts(blocks("sh", 2)[0] ?? "").split("\n");
   serve(join);
@@ -97,6 +100,12 @@ test("the cluster of the manual: a value survives the leader that took it", asyn
   await runSession(1);
   expect(await runExample()).toEqual({ exitCode: 0, stdout: "round\n", stderr: "" });
 });
+
+/** How many servers say that they follow a leader. */
+async function followers(): Promise<number> {
+  const { stdout } = await lockstepAgain(["client", "status"], { env: environment() });
+  return stdout.match(/ Follower +term [1-9]/g)?.length ?? 0;
+}
 
 /** Starts a server by its command. */
 function serve(command: string): void {
