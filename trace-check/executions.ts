@@ -76,7 +76,8 @@ export function executionKey(header: unknown, { from }: JudgingOptions): string 
   const name = hasGroups ? fields.execution : fieldNamed(fields, "execution");
   if (from !== undefined || name === undefined || name === null) return null;
   const text = typeof name === "object" ? JSON.stringify(name) : String(name);
-  // Files of different formats or groups are never joined, whatever their names.
+  // Files of different formats or groups are never joined, whatever their names. In the key, a
+  // trace by handler has the format true, and a trace of steps false.
   const format = isWireHeader(header) ? "wire" : hasGroups;
   return JSON.stringify([format, text, hasGroups ? groupOf(header) : null]);
 }

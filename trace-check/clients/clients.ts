@@ -156,6 +156,7 @@ export class Clients {
    * @throws LineFails
    */
   endCall(server: Server, call: Call, before: ServerView): void {
+    // In separate files, the request for an entry may be in a line that is still to come.
     if (server.lastIndex > before.lastIndex && (this.#requests.hasCommands || !this.#isInOrder)) {
       const line = this.#lineOf(server, call);
       for (const index of appendedBy(server, before)) this.#writes.append(line, index);

@@ -47,6 +47,7 @@ interface Knowledge {
   earlier: Lines;
   /** The last receipts that a later line of their sender's file may have sent. */
   inexact: Lines;
+  /** The last guess that its clock rests on, its own or a sender's. Null if there is none. */
   guess: Guess | null;
 }
 
@@ -179,7 +180,8 @@ export class Deliveries {
 
   /**
    * The sources of a message that no remembered line has sent. If its sender has not logged it, it
-   * may carry all that the sender knows now.
+   * may carry all that the sender knows now. The result has no `first`, because no line is certain.
+   * It has no `last` either if no stamp of a forgotten message is kept.
    */
   #unknownSources(sender: Server, server: Server, message: AnyMessage): Partial<Sources<Stamp>> {
     const { isEmpty, forgotten, forgottenById } = this.#channels.of(
@@ -187,15 +189,19 @@ export class Deliveries {
       server.name,
       message,
     );
-    const isClaim = !("isOther" in message || isRefusal(message));
-    const isSent = isClaim && sentAs(this.#cluster, message) !== undefined;
-    const mayBeUnlogged = isEmpty && !(isSent && message.id !== undefined);
-    if (mayBeUnlogged || (isClaim && !isSent))
-      return { last: this.#stampOf(sender.id, NOT_LOGGED) };
+    // A channel forgets messages, and `sentAs` does not. But `sentAs` knows no other types, and it
+    // accepts a refusal without a sender.
+    const canLookUp = !("isOther" in message || isRefusal(message));
+    const isSent = canLookUp && sentAs(this.#cluster, message) !== undefined;
+    const isSentWithId = isSent && message.id !== undefined;
+    const isUnlogged = canLookUp && !isSent;
+    // An empty channel may mean that the sender never logs this type. Without an id, a match by
+    // `sentAs` may be an earlier message that only looks the same.
+    const mayBeUnlogged = isEmpty && !isSentWithId;
+    if (mayBeUnlogged || isUnlogged) return { last: this.#stampOf(sender.id, NOT_LOGGED) };
     // It is no longer remembered, or it was sent before the first read.
     const last = message.id === undefined ? forgotten : forgottenById;
-    const isExact = isSent && message.id !== undefined;
-    return { ...(last && { last }), isExact };
+    return { ...(last && { last }), isExact: isSentWithId };
   }
 
   #stampOf(server: number, line: number): Stamp {

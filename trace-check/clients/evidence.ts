@@ -109,8 +109,10 @@ export class Evidence {
 
   /** Records a status if the call has made the server's earlier statuses out of date. */
   noteChange(server: Server, call: Call, before: ServerView): void {
+    // After a restart in an earlier term, the server can confirm a leader that it could not before.
     const hasChanged =
       server.term < before.term || (server.role === "Leader" && hasNewQuorum(server, before));
+    // A server has a list of changes only once it has heard of a read.
     if (!hasChanged || this.#changes[server.id] === undefined) return;
     const later = { next: null };
     this.#changesOf(server).next = { status: this.#take("TakeStatus", server, call).status, later };

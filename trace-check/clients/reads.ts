@@ -97,6 +97,7 @@ export function lacksDoubtfulEntry(
 export function lastOfSameState(server: Server, index: number): number {
   const { commands } = server.cluster;
   const run = emptyRuns.get(server) ?? NO_RUN;
+  // A restart may have lowered the commit index below the end of the cached run.
   const isInRun = run.after <= index && index <= run.last && run.last <= server.commitIndex;
   let last = isInRun ? run.last : index;
   let doubtful = isInRun ? run.doubtful : 0;

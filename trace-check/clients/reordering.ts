@@ -46,6 +46,7 @@ export class Reordering {
     // Only a read that this one server has taken is examined further. Any other stays undecided.
     if (reads.length === 1 && read.start.server === server.id && read.moment !== null) {
       const began = read.moment;
+      // The read lacks a command that its own server had committed. No evidence can excuse that.
       if (lastOfSameState(server, index) < read.start.commitIndex) return false;
       const repliers = deliveries.sendersSince(server.id, began);
       if (repliers.length === 0) return false;
@@ -93,6 +94,7 @@ export class Reordering {
   /** Whether a leader's own read has no evidence, even if all these servers have confirmed it. */
   #needsMoreServers(server: Server, read: Read, servers: readonly number[]): boolean {
     const { start } = read;
+    // In these cases other evidence may do: another leader's status, or AnswerReadByEntry.
     if (!start.leads || server.term !== start.term || server.commitIndex > start.lastIndex)
       return false;
     const own = statusesOf(read).filter((status) => status.server === server.id && status.leads);

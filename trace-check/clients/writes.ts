@@ -152,8 +152,10 @@ export class Writes {
       return;
     }
     if (isFlat) this.#assign(line, index, flat, { isOnlyReading: !isAsked });
+    // Whether requests explain the whole entry. If not, it may be a refused command, reworded.
     const isMatched =
       isFlat || (isAsked ? !hasMoreThanCommand(entry.fields) : this.#hasAskedParts(command));
+    // `#unmatchedChanges` is for changes of the members. One counts here if it may hide a command.
     if (!isMatched && (entry.configuration === undefined || mayHideCommand(entry)))
       this.#unmatched.add(number, command);
     if (command === undefined) return;
@@ -174,6 +176,7 @@ export class Writes {
     const { server, moment } = line;
     const command = request.command as string;
     const shown = commandAt(server, index);
+    // If no line shows the command, only an entry of another term can contradict the answer.
     const isOwn =
       shown === undefined
         ? request.carriers.every(
@@ -259,11 +262,11 @@ export class Writes {
     const { call, moment } = line;
     const all = this.#requests.withCommand(command);
     // If several requests have this command, only those of this call are candidates.
-    const [request, other] = all.size <= 1 ? all : this.#askedIn(call, command);
+    const [request, rival] = all.size <= 1 ? all : this.#askedIn(call, command);
     if (
       isOnlyReading &&
       request !== undefined &&
-      other === undefined &&
+      rival === undefined &&
       wasAsked(request, moment)
     ) {
       if (request.wasRefused && request.refusal === null && !hasOpenAttempt(request, moment))
@@ -380,6 +383,7 @@ function refusal(server: Server, { number, value }: { number: number; value?: Va
   return { action: "Refuse", server: server.id, operands: [number], members };
 }
 
+/** Whether an attempt certainly came before a moment. In the order of time, each known one did. */
 function wasAsked({ attempts }: Request, moment: CausalMoment | null): boolean {
   return moment === null || attempts.some((each) => precedes(each, moment));
 }

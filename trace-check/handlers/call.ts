@@ -35,8 +35,9 @@ type Logged<Fields> = { [Name in keyof Fields]?: Fields[Name] | undefined };
 /** An entry as it was logged. Values are canonical JSON. */
 export type LoggedEntry = Logged<{
   term: number;
+  /** Undefined if the entry has no such field. A logged null is the text "null". */
   command: string;
-  /** Its other fields, by normalized name. */
+  /** Its other fields, by normalized name. A field `index` is among them, but is no content. */
   fields: ReadonlyMap<string, string>;
   /** The names in the line that reading has changed: by their spelling, or into `command`. */
   names: string;
@@ -106,6 +107,7 @@ export interface LoggedLog {
 /** A server's state after a call, as far as it was logged. */
 export type LoggedState = Logged<{
   currentTerm: number;
+  /** Null if the server has not voted. Undefined says nothing about its vote. */
   votedFor: string | null;
   role: Role;
   log: LoggedLog;
@@ -154,13 +156,16 @@ export interface Call {
   readonly isRestart: boolean;
   /** Whether this line is the server's state before its first call. */
   readonly isInitial: boolean;
+  /** Null if the call received nothing, or only `otherReceived`. */
   readonly received: LoggedMessage | null;
   readonly sent: readonly LoggedMessage[];
   readonly otherReceived?: OtherMessage | undefined;
+  /** Undefined if there are none. It is never an empty list. */
   readonly otherSent?: readonly OtherMessage[] | undefined;
   readonly state: LoggedState;
   /** Whether reading has rounded a number that may be a part of a command. */
   readonly isRounded?: boolean | undefined;
+  /** An empty list says that the call applied nothing. Undefined says nothing about that. */
   readonly applied?: readonly AppliedValue[] | undefined;
   readonly asked?: readonly Asked[] | undefined;
   readonly answered?: readonly Answered[] | undefined;

@@ -35,6 +35,7 @@ interface Sendings<Stamp> {
   first: Stamp | undefined;
   last: Stamp;
   isExact: boolean;
+  /** How many more of them were sent than received. */
   unreceived: number;
   /** The highest term of the messages up to these, and the highest indexes in that term. */
   readonly maxTerm: number;
@@ -44,7 +45,9 @@ interface Sendings<Stamp> {
 
 type MessageReach = Pick<Sendings<unknown>, "maxTerm" | "maxIndex" | "maxCommit">;
 
+/** The reach of the forgotten messages, if some were sent before the channel was made. */
 const ANYTHING: MessageReach = { maxTerm: Infinity, maxIndex: Infinity, maxCommit: Infinity };
+/** The reach of no messages. It is below every term and index. */
 const NOTHING: MessageReach = { maxTerm: -1, maxIndex: -1, maxCommit: -1 };
 
 /** The messages of one type from one server to another. */
@@ -82,9 +85,11 @@ export class Channel<Stamp> {
     const { id } = message;
     const parts = partsOfAny(message);
     const named = id === undefined ? undefined : this.#withId(id);
+    // While all ids are unique, a new id shows a new message, and no search is needed.
     const isNewId = id !== undefined && named === undefined && this.#hasOwnIds;
     const earlier = isNewId ? undefined : this.#find(message, parts);
     const before = this.#recent.at(-1) ?? NOTHING;
+    // `earlier` may agree only in the parts that both have. A repeat has exactly the same parts.
     const isSame = earlier?.parts.every((part, position) => part === parts[position]) === true;
     this.#lookedUp = undefined;
     // A repeat of the last message, such as a heartbeat, needs no record of its own.

@@ -71,6 +71,7 @@ export function mayHaveContent(fields: EntryFields): boolean {
     if (BOOKKEEPING.test(name) || json === "null") return false;
     if (KIND.test(name) && (NO_OP.test(json) || PLAIN_KIND.test(json))) return false;
     if (isCalledEmpty) return !ZERO.test(json) && isPartOfCommand(name, json);
+    // An empty value or a 0 may be an operand too. It is harmless only where it names a request.
     return !(isEmptyCommand(json) || ZERO.test(json)) || !REQUEST.test(name);
   });
 }

@@ -35,12 +35,16 @@ export function isEmptyEntry({ command, fields }: LoggedEntry): boolean {
 }
 
 /**
- * Whether an entry may be skipped, but is neither `"command":null` nor a bare change of members.
+ * Whether it is a guess that an entry may be skipped. A pass says so if a list or a read lacks such
+ * an entry. It is no guess for `"command":null`, for no content, or for a bare change of members.
  */
 export function looksEmpty(entry: LoggedEntry): boolean {
   const { command = "null", fields, names, types, configuration } = entry;
   if (!maySkip(entry)) return false;
-  if (names !== undefined || types !== undefined || !hasNoContent({ fields })) return true;
+  // A renamed key, a type, or a field besides `index` may be a part of a client's command.
+  const hasOtherParts = names !== undefined || types !== undefined || !hasNoContent({ fields });
+  if (hasOtherParts) return true;
+  // A client may also send "", {} or "noop". A missing command counts as null.
   return configuration === undefined ? command !== "null" : !isBareChange(command);
 }
 
@@ -49,11 +53,11 @@ export function mayHideCommand({ command, fields, configuration }: LoggedEntry):
   const hasCommand = command !== undefined && !isEmptyCommand(command);
   if (configuration === undefined) return hasCommand || mayHaveContent(fields);
   // Many programs write the new members into the command.
-  const isOther =
+  const isOtherCommand =
     hasCommand &&
     !isBareChange(command) &&
     !configuration.voters.every((it) => wordsOf(command).includes(it));
-  return isOther || hasMoreThanCommand(fields);
+  return isOtherCommand || hasMoreThanCommand(fields);
 }
 
 /** Whether the command of a change of members says nothing more. Our adapters log "members". */

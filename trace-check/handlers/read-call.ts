@@ -64,7 +64,7 @@ export class CallReader {
   }
 
   /**
-   * Decodes one line. A field that the line leaves out is undefined in the call.
+   * Decodes one line. `Call` says what each field is if the line leaves it out.
    *
    * @throws FormatError
    */

@@ -18,8 +18,8 @@ export function readAsked(fields: Fields): Asked {
   const { command } = fields;
   if (readOptional(fields.read, "read", boolean) === true) {
     // A struct logs an empty command together with "read":true.
-    const isPlain = isEmptyCommand(canonicalJson(command));
-    return isPlain ? { id, command: null } : { id, command: null, hasIgnoredCommand: true };
+    const hasCommand = !isEmptyCommand(canonicalJson(command));
+    return hasCommand ? { id, command: null, hasIgnoredCommand: true } : { id, command: null };
   }
   if (command !== undefined) {
     const flatName = flatNameOfCommand(command);
@@ -74,8 +74,8 @@ export function readAnswered(
   const id = readId(fields.id);
   if (readOptional(fields.refused, "refused", boolean) === true) {
     // A Go struct logs an index of 0 together with "refused":true.
-    const isPlain = !(Number(fields.index) > 0);
-    return isPlain ? { id, index: null } : { id, index: null, hasIgnoredIndex: true };
+    const namesEntry = Number(fields.index) > 0;
+    return namesEntry ? { id, index: null, hasIgnoredIndex: true } : { id, index: null };
   }
   const index = readIndex(fields.index);
   if (index !== undefined) return { id, index };

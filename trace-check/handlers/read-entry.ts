@@ -83,8 +83,8 @@ function readWithOtherFields(object: Record<string, unknown>, termOf: TermReader
     const value = object[key];
     if (value === undefined) continue;
     const name = normalizeName(key);
-    const isOwn = OWN_NAMES.has(key.toLowerCase()) || hasTypes(key, value);
-    if (name !== key && !isOwn) names.push(key);
+    const isOfFormat = OWN_NAMES.has(key.toLowerCase()) || hasTypes(key, value);
+    if (name !== key && !isOfFormat) names.push(key);
     if (hasTypes(key, value)) types = readTypes(value);
     else if (name === "term" && term === undefined) term = value;
     else if (name === "command" && command === undefined) command = canonicalJson(value);
@@ -111,6 +111,7 @@ function readWithOtherFields(object: Record<string, unknown>, termOf: TermReader
       if (fields.size === 0) fields = undefined;
     }
   }
+  // `names` is one sorted text, so that `===` compares it and the order of the keys does not count.
   const renamed = names.length === 0 ? undefined : JSON.stringify(names.sort());
   const entry = { term: termOf(term), command, fields, configuration, names: renamed };
   return types === undefined ? entry : { ...entry, types };
@@ -132,9 +133,10 @@ function takeCommand(fields: Map<string, string>, name: string): string | undefi
  */
 function keysOf(object: object): readonly string[] {
   const keys = Object.keys(object);
-  const isPlain = (key: string) => normalizeName(key) === key;
-  if (keys.every(isPlain) || new Set(keys.map(normalizeName)).size === keys.length) return keys;
-  return [...keys.filter(isPlain), ...keys.filter((key) => !isPlain(key)).sort()];
+  const isNormalized = (key: string) => normalizeName(key) === key;
+  if (keys.every(isNormalized) || new Set(keys.map(normalizeName)).size === keys.length)
+    return keys;
+  return [...keys.filter(isNormalized), ...keys.filter((key) => !isNormalized(key)).sort()];
 }
 
 /**

@@ -173,30 +173,33 @@ export class MessageReader {
     const commitTerm = this.integer(fields.commitTerm, "commitTerm") || undefined;
     if (fields.commit && commitTerm === undefined) this.ignore(`${type}.commit without commitTerm`);
     // A Go struct also logs the fields of a refusal, as 0, in a successful reply.
-    const hasPosition = success !== true;
-    if (!hasPosition && fields.lastLogIndex) this.ignore(`${type}.lastLogIndex of a success`);
-    if (!hasPosition && fields.prevLogIndex) this.ignore(`${type}.prevLogIndex of a success`);
+    const isSuccess = success === true;
+    if (isSuccess && fields.lastLogIndex) this.ignore(`${type}.lastLogIndex of a success`);
+    if (isSuccess && fields.prevLogIndex) this.ignore(`${type}.prevLogIndex of a success`);
     if (commitTerm !== undefined && !fields.commit)
       this.ignore(`${type}.commitTerm without commit`);
     return {
       type,
       from: this.server(fields.from ?? (end === "from" ? server : null), "from"),
       to: this.server(fields.to ?? (end === "to" ? server : null), "to"),
+      // Nobody should adopt the term of a pre-vote.
       term: type === "PreVote" ? 0 : integer(fields.term, "term"),
       id: readOptional(fields.id, "id", (id) => (typeof id === "string" ? id : canonicalJson(id))),
       voteGranted: readOptional(fields.voteGranted, "voteGranted", boolean),
       success,
       done: readOptional(fields.done, "done", boolean),
-      lastLogIndex: hasPosition ? this.integer(fields.lastLogIndex, "lastLogIndex") : undefined,
+      lastLogIndex: isSuccess ? undefined : this.integer(fields.lastLogIndex, "lastLogIndex"),
       lastLogTerm: this.integer(fields.lastLogTerm, "lastLogTerm"),
-      prevLogIndex: hasPosition ? this.integer(fields.prevLogIndex, "prevLogIndex") : undefined,
+      prevLogIndex: isSuccess ? undefined : this.integer(fields.prevLogIndex, "prevLogIndex"),
       prevLogTerm: this.integer(fields.prevLogTerm, "prevLogTerm"),
       leaderCommit: this.integer(fields.leaderCommit, "leaderCommit"),
+      // A refusal acknowledges nothing, whatever index it has.
       matchIndex: success === false ? undefined : this.integer(fields.matchIndex, "matchIndex"),
       lastIncludedIndex: this.integer(fields.lastIncludedIndex, "lastIncludedIndex"),
       lastIncludedTerm: this.integer(fields.lastIncludedTerm, "lastIncludedTerm"),
       commit: commitTerm === undefined ? undefined : this.integer(fields.commit, "commit"),
       commitTerm,
+      // Go writes an empty list as null. Undefined means that the line does not show the entries.
       entries: fields.entries === null ? [] : readOptional(fields.entries, "entries", readEntries),
     };
   }

@@ -58,6 +58,7 @@ export class AnsweredBefore {
     for (const from of namedOrAll(message.from, this.#servers)) {
       const sources = this.#channels.of(from, server, message).receive(message);
       if (sources === undefined) continue;
+      // `first` is undefined if that line is forgotten, and null if its server knew no answer.
       if (!sources.first || (message.from === undefined && !sources.isExact)) return;
       if (sources.first.index < (least?.index ?? Infinity)) least = sources.first;
     }

@@ -24,9 +24,12 @@ interface AskedRequest {
   /** Null for a read. */
   readonly command: Command | null;
   readonly line: Origin;
-  /** The highest answer before it began. */
+  /** The highest answer before it began. Null if no answer is known to be earlier. */
   before: Answer | null;
-  /** The same for its last attempt, if it has several. That may be a new request with an old id. */
+  /**
+   * The highest answer before its last retry. Undefined if it has no retry. Null if it has one, and
+   * no answer is known to be earlier. A retry may really be a new request with an old id.
+   */
   beforeRetry: Answer | null | undefined;
   /** Whether its command names its client and a serial number. */
   readonly hasSerial: boolean;
@@ -36,8 +39,9 @@ interface AskedRequest {
   mayBeForwarded: boolean;
   /** An earlier attempt may have been acknowledged up to this index, and be forgotten. */
   readonly forgottenUpTo: number;
-  /** How many times it was asked, and how many of those are not refused. */
+  /** How many times it was asked. */
   asks: number;
+  /** How many of those attempts are not refused. */
   attempts: number;
   /** How many answers it has got, refusals included. */
   answers: number;
@@ -69,10 +73,9 @@ export class Answers {
   readonly #awaitingBatch = new Map<number, { violation: Violation; repeat: () => void }[]>();
   readonly #onPending: (violation: Violation) => void;
   readonly #undecided: Undecided;
-  /**
-   * Whether the line numbers are the order of time, and whether the lines also came in that order.
-   */
+  /** Whether the line numbers are the order of time. */
   #hasTime = true;
+  /** Whether all lines so far also came in that order. */
   #isInTimeOrder = true;
   #line = 0;
   readonly #committed: Committed;
@@ -90,6 +93,7 @@ export class Answers {
   });
   /** By the name of a flat entry, the command that has its fields. */
   readonly #flat = new Recent<string, string>();
+  /** The highest index of a command whose request was dropped from memory. */
   #forgottenUpTo = 0;
 
   constructor(
@@ -173,6 +177,7 @@ export class Answers {
   #ask(asked: Asked, call: Call): void {
     const { id, command: json } = asked;
     const before = this.#order.highest(call, this.#hasTime);
+    // A command with a serial number is the same request under any id. Null for any other request.
     const numbered = asked.serial === undefined ? null : json;
     const known = numbered === null ? this.#requests.get(id) : this.#numbered.get(numbered);
     if (numbered !== null && this.#requests.get(id) !== undefined)
@@ -310,9 +315,11 @@ export class Answers {
         this.#behind.report(id, id, violation),
       );
     }
+    // As a retry the read is fresh enough. As a new request with an old id it may be stale.
     if (beforeRetry && this.#reads.mayBeBehind(answer, beforeRetry))
       this.#undecided.add(id, "idAskedAgain");
     this.#reads.requireApplied(answer, machine, call);
+    // The read, or its state machine, is behind an entry that is only guessed to be empty.
     if (
       this.#committed.lastLookingEmpty > Math.min(answer.index, call.state.lastApplied ?? Infinity)
     )
@@ -362,8 +369,9 @@ export class Answers {
     this.#reads.onAcknowledged(index);
     if (index > (this.lastWrite?.index ?? 0)) this.lastWrite = answer;
     if (request.indexes.includes(index)) {
-      if (request.beforeRetry !== undefined && !request.hasSerial)
-        this.#undecided.add(id, "idAskedAgain");
+      // A new request with an old id would need an entry of its own. A serial number shows a retry.
+      const hasRetry = request.beforeRetry !== undefined;
+      if (hasRetry && !request.hasSerial) this.#undecided.add(id, "idAskedAgain");
       return;
     }
     request.indexes.push(index);
@@ -386,6 +394,7 @@ export class Answers {
   /** Each attempt makes at most one entry, unless a network has repeated a forwarded one. */
   #requireEnoughAttempts(request: AskedRequest, id: string, violation: Accuse): void {
     const { indexes, asks, hasSerial, forgottenUpTo } = request;
+    // With a serial number, a state machine can drop the copies. `asks` lacks forgotten attempts.
     if (indexes.length <= asks || hasSerial || Math.min(...indexes) <= forgottenUpTo) return;
     const facts = `It was also acknowledged at index ${indexes[0]}, so it is in more entries than it has attempts. Log each attempt of a client.`;
     if (request.mayBeForwarded) this.#undecided.add(id, "mayHaveRunTwice");

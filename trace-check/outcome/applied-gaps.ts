@@ -35,6 +35,7 @@ export class AppliedGaps {
   readonly #unshown = new Set<number>();
   readonly #unlisted = new Set<number>();
   readonly #notInSnapshot = new Set<number>();
+  /** The highest index behind which a list began after a restart, by a guess. 0 if none did. */
   #resumedAt = 0;
   #hasExtras = false;
   #hasPartial = false;
@@ -67,12 +68,20 @@ export class AppliedGaps {
     this.#resumedAt = Math.max(this.#resumedAt, index);
   }
 
-  /** lastApplied has passed this command, and no later list can show that it was applied. */
+  /**
+   * lastApplied has passed this command, and no later list can show that it was applied.
+   *
+   * @param index null if it has passed no command
+   */
   noteUnlisted(index: number | null): void {
     if (index !== null) this.#unlisted.add(index);
   }
 
-  /** A server has made a snapshot with this command, before any of its lines had applied it. */
+  /**
+   * A server has made a snapshot with this command, before any of its lines had applied it.
+   *
+   * @param index null if the snapshot has no such command
+   */
   noteNotInSnapshot(index: number | null): void {
     if (index !== null) this.#notInSnapshot.add(index);
   }
@@ -147,11 +156,18 @@ export class AppliedGaps {
 /** Whether an applied entry has a command or a field that the entry in the log lacks. */
 function hasExtras({ json, entry: whole }: AppliedValue, entry: LoggedEntry) {
   const { command, fields } = entry;
+  // A value that is the command, or one field of the entry, is no entry itself.
   if (whole === undefined || json === command) return false;
   if ([...(fields?.values() ?? [])].includes(json)) return false;
-  const added = command === undefined ? (whole.command ?? "null") : "null";
-  if (added !== "null" && !(isEmptyCommand(added) && maySkip(entry))) return true;
+  if (command === undefined && addsCommand(whole, entry)) return true;
   return [...(whole.fields?.keys() ?? [])].some((name) => name !== "index" && !fields?.has(name));
+}
+
+/** Whether an applied entry has a command that matters, where the entry in the log has none. */
+function addsCommand({ command }: LoggedEntry, inLog: LoggedEntry): boolean {
+  if (command === undefined || command === "null") return false;
+  // An empty command, such as "", says nothing new about an entry that may be skipped.
+  return !(isEmptyCommand(command) && maySkip(inLog));
 }
 
 /** Without its members, the value of a change may be another entry's. */
@@ -166,6 +182,7 @@ function isPartial({ json, entry: whole }: AppliedValue, { command, fields }: Lo
   // One value cannot stand for two fields, even if they are equal.
   if ([...fields].filter(([name, value]) => name !== "index" && value === json).length > 1)
     return true;
+  // If the value is the command alone, it lacks every other field.
   const isLacking = ([name, value]: readonly [string, string]) =>
     json === command || (value !== json && !whole?.fields?.has(name));
   return [...fields].some((field) => field[0] !== "index" && isLacking(field));

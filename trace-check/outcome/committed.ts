@@ -40,7 +40,10 @@ interface Slot {
   inLog: LoggedEntry | undefined;
   /** Is used only while no log or message has shown the entry's content. */
   claimed: ClaimedCommand | undefined;
-  /** How many requests were acknowledged here. For a batch, by their commands. */
+  /**
+   * 1 if a request was acknowledged for the whole entry, and 0 if none was. For a batch, how many
+   * were acknowledged for each of its commands.
+   */
   acknowledged: number | Map<string, number>;
   /** Whether a command that is not empty was acknowledged here. */
   isWrite: boolean;
@@ -103,7 +106,10 @@ export class Committed {
     return this.#slots.flatMap((_, index) => this.at(index));
   }
 
-  /** Whether the field `index` of an entry from `at` is its position. */
+  /**
+   * Whether the field `index` of an entry is its position. The entry must come from `at` or
+   * `entries`, because this compares its `fields` by identity.
+   */
   isAtNamedIndex(entry: LoggedEntry, shift: number): boolean {
     return this.at(namedIndexOf(entry) + shift).fields === entry.fields;
   }
@@ -250,6 +256,7 @@ export class Committed {
     call: Call,
   ): void {
     const known = slot.entry;
+    // Only two logs must have the same fields. A message may have others.
     const inLog = place === "log" ? slot.inLog : undefined;
     const isSameTerm = (entry.term ?? known.term) === (known.term ?? entry.term);
     if (!isSameTerm || !agrees(known, entry) || (inLog && !haveSameFields(inLog, entry))) {
@@ -311,7 +318,7 @@ export class Committed {
     if (!holds(known, claimed) && slot.claimed?.value.json !== value.json)
       throw wrongCommandAt(index, claimed, entryJson(known), origin, call);
     slot.isAsked ||= isAnswer;
-    slot.isWrite ||= isAnswer && !isEmptyCommand(value.json) && !isCalledNoOp(value.entry);
+    slot.isWrite ||= isAnswer && !isEmptyCommand(value.json) && !mentionsNoOp(value.entry);
     if (hasNoContent(slot.entry) && slot.claimed?.isAnswer !== true) slot.claimed = claimed;
     if (hasNoContent(known)) this.#sawCommand(index, call);
   }
@@ -342,7 +349,8 @@ export class Committed {
   }
 }
 
-function isCalledNoOp(command: LoggedEntry | undefined): boolean {
+/** Whether any name or value in a client's command is a word such as "noop". */
+function mentionsNoOp(command: LoggedEntry | undefined): boolean {
   return command !== undefined && /"no.?op"/i.test(entryJson(command));
 }
 

@@ -20,6 +20,7 @@ interface CommandCount {
   isForwarded: boolean;
   /** How many attempts were not refused. */
   attempts: number;
+  /** How many committed entries, or parts of a batch, have this command. */
   copies: number;
 }
 

@@ -63,7 +63,9 @@ export class ExactLists {
    */
   #loaded(start: number, end: number): number | undefined {
     const { own, received } = this.#snapshots;
+    // A snapshot that the server has made itself since its start does not move its state machine.
     const isLoadable = own > 0 && (own === this.#snapshotAtStart || received.includes(own));
+    // The snapshot must be ahead of the state machine, unless the state machine has gone back.
     return isLoadable && own <= end && (start < own || end < start) ? own : undefined;
   }
 

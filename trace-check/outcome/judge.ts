@@ -32,7 +32,7 @@ interface ServerRecord {
   /** The highest commitIndex of its lines. */
   committedUpTo: number;
   /** Whether that has risen since its last line with `applied` or `lastApplied`. */
-  isQuiet: boolean;
+  hasCommitsWithoutApplied: boolean;
   /** The term that it leads if it is shown as leader; undefined if no line has shown one. */
   term: number | undefined;
 }
@@ -207,7 +207,7 @@ export class OutcomeJudge {
     if (this.#indexing.hasSkippedEntries) this.#inferences.add("placeholder");
     if (servers.some(({ log }) => log.hasGuessed)) this.#inferences.add("logMayBeReplaced");
     if (this.#committed.hasChange && comparesValues) this.#inferences.add("changeOfMembers");
-    if (servers.some((it) => it.machine !== null && it.isQuiet))
+    if (servers.some((it) => it.machine !== null && it.hasCommitsWithoutApplied))
       this.#inferences.add("commitsWithoutApplied");
   }
 
@@ -239,8 +239,8 @@ export class OutcomeJudge {
   #takeState(server: ServerRecord, call: Call): void {
     const { currentTerm, role, commitIndex = 0, lastApplied } = call.state;
     if (call.isRounded) this.#inferences.add("roundedNumber");
-    if ((call.applied ?? lastApplied) !== undefined) server.isQuiet = false;
-    else if (commitIndex > server.committedUpTo) server.isQuiet = true;
+    if ((call.applied ?? lastApplied) !== undefined) server.hasCommitsWithoutApplied = false;
+    else if (commitIndex > server.committedUpTo) server.hasCommitsWithoutApplied = true;
     server.committedUpTo = Math.max(server.committedUpTo, commitIndex);
     if (call.isInitial && call.applied?.length) this.#inferences.add("appliedInInitialLine");
     server.term = currentTerm ?? termByMessages(call, server.term);
@@ -297,7 +297,7 @@ export class OutcomeJudge {
       log,
       machine,
       committedUpTo: 0,
-      isQuiet: false,
+      hasCommitsWithoutApplied: false,
       term: undefined,
     };
     this.#servers.set(name, server);

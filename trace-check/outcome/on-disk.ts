@@ -57,6 +57,8 @@ export function startsByCommand(
 
 /**
  * The numbers from `last` down to 1 that fit. After a match, it looks back only LOOKBACK further.
+ *
+ * @param hasFit whether another start matches already. That counts as a match at `last`.
  */
 function findBack(last: number, hasFit: boolean, fits: (number: number) => boolean): number[] {
   const found: number[] = [];

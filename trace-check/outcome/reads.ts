@@ -24,7 +24,7 @@ export class Reads {
   readonly #undecided: Undecided;
   /**
    * A cache: the last run of entries that were all shown to have no command, and the last of them
-   * for which that is a guess.
+   * for which that is a guess. The run is (after, last]. `doubtful` is 0 if none is a guess.
    */
   #emptyRun = { after: 0, last: 0, doubtful: 0 };
   /** By server, the highest read at an index that no line has shown its state machine to have. */
@@ -153,8 +153,9 @@ export class Reads {
     if (!isReset && lastApplied === undefined && !isListed) return;
     this.#early.delete(call.server);
     if (isReset) return;
-    const before = isListed ? Math.min(machine.listedFrom, reach) : reach;
-    const index = this.#lastPossibleCommand(early.id, before, early.index);
+    // The commands of this list were applied after the read, so only the start of the list counts.
+    const reachAtRead = isListed ? Math.min(machine.listedFrom, reach) : reach;
+    const index = this.#lastPossibleCommand(early.id, reachAtRead, early.index);
     if (index === null || hasNoContent(this.#committed.at(index))) return;
     const why = isListed
       ? "This line shows that it had not applied that far."
@@ -208,12 +209,12 @@ export class Reads {
     const end = Math.min(last, this.#committed.lastPossible);
     const run = this.#emptyRun;
     const isInRun = run.after <= after && after <= run.last;
-    let isShown = true;
+    let areAllShown = true;
     let doubtful = isInRun && run.doubtful > after ? run.doubtful : 0;
     for (let index = end; index > (isInRun ? run.last : after); index--) {
       const entry = this.#committed.at(index);
       if (hasNoContent(entry)) {
-        isShown = false;
+        areAllShown = false;
         this.#committed.noteNeeded(index);
         const first = this.#missed.get(index);
         if (first === undefined) this.#missed.set(index, { id, onMissed });
@@ -224,7 +225,8 @@ export class Reads {
       } else if (index > doubtful && this.#committed.isDoubtful(index)) doubtful = index;
     }
     if (doubtful > 0) this.#undecided.add(id, "readLacksEmptyEntry");
-    if (isShown)
+    // An entry that is not shown may still prove to be a command, so such a run is not cached.
+    if (areAllShown)
       this.#emptyRun = { after, last: isInRun ? Math.max(end, run.last) : end, doubtful };
   }
 }

@@ -7,13 +7,16 @@ import { hasNoContent, isEmptyEntry } from "../handlers/entries.ts";
 
 /** A point in a sequence, after `count` of its commands. */
 export interface SequencePoint {
+  /** State machines share this array. Sequences are compared by identity, so never copy it. */
   readonly sequence: AppliedValue[];
   readonly count: number;
 }
 
 /** Two servers got different commands, or one got a command that the other did not. */
 export interface Disagreement {
+  /** Null if no further command was expected. */
   readonly expected: string | null;
+  /** Null if the list ended too early. */
   readonly actual: string | null;
 }
 

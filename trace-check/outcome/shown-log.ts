@@ -60,7 +60,7 @@ export class ShownLog {
   #decided = 0;
   /** The highest term in its lines since its last start. */
   #term = 0;
-  /** The last term in which a line showed its log while it led. */
+  /** The last term in which a line showed its log while it led; -1 if there is none. */
   #ledTerm = -1;
   #snapshotIndex = 0;
   /** The last snapshotIndex that a line showed, also before a restart. */
@@ -256,6 +256,8 @@ export class ShownLog {
     }
     if (state.log !== undefined) return;
     const lastTerm = this.#stored.get(this.#stored.end)?.term ?? 0;
+    // The line hides the log. A crash may have lost entries. A leader of a later term than the last
+    // entry's may have replaced them, unless this server is that leader.
     if (isRestart || (lastTerm < term && this.#ledTerm < term)) this.#dropUpTo(LAST);
   }
 
@@ -290,8 +292,10 @@ export class ShownLog {
     const last = this.#stored.get(index);
     // A leader replaces no entry, so the log that it showed in this term still holds.
     const stillLeads = role === "Leader" && this.#ledTerm === this.#term && !call.isRestart;
-    const isSame = last?.term === snapshotTerm || last?.term === this.#term;
-    if (last === undefined || !(isSame || (stillLeads && !snapshotTerm))) this.#dropUpTo(index);
+    // The same index and term name the same log. And no leader replaces an entry of its own term.
+    const isUnchanged = last?.term === snapshotTerm || last?.term === this.#term;
+    if (last === undefined || !(isUnchanged || (stillLeads && !snapshotTerm)))
+      this.#dropUpTo(index);
     this.#snapshotIndex = index;
     this.decide(index, call);
     if (snapshotTerm) this.#committed.show(index, { term: snapshotTerm }, "message", call);
@@ -308,5 +312,6 @@ function mayAddEntries(
   const isAboutEntries = ({ type, success }: LoggedMessage) =>
     !type.includes("Vote") && success !== false;
   if (sent.some(isAboutEntries)) return true;
+  // A request that the call refuses adds nothing. One without a logged reply may have been stored.
   return received !== null && isAboutEntries(received) && !sent.some((it) => it.success === false);
 }

@@ -72,6 +72,7 @@ export class StateMachine {
   #notedUpTo = 0;
   /**
    * From a start until the next list: the highest index that a state machine on disk can have kept.
+   * Null at all other times. So it also shows whether the next list is the first after a start.
    */
   #keptOnDisk: number | null = null;
   /** What the line of its last start showed as applied. Its first list cannot begin before that. */
@@ -363,6 +364,7 @@ export class StateMachine {
     const first = fits[0] as Match;
     const isCertain = fits.every(({ start }) => isSamePoint(start, first.start));
     if (isCertain) for (const value of first.added) first.start.point?.sequence.push(value);
+    // The commands of an uncertain list are in no sequence, so the point after them is unknown.
     const pointOf = ({ start: { point }, confirmed, added }: Match) =>
       point && (isCertain || added.length === 0)
         ? pointAfter(point, confirmed + added.length)

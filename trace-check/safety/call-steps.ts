@@ -22,7 +22,7 @@ import type { Message } from "./state.ts";
 /**
  * Takes the steps of one call, in seven phases. Each phase has a file in `phases/`.
  *
- * @param found the received message, if it was looked up already
+ * @param found the received message, if `sentAs` has found it already. Otherwise it is looked up.
  * @returns the received message in the spec; null if there is none, or if it claims nothing
  * @throws LineFails
  */

@@ -44,10 +44,12 @@ export class ReceivedInTerm {
  * The moments in a term at which a server could send. Messages of that term may be logged later.
  */
 export interface PastTerm {
+  /** The last moment of the term. Undefined until the server leaves the term. */
   end?: Moment;
   /** By sender, the index that it had taken and not acknowledged. */
   owed?: ReadonlyMap<number, number>;
   heard?: ReceivedInTerm;
+  /** The moment after it began its election. */
   asCandidate?: Moment;
   /**
    * By candidate. Only an allowed rule leads to a second one. Without `ask`, the vote is for
@@ -56,6 +58,7 @@ export interface PastTerm {
   asVoter?: Map<number, Moment & { readonly ask: Message | undefined }> | undefined;
   /** By candidate, while the lines show no vote: when the server may have voted for it. */
   asked?: Map<number, Moment & { readonly ask: Message }> | undefined;
+  /** The moment before it stepped down. Undefined if it has not led, or leads again. */
   asLeader?: Moment | undefined;
 }
 
@@ -63,8 +66,11 @@ export interface PastTerm {
  * What the lines since a restart have shown about the term and vote that a server found on disk.
  */
 export interface Recovery {
+  /** The server's term after the last rollback. Once it is in a later term, the recovery ends. */
   term: number;
+  /** Whether a line since the restart has had currentTerm. A later line then rolls no term back. */
   isTermKnown: boolean;
+  /** The same for votedFor. */
   isVoteKnown: boolean;
 }
 
@@ -101,6 +107,7 @@ export class Server extends ServerView {
   commits: Message[] = [];
   /** The last value that a line showed of each variable. */
   shown: LoggedState = {};
+  /** Whether any of its lines has had `log` or lastLogIndex. */
   showsLog = false;
   /** What is unknown about it because its lines left fields out. */
   readonly guesses = {
@@ -113,6 +120,7 @@ export class Server extends ServerView {
     /** It has sent a snapshot without saying how far that reaches. */
     hasHiddenSnapshot: false,
   };
+  /** Whether any of its lines has sent a reply to entries or to a snapshot. */
   showsReplies = false;
   /** The lowest index at which its lists of applied commands may end. */
   listedUpTo = 0;
@@ -163,7 +171,8 @@ export class Server extends ServerView {
   }
 
   /**
-   * Takes a step, and returns the message if it sends one.
+   * Takes a step, and returns the message that it sends. For an action that sends none the result
+   * is null, despite its type.
    *
    * @throws LineFails if the spec refuses
    */
@@ -215,6 +224,7 @@ export class Cluster {
   readonly notes = new Notes();
   readonly harmless = new HarmlessValues();
   readonly servers: Server[] = [];
+  /** How many elections were won. A leader at the start counts as one. */
   leaders = 0;
   /** How many entries were appended by calls that do not log them. */
   unshownEntries = 0;

@@ -20,7 +20,10 @@ interface EntryContent {
   names: string | undefined;
   types: LoggedEntry["types"];
   configuration: LoggedEntry["configuration"];
-  /** How many fields it has in a log. A message may have other fields than a log. */
+  /**
+   * How many fields it has in a log; 0 until a log shows any. A message may have other fields than
+   * a log.
+   */
   fieldsInLog: number;
   /** Whether any line has shown the entry. */
   isSeen: boolean;
@@ -31,6 +34,7 @@ export class Commands {
   lacksConfiguration = false;
   /** Whether a line showed an entry that is known only as a part of an initial snapshot. */
   hasHiddenEntry = false;
+  /** By the number of a command. Only IN_SNAPSHOT has no content. */
   readonly #contents: (EntryContent | undefined)[] = [undefined];
 
   /** The number for a new entry. */

@@ -140,7 +140,8 @@ function responseAnswers({
   const answers = { ResponseIsOfThisTerm: isOfThisTerm, IsAcknowledgement: request !== null };
   if (request === null || !isOfThisTerm) return answers;
   const { index } = request;
-  const waits =
+  // A quorum has the entry, so only its term keeps the leader from committing it.
+  const waitsForOwnTerm =
     index > server.commitIndex &&
     server.termAt(index) !== server.term &&
     cluster.spec.couldCommit(server.id, index);
@@ -148,6 +149,6 @@ function responseAnswers({
     ...answers,
     MatchIndexAfter: index < (before.matches[cluster.idOf(received.from) - 1] ?? 0),
     HoldersOf: cluster.spec.couldCommit(server.id, server.lastIndex),
-    ...(waits ? { EntryIsOfThisTerm: false } : {}),
+    ...(waitsForOwnTerm ? { EntryIsOfThisTerm: false } : {}),
   };
 }

@@ -73,21 +73,26 @@ function noteReplicationDifferences({
   kept,
 }: TakenCall): void {
   const isRequest = request?.type === "Entries" && request.term === server.term;
-  const follows = isRequest && before.termAt(request.index) === request.indexTerm;
+  const followsOnLog = isRequest && before.termAt(request.index) === request.indexTerm;
   // These notes say that the loss was safe. Behind an allowed rule, nothing shows that.
   if (kept < before.lastIndex && kept === server.lastIndex && !allowed.isLineWaived) {
-    const cause = isRequest && !follows ? "CutsAtRefusal" : "EntriesAgree";
+    const cause = isRequest && !followsOnLog ? "CutsAtRefusal" : "EntriesAgree";
     notes.add(call.isRestart ? "RecoveredLog" : cause);
   }
   if (!isRequest || call.isRestart) return;
   const reply = call.sent.find(({ type }) => type === "AppendEntriesResponse");
-  if (reply?.success === false && follows && request.index >= (server.shown.snapshotIndex ?? 0)) {
+  // A server cannot compare an entry that it has compacted, so that refusal has a reason.
+  if (
+    reply?.success === false &&
+    followsOnLog &&
+    request.index >= (server.shown.snapshotIndex ?? 0)
+  ) {
     notes.add("NeedlessRefusal");
   }
   // A heartbeat that names no entry relies on earlier requests by design.
   if (call.received?.prevLogIndex === undefined) return;
   if ((reply?.matchIndex ?? request.last) !== request.last) notes.add("AcknowledgedIndex");
-  const covered = follows ? Math.min(request.leaderCommit, request.last) : 0;
+  const covered = followsOnLog ? Math.min(request.leaderCommit, request.last) : 0;
   const known = Math.max(covered, server.shown.commitIndex ?? before.commitIndex);
   if ((call.state.commitIndex ?? 0) > known) notes.add("CommitIndexWithin");
 }
@@ -114,9 +119,10 @@ function noteIndexDifferences(taken: TakenCall): void {
 function noteLeaderDifferences({ cluster: { notes }, call, server, before }: TakenCall): void {
   const { commitIndex, matchIndex, nextIndex } = call.state;
   const { shown } = server;
-  const hasCounted = (commitIndex ?? 0) > before.commitIndex && before.role === "Leader";
-  const hasOwn = server.termAt(server.commitIndex) === server.term;
-  if (hasCounted && hasOwn && server.termAt(commitIndex ?? 0) !== server.term)
+  const commitsAsLeader = (commitIndex ?? 0) > before.commitIndex && before.role === "Leader";
+  // `reachCommit` takes the spec on to an entry of this term, although the line stops before it.
+  const specEndsInOwnTerm = server.termAt(server.commitIndex) === server.term;
+  if (commitsAsLeader && specEndsInOwnTerm && server.termAt(commitIndex ?? 0) !== server.term)
     notes.add("EntryIsOfThisTerm");
   for (const { leaderCommit } of call.sent) {
     if (leaderCommit !== undefined && leaderCommit < (shown.commitIndex ?? 0))
@@ -128,7 +134,7 @@ function noteLeaderDifferences({ cluster: { notes }, call, server, before }: Tak
     });
   }
   nextIndex?.forEach((index, peer) => {
-    const isChoice = index > (matchIndex?.get(peer) ?? 0) && index <= server.lastIndex + 1;
-    if (!isChoice && peer !== server.name) notes.add("NextIndexChoices");
+    const isInRange = index > (matchIndex?.get(peer) ?? 0) && index <= server.lastIndex + 1;
+    if (!isInRange && peer !== server.name) notes.add("NextIndexChoices");
   });
 }

@@ -11,14 +11,17 @@ import { shownEnd } from "./logs.ts";
 /** After a call has passed, records what its missing fields leave unknown. */
 export function noteGuesses(server: Server, { state, received, sent, isRestart }: Call): void {
   const { guesses } = server;
-  const isHidden = shownEnd(state) === undefined;
-  const mayDiffer = () =>
+  // A line that shows the end of the log ends both guesses about the log.
+  const hidesLog = shownEnd(state) === undefined;
+  // A crash may lose entries that were not acknowledged, or undo a truncation.
+  const crashMayChangeLog = () =>
     server.promised < server.lastIndex ||
     server.cluster.spec.beforeTruncations(server.id).length > 0;
+  // Without a reply, nothing shows whether the server has stored the entries.
   const mayHaveTaken = (received?.entries?.length ?? 0) > 0 && sent.length === 0;
-  guesses.mayHaveAppended = isHidden && (guesses.mayHaveAppended || server.role === "Leader");
-  guesses.mayHaveOtherLog ||= mayHaveTaken || (isRestart && mayDiffer());
-  guesses.mayHaveOtherLog &&= isHidden;
+  guesses.mayHaveAppended = hidesLog && (guesses.mayHaveAppended || server.role === "Leader");
+  guesses.mayHaveOtherLog ||= mayHaveTaken || (isRestart && crashMayChangeLog());
+  guesses.mayHaveOtherLog &&= hidesLog;
   guesses.hasHiddenSnapshot ||= sent.some(hidesSnapshotIndex);
 }
 

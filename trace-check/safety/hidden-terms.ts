@@ -43,6 +43,8 @@ function mayBeIgnored({ type }: LoggedMessage): boolean {
 export function lowestTerm(server: Server, { state, received, sent, isRestart }: Call): number {
   let term = Math.max(server.term, received === null || mayBeIgnored(received) ? 0 : received.term);
   for (const message of sent) if (message.type !== "PreVote") term = Math.max(term, message.term);
+  // A log that has grown without a restart has no entry of a later term than its server's. After a
+  // restart it may have one: entries can reach the disk before their term does.
   if (!isRestart && (shownEnd(state) ?? 0) > server.lastIndex) {
     term = Math.max(term, state.log?.entries.at(-1)?.term ?? state.lastLogTerm ?? 0);
   }

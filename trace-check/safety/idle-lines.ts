@@ -24,6 +24,7 @@ export function repeatsOnly(server: Server, call: Call): boolean {
   const { currentTerm, role, commitIndex, votedFor, lastApplied, snapshotIndex, log, ...others } =
     call.state;
   const { shown } = server;
+  // A line that left the field out may have changed the spec's value since it was last shown.
   const isSame = <Value>(logged: Value | undefined, before: Value | undefined, now = before) =>
     logged === undefined || (logged === before && logged === now);
   return (
@@ -34,6 +35,7 @@ export function repeatsOnly(server: Server, call: Call): boolean {
     isSame(lastApplied, shown.lastApplied) &&
     isSame(snapshotIndex, shown.snapshotIndex) &&
     (log === undefined || (log.entries.length === 0 && log.from === server.lastIndex + 1)) &&
+    // The remaining fields are not compared here, so a line with one of them takes its steps.
     Object.values(others).every((value) => value === undefined)
   );
 }

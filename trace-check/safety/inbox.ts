@@ -8,9 +8,9 @@ import type { Message } from "./state.ts";
 
 /** What a logged message is in the spec. */
 export interface Sent {
-  /** Null if it claims nothing. */
+  /** Null if it claims nothing, such as a refusal or a pre-vote. The spec has no such message. */
   readonly message: Message | null;
-  /** The committed entry that the message also names, if any. */
+  /** The committed entry that the message also names, as a Commit message. Otherwise null. */
   readonly commit: Message | null;
 }
 
@@ -77,7 +77,10 @@ export class Route {
    * that a receiver logged too, and the values of those fields.
    */
   readonly #tables = new Map<number, Map<number, Map<string, Sent>>>();
-  /** The acknowledgements that were logged without their index, by that index. */
+  /**
+   * The acknowledgements that their sender logged without an index, by the index that `send` gave
+   * them. Undefined until there is one.
+   */
   bareAcks: Map<number, Message> | undefined;
   /**
    * The only vote, or request for a vote, on this route. It is set once a line sends or receives

@@ -101,9 +101,13 @@ function isInstalled(
 ) {
   const { from, entries } = state.log as LoggedLog;
   const { index } = snapshot;
+  // The program keeps the entries of a snapshot in its log, and the line shows the last of them.
   if (from <= server.confirmed + 1 && entries[index - from]?.term === snapshot.indexTerm)
     return true;
   if (state.snapshotIndex !== undefined) return index <= state.snapshotIndex;
+  // Without snapshotIndex, the only sign is a log that begins right behind the snapshot. New
+  // entries behind an old one look the same. So the old log must end before the snapshot does, or
+  // this call must have received the snapshot.
   return from === index + 1 && (index > server.lastIndex || snapshot === request);
 }
 

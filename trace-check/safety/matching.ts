@@ -69,6 +69,7 @@ export function inTerm(server: Server, logged: LoggedMessage): Server {
  * The index that a server has accepted from another in a term, and has not acknowledged yet.
  *
  * @param otherwise the index to assume if it owes no reply in its present term
+ * @returns undefined if the term is another one, and no reply is known to be owed from it
  */
 export function owedBy(
   server: Server,
@@ -83,7 +84,7 @@ export function owedBy(
 /** It is below every index, so a server that owes it cannot acknowledge anything. */
 const NO_INDEX = -1;
 
-/** A message on which no step can rest. */
+/** A message on which no step can rest. It counts as sent. */
 const NO_CLAIM: Sent = { message: null, commit: null };
 
 export function routeOf(cluster: Cluster, { type, from, to, term }: LoggedMessage): Route {
@@ -100,35 +101,56 @@ export function isBareAck({ type, success, matchIndex }: LoggedMessage): boolean
 }
 
 /**
- * The sent message that matches a received one. Undefined if none was sent so far.
+ * The sent message that matches a received one. The two must agree in the fields that both lines
+ * log.
  *
- * A refusal needs no sender, because the spec lets nobody rely on it. Any other message must agree
- * with a sent one in the fields that both lines log.
+ * @returns undefined if no line has sent it so far. The call then waits, or `sendUnlogged` decides.
+ * A result whose `message` is null is a match: that message enables no step of the spec.
  */
 export function sentAs(cluster: Cluster, logged: LoggedMessage): Sent | undefined {
+  // The spec lets nobody rely on a refusal, so it needs no sender. But its receiver may rely on a
+  // committed entry that it names.
   if (isRefusal(logged) && logged.commit === undefined) return NO_CLAIM;
   const route = routeOf(cluster, logged);
-  const claimsNothing =
+  // The last case is a message that does not say yes or no. Its sender's line decides what it is.
+  const mayClaimNothing =
     isRefusal(logged) ||
     logged.type === "PreVote" ||
     (logged.success ?? logged.voteGranted) === undefined;
   const matches = ({ message }: Sent) =>
     message === null
-      ? claimsNothing
+      ? mayClaimNothing
       : !isRefusal(logged) && !firstMismatch(cluster, logged, message);
   const exact = route.findExact(logged);
+  // `send` has compared the same fields with the spec's message. Only the entries can still differ,
+  // because a route knows only their number.
   if (exact !== undefined && (logged.entries === undefined || matches(exact))) return exact;
-  // Its sender may have logged it without the index that its receiver logs.
-  const { commit, matchIndex } = logged;
-  const bare = commit === undefined && matchIndex !== undefined && route.bareAcks?.get(matchIndex);
-  const others = bare ? [{ message: bare, commit: null }] : [];
-  return [...route.findCompatible(logged), ...others].find(matches);
+  const bare = sentWithoutIndex(route, logged);
+  return [...route.findCompatible(logged), ...bare].find(matches);
 }
 
-/** Whether this is a vote, or a request for one, that its sender could send and did not log. */
+/**
+ * The acknowledgement of this matchIndex, if its sender logged it without an index. Such replies
+ * all look the same, so `findCompatible` finds only the highest of them.
+ */
+function sentWithoutIndex(route: Route, { commit, matchIndex }: LoggedMessage): readonly Sent[] {
+  // `bareAcks` does not keep the committed entry that a reply named, so it cannot confirm one.
+  if (commit !== undefined || matchIndex === undefined) return [];
+  const message = route.bareAcks?.get(matchIndex);
+  return message ? [{ message, commit: null }] : [];
+}
+
+/**
+ * Whether this is a vote, or a request for one, that its sender could send and did not log. Call it
+ * only if `sentAs` has found nothing.
+ */
 export function isUnloggedBallot(cluster: Cluster, logged: LoggedMessage): boolean {
   const { type, term, commit } = logged;
-  if (commit !== undefined || !routeOf(cluster, logged).isEmpty) return false;
+  // Only the sender's own line sends a committed entry. This also keeps out each refusal, because
+  // `sentAs` accepts one that names no such entry.
+  if (commit !== undefined) return false;
+  // The sender does log such messages to this receiver in this term, and none of them matches.
+  if (!routeOf(cluster, logged).isEmpty) return false;
   const past = cluster.server(logged.from).past.get(term);
   if (type === "RequestVoteRequest") return past?.asCandidate !== undefined;
   return type === "RequestVoteResponse" && past?.asVoter?.has(cluster.idOf(logged.to)) === true;

@@ -28,7 +28,8 @@ const MAX_TERMS_AHEAD = 64;
 /**
  * What a call must wait for. Null if it can be judged now.
  *
- * @param found the received message, if it was sent
+ * @param found the result of `sentAs`. Undefined if the call receives nothing, or if no line has
+ * sent its message so far.
  * @param isInOrder whether the lines so far were in the order of time
  */
 export function waitOf(
@@ -52,6 +53,7 @@ export function waitOf(
       !isInOrder && sender.shownTerm <= term && sender.term < term + MAX_TERMS_AHEAD;
     return mayBeLater ? waitAt(term) : null;
   }
+  // The index in the message. Null if no line has sent it, and it is no unlogged acknowledgement.
   const index = found === undefined ? unloggedAck(cluster, received) : (found.message?.index ?? 0);
   if (index === null) return waitAt(MESSAGE_REQUIRED);
   // A sender that logs its replies will probably log this one too.

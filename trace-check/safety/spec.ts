@@ -177,8 +177,10 @@ export class SafeSpec {
     const step = { action, server, message, args };
     const after = moment && this.#after(moment.state, step);
     if (!after) return null;
-    const promises = after.promised !== moment.state.promised;
-    if (promises && !this.#carryPromise(server, promiseIn(after, server), moment.time)) return null;
+    // A variable that a step leaves unchanged keeps its object.
+    const mayPromise = after.promised !== moment.state.promised;
+    if (mayPromise && !this.#carryPromise(server, promiseIn(after, server), moment.time))
+      return null;
     if (after.shown !== moment.state.shown) this.#carryShown(server, shownIn(after, server));
     const sent = sentIn(after);
     this.steps?.push({ ...step, sent, time: moment.time });
@@ -263,6 +265,7 @@ export class SafeSpec {
    * sent.
    */
   #moveTo(after: State, step: SpecStep): Message | null {
+    // A step Claim… leaves `messages` unchanged. It then still has what an earlier step sent.
     const sent = after.messages === this.state.messages ? null : sentIn(after);
     if (TRUNCATING_ACTIONS.has(step.action)) {
       const earlier = this.#truncations.get(step.server)?.slice(1 - MAX_TRUNCATIONS) ?? [];
@@ -298,6 +301,7 @@ export class SafeSpec {
   }
 }
 
+/** In SafeSteps, `messages` has only what the last step sent. Null if that sent nothing. */
 function sentIn({ messages }: State): Message | null {
   const value = (messages as SetValue).list()[0];
   return value === undefined ? null : new Message(value);

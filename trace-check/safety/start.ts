@@ -37,7 +37,7 @@ export class Start {
   readonly #leaders = new Map<number, string>();
   #committed: readonly Value[] = [];
   #firstTerm = 1;
-  /** The server that still leads the first term. */
+  /** The server that still leads the first term. Null if the trace must begin with an election. */
   leader: string | null = null;
   /** The lines that gave the states. */
   readonly calls: Call[] = [];
@@ -83,6 +83,8 @@ export class Start {
     const shown = (state.log?.entries ?? []).map((entry, position) =>
       this.#entry(hidden.length + position, entry, this.#isWitness(server)),
     );
+    // `concat` would copy a snapshot of millions of entries. `#snapshot` and `compressStart` also
+    // walk a shared array only once.
     return shown.length === 0 ? hidden : hidden.concat(shown);
   }
 
@@ -145,16 +147,25 @@ export class Start {
     return last === undefined || (own !== undefined && termOf(own) === termOf(last));
   }
 
-  /** Whether the leader of this term can still lead: no state shows a later leader. */
+  /**
+   * Whether the leader of this term can still lead. No log may have an entry of a later term. And
+   * start-leader.ts must be able to give each server its uncommitted entries of this term.
+   *
+   * @param term 0 if no initial state is a leader's
+   */
   #stillLeads(term: number, begun: readonly string[]): boolean {
     const leader = this.#leaders.get(term);
     if (term === 0 || leader === undefined || !this.#hasCommitted(leader)) return false;
     return [...this.#states].every(([server, { currentTerm }]) => {
       const log = this.logOf(server);
       if (log.length > 0 && termOf(log.at(-1) as Value) > term) return false;
-      const isPrefix = this.logOf(leader)[log.length - 1] === log.at(-1);
-      const canTakeThem = isPrefix && currentTerm === term && !begun.includes(server);
-      return canTakeThem || this.#lengthBefore(term, log) === log.length;
+      // `#entry` gives equal entries one object, so `===` compares them.
+      const endsInLeadersLog = this.logOf(leader)[log.length - 1] === log.at(-1);
+      // The leader can send only entries that it has. The step Take needs the leader's term. A
+      // server that has begun keeps its state, so it takes no steps of the start.
+      const canTakeEntries = endsInLeadersLog && currentTerm === term && !begun.includes(server);
+      // Otherwise it must have no uncommitted entry of this term.
+      return canTakeEntries || this.#lengthBefore(term, log) === log.length;
     });
   }
 
@@ -198,11 +209,13 @@ export class Start {
     }
     if (known.length === index) return known;
     const hidden = record(ENTRY, [term, IN_SNAPSHOT, this.configuration]);
+    // One object fills all indexes, so that `compressStart` sees them as one run.
     return known.concat(new Array<Value>(index - known.length).fill(hidden));
   }
 
   /**
-   * The spec's value for an entry of an initial log. Equal entries of two logs get the same value.
+   * The spec's value for an entry of an initial log. Equal entries of two logs get the same object.
+   * `#stillLeads` relies on that.
    */
   #entry(position: number, logged: LoggedEntry, isOfWitness: boolean): Value {
     for (const log of this.#logs.values()) {

@@ -14,22 +14,31 @@ export interface LastEntry {
   readonly term: number | undefined;
 }
 
-/** The last entry of a restarted server, if neither earlier lines nor this one brought it. */
+/**
+ * The last entry of a restarted server, if neither earlier lines nor this one brought it. Otherwise
+ * null.
+ */
 export function unloggedEntry(server: Server, { state, received }: Call): LastEntry | null {
   const { log } = state;
   let index = shownEnd(state) ?? 0;
-  const brought = (received?.prevLogIndex ?? 0) + (received?.entries?.length ?? 0);
+  const requestEnd = (received?.prevLogIndex ?? 0) + (received?.entries?.length ?? 0);
+  // The snapshot of this call brings the whole log.
   if (received?.lastIncludedIndex === index) return null;
   let term = log?.entries.at(-1)?.term ?? state.lastLogTerm;
-  const after = received?.prevLogIndex ?? 0;
+  const prevLogIndex = received?.prevLogIndex ?? 0;
   // If the request of this call brings the end of the log, only the entry before it needs a source.
-  if (received?.type === "AppendEntriesRequest" && brought >= index && after < index) {
-    index = after;
+  if (received?.type === "AppendEntriesRequest" && requestEnd >= index && prevLogIndex < index) {
+    index = prevLogIndex;
     term = log?.entries[index - log.from]?.term;
   }
   const isKnown =
     index <= server.lastIndex && (term ?? server.termAt(index)) === server.termAt(index);
   return isKnown ? null : { index, term };
+}
+
+/** Whether the server leads, and may have appended an entry of this term itself. */
+export function mayBeOwnEntry(server: Server, term: LastEntry["term"]): boolean {
+  return server.role === "Leader" && (term ?? server.term) === server.term;
 }
 
 /**
@@ -40,7 +49,7 @@ export function unloggedReceipts(server: Server, call: Call): readonly Message[]
   const entry = unloggedEntry(server, call);
   if (entry === null) return [];
   const { index, term } = entry;
-  if (server.role === "Leader" && (term ?? server.term) === server.term) return [];
+  if (mayBeOwnEntry(server, term)) return [];
   const sent = [
     ...server.inbox.between(server.term, call.state.currentTerm ?? Number.POSITIVE_INFINITY),
   ];
@@ -54,6 +63,7 @@ export function unloggedReceipts(server: Server, call: Call): readonly Message[]
   };
   const [carrier] = sent.filter(brings).sort((a, b) => b.term - a.term);
   if (carrier === undefined) {
+    // The crash may have undone a truncation. That needs no message.
     if (formerLog(server, index, term) !== undefined) return [];
     // A candidate may have won, and appended the entry itself.
     const votes = sent.filter((each) => each.type === "Vote" && each.term === server.term);

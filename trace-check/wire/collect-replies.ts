@@ -8,7 +8,7 @@
  */
 import { FormatError } from "../../src/trace/error.ts";
 import type { LoggedMessage } from "../handlers/call.ts";
-import type { Claim, Facts, WireServer } from "./facts.ts";
+import { type Claim, type Facts, heartbeatKey, type WireServer } from "./facts.ts";
 import type { At, MessageEvent } from "./format.ts";
 import { NO_INDEX } from "./format.ts";
 import type { Gaps } from "./gaps.ts";
@@ -20,7 +20,7 @@ interface Yes {
   readonly at: At;
   /** Without an id, these are only the first and the best request of the reply's term. */
   readonly requests: readonly WireRequest[];
-  /** Undefined if the requests are of different terms. */
+  /** Undefined if the requests are of different terms, or if the yes may answer a pre-vote. */
   readonly term: number | undefined;
 }
 
@@ -72,6 +72,7 @@ export function collectOwnVote(
 function pair(server: WireServer, { kind, message, at }: MessageEvent): Yes | undefined {
   const isSent = kind === "sent";
   const peer = isSent ? message.to : message.from;
+  // A sent reply answers a received request, and a received reply a sent one.
   const route = server.route(!isSent, peer);
   const isVote = message.type === "RequestVoteResponse";
   if (message.id === undefined) {
@@ -162,14 +163,17 @@ function acknowledge(facts: Facts, server: WireServer, yes: Yes): void {
   // Some Rafts say yes to a heartbeat without a look at their log. So only entries are promised.
   const hasEntries = id !== undefined && requests.every((it) => it.count > 0);
   if (id !== undefined && !hasEntries && matchIndex === undefined) {
-    const key = `${to} ${id}`;
+    const key = heartbeatKey(to, id);
     if (server.heartbeats.get(key) !== true) server.heartbeats.set(key, isFounded());
   }
   if (term === undefined || (!hasEntries && matchIndex === undefined)) return;
   // A snapshot has only committed entries, so a server may install it in any later term.
   if (id !== undefined && requests.some((it) => it.kind === "snapshot")) return;
+  // Without matchIndex, the server is held only to the shortest request that it may answer.
   const index = matchIndex ?? requests.reduce((low, it) => Math.min(low, endOf(it)), Infinity);
+  // As in SafeRaft, an acknowledgement of 0 does not bind its sender to the term.
   if (index > 0) showTerm(facts, server, yes, term);
+  // A matchIndex below the entry that a request names does not claim to have that entry.
   if (hasEntries && !isFounded() && requests.every((it) => index >= it.index)) {
     const request = requests.reduce((low, each) => (each.index < low.index ? each : low));
     server.unfounded.push({ at, term, request });

@@ -169,11 +169,13 @@ function hear(server: WireServer, message: LoggedMessage, request: WireRequest):
   );
   const tenure = server.tenure(request.term);
   tenure.compared = Math.max(tenure.compared, request.index + request.count);
+  // `HasHeard` of spec/Wire.tla: only such a request can end a promise of this server.
   const showsLog = request.indexTerm > 0 || request.count > 0 || request.kind === "snapshot";
   const mustRefuse = request.term < (server.shown?.term ?? 0);
   if (showsLog && !mustRefuse) tenure.heard ??= request.at;
   if (request.kind === "snapshot") {
     server.highestSnapshot = Math.max(server.highestSnapshot, request.index);
+    // A snapshot without lastIncludedTerm may have entries up to the term of its request.
     server.highestEntryTerm = Math.max(server.highestEntryTerm, request.indexTerm || request.term);
     return;
   }

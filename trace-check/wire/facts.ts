@@ -28,6 +28,9 @@ export interface Credit extends Claim {
   readonly heartbeat?: string | undefined;
 }
 
+/** The follower's lines set this key, and the judge of the leader looks it up. */
+export const heartbeatKey = (leader: string, id: string) => `${leader} ${id}`;
+
 /** A request for votes that a server has sent, or granted. */
 export interface Ballot {
   readonly request: WireRequest;
@@ -81,6 +84,7 @@ export class WireServer {
   mayKnow = NO_INDEX;
   readonly sent = new Map<string, RequestRoute>();
   readonly received = new Map<string, RequestRoute>();
+  /** The highest term that it has shown to others. Undefined until it shows one. */
   shown: Shown | undefined;
   /** Its last restart, and what it had shown before that. */
   restart: { readonly at: At; readonly shown: Shown } | undefined;
@@ -96,7 +100,10 @@ export class WireServer {
   /** Its requests for votes that claim a higher term than that. */
   readonly overclaims: WireRequest[] = [];
   readonly unfounded: Unfounded[] = [];
-  /** By leader and id: whether it may have had the entry in any yes to that heartbeat. */
+  /**
+   * By `heartbeatKey`: whether it may have had the entry in any yes to that heartbeat. A key is
+   * missing if its own lines have no such yes. Only `false` takes the leader's credit away.
+   */
   readonly heartbeats = new Map<string, boolean>();
 
   constructor(name: string) {
@@ -107,6 +114,7 @@ export class WireServer {
     return obtain(this.tenures, term, () => new Tenure());
   }
 
+  /** The requests that it has sent to a peer, or else those that it has received from that peer. */
   route(isSent: boolean, peer: string): RequestRoute {
     return obtain(isSent ? this.sent : this.received, peer, () => new RequestRoute());
   }
@@ -115,6 +123,7 @@ export class WireServer {
 export interface Applied {
   readonly server: string;
   readonly at: At;
+  /** Undefined if the line has no command, or if the server is a witness. */
   readonly command: AppliedValue | undefined;
   /** Whether no earlier line of the server lets it know that the index is committed. */
   readonly isEarly: boolean;

@@ -68,14 +68,19 @@ export function judgePromises(ended: Ended, server: WireServer): void {
     const shared = kept && logs.shared(kept, term);
     return kept && shared && { index: shared.index, term: shared.term, promise: kept.promise };
   };
+  // The last entry that the server must have when it enters a term. Undefined if there is none.
   let kept: PromisedEntry | undefined;
   for (const [term, { ballots, heard, promise }] of byKey(server.tenures)) {
     const afterLeader = heard === undefined ? kept : cutBy(kept, term);
     for (const ballot of ballots) {
-      const must = heard !== undefined && heard < ballot.at ? afterLeader : kept;
-      if (must === undefined || isKept(ended, ballot, must)) continue;
+      // The leader of this term can have cut the log only if the server heard it before the ballot.
+      const required = heard !== undefined && heard < ballot.at ? afterLeader : kept;
+      if (required === undefined || isKept(ended, ballot, required)) continue;
       // A crash may take back a later term, and leave what that term's leader has done to the log.
-      const rest = termsTakenBack(server, ballot).reduce<PromisedEntry | undefined>(cutBy, must);
+      const rest = termsTakenBack(server, ballot).reduce<PromisedEntry | undefined>(
+        cutBy,
+        required,
+      );
       if (rest !== undefined && !isKept(ended, ballot, rest)) accuse(ended, server, ballot, rest);
     }
     kept = afterLeader;

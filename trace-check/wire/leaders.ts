@@ -7,6 +7,7 @@ import {
   type Credit,
   eventsOf,
   type Facts,
+  heartbeatKey,
   type Tenure,
   type WireServer,
 } from "./facts.ts";
@@ -115,7 +116,7 @@ export class Leadership {
   #counts({ from, index, heartbeat }: Credit): boolean {
     const { facts, members, start } = this.#ended;
     if (heartbeat === undefined || index <= start) return true;
-    if (facts.server(from).heartbeats.get(`${this.#server.name} ${heartbeat}`) !== false)
+    if (facts.server(from).heartbeats.get(heartbeatKey(this.#server.name, heartbeat)) !== false)
       return true;
     const entryTerm = facts.logs.pointAt(this.#term, index)?.term ?? 0;
     if (!members.mayHaveWritten(from, entryTerm)) return false;
@@ -144,6 +145,7 @@ export class Leadership {
   /** Whether the leader can know by now that an index is committed. */
   #isCommitted(index: number): boolean {
     if (index <= this.#inherited || this.#hasQuorum(this.#ownFrom(index))) return true;
+    // An entry of any term is committed if all servers have it (section 5.4.2).
     return this.#holders(index).length === this.#ended.facts.servers.size;
   }
 
@@ -245,6 +247,7 @@ export class Leadership {
   /** Checks a change of the voters by the rules of section 6, at the line that first sends it. */
   #judgeChange({ index, members: next, previous }: Phase, at: At): void {
     const now = previous?.members;
+    // Null stands for voters that no message shows. Such a change cannot be judged.
     if (now === null) this.#ended.facts.admissions.add(AFTER_UNKNOWN_VOTERS);
     if (!previous || !now || !next) return;
     const term = this.#term;
@@ -266,9 +269,12 @@ export class Leadership {
       const addedOrRemoved = 2 * all.size - now.voters.length - next.voters.length;
       if (addedOrRemoved > 1) accuse("IsOneVoterApart", before);
       const { facts, start } = this.#ended;
+      // The entries of the start count as committed, and one of them may be of this term.
       const beganWithOwn = (facts.logs.stretches.get(term)?.low ?? index) <= start;
+      // As in `MayFollow` of SafeRaft, the rule is not for a single voter or for changes by apply.
       const needsOwnTerm = !facts.header.goesByApplied && now.voters.length > 1 && !beganWithOwn;
       const firstOwn = this.#lastOld + 1;
+      // If the change is the first entry of the term, no entry of the term is committed before it.
       if (needsOwnTerm && (index === firstOwn || !this.#hasQuorum(firstOwn)))
         accuse("OwnTermIsCommitted", this.#evidence, ", before it has committed in its term");
     }
@@ -284,8 +290,12 @@ const votersOf = (phase: Phase | undefined) =>
 export function highestClaim({ facts }: Ended, tenure: Tenure): Claim | undefined {
   const shifted = (claim: Claim | undefined) =>
     claim && { index: claim.index + facts.numbering.commitShift, at: claim.at };
-  const last = tenure.commits.at(-1);
-  const all = [last?.isSnapshot ? last : shifted(last), shifted(tenure.heardCommit)];
+  const highestSent = tenure.commits.at(-1);
+  // A leaderCommit may be a length, so it is shifted. The index of a snapshot is exact.
+  const all = [
+    highestSent?.isSnapshot ? highestSent : shifted(highestSent),
+    shifted(tenure.heardCommit),
+  ];
   return [...all, tenure.heardSnapshot].reduce((best, each) =>
     each && (best === undefined || each.index > best.index) ? each : best,
   );

@@ -100,12 +100,13 @@ export class Logs {
     const { base, low, lowAt, term } = stretch;
     if (base === undefined) return;
     const isBase = previous.term !== 0 && previous.term < term;
-    const isOther = isBase && (previous.index !== base.index || previous.term !== base.term);
-    if (!isOther && low > base.index) return;
-    if (!isOther && at !== lowAt && at !== base.at) return;
-    const other = isOther ? `behind ${nameOf(previous)}` : `at index ${low} or before`;
+    const isOtherBase = isBase && (previous.index !== base.index || previous.term !== base.term);
+    if (!isOtherBase && low > base.index) return;
+    // The stretch reaches down to its base. Only the messages that showed that get a finding.
+    if (!isOtherBase && at !== lowAt && at !== base.at) return;
+    const other = isOtherBase ? `behind ${nameOf(previous)}` : `at index ${low} or before`;
     const text = `the entries of term ${term} begin behind ${nameOf(base)}, and also ${other}`;
-    const evidence = isOther ? [base.at] : [base.at, lowAt];
+    const evidence = isOtherBase ? [base.at] : [base.at, lowAt];
     this.#findings.add({ rule: "LogMatching", term, at, evidence, text });
   }
 

@@ -73,10 +73,9 @@ export class Members {
         if (index > start && entry.configuration !== undefined) all.push(entry.configuration);
     this.mayChange =
       header.votersChange || all.length > 1 || header.voters.length < header.servers.length;
-    // One of two voters may remove the other, in an entry that it never sends.
-    const few = header.commitQuorum === 1 ? Number.POSITIVE_INFINITY : this.mayChange ? 2 : 1;
+    const maxVoters = maxVotersToActAlone(header.commitQuorum, this.mayChange);
     for (const voters of all.flatMap((it) => [it.voters, it.newVoters]))
-      if (voters.length <= few) for (const name of voters) this.mayLeadAlone.add(name);
+      if (voters.length <= maxVoters) for (const name of voters) this.mayLeadAlone.add(name);
     if (this.mayChange) for (const [, stretch] of byKey(logs.stretches)) this.#addPhases(stretch);
   }
 
@@ -208,6 +207,13 @@ export class Members {
   }
 }
 
+/** The most voters among which one may commit without a message: `Loners` of spec/Wire.tla. */
+function maxVotersToActAlone(commitQuorum: number | null, mayChange: boolean): number {
+  if (commitQuorum === 1) return Number.POSITIVE_INFINITY;
+  // One of two voters may remove the other, in an entry that it never sends.
+  return mayChange ? 2 : 1;
+}
+
 function isQuorumOf(servers: readonly string[], members: Voters): boolean {
   const { voters, newVoters } = members;
   return isMajority(servers, voters) && (!isJoint(members) || isMajority(servers, newVoters));
@@ -217,6 +223,7 @@ function isQuorumOf(servers: readonly string[], members: Voters): boolean {
 function isQuorumOfNext(servers: readonly string[], members: Voters): boolean {
   const { voters, newVoters } = members;
   if (isJoint(members)) return isMajority(servers, voters) || isMajority(servers, newVoters);
+  // After the removal of one other voter, half of the present voters are a majority.
   return 2 * countIn(servers, voters) >= voters.length;
 }
 

@@ -24,6 +24,7 @@ const APPLIED = new Spelling("what was applied", "index command");
 /** The lines of one server so far. */
 interface Writer {
   readonly file: string;
+  /** That of its last line. Undefined if that line had none: the next one is then not checked. */
   seq: number | undefined;
 }
 
@@ -150,11 +151,11 @@ class LineReader {
       throw new FormatError("server", problem, "Join the files of a server, the oldest first");
     }
     const isFirst = writer === undefined;
-    const last = isFirst ? 0 : writer.seq;
+    const lastSeq = isFirst ? 0 : writer.seq;
     // The numbers may begin at 0 or at 1, and again after a restart.
     const beginsAgain = (isFirst || isRestart) && seq !== undefined && seq <= 1;
-    if (seq !== undefined && last !== undefined && seq !== last + 1 && !beginsAgain) {
-      const expected = last + 1;
+    if (seq !== undefined && lastSeq !== undefined && seq !== lastSeq + 1 && !beginsAgain) {
+      const expected = lastSeq + 1;
       const problem = `${server} should go on with ${expected}, and has ${seq}: a line is lost or out of order`;
       const remedy = 'Log every line of a server in order, and "restarted" when it starts again';
       throw new FormatError("seq", problem, remedy);

@@ -13,7 +13,13 @@ import { followLog, propose, shownEnd } from "../logs.ts";
 import type { Moment } from "../spec.ts";
 import { type Message, NOBODY, ServerView } from "../state.ts";
 import { lead, raiseTerm, stepDown } from "../terms.ts";
-import { formerLog, type LastEntry, unloggedEntry, unloggedReceipts } from "../unlogged-calls.ts";
+import {
+  formerLog,
+  type LastEntry,
+  mayBeOwnEntry,
+  unloggedEntry,
+  unloggedReceipts,
+} from "../unlogged-calls.ts";
 
 /** Gives the server the term, the vote and the log that it found on its disk. @throws LineFails */
 export function recover(server: Server, call: Call): void {
@@ -35,9 +41,9 @@ function restart(server: Server, call: Call): void {
 
 /** An unexpected entry comes from a truncation that the crash undid, or from an unlogged call. */
 function explainEntry(server: Server, call: Call, { index, term }: LastEntry): void {
-  const isOwn = server.role === "Leader" && (term ?? server.term) === server.term;
-  const isUnreceived = !isOwn && unloggedReceipts(server, call)?.length === 0;
-  const former = isUnreceived ? formerLog(server, index, term) : undefined;
+  const needsNoMessage =
+    !mayBeOwnEntry(server, term) && unloggedReceipts(server, call)?.length === 0;
+  const former = needsNoMessage ? formerLog(server, index, term) : undefined;
   if (former !== undefined) recoverLog(server, former);
   else storeUnlogged(server, call, index, term);
 }
@@ -124,6 +130,7 @@ function hasLostVote(server: Server, { state, sent }: Call): boolean {
   const granted = sent.find(
     ({ term, voteGranted }) => voteGranted === true && term === server.term,
   );
+  // Null is a logged value: the server has no vote. Undefined means that the line shows nothing.
   const name = state.votedFor === undefined ? granted?.to : state.votedFor;
   if (name === undefined) return false;
   const vote = name === null ? NOBODY : server.cluster.idOf(name);

@@ -61,10 +61,11 @@ function sendReply(sending: Sending, { received }: Call, request: Message | null
   const isRequest =
     received?.type === "AppendEntriesRequest" || received?.type === "InstallSnapshotRequest";
   const answered = isRequest && received.from === logged.to ? request : null;
-  const isStale = received?.term !== logged.term;
+  const hasOtherTerm = received?.term !== logged.term;
   const { owed } = server.heard;
   server.showsReplies = true;
-  const message = logged.success === false ? null : acknowledge(sending, answered, isStale);
+  const message = logged.success === false ? null : acknowledge(sending, answered, hasOtherTerm);
+  // A reply to an earlier, shorter request leaves the reply to the longer one owed.
   if ((answered?.last ?? message?.index ?? 0) >= (owed.get(to) ?? 0)) owed.delete(to);
   return message;
 }
@@ -138,13 +139,16 @@ function sendEntries({ server, logged, to, route }: Sending): Message {
 }
 
 /**
- * An earlier request with the same fields. Most heartbeats have one, and need no step of their own.
+ * An earlier request with the same fields, or null. Most heartbeats have one, and need no step of
+ * their own.
  */
 function repeatedRequest(route: Route, logged: LoggedMessage, count: number | undefined) {
   const { prevLogIndex = 0, leaderCommit } = logged;
+  // A field that is left out depends on the leader's state, which may have changed since.
   if (count === undefined || leaderCommit === undefined) return null;
   const exact = route.findExact(logged)?.message;
   if (exact) return exact;
+  // If each message has an id of its own, `findExact` finds no repeat.
   const latest = route.latest?.message;
   const isSame = latest?.index === prevLogIndex && latest.count === count;
   return isSame && latest.leaderCommit === leaderCommit ? latest : null;
@@ -189,29 +193,48 @@ function sendCommittedEntry(server: Server, logged: LoggedMessage | OtherMessage
  * Sends an acknowledgement. Without matchIndex, the request that it answers gives its index.
  *
  * @param answered the request of this line, if the reply goes to its sender
- * @param isStale whether the reply has another term than that request
+ * @param hasOtherTerm whether the reply has another term than that request
  */
 function acknowledge(
   { server, logged, to, route }: Sending,
   answered: Message | null,
-  isStale: boolean,
+  hasOtherTerm: boolean,
 ) {
   let index = logged.matchIndex;
-  if (index === undefined && answered !== null) {
-    const claims = logged.success === true && (answered.type === "Entries" || answered.count > 0);
-    // The spec refuses this step: success says that the server accepted a request of another term.
-    if (claims && isStale && answered.type === "Entries")
-      server.use("Agree", answered, answered.last);
-    index = !isStale && (claims || answered.last <= server.confirmed) ? answered.last : 0;
-  }
+  if (index === undefined && answered !== null)
+    index = impliedIndex(server, logged, answered, hasOtherTerm);
   // A reply in a later line acknowledges everything that the server has accepted.
   index ??= owedBy(server, logged.term, to, server.agreed) ?? 0;
   const isBare = logged.matchIndex === undefined;
+  // Without an index, different acknowledgements look the same. `findExact` has only the highest.
   const sentBefore = isBare ? route.bareAcks?.get(index) : route.findExact(logged)?.message;
   if (sentBefore) return sentBefore;
   const message = sendAck(server, logged, index);
   if (isBare) route.bareAcks = (route.bareAcks ?? new Map()).set(index, message);
   return message;
+}
+
+/**
+ * The index that a reply without matchIndex acknowledges: the end of its request, or else 0. An
+ * acknowledgement of 0 promises nothing.
+ *
+ * @throws LineFails
+ */
+function impliedIndex(
+  server: Server,
+  reply: LoggedMessage,
+  request: Message,
+  hasOtherTerm: boolean,
+): number {
+  // Only the last part of a snapshot has entries in the spec. Success for another part claims none.
+  const claimsRequest = reply.success === true && (request.type === "Entries" || request.count > 0);
+  // Success says that the server accepted entries of another term than that of its reply. The spec
+  // refuses this step unless the server is in the request's term, and so names the rule.
+  if (claimsRequest && hasOtherTerm && request.type === "Entries")
+    server.use("Agree", request, request.last);
+  if (hasOtherTerm) return 0;
+  // A reply that makes no claim counts only if the spec allows the index, so it fails no line.
+  return claimsRequest || request.last <= server.confirmed ? request.last : 0;
 }
 
 /** Sends the committed entries that a line's messages of unknown types name. @throws LineFails */
