@@ -2,11 +2,11 @@
  * Maps the requests of clients and their answers to steps of SafeClients. The rules are in the
  * spec.
  */
-import type { Answered, Call } from "../handlers/call.ts";
+import { type Answered, type Call, sendsAnything } from "../handlers/call.ts";
 import { REPEATED_READ, type Undecided } from "../handlers/undecided.ts";
 import type { Wait } from "../reading/causal-order.ts";
 import type { Cluster, Server } from "../safety/cluster.ts";
-import { commitUpTo } from "../safety/commits.ts";
+import { commitUpTo, firstOfOwnTerm } from "../safety/commits.ts";
 import type { ServerView } from "../safety/state.ts";
 import { Deliveries } from "./deliveries.ts";
 import { EarlyReceipts } from "./early-receipts.ts";
@@ -166,7 +166,7 @@ export class Clients {
       const line = this.#lineOf(server, call);
       for (const each of call.answered) this.#answer(line, each);
     }
-    this.#hasSent ||= call.sent.length > 0 || call.otherSent !== undefined;
+    this.#hasSent ||= sendsAnything(call);
     this.#deliveries?.send(server, call);
   }
 
@@ -330,7 +330,5 @@ export class Clients {
  */
 function commitFor(server: Server, index: number): void {
   if (index <= server.commitIndex) return;
-  let own = index;
-  while (own < server.lastIndex && server.termAt(own) !== server.term) own++;
-  commitUpTo(server, own);
+  commitUpTo(server, firstOfOwnTerm(server, index));
 }

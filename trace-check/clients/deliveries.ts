@@ -4,7 +4,7 @@
  * latest one. This class also keeps what is certain, so that a verdict never rests on that guess in
  * silence.
  */
-import type { Call } from "../handlers/call.ts";
+import { type Call, sendsAnything } from "../handlers/call.ts";
 import { type AnyMessage, Channels, namedOrAll, type Sources } from "../handlers/channel.ts";
 import type { UndecidedReason } from "../handlers/undecided.ts";
 import type { Wait } from "../reading/causal-order.ts";
@@ -111,7 +111,7 @@ export class Deliveries {
 
   /** Gives the messages of a call what its server knows after it. */
   send(server: Server, call: Call): void {
-    if (call.sent.length === 0 && call.otherSent === undefined) return;
+    if (!sendsAnything(call)) return;
     this.#channels.send(call, this.#stampOf(server.id, call.line), this.#servers);
   }
 

@@ -37,7 +37,7 @@ export type LoggedEntry = Logged<{
   term: number;
   /** Undefined if the entry has no such field. A logged null is the text "null". */
   command: string;
-  /** Its other fields, by normalized name. A field `index` is among them, but is no content. */
+  /** Its other fields, by normalized name. A field `index` is among them, but is not content. */
   fields: ReadonlyMap<string, string>;
   /** The names in the line that reading has changed: by their spelling, or into `command`. */
   names: string;
@@ -169,6 +169,24 @@ export interface Call {
   readonly applied?: readonly AppliedValue[] | undefined;
   readonly asked?: readonly Asked[] | undefined;
   readonly answered?: readonly Answered[] | undefined;
+}
+
+/**
+ * The last index of the log in a line, without regard to a snapshot. Undefined if the line has
+ * neither `log` nor lastLogIndex.
+ */
+export function loggedEnd({ log, lastLogIndex }: LoggedState): number | undefined {
+  return log === undefined ? lastLogIndex : log.from + log.entries.length - 1;
+}
+
+/** The term of the last entry in a line. Undefined if the line does not show it. */
+export function loggedLastTerm({ log, lastLogTerm }: LoggedState): number | undefined {
+  return log?.entries.at(-1)?.term ?? lastLogTerm;
+}
+
+/** Whether a call sends a message of any type, known or not. */
+export function sendsAnything({ sent, otherSent }: Call): boolean {
+  return sent.length > 0 || otherSent !== undefined;
 }
 
 export interface HandlerHeader {

@@ -3,7 +3,7 @@
  * files of several servers have no common clock. There, an answer is earlier only if a chain of
  * messages leads from it to the line.
  */
-import type { Call } from "../handlers/call.ts";
+import { type Call, sendsAnything } from "../handlers/call.ts";
 import { Channels, namedOrAll } from "../handlers/channel.ts";
 import { lineText, type Origin } from "./violation.ts";
 
@@ -67,7 +67,7 @@ export class AnsweredBefore {
 
   /** Call it after the requests and answers of a line. */
   send(call: Call): void {
-    this.#hasSent ||= call.sent.length > 0 || call.otherSent !== undefined;
+    this.#hasSent ||= sendsAnything(call);
     this.#channels?.send(call, this.#known.get(call.server) ?? null, this.#servers);
   }
 

@@ -156,7 +156,7 @@ export class AppliedGaps {
 /** Whether an applied entry has a command or a field that the entry in the log lacks. */
 function hasExtras({ json, entry: whole }: AppliedValue, entry: LoggedEntry) {
   const { command, fields } = entry;
-  // A value that is the command, or one field of the entry, is no entry itself.
+  // A value that is only the command, or one field of the entry, adds nothing.
   if (whole === undefined || json === command) return false;
   if ([...(fields?.values() ?? [])].includes(json)) return false;
   if (command === undefined && addsCommand(whole, entry)) return true;

@@ -1,5 +1,5 @@
 /** Matches a list of applied commands against the log, from one possible start. */
-import type { AppliedValue, Call, LoggedEntry } from "../handlers/call.ts";
+import { type AppliedValue, type Call, type LoggedEntry, loggedEnd } from "../handlers/call.ts";
 import { carries, entryJson, hasNoContent, maySkip } from "../handlers/entries.ts";
 import { type Disagreement, isNoOp, type SequencePoint } from "./sequences.ts";
 import { Violation, valueText } from "./violation.ts";
@@ -190,10 +190,10 @@ export function distinct(positions: readonly Position[]): Position[] {
   );
 }
 
-/** The last index of the log that a line shows. */
-export function endOfLog({ state: { log, lastLogIndex, snapshotIndex = 0 } }: Call): number {
-  const end = log === undefined ? lastLogIndex : log.from + log.entries.length - 1;
-  return Math.max(end ?? Number.POSITIVE_INFINITY, snapshotIndex);
+/** The last index of the log that a line shows. Infinity if it shows none, so any index fits. */
+export function endOfLog({ state }: Call): number {
+  const { snapshotIndex = 0 } = state;
+  return Math.max(loggedEnd(state) ?? Number.POSITIVE_INFINITY, snapshotIndex);
 }
 
 /** Reports a lastApplied that is past the end of the line's log. */

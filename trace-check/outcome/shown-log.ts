@@ -2,7 +2,13 @@
  * One server's log as its lines show it. An entry moves to `Committed` once it is shown as
  * committed.
  */
-import type { Call, LoggedEntry, LoggedLog, LoggedMessage } from "../handlers/call.ts";
+import {
+  type Call,
+  type LoggedEntry,
+  type LoggedLog,
+  type LoggedMessage,
+  loggedEnd,
+} from "../handlers/call.ts";
 import { agrees, hasNoContent } from "../handlers/entries.ts";
 import type { Committed } from "./committed.ts";
 
@@ -221,11 +227,10 @@ export class ShownLog {
    */
   #noteEnd(call: Call): void {
     const { state, isRestart } = call;
-    const { log, lastLogIndex } = state;
-    const end = log === undefined ? lastLogIndex : log.from + log.entries.length - 1;
+    const end = loggedEnd(state);
     if (end !== undefined || mayAddEntries(call, this.#shownEnd ?? 0)) {
       this.#shownEnd = end;
-      this.#showsEntries = log !== undefined;
+      this.#showsEntries = state.log !== undefined;
     }
     this.#isUnseen = end === undefined && (isRestart || this.#isUnseen);
   }

@@ -34,7 +34,7 @@ export class Commands {
   lacksConfiguration = false;
   /** Whether a line showed an entry that is known only as a part of an initial snapshot. */
   hasHiddenEntry = false;
-  /** By the number of a command. Only IN_SNAPSHOT has no content. */
+  /** By the number of a command. Only IN_SNAPSHOT has undefined here. */
   readonly #contents: (EntryContent | undefined)[] = [undefined];
 
   /** The number for a new entry. */

@@ -12,15 +12,22 @@ export function reachCommit(server: Server, index: number): void {
     server.take("ClaimCommit", index);
     return;
   }
-  // An entry of an earlier term is committed together with the first entry of this term.
-  let ownTermIndex = index;
-  while (ownTermIndex < server.lastIndex && server.termAt(ownTermIndex) !== server.term)
-    ownTermIndex++;
+  const ownTermIndex = firstOfOwnTerm(server, index);
   if (ownTermIndex > index || indexOf(server.configuration()) > server.commitIndex) {
     commitUpTo(server, ownTermIndex);
   }
   commitOnAll(server, index);
   if (index > server.commitIndex) commit(server, index);
+}
+
+/**
+ * The first index from `from` on whose entry is of the server's term. An entry of an earlier term
+ * is committed together with that one. If there is none, the search stops at the end of the log.
+ */
+export function firstOfOwnTerm(server: Server, from: number): number {
+  let index = from;
+  while (index < server.lastIndex && server.termAt(index) !== server.term) index++;
+  return index;
 }
 
 /**

@@ -3,7 +3,7 @@
  * The real term may be higher: the server may ignore a request for a vote, or send a message
  * several terms later.
  */
-import type { Call, LoggedMessage } from "../handlers/call.ts";
+import { type Call, type LoggedMessage, loggedLastTerm } from "../handlers/call.ts";
 import type { Server } from "./cluster.ts";
 import { shownEnd } from "./logs.ts";
 import { MAX_PAST_TERMS, notePossibleVote } from "./past-terms.ts";
@@ -46,7 +46,7 @@ export function lowestTerm(server: Server, { state, received, sent, isRestart }:
   // A log that has grown without a restart has no entry of a later term than its server's. After a
   // restart it may have one: entries can reach the disk before their term does.
   if (!isRestart && (shownEnd(state) ?? 0) > server.lastIndex) {
-    term = Math.max(term, state.log?.entries.at(-1)?.term ?? state.lastLogTerm ?? 0);
+    term = Math.max(term, loggedLastTerm(state) ?? 0);
   }
   // The only voter wins an election without a message.
   const isElected = state.role === "Leader" && server.role === "Follower" && !server.hasLed;

@@ -9,11 +9,12 @@ import {
   type LoggedEntry,
   type LoggedLog,
   type LoggedState,
+  loggedEnd,
   MAX_UNSHOWN_ENTRIES,
 } from "../handlers/call.ts";
 import { entryJson } from "../handlers/entries.ts";
 import type { Cluster, Server } from "./cluster.ts";
-import { commitUpTo } from "./commits.ts";
+import { commitUpTo, firstOfOwnTerm } from "./commits.ts";
 import { mismatch } from "./faults.ts";
 import { indexOf, type Message, voterSets } from "./state.ts";
 import { stepDown } from "./terms.ts";
@@ -36,8 +37,8 @@ export const MORE_UNSHOWN_PER_CALL = 10_000;
 
 /** The last index of the log that a line shows; undefined if it shows none. */
 export function shownEnd(state: LoggedState): number | undefined {
-  const { log, lastLogIndex, snapshotIndex = 0 } = state;
-  const end = log === undefined ? lastLogIndex : log.from + log.entries.length - 1;
+  const { snapshotIndex = 0 } = state;
+  const end = loggedEnd(state);
   return end === undefined ? undefined : Math.max(end, snapshotIndex);
 }
 
@@ -318,9 +319,7 @@ function noteChange(server: Server, before: Value): void {
 function commitBeforeChange(server: Server): number {
   // The voters before the last change may have committed more, and will not count any longer.
   if (indexOf(server.configuration()) > server.commitIndex) return server.lastIndex;
-  let index = server.commitIndex;
-  while (index < server.lastIndex && server.termAt(index) !== server.term) index++;
-  return index;
+  return firstOfOwnTerm(server, server.commitIndex);
 }
 
 /**

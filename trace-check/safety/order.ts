@@ -53,7 +53,7 @@ export function waitOf(
       !isInOrder && sender.shownTerm <= term && sender.term < term + MAX_TERMS_AHEAD;
     return mayBeLater ? waitAt(term) : null;
   }
-  // The index in the message. Null if no line has sent it, and it is no unlogged acknowledgement.
+  // The index in the message. Null if no line has sent it, unless `unloggedAck` explains it.
   const index = found === undefined ? unloggedAck(cluster, received) : (found.message?.index ?? 0);
   if (index === null) return waitAt(MESSAGE_REQUIRED);
   // A sender that logs its replies will probably log this one too.

@@ -2,7 +2,7 @@
  * Where a restarted server may have got an entry that no line has shown. Both the order of the
  * lines and the phase `recover` depend on that.
  */
-import type { Call } from "../handlers/call.ts";
+import { type Call, loggedLastTerm } from "../handlers/call.ts";
 import type { Server } from "./cluster.ts";
 import { shownEnd } from "./logs.ts";
 import type { Moment } from "./spec.ts";
@@ -24,7 +24,7 @@ export function unloggedEntry(server: Server, { state, received }: Call): LastEn
   const requestEnd = (received?.prevLogIndex ?? 0) + (received?.entries?.length ?? 0);
   // The snapshot of this call brings the whole log.
   if (received?.lastIncludedIndex === index) return null;
-  let term = log?.entries.at(-1)?.term ?? state.lastLogTerm;
+  let term = loggedLastTerm(state);
   const prevLogIndex = received?.prevLogIndex ?? 0;
   // If the request of this call brings the end of the log, only the entry before it needs a source.
   if (received?.type === "AppendEntriesRequest" && requestEnd >= index && prevLogIndex < index) {

@@ -3,7 +3,7 @@
  * and before it logged the call. A crash also rolls back what had not reached the disk: a term, a
  * vote, or a truncation of the log.
  */
-import type { Call } from "../../handlers/call.ts";
+import { type Call, loggedLastTerm } from "../../handlers/call.ts";
 import type { Server } from "../cluster.ts";
 import { ReceivedInTerm } from "../cluster.ts";
 import { learnCommits } from "../commits.ts";
@@ -145,7 +145,7 @@ function rollBackTerm(server: Server, { state, sent }: Call, term: number): void
   const isNewElection = (asks || state.role === "Candidate") && term > server.shownTerm;
   const stored = isNewElection ? term - 1 : term;
   const past = server.past.get(stored);
-  const lastTerm = state.log?.entries.at(-1)?.term ?? state.lastLogTerm ?? 0;
+  const lastTerm = loggedLastTerm(state) ?? 0;
   // Otherwise the entries reached the disk before their term did, and they stay.
   if (state.currentTerm !== undefined && lastTerm <= stored) {
     const isHidden = shownEnd(state) === undefined;
