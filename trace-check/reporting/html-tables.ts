@@ -2,8 +2,17 @@
 import { withCommas } from "../../src/support/counted.ts";
 import { escapeXml as text } from "../../src/support/xml.ts";
 
-/** An entry of a log. Its command is "?" where no line shows it. */
-export type ShownEntry = { readonly term: number; readonly command: string | null };
+/** An entry of a log, as a reader sees it. `logsHtml` also compares entries by these values. */
+export type ShownEntry = {
+  /** UNKNOWN_TERM if no line shows it. */
+  readonly term: number;
+  /** Null if the logged command is null. UNKNOWN_COMMAND if no line shows it. */
+  readonly command: string | null;
+};
+
+/** These two are printed as they are. In a comparison they agree with any term or command. */
+export const UNKNOWN_TERM = 0;
+export const UNKNOWN_COMMAND = "?";
 
 type Row = readonly (string | number)[];
 
@@ -50,12 +59,14 @@ export function logsHtml(
 ): string | null {
   const differ = (position: number) => {
     const entries = logs.flatMap(([, log]) => log[position] ?? []);
-    // The term 0 and the command "?" are unknown, and agree with any.
-    const terms = new Set(entries.map(({ term }) => term).filter((term) => term > 0));
-    const commands = new Set(entries.map(({ command }) => command).filter((each) => each !== "?"));
+    const terms = new Set(entries.map(({ term }) => term).filter((term) => term > UNKNOWN_TERM));
+    const commands = new Set(
+      entries.map(({ command }) => command).filter((each) => each !== UNKNOWN_COMMAND),
+    );
     return terms.size > 1 || commands.size > 1 || (!mayLag && entries.length < logs.length);
   };
   // A snapshot is a long run of one entry. If no log changes, the last comparison still holds.
+  // `entriesOf` in recording.ts uses one object for such a run, so `===` finds it.
   const repeats = (position: number) =>
     logs.every(([, log]) => log[position] === log[position - 1]);
   const length = Math.max(0, ...logs.map(([, log]) => log.length));

@@ -10,12 +10,13 @@ import type { Call, LoggedEntry } from "../handlers/call.ts";
 import type { ServerState } from "../judging/plain-values.ts";
 import type { LoadedTrace } from "../reading/traces.ts";
 import { ServerView } from "../safety/state.ts";
-import { logsHtml, type ShownEntry } from "./html-tables.ts";
+import { logsHtml, type ShownEntry, UNKNOWN_COMMAND, UNKNOWN_TERM } from "./html-tables.ts";
 
 /** How a line changes its server. The log keeps `kept` entries, and then gets `added`. */
 export interface ServerChange {
   readonly server: string;
   readonly variables: Partial<Pick<ServerState, keyof typeof INITIAL_VALUES>>;
+  /** ALL_ENTRIES if the log stays as it is. Apply a change with `changeLog`, which knows that. */
   readonly kept: number;
   readonly added: readonly ShownEntry[];
   /** As FILE:LINE. */
@@ -102,6 +103,7 @@ export function recordingOfMessages(
 export function lastLogsHtml(judge: CallJudge): string {
   if (judge.failure === null) return "";
   const { server: failed, before, call } = judge.failure;
+  // Two copies, because `changeLog` changes one in place.
   const [old, now] = [entriesOf(judge, before), entriesOf(judge, before)];
   changeLog(now, asLogged(call));
   const all = judge.cluster.servers.map(
@@ -117,12 +119,12 @@ export function lastLogsHtml(judge: CallJudge): string {
 /** Changes a log in place. Entries that only a snapshot has are unknown. */
 export function changeLog(log: ShownEntry[], { kept, added }: ServerChange): void {
   if (kept === ALL_ENTRIES) return;
-  while (log.length < kept) log.push({ term: 0, command: "?" });
+  while (log.length < kept) log.push({ term: UNKNOWN_TERM, command: UNKNOWN_COMMAND });
   log.length = kept;
   for (const entry of added) log.push(entry);
 }
 
-/** For `kept`: the line does not show the log. */
+/** For `kept`: the line does not show the log, or its entries begin after MAX_UNKNOWN. */
 const ALL_ENTRIES = -1;
 
 /** A wrong line may claim any index. No diagram needs more unknown entries than this. */
@@ -146,19 +148,28 @@ function entriesOf({ cluster }: CallJudge, view: ServerView, after = 0): ShownEn
   const entries: ShownEntry[] = [];
   for (let index = after + 1; index <= view.lastIndex; index++) {
     const entry = view.entryAt(index);
-    // An initial snapshot is a long run of one entry.
+    // An initial snapshot is a long run of one entry. It gets one object, which `logsHtml` skips.
     const repeated = index > 1 && entry === view.entryAt(index - 1) ? entries.at(-1) : undefined;
     entries.push(repeated ?? shown(cluster.commands.logged(entry)));
   }
   return entries;
 }
 
-/** An entry for a reader. A string loses its quotes, and "?" stands for an unknown command. */
-function shown({ term = 0, command: named, fields }: LoggedEntry): ShownEntry {
+/**
+ * An entry for a reader. `logsHtml` compares the resulting texts. So if two commands get the same
+ * text here, the table of logs does not mark them as different.
+ */
+function shown({ term = UNKNOWN_TERM, command: commandJson, fields }: LoggedEntry): ShownEntry {
   // A program may spread its command over fields of its own.
   const others = [...(fields ?? [])].filter(([name]) => name !== "index").sort();
-  const command = named ?? (others.map(([, json]) => json).join(" ") || "?");
-  return { term, command: command === "null" ? null : command.replace(/^"([^"]*)"$/, "$1") };
+  const text = commandJson ?? (others.map(([, json]) => json).join(" ") || UNKNOWN_COMMAND);
+  // The text is still JSON here. So this finds the value null, and not the string "null".
+  return { term, command: text === "null" ? null : withoutQuotes(text) };
+}
+
+/** A JSON string loses its quotes, unless it has more of them inside. Any other text stays. */
+function withoutQuotes(json: string): string {
+  return json.replace(/^"([^"]*)"$/, "$1");
 }
 
 /** Fills in "?" for the fields that a message's label needs and the program left out. */

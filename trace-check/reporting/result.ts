@@ -48,7 +48,10 @@ export interface OtherFailure {
   readonly details: readonly string[];
 }
 
-/** The one verdict that every report and the exit code come from. */
+/**
+ * The one verdict that every report and the exit code come from. The order of the tests matters: a
+ * divergence counts even if other traces could not be checked.
+ */
 export function verdictOf(result: CheckResult): "holds" | "violated" | "badInput" | "environment" {
   const { traces, invalid, malformed, otherFailures = [] } = result;
   if (invalid > 0 || otherFailures.some(({ kind }) => kind === "coverage")) return "violated";

@@ -60,6 +60,7 @@ export function jsonReport(result: CheckResult): string {
     passed: hasPassed(result),
     coveredByProof: isCoveredByProof(result.allowed) && result.basis.byMessages === undefined,
     ...result,
+    // `JSON.stringify` leaves out a field that is undefined. Here that removes a field of `result`.
     rules: result.rules ?? undefined,
     notes: warning === null ? notesOf(result) : [...notesOf(result), warning],
     notComparedIn: undefined,

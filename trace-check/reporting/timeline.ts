@@ -15,8 +15,12 @@ export interface Dot {
   readonly text: string;
   /** Its position in the trace, from 0. */
   readonly position: number;
-  /** The term of its server after the event. Null if the trace does not log terms. */
+  /**
+   * The term of its server after the event. It is 0 until an event changes it, whatever the
+   * server's initial state is. Null if the header's variables do not include the term.
+   */
   readonly term: number | null;
+  /** The role of its server after the event. It is "Follower" until an event changes it. */
   readonly role: string;
 }
 
@@ -37,15 +41,19 @@ export function timelineOf(trace: TraceToCheck, divergence: number): Timeline {
   const positions = [...causes, divergence];
   const dots = positions.map((position, row): Dot => {
     const event = trace.events[position] as TraceEvent;
-    const last = (name: "currentTerm" | "role") =>
+    // An event logs only what it changes. So a value comes from the latest event that has it.
+    const latestChangesWith = (name: "currentTerm" | "role") =>
       trace.events.findLast(
         (it, at) =>
           at <= position && it.server === event.server && it.changed?.[name] !== undefined,
       )?.changed;
-    const term = variables.includes("currentTerm") ? (last("currentTerm")?.currentTerm ?? 0) : null;
+    const term = variables.includes("currentTerm")
+      ? (latestChangesWith("currentTerm")?.currentTerm ?? 0)
+      : null;
     const column = servers.indexOf(event.server);
     const text = summaryAt(trace, position);
-    return { row, column, event, text, position, term, role: last("role")?.role ?? "Follower" };
+    const role = latestChangesWith("role")?.role ?? "Follower";
+    return { row, column, event, text, position, term, role };
   });
   const arrows = dots.flatMap((to) =>
     dots.slice(0, to.row).flatMap((from) => {
