@@ -76,10 +76,13 @@ export function directCauses(
   for (let before = position - 1; before >= 0 && (pending.size > 0 || received); before--) {
     const cause = events[before] as TraceEvent;
     let isCause = cause.sent?.some(({ id }) => id === received) === true;
+    // The sender is found, so the search for it ends.
     if (isCause) received = undefined;
     for (const variable of cause.server === event.server ? pending : []) {
       const isRestart = cause.action === "Restart";
       const isWritten = isRestart || changes(cause, variable);
+      // An action that begins no role has undefined here, and a variable of no role has null. These
+      // two must not compare as equal.
       const isBegun = isRestart || ROLE_BEGUN_BY[cause.action] === ROLE_OF[variable];
       if (isBegun || (isWritten && !isAccumulated(variable))) pending.delete(variable);
       isCause ||= isWritten;
@@ -107,6 +110,7 @@ function writeFinder(event: TraceEvent, logged: readonly TraceVariable[]) {
     if (!VARIABLE[variable].isByPeer) return true;
     const peers = isLogged ? Object.keys(fieldsOf(changed[variable])) : [peerOf(cause) ?? ""];
     const known = found.size;
+    // An event that is not about one peer reads the values of all peers.
     for (const peer of peers) if (peer === (ownPeer ?? peer)) found.add(`${variable} ${peer}`);
     return found.size > known;
   };

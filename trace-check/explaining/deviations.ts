@@ -154,6 +154,7 @@ function remainingDifferences(own: Deviation, left: Deviation | null) {
   const gone = [...own.operators].flatMap(([location, name]) =>
     left.operators.has(location) ? [] : name,
   );
+  // `Guards` calls the majority of a read ConfirmersOf. Its conjunct in the action is IsMajority.
   const guards = own.guards.filter(
     ({ name }) => !gone.includes(name === "ConfirmersOf" ? "IsMajority" : name),
   );

@@ -76,6 +76,7 @@ function logText({ action, command, changed }: TraceEvent, received?: TraceMessa
   const [from, entries] = changed.log;
   if (entries.length === 0) return `, and cut its log before index ${from}`;
   const which = `${entriesText(from, from + entries.length - 1)} of its log`;
+  // What the log should have from `from` on: the leader's own new entry, or those of the request.
   let incoming: readonly TraceEntry[] = [{ term: entries[0]?.term ?? 0, command: command ?? null }];
   if (received?.type === "AppendEntriesRequest" && from > received.prevLogIndex)
     incoming = received.entries.slice(from - 1 - received.prevLogIndex);

@@ -24,9 +24,11 @@ export function loggingHints(
   const { server, action, index = 0, received = "" } = event;
   const has = (...names: string[]) => findings.some(({ name }) => names.includes(name));
   const isGuard = kind === "notEnabled";
+  // If the state is not known, -1 is below every index, so no restart is suggested.
   const applied = state?.lastApplied ?? -1;
   const sender = senderOf(received);
   // A power loss can erase the end of a file. The lost sequence numbers are then used again.
+  // So the received id names no message, or one of another type or to another server.
   const mayBeLost =
     trace.header.execution !== undefined && (kind === "notSent" || (isGuard && has("type", "to")));
   const restart = trace.events.findLast(

@@ -95,6 +95,7 @@ function rulesAgainst(
 ) {
   const { kind, findings, decisions } = divergence;
   const answerOf = (name: string) => decisions.find(({ rule }) => rule === name)?.holds ?? null;
+  // "enabled" is the placeholder of judging/verdict.ts for a refusal without a named guard.
   const guards = kind === "mismatch" ? [] : findings.filter(({ name }) => name !== "enabled");
   // A rule in a set may have allowed the event by itself. For example, a vote is free in a larger
   // term.
@@ -142,7 +143,9 @@ export function reasonOf(name: string, facts: string): Reason {
 function withSpecialCase(reason: Reason, specialCase: SpecialCase | null): Reason {
   const { name, meaning, facts } = reason;
   if (name !== specialCase?.name) return reason;
-  const adds = facts && ((meaning === undefined && name !== "sent") || name === "IsMajority");
+  // Only rules have a meaning. "sent" has none either, but is a field of the event.
+  const isVariable = meaning === undefined && name !== "sent";
+  const adds = facts && (isVariable || name === "IsMajority");
   return { ...reason, facts: adds ? `${facts} ${specialCase.text}` : specialCase.text };
 }
 

@@ -61,6 +61,7 @@ function conflictKept(
   const [leaderTerm, keptTerm] = [expected, actual].map(
     (log) => recordOf(list(log)[position]).term,
   );
+  // The entry must be one that the server had before, and entries conflict only by their terms.
   if (keptTerm !== state.logTerms[position] || keptTerm === leaderTerm) return null;
   const text = `${event.server} kept its entry ${position + 1}, which conflicts with that of ${received?.from}.`;
   const instead = `It should remove its entries from index ${position + 1} on before it appends those of ${received?.from}.`;
@@ -72,9 +73,14 @@ function voteNotGiven(
   { event, received, state }: StepContext,
   { name, expected, actual }: Finding,
 ) {
-  const [own, other] = [expected, actual].map((sent) => recordOf(list(sent)[0]).voteGranted);
+  // Each is undefined if there is no reply. A missing reply is not a refusal.
+  const [specGrants, serverGrants] = [expected, actual].map(
+    (sent) => recordOf(list(sent)[0]).voteGranted,
+  );
   const { currentTerm, votedFor } = { ...state, ...event.changed };
-  if (!own || other !== false || votedFor !== null || currentTerm !== received?.term) return null;
+  if (!specGrants || serverGrants !== false) return null;
+  // The text below says that the server has no vote in the candidate's term.
+  if (votedFor !== null || currentTerm !== received?.term) return null;
   const text = `${event.server} had not voted in term ${currentTerm}, and ${received.from}'s log is up to date. A vote that is not given costs time, not safety.`;
   return { name, text, isOnlyReason: true };
 }
@@ -96,6 +102,7 @@ function voteHeardTwice(
 ) {
   const heard = new Set<string>();
   for (let before = position - 1; before >= 0; before--) {
+    // The events of other servers are skipped. The search ends where this election began.
     const action = events[before]?.server === server ? events[before]?.action : "";
     if (action === "Timeout" || action === "HandleTimeoutNow" || action === "Restart") break;
     const vote = action === "HandleRequestVoteResponse" ? receivedBy(events, before) : undefined;

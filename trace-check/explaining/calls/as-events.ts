@@ -136,6 +136,10 @@ export function asEvents(judge: CallJudge): LoadedTrace {
   const servers = judge.cluster.servers.map((server) => server.name);
   const implementation = { name: "by handler", version: "1" };
   const hasMatches = calls.some(({ call }) => call.state.matchIndex !== undefined);
+  // For a listed variable, `causesOf` looks for an event that has it in `changed`. For any other
+  // variable, it goes by the actions that may write it. `changesOf` never writes votesGranted, and
+  // writes matchIndex only if the lines show it. Listing them would hide the votes and the
+  // acknowledgements that led to a failure.
   const variables = VARIABLES.filter(
     (it) => it !== "votesGranted" && (it !== "matchIndex" || hasMatches),
   );
@@ -144,6 +148,7 @@ export function asEvents(judge: CallJudge): LoadedTrace {
   const fault = judge.failure?.fault;
   const isClientFault =
     subject !== null && fault?.kind === "notEnabled" && fault.guard.name in CLIENT_DIAGNOSERS;
+  // Undefined leaves the search for causes to `causesOf`.
   const causes = isClientFault
     ? causesOfAnswer(
         subject,
@@ -167,7 +172,7 @@ export const INITIAL_VALUES = {
 
 /**
  * The field `changed` of a call's event: what differs from the lines before it. New entries have
- * only their terms.
+ * only their terms. If you add a variable here, see that `asEvents` lists it in the header.
  */
 function changesOf({ call: { state }, shown, kept, lastIndex }: JudgedCall): object {
   const changed: Record<string, unknown> = {};

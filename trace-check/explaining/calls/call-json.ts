@@ -12,8 +12,10 @@ import { entryJson } from "../../handlers/entries.ts";
 import type { Cluster } from "../../safety/cluster.ts";
 
 /**
- * Writes an object from plain values and from values that are JSON already. Fields without a value
- * are left out.
+ * Writes an object from plain values and from values that are JSON already.
+ *
+ * @param plain a field that is undefined is left out. Null is written, as `votedFor` needs it.
+ * @param json a field that is undefined or null is left out
  */
 function objectJson(plain: object, json: Record<string, string | null | undefined>): string {
   const mapToObject = (_: string, it: unknown) => (it instanceof Map ? Object.fromEntries(it) : it);

@@ -97,15 +97,18 @@ function receivedParts({ received, otherReceived: other, asked = [] }: Call): re
 function electionParts(judged: JudgedCall): readonly string[] {
   const { call, shown } = judged;
   const { currentTerm, votedFor, role } = call.state;
-  const isOld = hasTermFromDisk(judged);
+  const isFromDisk = hasTermFromDisk(judged);
   const parts: string[] = [];
   const isNewTerm = currentTerm !== undefined && currentTerm !== (shown.currentTerm ?? 0);
-  if (isNewTerm && !isOld) parts.push(`moved to term ${currentTerm}`);
-  const isNewVote = !isOld && votedFor !== (isNewTerm ? null : (shown.votedFor ?? null));
-  const keeps = votedFor === shown.votedFor && role === "Leader";
+  if (isNewTerm && !isFromDisk) parts.push(`moved to term ${currentTerm}`);
+  // A vote is null if the server has not voted, and undefined if the lines do not show it.
+  // A new term begins without a vote, so even a vote for the same server is new there.
+  const voteBefore = isNewTerm ? null : (shown.votedFor ?? null);
+  const isNewVote = !isFromDisk && votedFor !== voteBefore;
+  const keepsVoteAsLeader = votedFor === shown.votedFor && role === "Leader";
   if (votedFor !== undefined && isNewVote) {
     if (votedFor === null) parts.push("forgot its vote");
-    else parts.push(keeps ? "kept its vote" : `voted for ${voteText(call)}`);
+    else parts.push(keepsVoteAsLeader ? "kept its vote" : `voted for ${voteText(call)}`);
   }
   if (role !== undefined && role !== (shown.role ?? "Follower"))
     parts.push(`became ${role.toLowerCase()}`);

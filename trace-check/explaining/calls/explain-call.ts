@@ -39,6 +39,7 @@ export function explainCall(
   const conjunct = fault.kind === "notEnabled" ? conjunctOf(fault.guard) : null;
   // A name without a meaning is that of a variable.
   const { form = meaning ? "requires" : "value", isAmbiguous } = EXPLAINED_RULES.get(rule) ?? {};
+  // Only a required guard is known to be false. With null, the report names no value for the rule.
   const holds = conjunct !== null && form === "requires" ? false : null;
   const sentence = fault.kind === "note" || isAmbiguous ? undefined : meaning?.forgotten;
   const { received } = call;

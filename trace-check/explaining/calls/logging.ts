@@ -72,7 +72,7 @@ export function hintsOf(judge: CallJudge, failure: Failure, rule: string): reado
   ].filter((hint) => typeof hint === "string");
 }
 
-/** The text of a hint, or else the condition that it lacks. */
+/** The text of a hint. False and undefined both mean that the hint does not apply. */
 type PossibleHint = string | false | undefined;
 
 /** A server that restarts empty may be another run, or another server. */
@@ -105,13 +105,20 @@ function missingFieldHints(
   const { currentTerm } = state;
   const end = shownEnd(state) ?? 0;
   const hasInitial = initial.some((each) => each.server === who);
+  // The log of a first call has more entries than its message can have brought.
+  const beginsWithLog = server.calls === 1 && end > (received?.entries?.length ?? 0);
+  // The log has grown by a request that counts as a heartbeat, because it has no `entries`.
+  const grewWithoutEntries =
+    received?.type === "AppendEntriesRequest" &&
+    cluster.showsEntries &&
+    received.entries === undefined &&
+    end > before.lastIndex;
   return [
     rule === "VoteIsRecorded" &&
       "If the logger cannot see the vote, leave votedFor out. In Go and Rust, call LeaveOut or leave_out.",
     rule === "LastAppliedGrows" &&
       `Did ${who} restart here? Then log "restarted":true in this line.`,
-    server.calls === 1 &&
-      end > (received?.entries?.length ?? 0) &&
+    beginsWithLog &&
       !hasInitial &&
       `This is the first call of ${who}. If it began with a term, a log or a snapshot, log that before: a line with "initial":true (docs/handler-traces.md).`,
     !server.showsLog &&
@@ -122,10 +129,7 @@ function missingFieldHints(
     received?.type.startsWith("AppendEntries") &&
       !cluster.showsEntries &&
       "No request shows its entries, so they were taken from the leader's log. That can be wrong: log them.",
-    received?.type === "AppendEntriesRequest" &&
-      cluster.showsEntries &&
-      received.entries === undefined &&
-      end > before.lastIndex &&
+    grewWithoutEntries &&
       "Does every request show its entries? Once one does, a request without that field has none.",
     rule === "TermIsStale" &&
       call.sent.some((reply) => reply.success === true && reply.matchIndex === undefined) &&
@@ -138,8 +142,8 @@ function tooEarlyHint({ order }: CallJudge, { call, before }: Failure): Possible
   const { commitIndex = 0 } = call.state;
   const isUnprompted = call.received === null && call.sent.length === 0 && !call.isRestart;
   const [next] = order.waiting(call.server);
-  const nextIndex = next?.received?.leaderCommit ?? next?.received?.matchIndex ?? 0;
-  const isExplainedLater = commitIndex > before.commitIndex && nextIndex >= commitIndex;
+  const indexInNext = next?.received?.leaderCommit ?? next?.received?.matchIndex ?? 0;
+  const isExplainedLater = commitIndex > before.commitIndex && indexInNext >= commitIndex;
   return (
     isUnprompted &&
     isExplainedLater &&
@@ -152,6 +156,7 @@ function headerHints({ cluster }: CallJudge, { call, server, fault }: Failure): 
   const { server: who, state } = call;
   const { voters, commitQuorum } = cluster.header;
   const isCommit = fault.kind === "notEnabled" && fault.guard.name === "MayCommit";
+  // Any failure other than a refused commit has 0 holders, and so gets no hint about the quorum.
   const index = isCommit ? Number(fault.step.args[0]) : 0;
   const holders = index > 0 ? server.matches.filter((match) => match >= index).length : 0;
   return [
