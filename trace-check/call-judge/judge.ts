@@ -232,6 +232,7 @@ export class CallJudge {
     // The second judge goes first, because the mapping needs to know how far the lists of applied
     // commands reach. Its violation is thrown later: a false rule explains the harm better.
     const violation = this.outcome.take(call, this.#isInOrder);
+    // With 0, the mapping applies no entry for a list in a call that has a violation.
     if (call.applied !== undefined)
       server.listedUpTo = violation ? 0 : this.outcome.listedUpTo(server.name);
     this.#current = { call, server, before };

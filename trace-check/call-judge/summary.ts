@@ -122,6 +122,7 @@ export function runOf({ name, cluster: { spec, servers }, failure }: CallJudge):
     all.map(({ sent }, position) => [sent, position + 1]),
   );
   const lastUse = new Map(all.map(({ message }, position) => [message, position]));
+  // Null stands for no message. Without it, such a step gets 0 and false below.
   sentAt.delete(null);
   lastUse.delete(null);
   return {

@@ -49,6 +49,8 @@ export class EtcdCalls {
     const pending = this.#pending.get(server) as Pending;
     const incarnation = incarnations[pending.restarts] as Incarnation;
     const isRestart = line === incarnation.restart;
+    // The line of the restart comes after the end of the crashed incarnation, and must stay.
+    // `crash` is set only if the trace ends before a restart has shown what the disk had.
     if (!isRestart && line > Math.min(incarnation.end, crash?.line ?? line)) {
       if (name !== "InitState" && name !== "ApplyConfChange") this.lostLines++;
       return null;
@@ -89,7 +91,9 @@ export class EtcdCalls {
   #messageIn({ name, line, message }: EtcdEvent, incarnation: Incarnation): LoggedMessage | null {
     if (message === null || message.from === message.to) return null;
     const { deliveries } = this.#survey;
-    // An acknowledgement may have waited for a disk write that never finished.
+    // A send is lost if its acknowledgement waited for a disk write that never finished.
+    // A heartbeat's reply leaves before the write. Its receipt is dropped if a crash has rolled
+    // back the line that sent it.
     const isLost = name.startsWith("Send")
       ? message.type === "MsgAppResp" &&
         line > incarnation.stored &&

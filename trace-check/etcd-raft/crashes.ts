@@ -17,9 +17,9 @@ interface Batch {
 
 /** A server from one start to the next. */
 export class Incarnation {
-  /** The last line whose state the next start found on the disk. */
+  /** The last line whose state the next start found on the disk. Infinite if no start follows. */
   stored = Number.POSITIVE_INFINITY;
-  /** The line that shows what the next start found. */
+  /** The line that shows what the next start found. Null if no start follows. */
   restart: number | null = null;
   batch: Batch = { incarnation: this, end: Number.POSITIVE_INFINITY };
   /** The last batch with a message that was received. */
@@ -45,8 +45,9 @@ export class Incarnation {
   }
 
   /**
-   * Finds the last line whose state reached the disk: the latest that has the term, vote and log of
-   * the restart.
+   * Finds the last line whose state reached the disk: the latest Ready that has the term, vote and
+   * log of the restart, or else `last`. A line that also has its commit index is preferred. If no
+   * line fits, the latest Ready counts.
    *
    * @param last the line before the crash
    */

@@ -13,6 +13,11 @@ interface SurveyedServer {
   crash: EtcdEvent | null;
 }
 
+/** Whether all lines of the server so far belong to its first start. */
+function isInFirstStart({ start, last }: SurveyedServer): boolean {
+  return start === last;
+}
+
 export class Survey {
   readonly servers = new Map<string, SurveyedServer>();
   /** The names of all servers, including those that logged no line. */
@@ -43,7 +48,7 @@ export class Survey {
     for (const each of [...event.voters, ...event.changes.map((change) => change.server)])
       this.names.add(each);
     const surveyed = this.servers.get(server);
-    if (surveyed === undefined || (name === "InitState" && surveyed.start === surveyed.last)) {
+    if (surveyed === undefined || (name === "InitState" && isInFirstStart(surveyed))) {
       this.servers.set(server, {
         start: event,
         last: event,
@@ -53,10 +58,7 @@ export class Survey {
       return;
     }
     const incarnation = surveyed.incarnations.at(-1) as Incarnation;
-    if (
-      surveyed.start === surveyed.last &&
-      (name === "ApplyConfChange" || name === "BecomeFollower")
-    ) {
+    if (isInFirstStart(surveyed) && (name === "ApplyConfChange" || name === "BecomeFollower")) {
       // The line still belongs to the first start, so the server begins with its state.
       surveyed.start = event;
       if (event.voters.length > 0) this.#voters.set(server, event.voters);

@@ -73,6 +73,7 @@ function partsOf(
   // An Apply needs the commit before it. For other actions, the commit follows.
   const before = action === "Apply" ? commits.splice(0) : [];
   const send = (request: TraceMessage) => splitter.send(request);
+  // A request with an older leaderCommit was sent before the commit, and the others after it.
   parts.push(
     ...requests.filter((each) => each.leaderCommit < commitIndex).map(send),
     ...commits,
@@ -167,7 +168,10 @@ class EventSplitter {
     const peers = Object.entries(this.#changed.nextIndex ?? {}).flatMap(([peer, index]) => {
       const request = this.requests.find(({ to }) => to === peer);
       if (request === undefined) return [[peer, index]];
+      // BecomeLeader sets nextIndex just past the log as it was before this event.
       if (this.#isElected) return [[peer, this.#lastIndex + 1]];
+      // A reply of this peer has moved nextIndex to where the request begins. For any other peer,
+      // only the send has changed it.
       return this.#event.received?.startsWith(`${peer}:`) ? [[peer, request.prevLogIndex + 1]] : [];
     });
     return Object.fromEntries(peers);
@@ -196,18 +200,18 @@ export function mistakeAt(
   const request = events
     .flatMap(({ sent = [] }) => sent)
     .find(({ id }) => id === events[next]?.received);
+  // -1 is below every commitIndex. It stands for a next event that receives no such request.
   const leaderCommit = request?.type === "AppendEntriesRequest" ? request.leaderCommit : -1;
-  if (
-    action === "Apply" &&
-    changed.commitIndex !== undefined &&
-    changed.commitIndex <= leaderCommit
-  ) {
+  const isCommittedByNext =
+    changed.commitIndex !== undefined && changed.commitIndex <= leaderCommit;
+  if (action === "Apply" && isCommittedByNext) {
     const { line } = locationOf(next);
     const what = `It was logged too early. It shows what the server did on line ${line}, which comes after it.`;
     return [what, `Log it after line ${line}.`];
   }
   const earlier = events.slice(0, position).filter((event) => event.server === server);
   const applied = earlier.flatMap((event) => event.changed?.lastApplied ?? []).at(-1);
+  // lastApplied has gone back only if an earlier event showed it above 0.
   if (action === "Restart" || changed.lastApplied !== 0 || !applied) return null;
   return [
     `Did ${server} restart here? Its lastApplied went back to 0.`,

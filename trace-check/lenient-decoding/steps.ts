@@ -71,7 +71,7 @@ export class StepReader {
   readonly #converted = new Set<string>();
   /** By server, how many events were added by splitting broadcasts. */
   readonly #added = new Map<unknown, number>();
-  /** Maps the logger's own id of a message to the format's id. */
+  /** Maps the logger's own id to the format's, if they differ. It has only this file's messages. */
   readonly #ids = new Map<string, string>();
   /** By server, the first index of the log after its snapshot. */
   readonly #logStarts = new Map<unknown, number>();
@@ -204,7 +204,10 @@ export class StepReader {
    * the logger's own: `resolveIds` converts that after all files are read.
    */
   #checked(event: MutableFields): TraceEvent {
+    // The logger's id may be a number. `#numbered` has stored it as a string.
     const received = String(event.received);
+    // The event has no receipt, or the format's id, or an id that this file has not sent so far.
+    // It is checked as it is written.
     if (!this.#ids.has(received)) return checkEvent(event, this.#form);
     return { ...checkEvent({ ...event, received: this.#ids.get(received) }, this.#form), received };
   }
@@ -265,9 +268,11 @@ export class StepReader {
     if (!Array.isArray(log)) return changed;
     const isWhole = log.every((entry) => typeof entry === "object" && !Array.isArray(entry));
     if (isWhole) this.#converted.add("whole logs");
-    // This is NaN, and so false, if the event shows no snapshot.
-    const afterSnapshot = Number(snapshotIndex) + 1;
-    const start = afterSnapshot || (this.#logStarts.get(server) ?? 1);
+    // `#line` updates `#logStarts` only after this event, so a snapshot in the event comes first.
+    // If the event has no snapshotIndex, the sum is NaN, and `||` takes the earlier start.
+    const afterNewSnapshot = Number(snapshotIndex) + 1;
+    const earlierStart = this.#logStarts.get(server) ?? 1;
+    const start = afterNewSnapshot || earlierStart;
     const [from, entries, ...rest] = isWhole ? [start, log] : log;
     return { ...changed, log: [numberOf(from), this.#valueOf("entries", entries), ...rest] };
   }
@@ -318,8 +323,10 @@ export class StepReader {
     const { log } = fieldsOf(changed);
     const entries: unknown = Array.isArray(log) ? log[1] : undefined;
     const logged = Array.isArray(entries) && entries.length === 1 ? entries[0].command : null;
-    const isJson = (text: unknown) => typeof text === "string" && /^[[{]/.test(text);
-    return own === command && !isJson(own) && isJson(logged) ? logged : own;
+    const isObjectOrList = (text: unknown) => typeof text === "string" && /^[[{]/.test(text);
+    // A command that `#command` has converted was not written as a string, and stays.
+    const lacksObjectForm = own === command && !isObjectOrList(own);
+    return lacksObjectForm && isObjectOrList(logged) ? logged : own;
   }
 }
 

@@ -15,6 +15,7 @@ export interface Wait {
 
 /** What a format knows about the order of its lines. */
 interface Ordering<Line> {
+  /** Null if the line can come next. */
   waitOf(line: Line): Wait | null;
   /** Of lines that do not wait, the one with the lowest rank comes first. */
   rankOf(line: Line): number;
@@ -23,7 +24,9 @@ interface Ordering<Line> {
 
 interface Queue<Line> {
   lines: Line[];
+  /** The position of the first line that was not taken. */
   next: number;
+  /** Why that line waits. Null if it does not, or if this call of `take` has not asked yet. */
   wait: Wait | null;
 }
 
@@ -66,6 +69,7 @@ export class CausalOrder<Line extends { readonly server: string }> {
     if (best === undefined) return undefined;
     const line = best.lines[best.next++] as Line;
     // Taken lines are removed only when they are half of the list, so that the cost stays linear.
+    // The list is thus empty once all its lines are taken. `#findStuck` relies on that.
     if (2 * best.next >= best.lines.length) {
       best.lines = best.lines.slice(best.next);
       best.next = 0;
@@ -104,6 +108,7 @@ export class CausalOrder<Line extends { readonly server: string }> {
       if (server === ANY_SERVER) {
         if (!mayContinue(ANY_SERVER)) stuck.push(...waiting);
       } else if (!this.#queues.get(server)?.lines.length) {
+        // The awaited server has no line left. If it has ended, nothing can end this wait.
         if (!mayContinue(server)) return first;
       } else if (this.#isInCycle(first, waiting.length)) stuck.push(first);
     }
@@ -138,6 +143,7 @@ export async function mergeStreams<Line extends { readonly server: string }>(
   // `lines` counts the lines of a file that were read and not taken.
   const all = files.map((file) => ({ batches: file[Symbol.asyncIterator](), lines: 0 }));
   const open = new Set(all);
+  // It never has the key ANY_SERVER. A wait for any server therefore needs every file.
   const fileOf = new Map<string | null, (typeof all)[number]>();
   // The files that must be read further before the next line can be chosen.
   const needed = new Set(all);

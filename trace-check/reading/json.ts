@@ -40,10 +40,13 @@ export function parseJson(text: string): unknown {
   if (duplicate !== null)
     throw new FormatError(duplicate, "the field is there twice", "Write it once");
   const exact = found.hasLargeNumber ? withLargeIntegers(text) : value;
+  // `noteRounded` reads the whole text again, so it runs only if one of these cheap tests holds.
   const mayBeRounded =
     found.hasMinusZero ||
     found.hasLargeNumber ||
+    // A string that begins with MARK may be taken for a large integer.
     text.includes(ESCAPED_MARK) ||
+    // A decimal may have more digits than a double holds.
     (text.includes(".") && LONG_NUMBER.test(text)) ||
     ((text.includes("e-") || text.includes("E-")) && LOSSY_EXPONENT.test(text));
   if (mayBeRounded) noteRounded(text, exact);
@@ -116,8 +119,8 @@ function quoted(text: string): string {
   if (text.length > SHORT_STRING) return JSON.stringify(text);
   for (let position = 0; position < text.length; position++) {
     const code = text.charCodeAt(position);
-    const isPlain = code >= SPACE && code <= TILDE && code !== QUOTE && code !== BACKSLASH;
-    if (!isPlain) return JSON.stringify(text);
+    const isUnescapedAscii = code >= SPACE && code <= TILDE && code !== QUOTE && code !== BACKSLASH;
+    if (!isUnescapedAscii) return JSON.stringify(text);
   }
   return `"${text}"`;
 }

@@ -44,7 +44,9 @@ export async function* linesOf(source: Source, notices?: Set<string>): AsyncGene
     line++;
     // A power loss can leave zeros at the end of a file. `trim` also removes a byte-order mark.
     const text = (whole.includes("\0") ? whole.replaceAll("\0", "") : whole).trim();
-    if (text.length < whole.length && !whole.includes(text)) noteLoss("zero bytes inside a line");
+    // If only the ends were removed, the text is still a part of the line.
+    const hadZeroInside = text.length < whole.length && !whole.includes(text);
+    if (hadZeroInside) noteLoss("zero bytes inside a line");
     if (text !== "" && line < endLine) lines.push({ text, line, hasEnd });
   });
   let decode: ReturnType<typeof decoderFor> | undefined;
@@ -92,11 +94,13 @@ function decoderFor(
 ): (bytes: Uint8Array) => Uint8Array {
   const encoding = encodingOf(first);
   const utf16 = encoding === "utf-8" ? null : new TextDecoder(encoding);
+  // Whether a lone return ends each line. Undefined until the first chunk has decided it.
   let endsWithReturns: boolean | undefined;
   return (bytes) => {
     const text = utf16?.decode(bytes, { stream: true });
     if (text?.includes(REPLACEMENT)) noteLoss("characters that are not valid UTF-16");
     const chunk = text === undefined ? bytes : Buffer.from(text);
+    // The last byte does not count: a return there may have its newline in the next chunk.
     endsWithReturns ??= !chunk.includes(NEWLINE) && chunk.subarray(0, -1).includes(RETURN);
     return endsWithReturns ? chunk.map((byte) => (byte === RETURN ? NEWLINE : byte)) : chunk;
   };

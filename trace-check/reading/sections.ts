@@ -49,7 +49,10 @@ const READ_KEY = /read"/i;
 /** A key may have such an escape for a letter, and is then found only by parsing. */
 const ESCAPED_LETTER = /\\u00[4-7]/;
 
-/** A cheap test, so that most lines need not be parsed to find headers and initial states. */
+/**
+ * A cheap test, so that most lines need not be parsed to find headers and initial states. It sees
+ * only lines that RARE_KEYS matches, so a new key must be added there too.
+ */
 const mayBeHeaderOrInitial = (text: string) =>
   text.includes('format"') || (text.includes('nitial"') && /nitial"\s*:\s*true/.test(text));
 

@@ -47,6 +47,7 @@ export async function runTlc(
   const errorText =
     output.errors.length === 0 ? "" : `, saying:\n${output.errors.join("\n").trim()}`;
   const killed = `was killed, by a signal or after ${TIMEOUT_MILLISECONDS / 1000} s,`;
+  // A process that a signal has ended has no exit code.
   const end = code === null ? killed : `stopped with exit code ${code}`;
   throw new EngineError(`TLC ${end} on ${traces[0]?.name}${more}${errorText}`);
 }
