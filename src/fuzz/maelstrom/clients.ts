@@ -69,10 +69,12 @@ export class Clients {
     if (open === undefined) return;
     const { entry, key } = open;
     const { operation, client } = entry;
-    const isForIt = String(body.in_reply_to) === String(client);
-    const answer = isForIt ? answerOf(operation, body) : null;
+    // `#request` uses the number of the client as `msg_id`.
+    const namesRequest = String(body.in_reply_to) === String(client);
+    // Null leaves the operation in the history with an unknown outcome. "refused" removes it.
+    const answer = namesRequest ? answerOf(operation, body) : null;
     if (answer === null || answer === "refused") this.lastError = body;
-    if (isForIt) this.#open.delete(dest);
+    if (namesRequest) this.#open.delete(dest);
     if (answer === null) return;
     if (operation.type !== "get") key.openWrites--;
     if (answer === "refused") {
@@ -141,6 +143,7 @@ function answerOf(operation: Operation, body: Body): HistoryOperation["answer"] 
   return type === "error" && DEFINITE_ERRORS.includes(code as number) ? "refused" : null;
 }
 
+/** The value that a read returned, as the history has it. Null means that the key has no value. */
 function textOf(value: unknown): string | null {
   if (value === undefined || value === null) return null;
   return (typeof value === "string" ? value : JSON.stringify(value)).slice(0, 200);

@@ -79,7 +79,10 @@ export class Network {
     } else this.#arriveInOrder(packet);
   }
 
-  /** Keeps the chosen messages back. Those that were held and are no longer chosen arrive now. */
+  /**
+   * Keeps the chosen messages back, in place of the earlier choice. Those that were held and are no
+   * longer chosen arrive now, whatever `blocks` says. One that is later than MAX_DELAY is lost.
+   */
   hold(choice: Choice): void {
     this.#holds = choice;
     const released = this.#held.filter((packet) => !choice(packet));

@@ -125,8 +125,10 @@ export class Observer {
     }
     if (kind !== "AppendEntriesRequest") return;
     const end = index + entries;
+    // A heartbeat of an old term has no entries, and does not count.
     if (term < shown.term) this.cases.oldTerm += Math.min(1, entries);
     else if (term > heard.term || end >= heard.end) shown.heard = { term, end, id };
+    // It ends before a request that has arrived already, and it was sent before that one.
     else if (id < heard.id) this.cases.overtaken++;
   }
 }

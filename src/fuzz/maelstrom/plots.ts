@@ -148,6 +148,7 @@ export class Plots {
         this.#block(across([first.from, first.to]));
         await this.#entriesAcknowledged(first.from);
       }
+      // Only this leader is cut off. The one before it can talk again, as in Figure 8.
       this.#block(across([first.from]));
     }
     await this.#newLeader();
@@ -215,6 +216,7 @@ export class Plots {
     const second =
       first && (await this.#next((each) => isAsked(each) && isRival(each), { withinTimeouts: 2 }));
     if (first && second) {
+      // Only the second request and the voter's grants can pass. The next line releases the first.
       this.#block(({ from, id, gist }) => id !== second.id && (from !== voter || !gist?.isYes));
       network.hold(({ gist, id }) => gist?.kind === "RequestVoteRequest" && id !== first.id);
       const vote = await this.#next((moment) => isVote(moment) && moment.from === voter, {
@@ -242,11 +244,13 @@ export class Plots {
     for (let count = 0; count < 5; count++) stage.write(leader);
     const between = await this.#newLeader();
     if (between !== null) {
+      // The old leader is connected again, and the new one replaces its entries.
       this.#block(across(late));
       await this.#entriesAcknowledged(between.from);
       await this.#next((moment) => isAcknowledgement(moment) && moment.from === leader, {
         withinTimeouts: 1,
       });
+      // Only the old leader can ask for votes, so no other server can be elected.
       this.#block(({ from, gist }) => from !== leader && gist?.kind.endsWith("Request") === true);
       const again = await this.#newLeader();
       this.#block(across([leader, between.from]));
@@ -281,6 +285,11 @@ export class Plots {
     network.rates = { lose: rate("lose") / 2, repeat: rate("repeat"), delay: rate("delay") };
   }
 
+  /**
+   * From now on, exactly these messages are blocked. A call replaces the earlier block, so repeat
+   * in `choice` whatever must stay blocked. `network.hold` is separate: a message that it releases
+   * arrives even if it is blocked.
+   */
   #block(choice: Choice): void {
     this.#stage.network.counts.split++;
     this.#stage.network.blocks = choice;

@@ -34,8 +34,9 @@ export class Dialect {
   readonly #preVote: readonly Source[];
   /** The types of recent messages, by sender, receiver and `msg_id`. */
   readonly #recent = new Map<string, MessageType>();
+  /** Whether a message has named an entry at index 0. The index of an empty log is then -1. */
   #countsFromZero = false;
-  /** The `lastLogIndex` of a candidate that has no entry. */
+  /** The `lastLogIndex` of a candidate that has no entry. Undefined until one has campaigned. */
   #emptyLogIndex: number | undefined;
 
   constructor(corrections: Corrections) {
@@ -85,7 +86,10 @@ export class Dialect {
     this.#recent.set(key, type);
   }
 
-  /** The fields of a message, under the names of a wire trace. */
+  /**
+   * The fields of a message, under the names of a wire trace. Go leaves out a field that is 0 or
+   * false, so most missing fields get that value. Null counts as missing.
+   */
   read(type: MessageType, body: Body): Record<string, unknown> {
     const value = (field: Field) => type.sources.get(field)?.read(body) ?? undefined;
     const message: Record<string, unknown> = {};
@@ -93,10 +97,12 @@ export class Dialect {
       const given = value(field);
       if (field === "entries") message[field] = this.entries.read(given);
       else if (field === "success" || field === "voteGranted") message[field] = given === true;
+      // If no message of the type has `done`, each is a whole snapshot.
       else if (field === "done") message[field] = given === true || !type.sources.has(field);
       else if (field === "term" || field === "matchIndex") message[field] = given;
       else if (field.endsWith("Term")) message[field] = Math.max(0, Number(given ?? 0));
       else {
+        // If indexes count from 0, a missing index is entry 0 only if the entry's term is there.
         const hasEntry = Number(value(TERM_OF[field] ?? field)) > 0;
         message[field] = given ?? (this.#countsFromZero && !hasEntry ? -1 : 0);
       }

@@ -61,6 +61,7 @@ export function typeNameOf(
   // An answer that is passed on has its client's id, which a request of Raft may have too.
   const isForClient = CLIENT_NAME.test(plain(String(body.type)));
   const asks = has("prevLogTerm") || has("lastLogTerm");
+  // A body with the fields of both a request and a reply is a reply only if it names a request.
   const answers = (has("success") || has("voteGranted")) && (!asks || Boolean(body.in_reply_to));
   if (topicOf(parts.join()) === null && request?.isRequest && !isForClient && !asks)
     parts.push(request.name, "reply");
@@ -225,6 +226,7 @@ export class MessageType {
       // It may have been 0 or empty in every message. But another field may also be the one.
       return field === "term" || this.#hasUnreadField() ? `${field} was not found` : null;
     }
+    // A constant needs no field in the messages.
     if (source.path === null) return null;
     const [flag] = this.unknownFlags;
     const isVague = isVerdict && !this.#told(field) && VAGUE_YES.test(lastName(source.path));
@@ -233,6 +235,7 @@ export class MessageType {
     if (field === "entries" && [...this.#paths.keys()].some(isInside)) return null;
     const types = this.#paths.get(source.path);
     if (types === undefined) return `no message has ${source.path}`;
+    // `a=word` compares the value as text, so the value may have any type.
     if (source.text.includes("=")) return null;
     const isBoolean = isVerdict || field === "done";
     const expected = isBoolean ? "boolean" : field === "entries" ? "object" : "number";
