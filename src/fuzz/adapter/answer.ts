@@ -223,6 +223,7 @@ export function readSummary(value: unknown, before: Summary | null): Summary {
   const state = respelled(value, STATE_NAMES);
   const role = String(required("role", state.role ?? state.state ?? before?.role));
   const snapshotIndex = Number(state.snapshotIndex ?? before?.snapshotIndex ?? 0);
+  // Null is an empty log, as Go writes it. A missing log is one that the answer does not show.
   const log = state.log === null ? [] : (state.log ?? state.entries);
   // A vote of null is a value, so `??` would be wrong here.
   const vote = state.votedFor === undefined ? state.vote : state.votedFor;

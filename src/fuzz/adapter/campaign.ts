@@ -133,7 +133,8 @@ export function adapterTarget(
 /**
  * Repeats one schedule. If it goes on after a broken rule and does harm, the story has both.
  *
- * @param harmMoves above 0, a broken rule without harm is shrunk, and its harm is searched for
+ * @param harmMoves above 0, a broken rule without harm is shrunk, and its harm is searched for.
+ * With 0, the story records that no search was made. If it is undefined, the story stays as it is.
  */
 export async function replayReport(
   subject: Subject,
@@ -156,6 +157,7 @@ export async function replayReport(
           : await explain(findOf(subject, story, harmMoves));
     return { verdict: "violated", ...totals, notes: [], failures: [story] };
   }
+  // The first start of each server has a record, but is not a move.
   const made = (world.healedAt ?? world.records.length) - world.hosts.length;
   const total = schedule.moves.length;
   const notes = made < total ? [`Only ${made} of ${total} moves could be made.`] : [];

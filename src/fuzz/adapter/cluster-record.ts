@@ -131,6 +131,7 @@ export class ClusterRecord {
       record.coverage = concatenated(record.coverage, readCoverage(answer.coverage));
     const note = readNote(answer.note);
     if (note !== null) record.note = note;
+    // Only the first settings count, but those of every answer must be well-formed.
     const settings = readSettings(answer.settings);
     this.settings ??= settings;
     if (answer.error) {

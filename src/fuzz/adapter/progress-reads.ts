@@ -55,7 +55,9 @@ async function readTwice(phase: Phase): Promise<string | null> {
     "ReadsAreAnswered",
     () => {
       const open = reads.find(({ answer }) => answer === null);
-      if (!isStable() || !phase.isReliable || (reads.length === 2 && !open)) return null;
+      // The reads are sent one at a time, so no open read does not yet mean that both are done.
+      const areBothAnswered = reads.length === 2 && !open;
+      if (!isStable() || !phase.isReliable || areBothAnswered) return null;
       return `${leader.id} still leads, but has neither served nor refused the read ${(open ?? reads[0])?.id}. No client has repeated it or written since`;
     },
     () => {

@@ -64,6 +64,7 @@ async function askLeader(phase: Phase, number: number): Promise<string | null> {
     }),
   );
   if (!hasNewLeader()) return null;
+  // The target campaigns in the next term. A leader of a later term means that nobody won that.
   const isLost = run.leader?.state.term !== term + 1;
   await expectServiceOfNewLeader(phase);
   return isLost && candidate ? `${candidate.id} campaigned, and lost that election` : null;

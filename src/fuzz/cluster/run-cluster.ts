@@ -87,7 +87,7 @@ const CHANGES_PER_ROUND = 2 / 3;
 /** In the last seconds of a run no change begins, and the faults are ending too. */
 const QUIET_SECONDS = 2;
 
-/** The same limit for a run that has already failed. */
+/** In place of RECOVERY_MILLISECONDS, for a run that has already failed. */
 const RECOVERY_AFTER_FAILURE_MILLISECONDS = 3000;
 
 /**
@@ -122,10 +122,10 @@ class Run {
   async toEnd(): Promise<ClusterResult> {
     const { servers, folder, program, seed, seconds, signal, chaos, burst = 0 } = this.#options;
     const changesMembers = chaos === true;
-    const wanted = Math.ceil(seconds / SECONDS_PER_CHANGE / 2);
+    const joiningServers = Math.ceil(seconds / SECONDS_PER_CHANGE / 2);
     const cluster = await LocalCluster.start({
       servers,
-      later: changesMembers ? Math.min(MAX_JOINING_SERVERS, wanted) : 0,
+      later: changesMembers ? Math.min(MAX_JOINING_SERVERS, joiningServers) : 0,
       folder,
       clusterId: `cluster-${seed}`,
       program,
@@ -167,6 +167,7 @@ class Run {
     injector.heal();
     const serves = await this.#untilServing(cluster, "after all faults were over");
     if (!serves) workload.abandon();
+    // Why a change of the members did not finish. Null if all did, or if nobody waited for them.
     const unfinished = serves ? ((await changes?.finish(RECOVERY_MILLISECONDS)) ?? null) : null;
     if (unfinished !== null) this.#failures.push(unfinished);
     await workload.stop();

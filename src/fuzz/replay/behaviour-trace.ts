@@ -63,6 +63,7 @@ function eventsOf(states: readonly BehaviourState[]): readonly TraceEvent[] {
     if (step === null) continue;
     const { server } = step;
     const after = stateOf(state, server);
+    // `recorder.observe` writes the ids into these objects.
     const sent = state.sent.map((content): TracedMessage => ({ id: "", ...content }));
     const id = step.received === null ? undefined : ids.get(messageKey(step.received));
     recorder.observe(tracedServer(server, after), {

@@ -85,6 +85,7 @@ export class ReplayCluster {
   /** Takes the step, and compares its result. Returns null if the core agrees. */
   take(step: ReplayStep, recorded: Recorded): StepDivergence | null {
     const { received } = step;
+    // Undefined if nobody sent the message. Null if there is none, or it has no configuration.
     const configuration = received === null ? null : this.#sent.get(messageKey(received));
     if (configuration === undefined) {
       return {

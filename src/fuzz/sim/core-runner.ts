@@ -54,6 +54,7 @@ export function coreRunner<Divergence extends JudgedDivergence>(
   return async (plan) => {
     const { seed, start } = plan;
     const { parameters, forgotten } = start;
+    // A run that begins with the moves of a schedule is not new, and needs the scheduler.
     const isGuided =
       options.isGuiding && (start.moves.length > 0 || (seed - options.seed) % 2 === 1);
     const isTraced = (seed - options.seed) % options.judgeEvery === 0;

@@ -82,6 +82,7 @@ export function replaySchedule(
     if (host.pending.length > 0) return { type: "persist", server };
     return host.isBehind ? { type: "execute", server, entries: 100 } : null;
   };
+  // The move that is being made. If the time limit ends it, it must still be in the records.
   let current: Move | null = null;
   const hasEnded = attempt(() => {
     for (const move of script({ parameters, records, messages, workOf })) {

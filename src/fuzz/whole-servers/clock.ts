@@ -94,6 +94,7 @@ export class Clock {
       if (event === undefined) return undefined;
       if (event.act === null || !event.process.isAlive) continue;
       if (event.process.held === null) return event;
+      // The process is frozen. `act` is read only when it continues, so the event can be cancelled.
       event.process.held.push(() => event.act?.());
     }
   }

@@ -91,6 +91,7 @@ export async function run({ seed, sizes, traces }: RunRequest): Promise<RunResul
   return { violation, isUndecided, isTraced, tasks, ...counts, story, log };
 }
 
+/** @param names gets the name of each task before it runs, so a failed task is the last one */
 async function operate(operator: Operator, isTraced: boolean, names: string[]): Promise<void> {
   const { world, clients } = operator;
   const upgrade = world.random.happens(120) ? beginWithEarlierRelease(operator) : null;
@@ -99,9 +100,11 @@ async function operate(operator: Operator, isTraced: boolean, names: string[]): 
   world.narrate(`the first servers start: ${operator.members.map(({ id }) => id).join(", ")}`);
   await Promise.all(operator.members.map((computer) => computer.start()));
   clients.start();
+  // A round of faults without a task.
   await operator.underFaults(async () => {});
   await operator.expectService();
   const isAboutDisks = !isTraced && operator.members.length >= 3 && world.random.happens(500);
+  // Every run has at least one task about disks. An upgrade takes the first place.
   const diskTaskAt = world.random.between(upgrade === null ? 0 : 1, TASKS_PER_RUN - 1);
   for (let done = 0; done < TASKS_PER_RUN; done++) {
     const tasks = isAboutDisks || done === diskTaskAt ? DISK_TASKS : TASKS;

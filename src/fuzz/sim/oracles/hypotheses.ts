@@ -66,6 +66,8 @@ export class OwnSteps {
     }
     if (received?.type !== "AppendEntriesResponse" || received.success) return null;
     const { term, prevLogIndex, lastLogIndex, from } = received;
+    // This is RefusesPending of the spec: the refused request began between matchIndex and
+    // nextIndex. A refusal that shows a log shorter than matchIndex is out of date.
     const isPending =
       term === step.currentTerm &&
       match < prevLogIndex &&

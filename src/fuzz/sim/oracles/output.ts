@@ -39,7 +39,9 @@ function missingFrom(output: Output, before: Stored, steps: readonly StepRecord[
   if (isInstalled !== snapshotInstalled) return "whether the snapshot is the leader's";
   if (changes.length === 0) return null;
   const changedFrom = Math.min(...changes.map((step) => step.logChangedFrom));
+  // The snapshot replaces the entries up to its index, so the output need not name those.
   const firstToPersist = Math.max(changedFrom, last.snapshotIndex + 1);
+  // 0 means that the output names no change of the log.
   if (logChangedFrom > 0 && logChangedFrom <= firstToPersist) return null;
   return `the log from index ${changedFrom} on`;
 }

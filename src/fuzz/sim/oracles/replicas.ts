@@ -7,6 +7,7 @@ import type { Violation } from "./violation.ts";
  * a restart.
  */
 export class Replicas {
+  /** The first answer by index. Null for an entry without one; undefined until one is applied. */
   readonly #answers: (StoreAnswer | null)[] = [];
   /** By index: the state that a snapshot was taken of, or that was restored from one. */
   readonly #states = new Map<Index, string>();
@@ -42,6 +43,7 @@ export class Replicas {
   }
 }
 
+/** False if either is null, even if both are. The caller tests for that case first. */
 function isSameAnswer(a: StoreAnswer | null, b: StoreAnswer | null): boolean {
   if (a === null || b === null || a.status !== b.status) return false;
   switch (a.status) {

@@ -78,9 +78,9 @@ export class Features {
   /** Notes the state after a move. @returns whether the server's class has changed */
   noteState({ server, move, hasAnswered }: MadeMove<Envelope>, view: ServerView): boolean {
     const before = this.#classOf(server);
-    const isSame = view.term === before.view.term && view.role === before.view.role;
-    const commitAtChange = isSame ? before.commitAtChange : view.commitIndex;
-    let reads = isSame && !hasAnswered ? before.reads : READS.none;
+    const keepsTermAndRole = view.term === before.view.term && view.role === before.view.role;
+    const commitAtChange = keepsTermAndRole ? before.commitAtChange : view.commitIndex;
+    let reads = keepsTermAndRole && !hasAnswered ? before.reads : READS.none;
     if (move?.type === "read") {
       const several = move.again ? READS.repeated : READS.several;
       reads = reads === READS.none ? READS.one : Math.max(reads, several);
@@ -88,8 +88,8 @@ export class Features {
     const coarse = combine(coarseClass(view, view.commitIndex > commitAtChange), reads);
     const fine = this.#fineClass(view, coarse);
     this.#servers[server] = { view, coarse, fine, commitAtChange, reads };
-    if (coarse !== before.coarse || !isSame) this.#note(clusterClass(this.#servers));
-    return fine !== before.fine || !isSame;
+    if (coarse !== before.coarse || !keepsTermAndRole) this.#note(clusterClass(this.#servers));
+    return fine !== before.fine || !keepsTermAndRole;
   }
 
   /** Records the program's own coverage. Each doubling of a count within a run is a new feature. */

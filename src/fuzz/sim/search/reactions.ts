@@ -37,6 +37,7 @@ export class Reactions {
     const after = this.#run.view(server);
     if ((after.role === "Leader") !== (before.role === "Leader"))
       this.#changes.push([after.role === "Leader" ? "elected" : "deposed", server]);
+    // A conflict has shortened the log, or a snapshot has replaced all of it.
     const hasLostLog = after.lastIndex < before.lastIndex || after.snapshotIndex > before.lastIndex;
     if (wasDelivery && hasLostLog) this.#changes.push(["rewritten", server]);
     if (hasWritten(before, after) && this.#run.failing.delete(server) && after.isUp)
