@@ -85,6 +85,7 @@ export async function runCodeProof(
     earlier: inputs && records.earlierOf(known, inputs),
     onFunction: ({ name }) => report(() => `${CODE}: ${name}`),
   });
+  // `inputs` is set only with --record. The record is about src/core, and not about a copy of it.
   if (inputs && core === CORE && result.holds && result.isComplete)
     records.writeRecord(inputs, result);
   const folder = core === CORE ? "src/core" : quoted(core);

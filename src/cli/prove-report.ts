@@ -16,6 +16,11 @@ export interface NamedProof extends ProofResult {
   readonly seconds: number;
 }
 
+/** Whether no obligation has failed, neither in the proof nor in a recheck by cvc5. */
+export function hasNoFailure({ notProved, recheck }: NamedProof): boolean {
+  return notProved.length === 0 && !recheck?.notConfirmed.length;
+}
+
 const REPEATED_FLAGS = ["forget", "seed", "attempts", "z3"] as const;
 
 type Flags = { readonly [name in (typeof REPEATED_FLAGS)[number]]?: string | undefined };
@@ -91,7 +96,7 @@ function rowOf(proof: NamedProof, flags: Flags, io: CommandIo): string[] {
     ...(recheck ? [`${withCommas(recheck.obligations)} also by cvc5`] : []),
   ];
   return [
-    mark(io, notProved.length === 0 && !recheck?.notConfirmed.length),
+    mark(io, hasNoFailure(proof)),
     titleOf(name, flags),
     flags.forget !== undefined && notProved.length > 0
       ? "stopped at an obligation that is not proved"

@@ -29,7 +29,7 @@ import {
   isWhole,
   runCodeProof,
 } from "./prove-code.ts";
-import { type NamedProof, proofReport } from "./prove-report.ts";
+import { hasNoFailure, type NamedProof, proofReport } from "./prove-report.ts";
 import { quoted } from "./quoted.ts";
 
 /**
@@ -136,6 +136,7 @@ async function run(args: readonly string[], io: CommandIo): Promise<ExitCode> {
     const begin = performance.now();
     const tree = await readProof(file, sany);
     if (flags.forget !== undefined && !rulesOf(tree).includes(flags.forget)) {
+      // A proof that the user has named must have the rule. Any other proof is skipped.
       if (positionals.length > 0) throw unknownRule(flags.forget, name, rulesOf(tree));
       for (const rule of rulesOf(tree)) rules.add(rule);
       continue;
@@ -153,6 +154,7 @@ async function run(args: readonly string[], io: CommandIo): Promise<ExitCode> {
     proofs.push({ name, ...result, statement, uncheckedAxioms, seconds });
     if (flags.forget !== undefined && result.notProved.length > 0) break;
   }
+  // All proofs were skipped, because none has the rule of --forget.
   if (proofs.length === 0) throw unknownRule(flags.forget ?? "", "the spec", [...rules]);
   const isEmpty = ({ obligations, recheck }: NamedProof) =>
     obligations + (recheck ? recheck.axioms.length + recheck.notConfirmed.length : 0) === 0;
@@ -161,9 +163,7 @@ async function run(args: readonly string[], io: CommandIo): Promise<ExitCode> {
       `--only ${flags.only} matches no obligation. Give LEMMA:ACTION, or a part of it.`,
     );
   }
-  const holds = proofs.every(
-    ({ notProved, recheck }) => notProved.length === 0 && !recheck?.notConfirmed.length,
-  );
+  const holds = proofs.every(hasNoFailure);
   const isComplete = flags.only === undefined && proofs.every(({ cached }) => cached === 0);
   const document = {
     holds,

@@ -38,12 +38,12 @@ export function watchEvidence(inputs: Inputs): () => readonly string[] {
 function keep(file: string, folder: string): readonly string[] {
   const keepsPath = isVisibleIn(".", file);
   const copy = keepsPath ? relative(".", file) : join("saved", basename(file));
-  cpSync(file, join(folder, copy), { recursive: true, filter: isPlain });
+  cpSync(file, join(folder, copy), { recursive: true, filter: isFileOrFolder });
   return keepsPath ? [] : ["", `The artifact has \`${file}\` as \`${copy}\`.`];
 }
 
 /** A node for Maelstrom may leave a socket or a link in its folder. */
-function isPlain(path: string): boolean {
+function isFileOrFolder(path: string): boolean {
   const stats = lstatSync(path);
   return stats.isFile() || stats.isDirectory();
 }

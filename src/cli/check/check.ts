@@ -89,6 +89,7 @@ export const checkCommand: Command = {
     const files = new ReportFiles("check", io);
     try {
       const exitCode = await checkAndReport(options, files, io);
+      // A file that could not be written fails a pass, but does not hide another verdict.
       return exitCode === EXIT.holds ? (files.error?.exitCode ?? exitCode) : exitCode;
     } finally {
       files.close();
@@ -126,6 +127,7 @@ async function checkAndReport(
   } catch (error) {
     const stopped = stoppedResult(options.engine ?? "none", firstPath, messageOf(error));
     // `dispatch` prints the error as text, and as the document of --json.
+    // The first report is the one for standard output, so it is skipped in those cases.
     const isPrinted = format === "text" || options.isJson;
     for (const report of reports.slice(isPrinted ? 1 : 0)) report.finish?.(stopped, []);
     throw error;

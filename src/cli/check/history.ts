@@ -82,6 +82,7 @@ function parseOperation(text: string, where: string): HistoryOperation {
     typeof operation?.key === "string" &&
     TYPES.includes(operation.type) &&
     Number.isSafeInteger(invoked) &&
+    // An operation with an unknown outcome has neither a moment of its answer, nor an answer.
     (answered === null ? answer === null : Number.isSafeInteger(answered)) &&
     (answer === null || typeof answer?.status === "string");
   if (isOperation) return value as HistoryOperation;

@@ -28,7 +28,11 @@ export interface Report {
   readonly needsEvents?: boolean;
   /** Called for each trace when it is judged. */
   take?(judged: Judged): void;
-  /** @param remembered the divergences from a journal. A resumable check does not call `take`. */
+  /**
+   * Called at the end, also if an error has stopped the check.
+   *
+   * @param remembered the divergences from a journal. A resumable check does not call `take`.
+   */
   finish?(result: CheckResult, remembered: readonly PicturedDivergence[]): void;
 }
 
@@ -92,12 +96,14 @@ function shivizTo(write: Write): Report {
 
 /** A document in this format holds one behaviour, and no more. */
 function itfTo(write: Write): Report {
+  // The trace that `finish` writes. Null if there is nothing to write.
   let only: Judged | null = null;
   return {
     needsEvents: true,
     take: (judged) => {
       if (only !== null) {
         const first = only.loaded.trace.name;
+        // `checkAndReport` calls `finish` after an error too. It must not write the first trace.
         only = null;
         throw badInput(
           "a report in the itf format holds one trace, but there are more: " +

@@ -22,10 +22,14 @@ export interface JudgedRun {
   readonly seconds: number;
 }
 
+/** A check that has seen no trace does not count as valid. */
+function isEveryEventValid({ traces, invalid, malformed }: CheckResult): boolean {
+  return traces > 0 && invalid === 0 && malformed.length === 0;
+}
+
 export function verdictOf({ result, check }: JudgedRun): RunVerdict {
-  const isEveryEventValid = check.traces > 0 && check.invalid === 0 && check.malformed.length === 0;
   const isFaultless =
-    isEveryEventValid &&
+    isEveryEventValid(check) &&
     result.history.fault === null &&
     result.lost === null &&
     result.failures.length === 0;
@@ -78,8 +82,9 @@ function timeText({ options, result }: JudgedRun): string {
 function judgementTable({ options, result, check }: JudgedRun, io: CommandIo): string {
   const { history, lost, acknowledged, difference, failures } = result;
   const { answered, keys, unknown, undecided, fault } = history;
-  const isValid = check.traces > 0 && check.invalid === 0 && check.malformed.length === 0;
+  const isValid = isEveryEventValid(check);
   const isUndecided = fault === null && undecided.length > 0;
+  // `failures` also lists the difference between the state machines, which has a row of its own.
   const serves = failures.every((failure) => failure === difference);
   return markedTable([
     [

@@ -53,6 +53,7 @@ export function saveFailure(
   { schedule, trace }: Omit<Evidence, "seed">,
 ): FailureFiles {
   const traceOf = typeof trace === "string" ? () => trace : trace;
+  // `stem` is the path without an extension. It is null if writing failed.
   const filesAt = (stem: string | null): FailureFiles => {
     const scheduleFile = stem === null || schedule === null ? null : `${stem}.schedule.json`;
     const traceFile = stem === null || traceOf === undefined ? null : `${stem}.ndjson`;

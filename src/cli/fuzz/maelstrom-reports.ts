@@ -139,6 +139,8 @@ function failuresOf({ runs, allow, isInterrupted }: MaelstromResult): readonly R
     for (const judge of JUDGES) {
       const { verdict, explanation } = run[judge];
       const isUnread = judge === "messages" && messages.isUnread;
+      // A node's fault ends the run early, which explains an undecided verdict. It does not explain
+      // messages that were sent and cannot be read.
       const isByEarlyEnd = nodeFault !== null && !(isUnread && run.sent > 0);
       if (verdict !== "undecided" || isByEarlyEnd) continue;
       const title = isUnread ? "the messages cannot be read" : `no verdict on the ${judge}`;

@@ -43,6 +43,7 @@ export async function testLab(options: TestOptions, io: CommandIo): Promise<Exit
   );
   const say = (text: string) => options.json || io.stdout(text);
   const kinds = new Set<unknown>();
+  // The kind of a note is its text up to the first comma. This also adds the kind to the set.
   const isNewKind = (note: string) => kinds.size < kinds.add(note.split(",")[0]).size;
   // A grader finds the results so far, also if the program does not start or the run is killed.
   const writeJunit = () =>

@@ -116,7 +116,8 @@ function problemLines({ result, sizes }: Summary, io: CommandIo): string[] {
     add(`not proved: ${claimOf(outcome)}`);
     lines.push(`  To repeat: lockstep prove Raft --only ${outcome.lemma}:${outcome.action}`);
   }
-  if (result.code !== null) lines.push(...codeFailures(result.code, "", io));
+  const flagsToRepeat = "";
+  if (result.code !== null) lines.push(...codeFailures(result.code, flagsToRepeat, io));
   const { failure } = result.campaign;
   if (failure !== null) {
     add(
