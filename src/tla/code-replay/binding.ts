@@ -56,6 +56,7 @@ function fits(value: Value, real: unknown): boolean {
   if (value.kind === "array" && value.length.literal !== undefined) {
     return (real as unknown[]).length === value.length.literal;
   }
+  // A field `success` is a constant in each alternative, so it tells them apart.
   const success = value.kind === "object" && value.fields.get("success");
   return !success || (success.kind === "term" && success.op === `${fieldOf(real, "success")}`);
 }

@@ -55,6 +55,7 @@ export class Judge {
   readonly #represents: readonly Conjunct[];
   readonly #tells: readonly Conjunct[];
   readonly #branches: readonly Branch[];
+  /** How many messages the function receives. They come first among the parts of the network. */
   readonly #received: number;
 
   constructor(subject: Subject, node: ts.FunctionDeclaration, messageType?: string) {
@@ -84,21 +85,20 @@ export class Judge {
     this.#requires = contracts.of({ node, args }, "requires");
     const result = resultOf(node) === SERVER ? after : contracts.any(resultOf(node), "result");
     contracts.state = spec.anyState("w");
-    const later = args.map((each) => (each === before ? after : each));
-    this.#ensures = contracts.of({ node, args: later }, "ensures", { old: before, result });
+    const argsAfter = args.map((each) => (each === before ? after : each));
+    this.#ensures = contracts.of({ node, args: argsAfter }, "ensures", { old: before, result });
     this.#represents = spec.conjuncts("Represents", [serverAfter], contracts.state);
     const answers = ofSpec.reads.flatMap((read) =>
       spec.conjuncts("AnswersTheRead", [serverBefore, serverAfter, read]),
     );
-    this.#tells =
-      result === after || node.type?.getText() === "Output"
-        ? spec.conjuncts("OutputIsEmpty", [serverAfter])
-        : [
-            ...spec.conjuncts("TellsHost", [serverBefore, serverAfter]),
-            ...(answers[0]
-              ? answers
-              : spec.conjuncts("AnswersNoRead", [serverBefore, serverAfter])),
-          ];
+    // The function makes a server, or hands its output to the host.
+    const leavesNoOutput = result === after || node.type?.getText() === "Output";
+    this.#tells = leavesNoOutput
+      ? spec.conjuncts("OutputIsEmpty", [serverAfter])
+      : [
+          ...spec.conjuncts("TellsHost", [serverBefore, serverAfter]),
+          ...(answers[0] ? answers : spec.conjuncts("AnswersNoRead", [serverBefore, serverAfter])),
+        ];
     const hasStep = action !== undefined && action !== INIT && action !== NO_ACTION;
     this.#branches = hasStep
       ? spec.branches(action, ofSpec.values, withNetwork(state, ofSpec))
@@ -155,7 +155,9 @@ export class Judge {
     // First what a step function does between its actions, then whether the call may return or throw.
     const inner = this.action === undefined ? this.#betweenSteps(scene, call) : [];
     if (inner.length > 0) return inner;
-    if (error ? !(isRefused && isDisabled) : isDisabled) {
+    // The code must refuse exactly where the spec has no step, and must throw nothing else.
+    const isWrongOutcome = error ? !(isRefused && isDisabled) : isDisabled;
+    if (isWrongOutcome) {
       const code = error ? `throws ${error.name}: ${error.message}` : "takes a step";
       const spec = isDisabled ? "has no such step" : steps[0] ? "takes a step" : "throws nothing";
       return [{ what: "outcome", code, spec }];

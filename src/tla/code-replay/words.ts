@@ -19,8 +19,10 @@ export function wordsFor(value: unknown): string {
   }
   const { type, ...fields } = value as Record<string, unknown>;
   if ("command" in fields) return `${fields.term}:${wordsFor(fields.command ?? "no-op")}`;
+  const isEmptyInConfiguration = (part: unknown) => "voters" in fields && `${part}` === "";
   const isShown = ([name, part]: [string, unknown]) =>
-    !UNSEEN.includes(name) && part !== undefined && !("voters" in fields && `${part}` === "");
+    !UNSEEN.includes(name) && part !== undefined && !isEmptyInConfiguration(part);
+  // The names in FIRST keep its order, and all others come after them.
   const rank = (name: string) => FIRST.indexOf(name) + 1 || FIRST.length + 1;
   const parts = Object.entries(fields).filter(isShown);
   parts.sort(([a], [b]) => rank(a) - rank(b) || (a < b ? -1 : 1));

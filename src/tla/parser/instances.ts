@@ -57,6 +57,7 @@ export function instantiate(
 ): Instantiated {
   const { tables } = into.expressions;
   into.requireNoneAwaited("INSTANCE", place);
+  // The `I(x)` before `==`. Null for an INSTANCE without a name.
   const head = node.type === "module_definition" ? headOf(node) : null;
   const instance = head === null ? node : partAt(node, -1);
   const { inner, parameters } = into.withParameters(head?.parameters ?? []);
@@ -69,6 +70,7 @@ export function instantiate(
     const operator = meaning.kind === "operator" ? meaning.operator : null;
     if (meaning.isLocal || operator?.kind === "declaration") continue;
     const isSubstituted = head === null ? hasDeclarations(meaning.home) : substitutions.length > 0;
+    // Neither its name, its meaning nor its visibility changes, so it needs no copy.
     if (head === null && !isSubstituted && !isLocal) {
       include(into.scope, meaning, place);
       continue;

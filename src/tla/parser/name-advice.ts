@@ -31,6 +31,7 @@ function adviceOnName(name: string, place: SourceLocation, scope: Scope, module:
   );
   if (unit !== undefined && unit.place.line > place.line)
     return `It is defined in line ${unit.place.line}. Move that above this line.`;
+  // Its definition has begun, but the name is not known yet. So this use is inside that definition.
   if (unit?.type === "operator_definition") {
     const blanks = unit.parts.slice(1, -2).map(() => "_");
     if (blanks.length === 0) return `${name} cannot be defined by itself.`;

@@ -70,7 +70,12 @@ function isBuiltin(argument: Argument | undefined, name: string): boolean {
   return operator?.kind === "builtin" && operator.name === name;
 }
 
-/** An action is part of a temporal formula only as `[][A]_v` or `<><<A>>_v`. */
+/**
+ * An action is part of a temporal formula only as `[][A]_v` or `<><<A>>_v`.
+ *
+ * @param levels the level of each operand
+ * @param sets the level of each set that a bound variable ranges over
+ */
 export function checkTemporalForm(
   name: string,
   { operands: [first], place }: Application,
@@ -82,10 +87,12 @@ export function checkTemporalForm(
     mistake(place, "[] is followed by an action without a subscript.", "Write [][Next]_vars.");
   if (name === "<>" && hasAction && !isBuiltin(first, "$AngleAct"))
     mistake(place, "<> is followed by an action without a subscript.", "Write <><<Next>>_vars.");
-  const isMixed =
-    name === "~>" || name === "-+->" || name.startsWith("$Temporal")
-      ? hasAction
-      : levels.includes(TEMPORAL) && (CONNECTIVES.has(name) ? hasAction : sets.includes(ACTION));
+  const isTemporalOperator = name === "~>" || name === "-+->" || name.startsWith("$Temporal");
+  // Any other operator is temporal only through an operand. A connective then must have no action
+  // among its operands, and a quantifier none among its sets.
+  const isMixed = isTemporalOperator
+    ? hasAction
+    : levels.includes(TEMPORAL) && (CONNECTIVES.has(name) ? hasAction : sets.includes(ACTION));
   if (isMixed) {
     const advice = "Write an action as [][Next]_vars or as <><<Next>>_vars.";
     mistake(place, "A temporal formula cannot have a plain action as a part.", advice);

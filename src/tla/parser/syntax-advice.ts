@@ -101,6 +101,7 @@ class Failure {
     }
   }
 
+  /** Each guess returns null if it does not fit. Several may fit, so their order decides the advice. */
   explain(): MistakeError {
     const wrong = this.#wrong;
     if (this.#index >= this.#tokens.length)
@@ -197,10 +198,14 @@ class Failure {
     const isDefinition = kind === "name" && line.some(({ text }) => text === "==");
     const isUnit = kind === "end" || kind === "rule" || (isDefinition && place.column === 1);
     const isInHead = !this.#tokens.slice(start, this.#index).some(({ text }) => text === "==");
-    const last = this.#tokens[start - 1];
-    if (!isUnit || !isInHead || last === undefined) return null;
-    if (needsOperand(last))
-      return at(last, `Nothing follows ${last.text}.`, "Complete the expression, or remove it.");
+    const beforeLine = this.#tokens[start - 1];
+    if (!isUnit || !isInHead || beforeLine === undefined) return null;
+    if (needsOperand(beforeLine))
+      return at(
+        beforeLine,
+        `Nothing follows ${beforeLine.text}.`,
+        "Complete the expression, or remove it.",
+      );
     const opener = this.#open.findLast((each) => each.place.line < place.line);
     return opener === undefined ? null : incomplete(opener);
   }
@@ -209,7 +214,7 @@ class Failure {
   #bars(): MistakeError | null {
     const index = this.#nearby(this.#index).findLast((i) => {
       const previous = this.#tokens[i - 1];
-      const isFirst = previous && (needsOperand(previous) || AWAITED.has(previous.text));
+      const isFirst = previous && precedesOperand(previous);
       return this.#tokens[i]?.text === "|" && isFirst;
     });
     if (index === undefined) return null;
@@ -238,17 +243,21 @@ class Failure {
     return null;
   }
 
+  /** A symbol of TLA+ is used with the meaning that it has elsewhere. The first case that fits wins. */
   #wrongSymbol(): MistakeError | null {
     const { text } = this.#wrong;
     const before = this.#before;
     const opener = this.#open.at(-1)?.text;
     const first = this.#tokens[this.#lineStart()] as Token;
+    // From the wrong token back to the start of its line.
     const line = this.#nearby(this.#index).map((i) => this.#tokens[i]?.text);
-    const isHead = first.kind === "name" && first.place.column === 1 && opener === undefined;
-    if (text === "==" && isHead && !line.slice(1).includes("=="))
+    const beginsDefinition =
+      first.kind === "name" && first.place.column === 1 && opener === undefined;
+    // This is the first == of the line, so the mistake is in the head before it.
+    if (text === "==" && beginsDefinition && !line.slice(1).includes("=="))
       return this.#unexpected("A definition begins with Name or Name(x, y).");
     if (text === "==") return at(this.#wrong, "== only defines a name.", "Compare with =.");
-    const sign = line.includes("==") || !isHead ? undefined : this.#definingSign();
+    const sign = line.includes("==") || !beginsDefinition ? undefined : this.#definingSign();
     if (sign !== undefined) return this.#unexpected("Define with ==.", sign);
     if (before.text === "EXCEPT" || (opener === "[" && line.includes("EXCEPT")))
       return this.#unexpected("Write [f EXCEPT ![key] = value], or !.field for a record.");
@@ -290,7 +299,7 @@ class Failure {
   #opensQuote(token: Token): boolean {
     const previous = this.#tokens[this.#tokens.indexOf(token) - 1];
     if (token.text !== "'" || previous === undefined) return false;
-    return needsOperand(previous) || AWAITED.has(previous.text);
+    return precedesOperand(previous);
   }
 
   /** The `=` of `Name = …` or `Name(x) = …`, at the start of the wrong token's line. */
@@ -351,6 +360,11 @@ function incomplete(opener: Token): MistakeError {
 
 function endsOperand({ kind, text }: Token): boolean {
   return ["name", "number", "string"].includes(kind) || /^([)\]}']|>>)$/.test(text);
+}
+
+/** Whether an operand begins after this token: it needs one, or it opens a construct. */
+function precedesOperand(token: Token): boolean {
+  return needsOperand(token) || AWAITED.has(token.text);
 }
 
 function needsOperand({ text }: Token): boolean {

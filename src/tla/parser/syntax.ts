@@ -130,6 +130,9 @@ class Converter {
     this.#cursor = cursor;
   }
 
+  /**
+   * Converts the node at the cursor. Each leaf of the grammar is paired with the next of our tokens.
+   */
   node(): Syntax {
     const cursor = this.#cursor;
     const type = cursor.nodeType;
@@ -146,6 +149,7 @@ class Converter {
       } while (cursor.gotoNextSibling());
       cursor.gotoParent();
     } else {
+      // The grammar may take a keyword for a name, or end a token elsewhere than we do.
       const isKeyword = type.startsWith("identifier") && token.kind !== "name";
       const width = token.kind === "stray" ? 1 : token.text.length;
       if (isKeyword || cursor.endIndex - cursor.startIndex !== width)

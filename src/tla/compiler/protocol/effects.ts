@@ -46,12 +46,13 @@ class EffectsWalk implements Effects {
   readonly rules = new Set<Id>();
   readonly sends = new Set<string>();
   readonly #spec: SpecTree;
-  readonly #known: ReadonlySet<Id>;
+  /** The definitions that are rules. `rules` has those that the walk has met. */
+  readonly #allRules: ReadonlySet<Id>;
   readonly #visited = new Set<string>();
 
   constructor(spec: SpecTree, rules: ReadonlySet<Id>) {
     this.#spec = spec;
-    this.#known = rules;
+    this.#allRules = rules;
   }
 
   /** Adds the effects of an expression. */
@@ -76,7 +77,7 @@ class EffectsWalk implements Effects {
 
   #definition(id: Id, target: Id | null): void {
     const definition = this.#spec.definitions.get(id);
-    const isRule = this.#known.has(id);
+    const isRule = this.#allRules.has(id);
     if (isRule) this.rules.add(id);
     // A rule may be forgotten, so its result counts as a read even if it is the old value.
     const result = isRule ? null : target;

@@ -63,17 +63,18 @@ function eventOf(action: string, { parameters, sends }: ActionFacts): Json {
   const parameterFields = Object.entries(fieldsOfEvent(action, parameters)).map(([name, kind]) => {
     return [name, ref(`parameter_${kind === "natural" ? "readIndex" : name}`)];
   });
+  // An action with a peer `p` sends one request to it. Its event must have that request.
   const [request = ""] = parameters.includes("p") ? sends : [];
-  const sent =
-    request === ""
-      ? ref("sent")
-      : {
-          description: "The one request that is sent.",
-          type: "array",
-          minItems: 1,
-          maxItems: 1,
-          items: ref(request),
-        };
+  const hasRequest = request !== "";
+  const sent = hasRequest
+    ? {
+        description: "The one request that is sent.",
+        type: "array",
+        minItems: 1,
+        maxItems: 1,
+        items: ref(request),
+      }
+    : ref("sent");
   const isRestart = action === "Restart";
   const properties = {
     server: ref("serverName"),
@@ -88,7 +89,7 @@ function eventOf(action: string, { parameters, sends }: ActionFacts): Json {
     note: ref("note"),
   };
   const required = ["server", "seq", "action", ...parameterFields.map(([name]) => String(name))];
-  return objectOf(properties, request === "" ? required : [...required, "sent"]);
+  return objectOf(properties, hasRequest ? [...required, "sent"] : required);
 }
 
 function changeOf(name: string, { domain, isByPeer }: VariableFacts): Json {

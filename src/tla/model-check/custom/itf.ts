@@ -1,12 +1,14 @@
 /** A counterexample in the Informal Trace Format, which Apalache and the ITF trace viewer read. */
 import { type PrintedValue, parseState, parseValue } from "../../engine/printed-value.ts";
+import { isRealState } from "../real-state.ts";
 import type { PrintedState } from "../tlc-report.ts";
 
 /** The document of https://apalache-mc.org/docs/adr/015adr-trace.html; a lasso has its `loop`. */
 export function itfOf(source: string, states: readonly PrintedState[]): object {
-  const realStates = states.filter(({ ending }) => ending === null);
+  const realStates = states.filter(isRealState);
   const parsed = realStates.map(({ text }) => parseState(text));
   const last = states.at(-1);
+  // ITF counts states from 0, and TLC from 1. Stuttering is a loop on the last state.
   const loop = last?.ending === "loop" ? last.number - 1 : realStates.length - 1;
   return {
     "#meta": {
@@ -19,7 +21,7 @@ export function itfOf(source: string, states: readonly PrintedState[]): object {
       "#meta": { index, event: realStates[index]?.action ?? "Init" },
       ...Object.fromEntries([...variables].map(([name, value]) => [name, itfValue(value)])),
     })),
-    ...(last === undefined || last.ending === null ? {} : { loop }),
+    ...(last === undefined || isRealState(last) ? {} : { loop }),
   };
 }
 

@@ -20,6 +20,7 @@ import { engineValueOf } from "../../engine/read-value.ts";
 import * as R from "../../engine/runtime.ts";
 import type { CompiledSpec, State } from "../../engine/spec.ts";
 import type { SetValue, Value } from "../../engine/values.ts";
+import { isRealState } from "../real-state.ts";
 import type { PrintedState } from "../tlc-report.ts";
 
 type Printed = ReadonlyMap<string, PrintedValue>;
@@ -51,7 +52,7 @@ export function nameSteps(
   let before: State | null = null;
   const named: PrintedState[] = [];
   for (const state of printed) {
-    if (state.ending !== null) {
+    if (!isRealState(state)) {
       named.push(state);
       continue;
     }

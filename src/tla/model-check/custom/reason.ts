@@ -1,5 +1,6 @@
 /** Why a property is violated: its definition, and the values of the variables that it reads. */
 import { parseState, showValue } from "../../engine/printed-value.ts";
+import { isRealState } from "../real-state.ts";
 import type { TlcReport } from "../tlc-report.ts";
 import { type Definition, namesUsedBy, readDefinitions } from "./definitions.ts";
 import type { CustomModel } from "./types.ts";
@@ -21,14 +22,14 @@ export function reasonOf(
   violated: string | null,
   { result, counterexample }: TlcReport,
 ): Reason | null {
-  const last = counterexample.findLast(({ ending }) => ending === null);
+  const last = counterexample.findLast(isRealState);
   if (result !== "fail" || last === undefined) return null;
   const definitions = readDefinitions(custom);
   const definition = definitions.get(violated ?? "") ?? null;
   const ending = counterexample.at(-1);
   const repeatsFrom = ending?.ending === "loop" ? ending.number : null;
   const states = counterexample
-    .filter(({ ending: end, number }) => end === null && number >= (repeatsFrom ?? last.number))
+    .filter((state) => isRealState(state) && state.number >= (repeatsFrom ?? last.number))
     .map(({ text }) => parseState(text));
   const variables = [...parseState(last.text).keys()];
   const named =

@@ -44,8 +44,9 @@ export function failingExpression(
   const plain = resolveSpec(parser, texts.root, (name) => modules.get(name));
   const watcher = new Watcher(plain);
   const configuration = parseConfiguration(texts.configuration);
+  // Undefined until the first error. Null if that is another error, or is in no watched expression.
   let place: SourceLocation | null | undefined;
-  // After an error, the search repeats steps to make its trace. So the place is taken at once.
+  // After an error, the search repeats steps to make its trace. So only the first error counts.
   const noting =
     <Operands extends unknown[]>(run: (...operands: Operands) => void) =>
     (...operands: Operands): void => {
@@ -80,16 +81,16 @@ class Watcher {
   /** The numbers of the expressions that are being evaluated, the innermost last. */
   readonly #open: number[] = [];
   /** The expression that has just given a value other than TRUE or FALSE. */
-  #noCondition: number | undefined;
+  #nonBoolean: number | undefined;
 
   readonly calls = {
     Enter_: (number: Value): Value => {
-      this.#noCondition = undefined;
+      this.#nonBoolean = undefined;
       return this.#open.push(Number(number));
     },
     Leave_: (_: Value, value: Value): Value => {
       const number = this.#open.pop();
-      this.#noCondition = typeof value === "boolean" ? undefined : number;
+      this.#nonBoolean = typeof value === "boolean" ? undefined : number;
       return value;
     },
   };
@@ -107,7 +108,7 @@ class Watcher {
 
   /** A condition is tested only after it has given its value. */
   placeOf(message: string): SourceLocation | null {
-    const condition = message.includes("not a boolean") ? this.#noCondition : undefined;
+    const condition = message.includes("not a boolean") ? this.#nonBoolean : undefined;
     return this.#places[condition ?? this.#open.at(-1) ?? -1] ?? null;
   }
 
@@ -138,7 +139,9 @@ class Watcher {
     if (STEP_OPERATORS.includes(name) || node.operator.kind === "declaration") return node;
     const operands = node.operands.map((operand, position) => {
       const isName = operand.kind === "apply" && operand.operands.length === 0;
-      return name === "$FcnApply" && position === 0 && isName ? operand : this.#watched(operand);
+      // The `f` of `f[x]` is evaluated only at x. As an operand of `Leave_` it would be evaluated fully.
+      const isAppliedName = name === "$FcnApply" && position === 0 && isName;
+      return isAppliedName ? operand : this.#watched(operand);
     });
     const bounds = node.bounds.map((bound) => ({
       ...bound,
@@ -153,6 +156,7 @@ class Watcher {
     return applied({ kind: "definition", id: this.#leave }, place, [enter, inner]);
   }
 
+  /** Whether an expression uses one of `STEP_OPERATORS`, directly or through definitions. */
   #hasStep(node: Argument, seen: Set<Definition>): boolean {
     return [...subexpressions(node)].some((each) => {
       const operator = "operator" in each ? each.operator : null;
