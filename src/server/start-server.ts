@@ -74,20 +74,20 @@ export async function startServer(given: NodeServerOptions): Promise<NodeServer>
     const { id, clusterId, folder, joins = false } = options;
     const given = Object.keys(options.servers);
     const own = { clusterId, id, servers: joins ? [] : given };
-    const isOld = await isClaimed(files, folder, own, ownFilesIn(folder, options));
-    if (!isOld && !joins && options.founding === false) {
+    const hasRunBefore = await isClaimed(files, folder, own, ownFilesIn(folder, options));
+    if (!hasRunBefore && !joins && options.founding === false) {
       throw new SettingError(
         `${folder} is empty, and this server must not found a cluster. Check that its disk is mounted. If its data are lost, ${replaceAdvice(id)}. For the first start of a new cluster give --founding, or the option founding.`,
       );
     }
     const locked = { ...options, files: lockedFiles(files, lock) };
-    if (isOld) await checkFiles(locked.files, folder);
-    const founders = isOld ? (await ownerOf(files, folder)).servers : own.servers;
+    if (hasRunBefore) await checkFiles(locked.files, folder);
+    const founders = hasRunBefore ? (await ownerOf(files, folder)).servers : own.servers;
     // Keeps the given order of the servers if possible, because a trace's header has it.
-    const isSame = sameServers(founders, given);
+    const areFoundersGiven = sameServers(founders, given);
     const isOwnStorage = options.openStorage === undefined;
-    const claim = isOld ? null : await beginClaim(files, folder, own, isOwnStorage);
-    return await startFromFolder(locked, isSame ? given : founders, lock, claim);
+    const claim = hasRunBefore ? null : await beginClaim(files, folder, own, isOwnStorage);
+    return await startFromFolder(locked, areFoundersGiven ? given : founders, lock, claim);
   } catch (error) {
     await lock.release();
     throw error;

@@ -348,6 +348,7 @@ export class ClusterClient {
     if (known !== undefined) {
       const connection = await known;
       if (!connection.isEnded) return connection;
+      // Another call may have replaced the ended connection during the `await`.
       if (this.#connections.get(server) !== known) return this.#connectionTo(server, milliseconds);
     }
     if (this.#isClosed) throw new Error("the client was closed");

@@ -68,6 +68,7 @@ export class CommandSessions<Answer extends AnyAnswer> {
           : unlessAborted(signal, opening, aborted));
         const executed = await this.#runIn(session, encode, options);
         if (executed.answer.status !== "noSession") return executed;
+        // Another command may have opened a new session already.
         if (this.#session === opening) this.#session = null;
         if (executed.wasRepeated) {
           const fault = "the session was dropped before the outcome was known";

@@ -21,6 +21,7 @@ export function healthReply(path: string, server: RunningServer): Reply | null {
   // A server that answers is alive.
   if (path === "/live") return { status: 200, body: { isLive: true } };
   if (path !== "/ready" && path !== "/leading") return null;
+  // `hearsMajority` is absent for a server that does not lead, unless it stepped down for lack of one.
   const { role, knownLeader, hearsMajority = true, notReady, otherHistory } = server.status();
   const isReady = knownLeader !== null && hearsMajority && notReady === undefined;
   const isLeading = isReady && role === "Leader";

@@ -59,6 +59,7 @@ export class HttpAdmission {
       },
     });
     server.on("connection", (socket: Socket) => {
+      // With TLS a client is admitted only after its handshake. Without, it is admitted now if there is room.
       if (tls !== null || !this.#admit(socket)) this.#handshakes.begin(socket);
     });
     if (tls === null) return;
@@ -91,6 +92,7 @@ export class HttpAdmission {
     this.#handshakes.close();
   }
 
+  /** Counts the socket as a client. Returns false if there is no room for it. */
   #admit(socket: Socket): boolean {
     if (this.#clients.size >= this.#maxClients || this.#descriptors.isReserved(socket)) {
       return false;

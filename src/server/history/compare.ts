@@ -12,12 +12,14 @@ export type Conflict =
 export function conflictOf(one: Introduction, other: Introduction): Conflict | null {
   if (one.isSettled && other.isSettled) return one.id === other.id ? null : "otherHistory";
   if (isBlank(one) || isBlank(other)) return null;
+  // An unknown origin fits any other, unless one side was restored from a backup.
   const areKnown = one.origin !== null && other.origin !== null;
   if (one.origin !== other.origin && (areKnown || one.isRestored || other.isRestored)) {
     return "otherHistory";
   }
   const [ahead, behind] = isAhead(one, other) ? [one, other] : [other, one];
   if (ahead.recovery !== null) return conflictInRecovery(ahead, ahead.recovery, behind);
+  // An id that is not settled may still be replaced, and an earlier release has stored none.
   if (!ahead.isSettled || behind.isMigrating || behind.id === ahead.id) return null;
   // Once a majority has stored an id, the leaders of all later terms propose the same one.
   return behind.term < ahead.term ? null : "otherHistory";
@@ -44,8 +46,10 @@ export function isAhead(one: History, other: History): boolean {
   return order > 0;
 }
 
+/** Stands for no recovery. It comes before every recovery, also that of an empty log. */
 const NEVER = { lastTerm: -1, lastIndex: -1 };
 
+/** Whether the first history was recovered from the second. */
 function continues({ recovery }: History, { id }: History): boolean {
   return id !== null && recovery?.ancestors.includes(id) === true;
 }
@@ -66,11 +70,13 @@ function conflictInRecovery(
 ): Conflict | null {
   const { members, ancestors } = recovery;
   if (!members.includes(behind.server)) return "otherHistory";
+  // Each has a recovery of its own. They may meet only if those are one recovery, run on two folders.
   if (behind.recovery !== null && !continues(ahead, behind)) {
     return !behind.isSettled && areAlike(recovery, behind.recovery) ? null : "otherHistory";
   }
   // All members record a recovery before it is settled, unless they run an earlier release.
   if (ahead.isSettled) return behind.isMigrating ? null : "otherHistory";
+  // Its name is among the members, but its data are of a history that was not recovered.
   if (behind.isSettled && ancestors.length > 0 && !continues(ahead, behind)) return "otherHistory";
   return compareLogs(behind.logEnd, recovery) > 0 ? "betterLog" : null;
 }

@@ -40,6 +40,7 @@ export class HistoryKeeper implements Admission {
   #writingSince: number | null = null;
   /** The last introduction of each admitted peer; null for one that runs an earlier release. */
   readonly #peers = new Map<ServerId, Introduction | null>();
+  /** When each peer was last refused, and whether that was for a better log than the recovered one. */
   readonly #refused = new Map<ServerId, { readonly at: number; readonly isBetter: boolean }>();
   #followed: Server["configuration"] | null = null;
   #isEmptied = false;
@@ -82,8 +83,11 @@ export class HistoryKeeper implements Admission {
     if (recovery === null || id !== null) return [];
     return recovery.members.filter((member) => {
       const peer = this.#peers.get(member);
-      if (member === this.#options.core.id || peer === null) return false;
-      return peer === undefined || isAhead(this.#history, peer);
+      // An earlier release cannot record the recovery, so waiting for it would not end.
+      const runsEarlierRelease = peer === null;
+      if (member === this.#options.core.id || runsEarlierRelease) return false;
+      const wasNeverAdmitted = peer === undefined;
+      return wasNeverAdmitted || isAhead(this.#history, peer);
     });
   }
 
@@ -103,6 +107,7 @@ export class HistoryKeeper implements Admission {
     const { recovery } = this.#history;
     if (recovery === null) return !this.#isEmptied;
     const { lastTerm, lastIndex } = recovery;
+    // The best log ends with the entry that `recover` has appended.
     const best = { lastTerm: lastTerm + RECOVERY_TERMS, lastIndex: lastIndex + 1 };
     return this.#awaited.length === 0 && compareLogs(this.#options.core.log, best) >= 0;
   }

@@ -196,6 +196,7 @@ export class Compaction {
     if (core.role !== "Leader") return false;
     return core.peers.some((peer) => {
       const match = core.matchIndex.get(peer) ?? 0;
+      // At 0 nothing is known of its log. Below `snapshotIndex` the entries that it needs are gone already.
       const catchesUp = match > 0 && match >= core.snapshotIndex && match < index;
       return heard.hears(peer) && (catchesUp || core.getsSnapshot(peer));
     });

@@ -30,6 +30,7 @@ export class LeadershipWatch {
   follow(): void {
     const { id, role, knownLeader, currentTerm: term, configuration } = this.#core;
     const leader = role === "Leader" ? id : knownLeader;
+    // The same leader in a new term is a change. A new term without a leader is not.
     if (leader === this.#leader && (leader === null || term === this.#term)) return;
     const hasSteppedDown = this.#leader === id && leader === null && term === this.#term;
     this.#leader = leader;

@@ -262,13 +262,15 @@ export class Members {
     const { voters, newVoters, learners } = core.configuration;
     const isLeader = core.role === "Leader";
     const lastIndex = id === core.id ? core.log.lastIndex : (core.matchIndex.get(id) ?? 0);
-    const isInBothSets = newVoters.length === 0 || (voters.includes(id) && newVoters.includes(id));
+    // Outside a joint phase there are no new voters, and nobody joins or leaves.
+    const keepsVote = newVoters.length === 0 || (voters.includes(id) && newVoters.includes(id));
     const isLearner = learners.includes(id);
     return {
       id,
       address: this.addressOf(id),
       role: isLearner ? "learner" : "voter",
-      ...(isInBothSets || isLearner ? {} : { change: newVoters.includes(id) ? "joins" : "leaves" }),
+      ...(keepsVote || isLearner ? {} : { change: newVoters.includes(id) ? "joins" : "leaves" }),
+      // Only a leader knows these two.
       lastIndex: isLeader ? lastIndex : null,
       isUp: isLeader ? this.isUp(id) : null,
       ...(this.#lost.has(id) ? { hasLostData: true } : {}),

@@ -77,10 +77,12 @@ export async function carryOut(
   let reported = { kind: "", text: "", at: 0 };
   let reached: Index = 0;
   let progressedAt = performance.now();
+  // The leader's last index at the previous poll. Before the first poll, no server has caught up.
   let caughtUpTo: Index = Number.POSITIVE_INFINITY;
   const begunAt = performance.now();
   const deadline = begunAt + (options.timeoutMilliseconds ?? Number.POSITIVE_INFINITY);
   let ledAt = Number.NEGATIVE_INFINITY;
+  // `hasBegun` says that a step was sent, and `hasChanged` that the leader has accepted one.
   let hasChanged = false;
   for (let hasBegun = false; ; await wait(POLL_MILLISECONDS)) {
     const members = await leader.members();
@@ -108,6 +110,7 @@ export async function carryOut(
       if (refusal !== null && (answer.isFinal === true || isOver)) throw new MembersError(refusal);
     }
     const text = refusal ?? next.text;
+    // The text without its numbers also measures progress: another text means another phase.
     const kind = text.replaceAll(/ \d+/g, "");
     if (kind !== reported.kind || (next.type === "wait" && next.reached !== reached))
       progressedAt = now;
@@ -119,7 +122,9 @@ export async function carryOut(
       onProgress?.({ text, members });
     }
     reached = next.type === "wait" ? next.reached : 0;
-    if (now + POLL_MILLISECONDS > deadline && now > begunAt + POLL_MILLISECONDS) {
+    const isLastPoll = now + POLL_MILLISECONDS > deadline;
+    const hasHadOnePoll = now > begunAt + POLL_MILLISECONDS;
+    if (isLastPoll && hasHadOnePoll) {
       throw new NoProgress(
         `the change is not done in time: ${text}. Ask for the same change again to continue it`,
       );

@@ -65,8 +65,9 @@ export async function refusalAtAddresses(
           refusal: `${id} does not answer at ${address}: start it there, or correct the address`,
         };
       }
+      const seesItselfAsVoter = status.standing === undefined;
       // A folder of an earlier release names no history, so its entries may be of any cluster.
-      const hasOwnLog = isNew && (status.standing === undefined || status.lastIndex > 0);
+      const hasOwnLog = isNew && (seesItselfAsVoter || status.lastIndex > 0);
       const isOther = status.history === undefined ? hasOwnLog : status.history !== history;
       if (isOther) return { refusal: otherHistoryText(id), isFinal: true };
     } catch (error) {

@@ -8,7 +8,10 @@ import {
   type MembersStep,
 } from "./types.ts";
 
-/** What a change needs next. */
+/**
+ * What a change needs next. `carryOut` takes a new `text` for progress, unless it differs only in
+ * numbers that follow a space.
+ */
 export type NextStep =
   | { readonly type: "done" }
   /** The change makes progress while `reached` changes. A long snapshot moves it in one jump. */
@@ -54,6 +57,8 @@ export function nextStep(
 /**
  * The next step of an addition or a replacement: the server joins as a learner, catches up, and
  * then gets its vote. In that last step `old` loses its own.
+ *
+ * @param old the server that is replaced; null for an addition
  */
 function nextStepToAdd(
   current: ClusterMembers,
@@ -71,6 +76,7 @@ function nextStepToAdd(
       `${id} was a voter of this cluster before, and an empty server under that name could vote twice: give the new server a new name`,
     );
   }
+  // A missing `old` is no mistake if this call has begun the change, or the new server votes already.
   if (old !== null && leaving === undefined && !hasBegun && member?.role !== "voter") {
     throw notAMemberError(current, old);
   }

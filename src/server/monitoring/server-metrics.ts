@@ -94,6 +94,7 @@ function raftMetrics(host: Host): readonly Metric[] {
       "1 where the server knows a leader.",
       status.knownLeader === null ? 0 : 1,
     ),
+    // These exist for a leader, and for one that has stepped down because it heard no majority.
     ...(status.hearsMajority === undefined
       ? []
       : [

@@ -93,6 +93,7 @@ export function decodeCommand(text: string): DecodedCommand | string {
   const value = parseJson(text);
   if (!isObject(value)) return "not a JSON object";
   if (value.type === "register") {
+    // Only old logs have this form: see `RegisterWithoutSecret`.
     if (value.secret === undefined && isKey(value.nonce)) return { type: "register", secret: null };
     if (!isKey(value.secret)) return `secret: ${KEY_FORM} is expected`;
     return { type: "register", secret: value.secret };

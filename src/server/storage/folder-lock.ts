@@ -166,16 +166,24 @@ class Attempt {
     throw new FolderInUse(this.#folder, "several processes in turn");
   }
 
-  /** Returns false if the lock has changed its owner meanwhile. */
+  /**
+   * Follows the chain of dead successors, and joins it at its end. The comment on `FolderLock` explains
+   * the chain. Returns false if the lock has changed its owner meanwhile.
+   *
+   * @param first the owner that `lock` names
+   * @throws FolderInUse if that owner, or one of its successors, still runs
+   */
   async #takeOverFrom(first: Owner): Promise<boolean> {
-    for (let [last, path] = [first, this.#path]; ; ) {
-      const living = await livingOwner(last, path);
+    for (let [owner, ownerFile] = [first, this.#path]; ; ) {
+      const living = await livingOwner(owner, ownerFile);
       if (living !== null) throw new FolderInUse(this.#folder, living);
-      const successor = join(this.#folder, `${SUCCESSOR}${last.token}`);
-      if (await this.#link(successor)) return await this.#replaceLock(first, successor);
-      const next = await ownerIn(successor);
-      if (next === null) return false;
-      [last, path] = [next, successor];
+      const successorFile = join(this.#folder, `${SUCCESSOR}${owner.token}`);
+      if (await this.#link(successorFile)) return await this.#replaceLock(first, successorFile);
+      // Another process has made this link first. It may have died since.
+      const successor = await ownerIn(successorFile);
+      // A link is removed only after `lock` has changed.
+      if (successor === null) return false;
+      [owner, ownerFile] = [successor, successorFile];
     }
   }
 

@@ -50,6 +50,7 @@ export function parseOwner(text: string): Owner | null {
 export async function livingOwner(owner: Owner, path: string): Promise<string | null> {
   const [, namespace = ownNamespace(), kernelLock] = TOKEN.exec(owner.token) ?? [];
   const isLocal = namespace === ownNamespace();
+  // Null if the owner took no kernel lock, or if the kernel cannot be asked.
   const isLocked = kernelLock === "1" ? isLockedInKernel(path) : null;
   if (isLocal && isRunning(owner)) {
     // A free lock is not enough here: a file system may accept the kernel's lock, and forget it.

@@ -77,6 +77,7 @@ function hasStamp(file: StampedFile, own: Stamp | null): boolean {
  */
 export async function checkUnknownFiles(checked: CheckedFolder): Promise<void> {
   const { files, folder, stamp, unknown, wasRolledBack } = checked;
+  // A file without a stamp is expected if the folder has no stamp either, or after a roll-back.
   const suspects = unknown.filter((file) => file.stamp !== null || (stamp && !wasRolledBack));
   if (suspects.length === 0) return;
   const log = await readFolder(files, folder);

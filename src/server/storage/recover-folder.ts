@@ -207,6 +207,7 @@ async function inspect(files: Files, folder: string, members: readonly ServerId[
   const snapshot =
     base.index === 0 ? null : await new SnapshotStore(files, join(folder, "snapshots")).open(base);
   const inLog = entries.findLast(({ command }) => configurationIn(command) !== null);
+  // The latest configuration is in the log, or else in the snapshot, or else it is the first one.
   const configuration = configurationIn(inLog?.command ?? null) ??
     snapshot?.configuration ?? { voters: servers, newVoters: [], learners: [] };
   const { voters, newVoters } = configuration;

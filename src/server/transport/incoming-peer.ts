@@ -52,6 +52,7 @@ export class IncomingPeer {
   #heardAt = performance.now();
   #isEnded = false;
   #standing: "unknown" | "admitted" | "refused" = "unknown";
+  /** From the peer's last ping. Null before the first, and for a peer of an earlier release. */
   #introduction: Introduction | null = null;
 
   constructor(options: IncomingPeerOptions) {

@@ -203,11 +203,13 @@ export class Listener {
       const reason = `version ${hello.version} of the protocol: this server speaks ${PROTOCOL_VERSION}`;
       return { kind: "version", reason };
     }
-    if (hello.clusterId !== clusterId && (isServer || hello.clusterId !== "")) {
+    // Only a client may leave a name empty, to accept any.
+    const acceptsAny = (name: string): boolean => !isServer && name === "";
+    if (hello.clusterId !== clusterId && !acceptsAny(hello.clusterId)) {
       const reason = `cluster ${shorten(hello.clusterId)}: this is cluster ${clusterId}`;
       return { kind: "cluster", reason };
     }
-    if (hello.to !== id && (isServer || hello.to !== "")) {
+    if (hello.to !== id && !acceptsAny(hello.to)) {
       return { kind: "to", reason: `server ${shorten(hello.to)} is meant: this is server ${id}` };
     }
     if (tls !== null && isServer) {

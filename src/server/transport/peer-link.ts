@@ -105,9 +105,10 @@ export class PeerLink implements PeerState {
       return;
     }
     const connection = this.#connection;
-    const isOpen = connection?.isOpen === true && !connection.sender.isFull;
-    const isReadable = message.type !== "TimeoutNow" || this.followsChanges === true;
-    if (isOpen && isReadable && this.#write(connection, message)) this.sent++;
+    const hasRoom = connection?.isOpen === true && !connection.sender.isFull;
+    // An earlier release does not know TimeoutNow, and a peer that has not answered may run one.
+    const peerKnowsType = message.type !== "TimeoutNow" || this.followsChanges === true;
+    if (hasRoom && peerKnowsType && this.#write(connection, message)) this.sent++;
     else this.dropped++;
   }
 
@@ -334,6 +335,7 @@ export class PeerLink implements PeerState {
     if (admission === undefined) return;
     const reader = new ByteReader(body.subarray(2));
     const introduction = readIntroduction(reader, peer);
+    // An earlier release sends neither an introduction nor a verdict on this server.
     const isAdmitted = introduction === null || reader.boolean();
     const admits = admission.admits(
       peer,

@@ -37,7 +37,9 @@ export class SnapshotArrival {
   readonly #receive: ReceiveSnapshot;
   readonly #servers: readonly [from: ServerId, to: ServerId];
   #head: Buffer = Buffer.alloc(0);
+  /** Null until all fields before the text have arrived. */
   #message: InstallSnapshotRequest | null = null;
+  /** Stores the text. Null before the text begins, and after it has ended. */
   #text: ArrivingText | null = null;
   /** The bytes of the text that have not arrived yet. */
   #left = 0;
@@ -80,6 +82,7 @@ export class SnapshotArrival {
       this.#text = await this.#receive(info, encoding, length);
       return reader.rest();
     } catch (error) {
+      // With `#message` set, the fields were whole, and the error comes from `#receive`.
       const isIncomplete =
         error instanceof DecodeError && this.#text === null && this.#message === null;
       if (!isIncomplete || this.#head.length > MAX_HEAD_BYTES) throw error;

@@ -173,8 +173,10 @@ interface SegmentToScan {
 interface Scanned {
   readonly lastChecksum: number;
   readonly lastNumber: number;
+  /** The number of its last record that names a new snapshot; 0 if there is none. */
   readonly baseNumber: number;
   readonly highestIndex: Index;
+  /** The offset after its last valid record. */
   readonly end: number;
 }
 
@@ -221,6 +223,7 @@ function scan(
     at = found.end;
     found = readRecord(bytes, at, salt);
   }
+  // The valid records end at `at`. These checks tell a torn last write, which is harmless, from damage.
   const next = findRecord(bytes, at + 1, salt);
   if (next >= 0) {
     throw new LogDamage(path, at, `the record is damaged, but a valid one follows at ${next}`);
