@@ -138,6 +138,7 @@ export function obstacle(frame: Frame, choice: Choice): string | null {
   return envelope.isHeld ? "it is held back" : null;
 }
 
+/** The frame after a step, or a sentence that says why the step cannot be taken. */
 function takeStep(frame: Frame, choice: Choice, spec: SpecSide): Frame | string {
   const { cluster, forgotten } = frame;
   if (cluster === null) return "a recorded trace is only looked at";

@@ -16,6 +16,9 @@ export interface Link {
   readonly seed: number | null;
 }
 
+/** A link writes the number of a server as one digit. */
+const MAX_SERVERS = 9;
+
 const FAULTS = { drop: "d", duplicate: "u", hold: "h", release: "l" } as const;
 
 const numberOf = (server: ServerId): string => server.slice(1);
@@ -40,7 +43,7 @@ export function parseLink(text: string): Link | null {
     }),
   );
   const servers = Number(fields.get("n"));
-  if (!Number.isInteger(servers) || servers < 1 || servers > 9) return null;
+  if (!Number.isInteger(servers) || servers < 1 || servers > MAX_SERVERS) return null;
   const voters = fields.has("v") ? Number(fields.get("v")) : null;
   if (voters !== null && !(Number.isInteger(voters) && voters > 0 && voters <= servers))
     return null;

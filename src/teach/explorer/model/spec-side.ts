@@ -229,6 +229,11 @@ export class SpecSide {
     return divergenceOf({ kind, findings, decisions }, event, 0, this.names);
   }
 
+  /**
+   * The state after an event; null if the spec has no such step.
+   *
+   * @param isLogged whether the event counts as logging every variable, or none
+   */
   #take(spec: CompiledSpec, now: State, event: Value, isLogged: boolean): State | null {
     this.#event = event;
     this.#isLogged = isLogged;

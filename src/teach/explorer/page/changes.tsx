@@ -11,16 +11,15 @@ import type { StepFacts } from "./step-facts.ts";
 
 export function Changes({ facts }: { readonly facts: StepFacts }) {
   const { before, after, core, step } = facts;
+  const codeTookStep = typeof core !== "string";
   const rows = LOGGED_VARIABLES.filter(
-    (name) =>
-      !isSame(before[name], after[name]) ||
-      (typeof core !== "string" && !agrees(core, after, name)),
+    (name) => !isSame(before[name], after[name]) || (codeTookStep && !agrees(core, after, name)),
   );
   const sent = step.event.sent ?? [];
   return (
     <div class="changes">
       <h3>What changed in {step.event.server}</h3>
-      {typeof core === "string" && <p class="no-step">The code made no step: {core}.</p>}
+      {!codeTookStep && <p class="no-step">The code made no step: {core}.</p>}
       {rows.length === 0 && <p>None of its variables.</p>}
       {rows.length > 0 && (
         <table>
@@ -29,21 +28,18 @@ export function Changes({ facts }: { readonly facts: StepFacts }) {
               <th scope="col">variable</th>
               <th scope="col">before</th>
               <th scope="col">by the spec</th>
-              {typeof core !== "string" && <th scope="col">by the code</th>}
+              {codeTookStep && <th scope="col">by the code</th>}
             </tr>
           </thead>
           <tbody>
             {rows.map((name) => (
-              <tr
-                key={name}
-                class={typeof core === "string" || agrees(core, after, name) ? "" : "diverged"}
-              >
+              <tr key={name} class={!codeTookStep || agrees(core, after, name) ? "" : "diverged"}>
                 <th scope="row">
                   <code>{name}</code>
                 </th>
                 <td class="was">{shown(before[name])}</td>
                 <td class="is">{shown(after[name])}</td>
-                {typeof core !== "string" && (
+                {codeTookStep && (
                   <td class="is">
                     {shown(core[name])} {agrees(core, after, name) ? "✓" : "✗"}
                   </td>

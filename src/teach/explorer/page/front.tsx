@@ -52,6 +52,9 @@ const MOVE_MS = 500;
 const STEP_MS = 1500;
 const END_MS = 5000;
 
+/** Where the animation starts: after the first step. The move before that only removes the rule. */
+const FIRST_POSITION = 2;
+
 /** TLC's counterexample without the rule, replayed by the spec and the code. */
 function withoutOneVote(): Session {
   const name = "ForgetVoteIsFree";
@@ -64,18 +67,18 @@ function withoutOneVote(): Session {
 function Failure() {
   const whole = useMemo(withoutOneVote, []);
   const last = whole.path.length - 1;
-  const isCalm = window.matchMedia("(prefers-reduced-motion: reduce)").matches;
-  // The first move only removes the rule.
-  const [position, setPosition] = useState(isCalm ? last : 2);
+  const prefersNoMotion = window.matchMedia("(prefers-reduced-motion: reduce)").matches;
+  const [position, setPosition] = useState(prefersNoMotion ? last : FIRST_POSITION);
   const [arriving, setArriving] = useState<string | null>(null);
-  const [isPlaying, setPlaying] = useState(!isCalm);
+  const [isPlaying, setPlaying] = useState(!prefersNoMotion);
   useEffect(() => {
     if (!isPlaying) return undefined;
     const received = position < last ? whole.path.stepAt(position + 1)?.event.received : undefined;
     const next = (): void => {
+      // A step that receives a message takes two ticks: first the message travels, then the step shows.
       const moves = received !== undefined && arriving === null;
       setArriving(moves ? received : null);
-      if (!moves) setPosition(position === last ? 2 : position + 1);
+      if (!moves) setPosition(position === last ? FIRST_POSITION : position + 1);
     };
     const shownMs = position === last ? END_MS : STEP_MS;
     const timer = window.setTimeout(next, arriving === null ? shownMs : MOVE_MS);
@@ -83,7 +86,7 @@ function Failure() {
   }, [isPlaying, position, arriving]);
   const session = goTo(whole, position);
   const toggle = (): void => {
-    if (!isPlaying && position === last) setPosition(2);
+    if (!isPlaying && position === last) setPosition(FIRST_POSITION);
     setPlaying(!isPlaying);
   };
   return (

@@ -68,6 +68,8 @@ const STEPS_BETWEEN_YIELDS = 200;
 /** The shortest of several results is shown. These limit how many are sought, and for how long. */
 const MAX_RESULTS = 5;
 const FURTHER_WALKS = 300;
+/** The search goes on for this factor of the walks up to the first result, plus `FURTHER_WALKS`. */
+const WALKS_FACTOR = 1.25;
 
 /** Searches until something is found, or `yieldControl` ends it. */
 export async function search(options: SearchOptions): Promise<SearchResult> {
@@ -101,7 +103,7 @@ export async function search(options: SearchOptions): Promise<SearchResult> {
     const found = confirmed(start, shrunk, isWanted) ?? confirmed(start, taken, isWanted);
     if (found === null) continue;
     results.push(found);
-    lastWalk = Math.min(lastWalk, Math.round(1.25 * walks) + FURTHER_WALKS);
+    lastWalk = Math.min(lastWalk, Math.round(WALKS_FACTOR * walks) + FURTHER_WALKS);
   }
   return { walks, steps, found: results.sort((a, b) => lengthOf(a) - lengthOf(b))[0] ?? null };
 }

@@ -12,9 +12,12 @@ export interface Shown {
 /** A sequence of numbers, such as the terms of a log's entries. */
 export type Cells = readonly { readonly number: number; readonly hasChanged: boolean }[];
 
+/** How many variables stand in a server's circle. */
+const MAX_LABELS = 2;
+
 export interface ServerView {
   readonly name: string;
-  /** The variables that stand in its circle: at most two. */
+  /** The variables that stand in its circle. */
   readonly labels: readonly Shown[];
   readonly vote: Shown | null;
   readonly isDown: boolean;
@@ -56,7 +59,7 @@ export function viewOfState(state: State, before: State = state): StateView {
   const perServer = [...state].flatMap(([name, value]) => (isPerServer(value) ? [name] : []));
   const global = [...state].filter(([name]) => !perServer.includes(name));
   const isRow = (name: string, value: PrintedValue) =>
-    isNumbers(value) && (name === "log" || name === "committed");
+    isSequenceOfNumbers(value) && (name === "log" || name === "committed");
   return {
     servers: serverViews(names, perServer, state, before),
     messages: global.flatMap(([name, value]) => messagesIn(name, value, before.get(name), names)),
@@ -89,10 +92,10 @@ function serverViews(
     holdsForAll(name, (value) => labelOf(name, plain(value)).length <= MAX_LABEL_LENGTH) &&
     holdsForAll(name, (value) => value?.kind === "atom");
   const hasVotes = holdsForAll("votedFor", (value) => value?.kind === "atom");
-  const hasLogs = holdsForAll("log", isNumbers);
+  const hasLogs = holdsForAll("log", isSequenceOfNumbers);
   const inCircle = [...new Set(["role", "term", ...variables])]
     .filter((name) => name !== "votedFor" && fits(name))
-    .slice(0, 2);
+    .slice(0, MAX_LABELS);
   const drawn = [...inCircle, hasVotes && "votedFor", hasLogs && "log"];
   const isDown = (server: string, when: State) => textsIn(when.get("down")).includes(server);
   return servers.map((server) => {
@@ -156,7 +159,7 @@ function cellsOf(value?: PrintedValue, before?: PrintedValue): Cells {
   }));
 }
 
-function isNumbers(value?: PrintedValue): boolean {
+function isSequenceOfNumbers(value?: PrintedValue): boolean {
   return value?.kind === "sequence" && textsIn(value).every((text) => /^\d+$/.test(text));
 }
 

@@ -4,6 +4,7 @@ import type { Progress } from "../../../../../tla/engine/search.ts";
 import { startWorker } from "../../lazy/load.ts";
 import type { Job, Outcome, Report } from "./job.ts";
 
+/** A running check, or one that has ended. `progress` is null until the first report. */
 export type Check =
   | { readonly job: Job; readonly progress: Progress | null }
   | { readonly job: Job; readonly outcome: Outcome; readonly seconds: number };
@@ -18,6 +19,7 @@ function run(job: Job, onReport: (report: Report) => void): () => void {
   const finish = (outcome: Outcome): void => {
     if (isOver) return;
     isOver = true;
+    // An unfinished worker may still be searching. One idle worker is enough.
     if (outcome.result === "unfinished" || idle !== null) worker?.terminate();
     else idle = worker;
     onReport({ outcome });

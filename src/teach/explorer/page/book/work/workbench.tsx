@@ -28,17 +28,19 @@ export function Workbench({ task, work, opensAt }: Props) {
   const [file, setFile] = useState(names.find((name) => name === opensAt?.file) ?? names[0] ?? "");
   const [note, setNote] = useState("");
   const { check, start, stop } = useCheck();
-  const [checked, setChecked] = useState("");
+  // The changed files at the last check, as JSON. Empty before the first check.
+  const [checkedChanges, setCheckedChanges] = useState("");
   const isRunning = check !== null && "progress" in check;
-  const isStale = checked !== JSON.stringify(work.changed);
+  const isStale = checkedChanges !== JSON.stringify(work.changed);
   const begin = (): void => {
     setNote("");
-    setChecked(JSON.stringify(work.changed));
+    setCheckedChanges(JSON.stringify(work.changed));
     start(task.jobOf(texts));
   };
 
   const outcome = check !== null && "outcome" in check ? check.outcome : null;
   const place = outcome?.result === "error" && !isStale ? outcome.place : null;
+  // A place without a module is in the configuration. Without a place, no name matches.
   const mistakenFile = names.find((name) =>
     place?.module === null ? name.endsWith(".cfg") : name === `${place?.module}.tla`,
   );
