@@ -31,11 +31,15 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
-/** They measure memory, or change what all have in common: each has a process of its own. */
+/**
+ * Each has a process of its own. They measure memory, change what all have in common, or count
+ * branches in modules that no other test may have loaded.
+ */
 const ALONE = [
   "test/server/broken-machine.test.ts",
   "test/server/host/packed-entries.test.ts",
   "test/server/monitoring/heap-watch.test.ts",
+  "test/tla/compiler/branches.test.ts",
 ];
 
 /** They replace modules, which Vitest can do with sources alone, and not with what is built of them. */
