@@ -18,7 +18,7 @@ import {
   type Subject,
 } from "./contracts.ts";
 import { entry } from "./core-layout.ts";
-import { beginPlain, type Execution, finish } from "./execution.ts";
+import { beginPlain, demandAlwaysEnabled, type Execution, finish } from "./execution.ts";
 import { newArray } from "./heap.ts";
 import { array, Memory, number, object } from "./layout.ts";
 import {
@@ -82,6 +82,7 @@ interface State extends Contents {
 }
 
 const isIn = (i: Term, { length }: Elements) => and(le(ZERO, i), lt(i, length));
+/** The number of the page at a position. What is not a page gets an unknown number. */
 const pageAt = ({ at }: Elements, i: Term) => numberOf(at(i)) ?? call("no-page", "Int");
 
 /** The invariant, for any two positions `i` and `j`. */
@@ -99,7 +100,10 @@ function invariantOf(state: State, i: Term, j: Term): [name: string, f: Term][] 
   ];
 }
 
-/** The entries for which a state stands. */
+/**
+ * The entries for which a state stands: those of the pages without the dropped ones, and then the
+ * unpacked ones.
+ */
 function entriesOf(state: State): Elements {
   const { pages, dropped, unpacked, size } = state;
   const packed = minus(times(pages.length, size), dropped);
@@ -256,9 +260,11 @@ export class Container {
       });
 
     const wanted = callOn(plain);
-    // The proof of the core has these at each call, such as that `truncate` makes no holes.
+    // The proof of the core has these at each call, such as that `truncate` makes no holes. So here
+    // they become hypotheses. One with a free variable is about a turn of a loop, and is left out.
     const ofCaller = run.obligations.splice(0).filter(({ goal }) => goal.free.length === 0);
     assume(...ofCaller.map(({ goal }) => goal));
+    // A method of EntryArray counts as reached only if the core calls it.
     run.called.clear();
     const result = callOn(packed);
     run.place = place;
@@ -285,21 +291,25 @@ export class Container {
 
   /**
    * Demands what the next call assumes: the layout, the invariant, and the same entries in both.
+   * `after` has viewed the results already, so a result that shares an array with a container is a
+   * misfit.
    */
   #end(packed: Value, plain: Value, after: Memory): Execution {
     const returns = run.paths;
+    // If no path returns, there is no state to look at. The proof fails anyway: `proveTarget`
+    // demands that some call returns.
     if (returns !== FALSE) {
       after.view(LAYOUT, packed, "the container", returns);
       after.view(ENTRIES, fieldOf(plain, "#entries"), "the array of EntryArray", returns);
       demandFit(after);
       const state = this.#stateOf(packed);
+      // Nothing is assumed of the two positions, so this proves the invariant for all pairs.
       const invariant = invariantOf(state, ANY, call("another-position", "Int"));
       for (const [name, formula] of invariant) demand(name, formula);
       const entries = elementsIn(fieldOf(plain, "#entries"));
       demand("it has the entries of EntryArray", haveSameElements(entriesOf(state), entries));
     }
-    run.paths = TRUE;
-    demand("never throws ActionNotEnabled", not(run.notEnabled));
+    demandAlwaysEnabled(run.notEnabled);
     return finish(returns);
   }
 

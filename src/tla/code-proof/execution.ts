@@ -3,11 +3,12 @@
 import type { ts } from "ts-morph";
 import { type Call, Contracts, type Parameter, parametersOf, type Subject } from "./contracts.ts";
 import { scopeAround } from "./functions.ts";
-import { not, type Term } from "./logic.ts";
+import { not, type Term, TRUE } from "./logic.ts";
 import {
   attempt,
   begin,
   cases,
+  demand,
   invoke,
   type Mark,
   markOf,
@@ -28,7 +29,17 @@ export interface Execution {
   readonly trail: readonly Mark[];
 }
 
-/** The end of the execution that is under way. */
+/**
+ * Demands that no path throws ActionNotEnabled. Call it last, because it sets `run.paths` to TRUE.
+ * A demand speaks only of the present paths, and those that have thrown are not among them. So
+ * without the TRUE this one would always hold.
+ */
+export function demandAlwaysEnabled(notEnabled: Term): void {
+  run.paths = TRUE;
+  demand("never throws ActionNotEnabled", not(notEnabled));
+}
+
+/** The end of the execution that is under way. `returns` has the paths on which it returns. */
 export function finish(returns: Term): Execution {
   const { obligations, given, called, place, trail } = run;
   const neverReturns = {
@@ -41,13 +52,17 @@ export function finish(returns: Term): Execution {
   return { obligations, neverReturns, called, trail };
 }
 
-/** Begins an execution in which the functions that are called run by their bodies. */
+/**
+ * Begins an execution of code, except that of a `@step`. A function that is called runs by its
+ * body, unless `isSummarized` says that its contract stands for it.
+ */
 export function beginPlain(subject: Subject, top: ts.Node): Contracts {
   const contracts = new Contracts(subject);
   let isInside = false;
   begin({
     commands: subject.spec.commands,
     call(node, args, self, inline) {
+      // The first call of `top` is the one to prove. It must not be replaced by its own contract.
       if (node !== top || isInside) return contracts.callPlain({ node, args, self }, inline);
       isInside = true;
       return inline();

@@ -5,10 +5,16 @@ import { conjuncts } from "../prover/terms.ts";
 import { HOST_FIELDS } from "./commands.ts";
 import { Contracts, type Subject } from "./contracts.ts";
 import { CONFIGURATION, SERVER } from "./core-layout.ts";
-import { beginPlain, type Execution, finish, runOnAnyArguments } from "./execution.ts";
+import {
+  beginPlain,
+  demandAlwaysEnabled,
+  type Execution,
+  finish,
+  runOnAnyArguments,
+} from "./execution.ts";
 import { assumeConstants } from "./hypotheses.ts";
 import { Memory } from "./layout.ts";
-import { eq, not, TRUE } from "./logic.ts";
+import { eq, TRUE } from "./logic.ts";
 import { assume, begin, demand, run } from "./machine.ts";
 import { without } from "./messages.ts";
 
@@ -19,8 +25,7 @@ export function executeSummarized(subject: Subject, node: ts.FunctionDeclaration
     contracts.assume(each, "requires"),
   );
   contracts.demandEnsured(call, result);
-  run.paths = TRUE;
-  demand("never throws ActionNotEnabled", not(notEnabled));
+  demandAlwaysEnabled(notEnabled);
   return finish(returns);
 }
 
@@ -45,6 +50,7 @@ export function executeLemmas(subject: Subject): Execution {
   const server = new Memory(program).view(SERVER, contracts.any(SERVER, "server"), "server");
   const facts = [spec.holds("Represents", [server], state), spec.holds("ServerFacts", [], state)];
   assume(...facts.flatMap(conjuncts));
+  // `assumeRepresents` assumes these in the other proofs. Each may use those before it.
   for (const [name, formula] of spec.conjuncts("AlsoRepresents", [server], state)) {
     demand(name, formula);
     assume(formula);

@@ -4,7 +4,8 @@
  *
  * A call of an action is replaced by what is proved of that action, and a call of another `@step`
  * by its contract. Before each such call, in each turn of a loop and at the end, the server must
- * still represent the spec's state. So the code between them changes only hints.
+ * still represent the spec's state. So the code between them changes only hints. README.md
+ * explains the words.
  */
 import { ts } from "ts-morph";
 import type { State } from "../prover/states.ts";
@@ -12,7 +13,7 @@ import * as V from "../prover/values.ts";
 import { INIT, NO_ACTION } from "./actions.ts";
 import { type Call, Contracts, parametersOf, resultOf, type Subject } from "./contracts.ts";
 import { MESSAGES, SERVER } from "./core-layout.ts";
-import { type Execution, finish, runTop } from "./execution.ts";
+import { demandAlwaysEnabled, type Execution, finish, runTop } from "./execution.ts";
 import { scopeAround, scopeOfCall } from "./functions.ts";
 import { allocate, copyOf, partsOf, writing } from "./heap.ts";
 import {
@@ -68,6 +69,9 @@ export function executeStep(
  * One way through a function with `@step`. At each call of an action, and at each loop, it decides
  * whether it gets there. It follows `prefix` first. After that it always gets there, and adds the
  * other choice to `others`.
+ *
+ * So a step is taken on all paths of an execution, or on none. After it the server is simply
+ * replaced, and need not be merged with one that has not taken the step.
  */
 class StepExecution {
   readonly #subject: Subject;
@@ -82,13 +86,15 @@ class StepExecution {
   readonly #server: ObjectRef;
   /** The name of the server's unknowns. */
   #name = "server";
-  /** The state of the spec after the last step, and the server as it was then. */
+  /** The state of the spec after the last step, or at the start. */
   #state: State;
-  #last: V.Value = V.NOTHING;
+  /** The server as it was then. */
+  #serverAfterStep: V.Value = V.NOTHING;
   /** What has a smaller serial was made before the last step. */
-  #lastStep = 0;
+  #serialOfStep = 0;
+  /** The body of `#top` has begun. A further call of it is a recursion, and uses its contract. */
   #isInside = false;
-  /** The message that has arrived. */
+  /** The message that has arrived. Undefined if the function takes none. */
   #message: Value | undefined;
 
   constructor(
@@ -108,7 +114,7 @@ class StepExecution {
       write: (ref) => {
         const isPart = (ref.kind === "object" || ref.kind === "array") && ref !== this.#server;
         // The server may have it in an array, of which nothing is known any more.
-        if (isPart && ref.serial < this.#lastStep)
+        if (isPart && ref.serial < this.#serialOfStep)
           refuse("a change of what was made before a step");
       },
       call: (node, args, self, inline) => this.#call({ node, args, self }, inline),
@@ -149,14 +155,14 @@ class StepExecution {
       contracts.demandEnsured(call, result, old);
     }
     const returns = run.paths;
-    run.paths = TRUE;
-    demand("never throws ActionNotEnabled", not(run.notEnabled));
+    demandAlwaysEnabled(run.notEnabled);
     return finish(returns);
   }
 
   /** Whether this execution is one that gets here. From now on that is assumed, or its opposite. */
   #isReached(): boolean {
     const conditions = conjunctsOf(run.paths);
+    // The earlier decisions imply that it gets here, so there is no other choice.
     if (conditions.every(({ text }) => this.#sure.has(text))) return true;
     const decided = this.#decisions.length;
     if (decided >= this.#prefix.length) this.#others.push([...this.#decisions, false]);
@@ -164,6 +170,7 @@ class StepExecution {
     this.#decisions.push(isTaken);
     // The execution from which this one parts has the same obligations up to here.
     if (decided < this.#prefix.length) run.obligations = [];
+    // `assume` would add this only for the present paths, where it says nothing.
     run.given = [...run.given, isTaken ? run.paths : not(run.paths)];
     if (isTaken) for (const { text } of conditions) this.#sure.add(text);
     else exit();
@@ -185,23 +192,36 @@ class StepExecution {
   #enter(state: State): void {
     this.#state = state;
     this.#contracts.state = state;
-    this.#last = new Memory(this.#subject.program).view(SERVER, this.#server, "server");
-    assumeRepresents(this.#subject.spec, this.#last, state);
+    this.#serverAfterStep = new Memory(this.#subject.program).view(SERVER, this.#server, "server");
+    assumeRepresents(this.#subject.spec, this.#serverAfterStep, state);
   }
 
-  /** Demands that nothing but hints has changed since the last step. */
+  /**
+   * Demands that nothing but hints has changed since the last step, and returns the server as a
+   * value of TLA+.
+   *
+   * Call it before each `#forget`, which replaces the server and so would hide any change. Call it
+   * also where no more code follows: at the end of a turn, and of the function.
+   */
   #checkpoint(): V.Value {
     const { spec } = this.#subject;
+    // This also demands that the server still has its layout.
     const serverNow = this.#contracts.view(SERVER, this.#server, "server");
+    // An action's body does not run here, and each step gives a bag with nothing added. So the step
+    // function itself has pushed whatever is in `added`.
     for (const part of partsOf(this.#server)) {
       if (part.kind !== "bag") continue;
       for (const { guard } of part.added) never(guard, "sends a message outside of an action");
     }
     const goals = [
+      // No variable of the spec has changed: the state is still that of the last step.
       ...spec.conjuncts("Represents", [serverNow], this.#state),
-      ...spec.conjuncts("TellsHost", [this.#last, serverNow]),
-      ...spec.conjuncts("AnswersNoRead", [this.#last, serverNow]),
-      ...spec.conjuncts("LeavesNothingToReport", [this.#last, serverNow]),
+      // `Represents` does not see what the output asks for. The host must still be told all that it
+      // has to store and execute, and must get no other reads to answer.
+      ...spec.conjuncts("TellsHost", [this.#serverAfterStep, serverNow]),
+      ...spec.conjuncts("AnswersNoRead", [this.#serverAfterStep, serverNow]),
+      // The next report to the observer must have only what its own action has done.
+      ...spec.conjuncts("LeavesNothingToReport", [this.#serverAfterStep, serverNow]),
     ];
     demandNew(goals.map(([name, formula]) => [`${name}, outside of an action`, formula]));
     return serverNow;
@@ -209,8 +229,10 @@ class StepExecution {
 
   /** Steps are taken: the server becomes any that represents the state. */
   #forget(state: State): void {
+    // The code may still hold an old part, such as `server.log`, and must not use it. The first
+    // part is the server itself. It keeps its identity and gets new fields.
     for (const part of partsOf(this.#server).slice(1)) part.isStale = true;
-    this.#lastStep = allocate().serial;
+    this.#serialOfStep = allocate().serial;
     this.#name = `server${++run.unknowns}`;
     this.#everywhere(() => {
       const next = this.#contracts.any(SERVER, this.#name) as ObjectRef;
@@ -235,6 +257,7 @@ class StepExecution {
     }
     const action = ts.isFunctionDeclaration(node) ? actionOf(node) : undefined;
     if (action === undefined && !isStep(node)) return this.#contracts.callPlain(call, inline);
+    // The execution follows only one server, and only the spec's actions give it a next state.
     if (args[0] !== this.#server || action === INIT || action === NO_ACTION) {
       refuse(`this call of ${node.name?.getText()}`);
     }
@@ -281,6 +304,7 @@ class StepExecution {
     const { spec } = this.#subject;
     const args = specArguments(this.#contracts, parametersOf(call.node), call.args);
     const now = withNetwork(this.#state, args);
+    // Only the message that has arrived is known to be in the spec's network.
     if (args.received.length > 0 && call.args[1] !== this.#message) {
       refuse("a handler that gets another message than the one that has arrived");
     }
@@ -310,16 +334,20 @@ class StepExecution {
       branches
         .map(({ guard, next }) => ({ guard, value: next.get(name) ?? old }))
         .reduce((rest, { guard, value }) => V.choice(guard, value, rest), V.NOTHING as V.Value);
+    // `after` picks one branch by its guard. If two guards held, the code might take the other.
     const areApart = branches.flatMap(({ guard }, index) =>
       branches.slice(0, index).map((other) => not(and(guard, other.guard))),
     );
     demand(`${action} has one next state`, and(...areApart));
     assume(or(...branches.map(({ guard }) => guard)));
     this.#forget(new Map([...this.#state].map(([name, old]) => [name, after(name, old)])));
-    assume(spec.holds("KeepsPeers", [serverBefore, this.#last]));
+    assume(spec.holds("KeepsPeers", [serverBefore, this.#serverAfterStep]));
   }
 
-  /** A loop of the function itself takes steps. One of a function that it calls does not. */
+  /**
+   * Begins a loop with an `@invariant`. A loop of the function itself takes steps. One of a
+   * function that it calls does not.
+   */
   readonly #beginLoop: BeginLoop = (node, scope) => {
     if (ts.findAncestor(node, ts.isFunctionLike) !== this.#top) {
       return this.#contracts.beginPlainLoop(node, scope);
