@@ -61,7 +61,8 @@ export function executeAction(
   const state = spec.anyState("v");
   contracts.state = state;
   assumeConstants(spec);
-  // A restart has a server before it too: the one that has crashed.
+  // `runOnAnyArguments` gives its server the same name, and so the same unknowns. So `old` is that
+  // server before the call. A restart has a server before it too: the one that has crashed.
   const old = contracts.any(SERVER, "server");
   const serverBefore = new Memory(program).view(SERVER, old, "server");
   if (action === INIT) {
@@ -91,9 +92,9 @@ export function executeAction(
   demand("it returns or throws ActionNotEnabled", ends);
   demandConfirmedReads(actionRun);
   const step = { serverBefore, serverAfter, sent, returns, notEnabled };
-  const isStill = nothingHappens(actionRun, step);
-  demandOfOutput(actionRun, step, isStill, reports);
-  if (action === INIT || action === NO_ACTION) demandNew(isStill, returns);
+  const goalsOfNoStep = nothingHappens(actionRun, step);
+  demandOfOutput(actionRun, step, goalsOfNoStep, reports);
+  if (action === INIT || action === NO_ACTION) demandNew(goalsOfNoStep, returns);
   else compare(spec, action, specArgs, withNetwork(state, specArgs), step);
   return finish(returns);
 }
@@ -105,6 +106,7 @@ export function executeAction(
  */
 function viewAfter({ ran, ends, takesOutput }: ActionRun, memory: Memory) {
   const { call, result, server, outbox, returns } = ran;
+  // A function that makes the server has no outbox before, and leaves no server if it throws.
   const serverAfter = memory.view(SERVER, server, "server", outbox ? ends : returns);
   const sent = sentBy(outbox, memory, ends);
   if (takesOutput) {
@@ -147,7 +149,7 @@ function nothingHappens({ spec, state }: ActionRun, { serverAfter, sent }: CodeS
 function demandOfOutput(
   { spec, action, specArgs, ran, ends, takesOutput }: ActionRun,
   { serverBefore, serverAfter }: CodeStep,
-  isStill: readonly Conjunct[],
+  goalsOfNoStep: readonly Conjunct[],
   reports: readonly Report[],
 ): void {
   const { call, returns, notEnabled } = ran;
@@ -164,7 +166,7 @@ function demandOfOutput(
   }
   if (!isOfSpec || makesServer) demand("never throws ActionNotEnabled", not(notEnabled));
   else if (notEnabled !== FALSE) {
-    const goals = [...isStill, ...answersNoRead];
+    const goals = [...goalsOfNoStep, ...answersNoRead];
     demandNew(
       goals.map(([name, formula]) => [`${name}, if it refuses`, formula]),
       notEnabled,

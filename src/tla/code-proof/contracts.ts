@@ -84,7 +84,7 @@ export class Contracts {
     return value;
   }
 
-  /** Any value of a layout. */
+  /** Any value of a layout. The same name gives a new object with the same unknowns. */
   any(layout: Layout, name: string): Value {
     const memory = new Memory(this.#subject.program);
     const value = memory.make(layout, name);
@@ -105,7 +105,11 @@ export class Contracts {
     return this.having(SERVER, copyOf(server));
   }
 
-  /** The value of a contract. It is FALSE if it cannot be evaluated. */
+  /**
+   * The value of a contract. `more` has `old` and `result`, where they exist. If the contract
+   * cannot be evaluated, the value is FALSE. That is safe as a hypothesis too, because the present
+   * paths must then be proved unreachable.
+   */
   holds(text: string, outer: Scope, more: Readonly<Record<string, Value | undefined>> = {}): Term {
     const { place, paths } = run;
     const value = attempt(() => {
@@ -192,6 +196,7 @@ export class Contracts {
   /** Demands what a function ensures, and that its result has its type. */
   demandEnsured(call: Call, result: Value, old?: Value): void {
     const layout = resultOf(call.node);
+    // `viewAfter` in actions.ts demands the layout of a server that is returned.
     if (layout !== SERVER) this.view(layout, result, "result");
     const more = { old, result: this.having(layout, result) };
     for (const [text, formula] of this.of(call, "ensures", more))
@@ -225,7 +230,10 @@ export class Contracts {
   });
 }
 
-/** Whether a function changes nothing and has `@ensures`. Then its callers know only that of it. */
+/**
+ * Whether a function has `@ensures`, and neither takes nor returns a server. Then its callers know
+ * only its contract. Its own proof shows that it changes nothing, because its arguments are frozen.
+ */
 export function isSummarized(node: ts.Node): node is ts.FunctionDeclaration {
   if (!ts.isFunctionDeclaration(node) || tagsOf(node, "ensures").length === 0) return false;
   const types = [...node.parameters.map(({ type }) => type), node.type];

@@ -93,7 +93,10 @@ const voterSets: Layout = {
 
 const ENTRY_ARRAY = ["entries.ts", "EntryArray"] as const;
 
-/** The entries are named by their index in the log. */
+/**
+ * The entries are named by their index in the log. This must give the very unknown that `object`
+ * makes for `#snapshotIndex` below. Another one would only make the proof harder for z3.
+ */
 const snapshotIndexOf = (name: string) =>
   call(name.replace(/\.entries\.entries$/, ".snapshotIndex"), "Int");
 

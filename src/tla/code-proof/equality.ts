@@ -61,6 +61,8 @@ function compareObjects(a: ObjectRef, b: ObjectRef): Term {
   if (a.key && key) return and(...a.key.map((part, index) => eq(part, key[index] ?? part)));
   // A copy for a contract has the serial of its original.
   if (a.serial === b.serial) return TRUE;
+  // An object that may change has only one serial, unless it is read as an element of an array. Two
+  // frozen ones, such as two arguments, may be one object under two serials.
   if ([a, b].some((each) => !isFrozen(each)) && !a.isElement && !b.isElement) return FALSE;
   // They may be one and the same without our knowing. Then they have the same contents.
   const agreements = [...a.fields].map(([name, part]) => agreement(part, b.fields.get(name)));

@@ -23,7 +23,9 @@ type FunctionWithBody = ts.FunctionLikeDeclaration & { readonly body: ts.Node };
 export class Footprints {
   /** The functions that stand outside of any other function. */
   readonly #functions: FunctionWithBody[] = [];
+  /** The digest of each one's body. */
   readonly #bodies: readonly string[];
+  /** The digests of all that belongs to every footprint. */
   readonly #rest: string;
   readonly #files: readonly ts.SourceFile[];
 
@@ -52,11 +54,12 @@ export class Footprints {
 
   /** The footprint of the executions since `begin`. Undefined if they ran another program. */
   take(called: ReadonlySet<ts.Node>): Footprint | undefined {
-    const run = takeBodiesRun();
-    if ([...run].some((node) => !this.#files.includes(node.getSourceFile()))) return undefined;
+    const bodiesRun = takeBodiesRun();
+    if ([...bodiesRun].some((node) => !this.#files.includes(node.getSourceFile())))
+      return undefined;
     const positions = (nodes: ReadonlySet<ts.Node>) =>
       this.#functions.flatMap((each, position) => (nodes.has(each) ? [position] : [])).join(" ");
-    const read = positions(run);
+    const read = positions(bodiesRun);
     return { called: positions(called), read, text: this.#textOf(read) };
   }
 

@@ -11,8 +11,10 @@ import { type ClassValue, type FunctionValue, native, UNDEFINED, type Value } fr
 
 /** The name of a property or a variable, which must be written out. */
 export function nameOf(name: ts.Node | undefined): string {
-  const isPlain = name !== undefined && (ts.isIdentifier(name) || ts.isPrivateIdentifier(name));
-  return isPlain && name.text !== "__proto__" ? name.text : refuse("a name that is not plain");
+  const isWrittenOut =
+    name !== undefined && (ts.isIdentifier(name) || ts.isPrivateIdentifier(name));
+  // In an object literal, `__proto__` sets the prototype and makes no field.
+  return isWrittenOut && name.text !== "__proto__" ? name.text : refuse("a name that is not plain");
 }
 
 type Binding = ts.ParameterDeclaration | ts.VariableDeclaration | ts.BindingElement;
@@ -101,10 +103,12 @@ export function closure(node: ts.FunctionLikeDeclaration, outer: Scope): Functio
       refuse("an async function or a generator");
     }
     const { paths, exits, place } = run;
+    // `called` decides which functions the proof has missed, and leaves out calls in contracts.
+    // `bodiesRun` is for footprints, and has those too.
     run.called.add(node);
     bodiesRun.add(node);
     const scope = scopeOfCall(node, outer, args, self);
-    const last = attempt(() => {
+    const atEnd = attempt(() => {
       run.place = placeOf(body);
       return ts.isBlock(body) ? scope.execute(body) : scope.evaluate(body);
     });
@@ -114,7 +118,7 @@ export function closure(node: ts.FunctionLikeDeclaration, outer: Scope): Functio
       returns.map(({ guard }) => guard),
     );
     run.place = place;
-    return returns.reduceRight((rest, { guard, value }) => merge(guard, value, rest), last);
+    return returns.reduceRight((rest, { guard, value }) => merge(guard, value, rest), atEnd);
   };
   const functionValue = native((args, self) => {
     checkContainerCall(node, args);
@@ -137,7 +141,10 @@ export function takeBodiesRun(): ReadonlySet<ts.Node> {
 
 const idle = new WeakSet<Value>();
 
-/** Whether a function is `() => false`. */
+/**
+ * Whether a function is `() => false`. It is the only function of the core that may stand where a
+ * layout has a callback of the host.
+ */
 export function doesNothing(value: Value): boolean {
   return idle.has(value);
 }
@@ -146,7 +153,7 @@ export function doesNothing(value: Value): boolean {
  * Whether a member is a field, a method, a getter or a constructor, with no modifier that changes
  * what it does.
  */
-function isPlainMember(member: ts.ClassElement): boolean {
+function isUnderstoodMember(member: ts.ClassElement): boolean {
   if (hasModifier(member, ts.SyntaxKind.StaticKeyword, ts.SyntaxKind.Decorator)) return false;
   if (ts.isPropertyDeclaration(member)) {
     return !hasModifier(member, ts.SyntaxKind.DeclareKeyword, ts.SyntaxKind.AccessorKeyword);
@@ -163,8 +170,9 @@ export function classOf(node: ts.ClassDeclaration, outer: Scope): ClassValue {
   const name = nameOf(node.name);
   const clause = node.heritageClauses?.find(({ token }) => token === ts.SyntaxKind.ExtendsKeyword);
   const base = clause?.types[0]?.getText();
-  const isPlain = node.members.every(isPlainMember) && !hasModifier(node, ts.SyntaxKind.Decorator);
-  if ((base ?? "Error") !== "Error" || !isPlain) refuse(`the class ${name}`);
+  const isUnderstood =
+    node.members.every(isUnderstoodMember) && !hasModifier(node, ts.SyntaxKind.Decorator);
+  if ((base ?? "Error") !== "Error" || !isUnderstood) refuse(`the class ${name}`);
   const members = new Map<string, { f: FunctionValue; isGetter: boolean }>();
   for (const member of node.members) {
     if (!ts.isMethodDeclaration(member) && !ts.isGetAccessor(member)) continue;
@@ -172,6 +180,7 @@ export function classOf(node: ts.ClassDeclaration, outer: Scope): ClassValue {
     members.set(nameOf(member.name), { f: closure(member, outer), isGetter });
   }
   const construct = (args: readonly Value[]) => {
+    // An error has more fields than `name`, such as `stack`. So a read of another one is refused.
     const self = base
       ? { ...newObject([["name", string("Error")]], of), isPartial: true }
       : newObject([], of);

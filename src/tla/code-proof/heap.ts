@@ -37,6 +37,7 @@ export function newTable(has: TableRef["has"], get?: TableRef["get"]): TableRef 
   return { kind: "table", ...allocate(), has, get };
 }
 
+/** The serial of the newest thing that `freezeAll` has frozen. */
 let lastConstant = 0;
 
 /** Forbids changes of all that exists now. No execution may be under way. */
@@ -54,7 +55,7 @@ export function isOuter(ref: Allocated): boolean {
   return run.loop !== null && ref.madeIn !== run.loop;
 }
 
-/** Call this before any look at `ref`. */
+/** Call this before any look at `ref`. It refuses one that is stale. */
 export function current<T extends Ref>(ref: T): T {
   return ref.isStale ? refuse("a part of the server that was taken before an action") : ref;
 }
@@ -94,9 +95,9 @@ export function effect(change: Change): void {
  */
 export function changingOnly<T>(allowed: readonly Ref[], what: string, body: () => T): T {
   const { write } = run.hooks;
-  const last = serial;
+  const newestBefore = serial;
   run.hooks.write = (ref) =>
-    ref.serial > last || allowed.includes(ref) ? write?.(ref) : refuse(what);
+    ref.serial > newestBefore || allowed.includes(ref) ? write?.(ref) : refuse(what);
   try {
     return body();
   } finally {
@@ -123,7 +124,10 @@ export function partsOf(value: Value): Ref[] {
   });
 }
 
-/** A value as it is now. Later changes of the value do not change the copy. */
+/**
+ * A value as it is now. Later changes of the value do not change the copy. The copy keeps the
+ * serial of its original.
+ */
 export function copyOf(value: Value): Value {
   if (value.kind === "either")
     return { ...value, whenTrue: copyOf(value.whenTrue), whenFalse: copyOf(value.whenFalse) };
@@ -158,9 +162,12 @@ export function inTurn(loop: Loop, value: Value, turn: Term): Value {
     case "opaque":
       return value;
   }
+  // What was there before the loop is the same in each turn. An element of an array is not: its
+  // position may depend on the turn.
   if (isRef(value) && value.madeIn !== loop && !(value.kind === "object" && value.isElement)) {
     return value;
   }
+  // The copy below would lack the key, which decides `===`.
   if (value.kind !== "object" || value.key)
     refuse(`${describe(value)} that leaves a loop: use find or filter`);
   const fields = [...value.fields].map(([name, part]) => [name, at(part)] as const);

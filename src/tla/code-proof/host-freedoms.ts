@@ -111,6 +111,8 @@ function executeOtherActions(subject: Subject): Execution {
 function executeAgain(subject: Subject, action: string): Execution {
   const { spec } = subject;
   const contracts = beginLemma(subject);
+  // In `whole` the leader has all its log. In `cut` it has only the durable part, and the same
+  // `Counts`.
   const whole = spec.anyState("v");
   const cut = new Map(spec.anyState("w"));
   for (const name of ["role", "currentTerm", "matchIndex", "commitIndex"]) {

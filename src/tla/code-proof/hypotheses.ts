@@ -1,3 +1,4 @@
+/** What the proofs of actions and of steps assume of a server, its messages and its reads. */
 import type { State } from "../prover/states.ts";
 import { canonical, conjuncts } from "../prover/terms.ts";
 import * as V from "../prover/values.ts";
@@ -65,6 +66,8 @@ export function areOwn(
   const generations = args
     .flatMap((each) => cases(each))
     .map(([where, each]) => {
+      // Only a read has a key, and its first part is the generation: see `waiting` in
+      // core-layout.ts.
       const generation = each.kind === "object" ? each.key?.[0] : undefined;
       return generation ? implies(where, eq(generation, generationOf(serverName))) : TRUE;
     });

@@ -12,7 +12,10 @@ import type { Scope } from "./scope.ts";
 import { tagsOf } from "./source.ts";
 import { type Cell, describe, type Ref, UNDEFINED, type Value } from "./values.ts";
 
-/** What the turns of a loop may change besides local variables. */
+/**
+ * What the turns of a loop may change besides local variables: the server in a `@step`, and nothing
+ * elsewhere.
+ */
 export interface Turns {
   changing(): readonly Ref[];
   /** The value of an invariant now. */
@@ -32,10 +35,10 @@ function assignedIn(loop: ts.Node, scope: Scope): Cell[] {
   const walk = (node: ts.Node): void => {
     const isAssignment =
       ts.isBinaryExpression(node) && ["=", "+=", "-="].includes(node.operatorToken.getText());
-    const isStep =
+    const isIncrement =
       (ts.isPostfixUnaryExpression(node) || ts.isPrefixUnaryExpression(node)) &&
       [ts.SyntaxKind.PlusPlusToken, ts.SyntaxKind.MinusMinusToken].includes(node.operator);
-    const target = isAssignment ? node.left : isStep ? node.operand : undefined;
+    const target = isAssignment ? node.left : isIncrement ? node.operand : undefined;
     if (target !== undefined && ts.isIdentifier(target)) assigned.add(target.text);
     if (ts.isVariableDeclaration(node)) declared.add(node.name.getText());
     node.forEachChild(walk);
@@ -53,6 +56,7 @@ function sortOf({ value }: Cell): string {
  * evaluated.
  */
 function anyElement(collection: Value, turns: Turns, since: number): Value {
+  // The turns change only local variables, so the collection stays as it is.
   const isSteady = turns.changing().length === 0;
   if (collection.kind === "array") {
     const i = unknown("Int");
@@ -74,10 +78,10 @@ function anyElement(collection: Value, turns: Turns, since: number): Value {
 
 /** Runs a loop by its invariants. */
 export function byInvariant(node: ts.IterationStatement, scope: Scope, begin: BeginLoop): void {
-  const isPlainFor = ts.isForStatement(node) && !node.initializer && !node.incrementor;
+  const isLikeWhile = ts.isForStatement(node) && !node.initializer && !node.incrementor;
   if (
     run.loop !== null ||
-    !(isPlainFor || ts.isWhileStatement(node) || ts.isForOfStatement(node))
+    !(isLikeWhile || ts.isWhileStatement(node) || ts.isForOfStatement(node))
   ) {
     refuse("an @invariant on this loop: use while, or for … of");
   }
@@ -99,6 +103,7 @@ export function byInvariant(node: ts.IterationStatement, scope: Scope, begin: Be
   const variables = assignedIn(node, scope);
   const sorts = variables.map(sortOf);
   for (const cell of variables) {
+    // A `changingOnly` around this loop may forbid the change.
     run.hooks.write?.(cell);
     cell.value = merge(run.paths, unknown(sortOf(cell)), cell.value);
   }
@@ -110,6 +115,7 @@ export function byInvariant(node: ts.IterationStatement, scope: Scope, begin: Be
   const turn = (element?: Value) => {
     breaks.push(...oneTurn(node, scope, element));
     if (run.paths === FALSE) return UNDEFINED;
+    // The unknown above has the first sort, so it would not cover a next turn with another one.
     if (variables.some((cell, index) => sortOf(cell) !== sorts[index]))
       refuse("a variable's new type");
     turns.end();
@@ -126,6 +132,7 @@ export function byInvariant(node: ts.IterationStatement, scope: Scope, begin: Be
       return;
     }
     const withElement = () => split(collection, (each) => turn(anyElement(each, turns, serial)));
+    // Whether an element is left is not known. So the loop may take another turn, or end here.
     branch(unknown("Bool"), withElement, () => UNDEFINED);
   });
   run.paths = named(or(run.paths, ...breaks));

@@ -2,6 +2,8 @@
  * What values look like in memory. `make` gives any value of a layout. `view` turns a value into one
  * of TLA+ for Code.tla. It demands that the value has the layout again, and that no part that may
  * change is reached twice.
+ *
+ * Here a `path` names a field, such as `server.log`. The paths of the execution are in `guard`.
  */
 import * as V from "../prover/values.ts";
 import { doesNothing } from "./functions.ts";
@@ -87,6 +89,7 @@ export class Memory {
     if (ref.isStale) this.misfit(guard, `${path} was taken before an action`);
     const others = this.#places.get(ref.serial) ?? [];
     for (const other of others) {
+      // The same path is only another alternative of one field. What never changes may be shared.
       if (other.path === path || !(mayChange || other.mayChange)) continue;
       this.misfit(and(guard, other.guard), `${path} is also ${other.path}`);
     }
@@ -172,6 +175,7 @@ export function maybe(layout: Layout, nones: readonly Value[] = [NULL]): Layout 
       const isSet = !nones.includes(value);
       return V.record([
         ["isSet", bool(isSet)],
+        // With the guard FALSE, a missing value is no misfit, and `value` is any of the layout.
         ["value", memory.view(layout, value, path, isSet ? guard : FALSE)],
       ]);
     },
@@ -305,7 +309,10 @@ export function object(
   };
 }
 
-/** The messages of the output. Those that an action adds are compared with the spec's. */
+/**
+ * The messages of the output. Those that an action adds are compared with the spec's. In TLA+ it is
+ * only their number. An empty array fits too, as in a new output.
+ */
 export const outbox: Layout = {
   make: (_, name) => ({
     kind: "bag",

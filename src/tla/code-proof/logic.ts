@@ -133,6 +133,7 @@ export function substitute(term: Term, replaced: Term, value: Term): Term {
     return T.forall(vars, substitute(body, replaced, value));
   }
   const args = term.args.map((each) => substitute(each, replaced, value));
+  // The spread keeps the `facts` of a symbol. Without them it would not be declared to z3.
   return { ...term, ...T.apply(term.op, term.sort, ...args) };
 }
 

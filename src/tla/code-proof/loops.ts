@@ -28,8 +28,8 @@ import { type ArrayRef, describe, type MapIterator, UNDEFINED, type Value } from
 
 /** The variable of `for (const … of …)`. */
 function variableOf({ awaitModifier, initializer }: ts.ForOfStatement): ts.VariableDeclaration {
-  const isPlain = !awaitModifier && ts.isVariableDeclarationList(initializer);
-  return (isPlain ? initializer.declarations[0] : undefined) ?? refuse("this for loop");
+  const declaresVariable = !awaitModifier && ts.isVariableDeclarationList(initializer);
+  return (declaresVariable ? initializer.declarations[0] : undefined) ?? refuse("this for loop");
 }
 
 /** What `for (const … of …)` goes through. */
@@ -58,6 +58,7 @@ export function oneTurn(node: ts.IterationStatement, outer: Scope, element?: Val
 function withoutBreak(node: ts.IterationStatement, scope: Scope, element?: Value): Value {
   const breaks = oneTurn(node, scope, element);
   if (breaks.length === 0) return UNDEFINED;
+  // `attempt` ignores a refusal where no path is left, so the paths of the `break` come back first.
   run.paths = or(run.paths, ...breaks);
   return refuse("a break from a loop without an @invariant");
 }
@@ -74,6 +75,7 @@ export function use(iterator: MapIterator, since: number): MapIterator {
 
 /** `for (const element of collection)`. */
 export function forOf(node: ts.ForOfStatement, scope: Scope): void {
+  // An iterator must be newer than this: see `use`.
   const { serial } = allocate();
   split(collectionOf(node, scope), (each) => {
     const body = (element: Value) => withoutBreak(node, scope, element);
@@ -98,6 +100,7 @@ function turnByTurn(node: ts.ForOfStatement, scope: Scope, array: ArrayRef): voi
     const { paths } = run;
     withoutBreak(node, scope, at(int(index)));
     if (array.at === at && array.length === length) continue;
+    // The turn may have ended all paths, and then `attempt` would ignore the refusal.
     run.paths = paths;
     refuse("a loop that changes its array");
   }
@@ -116,6 +119,7 @@ export function counting(node: ts.ForStatement, outer: Scope): void {
   const direction = form === `${name} >= ${name}--` ? "down" : "up";
   const isInclusive = form === `${name} <= ${name}++`;
   const isKnown = direction === "down" || isInclusive || form === `${name} < ${name}++`;
+  // With `const`, the real loop would throw at its first `++` or `--`.
   if (!isKnown || !((list?.flags ?? 0) & ts.NodeFlags.Let)) refuse(advice);
 
   const scope = outer.inner();
@@ -125,6 +129,7 @@ export function counting(node: ts.ForStatement, outer: Scope): void {
   const any = variable("Int");
   const { loop, result } = allTurns(any, TRUE, () => scope.evaluate(condition.right));
   const bound = termOf("Int", result);
+  // A bound with a free variable has an unknown that may be another one in each turn.
   if (loop.effects.length > 0 || bound.free.length > 0) refuse(advice);
   const i = variable("Int");
   const range: Range =
@@ -133,6 +138,7 @@ export function counting(node: ts.ForStatement, outer: Scope): void {
       : { i, low: first, high: isInclusive ? plus(bound, ONE) : bound };
   scope.declareConstant(name, i);
   overRange(node, scope, range, direction, () => {
+    // What the bound reads counts as read by the body. So a body that changes it is refused.
     for (const ref of loop.reads) reading(ref);
     return UNDEFINED;
   });
@@ -155,6 +161,7 @@ function overRange(
   const loop = allNumbers(range, () => withoutBreak(node, scope, elementAt(range.i)));
   const { returns } = frame;
   if (loop.effects.length > 0) {
+    // `applyPushes` appends for all turns, upwards. A `return` would skip the later ones.
     if (returns.length > 0 || direction === "down") refuse("this loop: give it an @invariant");
     applyPushes(loop, range);
   }
@@ -164,6 +171,7 @@ function overRange(
     guard: named(and(isWithin({ ...range, i: found }), substitute(guard, range.i, found))),
     value: inTurn(loop, value, found),
   }));
+  // The function gets one entry for each `exit` of the body, because `rejoin` counts them.
   (outer.frame ?? refuse("this return")).returns.push(...taken);
   run.paths = named(and(run.paths, ...taken.map(({ guard }) => not(guard))));
 }

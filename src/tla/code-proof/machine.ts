@@ -1,6 +1,7 @@
 /**
  * The state of a symbolic execution. All paths run at once: `run.paths` says on which of them the
- * present statement is reached, and a write keeps the old value on the others.
+ * present statement is reached, and a write keeps the old value on the others. README.md has the
+ * whole model.
  */
 import type { ts } from "ts-morph";
 import type { State } from "../prover/states.ts";
@@ -53,6 +54,7 @@ export interface Commands {
 
 /** How a proof takes part in the execution. */
 export interface Hooks {
+  /** Absent where no code may use a command, as while the files are loaded. */
   readonly commands?: Commands;
   /** Runs a function of the source. `inline` runs its body. */
   call?: (
@@ -65,7 +67,10 @@ export interface Hooks {
   write?: ((ref: Ref) => void) | undefined;
   /** Gets the arguments of each call of the server's observer. */
   observe?: (args: readonly Value[]) => void;
-  /** The result of `some` is left open: it only decides when to act. */
+  /**
+   * The result of `some` on an array of unknowns is left open, so both outcomes are proved. In a
+   * `@step` it only decides when to act.
+   */
   leavesSomeOpen?: boolean;
   /** `old` and `result` are copies in one proof and not in another, so their identity means nothing. */
   hidesIdentity?: boolean;
@@ -92,16 +97,25 @@ export interface Run {
   paths: Term;
   /** The file and the line of the present statement. */
   place: string;
-  /** What has been assumed so far. An obligation may use only what was assumed before it. */
+  /**
+   * What has been assumed so far. An obligation may use only what was assumed before it. It keeps
+   * this very array, so replace the array and never push to it.
+   */
   given: readonly Term[];
   obligations: Obligation[];
   /** The paths that throw ActionNotEnabled. */
   notEnabled: Term;
-  /** How many return, break and ActionNotEnabled have taken some of `paths` away. */
+  /**
+   * How many calls of `exit` have taken paths away that `rejoin` has not put back. While it stays
+   * the same, `branch` and `rejoin` know that no path has left.
+   */
   exits: number;
-  /** The loop whose body is running for all its turns at once. */
+  /**
+   * The loop, or the callback, that is running for all its turns at once. Null if there is none. A
+   * loop with an `@invariant` does not set it, and neither does one that is unrolled.
+   */
   loop: Loop | null;
-  /** How many unknowns have been made. */
+  /** A counter that gives each unknown a new name. */
   unknowns: number;
   /** Only tests read it. They compare it with real runs. */
   trail: Mark[];
@@ -183,14 +197,20 @@ export function assume(...facts: readonly Term[]): void {
   ];
 }
 
-/** Ends the present paths, which must be proved unreachable. */
+/**
+ * Ends the present paths, which must be proved unreachable. So it does not count as an exit: a
+ * later `run.paths` may include them again.
+ */
 export function fail(what: string): Value {
   never(TRUE, what);
   run.paths = FALSE;
   return DEAD;
 }
 
-/** Takes the present paths out, and returns their condition. */
+/**
+ * Takes the present paths out, and returns their condition. To put them back, give it to `rejoin`
+ * exactly once.
+ */
 export function exit(): Term {
   const { paths } = run;
   run.paths = FALSE;
@@ -205,6 +225,7 @@ export function exit(): Term {
 export function rejoin(before: Pick<Run, "paths" | "exits">, guards: readonly Term[]): void {
   run.exits -= guards.length;
   const live = or(run.paths, ...guards);
+  // FALSE must stay FALSE: then `attempt` skips the code that follows.
   run.paths = run.exits === before.exits && live !== FALSE ? before.paths : named(live);
 }
 
@@ -249,6 +270,7 @@ export function merge(condition: Term, a: Value, b: Value): Value {
   if (a === DEAD) return b;
   if (b === DEAD || condition === TRUE || a === b) return a;
   if (condition === FALSE) return b;
+  // Beside a server's name or a command, null is a term too: Nil or NoOp.
   const whenTrue = a === NULL ? (nullLike(b) ?? a) : a;
   const whenFalse = b === NULL ? (nullLike(a) ?? b) : b;
   if (whenTrue.kind === "term" && whenFalse.kind === "term" && whenTrue.sort === whenFalse.sort)
@@ -312,7 +334,10 @@ export function cases(value: Value, guard: Term = TRUE): (readonly [Term, Value]
   ];
 }
 
-/** The value as one term of this sort. JavaScript's conversions are refused. */
+/**
+ * The value as one term of this sort. JavaScript's conversions are refused. `undefined` is an
+ * argument that the call has left out.
+ */
 export function termOf(sort: Sort, value: Value | undefined): Term {
   const wanted = describeSort(sort);
   const term = split(value ?? refuse(`a call without ${wanted}`), (each) =>

@@ -50,8 +50,11 @@ function received(ofCode: V.Value, name: string): Received {
 }
 
 export interface SpecArguments {
+  /** All arguments of the action after its server, in their order. */
   readonly values: readonly V.Value[];
+  /** The messages among them. */
   readonly received: readonly Received[];
+  /** The reads among them. */
   readonly reads: readonly V.Value[];
 }
 
@@ -75,8 +78,12 @@ export function specArguments(
       all.values.push(message.ofSpec);
     } else if (type === "Read") {
       // A read's history is what ReadFacts makes it.
-      const history = ["committedBefore", field(view, "index")] as const;
-      const read = V.record([["round", field(view, "round")], ["index", history[1]], history]);
+      const readIndex = field(view, "index");
+      const read = V.record([
+        ["round", field(view, "round")],
+        ["index", readIndex],
+        ["committedBefore", readIndex],
+      ]);
       all.reads.push(read);
       all.values.push(read);
     } else if (type === "Configuration") all.values.push(commandOfConfiguration(argument));

@@ -27,7 +27,10 @@ export function numberOf(page: Value): Term | undefined {
   return number?.kind === "term" ? number : undefined;
 }
 
-/** A page that was there before the call. Its number is not negative, and those of new ones are. */
+/**
+ * A page that was there before the call. Its number is 0 or more. A new page gets a negative
+ * number, so it differs from all of these.
+ */
 export const PAGE: Layout = {
   make(_, name, args) {
     const number = call(name, "Int", args);
@@ -88,11 +91,13 @@ export class PageMemory {
 
   /** Sizes decide nothing that is proved, so they are left open. */
   bytesIn(page: Value, position: Value): Term {
+    // This refuses a position that is not a number.
     termOf("Int", position);
     return this.capacityOf(page);
   }
 
   capacityOf(page: Value): Term {
+    // This demands that the page is there.
     this.#numberOf(page);
     return max(ZERO, unknown("Int"));
   }

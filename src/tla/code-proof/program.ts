@@ -62,6 +62,7 @@ export function load(sources: Sources, outside: Outside = {}): Program {
     }
   }
   checkRestrictions(files);
+  // This computes each constant now. In an execution, its `freezeAll` would freeze the server too.
   for (const compute of constants) compute();
   const find = (file: string, name: string) => {
     if (scopes.get(file)?.declares(name)) return scopeOf(file).find(name).value;
@@ -128,11 +129,11 @@ function declarationsOf(
     imported(node.moduleSpecifier ?? refuse("this export"));
     const { exportClause } = node;
     // With another name, a caller would get another function than the one that is proved.
-    const isPlain =
+    const keepsNames =
       exportClause &&
       ts.isNamedExports(exportClause) &&
       exportClause.elements.every((each) => !each.propertyName);
-    return !exportClause || isPlain ? [] : refuse("an export under another name");
+    return !exportClause || keepsNames ? [] : refuse("an export under another name");
   }
   if (ts.isFunctionDeclaration(node)) return [[nameOf(node.name), () => closure(node, scope)]];
   if (ts.isClassDeclaration(node)) return [[nameOf(node.name), () => classOf(node, scope)]];

@@ -100,6 +100,7 @@ export async function proveCode(
   const isLost = () => functions.some(({ lost }) => lost.length > 0);
   const length = options.solver ? 0 : options.workers;
   const solvers = Array.from({ length }, () => new Solver(options.z3));
+  // All workers share this iterator, so each target is taken once.
   const queue = targets.entries();
   const work = async (solver: Solver) => {
     for (const [index, target] of queue) {
@@ -123,6 +124,7 @@ export async function proveCode(
   const isComplete = only === undefined && !isStopped;
   const files = [...subject.program.files, ...container.program.files];
   const { trusted, missed } = functionsLeftOut(files, called);
+  // A proof of only some targets cannot reach all functions, so there `missed` does not count.
   const holds = !isLost() && (!isComplete || missed.length === 0);
   return { functions, holds, isComplete, trusted, missed: isComplete && !isLost() ? missed : [] };
 }
@@ -173,7 +175,8 @@ async function proveTarget(
     lost.push(...(await lostOf(spec, group, solver, { ...options, seed, attempts })));
   }
   if (!isCached && lost.length === 0) {
-    // Hypotheses that contradict each other would prove everything.
+    // Hypotheses that contradict each other would prove everything. One execution of a `@step` may
+    // well be impossible, so the target is lost only if none can return.
     let isVacuous = true;
     for (const { neverReturns } of executions) {
       isVacuous &&= await followsAtOnce(neverReturns, solver, seed);

@@ -71,6 +71,7 @@ export function demandReported(spec: Spec, reports: readonly Report[], step: Rep
 
   const countIn = (each: V.Value) => V.ofSort("Int", spec.value("CountOfMessages", [each]));
   const [old, now] = [serverBefore ? countIn(serverBefore) : ZERO, countIn(serverAfter)];
+  // `sent` must be `messages.slice(old)`, or an empty array if no message was added.
   const isAllSent = ([where, sent]: readonly [Term, Value]) => {
     if (sent.kind === "opaque" && sent.start) return implies(where, eq(sent.start, old));
     const isEmpty = sent.kind === "array" && sent.length.literal === 0;

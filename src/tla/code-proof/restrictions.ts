@@ -26,6 +26,7 @@ function isUsedAssignment(node: ts.Node): boolean {
   const { kind } = node.operatorToken;
   if (kind < ts.SyntaxKind.FirstAssignment || kind > ts.SyntaxKind.LastAssignment) return false;
   const { parent } = node;
+  // The first and the last part of a `for` header drop their value, as a statement does.
   const isInHeader = ts.isForStatement(parent) && parent.condition !== node;
   return !ts.isExpressionStatement(parent) && !isInHeader;
 }

@@ -45,6 +45,7 @@ export function compare(
       throw new Error(`${action} has a new choice.`);
     return V.equal(open, spec.value("NextIndexOf", [serverAfter, peer]));
   };
+  // The paths that return, with each open choice of the spec made as the code has made it.
   const taken = and(returns, ...branches.map(witness));
   const isEnabled = or(...branches.map(({ guard }) => guard));
   demand("the spec's action has a value", and(...branches.flatMap(({ needs }) => needs)));
@@ -61,6 +62,7 @@ export function compare(
   for (const { guard, next: assigned } of branches) {
     const next = new Map([...now, ...assigned]);
     const network = V.as("set", next.get("messages") ?? V.NOTHING);
+    // The network begins with the received message: see `withNetwork`. The rest is what is sent.
     const ofSpec = V.set(network.has, () => network.parts().slice(args.received.length));
     const isSame = (ofCode: V.Value, message: V.Value) =>
       and(agree(ofCode, message), spec.holds("SendsItsSnapshot", [serverBefore, ofCode, message]));

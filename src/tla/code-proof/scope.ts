@@ -7,8 +7,13 @@ import type { Cell, Loop, Value } from "./values.ts";
 
 /** One call of a function. */
 export interface Frame {
+  /** Each `return` that has run, with the paths that it has taken out. */
   readonly returns: { readonly guard: Term; readonly value: Value }[];
-  /** The loop from whose body it may return; `any` for the body of a search. */
+  /**
+   * `run.loop` at the call. A `return` under another `run.loop` is refused, because it would have
+   * to end the later turns. `any` allows it: `overRange` makes such a frame, and searches for the
+   * first turn that returns.
+   */
   readonly loop: Loop | null | "any";
 }
 
@@ -28,7 +33,9 @@ export class Scope {
   readonly #interpreter: Interpreter;
   readonly #outer: Scope | undefined;
   readonly #names = new Map<string, () => Cell>();
+  /** Undefined outside of a function. */
   readonly frame: Frame | undefined;
+  /** Undefined outside of a loop or a switch. */
   readonly turn: Turn | undefined;
 
   constructor(interpreter: Interpreter, outer?: Scope, frame?: Frame, turn?: Turn) {

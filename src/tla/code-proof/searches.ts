@@ -37,6 +37,7 @@ export function search(range: Range, holds: Term, direction: Direction): Term {
     direction === "up" ? and(le(low, j), lt(j, found)) : and(lt(found, j), lt(j, high));
   const failsIfPassed = (j: Term) => implies(isPassed(j), not(substitute(holds, i, j)));
   const facts = () => [
+    // The result is in the range, or one step past its end. An empty range may have high < low.
     direction === "up"
       ? and(le(low, found), le(found, max(low, high)))
       : and(lt(found, high), le(minus(min(low, high), ONE), found)),
@@ -58,7 +59,10 @@ export interface Selection {
   position(k: Term): Term;
 }
 
-/** The `i` of the range at which `holds`, in their order. */
+/**
+ * The `i` of the range at which `holds`, in their order. The facts make `position` an increasing
+ * map from 1 .. count onto those `i`. `rank` is its inverse, and says that none is left out.
+ */
 export function selection(range: Range, holds: Term): Selection {
   const name = nameOf(range, holds);
   const selects = { ...range, holds };
@@ -105,17 +109,29 @@ function nameOf({ i, low, high }: Range, holds: Term): string {
   return digest(`${canonical(key)} ${canonical(low)} ${canonical(high)}`);
 }
 
-/** z3 cannot match f(i + c). So a fact about all j is also stated for each such c, with j - c. */
+/**
+ * States `fact` for all numbers, in several equivalent forms.
+ *
+ * z3 uses a fact about all j only where it can match a term such as f(j). It cannot match f(j + c).
+ * So for each f(i + c) in `holds` the fact is also stated of j - c, which makes that term f(j). As
+ * j is any number, so is j - c: a wrong or missing shift can lose a proof, but proves nothing
+ * false.
+ */
 function forEachShift(i: Term, holds: Term, fact: (shifted: Term) => Term): Term[] {
+  // Each c, by the text of its i + c. The shift 0 gives the fact as it is.
   const shifts = new Map([[ZERO.text, ZERO]]);
-  const find = (term: Term): void => {
+  const collectShifts = (term: Term): void => {
     for (const arg of term.args.filter((each) => each.free.includes(i))) {
-      const isIndex = term.facts !== undefined && arg.sort === "Int" && arg.free.length === 1;
+      // z3 matches only uninterpreted symbols, and only those have `facts`.
+      const isOfSymbol = term.facts !== undefined;
+      // With a variable besides i, the shift would have that variable outside of its quantifier.
+      const isIndex = isOfSymbol && arg.sort === "Int" && arg.free.length === 1;
+      // At i = 0, the index i + c is c.
       if (isIndex && arg !== i) shifts.set(arg.text, substitute(arg, i, ZERO));
-      else find(arg);
+      else collectShifts(arg);
     }
   };
-  find(holds);
+  collectShifts(holds);
   return [...shifts.values()].map((shift) => {
     const shifted = variable("Int");
     return forall([shifted], fact(minus(shifted, shift)));

@@ -5,7 +5,8 @@ import type { Spec } from "./spec.ts";
 
 /**
  * Instances of the axioms of Code.tla, for the sets in these formulas. Those for pairs of sets cost
- * z3 much, so a first attempt does without them.
+ * z3 much, so one of the `WAYS` in solve.ts does without them. A missing instance can only lose a
+ * proof.
  */
 export function factsOfSets(
   spec: Spec,
@@ -26,6 +27,7 @@ export function factsOfSets(
     for (const one of op === "=" ? countedIn(a) : []) {
       for (const other of countedIn(b)) add("SizesOfParts", one, other);
     }
+    // `either` is the prover's union of two sets of servers, and `without` is their difference.
     if (op !== "either") return;
     add("SizeOfUnion", a, b);
     counted.set(a.text, a).set(b.text, b);
@@ -36,6 +38,7 @@ export function factsOfSets(
     facts.set(text, implies(spec.holds("SameSet", [servers(a), servers(b)]), eq(a, b)));
   });
   for (const set of counted.values()) add("SizeOfSet", set);
+  // A set with a `meaning` is given by a condition on its servers, as the result of `filter` is.
   const computed = [...counted.values()].filter(({ meaning, op }) => meaning || op === "without");
   for (const [k, a] of withPairs ? computed.entries() : []) {
     for (const b of computed.slice(0, k)) add("SizesOfLikeSets", a, b);

@@ -30,7 +30,10 @@ export function scriptFor(
 interface Contents {
   /** The sets and the functions that a formula is about. */
   readonly subjects: ReadonlySet<string>;
-  /** It has no quantifier and counts nothing. */
+  /**
+   * It has no quantifier and counts nothing. A quantifier over one set of servers is allowed,
+   * because each `member` brings one along: no set has Nil.
+   */
   readonly isLight: boolean;
 }
 
@@ -48,6 +51,7 @@ function contentsOf(f: Term): Contents {
   visitSubterms([f], ({ op, sort, args, facts, vars }) => {
     if (op === "size" || (vars && !(vars.length === 1 && vars[0]?.sort === "Servers")))
       isLight = false;
+    // These occur in formulas about anything, so they do not tell what one is about.
     const isShared = ["member", "size", "isRecord"].includes(op) || op.startsWith("Cmd.");
     if (facts && !isShared && (args.length > 0 || sort === "Servers")) subjects.add(op);
   });
@@ -68,6 +72,7 @@ function nearest(given: readonly Term[], goals: readonly Term[]): Term[] {
 interface Way {
   /** Few hypotheses are mostly enough, and z3 is much faster with them. */
   readonly isNear: boolean;
+  /** z3 also gets the facts about pairs of sets: see `factsOfSets`. */
   readonly withPairs: boolean;
   /** Without its search for models, z3 gives up early where a hypothesis is missing. */
   readonly seeksModels: boolean;
@@ -105,7 +110,10 @@ export interface SolveOptions {
     | undefined;
 }
 
-/** The obligations that have the same hypotheses. */
+/**
+ * The obligations that have the same hypotheses. They share one array: `assume` makes a new
+ * `run.given`, and never changes the old one.
+ */
 export function groupsOf(obligations: readonly Obligation[]): Obligation[][] {
   const groups = new Map<readonly Term[], Obligation[]>();
   for (const each of obligations) groups.set(each.given, [...(groups.get(each.given) ?? []), each]);
@@ -146,6 +154,8 @@ export async function lostOf(
     }
     return false;
   };
+  // It tries the whole goal, then each clause, then each case of a clause. Only the smallest parts
+  // get all ways and attempts.
   const provesAlone = async (each: Obligation) => {
     const parts = clauses(each.goal);
     if (parts.length > 1 && (await ask([each], [each.goal], QUICK))) return true;
@@ -223,13 +233,21 @@ function digestOf(obligation: Obligation): string {
   return of(given, () => scriptOf(given, [])) + of(obligation, () => scriptOf([], [goal]));
 }
 
-/** Whether a goal follows from the hypotheses without quantifiers. That is decided quickly. */
+/**
+ * Whether z3 quickly shows that a goal follows from the light hypotheses (see `Contents`). True is
+ * certain. False means only that this weak attempt has failed.
+ *
+ * `proveTarget` asks it of `neverReturns`, to notice hypotheses that contradict each other. There
+ * the expected answer is false, and `lostOf` would spend all its attempts to get it.
+ */
 export async function followsAtOnce(
   { given, goal }: Obligation,
   solver: Solver,
   seed: number,
 ): Promise<boolean> {
   const light = given.filter((f) => contentsOf(f).isLight);
+  // These are the conjuncts of the negated goal, and z3 gets them as hypotheses. If they and
+  // `light` imply FALSE, the goal follows. Leaving some out can only hide a contradiction.
   const goals = conjunctsOf(not(goal)).filter((f) => contentsOf(f).isLight);
   return (
     await solver.refute(

@@ -100,6 +100,7 @@ export function digestOfNode(top: ts.Node, skipped?: ReadonlySet<ts.Node>): stri
       const marks = (["step", "trusted"] as const).map((tag) => tagsOf(node, tag).length);
       words.push(JSON.stringify([actionOf(node), contract, marks]));
     }
+    // The rest are properties of a node and not children, so `forEachChild` would miss them.
     if ("operator" in node) words.push(`${node.operator}`);
     if (ts.isHeritageClause(node)) words.push(`${node.token}`);
     if (ts.isImportClause(node)) words.push(`${node.phaseModifier}`);

@@ -59,7 +59,10 @@ function perform(node: ts.Statement, scope: Scope): void {
   else refuse("this loop without an @invariant");
 }
 
-/** Runs `taken` in the scope that `all` share. */
+/**
+ * Runs `taken` in the scope that `all` share. They differ in a switch, where the declarations of a
+ * case that is skipped still hide outer names.
+ */
 function block(all: readonly ts.Statement[], taken: readonly ts.Statement[], scope: Scope): void {
   const lists = all.filter(ts.isVariableStatement).map((each) => each.declarationList);
   reserve(
@@ -94,6 +97,7 @@ function switchOnKnown(node: ts.SwitchStatement, outer: Scope): void {
   const statementsFrom = (index: number) =>
     clauses.slice(index).flatMap((each) => [...each.statements]);
   const { paths, exits } = run;
+  // A `break` ends the switch, but a `continue` belongs to the loop around it.
   const turn: Turn = { continues: outer.turn?.continues ?? [], breaks: [] };
   block(statementsFrom(0), statementsFrom(clauses.indexOf(taken)), outer.within(outer.frame, turn));
   rejoin({ paths, exits }, turn.breaks);

@@ -47,6 +47,8 @@ const keyOf = (value: Value | undefined) => termOf("Node", value);
 /** Call this before a table is read at one key. A loop may read its own key before it changes it. */
 export function readingAt(table: TableRef, key: Term): TableRef {
   const { loop } = run;
+  // No other turn may change this turn's key. But a change by this turn is applied only after the
+  // loop, so a read after it would get the old value.
   const isOwn = loop?.turn === key && loop.effects.every(({ target }) => target !== table);
   return isOwn ? current(table) : reading(table);
 }

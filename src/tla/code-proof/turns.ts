@@ -86,13 +86,19 @@ export function pureTerm(turn: Term, isInRange: Term, body: () => Term): Term {
   return result.kind === "term" ? result : refuse("this callback");
 }
 
-/** The condition of an effect, on the paths that reach the loop. */
+/**
+ * The condition of an effect, without the conjuncts of `before`. It equals the guard only on the
+ * paths that reach the loop. So a change that uses it must go through `here`.
+ */
 function conditionOf({ before }: Loop, guard: Term): Term {
   const known = new Set(conjunctsOf(before).map(({ text }) => text));
   return and(...conjunctsOf(guard).filter(({ text }) => !known.has(text)));
 }
 
-/** Changes a table at the keys that are hit. */
+/**
+ * Changes a table at the keys that are hit. It does not look at `run.paths`, so `isHit` must
+ * include them.
+ */
 export function update(
   table: TableRef,
   isHit: (key: Term) => Term,
@@ -124,6 +130,7 @@ export function forEachServer(
       effect.target.value = here(plus(count, hits()), count);
     } else if (effect.kind === "put") {
       const { target, key, isPresent, value } = effect;
+      // Two turns could write the same key, and then their order would decide.
       if (key !== server) refuse("a loop over servers that changes another server's key");
       // A key that is deleted and added again would get another turn.
       if (target === over && !isPresent) refuse("a loop that deletes from its own table");
@@ -153,6 +160,7 @@ export function joined({ length, at }: Elements, { length: more, at: next }: Ele
 export function append(array: ArrayRef, more: Elements): void {
   const { length, at } = joined(writing(array), more);
   array.length = here(length, array.length);
+  // This needs no `here`: the old elements stay, and the other paths keep the old length.
   array.at = at;
   array.isArbitrary = false;
 }
@@ -171,6 +179,7 @@ export function applyPushes(loop: Loop, range: Range): void {
     if (isInEachTurn(loop, effect)) {
       const length = max(ZERO, minus(high, low));
       const { paths } = run;
+      // The conjuncts without the turn's variable decide between all turns and none.
       run.paths = named(and(paths, ...conjunctsOf(guard).filter(({ free }) => free.length === 0)));
       append(target, { length, at: (position) => inTurn(loop, value, plus(low, position)) });
       run.paths = paths;
@@ -192,6 +201,7 @@ function isInEachTurn(loop: Loop, { guard }: Effect): boolean {
   );
 }
 
+/** The range of each loop over numbers, by its variable. `lengthOf` needs it. */
 const ranges = new WeakMap<Term, Range>();
 
 /** Runs a body for each number of a range. */
@@ -208,5 +218,6 @@ export function lengthOf(array: ArrayRef): Term {
   if (!loop || !push || !range) return reading(array).length;
   const what = "a loop that reads the length of an array that only some turns fill";
   refuseUnless(isInEachTurn(loop, push) ? push.guard : FALSE, what);
+  // Effects are applied only after the loop. So this adds one for each turn so far, with this one.
   return plus(array.length, minus(plus(range.i, ONE), range.low));
 }

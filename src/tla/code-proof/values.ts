@@ -1,6 +1,9 @@
 /**
  * The values of JavaScript in a symbolic execution. A number, a boolean, a string, a server or a
  * command is one term. In a server or a command, null is the spec's Nil or NoOp.
+ *
+ * NULL and UNDEFINED are values of the code that is proved. A plain `undefined` is never one: it
+ * says that there is no such argument, field or result.
  */
 import type { Term } from "./logic.ts";
 
@@ -25,7 +28,7 @@ export type Value =
 export const NULL = { kind: "null" } as const;
 export const UNDEFINED = { kind: "undefined" } as const;
 
-/** The value on paths that have ended. */
+/** The value on paths that have ended. `merge` and `cases` leave it out. */
 export const DEAD = { kind: "dead" } as const;
 
 /** `condition ? whenTrue : whenFalse`, where the two cannot be made one term. */
@@ -65,6 +68,7 @@ export interface MapIterator {
   readonly of: "keys" | "values";
   readonly madeIn: Loop | null;
   readonly serial: number;
+  /** A loop has gone through it. A second loop over it is refused. */
   isUsed: boolean;
 }
 
@@ -95,7 +99,7 @@ export interface ClassValue {
 
 /** What has an identity, and may change. */
 export interface Allocated {
-  /** The loop in whose body it was made. */
+  /** The `run.loop` in whose body it was made. Null if it was made outside of such a loop. */
   readonly madeIn: Loop | null;
   /** A later one has a larger serial. */
   readonly serial: number;
@@ -117,7 +121,10 @@ export interface ObjectRef extends Allocated {
   readonly key?: readonly Term[];
 }
 
-/** A length and the elements below it. There are no holes. */
+/**
+ * A length and the elements below it. There are no holes. A change replaces `at` with a new
+ * function, so code that has taken the old one keeps the old elements.
+ */
 export interface Elements {
   length: Term;
   at: (position: Term) => Value;
@@ -129,7 +136,10 @@ export interface ArrayRef extends Allocated, Elements {
   isArbitrary?: boolean;
 }
 
-/** A Set of servers. With `get` it is a Map from servers to numbers. */
+/**
+ * A Set of servers. With `get` it is a Map from servers to numbers, and `get` means something only
+ * where `has` holds. A change replaces these functions, as in `Elements`.
+ */
 export interface TableRef extends Allocated {
   readonly kind: "table";
   has: (server: Term) => Term;
@@ -140,6 +150,10 @@ export interface TableRef extends Allocated {
 export interface BagRef extends Allocated {
   readonly kind: "bag";
   length: Term;
+  /**
+   * Each stands for one message for each value of `vars` at which `guard` holds. `vars` has the
+   * server of a loop, or nothing.
+   */
   readonly added: {
     readonly vars: readonly Term[];
     readonly guard: Term;
@@ -164,11 +178,20 @@ export interface Loop {
   readonly entry: Term;
   /** How the body changes what was there before the loop, in order. */
   readonly effects: Effect[];
+  /**
+   * What the body reads from before the loop. `allTurns` refuses a loop that also changes one of
+   * these.
+   */
   readonly reads: Set<Ref>;
 }
 
+/** A change, with the paths and turns in which the body makes it. */
 export type Effect = { readonly guard: Term } & Change;
 
+/**
+ * `count` adds 1 to a variable. `put` sets a key, or deletes it if `isPresent` is false. Only a
+ * Map's `set` has a `value`.
+ */
 export type Change =
   | { readonly kind: "count"; readonly target: Cell }
   | { readonly kind: "push"; readonly target: ArrayRef | BagRef; readonly value: Value }
